@@ -59,6 +59,8 @@ def strike(service: ServiceUnderFaults, faults: tuple[Fault, ...], seconds: floa
         if begins:
             print(fault, flush=True)
         (service.begin if begins else service.end)(fault)
+        if fault.kind == "restore":  # the plan waits for the operator
+            start = time.monotonic() - at
     keep_up_until(service, start + seconds)
 
 

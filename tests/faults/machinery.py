@@ -1,6 +1,7 @@
 """The whole service as real processes, and what may be done to them."""
 
 import os
+import shutil
 import signal
 import sqlite3
 import tempfile
@@ -9,6 +10,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 from urllib.parse import urlsplit
+
+import psycopg
 
 from bench.bare import Workload
 from bench.world import prepare, settings
@@ -53,6 +56,7 @@ class ServiceUnderFaults:
         self._ports = ports
         self._lines = Lines(ports)
         self._engine, self._backup = home / "temporal.db", home / "backup.db"
+        self._backups = str(started.folder / "backups")
         self._ballast = home / "ballast"
         self._down: set[str] = set()
         """What has been killed and is not to run yet."""
@@ -91,6 +95,10 @@ class ServiceUnderFaults:
             case "rewind":
                 with suppress(sqlite3.OperationalError):
                     copy_in_use(self._engine, self._backup)
+            case "backup":
+                self._start_until_done("backup", self._backups)
+            case "restore":
+                self._restore_everything()
             case "cut" | "hang" | "deafen" as what:
                 self._lines.do(name, getattr(Line, what))
 
@@ -170,7 +178,34 @@ class ServiceUnderFaults:
         put_back(self._backup, self._engine)
         for name in stopped:
             self._start(name)
-        self._started.start("repair", ["sh", "-c", UNTIL_DONE, *suyton("repair")])
+        self._start_until_done("repair")
+
+    def _restore_everything(self) -> None:
+        """Cut the power amid people's acts, lose all stores, and go on from their last moment.
+
+        Before that, the backup that was taken amid the faults must prove whole, and must be refused
+        while the service runs.
+        """
+        self._expect(0, "backup", "--check", self._backups)
+        self._expect(2, "restore", self._backups)
+        for name in (*SERVICE, "engine"):
+            self._kill(name)
+        self._expect(0, "backup", self._backups)
+        with psycopg.connect(self.database_url) as register:
+            register.execute("DROP SCHEMA public CASCADE; CREATE SCHEMA public")
+        shutil.rmtree(self.folder / "documents")
+        for file in self.folder.glob(f"{self._engine.name}*"):
+            file.unlink()
+        self._expect(0, "restore", self._backups)
+        self.start()
+        self._start_until_done("repair")
+
+    def _start_until_done(self, command: str, *arguments: str) -> None:
+        self._started.start(command, ["sh", "-c", UNTIL_DONE, *suyton(command, *arguments)])
+
+    def _expect(self, status: int, *arguments: str) -> None:
+        ended = self.run(*arguments)
+        assert ended.returncode == status, f"{arguments}: {ended.stdout}{ended.stderr}"
 
 
 def fill(ballast: Path) -> None:
@@ -196,6 +231,7 @@ def service_under_faults(shape: Workload, logs: Path) -> Iterator[ServiceUnderFa
         ports = {name: free_port() for name in (*SERVICE, "engine")}
         ports["database"] = urlsplit(cluster.url).port or 0
         environ = settings(home) | reaching(ports["database"], ports["engine"])
+        environ["SUYTON_ENGINE_DATABASE_URLS"] = f"sqlite:///{home / 'temporal.db'}"
         prepare(home, shape, environ["SUYTON_DATABASE_URL"], QUICK_HASHER)
         with processes(logs, environ) as started:
             service = ServiceUnderFaults(home, started, cluster, ports)

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 from dataclasses import dataclass
+from itertools import cycle
 from random import Random
 
 SERVICE = ("api-1", "api-2", "worker-1", "worker-2")
@@ -44,6 +45,8 @@ PAUSE_SECONDS = (1.0, 9.0)
 """Between the beginnings of two faults; they overlap, but never on the same target."""
 RECOVERY_SECONDS = 5.0
 """A target is left alone for so long after a fault, or it would never do anything."""
+OPERATOR_SECONDS = 200.0
+"""So often the operator comes: in turn to take a backup amid the faults, and to restore one."""
 
 
 @dataclass(frozen=True)
@@ -68,7 +71,13 @@ def _faults(chance: Random, end: float) -> Iterator[Fault]:
     free_at: dict[str, float] = {}
     at = chance.uniform(*PAUSE_SECONDS)
     weights = [kind.weight for kind in KINDS.values()]
+    chores, operator_at = cycle(("backup", "restore")), OPERATOR_SECONDS
     while True:
+        if operator_at <= at < end - OPERATOR_SECONDS / 2:
+            chore, operator_at = next(chores), operator_at + OPERATOR_SECONDS
+            if chore == "restore":  # once all that is under way is over
+                at = max(at, *free_at.values())
+            yield Fault(round(at, 1), 0, chore, "everything")
         name, kind = chance.choices(list(KINDS.items()), weights)[0]
         target, seconds = chance.choice(kind.targets), round(chance.uniform(0.2, kind.longest), 1)
         if at + seconds > end:
