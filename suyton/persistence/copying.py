@@ -179,7 +179,7 @@ def _check_nobody_works(address: str) -> None:
 
 def _connection(url: URL) -> tuple[str, ...]:
     """The address, without the password, which a list of processes would show."""
-    bare = url.set(drivername="postgresql", password=None)
+    bare = URL.create("postgresql", url.username, None, url.host, url.port, url.database, url.query)
     return (f"--dbname={bare.render_as_string()}",)
 
 

@@ -26,6 +26,9 @@ QUICK = ("fsync=off", "synchronous_commit=off", "full_page_writes=off")
 DURABLE: tuple[str, ...] = ()
 """As PostgreSQL comes: what it has acknowledged is on disk."""
 
+WHO_GETS_IN = "host all suyton 127.0.0.1/32 trust\nhost all all 127.0.0.1/32 scram-sha-256\n"
+"""Roles that a test makes give their password, as in production."""
+
 
 class Cluster:
     """A server on a free local port that can be killed and started again over the same data."""
@@ -59,6 +62,7 @@ class Cluster:
             group=self._account,
             cwd=self._data.parent,
         )
+        (self._data / "pg_hba.conf").write_text(WHO_GETS_IN)
 
     def start(self) -> None:
         """Start it, anew or again, and wait until it answers."""
