@@ -360,10 +360,13 @@ class ManyActsRunner:
         self._kept = kept
         self._running: set[asyncio.Task[None]] = set()
 
-    async def begin(self, many: ManyActs, doing: Doing) -> None:
-        """Begin, unless the same was begun before; come back when it is done or takes long."""
+    async def begin(self, many: ManyActs, doing: Doing, at_once: int = AT_ONCE) -> None:
+        """Begin, unless the same was begun before; come back when it is done or takes long.
+
+        One ``at_once`` keeps their order.
+        """
         if await run_in_threadpool(self._kept.begin, many):
-            task = asyncio.create_task(self._run(many, doing))
+            task = asyncio.create_task(self._run(many, doing, at_once))
             self._running.add(task)
             task.add_done_callback(self._running.discard)
             await asyncio.wait({task}, timeout=SHORT_SECONDS)
@@ -376,8 +379,8 @@ class ManyActsRunner:
                 task.cancel()
             await asyncio.gather(*slow, return_exceptions=True)
 
-    async def _run(self, many: ManyActs, doing: Doing) -> None:
-        places, writing = asyncio.Semaphore(AT_ONCE), asyncio.Lock()
+    async def _run(self, many: ManyActs, doing: Doing, at_once: int) -> None:
+        places, writing = asyncio.Semaphore(at_once), asyncio.Lock()
 
         async def one(case_id: str) -> None:
             nonlocal many

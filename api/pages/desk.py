@@ -47,6 +47,7 @@ from api.sight import (
 )
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Actor, Role
+from suyton.domain.documents import is_list
 from suyton.domain.errors import Unknown
 from suyton.domain.nomination.limits import ExplanationLine
 from suyton.domain.nomination.nomination import Nomination
@@ -335,13 +336,13 @@ class Desk(Words):
 
     def endings_of(self, paper: str) -> str:
         """The endings of what may be handed in as this kind of paper: a list is a table."""
-        return TABLE_ENDINGS if paper.endswith("_list") else self.file_endings
+        return TABLE_ENDINGS if is_list(paper) else self.file_endings
 
     @property
     def file_endings(self) -> str:
         """The endings of what may be handed in, as a file field's ``accept`` takes them."""
         kinds = self.parts.settings.upload_kinds
-        more = (".jpeg",) if "jpg" in kinds else ()
+        more = (".jpeg", ".jpe", ".jfif") if "jpg" in kinds else ()
         return ",".join((*(f".{kind}" for kind in kinds), *more))
 
     def page(self, template: str, refusal: Refusal | None = None, **facts: object) -> Response:

@@ -6,6 +6,8 @@ it enters what is new in it.
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from datetime import UTC, datetime
+from uuid import NAMESPACE_URL, uuid5
 
 from fastapi import APIRouter, HTTPException
 from starlette.concurrency import run_in_threadpool
@@ -23,21 +25,28 @@ from api.pages.forms import (
     FormFault,
     Refusal,
 )
-from api.pages.list_steps import Doubt, ListOutcome, group_faults, tell_passed, tell_steps
+from api.pages.list_steps import Doubt, ListOutcome, ListStep, group_faults, tell_passed, tell_steps
+from api.pages.many_acts import REFRESH_SECONDS
 from api.pages.people_lists import ask_for_people, list_empty_offices, plan_people
 from api.pages.proposal_lists import check_text
 from api.pages.sent_forms import answer_form, store_files
 from api.pages.unit_lists import ask_for_units, list_known_units, plan_units
+from suyton.domain import person
 from suyton.domain.authority import Role
 from suyton.domain.documents import DocumentReference
+from suyton.domain.many import ManyActs
 from suyton.domain.units.changes import KEEPERS
 from suyton.spreadsheets import choice_lists
 from suyton.spreadsheets.choice_lists import Column, FilledList, ListEntry
 from suyton.spreadsheets.sheet_reading import CellFault
 from suyton.spreadsheets.workbook import FileUnusable
 from suyton.wording import LANGUAGES
+from workflows.addresses import update_id
 
 router = APIRouter(prefix="/lists")
+
+WHILE_ONE_WAITS = 100
+"""A list with more that is new is entered in the background."""
 
 
 @dataclass(frozen=True)
@@ -122,28 +131,75 @@ async def enter_list(what: str, desk: SignedIn) -> Response:
             outcome.faults += _check_cells(filled)
             if not outcome.faults:
                 outcome = listing.plan(desk, filled.rows, form)
-            if not outcome.faults and (outcome.doubts or form.text("review") == "first"):
+            # What looks like a fault may be none, once it is said who is meant.
+            if outcome.doubts or (not outcome.faults and form.text("review") == "first"):
                 said = (*tell_steps(desk, outcome), *tell_passed(desk, filled.passed))
                 raise ConfirmationNeeded(said, "province/list_review.html")
         if outcome.faults:
             raise FormFault("list_faulty", count=str(len(outcome.faults)))
 
-    async def doing(form: Form) -> AnyReceipt | None:
-        await run_in_threadpool(plan, await store_files(desk, form), form)
-        receipt = None
-        for step in outcome.steps:
-            receipt = await step.take(form.key)
-        return receipt
+    async def doing(form: Form) -> AnyReceipt | ManyActs | None:
+        papers = await store_files(desk, form)
+        await run_in_threadpool(plan, papers, form)
+        return await _take_steps(desk, what, form.key, outcome.steps, papers)
 
-    # Whoever sets a province up goes on there with what is still missing.
-    keeps = desk.actor.scopes(Role.ADMINISTRATOR, desk.now)
-    then = "/tasks" if what == "units" and keeps else listing.then
+    def then(done: object) -> str:
+        return f"/lists/{what}/{done.id}" if isinstance(done, ManyActs) else _next_page(desk, what)
+
     return await answer_form(
         desk,
         doing,
         then=then,
         again=lambda refusal: _page(desk, what, refusal, outcome.faults, outcome.doubts),
     )
+
+
+def _next_page(desk: Desk, what: str) -> str:
+    """Whoever sets a province up goes on there with what is still missing."""
+    keeps = desk.actor.scopes(Role.ADMINISTRATOR, desk.now)
+    return "/tasks" if what == "units" and keeps else LISTINGS[what].then
+
+
+async def _take_steps(
+    desk: Desk,
+    what: str,
+    key: str,
+    steps: Sequence[ListStep],
+    papers: tuple[DocumentReference, ...],
+) -> AnyReceipt | ManyActs | None:
+    """Take the steps in their order; those of a long list while a page shows how far they are."""
+    if sum(len(step.whom) for step in steps) <= WHILE_ONE_WAITS:
+        receipts = [await step.take(key) for step in steps]
+        return receipts[-1] if receipts else None
+    if what == "people":  # nobody could be asked for their passkey later on
+        person.PROCEDURE.check_proved(desk.actor)
+    names = {str(nth): step.whom[0] for nth, step in enumerate(steps)}
+    many = ManyActs(
+        id=uuid5(NAMESPACE_URL, update_id(desk.actor.account_id, key)).hex,
+        account_id=desk.actor.account_id,
+        act=f"enter_{what}",
+        case_ids=tuple(names),
+        back=_next_page(desk, what),
+        beat_at=datetime.now(UTC),
+        names=names,
+        papers=papers,
+    )
+    await desk.parts.many_acts.begin(many, lambda nth, _: steps[int(nth)].take(key), at_once=1)
+    return many
+
+
+@router.get("/{what}/{many_id}")
+def show_list_progress(what: str, many_id: str, desk: SignedIn) -> Response:
+    """How far a long list is entered; the page asks anew by itself, and leads on at the end."""
+    _listing(desk, what)
+    many = desk.parts.database.personal.find_many_acts(desk.actor.account_id, many_id)
+    if not (many.left or many.refused):
+        return desk.go_on(many.back)
+    under_way = many.is_under_way(desk.now)
+    response = desk.page("province/list_progress.html", what=what, many=many, under_way=under_way)
+    if under_way:
+        response.headers["Refresh"] = str(REFRESH_SECONDS)
+    return response
 
 
 def _check_cells(filled: FilledList) -> Iterable[CellFault]:

@@ -20,7 +20,7 @@ class ListStep:
 
     what: str
     """Under ``list_step``: ``unit``, ``bloc``, ``person``."""
-    whom: str
+    whom: tuple[str, ...]
     act: partial[Coroutine[Any, Any, Receipt]]
     """It still wants its key."""
 
@@ -107,19 +107,19 @@ def tell_steps(desk: Desk, outcome: ListOutcome) -> Iterator[tuple[str, str]]:
     by_kind: dict[str, list[str]] = {}
     asked = {one.name for one in outcome.doubts}
     for step in outcome.steps:
-        if step.whom not in asked:
-            by_kind.setdefault(step.what, []).append(step.whom)
+        if sure := [name for name in step.whom if name not in asked]:
+            by_kind.setdefault(step.what, []).extend(sure)
     for what, names in by_kind.items():
         yield desk.say(f"list_step.{what}", count=len(names)), _shorten(desk, names, NAMES_TOLD)
-    if outcome.known or not outcome.steps:
+    if outcome.known or not by_kind:
         yield desk.say("list_step.known"), str(outcome.known)
 
 
 def tell_passed(desk: Desk, passed: Sequence[PassedRow]) -> Iterator[tuple[str, str]]:
-    """The rows that were taken for no part of the list."""
-    if passed:
-        rows = [f"{one.place} “{one.text[:ROW_TOLD]}”" for one in passed]
-        yield desk.say("list_step.passed", count=len(passed)), _shorten(desk, rows, NAMES_TOLD)
+    """The rows that were taken for no part of the list, and for what instead."""
+    for why in dict.fromkeys(one.why for one in passed):
+        rows = [f"{one.place} “{one.text[:ROW_TOLD]}”" for one in passed if one.why == why]
+        yield desk.say(f"passed_as.{why}", count=len(rows)), _shorten(desk, rows, NAMES_TOLD)
 
 
 ROW_TOLD = 60

@@ -87,11 +87,11 @@ def plan_people(desk: Desk, rows: Sequence[ListEntry], form: Form) -> ListOutcom
             outcome.faults += find_capitals(row, "name", is_person=True)
             admit = AdmitPerson(desk.actor, login, name, office, desk.today)
             step = partial(acts.admit_person, desk.actor, wanted=admit)
-            outcome.steps.append(ListStep("person", name, step))
+            outcome.steps.append(ListStep("person", (f"{name} ({login})",), step))
         elif person is None or not _holds(person, office, desk.now):
             appoint = Appoint(desk.actor, office, desk.today)
             step = partial(acts.do, login, request=appoint)
-            outcome.steps.append(ListStep("office", name or login, step))
+            outcome.steps.append(ListStep("office", (name or login,), step))
         else:
             outcome.known += 1
     return outcome

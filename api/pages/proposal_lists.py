@@ -129,7 +129,14 @@ AWARDS = (
     "Danh hiệu",
 )
 DEEDS = ("Tóm tắt thành tích", "Thành tích", "Thành tích đạt được", "Nội dung thành tích")
-POSTS = ("Chức vụ", "Chức vụ, đơn vị công tác", "Chức vụ, nơi công tác", "Chức danh", "Công việc")
+POSTS = (
+    "Chức vụ",
+    "Chức vụ, đơn vị công tác",
+    "Chức vụ, nơi công tác",
+    "Chức danh",
+    "Công việc",
+    "Công việc, chức vụ",
+)
 """How offices head these columns in lists of their own."""
 
 

@@ -1,9 +1,8 @@
 """A bloc's score table, edited row by row like a spreadsheet, begun from last year's."""
 
-import re
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
-from dataclasses import astuple, dataclass
+from dataclasses import astuple, replace
 from decimal import Decimal
 from functools import partial
 
@@ -12,75 +11,49 @@ from starlette.concurrency import run_in_threadpool
 from starlette.datastructures import FormData
 from starlette.responses import JSONResponse, Response
 
+from api.limits import takes_files
 from api.pages import rounds
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import PASTED, AnyReceipt, Form, FormFault, Refusal, count_of, score_of
+from api.pages.list_steps import tell_passed
 from api.pages.sent_forms import answer_form
 from suyton.domain.round.bloc_round import BlocRound, RoundAct
 from suyton.domain.round.score_table import Criterion, CriterionKind, ScoreTable
 from suyton.domain.round.sheets import AdoptScoreTable
+from suyton.spreadsheets.criteria_lists import (
+    CriteriaList,
+    TypedCriterion,
+    read_criteria,
+    read_pasted,
+)
+from suyton.spreadsheets.table_finding import PassedRow
+from suyton.spreadsheets.workbook import FileUnusable
 from suyton.wording import LANGUAGES
 
-_COLUMNS = re.compile(r"[\t|]")
 _MARKED = frozenset({"x", "có", "yes"})
 """How a line says that evidence is wanted."""
 
 Kinds = dict[str, CriterionKind]
 
 
-@dataclass(frozen=True)
-class TypedCriterion:
-    """A row of the editor as it was typed; it may not be a criterion yet."""
-
-    code: str = ""
-    group: str = ""
-    name: str = ""
-    maximum: str = ""
-    kind: str = CriterionKind.POINTS.value
-    evidence: str = ""
-
-    @property
-    def is_blank(self) -> bool:
-        return not (self.code or self.name or self.maximum)
-
-    def criterion(self, kinds: Kinds) -> Criterion:
-        """Read the criterion that was typed. Raises FormFault where it cannot be read."""
-        if not self.name or self.kind.lower() not in kinds:
-            given = " | ".join(cell for cell in astuple(self) if cell)
-            raise FormFault("criterion_unreadable", given=given)
-        kind, needs_proof = kinds[self.kind.lower()], self.evidence.lower() in _MARKED
-        return Criterion(self.code, self.name, self.group, self._maximum, kind, needs_proof)
-
-    @property
-    def _maximum(self) -> Decimal:
-        try:
-            return score_of(self.maximum)
-        except FormFault:
-            place = self.code or self.name
-            raise FormFault("points_unreadable", criterion=place, given=self.maximum) from None
+def read_criterion(row: TypedCriterion, kinds: Kinds) -> Criterion:
+    """Read the criterion that was typed. Raises FormFault where it cannot be read."""
+    if not row.name or row.kind.lower() not in kinds:
+        given = " | ".join(cell for cell in astuple(row) if cell)
+        raise FormFault("criterion_unreadable", given=given)
+    try:
+        maximum = score_of(row.maximum)
+    except FormFault:
+        place = row.code or row.name
+        raise FormFault("points_unreadable", criterion=place, given=row.maximum) from None
+    kind, needs_proof = kinds[row.kind.lower()], row.evidence.lower() in _MARKED
+    return Criterion(row.code, row.name, row.group, maximum, kind, needs_proof)
 
 
 def kinds_by_name(labels: Iterable[tuple[str, str]]) -> Kinds:
     """Each kind by its code and by its labels, such as ``bonus`` and ``Điểm thưởng``."""
     known = {kind.value: kind for kind in CriterionKind}
     return known | {label.lower(): CriterionKind(code) for code, label in labels}
-
-
-def read_pasted(text: str) -> list[TypedCriterion]:
-    """Lines from a spreadsheet: ``code | group | name | maximum | kind | x``, the last two may lack.
-
-    Raises:
-        FormFault: a line has more cells than a criterion.
-    """
-    rows = []
-    for line in text.splitlines():
-        cells = [cell.strip() for cell in _COLUMNS.split(line)]
-        if len(cells) > len(astuple(TypedCriterion())):
-            raise FormFault("criterion_unreadable", given=line)
-        if any(cells):
-            given = dict(zip(TypedCriterion.__dataclass_fields__, cells, strict=False))
-            rows.append(TypedCriterion(**{name: cell for name, cell in given.items() if cell}))
-    return rows
 
 
 def typed_rows(form: Form) -> list[TypedCriterion]:
@@ -93,9 +66,19 @@ def typed_rows(form: Form) -> list[TypedCriterion]:
     return [row for row in rows if not row.is_blank]
 
 
-def with_pasted(form: Form) -> list[TypedCriterion]:
-    """The rows of the editor, and after them what was pasted beside it; raises FormFault."""
-    return [*typed_rows(form), *read_pasted(form.text(PASTED))]
+def read_rows(desk: Desk, form: Form) -> CriteriaList:
+    """The table in the chosen file; else the editor's rows, and after them what was pasted.
+
+    Raises FormFault.
+    """
+    try:
+        for _, upload in form.uploads:
+            return read_criteria(upload.file)
+        pasted = read_pasted("".join(form.many(PASTED)))
+    except FileUnusable as fault:
+        cause = desk.say(f"cell_fault.{fault.code}", **fault.facts)
+        raise FormFault("table_unreadable", cause=cause) from None
+    return replace(pasted, rows=(*typed_rows(form), *pasted.rows))
 
 
 def rows_of(table: ScoreTable | None) -> list[TypedCriterion]:
@@ -137,7 +120,11 @@ def show_score_table(round_id: str, desk: SignedIn) -> Response:
 
 
 def _table(
-    desk: Desk, round_id: str, refusal: Refusal | None = None, rows: Sequence[TypedCriterion] = ()
+    desk: Desk,
+    round_id: str,
+    refusal: Refusal | None = None,
+    rows: Sequence[TypedCriterion] = (),
+    passed: Sequence[PassedRow] = (),
 ) -> Response:
     round_ = rounds.find_round_in_sight(desk, round_id)
     head = rounds.head_of(desk, round_)
@@ -154,6 +141,7 @@ def _table(
         total=_total(desk, rows or begun),
         most=rulebook.score_maximum.value if (rulebook := rounds.rulebook_of(desk, round_)) else "",
         earlier=earlier,
+        passed=[*tell_passed(desk, passed)],
         kinds=[(kind.value, desk.term("criterion_kind", kind)) for kind in CriterionKind],
         adopting=RoundAct.ADOPT_SCORE_TABLE in head["acts"],
         voided=any(line.self_score is not None for line in round_.scores),
@@ -165,7 +153,7 @@ def _total(desk: Desk, rows: Iterable[TypedCriterion]) -> Decimal:
     criteria, kinds = [], _kinds(desk)
     for row in rows:
         with suppress(FormFault):
-            criteria.append(row.criterion(kinds))
+            criteria.append(read_criterion(row, kinds))
     return ScoreTable(tuple(criteria)).total_maximum
 
 
@@ -191,8 +179,9 @@ def redirect_to_score_table(round_id: str, desk: SignedIn) -> Response:
 
 
 @router.post("/rows")
+@takes_files
 async def change_rows(round_id: str, desk: SignedIn) -> Response:
-    """Add, take away or move a row; nothing is adopted."""
+    """Add, take away or move a row, or read the rows of a file; nothing is adopted."""
     async with desk.request.form() as fields:
         return await run_in_threadpool(_change_rows, desk, round_id, Form(fields))
 
@@ -201,13 +190,14 @@ def _change_rows(desk: Desk, round_id: str, form: Form) -> Response:
     how, _, said = form.text("row").partition(":")
     place = count_of(said)
     try:
-        rows = move_row(with_pasted(form), how, -1 if place is None else place)
+        read = read_rows(desk, form)
     except FormFault as fault:
         sentence = desk.say(f"fault.{fault.code}", **fault.facts)
         return _table(desk, round_id, Refusal(sentence, form, 422))
+    rows = move_row(read.rows, how, -1 if place is None else place)
     # What was pasted stands in rows now, and is not to be added again.
     others = [(name, value) for name, value in form.fields.multi_items() if name != PASTED]
-    return _table(desk, round_id, Refusal("", Form(FormData(others)), 200), rows)
+    return _table(desk, round_id, Refusal("", Form(FormData(others)), 200), rows, read.passed)
 
 
 @router.post("")
@@ -215,8 +205,10 @@ async def adopt_typed_table(round_id: str, desk: SignedIn) -> Response:
     """The bloc adopts its table, or another version of it."""
 
     async def doing(form: Form) -> AnyReceipt:
+        if form.text("paper:criteria_list"):  # this button sends its name alone
+            raise FormFault("table_unread")
         kinds = _kinds(desk)
-        criteria = tuple(row.criterion(kinds) for row in with_pasted(form))
+        criteria = tuple(read_criterion(row, kinds) for row in read_rows(desk, form).rows)
         bonus = score_of(form.text("bonus_maximum") or "0")
         request = AdoptScoreTable(
             desk.actor, criteria, form.whole("decimals"), bonus, form.text("reason")

@@ -13,7 +13,7 @@ from api.pages.words import Options, in_alphabet
 from suyton.domain.names import KnownNames
 from suyton.domain.rules.terms import UnitKind
 from suyton.domain.units.kinds import guess_kind
-from suyton.domain.units.organisation import BlocYear, UnitHistory
+from suyton.domain.units.organisation import BlocYear, Unit, UnitHistory
 from suyton.spreadsheets.choice_lists import Column, ListEntry
 from suyton.spreadsheets.sheet_reading import CellFault
 from suyton.wording import Language
@@ -24,6 +24,8 @@ PLACE_HEADINGS = ("Chức danh trong khối", "Vai trò trong khối", "Trưởn
 """How offices head these columns in lists of their own."""
 LISTED = "Danh mục đơn vị, khối thi đua"
 """What the book names as the ground of units that were there before the service was."""
+FOUNDED_AT_ONCE = 200
+"""In one transaction, for which others wait."""
 
 
 def ask_for_units(desk: Desk, *languages: Language) -> list[Column]:
@@ -86,8 +88,9 @@ def plan_units(desk: Desk, rows: Sequence[ListEntry], form: Form) -> ListOutcome
     listed = [(units.find_code(row.values["name"]), row) for row in rows]
     outcome.faults += _check_units(desk, listed)
     members: dict[str, dict[str, ListEntry]] = defaultdict(dict)
+    outcome.steps += _enter_units(desk, listed)
+    outcome.known = len(rows) - sum(len(one.whom) for one in outcome.steps)
     for unit_id, row in listed:
-        outcome.steps += _enter_unit(desk, unit_id, row)
         if bloc := row.values["bloc"]:
             members[blocs.find_code(bloc)][unit_id] = row
         elif row.values["place"]:
@@ -97,30 +100,33 @@ def plan_units(desk: Desk, rows: Sequence[ListEntry], form: Form) -> ListOutcome
             row = next(iter(joined.values()))
             outcome.faults += find_capitals(row, "bloc")
             found = partial(desk.parts.acts.found_bloc, desk.actor, name=row.values["bloc"])
-            outcome.steps.append(ListStep("bloc", row.values["bloc"], found))
-    years = [_plan_year(desk, bloc_id, joined) for bloc_id, joined in members.items()]
+            outcome.steps.append(ListStep("bloc", (row.values["bloc"],), found))
+    known = set(map(_sort_members, desk.parts.database.units.bloc_years()))
+    years = [_plan_year(desk, bloc_id, joined, known) for bloc_id, joined in members.items()]
     outcome.faults += [one for one in years if isinstance(one, CellFault)]
     outcome.steps += [one for one in years if isinstance(one, ListStep)]
-    outcome.known = len(rows) - sum(one.what in {"unit", "kind"} for one in outcome.steps)
     return outcome
 
 
-def _enter_unit(desk: Desk, unit_id: str, row: ListEntry) -> Iterator[ListStep]:
-    """A unit that is new is founded; of one that is known the list may say the kind."""
-    acts, known = desk.parts.acts, desk.names.histories.by_id.get(unit_id)
-    kind = UnitKind(row.values["kind"]) if row.values["kind"] else None
-    name = row.values["name"]
-    if known is None:
-        short_name = row.values["short_name"]
-        found = partial(acts.found_unit, desk.actor, name=name, short_name=short_name, kind=kind)
-        yield ListStep("unit", name, partial(found, decision_number=LISTED))
-    elif kind and kind is not known.kind:
-        classify = partial(acts.classify_unit, desk.actor, unit_id=unit_id, kind=kind)
-        yield ListStep("kind", name, classify)
+def _enter_units(desk: Desk, listed: Sequence[tuple[str, ListEntry]]) -> Iterator[ListStep]:
+    """Units that are new are founded; of one that is known the list may say the kind."""
+    acts, new = desk.parts.acts, []
+    for unit_id, row in listed:
+        known, name = desk.names.histories.by_id.get(unit_id), row.values["name"]
+        kind = UnitKind(row.values["kind"]) if row.values["kind"] else None
+        if known is None:
+            new.append(Unit(unit_id, name, row.values["short_name"], desk.province_id, kind))
+        elif kind and kind is not known.kind:
+            classify = partial(acts.classify_unit, desk.actor, unit_id=unit_id, kind=kind)
+            yield ListStep("kind", (name,), classify)
+    for first in range(0, len(new), FOUNDED_AT_ONCE):
+        some = new[first : first + FOUNDED_AT_ONCE]
+        found = partial(acts.found_units, desk.actor, units=some, decision_number=LISTED)
+        yield ListStep("unit", tuple(one.name for one in some), found)
 
 
 def _plan_year(
-    desk: Desk, bloc_id: str, joined: Mapping[str, ListEntry]
+    desk: Desk, bloc_id: str, joined: Mapping[str, ListEntry], known: set[BlocYear]
 ) -> ListStep | CellFault | None:
     """Who belongs to a bloc this year and who leads it; None where that is known."""
     row = next(iter(joined.values()))
@@ -131,11 +137,17 @@ def _plan_year(
     if len(leaders) != 1 or len(deputies) != 1:
         return row.fault("bloc", "cell_fault.leaders")
     year = BlocYear(bloc_id, year_to_plan(desk), leaders[0], deputies[0], tuple(joined))
-    if _sort_members(year) in map(_sort_members, desk.parts.database.units.bloc_years()):
+    if _sort_members(year) in known:
         return None
     wanted = {"leaders": (leaders[0], deputies[0]), "members": tuple(joined)}
     rotate = partial(desk.parts.acts.rotate_bloc, desk.actor, bloc_id=bloc_id, year=year.year)
-    return ListStep("bloc_year", row.values["bloc"], partial(rotate, **wanted))
+    named = row.values["bloc"]
+    before = (one for one in known if (one.bloc_id, one.year) == (bloc_id, year.year))
+    if left := [
+        desk.names.unit(id_) for one in before for id_ in one.member_unit_ids if id_ not in joined
+    ]:
+        named = desk.say("page.entry_list.leaving", bloc=named, units="; ".join(left))
+    return ListStep("bloc_year", (named,), partial(rotate, **wanted))
 
 
 def _sort_members(year: BlocYear) -> BlocYear:

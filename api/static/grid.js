@@ -68,6 +68,12 @@ function paste(event) {
   const table = event.target.closest("table");
   const from = rows(table).indexOf(event.target.closest("tr"));
   const column = [...event.target.closest("tr").querySelectorAll(FIELDS)].indexOf(event.target);
+  // A whole score table has headings, parts and totals: the server reads it, as it reads a file.
+  const { pasted, "read-table": read } = event.target.form.elements;
+  if (pasted && !column && text.includes("\t") && event.target.closest("[data-grows]")) {
+    pasted.value = text;
+    return event.target.form.requestSubmit(read);
+  }
   text.split(/\r?\n/).forEach((line, down) => {
     const row = rows(table)[from + down] ?? grown(table);
     const fields = [...(row?.querySelectorAll(FIELDS) ?? [])].slice(column);

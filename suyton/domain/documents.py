@@ -102,6 +102,11 @@ class UploadRule:
     """How much one account may hand in that no case uses yet."""
 
 
+def is_list(paper: str) -> bool:
+    """Whether this kind of paper is a table that the service reads."""
+    return paper.endswith("_list")
+
+
 def kind_named(name: str) -> str:
     """The kind that a name's ending speaks of, in lower case; empty where it has no ending."""
     _, dot, ending = _without_folders(name).rpartition(".")

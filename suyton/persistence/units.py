@@ -1,6 +1,6 @@
 """Changes to units, and to who leads a bloc in a year: each with its entry, in one transaction."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import asdict, replace
 from datetime import datetime
 
@@ -70,25 +70,34 @@ class Units:
             return tuple(BlocYear(**from_columns(row, BlocYear)) for row in rows)
 
     def found(
-        self, unit: Unit, decision_number: str, actor: Actor, key: str, at: datetime
+        self, units: Sequence[Unit], decision_number: str, actor: Actor, key: str, at: datetime
     ) -> Receipt:
-        """Enter a new unit on chain ``unit:<id>``; raises as :func:`unit_changes.founded` does."""
-        chain = unit_changes.chain_of(unit.id)
-        said = {name: given for name, given in asdict(unit).items() if given is not None}
-        act = Act(key, actor, at, asked=sum_of(said, decision_number))
+        """Enter new units of one province, each on its chain ``unit:<id>``; the last one's receipt.
+
+        Raises as :func:`unit_changes.found_unit` does, and enters none.
+        """
+        rows = [UnitRow(**to_columns(unit, UnitRow)) for unit in units]
+        receipts = []
         with self._transactions.write() as session:
-            row = UnitRow(**to_columns(unit, UnitRow))
-            province = _province(session, row)
-            head = lock_chain(session, chain)
-            if receipt := find_receipt_by_key(session, chain, unit_changes.FOUNDED, act):
-                return receipt
-            known = histories(session)
-            own = {unit.id, *units_under(session, read_provinces(session), province.id)}
-            ours = UnitHistories({one: known.by_id[one] for one in own & known.by_id.keys()})
-            where = province.standing_body_id
-            step = unit_changes.found_unit(ours, unit, decision_number, where, act)
-            session.add(row)
-            return append_entry(session, head, step.entry, Concern(unit_id=unit.id))
+            province = _province(session, rows[0])
+            own = units_under(session, read_provinces(session), province.id)
+            ours = {*own, *(unit.id for unit in units)}
+            known = (one for id_, one in histories(session).by_id.items() if id_ in ours)
+            namesakes = unit_changes.UnitNamesakes(known, at.astimezone(HANOI).date())
+            for unit, row in zip(units, rows, strict=True):
+                chain = unit_changes.chain_of(unit.id)
+                said = {name: given for name, given in asdict(unit).items() if given is not None}
+                act = Act(key, actor, at, asked=sum_of(said, decision_number))
+                head = lock_chain(session, chain)
+                receipt = find_receipt_by_key(session, chain, unit_changes.FOUNDED, act)
+                if receipt is None:
+                    others, where = namesakes.of(unit), province.standing_body_id
+                    step = unit_changes.found_unit(others, unit, decision_number, where, act)
+                    namesakes.add(step.state)
+                    session.add(row)
+                    receipt = append_entry(session, head, step.entry, Concern(unit_id=unit.id))
+                receipts.append(receipt)
+        return receipts[-1]
 
     def found_bloc(self, bloc: Bloc, actor: Actor, key: str, at: datetime) -> Receipt:
         """Enter a new bloc on chain ``bloc:<id>``; raises as :func:`blocs.founded` does."""

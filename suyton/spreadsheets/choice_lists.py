@@ -63,9 +63,13 @@ class ListEntry:
     """How each of its cells is named to people, also where it is empty."""
     faults: list[CellFault] = field(default_factory=list)
     """What cannot be read."""
+    lacking: Mapping[str, str] = field(default_factory=dict)
+    """The headings of the columns that its list does not have."""
 
     def fault(self, column: str, sentence: str, **facts: str) -> CellFault:
         """Something that is wrong with this cell."""
+        if sentence == "fault.missing" and column in self.lacking:
+            sentence, facts = "cell_fault.column_missing", {"column": self.lacking[column]}
         return CellFault(self.places[column], sentence, facts)
 
 
@@ -140,7 +144,8 @@ def _read_entry(
 ) -> ListEntry:
     # A column that a list of one's own lacks is missing where the row begins.
     begins = next(row.places[one.id] for one in columns if one.is_needed)
-    entry = ListEntry({}, {one.id: row.places.get(one.id, begins) for one in columns})
+    lacking = {one.id: one.heading for one in columns if one.id not in row.places}
+    entry = ListEntry({}, dict.fromkeys(lacking, begins) | dict(row.places), lacking=lacking)
     values: dict[str, str] = {}
     for column in columns:
         cell = row.cells.get(column.id)
@@ -157,7 +162,7 @@ def _read_entry(
                 entry.faults.append(entry.fault(column.id, "cell_fault.no_choice", given=said))
             said = code
         elif column.is_needed:
-            said = _NUMBERED.sub("", said)
+            said = _NUMBERED.sub("", said.replace("\n", " "))
         values[column.id] = said
     return replace(entry, values=values)
 

@@ -43,6 +43,8 @@ class PassedRow:
 
     place: str
     text: str
+    why: str
+    """Under ``passed_as``: ``total``, ``part``, ``note``, ``detail``, ``sheet``."""
 
 
 @dataclass(frozen=True)
@@ -53,25 +55,41 @@ class FoundTable:
     passed: tuple[PassedRow, ...]
 
 
-def find_table(pages: Iterable[WorksheetPage], headings: Sequence[Heading]) -> FoundTable:
-    """Find the list; raises FileUnusable where no sheet has its headings."""
+def find_table(
+    pages: Iterable[WorksheetPage], headings: Sequence[Heading], *, with_parts: bool = False
+) -> FoundTable:
+    """Find the list; raises FileUnusable where no sheet has its headings.
+
+    ``with_parts``: the headings of its parts are rows of it, too.
+    """
     rows: list[TableRow] = []
     passed: list[PassedRow] = []
+    needed = [one.id for one in headings if one.is_needed]
     is_there = False
     for page in map(_read_old_letters, pages):
         if head := _find_head(page, headings):
             is_there = True
-            last, columns = head
-            needed = [one.id for one in headings if one.is_needed]
-            for row in _sort_rows(_fill_down(page), last, columns, needed):
-                if isinstance(row, TableRow):
+            for row, around in _sort_rows(_fill_down(page), *head, needed):
+                if around is None or (with_parts and around.why == "part"):
                     rows.append(row)
                 else:
-                    passed.append(row)
+                    passed.append(around)
+        elif not _has_our_choices(page):
+            passed.append(_pass_over(next(iter(page.rows.values())), "sheet"))
     if not is_there:
         wanted = ", ".join(f"“{one.words[0]}”" for one in headings if one.is_needed)
         raise FileUnusable("other_list", columns=wanted)
     return FoundTable(tuple(rows), tuple(passed))
+
+
+def _has_our_choices(page: WorksheetPage) -> bool:
+    """Whether it is the sheet from which a template's drop-downs come."""
+    return page.title in {"Danh mục", "Options"} and 1 not in page.rows.get(1, {})
+
+
+def _pass_over(row: Row, why: str) -> PassedRow:
+    cells = list(row.values())
+    return PassedRow(cells[0].place, " ".join(cell.text.strip() for cell in cells), why)
 
 
 def _read_old_letters(page: WorksheetPage) -> WorksheetPage:
@@ -146,7 +164,7 @@ def _fill_down(page: WorksheetPage) -> WorksheetPage:
     return replace(page, rows=rows)
 
 
-_TOTAL = re.compile(r"(tổng cộng|tổng số|total)\b|(tổng|cộng)\W*(\d.*)?$")
+_TOTAL = re.compile(r"(tổng cộng|tổng số|tổng điểm|total)\b|(tổng|cộng)\W*(\d.*)?$")
 _BELOW = re.compile(
     r"(ghi chu|chu thich|luu y|noi nhan|nguoi lap|lap bieu|xac nhan|tm|kt|tl|tuq|note)\b"
     r"|.*\bngay .* thang .* nam\b"
@@ -160,8 +178,8 @@ _PART = re.compile(r"([IVX]+|[A-ZĐ])(?:[.)/-]+ *(\w.*)?)?$", re.DOTALL)
 
 def _sort_rows(
     page: WorksheetPage, last: int, columns: Mapping[str, int], needed: Sequence[str]
-) -> Iterator[TableRow | PassedRow]:
-    """The rows of the list, and those with words that are none of them."""
+) -> Iterator[tuple[TableRow, PassedRow | None]]:
+    """Each row below the headings, and as what it is passed over if it is none of the list."""
     across = {(top, left) for top, left, _, right in page.merged if right > left}
     before = last
     has_ended = False
@@ -170,31 +188,35 @@ def _sort_rows(
             continue
         cells = {name: row[at] for name, at in columns.items() if at in row}
         # What follows an empty row and fills a single cell no longer belongs to it.
-        has_ended = has_ended or (last < before < number - 1 and len(row) == 1)
+        has_ended = len(row) == 1 and (has_ended or last < before < number - 1)
         before = number
         if number <= last + 2 and len(row) > 1 and _is_numbering(row):
             continue
-        if not cells and len(row) > 1:
+        if not cells and (len(row) > 1 or next(iter(row.values())).text.strip().isdigit()):
             continue  # notes beside the table, or a numbered row that nobody has filled in
-        first, at = next(iter(row.values())), next(iter(row))
-        is_whole = len(needed) > 1 and all(name in cells for name in needed)
-        is_alone = len(row) == 1 and (has_ended or (number, at) in across)
-        begins = at <= columns[needed[0]] and _begins_beside(row)
-        if is_total(row) or (not is_whole and (is_alone or begins)):
-            yield PassedRow(first.place, " ".join(cell.text.strip() for cell in row.values()))
-        else:
-            yield TableRow(cells, {n: place(page.title, at, number) for n, at in columns.items()})
+        at = next(iter(row))
+        why = ""
+        if is_total(row):
+            why = "total"
+        elif len(needed) == 1 or not all(name in cells for name in needed):
+            is_alone = len(row) == 1 and (has_ended or not cells or (number, at) in across)
+            begins_as = _read_beginning(row) if at <= columns[needed[0]] else ""
+            why = begins_as or ("note" if is_alone else "")
+        places = {name: place(page.title, column, number) for name, column in columns.items()}
+        yield TableRow(cells, places), _pass_over(row, why) if why else None
 
 
 def _is_numbering(row: Row) -> bool:
     return all(_COUNTED.fullmatch(cell.text.strip()) for cell in row.values())
 
 
-def _begins_beside(row: Row) -> bool:
-    """Whether it begins as a note, a signature or the heading of a part does."""
+def _read_beginning(row: Row) -> str:
+    """Say whether it begins as the heading of a ``part`` or as a ``note``; empty for neither."""
     first, *others = (cell.text.strip() for cell in row.values())
     part = _PART.match(first)
-    return bool(_BELOW.match(_fold(first)) or (part and len(others) == (0 if part[2] else 1)))
+    if part and len(others) == (0 if part[2] else 1):
+        return "part"
+    return "note" if _BELOW.match(_fold(first)) else ""
 
 
 def is_total(row: Row) -> bool:

@@ -12,7 +12,7 @@ from zipfile import ZipFile
 
 from openpyxl.utils import get_column_letter
 
-TABLE_ENDINGS = ".xlsx,.xls,.ods,.csv"
+TABLE_ENDINGS = ".xlsx,.xlsm,.xls,.ods,.csv"
 """Of the files that are read."""
 BYTES_AT_MOST = 5 * 1024 * 1024
 """Of the file as it was sent."""

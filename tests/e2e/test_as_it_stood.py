@@ -135,7 +135,7 @@ async def test_units_bear_the_names_of_then_and_those_founded_since_are_left_out
     units.rename(
         "so-xay-dung", UnitName("Sở Xây dựng và Giao thông", today, "9/NQ"), office, "n", now
     )
-    units.found(Unit("so-moi", "Sở Mới"), "10/NQ", office, "f", now)
+    units.found([Unit("so-moi", "Sở Mới")], "10/NQ", office, "f", now)
     await sign_in(visitor, "so-noi-vu")
     present, past = [(await visitor.get(f"/units?on={day}")).text for day in ("", then)]
     for since in ("Sở Xây dựng và Giao thông", "Sở Mới"):

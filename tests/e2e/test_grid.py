@@ -60,6 +60,6 @@ async def test_the_score_table_grows_by_what_is_pasted(page: Page) -> None:
     await rows.last.locator("input").first.evaluate(
         PASTE, "X.1\tX\tMột\t5\tĐiểm trừ\tx\nX.2\tX\tHai\t7"
     )
-    assert await rows.count() == before + 1
+    await expect(rows).to_have_count(before + 2)  # and a blank one to go on in
     added = rows.nth(before - 1).locator("select")
     await expect(added).to_have_value("deduction")

@@ -248,3 +248,16 @@ def test_a_table_of_another_kind_is_told_which_headings_it_lacks() -> None:
 )
 def test_old_fonts_are_read_as_they_draw(typed: str, font: str, seen: str) -> None:
     assert read_as_drawn(typed, font) == seen
+
+
+def test_what_lacks_for_want_of_its_column_names_the_column() -> None:
+    [row] = read(table(["Họ tên", "Hình thức khen thưởng"], ["Lan", "LĐTT"])).rows
+    assert row.fault("deed", "fault.missing").facts == {"column": "Thành tích"}
+
+
+def test_a_name_is_one_line_and_a_number_alone_is_nobody() -> None:
+    filled = read(
+        table(["TT", "Tên đơn vị"], [1, "Sở Khoa học\nvà Công nghệ"], [2], ["Hết"]), UNITS
+    )
+    assert [one.values["name"] for one in filled.rows] == ["Sở Khoa học và Công nghệ"]
+    assert [one.text for one in filled.passed] == ["Hết"]

@@ -261,3 +261,8 @@ def test_a_row_far_below_does_not_make_a_million_rows() -> None:
     far = b"""<worksheet xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"><sheetData>
 <row r="1048576"><c r="A1048576"><v>1</v></c></row></sheetData></worksheet>"""
     assert faults(replaced("xl/worksheets/sheet1.xml", far)) == [("Phiếu chấm!B1", "other_sheet")]
+
+
+def test_a_total_a_note_and_a_pasted_sum_do_no_harm() -> None:
+    lines = read(changed(put(E4=9.1 + 8.2, G4="hỏi lại", B20="Tổng cộng", E20=98)))
+    assert lines == (replace(sheet()[0], points=Decimal("17.3")), *sheet()[1:])

@@ -1,39 +1,81 @@
 """The rows of a score table as they are typed, pasted and moved."""
 
 from decimal import Decimal
+from io import BytesIO
 
 import pytest
 
 from api.pages.forms import FormFault
-from api.pages.score_tables import TypedCriterion, kinds_by_name, move_row, read_pasted, rows_of
+from api.pages.score_tables import kinds_by_name, move_row, read_criterion, rows_of
 from suyton.domain.round.score_table import Criterion, CriterionKind
+from suyton.spreadsheets.criteria_lists import TypedCriterion, read_criteria, read_pasted
+from suyton.spreadsheets.workbook import FileUnusable
+from tests.spreadsheets.test_lists_of_offices import table
 from tests.support.score_paths import TABLE
 
 KINDS = kinds_by_name([("bonus", "Điểm thưởng")])
 
 
 def test_a_table_is_adopted_again_from_its_own_rows() -> None:
-    assert tuple(row.criterion(KINDS) for row in rows_of(TABLE)) == TABLE.criteria
+    assert tuple(read_criterion(row, KINDS) for row in rows_of(TABLE)) == TABLE.criteria
 
 
 def test_lines_of_a_spreadsheet_become_rows() -> None:
-    rows = read_pasted("A\tI\tChuyên môn\t60\n\nT | T | Thưởng | 2,5 | Điểm thưởng | x\n")
-    assert [row.criterion(KINDS) for row in rows] == [
+    rows = read_pasted("A\tI\tChuyên môn\t60\n\nT | T | Thưởng | 2,5 | Điểm thưởng | x\n").rows
+    assert [read_criterion(row, KINDS) for row in rows] == [
         Criterion("A", "Chuyên môn", "I", Decimal(60)),
         Criterion("T", "Thưởng", "T", Decimal("2.5"), CriterionKind.BONUS, evidence=True),
     ]
 
 
-@pytest.mark.parametrize("line", ["A|I", "A|I|Tên|1|lạ", "A|I|Tên|nhiều"])
+@pytest.mark.parametrize("line", ["Tên|nhiều", "A|I|Tên|1|lạ", "A|I|Tên|nhiều"])
 def test_a_row_that_cannot_be_read_is_named(line: str) -> None:
-    (row,) = read_pasted(line)
+    (row,) = read_pasted(line).rows
     with pytest.raises(FormFault):
-        row.criterion(KINDS)
+        read_criterion(row, KINDS)
 
 
 def test_a_line_with_too_many_cells_is_refused() -> None:
-    with pytest.raises(FormFault):
+    with pytest.raises(FileUnusable):
         read_pasted("1|2|3|4|5|6|7")
+
+
+OF_A_BLOC = [
+    ["BẢNG CHẤM ĐIỂM THI ĐUA NĂM 2026"],
+    ["TT", "Nội dung", "Điểm tối đa", "Điểm tự chấm"],
+    ["I", "Nhiệm vụ chính trị", 60],
+    [1, "Kế hoạch năm", 40],
+    [1.1, "Đúng tiến độ", 27.5],
+    [1.2, "Đúng dự toán", 12.5],
+    [2, "Cải cách\nhành chính", "20 điểm"],
+    ["-", "Xếp loại tốt", 20],
+    ["-", "Xếp loại khá", 15],
+    ["II. Xây dựng Đảng"],
+    [1, "Sinh hoạt chi bộ", 40],
+    ["III", "Điểm thưởng", 5],
+    [1, "Có sáng kiến", 3],
+    ["", "Tổng điểm", 105],
+]
+
+
+def copied(rows):
+    return "\r\n".join("\t".join(f'"{cell}"' for cell in row) + "\t" for row in rows)
+
+
+@pytest.mark.parametrize("way", ["file", "pasted", "pasted without headings"])
+def test_a_table_is_read_as_its_bloc_wrote_it(way) -> None:
+    if way == "file":
+        read = read_criteria(BytesIO(table(*OF_A_BLOC)))
+    else:
+        read = read_pasted(copied(OF_A_BLOC if way == "pasted" else OF_A_BLOC[2:]))
+    assert [read_criterion(row, KINDS) for row in read.rows] == [
+        Criterion("I.1.1", "Đúng tiến độ", "Nhiệm vụ chính trị", Decimal("27.5")),
+        Criterion("I.1.2", "Đúng dự toán", "Nhiệm vụ chính trị", Decimal("12.5")),
+        Criterion("I.2", "Cải cách hành chính", "Nhiệm vụ chính trị", Decimal(20)),
+        Criterion("II.1", "Sinh hoạt chi bộ", "Xây dựng Đảng", Decimal(40)),
+        Criterion("III.1", "Có sáng kiến", "Điểm thưởng", Decimal(3), CriterionKind.BONUS),
+    ]
+    assert [one.why for one in read.passed] == ["detail", "detail", "total"]
 
 
 @pytest.mark.parametrize(

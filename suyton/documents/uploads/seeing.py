@@ -14,6 +14,8 @@ from suyton.documents.page_pictures import picture, words
 PAGES_AT_MOST = 40
 """Shown of one file; whoever needs more opens the file."""
 A4_INCHES = 8.27
+LONGEST_SIDE = 2400
+"""In pixels: enough to read a photographed page."""
 
 
 def main() -> None:
@@ -32,7 +34,9 @@ def _as_pdf(given: bytes) -> bytes:
     if not given.startswith((b"\x89PNG", b"\xff\xd8\xff")):
         return given
     page = BytesIO()
+    Image.MAX_IMAGE_PIXELS = None  # phones take 200 million; this process has a limit of its own
     with Image.open(BytesIO(given), formats=("PNG", "JPEG")) as found:
+        found.thumbnail((LONGEST_SIDE, LONGEST_SIDE), reducing_gap=1)  # a JPEG is read smaller
         upright = ImageOps.exif_transpose(found).convert("RGB")
         upright.save(page, "PDF", resolution=upright.width / A4_INCHES)
     return page.getvalue()

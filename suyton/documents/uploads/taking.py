@@ -5,12 +5,14 @@ from typing import BinaryIO
 from suyton.documents.confined import ConfinedProcess
 from suyton.documents.store import BYTES_PER_MB
 from suyton.documents.uploads.kinds import is_doubtful, kind_of
+from suyton.documents.uploads.macros import drop_macros
 from suyton.documents.uploads.virus_scan import Scanner
 from suyton.domain.documents import (
     MEDIA_TYPES,
     UNUSED_DAYS,
     DocumentReference,
     UploadRule,
+    is_list,
     kept_name,
     kind_named,
 )
@@ -53,6 +55,8 @@ class Uploads:
                 is one, and it did not look. FileTooLarge, StoreFull, StoreAway; as
             :meth:`ConfinedProcess.run` does. Nothing is kept.
         """
+        if is_list(kind) and kind_named(name) == "xlsm" and kind_of(content) in {"macros", "xlsx"}:
+            content, name = drop_macros(content), kept_name(name, "xlsx")
         found = self._judged(self._kind_of(content), name)
         if self._scanner is not None:
             self._scanner.check(content, name)

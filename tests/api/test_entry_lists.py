@@ -1,0 +1,140 @@
+"""Lists of units and people, from the file to the register."""
+
+import asyncio
+import re
+from io import BytesIO
+from zipfile import ZipFile
+
+import pytest
+
+from tests.e2e.page_reading import read_page
+from tests.e2e.signing_in import sign_in
+from tests.spreadsheets.test_lists_of_offices import table, written
+
+HEADS = ["Tên đơn vị", "Khối", "Vai trò trong khối"]
+
+
+@pytest.fixture
+async def keeper(without_engine):
+    await sign_in(without_engine, "quan-tri")
+    return without_engine
+
+
+async def send(keeper, content, name="don-vi.xlsx", what="units", **more):
+    form = read_page((await keeper.get(f"/lists/{what}")).text).form(f"enter_{what}")
+    files = {f"paper:{what}_list": (name, content)}
+    return await keeper.post(f"/lists/{what}", data={**form.fields, **more}, files=files)
+
+
+def names_in(database):
+    return {one.name for one in database.records.units()}
+
+
+def repacked(content, change, **more):
+    out = BytesIO()
+    with ZipFile(BytesIO(content)) as given, ZipFile(out, "w") as packed:
+        for name in given.namelist():
+            packed.writestr(name, change(given.read(name)))
+        for name, part in more.items():
+            packed.writestr(f"xl/{name}.bin", part)
+    return out.getvalue()
+
+
+async def test_a_long_list_that_does_not_say_its_size_is_entered_to_its_end(
+    keeper, sqlite_database
+):
+    names = [f"Trường Tiểu học số {nth}" for nth in range(1600)]
+    whole = table(HEADS, *([one] for one in names))
+    answer = await send(keeper, repacked(whole, lambda part: re.sub(b"<dimension.*?>", b"", part)))
+    assert answer.headers["location"].startswith("/lists/units/")
+    while "refresh" in (page := await keeper.get(answer.headers["location"])).headers:
+        assert "trên 8 phần" in page.text
+        await asyncio.sleep(0.5)
+    assert page.headers["location"] == "/tasks"
+    assert names_in(sqlite_database) >= {*names}
+
+
+async def test_a_workbook_with_macros_is_read_and_kept_without_them(
+    keeper, sqlite_database, tmp_path
+):
+    usual = b"openxmlformats-officedocument.spreadsheetml.sheet.main"
+    content = repacked(
+        table(HEADS, ["Sở Ngoại vụ"]),
+        lambda part: part.replace(usual, b"ms-excel.sheet.macroEnabled.main"),
+        vbaProject=b"Sub Auto_Open()",
+    )
+    assert (await send(keeper, content, "don-vi.xlsm")).status_code == 303
+    assert "Sở Ngoại vụ" in names_in(sqlite_database)
+    [kept] = (tmp_path / "documents").glob("??/*")
+    assert b"vbaProject" not in kept.read_bytes()
+
+
+async def test_a_strict_workbook_with_a_cover_and_far_borders_is_read(keeper):
+    def fill(book):
+        book.active.append(["Báo cáo năm 2026"])
+        page = book.create_sheet("Đơn vị")
+        for row in (HEADS, ["Sở Ngoại vụ"], ["Tổng cộng: 1 đơn vị"]):
+            page.append(row)
+        page["C9000"].number_format = "@"
+
+    usual = b"http://schemas.openxmlformats.org/spreadsheetml/2006/main"
+    strict = b"http://purl.oclc.org/ooxml/spreadsheetml/main"
+    content = repacked(written(fill), lambda part: part.replace(usual, strict))
+    said = (await send(keeper, content, review="first")).text
+    assert "Thêm đơn vị (1)" in said
+    assert "Bỏ qua dòng tổng cộng (1)" in said
+    assert "Bỏ qua trang tính không có các cột cần thiết (1)" in said
+
+
+@pytest.mark.parametrize("language", ["vi", "en"])
+async def test_the_template_sent_back_leaves_nothing_out(keeper, language):
+    template = await keeper.get("/lists/units.xlsx", headers={"Accept-Language": language})
+    answer = await send(keeper, template.content, review="first")
+    assert (answer.status_code, "Bỏ qua" in read_page(answer.text).text) == (200, False)
+
+
+@pytest.mark.parametrize(
+    ("row", "status", "said"),
+    [
+        (["Sở Văn hoá, Thể thao và Du lịch"], 303, ""),
+        (["Sở Lao động – Thương binh và Xã hội"], 303, ""),
+        (["Sở Khoa học & Công nghệ"], 200, "gần giống tên đã có"),
+        (["Sở GDĐT"], 200, "gần giống tên đã có"),
+        (["#N/A"], 422, "đang báo lỗi #N/A"),
+        (["Sở Ngoại vụ", None, "Trưởng khối"], 422, "chưa ghi khối thi đua"),
+    ],
+)
+async def test_a_row_in_doubt_founds_no_unit(keeper, sqlite_database, row, status, said):
+    before = names_in(sqlite_database)
+    answer = await send(keeper, table(HEADS, row))
+    assert (answer.status_code, said in answer.text) == (status, True)
+    assert names_in(sqlite_database) == before
+
+
+async def test_a_bloc_is_known_wherever_its_tone_stands(keeper):
+    bloc = "Khối thi đua Văn hoá - Xã hội"
+    rows = ["Sở Y tế", bloc, "Khối trưởng"], ["Ban Dân tộc", bloc, "Khối phó"]
+    said = (await send(keeper, table(HEADS, *rows), review="first")).text
+    assert ("Ghi thành viên của khối (1)" in said, "Thêm khối" in said) == (True, False)
+
+
+async def test_who_would_leave_a_bloc_is_named_beforehand(keeper):
+    rows = [["Trường A", "Khối Trường", "Khối trưởng"], ["Trường B", "Khối Trường", "Khối phó"]]
+    assert (await send(keeper, table(HEADS, *rows, ["Trường C", "Khối Trường"]))).status_code == 303
+    said = (await send(keeper, table(HEADS, *rows), review="first")).text
+    assert "không còn trong khối: Trường C" in said
+
+
+async def test_a_name_in_doubt_is_asked_about_before_its_abbreviation_is_refused(keeper):
+    answer = await send(keeper, table(["Tên đơn vị", "Viết tắt"], ["Sở GDĐT", "Sở GD&ĐT"]))
+    assert "gần giống tên đã có" in answer.text
+
+
+async def test_a_login_is_shown_as_the_spreadsheet_kept_it(keeper):
+    listed = table(
+        ["Họ và tên", "Tài khoản", "Vai trò"], ["Trần Văn Số", 912345678, "Cán bộ đơn vị, Sở Y tế"]
+    )
+    assert (
+        "Trần Văn Số (912345678)"
+        in (await send(keeper, listed, what="people", review="first")).text
+    )
