@@ -60,6 +60,7 @@ from suyton.domain.round.requests import (
     AssignChecks,
     BreakTie,
     CrossCheckScore,
+    DisputeCheck,
     ExtendBallot,
     ExtendScoring,
     HoldSecondBallot,
@@ -532,6 +533,7 @@ def _forms(
         ReviewYear: Offer(papers=[FileField("minutes")]),
         SubmitSelfScore: in_the_name_of(desk.names.to_choose(scoring), "unit_id"),
         CrossCheckScore: _checks(desk, round_, checking),
+        DisputeCheck: _to_dispute(desk, round_, scoring),
         ExtendScoring: Offer(defaults={"until": round_.scores_due_at}),
         OpenBallot: Offer(
             defaults={"place": met.place, "tellers": "\n".join(met.tellers)},
@@ -564,7 +566,7 @@ def _forms(
     if not again:
         without.add(HoldSecondBallot)
     by_units = {RoundAct.REGISTER, RoundAct.SUBMIT_SELF_SCORE, RoundAct.CROSS_CHECK_SCORE}
-    open_now = {*by_units, *acts}
+    open_now = {*by_units, RoundAct.DISPUTE_CHECK, *acts}
     offered = [one for one in OFFERED if one.act in open_now and one not in without]
     return build_forms(desk, offered, offers)
 
@@ -575,6 +577,16 @@ def _checks(desk: Desk, round_: BlocRound, checking: Sequence[str]) -> Offer:
     offer = in_the_name_of(desk.names.to_choose(checking), "by_unit_id", unit_id=units)
     settled = {"unit_id": units[0][0]} if len(units) == 1 else {}
     return replace(offer, defaults={**offer.defaults, **settled})
+
+
+def _to_dispute(desk: Desk, round_: BlocRound, units: Sequence[str]) -> Offer:
+    """Where the cross-check gives one of these units other points than its own."""
+    lines = [line for line in map(round_.line, units) if line.is_checked_otherwise]
+    changed = (one for line in lines for one in score_table.changed_criteria(round_.table, line))
+    criteria = [(one.code, f"{one.code}. {one.name}") for one in dict.fromkeys(changed)]
+    whose = desk.names.to_choose([line.unit_id for line in lines])
+    offer = in_the_name_of(whose, "unit_id", criterion=criteria)
+    return offer if criteria else replace(offer, hidden=[*offer.hidden, "criterion"])
 
 
 def _to_register(desk: Desk, round_: BlocRound, units: Sequence[str]) -> Offer:

@@ -1,5 +1,6 @@
 """A bloc's score table, edited row by row like a spreadsheet, begun from last year's."""
 
+from collections import Counter
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import astuple, replace
@@ -48,6 +49,14 @@ def read_criterion(row: TypedCriterion, kinds: Kinds) -> Criterion:
         raise FormFault("points_unreadable", criterion=place, given=row.maximum) from None
     kind, needs_proof = kinds[row.kind.lower()], row.evidence.lower() in _MARKED
     return Criterion(row.code, row.name, row.group, maximum, kind, needs_proof)
+
+
+def check_codes(criteria: Sequence[Criterion]) -> None:
+    """Raises FormFault with the rows that have the same code."""
+    for code, times in Counter(one.code for one in criteria).items():
+        if code and times > 1:
+            rows = (str(nth) for nth, one in enumerate(criteria, start=1) if one.code == code)
+            raise FormFault("code_twice", code=code, rows=", ".join(rows))
 
 
 def kinds_by_name(labels: Iterable[tuple[str, str]]) -> Kinds:
@@ -209,6 +218,7 @@ async def adopt_typed_table(round_id: str, desk: SignedIn) -> Response:
             raise FormFault("table_unread")
         kinds = _kinds(desk)
         criteria = tuple(read_criterion(row, kinds) for row in read_rows(desk, form).rows)
+        check_codes(criteria)
         bonus = score_of(form.text("bonus_maximum") or "0")
         request = AdoptScoreTable(
             desk.actor, criteria, form.whole("decimals"), bonus, form.text("reason")

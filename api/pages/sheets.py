@@ -2,6 +2,7 @@
 
 from collections.abc import Awaitable, Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
+from decimal import Decimal
 from functools import partial
 
 from fastapi import APIRouter
@@ -114,6 +115,7 @@ def sheet_page(
     line, table = round_.line(unit_id), table_of(round_)
     own = rounds.own_units(desk, round_)
     cells = [cell for cell in grid_of(desk, round_).cells.values() if cell.unit == line]
+    unsent = typed_sheet(desk, refusal.form, round_, unit_id).lines if refusal else read.lines
     return desk.page(
         "round/sheet.html",
         refusal,
@@ -124,6 +126,7 @@ def sheet_page(
         start=_start(cells, read.lines),
         kept=_list_kept_evidence(cells, read.lines, refusal),
         read=read,
+        unsent_total=_add_up(table, unsent) if unsent else None,
         onward=_onward(desk, round_, line),
         filling=unit_id in own
         and RoundAct.SUBMIT_SELF_SCORE in rounds.open_acts(desk, round_, unit_id),
@@ -251,17 +254,20 @@ async def sum_typed_sheet(round_id: str, unit_id: str, desk: SignedIn) -> Respon
         return await run_in_threadpool(_reckon_total, desk, round_id, unit_id, Form(fields))
 
 
+def _add_up(table: ScoreTable, lines: Iterable[SheetLine]) -> Decimal:
+    points = {line.code: line.points for line in lines}
+    return score_table.total(table, [points.get(one.code, ZERO) for one in table.criteria])
+
+
 def _reckon_total(desk: Desk, round_id: str, unit_id: str, form: Form) -> Response:
     round_ = rounds.find_round_in_sight(desk, round_id)
     table, typed = table_of(round_), typed_sheet(desk, form, round_, unit_id)
-    points = {line.code: line.points for line in typed.lines}
-    total = score_table.total(table, [points.get(one.code, ZERO) for one in table.criteria])
     faults = {
         one.field: desk.say(f"fault.{one.code}", **one.facts)
         for one in typed.faults
         if form.text(one.field.replace(REASON, POINTS, 1))  # what is still blank is no fault yet
     }
-    return JSONResponse({"total": desk.number(total), "faults": faults})
+    return JSONResponse({"total": desk.number(_add_up(table, typed.lines)), "faults": faults})
 
 
 @router.post("/sheets/{unit_id}/self")

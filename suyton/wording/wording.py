@@ -141,6 +141,8 @@ class _Speaker(string.Formatter):
     def _written(self, value: Any, how: str) -> str:
         """A figure of any kind, or the text that stands for one; what is none stays as it is."""
         if how in {"number", "amount"}:
+            if isinstance(value, str) and not _FIGURE.fullmatch(value):
+                return value.replace("None", "–")
             return shown_number(Decimal(str(value)).normalize(), self._language)
         try:
             if how == "full_day":
@@ -155,6 +157,7 @@ class _Speaker(string.Formatter):
 
 
 _WRITTEN = frozenset({"time", "clock", "day", "full_day", "number", "amount"})
+_FIGURE = re.compile(r"-?\d{1,18}(\.\d{1,9})?(E\+\d)?")
 
 
 _SMALL_INSIDE = re.compile(

@@ -79,7 +79,9 @@ def proposal(folder: Path, **more: str) -> Path:
     fields = {"unit_id": "so-y-te", "award_id": MERIT, "kind": "sudden", "achievement": "Dập dịch"}
     lines = [f'{name} = "{said}"' for name, said in (fields | more).items()]
     dossier = [f'{kind} = "papers/{kind}.pdf"' for kind in KINDS]
-    file.write_text("\n".join([*lines, f"year = {YEAR}", "[dossier]", *dossier]), "utf-8")
+    file.write_text(
+        "\n".join([*lines, f"year = {YEAR}", "[dossier]", *dossier]), "utf-8-sig"
+    )  # as Notepad
     return file
 
 

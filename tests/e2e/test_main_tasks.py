@@ -320,3 +320,38 @@ async def test_a_clerks_hour_takes_four_clicks_a_dossier(browser: Browser, site:
     stages = [site.database.records.nomination(case).stage for case in cases]
     assert sorted(map(str, set(stages))) == ["in_council", "returned"]
     assert sum(one is NominationStage.RETURNED for one in stages) == RETURNED
+
+
+async def test_a_dossier_is_passed_in_2_clicks_or_1_and_a_key(
+    browser: Browser, site: Service
+) -> None:
+    cases = await proposed(site, "so-lao-dong", "movement", ["Hà Văn Chuột", "Hà Thị Phím"])
+    async with hand(browser, site.base_url, "so-noi-vu", script=True) as clerk:
+        mouse, remark = Mouse(clerk), clerk.page.locator("#pass_appraisal-remark")
+        await clerk.open(f"/nominations/{cases[0]}")
+        await mouse.tick(remark)
+        await clerk.page.keyboard.type("Đã đối chiếu bản giấy")
+        async with clerk.page.expect_navigation():
+            await clerk.page.keyboard.press("Control+Enter")
+        await clerk.open(f"/nominations/{cases[1]}")
+        await mouse.tick(clerk.page.get_by_label("Đã đối chiếu bản giấy"))
+        await mouse.click(clerk.page.locator("#pass_appraisal button.main"))
+    assert mouse.clicks == 1 + 2
+    passed = map(site.database.records.nomination, cases)
+    assert NominationStage.IN_APPRAISAL not in {one.stage for one in passed}
+
+
+async def test_a_decision_signed_on_paper_is_issued_in_3_clicks(
+    browser: Browser, site: Service
+) -> None:
+    decision = await drafted(site, "so-lao-dong", "Lý Văn Giấy")
+    async with hand(browser, site.base_url, "van-thu") as clerk:
+        mouse, form = Mouse(clerk), clerk.page.locator("#issue_on_paper")
+        await mouse.click(clerk.page.locator(f'main a[href$="{decision}#issue_on_paper"]'))
+        await form.locator("[name=number]").fill("3128/QĐ-UBND")
+        await form.locator("[name=signed_on]").fill(str(datetime.now(HANOI).date()))
+        await form.locator("[type=file]").set_input_files(pdf("ban-quet.pdf"))
+        await mouse.click(form.locator("button.main"))
+        await mouse.click(clerk.page.locator("form.last-look button.main"))
+        await clerk.sees("3128/QĐ-UBND", "Đã ban hành", "Trên giấy")
+    assert mouse.clicks == 3

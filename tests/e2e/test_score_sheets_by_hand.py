@@ -1,4 +1,4 @@
-"""A bloc's scores by its table, by hand, in a real browser: pasted, filled from a file, checked."""
+"""A bloc's scores by its table, by hand, in a real browser: read and filled from files, checked."""
 
 from collections.abc import Mapping
 from io import BytesIO
@@ -17,9 +17,11 @@ from tests.support.not_run import needs_chromium
 ROUND = "2022.noi-chinh"
 LEADER, UNIT, CHECKER = "van-phong", "thanh-tra", "so-tu-phap"
 SHEET = f"/rounds/{ROUND}/sheets/{UNIT}"
-TABLE = """I.1\tI\tNhiệm vụ chuyên môn\t60\tĐiểm\tx
+TABLE = """Mã\tNhóm\tNội dung\tĐiểm tối đa\tLoại\tMinh chứng
+I.1\tI\tNhiệm vụ chuyên môn\t60\tĐiểm\tx
 I.2\tI\tXây dựng Đảng\t40
 T.1\tT\tKhen thưởng cấp Nhà nước\t5\tĐiểm thưởng
+\t\tTổng cộng\t105
 """
 XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 
@@ -45,8 +47,12 @@ async def adopt_the_table(browser: Browser, site: str) -> None:
         await leader.do("open_round", {"year": "2022", "scores_due_at": in_days(5)})
         await leader.open(f"/rounds/{ROUND}")
         await leader.follow("Thông qua bảng điểm")
-        await leader.page.get_by_text("Dán từ bảng tính", exact=True).click()
-        await leader.do("adopt_score_table", {"pasted": TABLE, "bonus_maximum": "5"})
+        await leader.page.get_by_text("Lấy từ bảng tính", exact=True).click()
+        file = {"name": "bang-diem.csv", "mimeType": "text/csv", "buffer": TABLE.encode()}
+        await leader.page.locator("main [type=file]").set_input_files(file)
+        await leader.page.get_by_role("button", name="Đọc vào bảng").click()
+        await leader.page.get_by_text("Bỏ qua dòng tổng cộng").wait_for()
+        await leader.do("adopt_score_table", {"bonus_maximum": "5"})
         await leader.sees("Bản 1.")
         assert await leader.page.locator('[name="name:0"]').input_value() == "Nhiệm vụ chuyên môn"
 
@@ -65,7 +71,7 @@ async def fill_from_a_file(browser: Browser, site: str, folder: Path) -> None:
         assert "Phiếu chấm!E4: Tiêu chí I.1 nhận điểm từ 0 đến 60" in text
         assert "Phiếu chấm!E5: là công thức" in text
         await choose(unit, filled(taken, {"E4": 58.5, "E5": "39,5", "E6": 2, "F6": "Cờ Chính phủ"}))
-        await unit.sees("Đã đọc tệp")
+        await unit.sees("Đã đọc tệp", "Tổng 100")
         await unit.do("submit_self_sheet", {"paper:evidence:I.1": "minh-chung.pdf"})
         await unit.sees("Tổng 100", "minh-chung.pdf")
 
@@ -98,6 +104,11 @@ async def check(browser: Browser, site: str) -> None:
         lower = {"points:I.1": "57,5", "reason:I.1": "Một chỉ tiêu chậm"}
         await checker.do("cross_check_sheet", lower)
         await checker.sees("Tổng 99")
+    async with hand(browser, site, UNIT) as unit:
+        await unit.open(f"/rounds/{ROUND}")
+        await unit.do("dispute_check", {"criterion": "I.1", "reason": "Chỉ tiêu đã được gia hạn"})
+        await unit.open(f"/rounds/{ROUND}/scores")
+        await unit.sees("Một chỉ tiêu chậm", "Đơn vị giải trình: Chỉ tiêu đã được gia hạn")
 
 
 async def adopt(browser: Browser, site: str) -> None:

@@ -1,6 +1,8 @@
 """``suyton verify count``: what it says of a true file, of an altered one and of a broken one."""
 
 import json
+import os
+import subprocess
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
@@ -15,6 +17,7 @@ from suyton.domain.ballot.published import examine
 from suyton.sealing.count_file import CountFileFault, from_text, to_text
 from suyton.wording import LANGUAGES, Language
 from tests.support.counts import published, sealed_sum, with_votes
+from tests.support.processes import suyton
 
 COUNT = published()
 Output = pytest.CaptureFixture[str]
@@ -137,3 +140,10 @@ def test_whatever_is_put_anywhere_is_examined_or_refused_and_never_breaks_it(
     except CountFileFault:
         return
     examine(count)
+
+
+def test_a_count_saved_by_notepad_is_told_on_a_console_of_windows(tmp_path: Path) -> None:
+    command = suyton("verify", "count", _file(tmp_path, to_text(COUNT).encode("utf-8-sig")))
+    console = os.environ | {"PYTHONIOENCODING": "cp1258"}
+    ended = subprocess.run([*command, "--lang", "en"], env=console, capture_output=True)
+    assert (ended.returncode, ended.stdout.splitlines()[-1]) == (0, b"Everything agrees.")

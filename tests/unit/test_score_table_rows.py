@@ -6,7 +6,7 @@ from io import BytesIO
 import pytest
 
 from api.pages.forms import FormFault
-from api.pages.score_tables import kinds_by_name, move_row, read_criterion, rows_of
+from api.pages.score_tables import check_codes, kinds_by_name, move_row, read_criterion, rows_of
 from suyton.domain.round.score_table import Criterion, CriterionKind
 from suyton.spreadsheets.criteria_lists import TypedCriterion, read_criteria, read_pasted
 from suyton.spreadsheets.workbook import FileUnusable
@@ -93,3 +93,9 @@ def test_a_table_is_read_as_its_bloc_wrote_it(way) -> None:
 def test_buttons_move_add_and_remove_rows(how: str, place: int, order: str) -> None:
     rows = move_row([TypedCriterion(code=code) for code in "abc"], how, place)
     assert "".join(row.code or " " for row in rows) == order
+
+
+def test_a_code_that_stands_twice_is_named_with_its_rows() -> None:
+    with pytest.raises(FormFault) as fault:
+        check_codes([Criterion(code, "Tên") for code in "121"])
+    assert fault.value.facts == {"code": "1", "rows": "1, 3"}

@@ -228,3 +228,9 @@ def test_a_name_begins_small_inside_a_sentence(name: str, inside: str) -> None:
 )
 def test_a_weekday_within_a_sentence_keeps_its_capital(day: int, written: str) -> None:
     assert shown_clock(datetime(2026, 12, day, 17, tzinfo=HANOI)) == written
+
+
+@pytest.mark.parametrize(("before", "said"), [("38.0", "38"), ("None", "–")])
+def test_points_in_a_refusal_have_a_decimal_comma(before: str, said: str) -> None:
+    refusal = Wording.load().say("vi", "error.difference_unexplained", before=before, after="36.5")
+    assert f"từ {said} thành 36,5" in refusal

@@ -66,6 +66,7 @@ destroy_dossier   | awarded, forwarded, not_acclaimed, refused, not_recommended,
 ROUND = """
 launch_year       | new        | bloc_leader bloc_deputy              | launched  |
 register          | launched   | unit_officer                         | =         |
+dispute_check     | scoring    | unit_officer                         | =         | reason
 review_year       | launched   | bloc_leader bloc_deputy              | =         |
 open_scoring      | launched   | bloc_leader bloc_deputy              | scoring   |
 open_round        | new        | bloc_leader bloc_deputy              | scoring   |
