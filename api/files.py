@@ -141,10 +141,19 @@ class FileSight:
         chains = handed_in.chains_naming(sha256)
         if sight.everything and (chains or actor.scopes(Role.AUDITOR, at)):
             return True
+        if any(self._proves_own_uptake(sight, chain, sha256) for chain in chains):
+            return True
         return any(may_read_case(self._database, sight, chain) for chain in chains) or any(
             may_read_decision(sight, decision)
             for _, decision in self._records.decisions_of_file(sha256)
         )
+
+    def _proves_own_uptake(self, sight: Sight, chain: str, sha256: str) -> bool:
+        """Of another unit's model a unit reads what it has handed in there itself."""
+        noun, _, subject = chain.partition(":")
+        uptakes = self._records.exemplar(subject).uptakes if noun == "exemplar" else {}
+        own = (one.proof for unit_id, one in uptakes.items() if unit_id in sight.unit_ids)
+        return any(proof and proof.sha256 == sha256 for proof in own)
 
     def opened(self, actor: Actor, sha256: str, at: datetime) -> BinaryIO:
         """The file's bytes.

@@ -44,6 +44,7 @@ GROUPS: Mapping[str, Sequence[str]] = {
     "appraise": ("nominations", "subjects"),
     "review": ("sittings",),
     "decide": ("decisions", "assignments", "certificates"),
+    "learn": ("exemplars",),
     "audit": ("work-history", "nominations-case_file", "decisions-case_file", "verification"),
     "connect": ("inbox", "events", "health"),
     "set_up": ("people", "organisation", "units", "movements", "rules", "documents"),

@@ -71,6 +71,7 @@ _FOLDERS = {
     "unit": "/units",
     "bloc": "/blocs",
     "movement": "/movements",
+    "exemplar": "/exemplars",
     "account": "/people",
     "province": "/provinces",
     "subscription": "/subscriptions",
@@ -80,10 +81,16 @@ _WHERE_DONE = {
     "submit_self_score": "/rounds/{id}/mine/submit_self_score",
     "cross_check_score": "/rounds/{id}/mine/cross_check_score",
     "adopt_scores": "/rounds/{id}/scores#decide",
-    "place_on_fresh_ballot": "/rounds/{year}.{bloc}",
+    "place_on_fresh_ballot": "/rounds/{year}.{scope}",
     "place_on_agenda": "/sittings/new",
     "give_opinion": "/sittings/{id}/opinion",
     "place_on_decision": "/decisions/new",
+    "nominate_for_movement": "/movements/{id}/proposal?unit_id={scope}",
+    "write_exemplar": "/exemplars/{id}/edit",
+    "record_consent": "/exemplars/{id}/edit#record_consent",
+    "publish_exemplar": "/exemplars/{id}/edit#publish_exemplar",
+    "confirm_uptake": "/exemplars/{id}/edit#confirm_uptake",
+    "report_uptake": "/exemplars/{id}/uptake?unit_id={scope}",
     "sign": "/signing?act=sign&decision_id={id}",
     "issue": "/signing?act=issue&decision_id={id}",
 }
@@ -106,8 +113,8 @@ def case_at(path: str) -> str:
 def task_address(task: Task) -> str:
     """Where a person does this task; the form is opened by its act's name."""
     if task.act in _WHERE_DONE:
-        bloc, _, year = task.scope_id.partition("/")
-        place = {"id": task.subject.partition(":")[2], "bloc": bloc, "year": year}
+        scope, _, year = task.scope_id.partition("/")
+        place = {"id": task.subject.partition(":")[2], "scope": scope, "year": year}
         return _WHERE_DONE[task.act].format_map({name: quote(said) for name, said in place.items()})
     return f"{case_address(task.subject)}#{task.act}"
 

@@ -212,6 +212,8 @@ def may_read_case(database: Database, sight: Sight, chain: str) -> bool:
             return may_read_sitting(sight, records.sitting(subject))
         case "subject":
             return may_read(sight, database.subject_records.subject(subject).unit_id)
+        case "exemplar":
+            return may_read(sight, records.exemplar(subject).unit_id)
     # Units, blocs and movements are known to everyone who is signed in; the rest is the centre's.
     return noun in {"unit", "bloc", "movement"} or records.is_of_centre(sight, chain)
 

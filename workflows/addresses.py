@@ -12,6 +12,9 @@ VERIFICATION = "verification"
 PORTAL = "portal"
 """The schedule that tells the public-service portal, and the workflow that it starts."""
 
+REMINDERS = "reminders"
+"""The schedule that reminds units every morning, and the workflows that it starts."""
+
 LETTERS, LETTERS_AT_ONCE = "letters", "letters-at-once"
 """The schedules that write to people every working morning, and what they want to know at once; and
 the workflows that they start."""

@@ -20,9 +20,17 @@ from temporalio.client import (
     ScheduleUpdateInput,
 )
 
-from workflows.addresses import LETTERS, LETTERS_AT_ONCE, PORTAL, TASK_QUEUE, VERIFICATION
+from workflows.addresses import (
+    LETTERS,
+    LETTERS_AT_ONCE,
+    PORTAL,
+    REMINDERS,
+    TASK_QUEUE,
+    VERIFICATION,
+)
 from workflows.letters import LettersWorkflow
 from workflows.portal import PortalWorkflow
+from workflows.reminders import RemindersWorkflow
 from workflows.search_attributes import ALL as SEARCH_ATTRIBUTES
 from workflows.verification import VerificationWorkflow
 
@@ -36,6 +44,15 @@ NIGHTLY = Schedule(
     ),
 )
 """The book is looked through at two in the morning. One that still goes on is not overtaken."""
+
+BEFORE_LETTERS = Schedule(
+    action=ScheduleActionStartWorkflow(RemindersWorkflow.run, id=REMINDERS, task_queue=TASK_QUEUE),
+    spec=ScheduleSpec(
+        calendars=[ScheduleCalendarSpec(hour=[ScheduleRange(6)])],
+        time_zone_name="Asia/Ho_Chi_Minh",
+    ),
+)
+"""Reminders are there when the morning's letters are written."""
 
 MORNINGS = Schedule(
     action=ScheduleActionStartWorkflow(LettersWorkflow.run, id=LETTERS, task_queue=TASK_QUEUE),
@@ -84,6 +101,7 @@ async def prepare(client: Client, *, tells_portal: bool = False) -> None:
             await client.operator_service.add_search_attributes(wanted)
     # The first walk is made at once: a fault should not wait for the night to be seen.
     await _keep(client, VERIFICATION, NIGHTLY, at_once=True)
+    await _keep(client, REMINDERS, BEFORE_LETTERS)
     await _keep(client, LETTERS, MORNINGS)
     if tells_portal:
         await _keep(client, PORTAL, EACH_MINUTE)

@@ -107,6 +107,7 @@ _CHAINS = {
     "nomination": examples.NOMINATION.chain,
     "round": examples.ROUND.chain,
     "movement": examples.MOVEMENT.chain,
+    "exemplar": examples.EXEMPLAR.chain,
     "account": examples.PERSON.chain,
     "province": f"province:{examples.PROVINCE.id}",
     "subscription": examples.SUBSCRIPTION.chain,
@@ -167,6 +168,7 @@ _KINDS: Mapping[str, Any] = {
     "reason": Reason,
     "remark": Text,
     "text": Text,
+    "figure": Points,
     "files": Files,
     "file": Attachment | None,
 }

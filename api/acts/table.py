@@ -18,7 +18,21 @@ from suyton.domain.decision.requests import (
     TakeBackDraft,
     WordMerit,
 )
-from suyton.domain.movement.movement import JoinMovement, ReviewMovement
+from suyton.domain.exemplar.requests import (
+    ConfirmUptake,
+    CorrectExemplar,
+    ForgetExemplar,
+    GiveUpExemplar,
+    PublishExemplar,
+    RecordConsent,
+    ReportUptake,
+    RetireExemplar,
+    ReturnExemplar,
+    TakeUpExemplar,
+    WithdrawConsent,
+    WriteExemplar,
+)
+from suyton.domain.movement.movement import JoinMovement, ReportMovement, ReviewMovement
 from suyton.domain.nomination.requests import (
     AnswerComplaint,
     AnswerConsultation,
@@ -179,8 +193,45 @@ MOVEMENTS = (
     Operation(JoinMovement, "/registrations", "Join a movement", "launched", ("award_unknown",),
               {"unit_id": "ban-dan-toc", "award_ids": ["provincial_certificate_of_merit"],
                "targets": "100% hồ sơ trực tuyến."}),
+    Operation(ReportMovement, "/results", "Report a unit's result in a movement", "launched", ("not_in_movement",),
+              {"unit_id": "ban-dan-toc", "percent": 97, "achieved": "97% hồ sơ trực tuyến."}),
     Operation(ReviewMovement, "/review", "Review a movement at its end", "reviewed",
-              example={"findings": "Bốn mươi đơn vị tham gia, ba mươi đạt chỉ tiêu."}),
+              ("not_in_movement", "award_unknown", "exemplar_unhonoured"),
+              {"findings": "Bốn mươi đơn vị tham gia, ba mươi đạt chỉ tiêu.", "exemplary": ["ban-dan-toc"],
+               "honours": [{"unit_id": "ban-dan-toc", "award_id": "provincial_certificate_of_merit"}]}),
+)
+
+_METHOD: dict[str, object] = {
+    "title": "Nhận hồ sơ tại chợ phiên", "sector": "administration",
+    "gains": [{"what": "Thời gian chờ", "before": "15", "after": "4", "measure": "ngày"}],
+    "steps": [{"what": "Xin lịch chợ của các xã", "days": 7}], "needs": "Hai cán bộ, một gian hàng",
+    "contact": "Văn phòng Ban Dân tộc", "people": ["Triệu Thị Mai"], "papers": [PAPER],
+}
+
+EXEMPLARS = (
+    Operation(WriteExemplar, "/method", "Write how it was done", "to_publish", ("method_incomplete",), _METHOD),
+    Operation(RecordConsent, "/consents", "Record a person's consent", "to_publish", ("dossier_incomplete",),
+              {"person": "Triệu Thị Mai", "paper": PAPER | {"kind": "consent"}}),
+    Operation(WithdrawConsent, "/consents/end", "Record that a person withdraws consent", "to_write",
+              example={"person": "Triệu Thị Mai"}),
+    Operation(PublishExemplar, "/publication", "Publish a model", "on_show", ("consent_missing", "exemplar_changed"),
+              {"revision": 3}),
+    Operation(CorrectExemplar, "/correction", "Correct a published model", "on_show",
+              ("method_incomplete", "consent_missing"), _METHOD | {"reason": "Sai số liệu."}),
+    Operation(ReturnExemplar, "/return", "Return a model to its unit", "to_write",
+              example={"reason": "Cần nêu rõ kinh phí."}),
+    Operation(RetireExemplar, "/end", "End a model", "retired", example={"reason": "Thủ tục đã được bãi bỏ."}),
+    Operation(ForgetExemplar, "/destruction", "Destroy what a model told", "forgotten"),
+    Operation(TakeUpExemplar, "/uptakes", "Take up a model", "on_show",
+              ("own_exemplar", "exemplar_elsewhere", "day_passed", "uptake_confirmed"),
+              {"unit_id": "so-y-te", "before": "12", "aim": "5", "until": "2027-06-30"}),
+    Operation(GiveUpExemplar, "/uptakes/{unit_id}/end", "Stop applying a model", "on_show", ("uptake_confirmed",),
+              {"reason": "Chưa bố trí được người."}),
+    Operation(ReportUptake, "/uptakes/{unit_id}/result", "Report a result with a model", "on_show",
+              ("dossier_incomplete", "uptake_confirmed"),
+              {"reached": "6", "proof": PAPER | {"kind": "uptake_proof"}, "remark": ""}),
+    Operation(ConfirmUptake, "/uptakes/{unit_id}/confirmation", "Confirm a unit's result", "on_show",
+              ("uptake_unreported", "reason_missing"), {"is_confirmed": True, "reason": ""}),
 )
 
 PEOPLE = (

@@ -10,7 +10,6 @@ from datetime import date, datetime
 from decimal import Decimal
 from enum import StrEnum
 from functools import partial
-from itertools import count, takewhile
 from types import UnionType
 from typing import Annotated, Any, TypeVar, Union, get_args, get_origin
 
@@ -34,10 +33,12 @@ from suyton.domain.authority import Actor, Role
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import AlreadyConsulted
+from suyton.domain.exemplar.exemplar import Gain, MethodStep
+from suyton.domain.movement.movement import MovementHonour
 from suyton.domain.names import is_seen
 from suyton.domain.nomination.requests import Consult, ReturnForSupplement
 from suyton.domain.person import AdmitPerson, RenamePerson, Successor
-from suyton.domain.request import Request, asked_of, kinds, name_of
+from suyton.domain.request import Figure, Request, asked_of, kinds, name_of
 from suyton.domain.sitting.state import Guest
 from suyton.domain.units.centre import FoundProvince
 from suyton.domain.units.own_papers import OwnBasis
@@ -192,7 +193,7 @@ def _field(desk: Desk, name: str, hint: Any, offer: Offer, *, is_required: bool)
     elif name in offer.options:
         is_several = get_origin(kind) is tuple or name in offer.takes_more
         control = "ticks" if is_several else "choice"
-    elif get_origin(hint) is Annotated:
+    elif get_origin(hint) is Annotated and kind is str:
         control = "reason" if hint.__metadata__[0] == "reason" else "area"
     default = offer.defaults.get(name, "")
     is_required = offer.required.get(name, is_required)
@@ -381,7 +382,7 @@ def _read_field(form: Form, name: str, hint: Any, *, is_required: bool) -> Any:
         return tuple(
             line.strip() for one in form.many(name) for line in one.splitlines() if line.strip()
         )
-    return _READERS[kind](form, name)
+    return _READERS.get(hint, _READERS[kind])(form, name)
 
 
 def guests_of(form: Form, name: str = "guests") -> tuple[Guest, ...]:
@@ -392,7 +393,7 @@ def guests_of(form: Form, name: str = "guests") -> tuple[Guest, ...]:
 
 def bases_of(form: Form, name: str = "bases") -> tuple[OwnBasis, ...]:
     """Bases of the province's own, each in a row of fields; one without its text is left out."""
-    rows = takewhile(lambda row: f"{row}.text" in form.fields, (f"{name}.{at}" for at in count()))
+    rows = form.rows(name, "text")
     return tuple(_basis(form, row) for row in rows if form.text(f"{row}.text"))
 
 
@@ -415,6 +416,34 @@ def successors_of(form: Form, _: str = "") -> tuple[Successor, ...]:
     )
 
 
+def gains_of(form: Form, name: str) -> tuple[Gain, ...]:
+    """Figures before and after, each in a row of fields."""
+    return tuple(
+        Gain(
+            form.needed(f"{row}.what"),
+            form.figure(f"{row}.before"),
+            form.figure(f"{row}.after"),
+            form.text(f"{row}.measure"),
+        )
+        for row in form.rows(name, "what")
+    )
+
+
+def steps_of(form: Form, name: str) -> tuple[MethodStep, ...]:
+    """The steps of a method; one without days goes on."""
+    return tuple(
+        MethodStep(
+            form.needed(f"{row}.what"), form.whole(f"{row}.days") if form.text(f"{row}.days") else 0
+        )
+        for row in form.rows(name, "what")
+    )
+
+
+def honours_of(form: Form, name: str) -> tuple[MovementHonour, ...]:
+    """The ticked units, each with the award beside it."""
+    return tuple(MovementHonour(unit, form.needed(f"award:{unit}")) for unit in form.many(name))
+
+
 def choices_of(form: Form, _: str = "") -> dict[str, Choice]:
     """What a paper or a written opinion says: nomination id -> choice; raises FormFault."""
     try:
@@ -431,7 +460,11 @@ _READERS: dict[Any, Callable[[Form, str], Any]] = {
     date: Form.day,
     datetime: Form.time,
     Decimal: Form.score,
+    Figure: Form.figure,
     int: Form.whole,
+    tuple[Gain, ...]: gains_of,
+    tuple[MethodStep, ...]: steps_of,
+    tuple[MovementHonour, ...]: honours_of,
     tuple[Guest, ...]: guests_of,
     tuple[OwnBasis, ...]: bases_of,
     tuple[Successor, ...]: successors_of,

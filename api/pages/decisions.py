@@ -89,7 +89,7 @@ from suyton.papers.decision import (
     subject_of_correction,
     subject_of_grant,
 )
-from suyton.persistence.lists import CaseLine, CaseOrder, NominationFilter
+from suyton.persistence.lists import CaseLine, CaseOrder, NominationFilter, urgent_first
 from suyton.persistence.register_queries import DecisionFilter
 from suyton.spreadsheets.sheet_writing import Value
 from workflows.options import PLACED_SOON
@@ -451,7 +451,7 @@ def _drafting(
     wanted = NominationFilter(
         stages=(NominationStage.AWAITING_DECISION,), is_free=True, visible_to=desk.sight
     )
-    lines = desk.records.lines(wanted, CaseOrder.NAME, limit=WAITING_AT_MOST).items
+    lines = urgent_first(desk.records.lines(wanted, CaseOrder.NAME, limit=WAITING_AT_MOST).items)
     awards: dict[str, list[CaseLine]] = {}
     for line in lines:
         if not chosen or line.id in chosen or award_id:

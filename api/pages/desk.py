@@ -19,6 +19,7 @@ from starlette.datastructures import FormData, QueryParams
 from starlette.responses import HTMLResponse, RedirectResponse, Response
 
 from api.errors import RETRY_AFTER_SECONDS
+from api.exemplars import find_exemplar
 from api.explaining import DeadlineSources
 from api.identity import language_of, session_of
 from api.pages.called import CaseTitles, case_in
@@ -299,6 +300,8 @@ class Desk(Words):
                 check_sight(may_read_decision(self.sight, decision), noun, subject)
                 award = self.term("award_short", decision.award_id)
                 return f"{self.decision_name(decision)}, {award}"
+            if noun == "exemplar":
+                return find_exemplar(self.parts, subject, self.sight).title
             return records.round(subject).bloc_name if noun == "round" else ""
         except Unknown:
             return ""

@@ -8,12 +8,14 @@ from datetime import UTC, date, datetime, time
 from decimal import Decimal
 from enum import StrEnum
 from hmac import compare_digest
+from itertools import count, takewhile
 from typing import Any, TypeVar
 from urllib.parse import quote, unquote, urlsplit
 
 from starlette.datastructures import FormData, UploadFile
 from starlette.requests import Request
 
+from api.identity import language_of
 from api.limits import may_carry_files
 from api.openapi import KEY_LENGTH
 from api.rendering import case_address
@@ -32,6 +34,7 @@ from suyton.domain.documents import DocumentReference
 from suyton.domain.event import TO_UNDO
 from suyton.domain.names import is_seen, tidy, write_small
 from suyton.domain.sitting.state import SittingAct
+from suyton.wording import Language
 
 EnumT = TypeVar("EnumT", bound=StrEnum)
 
@@ -115,6 +118,7 @@ class Form:
     fields: FormData
     stored: list[DocumentReference] = field(default_factory=list)
     """Its files as far as they are stored; they cannot be put back into a form."""
+    language: Language = "vi"
 
     def check(self, csrf: str) -> None:
         """Raises FormFault where the session's token is missing: another site may have sent it;
@@ -233,6 +237,27 @@ class Form:
         """A score with decimal comma or point; raises FormFault."""
         return score_of(self.text(name), name)
 
+    def figure(self, name: str) -> Decimal:
+        """Something measured, such as ``12,5`` or ``1.240``, its thousands set apart as the form's
+        language does it. Raises FormFault."""
+        given, (apart, point) = (
+            self.text(name),
+            ((".", ",") if self.language == "vi" else (",", ".")),
+        )
+        if re.fullmatch(rf"-?[1-9]\d{{0,2}}([{apart}]\d{{3}})+([{point}]\d+)?", given):
+            given = given.replace(apart, "")
+        try:
+            return score_of(given)
+        except FormFault:
+            raise FormFault("figure_unreadable", name, given=self.text(name)) from None
+
+    def rows(self, name: str, first: str) -> Iterator[str]:
+        """The rows ``name.0``, ``name.1`` … in which anything is typed; each has a field ``first``."""
+        there = takewhile(
+            lambda row: f"{row}.{first}" in self.fields, (f"{name}.{at}" for at in count())
+        )
+        return (row for row in there if any(self.starting(f"{row}.").values()))
+
     def whole(self, name: str) -> int:
         """A whole number such as a year or a sum of money; that of a paper may come with its symbol,
         as in ``3127/QĐ-UBND``. Raises FormFault."""
@@ -266,7 +291,7 @@ async def sent_form(request: Request) -> Form:
     Raises: BodyRefused; HTTPException 400 where it cannot be read.
     """
     most = MOST_FILES if may_carry_files(request.scope) else 0
-    return Form(await request.form(max_files=most))
+    return Form(await request.form(max_files=most), language=language_of(request))
 
 
 def secret_of(form: Form) -> str:

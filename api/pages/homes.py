@@ -32,7 +32,7 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.record.record import Answer
 from suyton.domain.round.bloc_round import BlocRound, round_id
 from suyton.domain.task import Task
-from suyton.persistence.lists import CaseLine, CaseOrder, NominationFilter, StageCount
+from suyton.persistence.lists import CaseLine, CaseOrder, NominationFilter, StageCount, urgent_first
 from suyton.persistence.register_queries import DecisionFilter
 from suyton.persistence.todos import Todo, TodoSort
 from suyton.spreadsheets.sheet_writing import Value
@@ -169,11 +169,14 @@ def _group_tasks(desk: Desk, shown: Sequence[Todo]) -> Iterator[TodoGroup]:
         return
     week = desk.now.astimezone(HANOI) + timedelta(days=7 - desk.today.weekday())
     monday = week.replace(hour=0, minute=0, second=0, microsecond=0)
-    found: dict[str, list[Todo]] = {"late": [], "week": [], "later": [], "asked": []}
+    found: dict[str, list[Todo]] = {
+        name: [] for name in ("sudden", "late", "week", "later", "asked")
+    }
     for one in shown:
         until = one.task.until
         soon = "week" if until and until < monday else "later"
         due = "late" if _is_late(desk, one) else soon
+        due = "sudden" if one.case and one.case.is_urgent else due
         found["asked" if one.agencies else due].append(one)
     yield from (TodoGroup(name, tuple(ones)) for name, ones in found.items() if ones)
 
@@ -323,9 +326,9 @@ def _of_unit(desk: Desk) -> Response:
 
 def _alike_cases(cases: Sequence[CaseLine]) -> list[tuple[CaseLine, int]]:
     """Cases with how many are alike: many people for one award at one stage are one row."""
-    found: dict[tuple[str, str, str], list[CaseLine]] = {}
-    for one in cases:
-        found.setdefault((one.award_id, one.stage, one.subject_kind), []).append(one)
+    found: dict[tuple[str, str, str, bool], list[CaseLine]] = {}
+    for one in urgent_first(cases):
+        found.setdefault((one.award_id, one.stage, one.subject_kind, one.is_urgent), []).append(one)
     return [
         row
         for ones in found.values()

@@ -51,6 +51,7 @@ LOOKING_UP = (
     MenuItem("/statistics", "page.statistics.title", "chart"),
     MenuItem("/rules", "page.rulebook.title", "book"),
     MenuItem("/units", "page.units.title", "flag"),
+    MenuItem("/exemplars", "page.exemplars.short", "seed"),
     MenuItem("/prospects", "page.prospects.title", "medal"),
     MenuItem("/what-if", "page.what_if.title", "yes"),
 )

@@ -1,6 +1,7 @@
 """The list of nominations, by what its address asks."""
 
 from collections.abc import Callable, Iterator, Mapping
+from dataclasses import replace
 
 from fastapi import APIRouter
 from starlette.datastructures import QueryParams
@@ -12,7 +13,9 @@ from api.pages.nomination_filter import STATIONS, SortOrder, TableFigure, cell_o
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.nomination import NominationStage
-from suyton.persistence.lists import CaseLine, CaseOrder, Facet, NominationFilter
+from suyton.domain.rules.terms import CommendationKind
+from suyton.persistence.lists import CaseLine, CaseOrder, Facet, NominationFilter, urgent_first
+from suyton.persistence.transactions import Page
 from suyton.spreadsheets.sheet_writing import Value
 
 ROWS = 100
@@ -31,7 +34,7 @@ def list_nominations(desk: SignedIn, cursor: str = "") -> Response:
     return desk.page(
         "nomination/list.html",
         may_propose=bool(desk.actor.scopes(Role.UNIT_OFFICER, desk.now)),
-        cases=records.lines(asked, order.by, cursor, ROWS, turned=order.turned),
+        cases=_read_page(desk, asked, order, cursor, ROWS),
         total=awards.get(asked.award_id, 0) if asked.award_id else sum(awards.values()),
         awards=list(awards.items())[:AWARDS_SHOWN],
         years=[(year, str(year)) for year in reversed(records.years(desk.sight))],
@@ -44,6 +47,21 @@ def list_nominations(desk: SignedIn, cursor: str = "") -> Response:
 
 
 AWARDS_SHOWN = 5
+
+
+def _read_page(
+    desk: Desk, asked: NominationFilter, order: SortOrder, cursor: str, rows: int
+) -> Page[CaseLine]:
+    """Unless an order or a kind is asked for, the list begins with sudden deeds that are under way."""
+    page = desk.parts.records.lines(asked, order.by, cursor, rows, turned=order.turned)
+    if desk.asked.get("order") or asked.kind:
+        return page
+    if not (cursor or page.next_cursor):
+        return Page(tuple(urgent_first(page.items)), "")
+    sudden = replace(asked, kind=CommendationKind.SUDDEN, is_open=True)
+    first = {one.id: one for one in desk.parts.records.lines(sudden, limit=ROWS).items}
+    others = (one for one in page.items if one.id not in first)
+    return Page((*(() if cursor else first.values()), *others), page.next_cursor)
 
 
 def _list_filters(desk: Desk, given: QueryParams) -> Iterator[tuple[str, str, str]]:
@@ -99,7 +117,7 @@ COLUMNS = ("honoured", "unit", "award", "year", "stage", "since", "until", "numb
 def _all(desk: Desk, asked: NominationFilter, order: SortOrder) -> Iterator[CaseLine]:
     cursor, read = "", 0
     while read < ROWS_OF_A_FILE:
-        page = desk.parts.records.lines(asked, order.by, cursor, 1000, turned=order.turned)
+        page = _read_page(desk, asked, order, cursor, 1000)
         yield from page.items
         cursor, read = page.next_cursor, read + len(page.items)
         if not cursor:

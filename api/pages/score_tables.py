@@ -18,6 +18,7 @@ from api.pages.desk import Desk, SignedIn
 from api.pages.forms import PASTED, AnyReceipt, Form, FormFault, Refusal, count_of, score_of
 from api.pages.list_steps import tell_passed
 from api.pages.sent_forms import answer_form
+from api.sight import may_read_round
 from suyton.domain.round.bloc_round import BlocRound, RoundAct
 from suyton.domain.round.score_table import Criterion, CriterionKind, ScoreTable
 from suyton.domain.round.sheets import AdoptScoreTable
@@ -125,19 +126,20 @@ router = APIRouter(prefix="/rounds/{round_id}/score-table")
 @router.get("")
 def show_score_table(round_id: str, desk: SignedIn) -> Response:
     """The table that holds; whoever may adopt another edits it here."""
-    return _table(desk, round_id)
+    return render_table(desk, round_id)
 
 
-def _table(
+def render_table(
     desk: Desk,
     round_id: str,
     refusal: Refusal | None = None,
     rows: Sequence[TypedCriterion] = (),
     passed: Sequence[PassedRow] = (),
 ) -> Response:
+    """The table's page; its editor begins with ``rows``, else with the table of this year or the last."""
     round_ = rounds.find_round_in_sight(desk, round_id)
     head = rounds.head_of(desk, round_)
-    earlier = None if round_.table else _of_an_earlier_year(desk, round_)
+    earlier = _of_an_earlier_year(desk, round_)
     begun = rows_of(round_.table or (earlier.table if earlier else None))
     if refusal is not None and not rows:
         begun = typed_rows(refusal.form)
@@ -150,6 +152,7 @@ def _table(
         total=_total(desk, rows or begun),
         most=rulebook.score_maximum.value if (rulebook := rounds.rulebook_of(desk, round_)) else "",
         earlier=earlier,
+        may_review=earlier and may_read_round(desk.sight, earlier),
         passed=[*tell_passed(desk, passed)],
         kinds=[(kind.value, desk.term("criterion_kind", kind)) for kind in CriterionKind],
         adopting=RoundAct.ADOPT_SCORE_TABLE in head["acts"],
@@ -202,11 +205,11 @@ def _change_rows(desk: Desk, round_id: str, form: Form) -> Response:
         read = read_rows(desk, form)
     except FormFault as fault:
         sentence = desk.say(f"fault.{fault.code}", **fault.facts)
-        return _table(desk, round_id, Refusal(sentence, form, 422))
+        return render_table(desk, round_id, Refusal(sentence, form, 422))
     rows = move_row(read.rows, how, -1 if place is None else place)
     # What was pasted stands in rows now, and is not to be added again.
     others = [(name, value) for name, value in form.fields.multi_items() if name != PASTED]
-    return _table(desk, round_id, Refusal("", Form(FormData(others)), 200), rows, read.passed)
+    return render_table(desk, round_id, Refusal("", Form(FormData(others)), 200), rows, read.passed)
 
 
 @router.post("")
@@ -226,7 +229,7 @@ async def adopt_typed_table(round_id: str, desk: SignedIn) -> Response:
         return await desk.parts.acts.do(round_id, form.key, request)
 
     here = f"/rounds/{round_id}/score-table"
-    return await answer_form(desk, doing, then=here, again=partial(_table, desk, round_id))
+    return await answer_form(desk, doing, then=here, again=partial(render_table, desk, round_id))
 
 
 def _kinds(desk: Desk) -> Kinds:

@@ -11,6 +11,7 @@ from starlette.datastructures import UploadFile
 from starlette.responses import JSONResponse, Response
 
 from api import files
+from api.exemplars import list_earned_proofs
 from api.limits import takes_files
 from api.pages import rounds
 from api.pages.desk import Desk, SignedIn
@@ -126,6 +127,7 @@ def sheet_page(
         start=_start(cells, read.lines),
         kept=_list_kept_evidence(cells, read.lines, refusal),
         read=read,
+        earned=_offer_earned(desk, round_, unit_id) if unit_id in own else (),
         unsent_total=_add_up(table, unsent) if unsent else None,
         onward=_onward(desk, round_, line),
         filling=unit_id in own
@@ -136,6 +138,18 @@ def sheet_page(
             if may_check(line, unit) and line.self_sheet is not None
         ],
     )
+
+
+def _offer_earned(
+    desk: Desk, round_: BlocRound, unit_id: str
+) -> list[tuple[str, DocumentReference]]:
+    """What the unit has reached with exemplary models, as evidence for the criteria that reward it."""
+    return [
+        (title, replace(proof, kind=EVIDENCE + criterion.code))
+        for criterion in table_of(round_).criteria
+        if criterion.rewards_uptakes
+        for title, proof in list_earned_proofs(desk.parts, unit_id, round_.chain)
+    ]
 
 
 def _onward(desk: Desk, round_: BlocRound, line: ScoreLine) -> str:

@@ -13,7 +13,9 @@ from functools import partial
 from fastapi import APIRouter
 from starlette.responses import Response
 
+from api.exemplars import count_exemplars
 from api.pages.desk import Desk, SignedIn
+from api.pages.forms import year_of
 from api.pages.list_files import FileKind, as_file
 from api.pages.nomination_filter import STATIONS_HERE
 from api.pages.yearly_tables import province_of
@@ -64,9 +66,19 @@ def show_statistics(desk: SignedIn) -> Response:
         waiting=_waiting(desk, figures.open),
         pace=_pace(desk, figures.pace),
         sorts=_sorts(figures.honoured),
+        models=count_exemplars(
+            desk.parts, desk.province_id, year_of(desk.asked.get("year", "")) or desk.year, desk.on
+        ),
         reports=province_of(desk) is not None,
         behind=partial(_list, desk, stage="honoured", year=asked.year),
     )
+
+
+@router.get("/statistics/timeliness")
+def show_timeliness(desk: SignedIn, year: str = "") -> Response:
+    """From deed to award by kind, against the limits; and what lies longest, where."""
+    timed = desk.records.timeliness(year_of(year) or desk.year, desk.sight, desk.parts.rulebooks.of)
+    return desk.page("timeliness.html", timed=timed, years=desk.records.years(desk.sight))
 
 
 def _figures(desk: Desk) -> tuple[NominationFilter, Figures]:

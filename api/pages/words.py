@@ -361,7 +361,7 @@ class Words:
             "draft": partial(self.term, "draft"),
             "taken_back": partial(self.term, "act"),
             "to_bring": each(partial(self.term, "paper")),
-            "member_units": each(self.names.unit),
+            **dict.fromkeys(("member_units", "honours", "exemplary"), each(self.names.unit)),
             "keyed_roles": each(partial(self.term, "role")),
             "office": lambda value: self.office(office_of(value)),
             **dict.fromkeys(("vice_chairs", "committee"), each(self.named)),

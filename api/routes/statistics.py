@@ -4,13 +4,21 @@ from datetime import UTC, datetime
 
 from fastapi import APIRouter
 
+from api.exemplars import count_exemplars
+from api.identity import SignedIn
 from api.openapi import operation
 from api.parts import TheParts
 from api.routes.asking import AsOf, CallerSight
 from api.schemas import examples
+from api.schemas.fields import Year
+from api.sight import province_for
 from suyton.domain.calendar import end_of
+from suyton.domain.exemplar.exemplar import ExemplarCounts
+from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.timeliness import KindTime, StageTime
+from suyton.domain.rules.terms import CommendationKind
 from suyton.persistence.lists import NominationFilter
-from suyton.persistence.statistics import Figures
+from suyton.persistence.statistics import Figures, Timeliness
 
 router = APIRouter(prefix="/statistics", tags=["statistics"])
 
@@ -33,3 +41,25 @@ def statistics(
         bloc_id=bloc_id, unit_id=unit_id, award_id=award_id, year=year, visible_to=sight, on=on
     )
     return parts.records.figures(wanted, end_of(on) if on else datetime.now(UTC))
+
+
+_APPRAISED = StageTime(NominationStage.IN_APPRAISAL, 4, (20,), 12, 1)
+_TIMED = Timeliness(2026, (KindTime(CommendationKind.SUDDEN, 12, 9, 41, (_APPRAISED,)),), ())
+
+
+@router.get("/timeliness", **operation("From deed to award", examples.example_of(_TIMED)))
+def timeliness(year: Year, sight: CallerSight, parts: TheParts) -> Timeliness:
+    """The year's latest 100 awards of each type against the limits of their rules, and the open
+    cases that lie longest."""
+    return parts.records.timeliness(year, sight, parts.rulebooks.of)
+
+
+_COUNTED = examples.example_of(ExemplarCounts(2026, 6, 19, 11))
+
+
+@router.get(
+    "/exemplars", name="exemplar_counts", **operation("Exemplary models of a year", _COUNTED)
+)
+def count_models(year: Year, caller: SignedIn, parts: TheParts, on: AsOf = None) -> ExemplarCounts:
+    """How many the caller's province published, and how often units took one up and carried it through."""
+    return count_exemplars(parts, province_for(parts.records, caller.actor, caller.at), year, on)

@@ -26,6 +26,7 @@ from api.schemas.fields import (
 )
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.decision.decision import CorrectedDetails, DecisionKind
+from suyton.domain.exemplar.exemplar import Sector
 from suyton.domain.nomination.incidents import (
     CancellationGround,
 )
@@ -375,6 +376,20 @@ class LaunchedMovement(RequestBody):
         ends_on="2030-12-31",
         plan="Mọi thủ tục hành chính được làm trực tuyến.",
         papers=[PAPER],
+    )
+
+
+class NewExemplar(RequestBody):
+    """``title`` names the way of working, not the award."""
+
+    nomination_id: Name
+    title: Name
+    sector: Sector
+
+    model_config = example(
+        nomination_id="2023.vhxh.ban-dan-toc.provincial_emulation_flag",
+        title="Nhận hồ sơ tại chợ phiên",
+        sector="administration",
     )
 
 

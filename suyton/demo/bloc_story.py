@@ -54,6 +54,12 @@ def propose(player: Player, script: RoundScript, candidate: CandidateScript) -> 
     return nomination_id(script, candidate)
 
 
+def score_by_totals(player: Player, script: RoundScript) -> None:
+    """A bloc without a table: one score in all for each unit."""
+    score_all(player, script)
+    adopt(player, script)
+
+
 def score_all(player: Player, script: RoundScript) -> None:
     """Each unit scores itself, then the next one in the list checks it."""
     for candidate in script.candidates:

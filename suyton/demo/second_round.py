@@ -6,6 +6,7 @@ from decimal import Decimal
 
 from suyton.client import NoAnswer, Refused
 from suyton.demo import bloc_story, council_story, score_table_story
+from suyton.demo.exemplar_story import spread_exemplar
 from suyton.demo.player import Echo, Overdue, Player, ended_by
 from suyton.demo.province import BAC_KAN
 from suyton.demo.province_file import ProvinceFile, read_province
@@ -81,11 +82,13 @@ def open_second_round(base_url: str, *, echo: Echo = print) -> int:
 
 def leave_open(player: Player, province: ProvinceFile) -> None:
     """Bring each bloc of the year as far as its work is to wait for people."""
+    player.step("next_exemplar")
+    spread_exemplar(player)
     player.step("next_scoring")
     _culture(player)
     player.step("next_blocs")
     _to_the_province(player, ECONOMY, score_table_story.score_by_table)
-    _to_the_province(player, INTERNAL_AFFAIRS, _by_totals)
+    _to_the_province(player, INTERNAL_AFFAIRS, bloc_story.score_by_totals)
     player.step("next_province")
     _sittings_and_decisions(player, province)
 
@@ -94,9 +97,12 @@ def _culture(player: Player) -> None:
     """Ten units: four proposals, one of them returned, some scores in, the others awaited."""
     bloc_story.open_round(player, CULTURE)
     bloc_story.propose_all(player, CULTURE)
-    for candidate in CULTURE.candidates:
-        bloc_story.self_score(player, CULTURE, candidate)
-    bloc_story.cross_check(player, CULTURE, CULTURE.candidates[0], "ban-dan-toc")
+    if score_table_story.adopt_table(
+        player, CULTURE, score_table_story.review_table(player, CULTURE)
+    ):
+        for candidate in CULTURE.candidates:
+            score_table_story.fill_sheet(player, CULTURE, candidate)
+        score_table_story.check_sheet(player, CULTURE, CULTURE.candidates[0], "ban-dan-toc")
     returned = bloc_story.nomination_id(CULTURE, CULTURE.candidates[3])
     reason = "Báo cáo thành tích thiếu số liệu về cải cách hành chính; đề nghị bổ sung."
     player.act(
@@ -106,12 +112,6 @@ def _culture(player: Player) -> None:
         {"reason": reason},
         "Trả lại hồ sơ để bổ sung",
     )
-
-
-def _by_totals(player: Player, script: RoundScript) -> None:
-    """A bloc without a table: one score in all for each unit."""
-    bloc_story.score_all(player, script)
-    bloc_story.adopt(player, script)
 
 
 def _to_the_province(

@@ -3,7 +3,7 @@
 from pathlib import Path
 
 from suyton.client import Json, NoAnswer, Refused
-from suyton.demo import bloc_story, council_story
+from suyton.demo import bloc_story, council_story, score_table_story
 from suyton.demo.player import Echo, Overdue, Player, ended_by
 from suyton.demo.province import BAC_KAN
 from suyton.demo.province_file import read_province
@@ -60,9 +60,8 @@ def _bloc(player: Player, story: Story) -> None:
     player.step("scoring")
     bloc_story.open_round(player, script)
     bloc_story.propose_all(player, script)
-    bloc_story.score_all(player, script)
+    score_table_story.score_by_table(player, script)
     player.step("conference")
-    bloc_story.adopt(player, script)
     round_ = bloc_story.vote(player, script)
     for line in round_["tally"]["lines"] if round_["tally"] else ():
         player.note(

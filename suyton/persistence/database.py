@@ -14,6 +14,7 @@ from suyton.persistence.case_progress import ProgressQueries
 from suyton.persistence.centres import Centres
 from suyton.persistence.change_queries import ChangeQueries
 from suyton.persistence.documents import HandedIn
+from suyton.persistence.exemplars import Exemplars
 from suyton.persistence.form_drafts import FormDrafts
 from suyton.persistence.laid_drafts import LaidDrafts
 from suyton.persistence.letters import Letters
@@ -96,6 +97,7 @@ class Database:
         self.units: Units = Units(transactions)
         self.letters: Letters = Letters(transactions)
         self.movements: Movements = Movements(transactions)
+        self.exemplars: Exemplars = Exemplars(transactions)
         self.subscriptions: Subscriptions = Subscriptions(transactions)
         self.untold: PortalBacklog = PortalBacklog(transactions)
         self.personal: Personal = Personal(transactions)

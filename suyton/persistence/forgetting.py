@@ -6,9 +6,10 @@
 from dataclasses import replace
 from typing import cast
 
-from sqlalchemy import Select, Table, bindparam, delete, exists, or_, select, update
+from sqlalchemy import Select, Table, bindparam, delete, exists, or_, select, union, update
 from sqlalchemy.orm import Session, aliased
 
+from suyton.domain.exemplar.exemplar import ExemplarStage
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import Step
 from suyton.domain.record.record import FactKind
@@ -19,6 +20,7 @@ from suyton.persistence.book import (
     lock_chain,
     replace_tasks,
 )
+from suyton.persistence.tables.bodies import ExemplarRow
 from suyton.persistence.tables.book import EntryRow, NoticeRow
 from suyton.persistence.tables.cases import NominationRow, StateBeforeRow
 from suyton.persistence.tables.documents import DocumentUseRow, HandedInRow
@@ -38,8 +40,13 @@ def forget(session: Session, step: Step[Nomination]) -> None:
     case = step.state
     if case.subject_id and not _is_needed(session, case):
         _forget_record(session, step)
-    _empty(session, case.chain)
-    session.execute(delete(HandedInRow).where(HandedInRow.sha256.in_(own_files(case.chain))))
+    forget_chain(session, case.chain)
+
+
+def forget_chain(session: Session, chain: str) -> None:
+    """Empty its lines in the book, and let go of the files that it alone had."""
+    _empty(session, chain)
+    session.execute(delete(HandedInRow).where(HandedInRow.sha256.in_(own_files(chain))))
 
 
 def own_files(chain: str) -> Select[str]:
@@ -47,8 +54,11 @@ def own_files(chain: str) -> Select[str]:
     return select(DocumentUseRow.sha256).where(DocumentUseRow.chain == chain, ~_IS_ELSEWHERE)
 
 
-_DESTROYED = select("nomination:" + NominationRow.id).where(
-    NominationRow.state["destroyed_at"].as_string().is_not(None)
+_DESTROYED = union(
+    select("nomination:" + NominationRow.id).where(
+        NominationRow.state["destroyed_at"].as_string().is_not(None)
+    ),
+    select("exemplar:" + ExemplarRow.id).where(ExemplarRow.stage == ExemplarStage.FORGOTTEN),
 )
 _OTHERS = aliased(DocumentUseRow)
 _IS_ELSEWHERE = exists().where(

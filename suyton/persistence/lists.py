@@ -147,6 +147,16 @@ class CaseLine:
     def chain(self) -> str:
         return f"nomination:{self.id}"
 
+    @property
+    def is_urgent(self) -> bool:
+        """A sudden deed is to be honoured at once, so it stands first until it is."""
+        return self.kind is CommendationKind.SUDDEN and not self.is_closed
+
+
+def urgent_first(lines: Iterable[CaseLine]) -> list[CaseLine]:
+    """Sudden deeds that are under way, then the others, each in their order."""
+    return sorted(lines, key=lambda one: not one.is_urgent)
+
 
 LINE = columns_of(CaseLine, NominationRow)
 

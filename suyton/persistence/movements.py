@@ -3,22 +3,25 @@
 from collections.abc import Iterable, Iterator
 from datetime import date, datetime
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.movement.movement import (
-    JoinMovement,
     Movement,
     MovementStage,
     OnMovement,
     awaited_tasks,
 )
+from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.terms import CommendationKind
 from suyton.persistence.book import (
     Concern,
     append_entry,
+    drop_task,
     find_receipt_by_key,
     insert_notice,
     lock_chain,
@@ -27,6 +30,7 @@ from suyton.persistence.book import (
 from suyton.persistence.past import past_state_query
 from suyton.persistence.register_queries import read_provinces, require_found, units_under
 from suyton.persistence.tables.bodies import MovementRow
+from suyton.persistence.tables.cases import NominationRow
 from suyton.persistence.transactions import Queries
 from suyton.persistence.unit_histories import histories
 from suyton.ports import Notice
@@ -47,6 +51,32 @@ def _units(session: Session, movement: Movement, at: datetime) -> Iterator[str]:
     for unit_id in units_under(session, read_provinces(session), movement.province_id):
         if units.of(unit_id).is_active_on(day):
             yield unit_id
+
+
+def _list_nominated(session: Session, movement: Movement) -> set[str]:
+    """The units that have put themselves forward for it."""
+    state = NominationRow.state
+    found = select(NominationRow.unit_id).where(
+        NominationRow.year >= movement.begins_on.year,
+        NominationRow.kind == CommendationKind.MOVEMENT,
+        state["achievement_id"].as_string() == movement.id,
+        NominationRow.honoured_name == NominationRow.unit_name,
+    )
+    return set(session.scalars(found))
+
+
+def find_movement(session: Session, case: Nomination) -> Movement | None:
+    """The movement for which a unit puts itself forward by this case."""
+    if case.kind is not CommendationKind.MOVEMENT or case.honoured_id != case.unit_id:
+        return None
+    return session.scalar(select(MovementRow.state).where(MovementRow.id == case.achievement_id))
+
+
+def note_nominated(session: Session, case: Nomination) -> None:
+    """A unit that has sent its dossier for a movement is no longer asked for it."""
+    movement = find_movement(session, case)
+    if movement and movement.award_for(case.unit_id):
+        drop_task(session, movement.chain, case.unit_id, "")
 
 
 class Movements(Queries):
@@ -79,9 +109,11 @@ class Movements(Queries):
             row = session.get(MovementRow, case.id)
             step = request.step(row.state if row else case, act, rulebook)
             session.merge(MovementRow(state=step.state))
-            replace_tasks(session, case.chain, awaited_tasks(step.state))
+            replace_tasks(
+                session, case.chain, awaited_tasks(step.state, _list_nominated(session, case))
+            )
             if step.state.stage is MovementStage.LAUNCHED and row is None:
                 for notice in invitations(step.state, _units(session, step.state, at), at):
                     insert_notice(session, notice)
-            unit_id = request.unit_id if isinstance(request, JoinMovement) else None
+            unit_id = step.entry.facts.get("unit")
             return append_entry(session, head, step.entry, Concern(unit_id=unit_id))

@@ -26,6 +26,7 @@ from suyton.persistence.tables.bodies import (
     AccountRow,
     AppointmentRow,
     AssignmentRow,
+    ExemplarRow,
     HandoverRow,
     MovementRow,
     OwnPapersRow,
@@ -50,6 +51,7 @@ _KEPT: dict[str, dict[Column, tuple[Column, ...]]] = {
     "unit": {UnitNameRow.unit_id: (), UnitEndingRow.unit_id: ()},
     "assignment": {AssignmentRow.id: ()},
     "movement": {MovementRow.id: (MovementRow.state,)},
+    "exemplar": {ExemplarRow.id: (ExemplarRow.state,)},
     "certificate": {CertificateRow.fingerprint: ()},
     "subscription": {SubscriptionRow.id: (SubscriptionRow.state,)},
     "province": {

@@ -1,7 +1,7 @@
 """Figures for whoever looks at the whole: who was honoured, where cases stand, how long they take."""
 
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, datetime, timedelta
 from itertools import pairwise
@@ -12,11 +12,14 @@ from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI, end_of
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.nomination.timeliness import Arrivals, KindTime, time_awards
+from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
 from suyton.domain.yearly_table import Sort
 from suyton.persistence.lists import (
     NominationFilter,
+    Sight,
     counting,
     nomination_conditions,
     nomination_rows,
@@ -27,6 +30,7 @@ from suyton.persistence.tables.book import BackupRow, EntryRow, TaskRow
 from suyton.persistence.tables.cases import (
     DecisionRow,
     NominationCountRow,
+    NominationRow,
     RoundRow,
     SittingRow,
 )
@@ -41,6 +45,7 @@ MONTH, QUARTER = timedelta(days=30), timedelta(days=90)
 TIMED_AT_MOST = 100
 """The latest cases say how long it takes now; to time those of ten years would take too long."""
 YEARS_COMPARED = 5
+NAMED_AT_MOST = 10
 
 
 @dataclass(frozen=True)
@@ -114,6 +119,26 @@ class Figures:
     """The latest years, the last one first."""
 
 
+@dataclass(frozen=True)
+class LyingCase:
+    """An open case, and since when it stands at its stage."""
+
+    id: str
+    title: str
+    award_id: str
+    kind: CommendationKind
+    stage: NominationStage
+    stage_since: datetime
+
+
+@dataclass(frozen=True)
+class Timeliness:
+    year: int
+    kinds: tuple[KindTime, ...]
+    longest: tuple[LyingCase, ...]
+    """Of whatever year."""
+
+
 Counted = Mapping[tuple[str, ...], int]
 """How many, by what is named beside it."""
 
@@ -149,6 +174,26 @@ class Statistics(Queries):
                 Sort(award, kind, subject, occupation): cases
                 for award, kind, subject, occupation, cases in session.execute(counted)
             }
+
+    def timeliness(
+        self, year: int, sight: Sight, rules_of: Callable[[Nomination], Rulebook]
+    ) -> Timeliness:
+        """Time the year's latest awards of each kind, and name the open cases that lie longest."""
+        honoured = NominationFilter(year=year, stages=HONOURED, visible_to=sight)
+        under_way = nomination_conditions(
+            NominationFilter(is_open=True, visible_to=sight), NominationRow
+        )
+        row = NominationRow
+        longest = select(row.id, row.title, row.award_id, row.kind, row.stage, row.stage_since)
+        longest = longest.where(*under_way).order_by(row.stage_since, row.id).limit(NAMED_AT_MOST)
+        with self._transactions.read() as session:
+            ways = {
+                one: _read_ways(session, replace(honoured, kind=one)) for one in CommendationKind
+            }
+            lying = tuple(LyingCase(*one) for one in session.execute(longest))
+        kinds = (time_awards(kind, cases, rules_of) for kind, cases in ways.items() if cases)
+        sudden_first = sorted(kinds, key=lambda one: one.kind is not CommendationKind.SUDDEN)
+        return Timeliness(year, tuple(sudden_first), lying)
 
     def on_hand(self, now: datetime) -> OnHand:
         """Asked every few seconds: kept counts, and tables that hold only what is not over."""
@@ -310,3 +355,22 @@ def _pace(session: Session, wanted: NominationFilter) -> Pace:
             took[NominationStage(stage)] += next_at - at
     days = {stage: span / timedelta(days=1) / len(chains) for stage, span in took.items() if span}
     return Pace(len(chains), days)
+
+
+def _read_ways(session: Session, wanted: NominationFilter) -> list[tuple[Nomination, Arrivals]]:
+    latest = (
+        select(NominationRow.state)
+        .where(*nomination_conditions(wanted, NominationRow))
+        .order_by(NominationRow.proposed_at.desc())
+        .limit(TIMED_AT_MOST)
+    )
+    cases = {one.chain: one for one in session.scalars(latest)}
+    moves = (
+        select(EntryRow.chain, EntryRow.stage_to, EntryRow.at)
+        .where(EntryRow.chain.in_(cases), EntryRow.stage_to != EntryRow.stage_from)
+        .order_by(EntryRow.sequence)
+    )
+    came = defaultdict(list)
+    for chain, stage, at in session.execute(moves) if cases else ():
+        came[chain].append((NominationStage(stage), at))
+    return [(cases[chain], arrivals) for chain, arrivals in came.items()]

@@ -105,7 +105,10 @@ class Tasks(Queries):
             return page.of(lambda row: Notice(**from_columns(row, Notice)))
 
 
-_NOUNS = ("nomination", "round", "ballot", "sitting", "decision", "subject", "subscription")
+_NOUNS = (
+    *("nomination", "round", "ballot", "sitting", "decision"),
+    *("subject", "subscription", "movement", "exemplar"),
+)
 
 
 def noun_of(subject: ColumnElement[str] | InstrumentedAttribute[str]) -> ColumnElement[str]:

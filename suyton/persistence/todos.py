@@ -6,11 +6,12 @@ from dataclasses import dataclass, fields, replace
 from datetime import datetime
 from typing import Any
 
-from sqlalchemy import ColumnElement, Select, and_, case, func, select
+from sqlalchemy import ColumnElement, Select, and_, case, func, select, text
 from sqlalchemy.orm import Session
 
 from suyton.domain.authority import Actor, Role
 from suyton.domain.nomination.nomination import NominationAct
+from suyton.domain.rules.terms import CommendationKind
 from suyton.domain.task import Task
 from suyton.persistence.lists import LINE, CaseLine, CaseOrder, line_of
 from suyton.persistence.tables.book import TaskRow
@@ -64,8 +65,21 @@ _ASKED = and_(
     ),
 )
 """An appraisal is not passed before every agency asked has answered."""
+_SUDDEN = TaskRow.subject.in_(
+    select("nomination:" + NominationRow.id)
+    .where(text("NOT is_closed"), NominationRow.kind == CommendationKind.SUDDEN)
+    .correlate(None)
+)
+"""A sudden deed is to be honoured at once."""
 _ORDERS: Mapping[CaseOrder, tuple[Any, ...]] = {
-    CaseOrder.DUE: (_ASKED, TaskRow.until.is_(None), TaskRow.until, TaskRow.since, TaskRow.id),
+    CaseOrder.DUE: (
+        _ASKED,
+        ~_SUDDEN,
+        TaskRow.until.is_(None),
+        TaskRow.until,
+        TaskRow.since,
+        TaskRow.id,
+    ),
     CaseOrder.WAITING: (TaskRow.since, TaskRow.id),
     CaseOrder.NAME: (
         NominationRow.sort_name.is_(None),
@@ -88,8 +102,8 @@ class Todos(Queries):
         start: int = 0,
         limit: int | None = None,
     ) -> tuple[Todo, ...]:
-        """What waits for this person, soonest due first, each with its case; last what cannot be done
-        before others have answered."""
+        """What waits for this person, sudden deeds and then the soonest due first, each with its
+        case; last what cannot be done before others have answered."""
         columns = _ORDERS.get(order, _ORDERS[CaseOrder.DUE])
         by = [one.desc() if turned else one.asc() for one in columns]
         # Of thousands of tasks a page is chosen first, without their cases where that can be.

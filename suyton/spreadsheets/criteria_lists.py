@@ -105,7 +105,8 @@ def _read_row(row: TableRow) -> TypedCriterion:
     typed = TypedCriterion(**said)
     if not (typed.code and typed.name) and (both := _NUMBERED.fullmatch(typed.code + typed.name)):
         typed = replace(typed, code=both[1], name=both[2])
-    code = typed.code.replace(",", ".").strip(".)-+*– ")  # a spreadsheet makes a number of 1.1
+    code = typed.code.replace(",", ".")  # a spreadsheet makes a number of 1.1
+    code = code if "group" in row.places else code.strip(".)-+*– ")
     return replace(typed, code=code, maximum=_POINTS.sub("", typed.maximum))
 
 

@@ -8,6 +8,8 @@ from fastapi.routing import APIRoute
 
 from api.routes import ROUTERS
 from suyton.domain.decision.requests import REQUESTS as ON_DECISIONS
+from suyton.domain.exemplar.requests import REQUESTS as ON_EXEMPLARS
+from suyton.domain.exemplar.requests import OpenExemplar
 from suyton.domain.movement.movement import REQUESTS as ON_MOVEMENTS
 from suyton.domain.movement.movement import LaunchMovement
 from suyton.domain.nomination.requests import REQUESTS as ON_NOMINATIONS
@@ -31,6 +33,8 @@ REQUESTS = (
     *ON_DECISIONS,
     *ON_MOVEMENTS,
     LaunchMovement,
+    *ON_EXEMPLARS,
+    OpenExemplar,
     *ON_PEOPLE,
     AdmitPerson,
     FoundProvince,

@@ -17,6 +17,14 @@ from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
 from suyton.domain.decision import signing
 from suyton.domain.decision.signing import BatchAct, BatchItem, ItemStanding
 from suyton.domain.documents import DocumentReference
+from suyton.domain.exemplar.exemplar import Gain, MethodStep, Sector, exemplar_id
+from suyton.domain.exemplar.requests import (
+    OpenExemplar,
+    PublishExemplar,
+    RecordConsent,
+    TakeUpExemplar,
+    WriteExemplar,
+)
 from suyton.domain.movement.movement import JoinMovement, LaunchMovement
 from suyton.domain.nomination.nomination import Nomination, NominationAct, NominationStage
 from suyton.domain.record.record import Fact, Initiative, Rating, RatingLevel, Share
@@ -35,7 +43,7 @@ from suyton.persistence.book_order import OrderedLine
 from suyton.persistence.database import Database
 from suyton.sealing.configured import ballot_keys_of
 from suyton.webhooks import with_fresh_key
-from tests.e2e.register_writing import Province
+from tests.e2e.register_writing import PAPER, Province
 from tests.e2e.signing_in import PASSWORD
 from tests.fixtures.database import LOG_KEYS, QUICK_HASHER
 from tests.fixtures.province import rule_packs, settle
@@ -93,6 +101,7 @@ def populate(database: Database) -> Province:
     _scored_by_table(there)
     _begun_with_a_plan(there)
     _movement(there)
+    _exemplar(there)
     _subscribed(there)
     _to_vote_by_item(there)
     _voted_by_item(there)
@@ -275,6 +284,26 @@ def _movement(there: Province) -> None:
     join = JoinMovement(unit, "ban-dan-toc", (MERIT,), "100% hồ sơ trực tuyến.")
     for key, act in (("launch", launch), ("join", join)):
         there.database.movements.do(movement, act, key, there.now, there.rulebook)
+
+
+AWARDED = f"2023.vhxh.ban-dan-toc.{FLAG}"
+MODEL = exemplar_id(AWARDED)
+
+
+def _exemplar(there: Province) -> None:
+    """The flag is a published model, which one unit applies."""
+    office, unit = there.actor("so-noi-vu"), there.actor("ban-dan-toc")
+    named = "Nhận hồ sơ tại chợ phiên", Sector.ADMINISTRATION
+    gains = (Gain("Thời gian chờ", Decimal(15), Decimal(4), "ngày"),)
+    aims = Decimal(12), Decimal(5), there.now.date() + timedelta(60)
+    for act in (
+        OpenExemplar(office, AWARDED, *named),
+        WriteExemplar(unit, *named, gains, (MethodStep("Xin lịch chợ", 7),), people=("Hà Thị Na",)),
+        RecordConsent(unit, "Hà Thị Na", PAPER),
+        PublishExemplar(office, 3),
+        TakeUpExemplar(there.actor(AWAITED), AWAITED, *aims),
+    ):
+        there.database.exemplars.do(MODEL, act, act.act, there.now, there.rulebook)
 
 
 def _subscribed(there: Province) -> None:

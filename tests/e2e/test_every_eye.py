@@ -11,6 +11,7 @@ from axe_playwright_python.base import AXE_SCRIPT
 from fastapi import FastAPI
 from playwright.async_api import Browser, Page
 
+from tests.e2e.populated import MODEL
 from tests.e2e.signing_in import PASSWORD
 from tests.fixtures.browser import served, window
 from tests.support.not_run import needs_chromium
@@ -26,6 +27,8 @@ PAGES = {
         "/verify",
         "/verify/ABCD-EFGH",
         "/published",
+        "/exemplars",
+        f"/exemplars/{MODEL}",
         "/api/v1/docs",
         "/api/v1/docs/propose",
     ),
@@ -52,6 +55,7 @@ PAGES = {
     "so-tai-chinh": (
         "/tasks",
         "/rounds/2025.kinh-te",
+        f"/exemplars/{MODEL}/uptake",
         "/movements",
         "/movements/chuyen-doi-so-2026-2030",
     ),
@@ -73,6 +77,10 @@ PAGES = {
         "/statistics/tables/0602",
         "/units",
         "/honours",
+        "/exemplars/new",
+        f"/exemplars/{MODEL}/edit",
+        "/movements/chuyen-doi-so-2026-2030",
+        "/statistics/timeliness?year=2023",
         "/recent",
         "/units/ban-dan-toc",
         "/subjects/ban-dan-toc",

@@ -23,7 +23,7 @@ from suyton.domain.nomination.requests import CloseHold, OpenHold
 from suyton.domain.procedure import Change
 from suyton.domain.request import name_of
 from tests.e2e.page_reading import read_page
-from tests.e2e.populated import MINUTES
+from tests.e2e.populated import MINUTES, MODEL
 from tests.e2e.register_writing import Province
 from tests.e2e.signing_in import PASSWORD, sign_in
 
@@ -53,6 +53,7 @@ KNOWN = {
     "unit_id": "ban-dan-toc",
     "bloc_id": "noi-chinh",
     "movement_id": "chuyen-doi-so-2026-2030",
+    "exemplar_id": MODEL,
     "council_id": "hoi-dong-tdkt",
     "award_id": "provincial_certificate_of_merit",
     "edition": "2024-01",

@@ -103,6 +103,7 @@ PATHS: dict[str, Path] = {
     "scored-by-table": score_paths.scored_by_table,
     "checked-as-assigned": score_paths.checked_as_assigned,
     "book-looked-through": paths.book_looked_through,
+    "reminded": paths.reminded,
     "letters-sent": paths.letters_sent,
     "told-what-happens": paths.told_what_happens,
     "portal-told": paths.portal_told,

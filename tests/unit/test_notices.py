@@ -12,19 +12,22 @@ import pytest
 from temporalio import workflow
 
 from activities.register import RegisterActivities
-from api.schemas.examples import MOVEMENT
-from suyton.domain.authority import Role
+from api.schemas.examples import EXEMPLAR, MOVEMENT
+from suyton.domain.authority import PROCESS, Role
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine, Turnout, Voter
 from suyton.domain.decision.requests import REQUESTS as ON_DECISIONS
 from suyton.domain.errors import BallotKeyMissing, PaperUnreadable
+from suyton.domain.exemplar.exemplar import ExemplarAct, Uptake, UptakeStanding
+from suyton.domain.exemplar.following import step_by_process
 from suyton.domain.nomination.incidents import Complaint, Consultation
 from suyton.domain.nomination.nomination import NominationAct, NominationStage
 from suyton.domain.nomination.requests import REQUESTS as ON_NOMINATIONS
 from suyton.domain.nomination.requests import Consult
-from suyton.domain.procedure import LastAct
+from suyton.domain.procedure import Act, LastAct
 from suyton.domain.request import Request
 from suyton.domain.round.score_table import ScoreTable
 from suyton.domain.sitting.state import SittingStage
+from suyton.persistence.exemplars import list_notices, list_reminders
 from suyton.persistence.laid_drafts import make_return_notice
 from suyton.persistence.movements import invitations
 from suyton.ports import Notice
@@ -163,6 +166,21 @@ def sent(monkeypatch: pytest.MonkeyPatch) -> list[Notice]:
     return found
 
 
+def exemplar_notices():
+    standing = UptakeStanding.CONFIRMED
+    due = Uptake(NOW.date(), NOW.date(), 1, 2, NOW)
+    model = replace(EXEMPLAR, uptakes={"a": due, "b": replace(due, standing=standing)})
+    yield from list_reminders(model, NOW)
+    step = step_by_process(model, ExemplarAct.FOLLOW_AWARD, Act("k", PROCESS, NOW))
+    yield from list_notices(step_by_process(model, ExemplarAct.LOSE_AWARD, Act("k", PROCESS, NOW)))
+    for told in (
+        {"stage_from": "to_publish"},
+        {"tag": "unit:uptake:begun"},
+        {"facts": {"unit": "b"}},
+    ):
+        yield from list_notices(replace(step, entry=replace(step.entry, **told)))
+
+
 def test_every_notice_says_a_whole_sentence(sent: list[Notice]) -> None:
     async def all_of_them() -> None:
         every = (nomination_notices, decision_notices, round_notices, sitting_notices)
@@ -170,7 +188,11 @@ def test_every_notice_says_a_whole_sentence(sent: list[Notice]) -> None:
             await one
 
     asyncio.run(all_of_them())
-    sent += [*invitations(MOVEMENT, [UNIT], NOW), make_return_notice(decision(), NOW)]
+    sent += [
+        *invitations(MOVEMENT, [UNIT], NOW),
+        make_return_notice(decision(), NOW),
+        *exemplar_notices(),
+    ]
     for notice in sent:
         for language in LANGUAGES:
             said = WORDING.say(language, f"notice.{notice.code}", **notice.facts)

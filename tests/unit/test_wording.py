@@ -14,6 +14,7 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.decision.assignment import AssignmentAct, AssignmentStage
 from suyton.domain.decision.decision import DecisionAct, DecisionStage
 from suyton.domain.event import TYPES
+from suyton.domain.exemplar.exemplar import ExemplarAct, ExemplarStage
 from suyton.domain.movement.movement import MovementAct, MovementStage
 from suyton.domain.nomination.nomination import NominationAct, NominationStage
 from suyton.domain.person import PersonAct, PersonStage
@@ -46,6 +47,7 @@ STAGES = (
     UnitStage,
     BlocYearStage,
     MovementStage,
+    ExemplarStage,
     PersonStage,
     SubscriptionStage,
 )
@@ -61,6 +63,7 @@ ACTS = (
     UnitAct,
     BlocAct,
     MovementAct,
+    ExemplarAct,
     PersonAct,
     SubscriptionAct,
 )

@@ -6,6 +6,9 @@ Nothing of the file itself reaches a reader's browser, where it might do somethi
 import json
 import time
 from functools import lru_cache
+from io import BytesIO
+
+from PIL import Image
 
 from suyton.documents.confined import ConfinedProcess
 from suyton.documents.page_pictures import PAPERS_KEPT, PageWords
@@ -30,6 +33,7 @@ class Leafing:
         """Files that were too hard to read, and until when they are not tried again."""
         self.words = lru_cache(PAPERS_KEPT)(self._words)
         self.picture = lru_cache(PAPERS_KEPT)(self._picture)
+        self.photo = lru_cache(PAPERS_KEPT)(self._photo)
 
     def _words(self, sha256: str) -> tuple[PageWords, ...]:
         """The first pages in words; a scan has none.
@@ -41,6 +45,13 @@ class Leafing:
     def _picture(self, sha256: str, page: int) -> bytes:
         """A page as PNG, the first being 1; empty where the file has no such page to show."""
         return self._seen(sha256, page) if 1 <= page <= PAGES_AT_MOST else b""
+
+    def _photo(self, sha256: str) -> bytes:
+        """A photo as a small JPEG, without what its camera noted in it, such as the place."""
+        small = BytesIO()
+        with Image.open(BytesIO(self._seen(sha256, 1))) as drawn:
+            drawn.convert("RGB").save(small, "JPEG")
+        return small.getvalue()
 
     def _seen(self, sha256: str, page: int) -> bytes:
         if time.monotonic() < self._rests.get(sha256, 0):

@@ -5,15 +5,16 @@ The Chairman launches it, and the standing body enters his plan (Law 06/2022/QH1
 as the achievement. Nothing in it waits for a clock, so no workflow carries it.
 """
 
-from collections.abc import Mapping
+from collections.abc import Container, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime, time
 from enum import StrEnum
+from functools import partial
 
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import PeriodReversed
+from suyton.domain.errors import ExemplarUnhonoured, NotInMovement, PeriodReversed
 from suyton.domain.names import code_of
 from suyton.domain.procedure import Act, Change, Procedure, Scopes, row
 from suyton.domain.request import Files, Request, Text
@@ -32,6 +33,7 @@ class MovementStage(StrEnum):
 class MovementAct(StrEnum):
     LAUNCH = "launch_movement"
     JOIN = "join_movement"
+    REPORT = "report_movement"
     REVIEW = "review_movement"
 
 
@@ -45,10 +47,31 @@ PROCEDURE: Procedure[MovementAct, MovementStage] = Procedure(
     (
         row(_A.LAUNCH, {_S.NEW}, _S.LAUNCHED, _STANDING, "standing:movement:launched"),
         row(_A.JOIN, {_S.LAUNCHED}, None, (Role.UNIT_OFFICER,), "unit:movement:joined"),
-        row(_A.REVIEW, {_S.LAUNCHED}, _S.REVIEWED, _STANDING, "standing:movement:reviewed"),
+        row(_A.REPORT, {_S.LAUNCHED}, None, (Role.UNIT_OFFICER,), "unit:movement:reported", back=_A.REPORT),
+        row(_A.REVIEW, {_S.LAUNCHED, _S.REVIEWED}, _S.REVIEWED, _STANDING, "standing:movement:reviewed", back=_A.REVIEW),
     ),
 )
 # fmt: on
+
+
+NOMINATE = "nominate_for_movement"
+"""The task of a unit that the review has named for an award: to send its dossier."""
+
+
+@dataclass(frozen=True)
+class MovementResult:
+    """What a unit reached, and how many hundredths that is of what it registered."""
+
+    achieved: str
+    percent: int
+
+
+@dataclass(frozen=True)
+class MovementHonour:
+    """The award for which the review names a unit."""
+
+    unit_id: str
+    award_id: str
 
 
 @dataclass(frozen=True)
@@ -68,6 +91,28 @@ class Movement:
     """By unit."""
     review: str = ""
     revision: int = 0
+    results: Mapping[str, MovementResult] = field(default_factory=dict)
+    """By unit."""
+    honours: tuple[MovementHonour, ...] = ()
+    exemplary: tuple[str, ...] = ()
+    """The units among these that become exemplary models once they have their award."""
+
+    def check_joined(self, unit_id: str) -> None:
+        if unit_id not in self.registrations:
+            raise NotInMovement(unit=unit_id)
+
+    def award_for(self, unit_id: str) -> str:
+        """The award for which the review has named a unit; empty for none."""
+        return next((one.award_id for one in self.honours if one.unit_id == unit_id), "")
+
+    def sort_units(self) -> dict[str, list[str]]:
+        """Who has ``met`` its targets, has ``missed`` them, is ``unreported``; the furthest first."""
+        told = sorted(self.results, key=lambda unit: (-self.results[unit].percent, unit))
+        return {
+            "met": [unit for unit in told if self.results[unit].percent >= 100],
+            "missed": [unit for unit in told if self.results[unit].percent < 100],
+            "unreported": sorted(self.registrations.keys() - self.results.keys()),
+        }
 
     @property
     def chain(self) -> str:
@@ -137,17 +182,51 @@ class JoinMovement(OnMovement):
 
 
 @dataclass(frozen=True)
+class ReportMovement(OnMovement):
+    """A unit says what it has reached of what it registered; again if that changes."""
+
+    unit_id: str
+    percent: int
+    achieved: Text
+    act = MovementAct.REPORT
+
+    def scopes(self, case: Movement) -> Scopes:
+        return {Role.UNIT_OFFICER: self.unit_id}
+
+    def on(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
+        case.check_joined(self.unit_id)
+        results = {**case.results, self.unit_id: MovementResult(self.achieved, self.percent)}
+        facts = {"unit": self.unit_id, "percent": str(self.percent)}
+        return Change(replace(case, results=results), facts)
+
+
+@dataclass(frozen=True)
 class ReviewMovement(OnMovement):
-    """The province reviews the movement and ends it; who excelled can still be put forward."""
+    """The province ends the movement, and names units for awards and as exemplary models.
+
+    Each is asked for its dossier, which goes its own way; others can still be put forward. Sent again,
+    the review takes the place of the one before.
+    """
 
     findings: Text
+    honours: tuple[MovementHonour, ...] = ()
+    exemplary: tuple[str, ...] = ()
     act = MovementAct.REVIEW
 
     def on(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
-        return Change(replace(case, review=self.findings))
+        named = {one.unit_id: one for one in self.honours}
+        for one in named.values():
+            case.check_joined(one.unit_id)
+            rulebook.only(given_in(rulebook)).award(one.award_id)
+        if not named.keys() >= {*self.exemplary}:
+            raise ExemplarUnhonoured()
+        honours = tuple(named.values())
+        after = replace(case, review=self.findings, honours=honours, exemplary=self.exemplary)
+        facts = {"honours": ", ".join(named), "exemplary": ", ".join(self.exemplary)}
+        return Change(after, {name: units for name, units in facts.items() if units})
 
 
-REQUESTS: tuple[type[OnMovement], ...] = (JoinMovement, ReviewMovement)
+REQUESTS: tuple[type[OnMovement], ...] = (ReportMovement, JoinMovement, ReviewMovement)
 """Those on a movement that there is."""
 
 
@@ -161,19 +240,15 @@ def given_in(rulebook: Rulebook) -> tuple[str, ...]:
     )
 
 
-def awaited_tasks(movement: Movement) -> tuple[Task, ...]:
-    """The standing body reviews it by its last day."""
-    if movement.stage is not MovementStage.LAUNCHED:
-        return ()
-    until = datetime.combine(movement.ends_on, time(17), HANOI)
-    return (
-        Task(
-            movement.chain,
-            MovementAct.REVIEW.value,
-            Role.STANDING_OFFICER,
-            movement.standing_body_id,
-            movement.stage_since,
-            until,
-            title=movement.name,
-        ),
-    )
+def awaited_tasks(movement: Movement, nominated: Container[str]) -> Iterator[Task]:
+    """Units report and the standing body reviews by its last day. Then whoever was named for an
+    award sends a dossier, unless it is ``nominated`` already."""
+    task = partial(Task, movement.chain, since=movement.stage_since, title=movement.name)
+    if movement.stage is MovementStage.LAUNCHED:
+        until = datetime.combine(movement.ends_on, time(17), HANOI)
+        yield task(_A.REVIEW.value, Role.STANDING_OFFICER, movement.standing_body_id, until=until)
+        for unit_id in movement.sort_units()["unreported"]:
+            yield task(_A.REPORT.value, Role.UNIT_OFFICER, unit_id, until=until)
+    for one in movement.honours:
+        if one.unit_id not in nominated:
+            yield task(NOMINATE, Role.UNIT_OFFICER, one.unit_id)

@@ -217,7 +217,28 @@ rotate_bloc | planned | standing_officer administrator | = |
 MOVEMENT = """
 launch_movement | new      | standing_officer | launched |
 join_movement   | launched | unit_officer     | =        |
-review_movement | launched | standing_officer | reviewed |
+report_movement | launched | unit_officer     | =        |
+review_movement | launched, reviewed | standing_officer | reviewed |
+"""
+
+EXEMPLAR = """
+open_exemplar    | new, award_lost               | standing_officer process      | to_write   |
+write_exemplar   | to_write, to_publish          | unit_officer standing_officer | to_publish |
+record_consent   | to_write, to_publish          | unit_officer standing_officer | =          |
+withdraw_consent | to_write, to_publish, on_show | unit_officer standing_officer | to_write   |
+withdraw_consent | retired, award_lost           | unit_officer standing_officer | =          |
+publish_exemplar | to_publish                    | standing_officer              | on_show    |
+correct_exemplar | on_show                       | standing_officer              | =          | reason
+return_exemplar  | to_publish, on_show, retired  | standing_officer              | to_write   | reason
+retire_exemplar  | to_write, to_publish, on_show | standing_officer              | retired    | reason
+forget_exemplar  | retired, award_lost           | standing_officer process      | forgotten  |
+forget_exemplar  | to_write, to_publish, on_show | process                       | forgotten  |
+take_up_exemplar | on_show                       | unit_officer                  | =          |
+give_up_exemplar | on_show                       | unit_officer                  | =          | reason
+report_uptake    | on_show                       | unit_officer                  | =          |
+confirm_uptake   | on_show                       | standing_officer              | =          |
+follow_award     | to_write, to_publish, on_show, retired | process              | =          |
+lose_award       | to_write, to_publish, on_show, retired | process              | award_lost |
 """
 
 ACCOUNT = """
@@ -272,6 +293,7 @@ TABLES: dict[str, Table] = {
     "unit": read(UNIT),
     "bloc": read(BLOC),
     "movement": read(MOVEMENT),
+    "exemplar": read(EXEMPLAR),
     "account": read(ACCOUNT),
     "province": read(PROVINCE),
     "subscription": read(SUBSCRIPTION),

@@ -17,6 +17,8 @@ from suyton.domain.decision.assignment import AssignmentAct, AssignmentStage
 from suyton.domain.decision.certificates import CertificateAct, CertificateStage
 from suyton.domain.decision.decision import DecisionAct, DecisionStage
 from suyton.domain.errors import NotAuthorised, ReasonMissing, WrongStage
+from suyton.domain.exemplar import exemplar
+from suyton.domain.exemplar.exemplar import ExemplarAct, ExemplarStage
 from suyton.domain.movement import movement
 from suyton.domain.movement.movement import MovementAct, MovementStage
 from suyton.domain.nomination import nomination
@@ -105,6 +107,12 @@ NOUNS: dict[str, tuple[AnyProcedure, type[StrEnum], type[StrEnum], Scopes]] = {
     ),
     "unit": (unit_changes.PROCEDURE, UnitAct, UnitStage, KEEPERS),
     "bloc": (blocs.PROCEDURE, BlocAct, BlocYearStage, KEEPERS),
+    "exemplar": (
+        exemplar.PROCEDURE,
+        ExemplarAct,
+        ExemplarStage,
+        {Role.STANDING_OFFICER: cases.BODY, Role.UNIT_OFFICER: UNIT},
+    ),
     "movement": (
         movement.PROCEDURE,
         MovementAct,

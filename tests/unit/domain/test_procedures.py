@@ -10,6 +10,8 @@ from suyton.domain.decision import assignment, certificates, decision
 from suyton.domain.decision.assignment import AssignmentStage
 from suyton.domain.decision.certificates import CertificateStage
 from suyton.domain.decision.decision import DecisionStage
+from suyton.domain.exemplar import exemplar
+from suyton.domain.exemplar.exemplar import ExemplarStage
 from suyton.domain.movement import movement
 from suyton.domain.movement.movement import MovementStage
 from suyton.domain.nomination import nomination
@@ -51,6 +53,7 @@ ENDS: dict[str, tuple[AnyProcedure, type[StrEnum], frozenset[StrEnum]]] = {
         CertificateStage,
         frozenset({CertificateStage.UNBOUND}),
     ),
+    "exemplar": (exemplar.PROCEDURE, ExemplarStage, frozenset({ExemplarStage.FORGOTTEN})),
     "movement": (movement.PROCEDURE, MovementStage, frozenset({MovementStage.REVIEWED})),
     "account": (OF_PEOPLE, PersonStage, frozenset({PersonStage.GONE})),
     "subscription": (

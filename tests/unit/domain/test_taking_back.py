@@ -7,6 +7,8 @@ import pytest
 
 from suyton.domain.authority import Role
 from suyton.domain.errors import ActedOnSince
+from suyton.domain.exemplar import exemplar
+from suyton.domain.exemplar.exemplar import ExemplarAct
 from suyton.domain.nomination.nomination import PROCEDURE, NominationAct, NominationStage, step
 from suyton.domain.nomination.requests import TakeBack
 from suyton.domain.procedure import Act, Procedure
@@ -19,7 +21,7 @@ from tests.unit.domain import cases
 from tests.unit.domain.cases import NOW, someone
 
 FINAL = {
-    *(NominationAct.TAKE_BACK, NominationAct.DESTROY),
+    *(NominationAct.TAKE_BACK, NominationAct.DESTROY, ExemplarAct.FORGET),
     # Votes and answers, what follows from a count, and a sitting that was called off for a reason.
     *(SittingAct.TAKE_BACK, SittingAct.GIVE_OPINION, SittingAct.CLOSE_ITEM, SittingAct.CANCEL),
     *(SittingAct.BREAK_TIE, SittingAct.HOLD_SECOND_BALLOT),
@@ -30,7 +32,9 @@ FINAL = {
 
 
 @pytest.mark.parametrize(
-    "procedure", [PROCEDURE, sitting.PROCEDURE, bloc_round.PROCEDURE], ids=lambda one: one.noun
+    "procedure",
+    [PROCEDURE, sitting.PROCEDURE, bloc_round.PROCEDURE, exemplar.PROCEDURE],
+    ids=lambda one: one.noun,
 )
 def test_every_act_of_a_person_has_a_way_back(procedure: Procedure[Any, Any]) -> None:
     for row in procedure.transitions:

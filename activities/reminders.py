@@ -1,0 +1,17 @@
+"""Remind people of days that no case's own workflow waits for."""
+
+from collections.abc import Callable
+from datetime import datetime
+
+from temporalio import activity
+
+
+class ReminderActivities:
+    def __init__(self, remind: Callable[[datetime], None]) -> None:
+        self._remind = remind
+
+    @activity.defn
+    def remind_of_uptakes(self, at: datetime) -> None:
+        """Remind units whose result with an exemplary model is soon due. Delivered again, each is
+        still reminded once."""
+        self._remind(at)

@@ -1,0 +1,60 @@
+"""A bloc reviews its criteria by a year's scores, and begins the next year's table from that."""
+
+from dataclasses import replace
+
+from fastapi import APIRouter
+from starlette.concurrency import run_in_threadpool
+from starlette.responses import Response
+
+from api.pages import rounds, score_tables
+from api.pages.desk import Desk, SignedIn
+from api.pages.forms import Form, sent_form
+from suyton.domain.round import bloc_round
+from suyton.domain.round.bloc_round import BlocRound, RoundAct
+from suyton.domain.round.criteria_review import CriterionAdvice, weigh_criteria
+from suyton.spreadsheets.criteria_lists import TypedCriterion
+
+router = APIRouter(prefix="/rounds/{round_id}/criteria")
+
+
+@router.get("")
+def review_criteria(round_id: str, desk: SignedIn) -> Response:
+    """What the scores say of each criterion; whoever adopts the next table keeps, changes or drops it."""
+    round_ = rounds.find_round_in_sight(desk, round_id)
+    return desk.page(
+        "round/criteria.html",
+        round=round_,
+        weighed=list(weigh_criteria(round_, desk.records.score_sheets(round_))),
+        following=_find_following(desk, round_),
+    )
+
+
+def _find_following(desk: Desk, round_: BlocRound) -> BlocRound | None:
+    """The bloc's next year, if this person may adopt its table now."""
+    id_ = bloc_round.round_id(round_.bloc_id, round_.year + 1)
+    found = desk.records.rounds_by_id([id_]).get(id_)
+    return found if found and RoundAct.ADOPT_SCORE_TABLE in rounds.open_acts(desk, found) else None
+
+
+@router.post("")
+async def begin_next_table(round_id: str, desk: SignedIn) -> Response:
+    """The next year's table as the review leaves it, in the editor. Nothing is adopted."""
+    return await run_in_threadpool(_begin_next_table, desk, round_id, await sent_form(desk.request))
+
+
+def _begin_next_table(desk: Desk, round_id: str, form: Form) -> Response:
+    round_ = rounds.find_round_in_sight(desk, round_id)
+    following = _find_following(desk, round_)
+    if following is None:
+        return desk.go_on(f"/rounds/{round_id}/criteria")
+    rows = []
+    for row in score_tables.rows_of(round_.table):
+        advice, name, maximum = (
+            form.text(f"{one}:{row.code}") for one in ("do", "name", "maximum")
+        )
+        if advice == CriterionAdvice.CHANGE:
+            rows.append(replace(row, name=name, maximum=maximum))
+        elif advice != CriterionAdvice.DROP:
+            rows.append(row)
+    desk.case = following.chain
+    return score_tables.render_table(desk, following.id, rows=rows or [TypedCriterion()])

@@ -1,0 +1,222 @@
+"""Work on exemplary models: finding, writing and publishing one, and applying it elsewhere."""
+
+from functools import partial
+from itertools import count, islice
+
+from fastapi import APIRouter
+from starlette.responses import Response
+
+from api.exemplars import find_exemplar, list_own_exemplars, with_own_uptakes
+from api.limits import takes_files_with
+from api.pages.acts import (
+    ActForm,
+    FileField,
+    Offer,
+    Offers,
+    begin_case,
+    build_form,
+    build_forms,
+    do_act,
+    with_files,
+)
+from api.pages.desk import Desk, SignedIn
+from api.pages.forms import Refusal, year_of
+from api.sight import check_sight, may_read, seen_nomination
+from suyton.domain.authority import Role
+from suyton.domain.exemplar.exemplar import (
+    PROCEDURE,
+    Exemplar,
+    ExemplarAct,
+    ExemplarStage,
+    UptakeStanding,
+)
+from suyton.domain.exemplar.requests import (
+    REQUESTS,
+    ConfirmUptake,
+    CorrectExemplar,
+    ForgetExemplar,
+    GiveUpExemplar,
+    OpenExemplar,
+    PublishExemplar,
+    RecordConsent,
+    ReportUptake,
+    TakeUpExemplar,
+    WithdrawConsent,
+    WriteExemplar,
+    scopes,
+)
+from suyton.domain.exemplar.showing import show_exemplar
+from suyton.persistence.register_queries import HistoryFilter
+
+router = APIRouter(prefix="/exemplars")
+
+OF_TAKERS = (ReportUptake, TakeUpExemplar, GiveUpExemplar)
+OF_MAKERS = tuple(one for one in REQUESTS if one not in OF_TAKERS)
+NEW_FILES = 3
+"""So many can be added each time that a model is written."""
+
+
+# --- finding one -----------------------------------------------------------------------------------
+
+
+@router.get("/new")
+def list_exemplar_work(desk: SignedIn, nomination_id: str = "") -> Response:
+    """One's own models, and who could be one; with a case, the form that makes it one."""
+    return _finding(desk, nomination_id)
+
+
+def _finding(desk: Desk, nomination_id: str, refusal: Refusal | None = None) -> Response:
+    own, years = list_own_exemplars(desk.parts, desk.sight), desk.records.years(desk.sight)
+    for one in own:
+        if one.nomination_id == nomination_id and one.stage is not ExemplarStage.AWARD_LOST:
+            return desk.go_on(f"/exemplars/{one.id}/edit")
+    year = year_of(desk.asked.get("year", "")) or min(desk.year, max(years, default=desk.year))
+    may_open = bool(desk.actor.scopes(Role.STANDING_OFFICER, desk.now))
+    case = seen_nomination(desk.records, desk.sight, nomination_id) if nomination_id else None
+    offer = Offer(defaults={"nomination_id": nomination_id}, hidden=["nomination_id"])
+    return desk.page(
+        "exemplar/work.html",
+        refusal,
+        own=own,
+        year=year,
+        years=years,
+        suggestions=desk.parts.database.exemplars.suggestions(year, desk.sight),
+        may_open=may_open,
+        case=case,
+        opening=build_form(desk, OpenExemplar, offer) if case and may_open else None,
+    )
+
+
+@router.post("/new/acts/open_exemplar")
+async def open_exemplar(desk: SignedIn) -> Response:
+    """The standing body makes a model of an honoured case."""
+
+    def again(refusal: Refusal) -> Response:
+        return _finding(desk, refusal.form.text("nomination_id"), refusal)
+
+    return await begin_case(desk, OpenExemplar, desk.parts.acts.open_exemplar, again)
+
+
+# --- writing and publishing it ---------------------------------------------------------------------
+
+
+@router.get("/{exemplar_id}/edit")
+def edit_exemplar(exemplar_id: str, desk: SignedIn) -> Response:
+    """The model in the hands of its unit and the standing body."""
+    return _editing(desk, exemplar_id)
+
+
+def _editing(desk: Desk, exemplar_id: str, refusal: Refusal | None = None) -> Response:
+    whole = desk.records.exemplar(exemplar_id)
+    check_sight(may_read(desk.sight, whole.unit_id), "exemplar", exemplar_id)
+    model = with_own_uptakes(whole, desk.sight)
+    acts = PROCEDURE.open_acts(model.stage, desk.actor, scopes(model, model.unit_id), desk.now)
+    writing = next((one for one in acts if one in {ExemplarAct.WRITE, ExemplarAct.CORRECT}), "")
+    papers = refusal.papers if refusal and refusal.form.act == writing else model.method.papers
+    slots = (f"method_paper_{nth}" for nth in count(1))
+    desk.place = f"/exemplars/{model.id}/edit"
+    lines = desk.records.history(HistoryFilter(chain=model.chain, visible_to=desk.sight))
+    return desk.page(
+        "exemplar/edit.html",
+        refusal,
+        model=model,
+        seen=show_exemplar(whole, desk.names.unit),
+        summary=desk.records.nomination(model.nomination_id).summary,
+        writing=writing,
+        papers=papers,
+        slots=[*islice((one for one in slots if all(one != it.kind for it in papers)), NEW_FILES)],
+        forms=_offer_to_makers(desk, model, acts),
+        awaited={one.act for one in desk.tasks_near(model.chain) if one.subject == model.chain},
+        entries=lines.items[::-1],
+    )
+
+
+def _offer_to_makers(desk: Desk, model: Exemplar, acts: tuple[ExemplarAct, ...]) -> list[ActForm]:
+    """The acts beside the text, which has a form of its own."""
+    told = (unit_id for unit_id, one in model.uptakes.items() if one.reached is not None)
+    consenting = [(one.name, one.name) for one in model.people if one.consents]
+    lacking = [(name, name) for name in model.without_consent]
+    offers: Offers = {
+        PublishExemplar: Offer(defaults={"revision": model.revision}, hidden=["revision"]),
+        RecordConsent: Offer({"person": lacking}, papers=[FileField("consent", needed=True)]),
+        WithdrawConsent: Offer({"person": consenting}),
+        ConfirmUptake: Offer({"unit_id": desk.names.to_choose(told)}),
+        ForgetExemplar: Offer(is_grave=True),
+    }
+    without = {WriteExemplar, CorrectExemplar, *([PublishExemplar] if lacking else [])}
+    return build_forms(
+        desk, [one for one in OF_MAKERS if one.act in acts and one not in without], offers
+    )
+
+
+@router.post("/{exemplar_id}/edit/acts/{name}")
+@takes_files_with(with_files(OF_MAKERS))
+async def do_exemplar_act(exemplar_id: str, name: str, desk: SignedIn) -> Response:
+    """One form of that page."""
+    again, desk.place = partial(_editing, desk, exemplar_id), f"/exemplars/{exemplar_id}/edit"
+    return await do_act(desk, f"exemplar:{exemplar_id}", OF_MAKERS, name, again, then=desk.place)
+
+
+# --- applying it -----------------------------------------------------------------------------------
+
+
+def list_takers(desk: Desk, model: Exemplar) -> list[str]:
+    """The units for which this person may apply the model."""
+    own = dict.fromkeys(desk.actor.scopes(Role.UNIT_OFFICER, desk.now))
+    return [one for one in own if one != model.unit_id and desk.names.is_active(one)]
+
+
+@router.get("/{exemplar_id}/uptake")
+def show_uptake(exemplar_id: str, desk: SignedIn) -> Response:
+    """A unit takes the model up, and later says with what result."""
+    return _applying(desk, exemplar_id)
+
+
+def _applying(desk: Desk, exemplar_id: str, refusal: Refusal | None = None) -> Response:
+    model = find_exemplar(desk.parts, exemplar_id)
+    takers = list_takers(desk, model)
+    if not takers:
+        return desk.go_on(f"/exemplars/{exemplar_id}")
+    named = refusal.form.text("unit_id") if refusal else desk.asked.get("unit_id", "")
+    unit_id = named if named in takers else takers[0]
+    uptake = model.uptakes.get(unit_id)
+    schedule = model.method.schedule(uptake.begun_on if uptake else desk.today)
+    every = desk.parts.database.exemplars.every(ExemplarStage.ON_SHOW)
+    desk.place = f"/exemplars/{model.id}/uptake"
+    desk.seen = 0  # what others do to it is not for this unit to follow
+    return desk.page(
+        "exemplar/uptake.html",
+        refusal,
+        model=model,
+        unit_id=unit_id,
+        takers=takers,
+        uptake=uptake,
+        schedule=schedule,
+        forms=_offer_to_taker(desk, model, unit_id),
+        applied=[one for one in every if unit_id in one.uptakes],
+    )
+
+
+def _offer_to_taker(desk: Desk, model: Exemplar, unit_id: str) -> list[ActForm]:
+    """What the unit can do, its next step first."""
+    offer, uptake = partial(Offer, hidden=["unit_id"]), model.uptakes.get(unit_id)
+    if uptake is None:
+        first = {"unit_id": unit_id, "until": model.method.schedule(desk.today)[-1]}
+        return [build_form(desk, TakeUpExemplar, offer(defaults=first))]
+    if uptake.standing is UptakeStanding.CONFIRMED:
+        return []
+    figures = {name: desk.number(getattr(uptake, name)) for name in ("before", "aim", "reached")}
+    said = {"unit_id": unit_id, "until": uptake.until, **figures}
+    proof = FileField("uptake_proof", needed=True, have=uptake.proof.name if uptake.proof else "")
+    offers: Offers = dict.fromkeys(OF_TAKERS, offer(defaults=said))
+    return build_forms(
+        desk, OF_TAKERS, {**offers, ReportUptake: offer(defaults=said, papers=[proof])}
+    )
+
+
+@router.post("/{exemplar_id}/uptake/acts/{name}")
+@takes_files_with(with_files(OF_TAKERS))
+async def do_uptake_act(exemplar_id: str, name: str, desk: SignedIn) -> Response:
+    """One form of that page."""
+    again, desk.place = partial(_applying, desk, exemplar_id), f"/exemplars/{exemplar_id}/uptake"
+    return await do_act(desk, f"exemplar:{exemplar_id}", OF_TAKERS, name, again, then=desk.place)

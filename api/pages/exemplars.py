@@ -1,0 +1,83 @@
+"""Exemplary models as everybody reads them."""
+
+from collections import Counter
+from dataclasses import replace
+
+from fastapi import APIRouter
+from starlette.responses import Response
+
+from api.exemplars import find_exemplar, list_shown_exemplars, send_method_file
+from api.limits import address_of
+from api.pages.desk import AnyDesk, Desk, SignedIn
+from api.pages.exemplar_work import list_takers
+from api.pages.forms import year_of
+from api.pages.list_files import FileKind, as_file
+from api.pages.words import in_alphabet
+from api.sight import may_read
+from suyton.domain.exemplar.showing import ExemplarFilter, show_exemplar
+
+router = APIRouter(prefix="/exemplars")
+
+
+def _read_filter(desk: Desk) -> ExemplarFilter:
+    said = {name: desk.asked.get(name, "") for name in ("sector", "unit_id", "province_id", "q")}
+    return ExemplarFilter(year=year_of(desk.asked.get("year", "")), **said)
+
+
+def _count_visit(desk: Desk) -> None:
+    if not desk.is_signed_in:
+        desk.parts.public_limits.questions.take(address_of(desk.request))
+
+
+@router.get("")
+def list_exemplars(desk: AnyDesk) -> Response:
+    """What is published, by field, year, unit and words."""
+    _count_visit(desk)
+    every, wanted = list_shown_exemplars(desk.parts), _read_filter(desk)
+    return desk.page(
+        "exemplar/list.html",
+        wanted=wanted,
+        models=wanted.choose(every),
+        sectors=Counter(one.sector for one in replace(wanted, sector="").choose(every)),
+        years=sorted({one.award.year for one in every}, reverse=True),
+        units=in_alphabet({(one.unit_id, one.unit_name) for one in every}),
+    )
+
+
+COLUMNS = ("exemplar", "sector", "unit", "year", "number", "taken_up", "carried_through")
+
+
+@router.get(".{kind}")
+def export_exemplars(kind: FileKind, desk: SignedIn) -> Response:
+    """Exactly what the same address shows as a page."""
+    rows = (
+        (
+            *(one.title, desk.term("sector", one.sector), one.unit_name),
+            *(one.award.year, one.award.decision_number, len(one.uptakes)),
+            sum(uptake.reached is not None for uptake in one.uptakes),
+        )
+        for one in _read_filter(desk).choose(list_shown_exemplars(desk.parts))
+    )
+    return as_file(desk, kind, "dien-hinh", COLUMNS, rows)
+
+
+@router.get("/{exemplar_id}")
+def show_exemplar_page(exemplar_id: str, desk: AnyDesk) -> Response:
+    """One model; its unit and the centre see beforehand what everybody will."""
+    _count_visit(desk)
+    model = find_exemplar(desk.parts, exemplar_id, desk.sight)
+    desk.seen = 0  # what is done to it is not for every reader to follow
+    return desk.page(
+        "exemplar/page.html",
+        model=show_exemplar(model, desk.names.unit),
+        stage=model.stage,
+        is_own=may_read(desk.sight, model.unit_id),
+        may_take_up=model.is_public and (not desk.is_signed_in or list_takers(desk, model)),
+    )
+
+
+@router.get("/{exemplar_id}/papers/{sha256}")
+def download_method_file(exemplar_id: str, sha256: str, desk: AnyDesk) -> Response:
+    """A picture or paper of the model."""
+    desk.parts.public_limits.tiles.take(desk.actor.account_id or address_of(desk.request))
+    return send_method_file(desk.parts, find_exemplar(desk.parts, exemplar_id, desk.sight), sha256)

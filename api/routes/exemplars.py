@@ -1,0 +1,113 @@
+"""Exemplary models over the JSON API; what is published needs no sign-in."""
+
+from decimal import Decimal
+from typing import Annotated
+
+from fastapi import APIRouter, Depends, Request, Response
+
+from api import exemplars as reading
+from api.acts.operations import add_operations
+from api.acts.table import EXEMPLARS
+from api.identity import Key, SignedIn
+from api.limits import address_of
+from api.openapi import act, operation
+from api.parts import TheParts
+from api.routes.asking import CallerSight
+from api.schemas.answers import Listed
+from api.schemas.examples import AT, EXEMPLAR, example_of, example_page, example_receipt
+from api.schemas.fields import Year
+from api.schemas.request_bodies import NewExemplar
+from api.sight import check_sight, may_read
+from suyton.domain.audit import Receipt
+from suyton.domain.exemplar.exemplar import Exemplar, Uptake, exemplar_id
+from suyton.domain.exemplar.requests import OpenExemplar
+from suyton.domain.exemplar.showing import ExemplarFilter, ShownExemplar, show_exemplar
+from suyton.domain.exemplar.suggestions import ExemplarSuggestion
+
+router = APIRouter(prefix="/exemplars", tags=["exemplars"])
+
+_SHOWN = show_exemplar(EXEMPLAR, lambda _: EXEMPLAR.award.honoured_name)
+_SUGGESTED = ExemplarSuggestion(
+    EXEMPLAR.nomination_id, _SHOWN.unit_name, _SHOWN.award.award_id, Decimal("2.5"), ("bloc",), ()
+)
+_UPTAKE = Uptake(AT.date(), AT.date(), Decimal(12), Decimal(5), AT)
+_OF_ONE = ("unknown", "too_many_requests")
+
+
+@router.get(
+    "/published",
+    **operation("Published models", example_page(_SHOWN), "too_many_requests", public=True),
+)
+def list_published(
+    request: Request, parts: TheParts, wanted: Annotated[ExemplarFilter, Depends()]
+) -> Listed[ShownExemplar]:
+    """All at once, those that most units apply first. `q` is found without diacritics too."""
+    parts.public_limits.questions.take(address_of(request))
+    return Listed(items=wanted.choose(reading.list_shown_exemplars(parts)))
+
+
+@router.get(
+    "/published/{exemplar_id}",
+    **operation("A published model", example_of(_SHOWN), *_OF_ONE, public=True),
+)
+def get_published(exemplar_id: str, request: Request, parts: TheParts) -> ShownExemplar:
+    """Whoever keeps a copy reads it again at each event on the model, and drops it on a 404."""
+    parts.public_limits.questions.take(address_of(request))
+    return show_exemplar(reading.find_exemplar(parts, exemplar_id), reading.name_units(parts))
+
+
+@router.get(
+    "/published/{exemplar_id}/papers/{sha256}",
+    response_class=Response,
+    **operation("A file of a published model", None, *_OF_ONE, public=True),
+)
+def download(exemplar_id: str, sha256: str, request: Request, parts: TheParts) -> Response:
+    """A picture comes as a small JPEG, without what its camera noted."""
+    parts.public_limits.tiles.take(address_of(request))
+    return reading.send_method_file(parts, reading.find_exemplar(parts, exemplar_id), sha256)
+
+
+@router.get("/suggestions", **operation("Cases that could be models", example_page(_SUGGESTED)))
+def suggestions(year: Year, sight: CallerSight, parts: TheParts) -> Listed[ExemplarSuggestion]:
+    """For the province's centre: who leads a bloc by score, or was praised by several bodies."""
+    return Listed(items=parts.database.exemplars.suggestions(year, sight))
+
+
+@router.get("", **operation("The models of the units that I may read", example_page(EXEMPLAR)))
+def exemplars(sight: CallerSight, parts: TheParts) -> Listed[Exemplar]:
+    """All at once and at whatever stage, the last moved first."""
+    return Listed(items=reading.list_own_exemplars(parts, sight))
+
+
+@router.get("/{exemplar_id}", **operation("A model", example_of(EXEMPLAR), "unknown"))
+def exemplar(exemplar_id: str, sight: CallerSight, parts: TheParts) -> Exemplar:
+    """For its unit and the centre, with who has consented."""
+    model = parts.records.exemplar(exemplar_id)
+    check_sight(may_read(sight, model.unit_id), "exemplar", exemplar_id)
+    return reading.with_own_uptakes(model, sight)
+
+
+@router.get(
+    "/{exemplar_id}/uptakes/{unit_id}",
+    **operation("How a unit applies a model", example_of(_UPTAKE), "unknown"),
+)
+def uptake(exemplar_id: str, unit_id: str, sight: CallerSight, parts: TheParts) -> Uptake:
+    """For that unit and the centre. Once confirmed, its `proof` serves as evidence on a score sheet."""
+    model = reading.find_exemplar(parts, exemplar_id, sight)
+    return reading.with_own_uptakes(model, sight).uptake(unit_id)
+
+
+_OPENED = example_receipt(EXEMPLAR.chain, "standing:exemplar:opened", "to_write")
+
+
+@router.post("", **act("Make a model of an awarded case", _OPENED, "not_awarded", status=201))
+async def open_exemplar(
+    wanted: NewExemplar, caller: SignedIn, key: Key, response: Response, parts: TheParts
+) -> Receipt:
+    """By the standing body; the unit is asked to write how it was done."""
+    opening = OpenExemplar(caller.actor, **dict(wanted))
+    response.headers["Location"] = f"/api/v1/exemplars/{exemplar_id(wanted.nomination_id)}"
+    return await parts.acts.open_exemplar(caller.actor, key, opening)
+
+
+add_operations(router, "exemplar", EXEMPLARS)

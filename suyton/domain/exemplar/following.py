@@ -1,0 +1,116 @@
+"""A model follows its case: it begins with what that has, and is corrected, withdrawn and forgotten
+with it."""
+
+import re
+from collections.abc import Iterator
+from dataclasses import replace
+from datetime import datetime
+from decimal import Decimal
+
+from suyton.domain.decision.decision import Decision
+from suyton.domain.errors import NotAwarded
+from suyton.domain.exemplar.exemplar import (
+    AWARD_STANDS,
+    PROCEDURE,
+    Exemplar,
+    ExemplarAct,
+    ExemplarAward,
+    ExemplarStage,
+    Gain,
+    Method,
+    exemplar_id,
+)
+from suyton.domain.names import is_same
+from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.procedure import Act, Step, make_step
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.score_table import ranks
+from suyton.domain.rules.terms import SubjectKind
+
+
+def read_award(
+    case: Nomination, decision: Decision | None, round_: BlocRound | None
+) -> ExemplarAward:
+    """What a model says of its award. A bloc's score is the unit's own, and not that of its people."""
+    award = ExemplarAward(
+        case.named_award,
+        case.year,
+        case.honoured_name,
+        case.subject_kind is not SubjectKind.COLLECTIVE,
+        case.decision_number,
+        decision.code if decision and decision.is_public else "",
+    )
+    if round_ is None or case.honoured_id != case.unit_id:
+        return award
+    place = ranks(round_.scores).get(case.unit_id, 0)
+    return replace(award, score=round_.line(case.unit_id).final_score, place=place)
+
+
+def begin_exemplar(case: Nomination, award: ExemplarAward, at: datetime) -> Exemplar:
+    """The model of a case before it is opened."""
+    whose = case.province_id, case.standing_body_id, case.id, case.unit_id
+    method = Method(tuple(find_gains(case.summary)))
+    return Exemplar(exemplar_id(case.id), *whose, award, ExemplarStage.NEW, at, method=method)
+
+
+def check_awarded(case: Nomination) -> None:
+    """Raises NotAwarded unless the case has its award, and its dossier."""
+    if case.stage is not NominationStage.AWARDED or case.destroyed_at:
+        raise NotAwarded(nomination=case.id)
+
+
+_FIGURE = r"(\d{1,3}(?:\.\d{3}){1,3}|\d{1,12}(?:,\d{1,2})?)(?![.,]?\d)"
+_CHANGE = re.compile(
+    rf"([^.,;:\n]{{3,80}}?) từ {_FIGURE}[^\d.,;]{{0,20}}? (?:lên|xuống còn|xuống|còn) {_FIGURE} ?(%|\w*)"
+)
+
+
+def find_gains(summary: str) -> Iterator[Gain]:
+    """The figures of sentences like “Giảm giờ chờ từ 45 xuống 12 phút”, for the unit to go on from."""
+    for what, *figures, measure in _CHANGE.findall(summary):
+        before, after = (Decimal(one.replace(".", "").replace(",", ".")) for one in figures)
+        yield Gain(what.strip(), before, after, measure)
+
+
+def follow_case(
+    model: Exemplar, case: Nomination, award: ExemplarAward, act: Act
+) -> Step[Exemplar] | None:
+    """What the process does to a model after an act on its case; None for nothing."""
+    if case.destroyed_at and model.stage is not ExemplarStage.FORGOTTEN:
+        return step_by_process(forget_exemplar(model), ExemplarAct.FORGET, act)
+    if model.stage not in AWARD_STANDS:
+        return None
+    if case.stage is not NominationStage.AWARDED:
+        return step_by_process(model, ExemplarAct.LOSE_AWARD, act)
+    if award == model.award:
+        return None
+    was, now = model.award.honoured_name, award.honoured_name
+    people = tuple(
+        replace(one, name=now) if is_same(one.name, was) else one for one in model.people
+    )
+    return step_by_process(
+        replace(model, award=award, people=people), ExemplarAct.FOLLOW_AWARD, act
+    )
+
+
+def step_by_process(model: Exemplar, what: ExemplarAct, act: Act) -> Step[Exemplar]:
+    """Enter a model as it is now, by an act that no person does."""
+    return make_step(
+        model, model, PROCEDURE.permit(what, model.stage, act.actor, {}, act.at), act, {}
+    )
+
+
+def forget_exemplar(model: Exemplar) -> Exemplar:
+    """Keep only what the year's report counts. What stays is named, so that a new field goes."""
+    is_counted = model.stage is not ExemplarStage.AWARD_LOST
+    uptakes = {unit: replace(one, remark="", proof=None) for unit, one in model.uptakes.items()}
+    return Exemplar(
+        *(model.id, model.province_id, model.standing_body_id, model.nomination_id, model.unit_id),
+        replace(model.award, honoured_name=""),
+        model.stage,
+        model.stage_since,
+        sector=model.sector,
+        published_on=model.published_on if is_counted else None,
+        uptakes=uptakes if is_counted else {},
+        revision=model.revision,
+    )

@@ -1,0 +1,308 @@
+"""What people do to an exemplary model."""
+
+from collections.abc import Iterable
+from dataclasses import dataclass, replace
+from datetime import date, datetime
+
+from suyton.domain.authority import Role
+from suyton.domain.calendar import HANOI, end_of
+from suyton.domain.errors import (
+    ConsentMissing,
+    DayPassed,
+    DossierIncomplete,
+    ExemplarChanged,
+    MethodIncomplete,
+    OwnExemplar,
+    ReasonMissing,
+    Unknown,
+    UptakeConfirmed,
+    UptakeUnreported,
+)
+from suyton.domain.exemplar.exemplar import (
+    PROCEDURE,
+    Exemplar,
+    ExemplarAct,
+    Gain,
+    Method,
+    MethodStep,
+    Sector,
+    ShownPerson,
+    Uptake,
+    UptakeStanding,
+)
+from suyton.domain.exemplar.following import forget_exemplar
+from suyton.domain.names import is_same, spell_alike
+from suyton.domain.nomination.limits import reminder_at
+from suyton.domain.procedure import Act, Change, Scopes
+from suyton.domain.request import Figure, File, Files, Reason, Remark, Request, Text
+from suyton.domain.rules.rulebook import Rulebook
+
+DAYS_AT_MOST = 3650
+"""Of all steps of a method together."""
+
+
+def scopes(case: Exemplar, unit_id: str) -> Scopes:
+    """Where each role counts, when this unit acts."""
+    return {Role.STANDING_OFFICER: case.standing_body_id, Role.UNIT_OFFICER: unit_id}
+
+
+@dataclass(frozen=True)
+class OnExemplar(Request[Exemplar]):
+    procedure = PROCEDURE
+
+    def scopes(self, case: Exemplar) -> Scopes:
+        return scopes(case, self.concerns(case))
+
+    def concerns(self, case: Exemplar) -> str:
+        """The unit that the act is about."""
+        return case.unit_id
+
+
+@dataclass(frozen=True)
+class OpenExemplar(OnExemplar):
+    """The standing body chooses an honoured case, and asks its unit to write how it was done."""
+
+    nomination_id: str
+    title: str
+    sector: Sector
+    act = ExemplarAct.OPEN
+
+    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        return Change(replace(case, title=self.title, sector=self.sector), {"title": self.title})
+
+
+@dataclass(frozen=True)
+class WriteExemplar(OnExemplar):
+    """The unit says what it reached and how, and names all whom its words and pictures show."""
+
+    title: str
+    sector: Sector
+    gains: tuple[Gain, ...]
+    steps: tuple[MethodStep, ...]
+    needs: Text = ""
+    contact: str = ""
+    people: tuple[str, ...] = ()
+    papers: Files = ()
+    act = ExemplarAct.WRITE
+
+    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        if not (self.gains and self.steps) or sum(one.days for one in self.steps) > DAYS_AT_MOST:
+            raise MethodIncomplete(days=DAYS_AT_MOST)
+        after = replace(
+            case,
+            title=self.title,
+            sector=self.sector,
+            method=Method(self.gains, self.steps, self.needs, self.contact, self.papers),
+            people=_list_people(case, self.people),
+            reason="",
+        )
+        return Change(after, {"title": self.title})
+
+
+def _list_people(case: Exemplar, names: Iterable[str]) -> tuple[ShownPerson, ...]:
+    """An honoured person is always shown, and whoever has consented need not do so again."""
+    honoured = [case.award.honoured_name] if case.award.names_a_person else []
+    consenting = {spell_alike(one.name) for one in case.people if one.consents}
+    each = {spell_alike(name): name for name in (*honoured, *names)}
+    return tuple(ShownPerson(name, spelt in consenting) for spelt, name in each.items())
+
+
+@dataclass(frozen=True)
+class CorrectExemplar(WriteExemplar):
+    """The standing body corrects what is public; nobody new is shown by that."""
+
+    reason: Reason = ""
+    act = ExemplarAct.CORRECT
+
+    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        change = super().on(case, act, rulebook)
+        _check_consent(change.state)
+        return change
+
+
+def _check_consent(case: Exemplar) -> None:
+    if case.without_consent:
+        raise ConsentMissing(names="; ".join(case.without_consent))
+
+
+@dataclass(frozen=True)
+class RecordConsent(OnExemplar):
+    """The unit enters that somebody agrees to be shown, with what they have signed."""
+
+    person: str
+    paper: File = None
+    act = ExemplarAct.RECORD_CONSENT
+
+    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        if self.paper is None:
+            raise DossierIncomplete(missing="consent")
+        return _set_consent(case, self.person, consents=True)
+
+
+@dataclass(frozen=True)
+class WithdrawConsent(OnExemplar):
+    """Somebody no longer agrees. Any word or picture may show them, so the model is hidden at once."""
+
+    person: str
+    act = ExemplarAct.WITHDRAW_CONSENT
+
+    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        return _set_consent(case, self.person, consents=False)
+
+
+def _set_consent(case: Exemplar, name: str, *, consents: bool) -> Change[Exemplar]:
+    meant = next((one for one in case.people if is_same(one.name, name)), None)
+    if meant is None:
+        raise Unknown(noun="shown_person", id=name)
+    people = (replace(one, consents=consents) if one is meant else one for one in case.people)
+    return Change(replace(case, people=tuple(people)), {"person": meant.name})
+
+
+@dataclass(frozen=True)
+class PublishExemplar(OnExemplar):
+    """The standing body shows the model to everybody, as it read it at ``revision``."""
+
+    revision: int
+    act = ExemplarAct.PUBLISH
+
+    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        _check_consent(case)
+        if self.revision != case.revision:
+            raise ExemplarChanged()
+        return Change(replace(case, published_on=case.published_on or _day_of(act.at)))
+
+
+@dataclass(frozen=True)
+class ReturnExemplar(OnExemplar):
+    """The standing body has the unit write it again; until then it is not public."""
+
+    reason: Reason
+    act = ExemplarAct.RETURN
+
+    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        return Change(replace(case, reason=self.reason))
+
+
+@dataclass(frozen=True)
+class RetireExemplar(ReturnExemplar):
+    """The standing body ends a model that is no longer to be spread."""
+
+    act = ExemplarAct.RETIRE
+
+
+@dataclass(frozen=True)
+class ForgetExemplar(OnExemplar):
+    """The standing body destroys words, names and files of a model that has ended, for good."""
+
+    act = ExemplarAct.FORGET
+
+    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        return Change(forget_exemplar(case))
+
+
+# --- others apply it -------------------------------------------------------------------------------
+
+
+@dataclass(frozen=True)
+class OnUptake(OnExemplar):
+    unit_id: str
+
+    def concerns(self, case: Exemplar) -> str:
+        return self.unit_id
+
+    def check_unconfirmed(self, case: Exemplar) -> None:
+        if self.unit_id in case.units_that(UptakeStanding.CONFIRMED):
+            raise UptakeConfirmed()
+
+    def keep(self, case: Exemplar, uptake: Uptake | None, **facts: str) -> Change[Exemplar]:
+        """The model with this uptake of the unit, or without any."""
+        every = {**case.uptakes, self.unit_id: uptake}
+        uptakes = {unit: one for unit, one in every.items() if one}
+        return Change(replace(case, uptakes=uptakes), {"unit": self.unit_id, **facts})
+
+
+@dataclass(frozen=True)
+class TakeUpExemplar(OnUptake):
+    """Another unit says from where it starts, and what it will reach by when; again if that changes."""
+
+    before: Figure
+    aim: Figure
+    until: date
+    act = ExemplarAct.TAKE_UP
+
+    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        if self.unit_id == case.unit_id:
+            raise OwnExemplar()
+        self.check_unconfirmed(case)
+        if self.until < _day_of(act.at):
+            raise DayPassed(day=self.until.isoformat())
+        earlier = case.uptakes.get(self.unit_id)
+        begun_on = earlier.begun_on if earlier else _day_of(act.at)
+        remind_at = reminder_at(end_of(self.until), rulebook) or act.at
+        uptake = Uptake(begun_on, self.until, self.before, self.aim, remind_at)
+        return self.keep(case, uptake, ends_on=self.until.isoformat())
+
+
+@dataclass(frozen=True)
+class GiveUpExemplar(OnUptake):
+    """A unit does not go on with it."""
+
+    reason: Reason
+    act = ExemplarAct.GIVE_UP
+
+    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        case.uptake(self.unit_id)
+        self.check_unconfirmed(case)
+        return self.keep(case, None)
+
+
+@dataclass(frozen=True)
+class ReportUptake(OnUptake):
+    """The unit says what it has reached, with what proves it."""
+
+    reached: Figure
+    proof: File = None
+    remark: Remark = ""
+    act = ExemplarAct.REPORT_UPTAKE
+
+    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        uptake = replace(case.uptake(self.unit_id), standing=UptakeStanding.REPORTED)
+        self.check_unconfirmed(case)
+        if not (proof := self.proof or uptake.proof):
+            raise DossierIncomplete(missing="uptake_proof")
+        told = replace(uptake, reached=self.reached, remark=self.remark, proof=proof)
+        return self.keep(case, told, reached=str(self.reached))
+
+
+@dataclass(frozen=True)
+class ConfirmUptake(OnUptake):
+    """The standing body confirms a unit's result; or says why not, and the unit reports again."""
+
+    is_confirmed: bool
+    reason: Reason = ""
+    act = ExemplarAct.CONFIRM_UPTAKE
+
+    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        uptake = case.uptake(self.unit_id)
+        if uptake.reached is None:
+            raise UptakeUnreported()
+        if self.is_confirmed:
+            day = uptake.confirmed_on or _day_of(act.at)
+            after = replace(uptake, standing=UptakeStanding.CONFIRMED, confirmed_on=day)
+            return self.keep(case, after, reached=str(uptake.reached))
+        if not self.reason.strip():
+            raise ReasonMissing(act=self.act.value)
+        after = replace(uptake, standing=UptakeStanding.APPLYING, confirmed_on=None)
+        return self.keep(case, replace(after, remark=self.reason))
+
+
+def _day_of(at: datetime) -> date:
+    return at.astimezone(HANOI).date()
+
+
+REQUESTS: tuple[type[OnExemplar], ...] = (
+    *(WriteExemplar, CorrectExemplar, PublishExemplar, ConfirmUptake, RecordConsent),
+    *(WithdrawConsent, ReturnExemplar, RetireExemplar, ForgetExemplar),
+    *(ReportUptake, TakeUpExemplar, GiveUpExemplar),
+)
+"""Those on a model that there is."""

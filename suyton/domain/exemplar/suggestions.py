@@ -1,0 +1,49 @@
+"""Which honoured cases could be models, and why."""
+
+from dataclasses import dataclass
+from decimal import Decimal
+from statistics import mean
+
+from suyton.domain.ballot.ballot import Tally
+from suyton.domain.exemplar.following import read_award
+from suyton.domain.nomination.incidents import AgencyAnswer
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.round.bloc_round import BlocRound
+
+
+@dataclass(frozen=True)
+class ExemplarSuggestion:
+    nomination_id: str
+    title: str
+    award_id: str
+    points_ahead: Decimal | None
+    """Of a unit that leads its bloc: by how much it is above the bloc's mean."""
+    unanimous: tuple[str, ...]
+    """``bloc`` and ``council``, where no vote was against it or withheld."""
+    agencies: tuple[str, ...]
+    """The names of those that were asked and spoke for it."""
+
+    @property
+    def praises(self) -> int:
+        return len(self.unanimous) + len(self.agencies)
+
+
+def suggest_exemplar(
+    case: Nomination, round_: BlocRound | None, council: Tally | None
+) -> ExemplarSuggestion | None:
+    """Suggest a case that leads its bloc by its score, or for which several bodies spoke."""
+    award, ahead = read_award(case, None, round_), None
+    if round_ and award.place == 1 and award.score:
+        scores = (one.final_score for one in round_.scores if one.final_score is not None)
+        ahead = round(award.score - mean(scores), 1) or None
+    counts = {"bloc": round_.tally if round_ else None, "council": council}
+    unanimous = tuple(
+        body
+        for body, tally in counts.items()
+        for line in (tally.lines if tally else ())
+        if line.nomination_id == case.id and line.yes and not (line.no or line.abstain)
+    )
+    agreeing = (one for one in case.consultations if one.answer is AgencyAnswer.POSITIVE)
+    agencies = tuple(dict.fromkeys(one.agency_name for one in agreeing))
+    found = ExemplarSuggestion(case.id, case.title, case.named_award, ahead, unanimous, agencies)
+    return found if ahead or found.praises > 1 else None

@@ -1,0 +1,90 @@
+"""Whether people are honoured in time: from deed to award, and at each stage against its limit."""
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass
+from datetime import date, datetime
+from itertools import pairwise
+from statistics import median_high
+
+from suyton.domain.calendar import HANOI, working_days_between
+from suyton.domain.nomination.limits import end_of_limit, limit_of_stay
+from suyton.domain.nomination.nomination import CLOSED, Nomination, NominationStage
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.terms import CommendationKind
+
+Arrivals = Sequence[tuple[NominationStage, datetime]]
+"""When a case came to each of its stages, in their order."""
+
+
+@dataclass(frozen=True)
+class StageTime:
+    stage: NominationStage
+    working_days: int
+    """The median of all stays there."""
+    limits: tuple[int, ...]
+    """In working days, as the rules of these cases set them; none where they set none."""
+    stays: int
+    late: int
+
+
+@dataclass(frozen=True)
+class KindTime:
+    """How long the latest awards of one type of commendation took."""
+
+    kind: CommendationKind
+    cases: int
+    days: int
+    """The median from the deed's last day, or the nomination where that came first, to the award."""
+    longest: int
+    stages: tuple[StageTime, ...]
+
+
+@dataclass(frozen=True)
+class _Stay:
+    stage: NominationStage
+    working_days: int
+    limit: int | None
+    is_late: bool
+
+
+def time_awards(
+    kind: CommendationKind,
+    cases: Sequence[tuple[Nomination, Arrivals]],
+    rules_of: Callable[[Nomination], Rulebook],
+) -> KindTime:
+    """Time at least one awarded case, each by its own rules."""
+    days = [_count_days(case, arrivals) for case, arrivals in cases]
+    stays = [one for case, came in cases for one in _list_stays(case, came, rules_of(case))]
+    stages = tuple(
+        StageTime(
+            stage,
+            median_high(one.working_days for one in there),
+            tuple(sorted({one.limit for one in there if one.limit})),
+            len(there),
+            sum(one.is_late for one in there),
+        )
+        for stage in NominationStage
+        if (there := [one for one in stays if one.stage is stage])
+    )
+    return KindTime(kind, len(cases), median_high(days), max(days), stages)
+
+
+def _count_days(case: Nomination, arrivals: Arrivals) -> int:
+    proposed, awarded = (
+        at.astimezone(HANOI).date() for at in (arrivals[0][1], case.decided_at or arrivals[-1][1])
+    )
+    done = case.achieved_to or date(case.year, 12, 31)
+    return max(0, (awarded - min(done, proposed)).days)
+
+
+def _list_stays(case: Nomination, arrivals: Arrivals, rulebook: Rulebook) -> Iterator[_Stay]:
+    """A stay during a hold is left out: its clock stood still."""
+    for (stage, came), (_, left) in pairwise(arrivals):
+        was_held = any(
+            one.opened_at < left and came < (one.closed_at or left) for one in case.holds
+        )
+        if stage not in CLOSED and not was_held:
+            limit = limit_of_stay(stage, rulebook)
+            is_late = limit is not None and end_of_limit(came, limit, rulebook) < left
+            took = working_days_between(came, left, rulebook)
+            yield _Stay(stage, took, limit.value if limit else None, is_late)

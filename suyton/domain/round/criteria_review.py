@@ -1,0 +1,103 @@
+"""What a year's scores say of each criterion, before the bloc adopts its next table."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from decimal import Decimal
+from enum import StrEnum
+
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.score_table import (
+    ZERO,
+    Criterion,
+    CriterionKind,
+    ScoreSheet,
+    ScoreTable,
+    changed_criteria,
+    total,
+)
+
+
+class CriterionAdvice(StrEnum):
+    """What the figures suggest; the bloc decides."""
+
+    KEEP = "keep"
+    CHANGE = "change"
+    """A unit disputed it, or the cross-check changed it for half of the units or more."""
+    DROP = "drop"
+    """All had the same points. A bonus or deduction that nobody got is kept: it is for rare years."""
+
+
+@dataclass(frozen=True)
+class UnitRemark:
+    unit_name: str
+    text: str
+
+
+@dataclass(frozen=True)
+class PlaceWithout:
+    """A unit's place by its total, and where it would stand without one criterion."""
+
+    unit_name: str
+    place: int
+    without: int
+
+
+@dataclass(frozen=True)
+class WeighedCriterion:
+    criterion: Criterion
+    lowest: Decimal
+    highest: Decimal
+    """Of the adopted points."""
+    checked_otherwise: tuple[UnitRemark, ...]
+    """The units whose points the cross-check changed, each with the checker's reason."""
+    argued: tuple[UnitRemark, ...]
+    """What units answered to that, and why the conference gave other points."""
+    moves: tuple[PlaceWithout, ...]
+    advice: CriterionAdvice
+
+
+def weigh_criteria(
+    round_: BlocRound, sheets: Mapping[str, ScoreSheet]
+) -> Iterator[WeighedCriterion]:
+    """Each criterion of the round's table; none before sheets are adopted. ``sheets`` by their sums."""
+    table = round_.table
+    adopted = {line: line.final_sheet for line in round_.scores if line.final_sheet}
+    if table is None or not adopted:
+        return
+    points = [sheet.points for sheet in adopted.values()]
+    places = _place_by_totals(table, points)
+    for at, criterion in enumerate(table.criteria):
+        checked = tuple(
+            UnitRemark(line.unit_name, sheets[line.cross_sheet.sha256].lines[at].reason)
+            for line in adopted
+            if line.cross_sheet and criterion in changed_criteria(table, line)
+        )
+        disputed = tuple(
+            UnitRemark(line.unit_name, one.reason)
+            for line in adopted
+            for one in line.disputes
+            if one.criterion == criterion.code
+            or (not one.criterion and criterion in changed_criteria(table, line))
+        )
+        settled = tuple(
+            UnitRemark(line.unit_name, sheets[final.sha256].lines[at].reason)
+            for line, final in adopted.items()
+            if line.latest_sheet and line.latest_sheet.points[at] != final.points[at]
+        )
+        without = _place_by_totals(table, [(*one[:at], ZERO, *one[at + 1 :]) for one in points])
+        compared = zip(adopted, places, without, strict=True)
+        moves = tuple(PlaceWithout(line.unit_name, a, b) for line, a, b in compared if a != b)
+        given = {one[at] for one in points}
+        advice = CriterionAdvice.KEEP
+        if disputed or 2 * len(checked) >= len(adopted):
+            advice = CriterionAdvice.CHANGE
+        elif len(given) == 1 and criterion.kind is CriterionKind.POINTS:
+            advice = CriterionAdvice.DROP
+        yield WeighedCriterion(
+            criterion, min(given), max(given), checked, disputed + settled, moves, advice
+        )
+
+
+def _place_by_totals(table: ScoreTable, points: Sequence[Sequence[Decimal]]) -> list[int]:
+    totals = [total(table, one) for one in points]
+    return [1 + sum(other > own for other in totals) for own in totals]

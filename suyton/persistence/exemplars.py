@@ -1,0 +1,194 @@
+"""Exemplary models: read, and written with each act's entry, tasks and notices in one transaction."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+from datetime import datetime
+from functools import cache, partial
+from typing import Any
+
+from sqlalchemy import delete, select
+from sqlalchemy.orm import Session
+
+from suyton.domain.audit import Receipt
+from suyton.domain.authority import PROCESS, Role
+from suyton.domain.exemplar import following
+from suyton.domain.exemplar.exemplar import (
+    Exemplar,
+    ExemplarAct,
+    ExemplarAward,
+    ExemplarStage,
+    UptakeStanding,
+    awaited_tasks,
+    exemplar_id,
+)
+from suyton.domain.exemplar.requests import OnExemplar, OpenExemplar
+from suyton.domain.exemplar.suggestions import ExemplarSuggestion, suggest_exemplar
+from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.procedure import Act, Step
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.persistence.book import (
+    Concern,
+    append_entry,
+    find_receipt_by_key,
+    insert_notice,
+    lock_chain,
+    replace_tasks,
+)
+from suyton.persistence.forgetting import forget_chain
+from suyton.persistence.lists import Sight, visible_rows
+from suyton.persistence.movements import find_movement
+from suyton.persistence.tables.bodies import ExemplarRow
+from suyton.persistence.tables.cases import (
+    CaseRow,
+    DecisionRow,
+    NominationRow,
+    RoundRow,
+    SittingRow,
+)
+from suyton.persistence.tables.documents import FormDraftRow
+from suyton.persistence.transactions import Queries
+from suyton.ports import Notice
+
+LOOKED_THROUGH = 2000
+"""Of a year's provincial awards, for suggestions: those from blocs, then the latest."""
+
+
+class Exemplars(Queries):
+    """Keeps models; a province finds some dozens a year. The same key again does nothing and gives
+    the same receipt."""
+
+    def every(self, stage: ExemplarStage | None = None) -> tuple[Exemplar, ...]:
+        wanted = select(ExemplarRow.state).where(*([ExemplarRow.stage == stage] if stage else []))
+        with self._transactions.read() as session:
+            return tuple(session.scalars(wanted.order_by(ExemplarRow.id)))
+
+    def suggestions(self, year: int, sight: Sight) -> list[ExemplarSuggestion]:
+        """The year's honoured cases that stand out and have no model, those with most reasons first.
+
+        How councils voted and agencies answered is for the centre alone.
+        """
+        if not sight.is_central:
+            return []
+        row = NominationRow
+        honoured = (
+            select(row.state)
+            .where(row.year == year, row.stage == NominationStage.AWARDED, row.decision_id != "")
+            .where(*visible_rows(sight))
+            .order_by(row.round_id == "", row.decided_at.desc())
+            .limit(LOOKED_THROUGH)
+        )
+        found = []
+        with self._transactions.read() as session:
+            read = cache(partial(_read_state, session))
+            there = set(session.scalars(select(ExemplarRow.id)))
+            for case in session.scalars(honoured).all():
+                if exemplar_id(case.id) not in there and not case.destroyed_at:
+                    round_, sitting = (
+                        read(RoundRow, case.round_id),
+                        read(SittingRow, case.sitting_id),
+                    )
+                    found.append(suggest_exemplar(case, round_, sitting and sitting.tally))
+        return sorted(filter(None, found), key=lambda one: -one.praises - bool(one.points_ahead))
+
+    def do(
+        self, id_: str, request: OnExemplar, key: str, at: datetime, rulebook: Rulebook
+    ) -> Receipt:
+        """Do an act on a model as it is now, or begin one."""
+        request = request.with_content_sum()
+        act, chain = request.to_act(key, at), f"exemplar:{id_}"
+        (tag,) = request.tags
+        with self._transactions.write() as session:
+            if isinstance(request, OpenExemplar):  # so that its award is not cancelled meanwhile
+                lock_chain(session, f"nomination:{request.nomination_id}")
+            lock_chain(session, chain)
+            if receipt := find_receipt_by_key(session, chain, tag, act):
+                return receipt
+            model = _read_state(session, ExemplarRow, id_)
+            if isinstance(request, OpenExemplar):
+                case = _read_state(session, NominationRow, request.nomination_id)
+                award = _read_award(session, case)
+                model = replace(model or following.begin_exemplar(case, award, at), award=award)
+                request.permit(model, at)
+                following.check_awarded(case)
+            return _record(session, request.step(model, act, rulebook), request.concerns(model))
+
+    def remind(self, at: datetime) -> None:
+        """Remind each unit whose result is soon due; once, however often this is done."""
+        due = [
+            one for model in self.every(ExemplarStage.ON_SHOW) for one in list_reminders(model, at)
+        ]
+        with self._transactions.write() as session:
+            for notice in due:
+                insert_notice(session, notice)
+
+
+def update_exemplar(session: Session, step: Step[Nomination]) -> None:
+    """Let a model follow an act on its case, or begin where a movement's review has named the unit."""
+    case, id_ = step.state, exemplar_id(step.state.id)
+    act = Act(f"process:case:{case.revision}", PROCESS, step.entry.at)
+    if session.scalar(select(ExemplarRow.id).where(ExemplarRow.id == id_)):
+        lock_chain(session, f"exemplar:{id_}")
+        model = _read_state(session, ExemplarRow, id_)
+        if followed := following.follow_case(model, case, _read_award(session, case), act):
+            _record(session, followed, case.unit_id)
+    elif step.entry.stage_from != case.stage == NominationStage.AWARDED:
+        movement = find_movement(session, case)
+        if movement and case.unit_id in movement.exemplary:
+            begun = following.begin_exemplar(case, _read_award(session, case), act.at)
+            named = replace(begun, title=movement.name)
+            _record(session, following.step_by_process(named, ExemplarAct.OPEN, act), case.unit_id)
+
+
+def _read_state(session: Session, row: type[CaseRow | ExemplarRow], id_: str) -> Any:
+    return session.scalar(select(row.state).where(row.id == id_))
+
+
+def _read_award(session: Session, case: Nomination) -> ExemplarAward:
+    decision = _read_state(session, DecisionRow, case.decision_id)
+    return following.read_award(case, decision, _read_state(session, RoundRow, case.round_id))
+
+
+def _record(session: Session, step: Step[Exemplar], unit_id: str) -> Receipt:
+    model = step.state
+    head = lock_chain(session, model.chain)
+    session.merge(ExemplarRow(state=model))
+    replace_tasks(session, model.chain, awaited_tasks(model, step.entry.at))
+    for notice in list_notices(step):
+        insert_notice(session, notice)
+    if model.stage is ExemplarStage.FORGOTTEN:
+        forget_chain(session, model.chain)
+        session.execute(delete(FormDraftRow).where(FormDraftRow.place.contains(model.id)))
+    return append_entry(session, head, step.entry, Concern(unit_id=unit_id))
+
+
+def list_notices(step: Step[Exemplar]) -> Iterator[Notice]:
+    """Tell those who get no task of it: that a model is shown or hidden, applied, or confirmed."""
+    model, entry = step.state, step.entry
+
+    def tell(code: str, scope_id: str, role: Role = Role.UNIT_OFFICER) -> Notice:
+        key = f"{model.chain}:{model.revision}:{role}:{scope_id}"
+        return Notice(
+            key, role, scope_id, model.chain, code, entry.at, facts={"title": model.title}
+        )
+
+    if model.is_public != (entry.stage_from == ExemplarStage.ON_SHOW):
+        code = "exemplar_shown" if model.is_public else "exemplar_hidden"
+        yield tell(code, model.unit_id)
+        if entry.role != Role.STANDING_OFFICER:
+            yield tell(code, model.standing_body_id, Role.STANDING_OFFICER)
+    elif entry.tag == "unit:uptake:begun":
+        yield tell("exemplar_taken_up", model.unit_id)
+    elif entry.facts.get("unit") in model.units_that(UptakeStanding.CONFIRMED):
+        yield tell("uptake_confirmed", entry.facts["unit"])
+
+
+def list_reminders(model: Exemplar, at: datetime) -> Iterator[Notice]:
+    """A notice for each unit that has not reported and soon must, under a key that stays the same."""
+    for unit_id in model.units_that(UptakeStanding.APPLYING):
+        uptake = model.uptakes[unit_id]
+        if uptake.remind_at <= at:
+            key = f"{model.chain}:uptake_due:{unit_id}:{uptake.until}"
+            facts = {"title": model.title, "until": uptake.until.isoformat()}
+            yield Notice(
+                key, Role.UNIT_OFFICER, unit_id, model.chain, "uptake_due", at, facts=facts
+            )
