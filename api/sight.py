@@ -18,19 +18,25 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.decision.certificates import BoundCertificate, seal_of
 from suyton.domain.decision.decision import Decision, DecisionStage
 from suyton.domain.decision.signing import SigningBatch
-from suyton.domain.errors import DomainError, Unknown
+from suyton.domain.errors import DomainError, Unknown, Unsettled
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.outline import as_told, matter_as_told, outline_of
 from suyton.domain.person import Person
 from suyton.domain.record.keeping import RecordedFact
 from suyton.domain.record.record import FactKind, RecordedHold, SubjectRecord
-from suyton.domain.round.bloc_round import BlocRound, round_id
-from suyton.domain.sitting.state import Sitting
+from suyton.domain.round.bloc_round import BlocRound, RoundStage, round_id
+from suyton.domain.sitting.items import open_vote
+from suyton.domain.sitting.state import Sitting, SittingStage, VoteBy
 from suyton.domain.subscription import Subscription
 from suyton.domain.units.organisation import Province, UnitHistories
 from suyton.persistence.database import Database
 from suyton.persistence.lists import Sight
-from suyton.persistence.register_queries import HistoryFilter, RegisterQueries, require_found
+from suyton.persistence.register_queries import (
+    BallotView,
+    HistoryFilter,
+    RegisterQueries,
+    require_found,
+)
 from suyton.persistence.signing import SigningBatches
 from suyton.ports import Certificates, SubjectFile, SubjectRecords
 
@@ -195,6 +201,33 @@ def may_read_ballot(records: RegisterQueries, sight: Sight, owner: str) -> bool:
     return may_read_sitting(sight, records.sitting(subject))
 
 
+def find_ballot_in_sight(records: RegisterQueries, sight: Sight, ballot_id: str) -> BallotView:
+    """Raises Unknown, or Unsettled while the box of an opened ballot is still being set up."""
+    try:
+        view = records.ballot(ballot_id)
+    except Unknown:
+        _check_no_box_awaited(records, sight, ballot_id)
+        raise
+    check_sight(may_read_ballot(records, sight, view.ballot.owner), "ballot", ballot_id)
+    return view
+
+
+def _check_no_box_awaited(records: RegisterQueries, sight: Sight, ballot_id: str) -> None:
+    """A round or sitting names its ballot a moment before there is a box: ask again then."""
+    owner_id = ballot_id.rpartition(".")[0]
+    with suppress(Unknown):
+        round_ = records.round(owner_id)
+        if (round_.stage, round_.ballot_id) == (RoundStage.BALLOTING, ballot_id):
+            check_sight(may_read_round(sight, round_), "ballot", ballot_id)
+            raise Unsettled
+    with suppress(Unknown):
+        sitting = records.sitting(owner_id)
+        has_ballot = sitting.vote_by is VoteBy.ONE_PAPER or sitting.second or open_vote(sitting)
+        if has_ballot and (sitting.stage, sitting.ballot_id) == (SittingStage.VOTING, ballot_id):
+            check_sight(may_read_sitting(sight, sitting), "ballot", ballot_id)
+            raise Unsettled
+
+
 def may_read_case(database: Database, sight: Sight, chain: str) -> bool:
     """Whether what is done under ``noun:id`` is within sight; raises Unknown where it is not there."""
     noun, _, subject = chain.partition(":")
@@ -236,9 +269,12 @@ def refusal_as_told(
         cases = cases[:1]  # of a long list the refusal itself says which is not there
     try:
         for noun, subject in cases:
-            check_sight(may_read_case(database, sight, f"{noun}:{subject}"), noun, subject)
-    except Unknown as unknown:
-        return unknown
+            if noun == "ballot":
+                find_ballot_in_sight(database.records, sight, subject)
+            else:
+                check_sight(may_read_case(database, sight, f"{noun}:{subject}"), noun, subject)
+    except (Unknown, Unsettled) as absent:
+        return absent
     return error
 
 

@@ -15,7 +15,7 @@ from api.pages.desk import Desk, SignedIn
 from api.pages.forms import CHOICE_FIELD, AnyReceipt, Form, FormFault, FormFaults, Refusal
 from api.pages.sent_forms import answer_form
 from api.pages.words import Options
-from api.sight import check_sight, may_read_ballot, receipts_for
+from api.sight import find_ballot_in_sight, receipts_for
 from suyton.domain.ballot import ties
 from suyton.domain.ballot.ballot import (
     Ballot,
@@ -106,12 +106,7 @@ def show_ballot(ballot_id: str, desk: SignedIn) -> Response:
 
 
 def _view(desk: Desk, ballot_id: str) -> BallotView:
-    """The ballot, for whoever may read it; raises Unknown."""
-    view = desk.parts.records.ballot(ballot_id)
-    check_sight(
-        may_read_ballot(desk.parts.records, desk.sight, view.ballot.owner), "ballot", ballot_id
-    )
-    return view
+    return find_ballot_in_sight(desk.parts.records, desk.sight, ballot_id)
 
 
 def _ballot(desk: Desk, ballot_id: str, refusal: Refusal | None = None) -> Response:
