@@ -14,6 +14,8 @@ class FormRead:
     method: str
     fields: dict[str, list[str]] = field(default_factory=dict)
     text: str = ""
+    untouched: dict[str, list[str]] = field(default_factory=dict)
+    """What a browser sends where nobody types or ticks anything."""
 
     def value(self, name: str) -> str:
         return self.fields[name][0]
@@ -62,6 +64,7 @@ class _Reader(HTMLParser):
         super().__init__()
         self.page = PageRead()
         self.open_tags: list[str] = []
+        self.sent: list[str] = []  # the values of the field read last
         self.visible: list[tuple[str, set[str]]] = []
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
@@ -78,6 +81,8 @@ class _Reader(HTMLParser):
             self.page.forms.append(FormRead(given.get("action", ""), given.get("method", "get")))
         if tag in {"input", "select", "textarea"}:
             self._field(given)
+        if tag == "option" and "selected" in given:
+            self.sent[-1] = given.get("value", "")
         if tag not in VOID:
             self.open_tags.append(tag)
 
@@ -86,6 +91,9 @@ class _Reader(HTMLParser):
         values = form.fields.setdefault(given["name"], [])
         # What is chosen already comes first.
         values.insert(0 if "checked" in given else len(values), given.get("value", ""))
+        self.sent = form.untouched.setdefault(given["name"], [])
+        if "checked" in given or given.get("type") not in {"checkbox", "radio", "file"}:
+            self.sent.append(given.get("value", ""))
         if given.get("type") == "hidden":
             return
         names = {given.get("id", "")}
@@ -100,6 +108,8 @@ class _Reader(HTMLParser):
 
     def handle_data(self, data: str) -> None:
         inside = self.open_tags[-1] if self.open_tags else ""
+        if inside == "textarea":
+            self.sent[-1] += data
         if inside == "title":
             self.page.title += data
         if "h1" in self.open_tags:

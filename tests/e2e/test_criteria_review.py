@@ -60,7 +60,7 @@ async def test_the_next_table_begins_from_the_review(visitor):
     await sign_in(visitor, "van-phong")
     review = read_page((await visitor.get(HERE)).text).form("review_criteria")
     answer = await visitor.post(
-        HERE, data=review.fields | {"name:B": "Đúng hạn", "maximum:B": "40"}
+        HERE, data=review.untouched | {"name:B": "Đúng hạn", "maximum:B": "40"}
     )
     table = read_page(answer.text).form("adopt_score_table")
     assert table.action == "/rounds/2023.noi-chinh/score-table"

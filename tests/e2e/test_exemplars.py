@@ -250,7 +250,9 @@ async def test_figures_are_typed_as_the_page_writes_them(visitor, there, languag
     visitor.cookies.set(LANGUAGE_COOKIE, language)
     for change in ({"gains.0.after": typed}, {}):
         form = read_page((await visitor.get(f"{HERE}/edit")).text).form("correct_exemplar")
-        answer = await visitor.post(form.action, data=form.fields | change | {"reason": "Sai số"})
+        answer = await visitor.post(
+            form.action, data=form.untouched | change | {"reason": "Sai số"}
+        )
         assert answer.status_code == 303, read_page(answer.text).text
     method = there.database.records.exemplar(MODEL).method
     assert ([one.after for one in method.gains], len(method.steps)) == ([Decimal("1240.125")], 1)
@@ -268,7 +270,7 @@ async def test_a_movement_ends_in_one_pass_and_its_model_begins_with_the_award(
     page = read_page((await visitor.get(f"/movements/{MOVEMENT}")).text)
     assert "104%" in page.text
     form = page.form("review_movement")
-    sent = form.fields | {"findings": "Tốt", "exemplary": "ban-dan-toc"}
+    sent = form.untouched | {"honours": [], "findings": "Tốt", "exemplary": "ban-dan-toc"}
     assert "phải được khen thưởng trước" in (await visitor.post(form.action, data=sent)).text
     sent["honours"] = "ban-dan-toc"
     assert (await visitor.post(form.action, data=sent)).status_code == 303
