@@ -25,8 +25,9 @@ from suyton.domain.person import Person
 from suyton.domain.record.keeping import RecordedFact
 from suyton.domain.record.record import FactKind, RecordedHold, SubjectRecord
 from suyton.domain.round.bloc_round import BlocRound, RoundStage, round_id
+from suyton.domain.rules.terms import VoteBy
 from suyton.domain.sitting.items import open_vote
-from suyton.domain.sitting.state import Sitting, SittingStage, VoteBy
+from suyton.domain.sitting.state import Sitting, SittingStage
 from suyton.domain.subscription import Subscription
 from suyton.domain.units.organisation import Province, UnitHistories
 from suyton.persistence.database import Database
