@@ -4,7 +4,7 @@ import json
 from collections.abc import Callable, Iterable
 from dataclasses import asdict, dataclass
 from datetime import date, datetime
-from functools import cached_property
+from functools import cache, cached_property
 from hashlib import sha256
 from pathlib import Path
 from urllib.parse import quote, unquote, urlencode
@@ -25,6 +25,7 @@ TEMPLATES = Path(__file__).parent / "templates"
 STATIC = Path(__file__).parent / "static"
 
 
+@cache
 def build_environment() -> Environment:
     """One environment for the process; templates are compiled once."""
     environment = Environment(

@@ -273,7 +273,7 @@ def how_to_begin(database: Database, public_url: str, language: Language = "en")
 
 
 async def _api(settings: Settings, keys: PayloadKeys | None) -> int:
-    from api.app import create_app
+    from api.app import create_app, warm_up
     from suyton.monitoring.monitor import watch_process
     from workflows.connection import connect_by
 
@@ -302,6 +302,7 @@ async def _api(settings: Settings, keys: PayloadKeys | None) -> int:
             client=client,
         )
         monitor.follow(app)
+        warm_up(app)
         config = uvicorn.Config(
             app,
             settings.api_host,

@@ -18,7 +18,7 @@ import uvloop
 from temporalio.service import RPCError
 
 from api.acts.repairs import TO_MEND, Repairs
-from api.app import create_app
+from api.app import create_app, warm_up
 from suyton.client import NoAnswer
 from suyton.commands.production import how_to_begin
 from suyton.demo import province, signing, subject_records
@@ -138,6 +138,7 @@ async def _serve(wish: ServeOptions, instance: Instance) -> int:
             uvicorn.Config(app, wish.host, wish.port, log_config=None, access_log=False)
         )
         await server.begin()
+        warm_up(app)
         closing.push_async_callback(server.end)
         mending = asyncio.create_task(_mend(app.state.parts.repairs))
         closing.callback(mending.cancel)

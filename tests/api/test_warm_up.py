@@ -1,0 +1,22 @@
+"""The first visitor of a page finds it compiled."""
+
+from dataclasses import replace
+
+import httpx
+from jinja2 import FileSystemLoader
+
+from api.app import warm_up
+from api.rendering import TEMPLATES, build_environment
+from tests.fixtures.service import NO_SERVER, application, settings_for
+from workflows.connection import connect
+
+
+async def test_no_template_is_read_once_the_application_is_warm(sqlite_database, tmp_path):
+    app = application(settings_for(tmp_path), sqlite_database, await connect(NO_SERVER, lazy=True))
+    environment = build_environment().overlay()
+    app.state.parts = replace(app.state.parts, environment=environment)
+    environment.loader = FileSystemLoader(TEMPLATES)
+    warm_up(app).join()
+    environment.loader.searchpath.clear()
+    async with httpx.AsyncClient(transport=httpx.ASGITransport(app)) as visitor:
+        assert (await visitor.get("http://pages.test/sign-in")).status_code == 200
