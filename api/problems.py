@@ -28,7 +28,7 @@ from api.parts import READING, parts_of
 from api.request_metrics import note_refusal
 from api.sight import refusal_as_told
 from api.spoken import word_facts
-from suyton.domain.errors import DomainError
+from suyton.domain.errors import DomainError, TemplateFailed, WordTemplateFaulty, WordTemplateUnfit
 from suyton.monitoring.logs import request_id
 
 FOR_PROGRAMS = ("/api/", "/health/", "/codec/")
@@ -151,6 +151,8 @@ async def answer(
         if wait:
             page.headers["Retry-After"] = wait
         return page
+    if code in {WordTemplateFaulty.code, WordTemplateUnfit.code}:
+        code = TemplateFailed.code  # programs know one code for it; only the sentences differ
     document: dict[str, Any] = {
         "type": f"urn:suyton:problem:{code}",
         "title": wording.say(language, f"problem_title.{status}"),

@@ -267,7 +267,7 @@ PROVINCES = (
                "bases": [{"text": "Căn cứ Quyết định số 31/2024/QĐ-UBND ngày 05 tháng 8 năm 2024",
                           "valid_from": "2024-08-20", "source": "Công báo tỉnh"}]}),
     Operation(UseTemplate, "/templates", "Use a provincial Word template", "standing",
-              ("word_template_faulty", "word_template_unfit", "file_too_hard", "dossier_incomplete"),
+              ("template_failed", "file_too_hard", "dossier_incomplete"),
               {"draft": "submission_letter", "template": PAPER}),
     Operation(DropTemplate, "/templates/end", "Use the common Word template again", "standing",
               example={"draft": "submission_letter"}),

@@ -186,7 +186,7 @@ def test_a_fault_is_told_with_its_paragraph_and_field(
     with pytest.raises(TemplateFailed) as refusal:
         drafts.write(LETTER, SAID[LETTER])
     facts = refusal.value.facts
-    assert problem in facts["given"]
+    assert problem in facts["problem"]
     if "Unexpected end" not in problem:
         assert facts["line"] == "3"
         assert fault.strip() in facts["words"]
@@ -196,7 +196,7 @@ def test_a_file_that_is_no_word_file_is_told(tmp_path: Path) -> None:
     (tmp_path / "submission_letter.docx").write_bytes(b"%PDF-1.7")
     with pytest.raises(TemplateFailed) as refusal:
         DocxDrafts(tmp_path).write(LETTER, SAID[LETTER])
-    assert refusal.value.facts["problem"]
+    assert refusal.value.facts["cause"]
 
 
 @pytest.mark.parametrize(
@@ -213,7 +213,7 @@ def test_a_draft_has_word_fetch_and_start_nothing(tmp_path: Path, attempt: str) 
     drafts = own_template(tmp_path, attempt)
     with pytest.raises(TemplateFailed) as refusal:
         drafts.write(LETTER, SAID[LETTER])
-    assert refusal.value.facts["problem"] == "reaches_out"
+    assert refusal.value.facts["cause"] == "reaches_out"
 
 
 @pytest.mark.parametrize("kind", ["image", "oleObject"])
@@ -226,7 +226,7 @@ def test_a_template_is_tied_to_nothing_outside_it(kind: str) -> None:
     document.save(made)
     with pytest.raises(TemplateFailed) as refusal:
         DocxDrafts().write(LETTER, SAID[LETTER], made.getvalue())
-    assert kind in refusal.value.facts["given"]
+    assert kind in refusal.value.facts["problem"]
 
 
 def test_what_belongs_to_its_author_is_left_out_and_fields_stay_as_they_read() -> None:

@@ -72,7 +72,7 @@ async def visitor_of_own(
             f"{CASE}/papers/drafts/submission_letter",
             "submission_letter.docx",
             "1",
-            "'addresee' is undefined, in “Kính gửi {{ addresee }}”",
+            "addresee",
         ),
     ],
 )

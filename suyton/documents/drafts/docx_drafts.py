@@ -36,7 +36,7 @@ class DocxDrafts:
             return file.read_bytes()
         except OSError as fault:
             given = fault.strerror or ""
-            raise WordTemplateUnfit(template=name, problem="other", given=given) from fault
+            raise WordTemplateUnfit(template=name, cause="other", problem=given) from fault
 
     def write(self, kind: DocumentKind, content: Content, template: bytes = b"") -> bytes:
         """A .docx file, from ``template`` or else from what comes along.

@@ -111,13 +111,13 @@ def _failure(draft: DocxTemplate, fault: Exception) -> dict[str, object]:
 
 
 def _name_problem(fault: Exception) -> dict[str, str]:
-    """The problem under ``template_problem``, and what it is about."""
+    """The cause under ``template_problem``, and what it is about."""
     said = str(fault) or type(fault).__name__
     if isinstance(fault, UndefinedError):
-        return {"problem": "field_unknown", "given": re.findall(r"'([^']*)'", said)[-1]}
+        return {"cause": "field_unknown", "problem": re.findall(r"'([^']*)'", said)[-1]}
     kinds = {TemplateSyntaxError: "tag_wrong", ExternalReference: "reaches_out"}
-    problem = next((name for kind, name in kinds.items() if isinstance(fault, kind)), "other")
-    return {"problem": problem, "given": said}
+    cause = next((name for kind, name in kinds.items() if isinstance(fault, kind)), "other")
+    return {"cause": cause, "problem": said}
 
 
 def _line_in_template(trace: TracebackType | None) -> int:
