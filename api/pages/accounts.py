@@ -272,6 +272,7 @@ def _leaving(desk: Desk, account_id: str, refusal: Refusal | None = None) -> Res
     return desk.page(
         "people/leaving.html",
         refusal,
+        waiting=_waiting(desk, person),
         person=person,
         held=[(Office(one.role, one.scope_id), tasks[one]) for one in held],
         colleagues=_colleagues(desk, person),

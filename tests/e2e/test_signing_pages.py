@@ -160,7 +160,7 @@ async def test_the_title_of_what_is_out_of_sight_is_not_told(
 async def test_the_administrator_reads_what_waits_for_a_signer_before_dismissing_them(
     visitor: httpx.AsyncClient,
 ) -> None:
-    page = await opened(visitor, "quan-tri", "/people/pho-chu-tich")
+    page = await opened(visitor, "quan-tri", "/people/pho-chu-tich/leaving")
     assert "Đang chờ chính người này: Ký quyết định (" in page.form("dismiss_person").text
 
 
