@@ -10,7 +10,7 @@ class ReminderActivities:
     def __init__(self, remind: Callable[[datetime], None]) -> None:
         self._remind = remind
 
-    @activity.defn
+    @activity.defn(no_thread_cancel_exception=True)
     def remind_of_uptakes(self, at: datetime) -> None:
         """Remind units whose result with an exemplary model is soon due. Delivered again, each is
         still reminded once."""

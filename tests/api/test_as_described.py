@@ -28,9 +28,12 @@ FOR_EVER = f"{API}/events/stream"
 NOT_THERE = {
     "/certificates/{fingerprint}/test-page",
     "/decisions/{decision_id}/drawn/{kind}",
+    "/exemplars/{exemplar_id}",
+    "/exemplars/published/{exemplar_id}",
+    "/exemplars/published/{exemplar_id}/papers/{sha256}",
+    "/exemplars/{exemplar_id}/uptakes/{unit_id}",
     "/people/{account_id}/link",
     "/provinces/{province_id}/archive/package",
-    "/rounds/{round_id}/self-sheets/{unit_id}/file",
     "/signing-batches/{batch_id}",
     "/subscriptions/{subscription_id}",
     "/subscriptions/{subscription_id}/secrets",

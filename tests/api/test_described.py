@@ -35,6 +35,7 @@ FILES = {
     f"get {API}/decisions/{{decision_id}}/drafts/decision",
     f"get {API}/drafts/{{draft}}/template",
     f"get {API}/events/stream",
+    f"get {API}/exemplars/published/{{exemplar_id}}/papers/{{sha256}}",
     f"get {API}/nominations/{{nomination_id}}/case-file",
     f"get {API}/decisions/{{decision_id}}/case-file",
     f"get {API}/provinces/{{province_id}}/archive/package",

@@ -10,8 +10,7 @@ import httpx
 import pytest
 
 from api.acts import Acts
-from suyton.domain.authority import Actor
-from suyton.domain.ballot.ballot import BallotReceipt, Choice, Choices
+from suyton.domain.ballot.ballot import BallotReceipt, Choice
 from suyton.domain.round.bloc_round import round_id
 from suyton.domain.units.organisation import BlocYear
 from suyton.persistence.database import Database
@@ -89,10 +88,8 @@ async def test_a_paper_whose_answer_was_lost_is_in_and_sending_it_again_gives_it
     acts: Acts = hall.app.state.parts.acts
     cast = acts.cast
 
-    async def answering_nobody(
-        actor: Actor, key: str, ballot_id: str, choices: Choices
-    ) -> BallotReceipt:
-        receipt = await cast(actor, key, ballot_id, choices)
+    async def answering_nobody(*paper: object) -> BallotReceipt:
+        receipt = await cast(*paper)
         committed.set()
         await hung_up.wait()
         return receipt

@@ -92,8 +92,8 @@ async def test_what_is_unclear_in_many_takes_one_reason_asked_for_before(
     page = read_page((await client.get("/many", params=ticked)).text)
     assert "2 hồ sơ còn điều kiện chưa rõ: cần một lý do chung" in page.text
     form = page.form("pass_appraisal")
-    assert (await client.post("/many", data=form.fields)).status_code == 422
-    sent = {**form.fields, "remark": "Đã đối chiếu bản giấy"}
+    assert (await client.post("/many", data=form.untouched)).status_code == 422
+    sent = {**form.untouched, "remark": "Đã đối chiếu bản giấy"}
     assert (await client.post("/many", data=sent)).status_code == 303
     stages = {service.database.records.nomination(one).stage for one in cases}
     assert "in_appraisal" not in stages

@@ -106,6 +106,10 @@ def page_of(operation: Operation) -> str:
     name = name_of(operation.request)
     if name in {"set_rule", "take_back_rule", "set_day", "take_back_day"}:
         return f"/rules/acts/{name}"
+    if name in {"use_picture", "drop_file"}:
+        return f"/provinces/bac-kan/authorities/acts/{name}"
+    if name == "shift_print":
+        return f"/provinces/bac-kan/print/acts/{name}"
     noun = operation.request.procedure.noun
     here = PLACES[noun][0] if name in {"seat_council", "demand_keys"} else PLACES[noun][1]
     return f"{here}/acts/{name}"

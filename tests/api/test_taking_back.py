@@ -70,7 +70,7 @@ async def test_what_one_wrote_last_is_chosen_instead_of_typed(
 async def test_a_wrong_act_is_found_among_the_last_ones_and_undone_there(
     client: httpx.AsyncClient, service: Service
 ) -> None:
-    case = await proposed(client, UNITS[0], "Chống bão")
+    case = await proposed(client, UNITS[0], "Hộ đê trong đêm")
     await sign_in(client, "so-noi-vu")
     form = read_page((await client.get(f"/nominations/{case}")).text).form("return_for_supplement")
     sent = {**form.fields, "reason": "Thiếu biên bản"}

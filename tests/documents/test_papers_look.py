@@ -82,6 +82,7 @@ def test_one_other_letter_in_a_name_is_seen(renderer: TypstRenderer) -> None:
 
 
 TOLD = {
+    "signing_test": ("không có giá trị", "Vi Thị Hoài An"),
     "case_history": ("Ban Dân tộc", "Cơ quan thường trực trả lại để bổ sung: Thiếu chữ ký"),
     "decision": (
         "CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM",

@@ -55,6 +55,7 @@ def text_of(pdf: bytes) -> str:
                 "achievement_report",
                 "notices/notice_of_award",
                 "drafts/submission_letter",
+                "drafts/achievement_report",
             },
         ),
         (f"/decisions/{ISSUED}", {"drawn/flag_order_sheet", "drafts/decision"}),
@@ -67,7 +68,9 @@ async def test_a_page_leads_to_the_papers_that_there_are(
     await sign_in(visitor, "so-noi-vu")
     links = set(read_page((await visitor.get(page)).text).links)
     for opened in [
-        one for one in links if one.startswith(f"{page}?paper=") or one == f"{page}/papers"
+        one
+        for one in links
+        if one.startswith(f"{page}?paper=") or one in {f"{page}/papers", f"{page}/minutes"}
     ]:
         links |= set(read_page((await visitor.get(opened)).text).links)
     kept = {f"{page}/papers/{stage}" for stage in ("prepared", "signed", "numbered", "issued")}

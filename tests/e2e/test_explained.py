@@ -67,7 +67,7 @@ async def test_a_case_names_whose_paper_or_opinion_it_waits_for(
 @pytest.mark.parametrize(
     ("unit", "award", "outcome", "tail"),
     [
-        ("so-y-te", MERIT, "returned", ""),
+        ("so-y-te", MERIT, "returned", "/history"),
         ("ban-dan-toc", FLAG, "awarded", ""),
         ("ban-dan-toc", FLAG, "awarded", "/votes"),
     ],

@@ -67,8 +67,10 @@ async def test_what_a_written_opinion_says_is_not_shown_while_the_box_is_open(
     page = await shown(visitor, "/sittings/s-1")
     assert "nội dung được công bố khi kiểm phiếu" in page
     assert not [said for said in ("Đồng ý", "Nhất trí") if said in page]
-    assert "đồng ý" not in (await shown(visitor, "/history?chain=sitting:s-1")).lower()
-    assert "đồng ý" in (await shown(visitor, "/history?chain=sitting:s-2")).lower()  # counted
+    voting, counted = [await shown(visitor, f"/history?chain=sitting:s-{nth}") for nth in (1, 2)]
+    vote = re.compile("(?<!sự )đồng ý", re.IGNORECASE)  # “sự đồng ý” is consent, among the filters
+    assert not vote.search(voting)
+    assert vote.search(counted)
 
 
 @pytest.mark.parametrize(

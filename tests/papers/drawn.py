@@ -122,5 +122,6 @@ DRAWN: dict[str, tuple[Kind, Content]] = {
             NOT_AWARDED, OFFICE, FLAG_RULE, "Hội đồng chưa đủ số phiếu tán thành", COUNT
         ),
     ),
+    "signing_test": (Kind.SIGNING_TEST, {"title": "Trang thử ký số", "name": "Vi Thị Hoài An"}),
 }
 """By the name of its picture."""

@@ -12,6 +12,7 @@ from alembic.migration import MigrationContext
 from sqlalchemy import MetaData, Table, insert, inspect, text, update
 
 from suyton.domain.nomination.nomination import Nomination
+from suyton.persistence import register
 from suyton.persistence.database import Database
 from suyton.persistence.lists import EVERYTHING, NominationFilter
 from suyton.persistence.migrating import migrate
@@ -106,7 +107,10 @@ def test_the_columns_of_cases_written_by_the_version_before_are_drawn(blank_url:
         assert old.records.lines(NominationFilter()).items[0].unit_name == moved.unit_name
 
 
-def test_a_round_of_before_is_known_whole_from_its_last_day_on(blank_url: str) -> None:
+def test_a_round_of_before_is_known_whole_from_its_last_day_on(
+    blank_url: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(register, "keep_state_before", lambda *_: None)  # its table came later
     opened = samples.opened_round()
     scored = samples.scored(opened.state, "u1", "95.5", "score")
     with Database.connect(blank_url) as old:

@@ -26,7 +26,7 @@ def test_a_seed_gives_the_same_faults_each_time_and_another_seed_others() -> Non
 
 def test_within_an_hour_everything_goes_wrong_never_twice_at_once_and_is_well_at_its_end() -> None:
     faults = plan(7, HOUR)
-    assert {fault.kind for fault in faults} == set(KINDS)
+    assert {fault.kind for fault in faults} == {*KINDS, "backup", "restore"}
     assert max(fault.at + fault.seconds for fault in faults) <= HOUR * 60
     for target in {fault.target for fault in faults}:
         in_turn = pairwise(fault for fault in faults if fault.target == target)

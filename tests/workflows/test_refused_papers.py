@@ -168,8 +168,8 @@ async def test_a_signature_without_office_or_assignment_spends_no_number(
         }
         for wanted, other in others.items():
             await refused_signature(other, draft, wanted, signed)
-            with pytest.raises(wanted):
-                await other.prepare(draft)
+        with pytest.raises(NotTheSigner):  # the office may prepare the file; another signer may not
+            await others[NotTheSigner].prepare(draft)
         with pytest.raises(WrongStage):
             await office.number(draft)
         office.revoke_assignment(await office.now())

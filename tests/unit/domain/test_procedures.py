@@ -1,6 +1,7 @@
 """The tables themselves: every road ends, no stage is out of reach, every line can be told apart."""
 
 from enum import StrEnum
+from itertools import product
 from typing import Any
 
 import pytest
@@ -121,6 +122,7 @@ def test_every_stage_can_be_reached_from_the_first(noun: str) -> None:
 AFTER_THE_END: dict[str, set[tuple[str, str]]] = {
     "account": {("readmit_person", "gone")},
     "record": {("part_records", "record_joined")},
+    "movement": {("review_movement", "reviewed")},
     "round": {("open_ballot", "reported")},
     "decision": {("correct_entry", "issued")},
     "nomination": {
@@ -148,7 +150,8 @@ AFTER_THE_END: dict[str, set[tuple[str, str]]] = {
 }
 """A withdrawn case may be proposed anew, and one refused for its papers sent again; a result may be
 complained of, corrected, cancelled; a bloc votes afresh after a complaint; a dossier is kept longer or
-destroyed, and the last act taken back; a higher level answers; who has left may come back."""
+destroyed, and the last act taken back; a higher level answers; who has left may come back; a
+movement's review is put right."""
 
 
 @each_noun
@@ -164,20 +167,17 @@ def test_an_end_is_an_end(noun: str) -> None:
 
 
 @each_noun
-def test_an_act_has_one_line_for_one_stage(noun: str) -> None:
+def test_an_act_has_one_line_for_one_stage_and_role(noun: str) -> None:
     procedure, _, _ = ENDS[noun]
-    seen: set[tuple[str, str]] = set()
-    for row in procedure.transitions:
-        for stage in row.at:
-            assert (row.act, stage) not in seen
-            seen.add((row.act, stage))
+    lines = [(row.act, *one) for row in procedure.transitions for one in product(row.at, row.roles)]
+    assert len(set(lines)) == len(lines)
 
 
 @each_noun
 def test_every_tag_says_source_subject_and_act(noun: str) -> None:
     procedure, _, _ = ENDS[noun]
-    tags = [row.tag for row in procedure.transitions]
-    assert len(set(tags)) == len(tags)
+    tags = [tag for tag, _ in {(row.tag, row.act) for row in procedure.transitions}]
+    assert len(set(tags)) == len(tags), "one tag stands for two acts"
     for tag in tags:
         parts = tag.split(":")
         assert len(parts) == 3

@@ -15,6 +15,6 @@ def upgrade() -> None:
         "exemplars",
         sa.Column("id", sa.Text(), primary_key=True),
         sa.Column("province_id", sa.Text(), nullable=False),
-        sa.Column("stage", sa.Text(), nullable=False),
+        sa.Column("stage", sa.String(40), nullable=False),
         sa.Column("state", sa.JSON().with_variant(JSONB(), "postgresql"), nullable=False),
     )
