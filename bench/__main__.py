@@ -21,8 +21,10 @@ import sys
 import tempfile
 from dataclasses import dataclass
 from pathlib import Path
+from statistics import fmean
 
 import uvloop
+from temporalio.client import Client
 
 from bench import exports, pages, papers, past, signing
 from bench.ballots import run
@@ -66,6 +68,16 @@ class Whole:
     """Of the bare engine given the same acts."""
     by_hand_seconds: float
     """Of processor time for each nomination by a state machine without an engine."""
+    history_bytes: float
+    """What a nomination's own workflow leaves with the engine."""
+    resident: dict[str, int]
+    """Bytes of memory of each process, once all is done."""
+
+
+async def _weigh_histories(client: Client) -> float:
+    runs = client.list_workflows('WorkflowType = "NominationWorkflow"')
+    told = [await client.get_workflow_handle(one.id).describe() async for one in runs]
+    return fmean(one.raw_info.history_size_bytes for one in told)
 
 
 async def _measure(home: Path) -> Whole:
@@ -83,9 +95,10 @@ async def _measure(home: Path) -> Whole:
         before = await run_bare(client, shape)
         loaded = await play(0, BLOCS)
         after = await run_bare(client, shape)
+        history, resident = await _weigh_histories(client), world.resident()
     cases, by_hand = await asyncio.to_thread(run_by_hand, home)
     # On a machine that is shared the mean of both sides is fairer than either.
-    return Whole(loaded, lone, (before + after) / 2, by_hand / cases)
+    return Whole(loaded, lone, (before + after) / 2, by_hand / cases, history, resident)
 
 
 def _table(whole: Whole) -> str:
@@ -102,6 +115,10 @@ def _table(whole: Whole) -> str:
         f"the bare engine given the same acts         {bare:8.2f}",
         f"ratio                                       {through_api / bare:8.2f}",
         f"acts a second through the API               {loaded.acts_done / loaded.seconds:8.1f}",
+        f"kB of history for each nomination           {whole.history_bytes / 1e3:8.1f}",
+        "",
+        "MB of memory afterwards",
+        *(f"{name:<24} {held / 1e6:8.0f}" for name, held in whole.resident.items()),
         "",
         "ms of processor time for each nomination",
         *(f"{name:<24} {seconds * 1000:8.0f}" for name, seconds in each.items()),

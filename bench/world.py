@@ -48,6 +48,14 @@ class World:
         }
         return Counter({name: sum(map(int, one[11:13])) / tick for name, one in stats.items()})
 
+    def resident(self) -> dict[str, int]:
+        """Bytes of memory that each of them holds now."""
+        page = os.sysconf("SC_PAGE_SIZE")
+        return {
+            name: page * int(Path(f"/proc/{pid}/statm").read_text("utf-8").split()[1])
+            for name, pid in self.pids.items()
+        }
+
 
 @contextlib.asynccontextmanager
 async def running(home: Path, shape: Workload) -> AsyncIterator[World]:
