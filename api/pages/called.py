@@ -1,9 +1,11 @@
 """What people call the cases that lines of the book name."""
 
 from collections.abc import Iterable
+from functools import cached_property
 
 from api.pages.forms import year_of
 from api.pages.words import Words
+from api.sight import may_read
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import DecisionKind
 from suyton.persistence.lists import Sight
@@ -31,7 +33,7 @@ class CaseTitles:
 
     def __init__(self, words: Words, sight: Sight, chains: Iterable[str]) -> None:
         self._words = words
-        self._knows_people = sight.is_central
+        self._sight = sight
         every = set(chains)
         self._found = words.parts.records.called({*every, *map(_owner, every)}, sight)
 
@@ -58,11 +60,23 @@ class CaseTitles:
                 return say("page.history.record", name=names.unit(subject))
             case "unit":
                 return names.unit(subject)
-            case "account" if self._knows_people:
+            case "account" if self._sight.is_central:
                 return names.people.get(subject, subject)
             case "bloc":
                 return names.bloc(subject)
+            case "movement" | "exemplar" if chain in self._titles:
+                return self._titles[chain]
         return self._words.term("noun", noun)
+
+    @cached_property
+    def _titles(self) -> dict[str, str]:
+        """Of movements and of the models in sight, of which a province has few."""
+        database = self._words.parts.database
+        return {one.chain: one.name for one in database.movements.every()} | {
+            one.chain: one.title
+            for one in database.exemplars.every()
+            if one.title and (one.is_public or may_read(self._sight, one.unit_id))
+        }
 
 
 def _owner(chain: str) -> str:

@@ -300,3 +300,10 @@ async def test_who_stands_out_is_suggested_to_the_centre_with_the_reason(visitor
     assert (await own.ask("/exemplars/suggestions", year=2023)).json()["items"] == []
     await sign_in(visitor, "so-noi-vu")
     assert "hơn mức trung bình 4,5 điểm" in (await visitor.get("/exemplars/new?year=2023")).text
+
+
+async def test_the_last_acts_name_their_model_and_their_movement(visitor, there):
+    await sign_in(visitor, "so-noi-vu")
+    page = read_page((await visitor.get("/recent")).text)
+    assert there.database.records.exemplar(MODEL).title in page.text
+    assert "Chuyển đổi số 2026-2030" in page.text
