@@ -16,7 +16,7 @@ from playwright.async_api import Browser, Locator
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.units.organisation import BlocYear
-from tests.api.callers import MERIT, Json, Program, in_days, program
+from tests.api.callers import MERIT, Json, Program, fresh_key, in_days, program
 from tests.e2e.hands import Hand, hand, pdf
 from tests.fixtures.service import Service, running
 from tests.fixtures.temporal import running_dev_server
@@ -101,10 +101,7 @@ async def proposed(site: Service, unit: str, kind: str, names: Sequence[str]) ->
         asked |= {"subject_kind": "individual", "achievement": "Phong trào"}
         asked |= {"achieved_from": f"{YEAR - 5}-01-01", "achieved_to": f"{YEAR}-01-01"}
         asked |= {"dossier": [*papers, *([confirmed.json()] if kind == "sudden" else ())]}
-        people = [
-            {"subject_name": name, "subject_id": f"{unit}-{kind}-{number}"}
-            for number, name in enumerate(names)
-        ]
+        people = [{"subject_name": name, "subject_id": f"{unit}-{fresh_key()}"} for name in names]
         return [await done(officer, "/nominations", asked | one) for one in people]
 
 
@@ -227,6 +224,9 @@ async def test_a_dossier_refused_by_mistake_is_brought_back_in_2_clicks(
         await mouse.click(row.get_by_role("button", name="Rút lại"))
     assert mouse.clicks == 2
     assert site.database.records.nomination(case).stage is NominationStage.IN_APPRAISAL
+    async with calling(site) as caller:  # the clerk's desk is left empty for the next test
+        unit = await program(caller, "so-tu-phap")
+        await done(unit, f"/nominations/{case}/withdrawal", {"reason": "Để năm sau"})
 
 
 async def test_a_unit_enters_one_decision_for_all_whom_it_names_in_2_clicks(

@@ -33,8 +33,8 @@ async def tab(hall: Hall, browser: Browser) -> AsyncIterator[Page]:
 
 async def fill_in(page: Page, choice: str) -> None:
     """Up to the last look before the paper is cast."""
-    for fieldset in await page.locator("#cast fieldset.vote").all():
-        await fieldset.get_by_label(choice, exact=True).check()
+    for line in await page.locator("#cast .item:has(.pick)").all():
+        await line.get_by_label(choice, exact=True).check()
     await page.get_by_role("link", name="Xem lại phiếu").click()
 
 
