@@ -64,9 +64,8 @@ class CaseTitles:
                 return names.people.get(subject, subject)
             case "bloc":
                 return names.bloc(subject)
-            case "movement" | "exemplar" if chain in self._titles:
-                return self._titles[chain]
-        return self._words.term("noun", noun)
+        titles = self._titles if noun in {"movement", "exemplar"} else {}
+        return titles.get(chain) or self._words.term("noun", noun)
 
     @cached_property
     def _titles(self) -> dict[str, str]:
