@@ -129,6 +129,7 @@ def test_every_problem_is_documented_somewhere(described: Json) -> None:
     by_command = {"certificate_taken", "certificate_unreadable"}  # no caller binds certificates
     by_page = {"key_refused"}  # programs have none
     at_the_portal = {"bloc_takes_none"}  # where whoever filed there reads it
+    as_template_failed = {"word_template_faulty", "word_template_unfit"}
     undocumented = {
         code
         for code in {*REFUSALS, *FAULTS}
@@ -137,6 +138,7 @@ def test_every_problem_is_documented_somewhere(described: Json) -> None:
         - by_command
         - by_page
         - at_the_portal
+        - as_template_failed
         if f"problem:{code}'" not in text
     }
     assert undocumented == set()

@@ -14,7 +14,7 @@ from tests.e2e.signing_in import sign_in
 
 __all__ = ["client"]
 
-WANTED = {"award_id": MERIT, "unit_id": "so-khoa-hoc", "kind": "sudden", "achievement": "Cứu nạn"}
+WANTED = {"award_id": MERIT, "unit_id": "so-khoa-hoc", "kind": "sudden", "achievement": "Chở đò"}
 
 
 def text_of(word: bytes) -> str:
@@ -28,7 +28,7 @@ async def test_the_form_gives_the_letter_and_the_report_of_what_is_typed(
     asked = {name: WANTED[name] for name in ("award_id", "unit_id", "kind")}
     page = (await client.get("/proposals", params=asked)).text
     form = read_page(page).form("propose")
-    typed = {**form.fields, "achievement": "Cứu nạn", "summary": "Đưa 40 người qua lũ"}
+    typed = {**form.fields, "achievement": "Chở đò", "summary": "Đưa 40 người qua lũ"}
     typed["subject_kind"] = "collective"
     (way,) = re.findall(r'formaction="(.+?report\.docx.+?)"', page)
     given = await client.post(
