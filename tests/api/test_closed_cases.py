@@ -21,10 +21,8 @@ NOMINATION = f"2023.vhxh.ban-dan-toc.{FLAG}"
 
 async def ids(played: Service) -> dict[str, str]:
     """The story's only sitting and its decision on the flag."""
-    records = played.database.records
-    sitting = next(one for one in records.sittings().items if one.tally is not None)
-    decision = next(one for one in records.decisions().items if one.award_id == FLAG)
-    return {"sitting": sitting.id, "decision": decision.id, "round": "2023.vhxh"}
+    case = played.database.records.nomination(NOMINATION)
+    return {"sitting": case.sitting_id, "decision": case.decision_id, "round": case.round_id}
 
 
 SECRET = {"secret": "suyton-demo"}
