@@ -30,9 +30,12 @@ def test_people_go_on_from_a_backup_that_was_taken_while_they_worked(
         bloc_story.open_round(player, ECONOMY)
         while_working(lambda: bloc_story.propose_all(player, ECONOMY), machine, backups)
         up_to_the_first_paper(player)
-        [taken] = backups.glob("2*")
-        assert not list(taken.glob("*key*"))
-        put_back(machine, taken)
+    [taken] = backups.glob("2*")
+    assert not list(taken.glob("*key*"))
+    put_back(machine, taken)
+    # Everybody signs in again: the backup knows no token that was given out after it.
+    with Site(machine.base_url, PASSWORD) as service:
+        player = Player(service, "restored", lambda line: None)
         # Under the same keys: what the backup has is answered from the book, the rest is done.
         bloc_story.propose_all(player, ECONOMY)
         up_to_the_first_paper(player)
