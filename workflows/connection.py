@@ -14,6 +14,8 @@ from temporalio.service import RetryConfig, RPCError, TLSConfig
 from suyton.payloads.codec import encrypting
 from suyton.payloads.converter import DATA_CONVERTER
 from suyton.payloads.keys import PayloadKeys
+from suyton.payloads.rules_by_sum import naming_rules
+from suyton.ports import RulebookArchive
 from suyton.settings import Settings
 from workflows.addresses import TASK_QUEUE
 
@@ -29,6 +31,7 @@ async def connect(
     tls: bool | TLSConfig | None = None,
     lazy: bool = False,
     keys: PayloadKeys | None = None,
+    rules: RulebookArchive | None = None,
     runtime: Runtime | None = None,
     interceptors: Sequence[Interceptor] = (),
 ) -> Client:
@@ -36,19 +39,21 @@ async def connect(
 
     ``lazy`` puts off the connection to the first call, so that the API can start, and answer
     questions, while Temporal is away. With ``keys`` everything that Temporal is given is
-    encrypted; all processes of one province need the same keys. ``runtime`` and ``interceptors``
+    encrypted; all processes of one province need the same keys. Whoever starts or runs cases gives
+    ``rules``, where those are kept that cases name by their sum. ``runtime`` and ``interceptors``
     are what watches over this process (``suyton.monitoring``). With an ``api_key`` TLS is on.
 
     Raises:
         RuntimeError: the server cannot be reached (unless ``lazy``).
     """
+    converter = encrypting(DATA_CONVERTER, keys) if keys else DATA_CONVERTER
     return await Client.connect(
         address,
         namespace=namespace,
         api_key=api_key or None,
         tls=tls,
         lazy=lazy,
-        data_converter=encrypting(DATA_CONVERTER, keys) if keys else DATA_CONVERTER,
+        data_converter=naming_rules(converter, rules) if rules else converter,
         retry_config=IMPATIENT,
         runtime=runtime,
         interceptors=interceptors,
@@ -59,6 +64,7 @@ async def connect_by(
     settings: Settings,
     keys: PayloadKeys | None = None,
     *,
+    rules: RulebookArchive | None = None,
     lazy: bool = False,
     runtime: Runtime | None = None,
     interceptors: Sequence[Interceptor] = (),
@@ -71,6 +77,7 @@ async def connect_by(
         tls=_tls(settings),
         lazy=lazy,
         keys=keys,
+        rules=rules,
         runtime=runtime,
         interceptors=interceptors,
     )

@@ -290,7 +290,12 @@ async def _api(settings: Settings, keys: PayloadKeys | None) -> int:
         if begin := await asyncio.to_thread(how_to_begin, database, settings.public_url):
             log.warning(begin)
         client = await connect_by(
-            settings, keys, lazy=True, runtime=monitor.runtime, interceptors=monitor.interceptors
+            settings,
+            keys,
+            rules=database.rulebooks,
+            lazy=True,
+            runtime=monitor.runtime,
+            interceptors=monitor.interceptors,
         )
         app = create_app(
             settings,

@@ -36,12 +36,13 @@ def repair(environ: Mapping[str, str], *, only_look: bool, by_register: bool) ->
 
 
 async def _repair(settings: Settings, only_look: bool, by_register: bool) -> int:
-    try:
-        client = await connect_by(settings, keys_of(settings))
-    except RuntimeError as fault:
-        raise CannotStart(f"Temporal does not answer at {settings.temporal_address}.") from fault
-    await _worker_there(client)
     with Database.connect(settings.database_url) as database:
+        try:
+            client = await connect_by(settings, keys_of(settings), rules=database.rulebooks)
+        except RuntimeError as fault:
+            address = settings.temporal_address
+            raise CannotStart(f"Temporal does not answer at {address}.") from fault
+        await _worker_there(client)
         repairs = Repairs(client, database, rulebooks_of(settings, database))
         found = await repairs.compare()
         mended = [one for one in found if not only_look and (by_register or one.gap in TO_MEND)]

@@ -117,7 +117,9 @@ async def _serve(wish: ServeOptions, instance: Instance) -> int:
         watching = asyncio.create_task(temporal.watch())
         closing.callback(watching.cancel)
         monitor = closing.enter_context(watch_process(database, wish.metrics_address))
-        client = await connect(temporal.address, keys=keys, runtime=monitor.runtime)
+        client = await connect(
+            temporal.address, keys=keys, rules=database.rulebooks, runtime=monitor.runtime
+        )
         await prepare_namespace(client)
         settings = _settings(wish, instance, temporal, _overlay(demonstration))
         paperwork = paperwork_of(

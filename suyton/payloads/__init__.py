@@ -1,1 +1,1 @@
-"""What Temporal carries, encrypted before it leaves the process (docs/security.md)."""
+"""What Temporal carries: JSON, with rules named by their sum, and encrypted (docs/security.md)."""

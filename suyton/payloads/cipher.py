@@ -16,7 +16,7 @@ NONCE_BYTES = 12
 
 
 class PayloadUnreadable(Exception):
-    """Something was closed by a key that is not in the file, or was changed since."""
+    """Something cannot be read without a key or rules that are gone, or it was changed since."""
 
 
 class Cipher:

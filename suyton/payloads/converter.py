@@ -4,6 +4,11 @@ The SDK makes a converter for every run of a workflow, and each would build its 
 17 ms for a nomination's case alone. Readers depend on the type and on nothing else.
 """
 
+from dataclasses import replace
+from typing import Any
+from weakref import WeakValueDictionary
+
+from temporalio.api.common.v1 import Payload
 from temporalio.contrib.pydantic import PydanticJSONPlainPayloadConverter
 from temporalio.converter import (
     CompositePayloadConverter,
@@ -12,7 +17,26 @@ from temporalio.converter import (
     JSONPlainPayloadConverter,
 )
 
-_JSON = PydanticJSONPlainPayloadConverter()
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.payloads.rules_by_sum import RULES_SUM
+
+
+class SharedRules(PydanticJSONPlainPayloadConverter):
+    """Cases that name the same rules hold one rulebook between them, for as long as any does."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._held: WeakValueDictionary[bytes, Rulebook] = WeakValueDictionary()
+
+    def from_payload(self, payload: Payload, type_hint: type | None = None) -> Any:
+        message = super().from_payload(payload, type_hint)
+        if RULES_SUM not in payload.metadata or isinstance(message, dict):
+            return message
+        shared = self._held.setdefault(payload.metadata[RULES_SUM], message.rulebook)
+        return replace(message, rulebook=shared)
+
+
+_JSON = SharedRules()
 
 
 class SharedReaders(CompositePayloadConverter):

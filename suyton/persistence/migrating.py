@@ -71,7 +71,7 @@ GRANT USAGE ON SCHEMA public TO {role};
 GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO {role};
 GRANT USAGE, SELECT ON ALL SEQUENCES IN SCHEMA public TO {role};
 REVOKE UPDATE, DELETE ON audit_entries, audit_marks, log_tiles, log_checkpoints FROM {role};
-REVOKE UPDATE, DELETE ON handovers, own_rules, rulebooks, rule_editions FROM {role};
+REVOKE UPDATE, DELETE ON handovers, own_rules, rulebooks, rule_editions, carried_rules FROM {role};
 GRANT UPDATE (salt, account_name, reason, facts, attachments) ON audit_entries TO {role};
 REVOKE DELETE ON audit_chains, audit_places FROM {role};
 REVOKE INSERT, UPDATE, DELETE ON alembic_version FROM {role};

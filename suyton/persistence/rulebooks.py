@@ -11,7 +11,12 @@ from suyton.domain.rules.own import OwnRules
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.persistence.book import insert_unless_there
 from suyton.persistence.tables.cases import NominationRow, RoundRow
-from suyton.persistence.tables.rules import OwnRulesRow, RulebookRow, RuleEditionRow
+from suyton.persistence.tables.rules import (
+    CarriedRulesRow,
+    OwnRulesRow,
+    RulebookRow,
+    RuleEditionRow,
+)
 from suyton.persistence.transactions import Queries
 
 
@@ -48,6 +53,15 @@ class SqlRulebookArchive(Queries):
         with self._transactions.read() as session:
             row = session.get(RulebookRow, (edition, sha256))
             return row.content if row else None
+
+    def keep_carried(self, sha256: str, content: str) -> None:
+        if self.carried(sha256) is None:
+            with self._transactions.write() as session:
+                insert_unless_there(session, CarriedRulesRow, sha256=sha256, content=content)
+
+    def carried(self, sha256: str) -> str | None:
+        with self._transactions.read() as session:
+            return session.scalar(select(CarriedRulesRow.content).filter_by(sha256=sha256))
 
     def edition(self, edition_id: str) -> Edition | None:
         named = select(RuleEditionRow.content).where(RuleEditionRow.id == edition_id)

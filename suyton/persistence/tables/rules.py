@@ -29,6 +29,15 @@ class RulebookRow(Base):
     kept_at: Mapped[datetime]
 
 
+class CarriedRulesRow(Base):
+    """The part of a rulebook that workflows carry, to the letter: histories name it by its sum."""
+
+    __tablename__ = "carried_rules"
+
+    sha256: Mapped[str] = mapped_column(primary_key=True)
+    content: Mapped[str]
+
+
 class RuleEditionRow(Base):
     """A rule pack laid open for reading, provision by provision."""
 

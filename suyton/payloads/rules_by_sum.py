@@ -1,0 +1,85 @@
+"""A case names its rules by their SHA-256, and the register keeps them once: a claim check.
+
+Workflows and their messages know nothing of it. What was written with its rules inside is read as
+it is.
+"""
+
+import asyncio
+import hashlib
+from collections.abc import Sequence
+from dataclasses import replace
+from functools import lru_cache
+
+from pydantic_core import from_json, to_json
+from temporalio.api.common.v1 import Payload
+from temporalio.converter import DataConverter, PayloadCodec
+
+from suyton.payloads.cipher import PayloadUnreadable
+from suyton.ports import RulebookArchive
+
+FIELD = "rulebook"
+"""Of a message that carries rules."""
+RULES_SUM = "rules-sha256"
+"""In the metadata of a payload whose rules are named."""
+MOST_HELD = 128
+"""So many are held in memory, each of 30 to 120 kB."""
+
+
+class RulesBySum(PayloadCodec):
+    """Takes the rules out of a message before the ``next_codec`` has it, and puts them back after."""
+
+    def __init__(self, archive: RulebookArchive, next_codec: PayloadCodec | None = None) -> None:
+        self._archive = archive
+        self._next = next_codec
+        self._rules_named = lru_cache(MOST_HELD)(self._read_rules)
+
+    async def encode(self, payloads: Sequence[Payload]) -> list[Payload]:
+        """The rules are in the register before Temporal hears of their sum."""
+        named = [
+            await asyncio.to_thread(self._take_rules_out, one) if _may_hold_rules(one) else one
+            for one in payloads
+        ]
+        return await self._next.encode(named) if self._next else named
+
+    async def decode(self, payloads: Sequence[Payload]) -> list[Payload]:
+        """Each payload as it was; raises PayloadUnreadable."""
+        named = await self._next.decode(payloads) if self._next else payloads
+        return [
+            await asyncio.to_thread(self._put_rules_back, one) if RULES_SUM in one.metadata else one
+            for one in named
+        ]
+
+    def _take_rules_out(self, payload: Payload) -> Payload:
+        message = from_json(payload.data)
+        if not isinstance(message, dict) or not isinstance(message.get(FIELD), dict):
+            return payload
+        rules = to_json(message[FIELD])
+        sha256 = hashlib.sha256(rules).hexdigest()
+        # Asked each time: a register that was put back may have lost what this process kept there.
+        self._archive.keep_carried(sha256, rules.decode())
+        metadata = {**payload.metadata, RULES_SUM: sha256.encode()}
+        return Payload(metadata=metadata, data=to_json(message | {FIELD: sha256}))
+
+    def _put_rules_back(self, payload: Payload) -> Payload:
+        rules = self._rules_named(payload.metadata[RULES_SUM].decode("ascii", "replace"))
+        whole = from_json(payload.data) | {FIELD: from_json(rules)}
+        return Payload(metadata=payload.metadata, data=to_json(whole))
+
+    def _read_rules(self, sha256: str) -> bytes:
+        rules = (self._archive.carried(sha256) or "").encode()
+        if hashlib.sha256(rules).hexdigest() != sha256:
+            raise PayloadUnreadable(
+                f"A case names the rules {sha256}, which the database has lost or changed. Restore "
+                "it, or start the case again: suyton repair --by-register"
+            )
+        return rules
+
+
+def _may_hold_rules(payload: Payload) -> bool:
+    is_json = payload.metadata.get("encoding") == b"json/plain"
+    return is_json and f'"{FIELD}":{{'.encode() in payload.data
+
+
+def naming_rules(converter: DataConverter, archive: RulebookArchive) -> DataConverter:
+    """The converter with rules named by their sum, before whatever else it does to payloads."""
+    return replace(converter, payload_codec=RulesBySum(archive, converter.payload_codec))

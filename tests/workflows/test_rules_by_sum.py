@@ -1,0 +1,112 @@
+"""A case names its rules by their sum, and goes on by them wherever it runs."""
+
+from dataclasses import replace
+
+import pytest
+from sqlalchemy import delete, func, select, update
+from temporalio.client import Client
+from temporalio.converter import DataConverter
+from temporalio.testing import WorkflowEnvironment
+from temporalio.worker import Replayer, UnsandboxedWorkflowRunner
+
+from api.schemas.examples import NOMINATION
+from suyton.domain.nomination.nomination import NominationStage
+from suyton.payloads.cipher import PayloadUnreadable
+from suyton.payloads.codec import encrypting
+from suyton.payloads.converter import DATA_CONVERTER
+from suyton.payloads.keys import PayloadKeys
+from suyton.payloads.rules_by_sum import naming_rules
+from suyton.persistence.database import Database
+from suyton.persistence.tables.rules import CarriedRulesRow
+from tests.fixtures.offices import at_work, close, office_of, office_on
+from tests.fixtures.province import rule_packs
+from tests.support.paths import in_appraisal
+from worker import WORKFLOWS
+from workflows.messages import NominationCase
+
+ENCRYPTING = encrypting(DATA_CONVERTER, PayloadKeys({"k1": b"1" * 32}))
+CASE = NominationCase(NOMINATION, rule_packs().for_year(2023).only([NOMINATION.award_id]))
+
+
+def speaking(server: WorkflowEnvironment, converter: DataConverter) -> WorkflowEnvironment:
+    config = server.client.config() | {"data_converter": converter}
+    return WorkflowEnvironment.from_client(Client(**config))
+
+
+def count_kept(database: Database) -> int:
+    with database.engine.connect() as connection:
+        return connection.scalar(select(func.count()).select_from(CarriedRulesRow))
+
+
+@pytest.mark.parametrize("under", [DATA_CONVERTER, ENCRYPTING], ids=["plain", "encrypted"])
+async def test_cases_leave_their_rules_in_the_register_once_and_share_them_in_memory(
+    database: Database, under: DataConverter
+) -> None:
+    cases = [CASE, replace(CASE, woken=True)]
+    whole = await under.encode(cases)
+    named = await naming_rules(under, database.rulebooks).encode(cases)
+    assert len(named[0].data) < len(whole[0].data) / 4
+    assert count_kept(database) == 1
+    another_process = naming_rules(under, database.rulebooks)
+    one, other = await another_process.decode(named, [NominationCase] * 2)
+    assert [one, other] == cases
+    assert one.rulebook is other.rulebook
+
+
+async def test_what_only_looks_like_rules_travels_as_it_is(sqlite_database: Database) -> None:
+    typed = [{"facts": {"rulebook": {}}}, [{"rulebook": {}}], '"rulebook":{']
+    named = await naming_rules(DATA_CONVERTER, sqlite_database.rulebooks).encode(typed)
+    assert named == await DATA_CONVERTER.encode(typed)
+
+
+@pytest.mark.parametrize(
+    "loss", [delete(CarriedRulesRow), update(CarriedRulesRow).values(content="{}")]
+)
+async def test_no_case_goes_on_by_rules_that_were_lost_or_changed(
+    sqlite_database: Database, loss
+) -> None:
+    named = await naming_rules(DATA_CONVERTER, sqlite_database.rulebooks).encode([CASE])
+    with sqlite_database.engine.begin() as connection:
+        connection.execute(loss)
+    with pytest.raises(PayloadUnreadable, match="suyton repair --by-register"):
+        await naming_rules(DATA_CONVERTER, sqlite_database.rulebooks).decode(named)
+
+
+async def test_a_register_that_was_put_back_is_given_the_rules_again(
+    sqlite_database: Database,
+) -> None:
+    converter = naming_rules(DATA_CONVERTER, sqlite_database.rulebooks)
+    await converter.encode([CASE])
+    with sqlite_database.engine.begin() as connection:
+        connection.execute(delete(CarriedRulesRow))
+    await converter.encode([CASE])
+    assert count_kept(sqlite_database) == 1
+
+
+async def test_a_history_that_names_its_rules_replays_in_another_process(
+    dev_server: WorkflowEnvironment, sqlite_database: Database
+) -> None:
+    naming = naming_rules(DATA_CONVERTER, sqlite_database.rulebooks)
+    async with office_on(speaking(dev_server, naming), sqlite_database) as office:
+        handle = office.client.get_workflow_handle(f"nomination:{await in_appraisal(office)}")
+        history = await handle.fetch_history()
+    assert b"score_maximum" not in history.events[0].SerializeToString()
+    await Replayer(
+        workflows=WORKFLOWS,
+        workflow_runner=UnsandboxedWorkflowRunner(),
+        data_converter=naming_rules(DATA_CONVERTER, sqlite_database.rulebooks),
+    ).replay_workflow(history)
+
+
+async def test_a_case_that_began_with_its_rules_inside_goes_on(
+    dev_server: WorkflowEnvironment, sqlite_database: Database
+) -> None:
+    before = office_of(dev_server, sqlite_database)
+    async with at_work(before):
+        nomination = await in_appraisal(before)
+    naming = speaking(dev_server, naming_rules(DATA_CONVERTER, sqlite_database.rulebooks))
+    after = replace(before, client=naming.client)
+    async with at_work(after):
+        receipt = await after.appraise(nomination)
+        await close(after)
+    assert receipt.stage == NominationStage.AWAITING_COUNCIL
