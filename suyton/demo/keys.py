@@ -74,7 +74,8 @@ def _authority(keys: Path, trust: Path) -> _Authority:
         assert isinstance(key, ec.EllipticCurvePrivateKey)  # noqa: S101 (we wrote it)
         return _Authority(key, x509.load_pem_x509_certificate(root.read_bytes()))
     key = ec.generate_private_key(ec.SECP256R1())
-    name = _name("Cơ quan cấp chứng thư số minh họa")
+    # Not 128 bytes in DER: asn1crypto takes that for no length, and encodes the name over and over.
+    name = _name("Cơ quan cấp chứng thư chữ ký số minh họa")
     certificate = (
         _begin_certificate(name, name, key.public_key())
         .add_extension(x509.BasicConstraints(ca=True, path_length=0), critical=True)

@@ -55,7 +55,7 @@ def the_one_added(
 
 
 def _find_added(old: PdfFileReader, new: PdfFileReader) -> list[EmbeddedPdfSignature]:
-    known = {signature.field_name for signature in old.embedded_signatures}
+    known = {name for name, _, _ in enumerate_sig_fields(old, filled_status=True)}
     return [one for one in new.embedded_regular_signatures if one.field_name not in known]
 
 
