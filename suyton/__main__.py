@@ -335,6 +335,12 @@ def _checking_worker(_asked: argparse.Namespace) -> int:
     return check_worker(os.environ)
 
 
+def _working(_asked: argparse.Namespace) -> int:
+    import worker
+
+    return worker.work(os.environ)
+
+
 def _in_production(asked: argparse.Namespace) -> int:
     from suyton.commands import production as commands
 
@@ -389,6 +395,7 @@ COMMANDS: Mapping[str, Callable[[argparse.Namespace], int]] = {
     "certificate": _binding,
     "log-key": _witnessing,
     "witness": _witnessing,
+    "worker": _working,
     "check-worker": _checking_worker,
     **dict.fromkeys(("repair", "backup", "restore"), _keep),
     **dict.fromkeys(("sign-in", "tasks", "submit", "sign", "history"), _from_elsewhere),

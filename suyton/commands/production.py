@@ -1,6 +1,7 @@
 """The commands against a database or a running service, each returning its exit status."""
 
 import asyncio
+import gc
 import logging
 import socket
 import sys
@@ -35,7 +36,6 @@ from suyton.ports import DocumentStore
 from suyton.process import CannotStart, database_url
 from suyton.rules import RulePacks
 from suyton.rules.keeping import KeptRulebooks, keep_rulebooks
-from suyton.sealing.configured import ballot_keys_of
 from suyton.settings import RegisterSettings, Settings, SettingsFault, StoreSettings
 from suyton.transparency.configured import log_keys_of
 from suyton.transparency.notes import Checkpoint
@@ -211,7 +211,7 @@ def change_keys(action: str, file: Path) -> int:
 
 
 def in_production(command: str, environ: Mapping[str, str], *, is_restored: bool = False) -> int:
-    """``worker``, ``api`` or ``migrate``; each asks only for the settings that it uses.
+    """``api`` or ``migrate``; each asks only for the settings that it uses.
 
     ``is_restored``: other tools than ours have put the database back before it is migrated.
     """
@@ -220,13 +220,7 @@ def in_production(command: str, environ: Mapping[str, str], *, is_restored: bool
             return _migrate(RegisterSettings.read(environ), is_restored)
         settings = Settings.read(environ)
         start_logging(settings.log_level, form=settings.log_format)
-        keys = keys_of(settings)
-        if command == "worker":
-            import worker
-
-            uvloop.run(worker.run(settings, keys, ballot_keys_of(settings)))
-            return 0
-        return uvloop.run(_api(settings, keys))
+        return uvloop.run(_api(settings, keys_of(settings)))
     except (SettingsFault, CannotStart, DataFileFault) as fault:
         sys.stderr.write(f"{fault}\n")
         return 2 if isinstance(fault, SettingsFault) else 1
@@ -307,6 +301,7 @@ async def _api(settings: Settings, keys: PayloadKeys | None) -> int:
             client=client,
         )
         monitor.follow(app)
+        gc.freeze()  # what the start has built stays: nobody need look for garbage in it
         warm_up(app)
         config = uvicorn.Config(
             app,

@@ -1,6 +1,5 @@
 """The document store that the settings name, and what stands before it."""
 
-from suyton.documents.s3_store import S3Store
 from suyton.documents.store import FolderStore
 from suyton.documents.uploads.taking import Uploads
 from suyton.documents.uploads.virus_scan import ClamdScanner
@@ -12,6 +11,8 @@ from suyton.settings import Settings, SettingsFault, StoreSettings
 def store_of(settings: StoreSettings) -> DocumentStore:
     """The bucket SUYTON_STORE_URL or the folder SUYTON_STORE_DIR; raises SettingsFault for neither."""
     if settings.store_url:
+        from suyton.documents.s3_store import S3Store  # its library is large
+
         return S3Store(
             settings.store_url,
             settings.upload_limit_mb,

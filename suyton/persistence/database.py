@@ -19,7 +19,6 @@ from suyton.persistence.form_drafts import FormDrafts
 from suyton.persistence.laid_drafts import LaidDrafts
 from suyton.persistence.letters import Letters
 from suyton.persistence.marks import Marks
-from suyton.persistence.migrating import draw_what_lags, migrate
 from suyton.persistence.movements import Movements
 from suyton.persistence.passkeys import Passkeys
 from suyton.persistence.past import read_what_lacks
@@ -126,6 +125,9 @@ class Database:
 
     def migrate(self) -> None:
         """Bring the schema to the one this code expects; harmless when it is there already."""
+        # Alembic is large, and no worker needs it.
+        from suyton.persistence.migrating import draw_what_lags, migrate
+
         migrate(self.engine)
         draw_what_lags(self._transactions)
         read_what_lacks(self._transactions)

@@ -6,7 +6,6 @@ from datetime import datetime
 
 from argon2 import PasswordHasher
 from argon2.exceptions import InvalidHashError, VerificationError
-from zxcvbn import zxcvbn
 
 from suyton.domain.errors import PasswordKnown, PasswordShort
 
@@ -37,6 +36,8 @@ def check_new(password: str, about: Iterable[str]) -> None:
         PasswordShort: it has too few letters; no others are asked for.
         PasswordKnown: it is among the first that anybody would try.
     """
+    from zxcvbn import zxcvbn  # its word lists take 13 MB, and no worker needs them
+
     if len(password) < LETTERS_AT_LEAST:
         raise PasswordShort(least=LETTERS_AT_LEAST)
     graded = zxcvbn(password[:LETTERS_GRADED], user_inputs=["suyton", *about])

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from suyton.commands import production
+import worker
 from suyton.sealing.configured import BallotKeysFault, ballot_keys_of
 from suyton.settings import Settings
 
@@ -19,7 +19,7 @@ NEEDED = {
 def test_a_worker_without_the_setting_ends_with_one_sentence(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
-    assert production.in_production("worker", NEEDED) == 2
+    assert worker.work(NEEDED) == 2
     assert "SUYTON_BALLOT_KEYS_DIR is missing" in capsys.readouterr().err
 
 
