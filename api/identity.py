@@ -15,7 +15,7 @@ from starlette.concurrency import run_in_threadpool
 from api.errors import ApiFault, SignInRefused
 from api.limits import address_of
 from api.openapi import KEY, KEY_LENGTH
-from api.parts import READING, Parts, parts_of
+from api.parts import READING, Parts, TheParts, parts_of
 from api.passkeys import needs_proof
 from suyton.domain.authority import Actor
 from suyton.persistence.accounts import NOTED_EVERY, Account, Accounts, SignInSession
@@ -70,7 +70,7 @@ class Caller:
 
 def signed_in(
     request: Request,
-    parts: Annotated[Parts, Depends(parts_of)],
+    parts: TheParts,
     bearer: Annotated[HTTPAuthorizationCredentials | None, Depends(_bearer)],
     _: Annotated[str | None, Depends(_cookie)],
 ) -> Caller:
@@ -81,14 +81,16 @@ def signed_in(
             token_reads_only, token_narrow.
     """
     now = datetime.now(UTC)
-    session = None if bearer else _session_acting(request, now)
-    reads_only = False
-    if bearer is not None:
-        account, reads_only = _of_token(request, bearer.credentials, now)
-    else:
-        account = session.account if session else None
-    caller = _caller(parts.database.accounts, account, now)
-    actor = replace(caller.actor, is_unproved=needs_proof(parts, caller.actor, session, now))
+    with parts.database.one_moment():
+        session = None if bearer else _session_acting(request, now)
+        reads_only = False
+        if bearer is not None:
+            account, reads_only = _of_token(request, bearer.credentials, now)
+        else:
+            account = session.account if session else None
+        caller = _caller(parts.database.accounts, account, now)
+        is_unproved = needs_proof(parts, caller.actor, session, now)
+    actor = replace(caller.actor, is_unproved=is_unproved)
     caller = replace(caller, actor=actor, reads_only=reads_only)
     request.state.actor = caller.actor  # whoever refuses an act must know who is told so
     return caller
@@ -96,7 +98,7 @@ def signed_in(
 
 def asking(
     request: Request,
-    parts: Annotated[Parts, Depends(parts_of)],
+    parts: TheParts,
     bearer: Annotated[HTTPAuthorizationCredentials | None, Depends(_bearer)],
     _: Annotated[str | None, Depends(_cookie)],
 ) -> Caller:
@@ -242,7 +244,7 @@ def finish_session(request: Request, response: Response) -> None:
     response.headers["Clear-Site-Data"] = '"cache"'
 
 
-def idempotency_key(
+async def idempotency_key(
     key: Annotated[
         str | None,
         Header(

@@ -193,7 +193,12 @@ def parts_of(request: Request) -> Parts:
     return cast(Parts, request.app.state.parts)
 
 
-TheParts = Annotated[Parts, Depends(parts_of)]
+async def _find_parts(request: Request) -> Parts:
+    """What waits for nothing is a coroutine: a plain function would cost a way to a thread and back."""
+    return parts_of(request)
+
+
+TheParts = Annotated[Parts, Depends(_find_parts)]
 
 READING = frozenset({"GET", "HEAD"})
 

@@ -30,7 +30,7 @@ def caller_sight(caller: SignedIn, parts: TheParts) -> Sight:
     return sight_of(parts.records, caller.actor, caller.at)
 
 
-def day_over(
+async def day_over(
     caller: SignedIn,
     on: Annotated[
         date | None,
@@ -47,7 +47,7 @@ def day_over(
 AsOf = Annotated[date | None, Depends(day_over)]
 
 
-def records_then(parts: TheParts, on: AsOf) -> RegisterQueries:
+async def records_then(parts: TheParts, on: AsOf) -> RegisterQueries:
     """What is read, as it stands or as it stood."""
     return parts.records.as_of(on)
 
