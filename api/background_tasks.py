@@ -24,6 +24,7 @@ from temporalio.common import WorkflowIDConflictPolicy
 from temporalio.service import RPCStatusCode
 
 from api.acts.signing import SigningActs
+from api.chores import Chore, WorkInHand
 from api.sight import refusal_as_told
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import PROCESS, Actor
@@ -46,37 +47,34 @@ BringBack = Callable[[str], Awaitable[bool]]
 """Begins a case anew whose workflow was not found though it is not over; whether it was so."""
 
 BATCH = 200
-TURNOUT_PAUSE_SECONDS = 1.0
-"""How long an unheard word may lie when nobody nudged, as after a restart."""
-
-turnout_log = logging.getLogger("suyton.turnout")
 
 
-class TurnoutRelay:
-    """Runs beside the API for as long as it serves."""
+async def _send_signal(client: Client, chain: str, name: str, word: object) -> bool:
+    """Signal the workflow of a case; whether there is one."""
+    try:
+        await client.get_workflow_handle(chain).signal(name, word, rpc_timeout=RPC_LIMIT)
+    except RPCError as fault:
+        if fault.status is not RPCStatusCode.NOT_FOUND:
+            raise
+        return False
+    return True
+
+
+class TurnoutRelay(Chore):
+    """Tells a ballot's workflow how many papers are in; it is nudged when one has been cast."""
+
+    name = "turnout"
+    pause_seconds = 1.0
 
     def __init__(self, outbox: TurnoutOutbox, client: Client, bring_back: BringBack) -> None:
+        super().__init__()
         self._outbox = outbox
         self._client = client
         self._bring_back = bring_back
-        self._nudged = asyncio.Event()
 
-    def nudge(self) -> None:
-        """A paper has just been cast."""
-        self._nudged.set()
-
-    async def run(self) -> None:
-        """Tell until cancelled; while Temporal or the register is away, try again each pause."""
-        while True:
-            try:
-                told = await self.tell()
-            except Exception as fault:
-                # Whatever is away now, the words stay in the outbox and are told later.
-                turnout_log.warning("turnout.waiting %s", type(fault).__name__)
-                await asyncio.sleep(TURNOUT_PAUSE_SECONDS)
-                continue
-            if told < BATCH:
-                await self._rest()
+    async def take_turn(self) -> None:
+        while await self.tell() == BATCH:
+            pass
 
     async def tell(self) -> int:
         """Tell what is in the outbox now; how many words that were."""
@@ -87,23 +85,10 @@ class TurnoutRelay:
             await run_in_threadpool(self._outbox.sent, [word.id for word in words])
         return len(words)
 
-    async def _rest(self) -> None:
-        try:
-            async with asyncio.timeout(TURNOUT_PAUSE_SECONDS):
-                await self._nudged.wait()
-        except TimeoutError:
-            return
-        self._nudged.clear()
-
     async def _signal(self, word: TurnoutWord) -> None:
         turnout = word.turnout
-        handle = self._client.get_workflow_handle(word.workflow_id)
         cast = VotesCast(turnout.ballot_id, turnout.cast, turnout.roll)
-        try:
-            await handle.signal("votes_cast", cast, rpc_timeout=RPC_LIMIT)
-        except RPCError as fault:
-            if fault.status is not RPCStatusCode.NOT_FOUND:
-                raise
+        if not await _send_signal(self._client, word.workflow_id, "votes_cast", cast):
             # One that has counted and gone needs no word any more; one begun anew asks the box.
             await self._bring_back(word.workflow_id)
 
@@ -113,30 +98,20 @@ def latest(words: Iterable[TurnoutWord]) -> tuple[TurnoutWord, ...]:
     return tuple({word.turnout.ballot_id: word for word in words}.values())
 
 
-DEPARTURES_PAUSE_SECONDS = 30.0
+class DepartureWatch(Chore):
+    """Tells a council's vote whom it awaits in vain: a member who has left can vote no more."""
 
-departures_log = logging.getLogger("suyton.departures")
-
-
-class DepartureWatch:
-    """Tells a council's vote whom it awaits in vain: a member who has left can vote no more.
-
-    Several may watch: told twice, it changes nothing.
-    """
+    name = "departures"
+    pause_seconds = 30.0
 
     def __init__(self, records: RegisterQueries, client: Client) -> None:
+        super().__init__()
         self._records = records
         self._client = client
         self._told: dict[str, tuple[str, ...]] = {}
 
-    async def run(self) -> None:
-        """Look until cancelled; while Temporal or the register is away, look again later."""
-        while True:
-            try:
-                await self.look(datetime.now(UTC))
-            except Exception as fault:
-                departures_log.warning("departures.waiting %s", type(fault).__name__)
-            await asyncio.sleep(DEPARTURES_PAUSE_SECONDS)
+    async def take_turn(self) -> None:
+        await self.look(datetime.now(UTC))
 
     async def look(self, now: datetime) -> None:
         """Tell each sitting for which that has changed since the last look."""
@@ -144,51 +119,23 @@ class DepartureWatch:
         for sitting in {*found, *self._told}:
             left = found.get(sitting, ())
             if left != self._told.get(sitting, ()):
-                await self._tell(sitting, VotersLeft(left))
+                await _send_signal(self._client, sitting, "voters_left", VotersLeft(left))
                 self._told[sitting] = left
 
-    async def _tell(self, sitting: str, left: VotersLeft) -> None:
-        handle = self._client.get_workflow_handle(sitting)
-        try:
-            await handle.signal("voters_left", left, rpc_timeout=RPC_LIMIT)
-        except RPCError as fault:
-            if fault.status is not RPCStatusCode.NOT_FOUND:
-                raise
 
-
-BEGUN_ANEW_SECONDS = 600.0
-"""So soon a subscription is followed again whose workflow Temporal has lost."""
-
-subscriptions_log = logging.getLogger("suyton.subscriptions")
-
-
-class SubscriptionStarter:
+class SubscriptionStarter(Chore):
     """Sees to it that each subscription has its workflow, also where Temporal was away or put back."""
 
+    name = "subscriptions"
+    pause_seconds = 600.0
+    retry_seconds = 8.0
+
     def __init__(self, subscriptions: Subscriptions, client: Client) -> None:
+        super().__init__()
         self._subscriptions = subscriptions
         self._client = client
-        self._nudged = asyncio.Event()
 
-    def nudge(self) -> None:
-        """There may be a new one."""
-        self._nudged.set()
-
-    async def run(self) -> None:
-        """Look until cancelled."""
-        while True:
-            self._nudged.clear()
-            pause = BEGUN_ANEW_SECONDS
-            try:
-                await self.start()
-            except Exception as fault:
-                subscriptions_log.warning("subscriptions.waiting %s", type(fault).__name__)
-                pause = PAUSES[-1]
-            with suppress(TimeoutError):
-                async with asyncio.timeout(pause):
-                    await self._nudged.wait()
-
-    async def start(self) -> None:
+    async def take_turn(self) -> None:
         """Start what is missing; one that runs is left as it is."""
         for chain in await run_in_threadpool(self._subscriptions.going_on):
             await self._client.start_workflow(
@@ -205,8 +152,6 @@ BEAT_SECONDS = 10.0
 PAUSES = (1.0, 2.0, 4.0, 8.0)
 """Seconds between the tries where Temporal is away: it may only be starting anew."""
 
-CLOSING_SECONDS = 10.0
-"""How long a closing service waits for the decisions in hand."""
 
 batches_log = logging.getLogger("suyton.batches")
 
@@ -230,7 +175,7 @@ class BatchSigner:
         self._database = database
         self._batches = database.signing_batches
         self._signing = signing
-        self._running: set[asyncio.Task[None]] = set()
+        self._in_hand = WorkInHand()
         self._closing = False
 
     async def begin(
@@ -258,19 +203,13 @@ class BatchSigner:
             batch_id, account_id, act, decision_ids, now, publish=publish
         )
         if await run_in_threadpool(self._batches.begin, batch):
-            task = asyncio.create_task(self._run(batch, secret))
-            self._running.add(task)
-            task.add_done_callback(self._running.discard)
+            self._in_hand.begin(self._run(batch, secret))
         return await run_in_threadpool(self._batches.batch, batch.id)
 
     async def close(self) -> None:
         """Begin nothing further, and give the decisions in hand time to be finished."""
         self._closing = True
-        if self._running:
-            _, slow = await asyncio.wait(self._running, timeout=CLOSING_SECONDS)
-            for task in slow:
-                task.cancel()
-            await asyncio.gather(*slow, return_exceptions=True)
+        await self._in_hand.close()
 
     async def _run(self, batch: SigningBatch, secret: SecretStr) -> None:
         beating = asyncio.create_task(self._beat(batch.id))
@@ -323,24 +262,18 @@ class BatchSigner:
                 await run_in_threadpool(self._batches.beat, batch_id, datetime.now(UTC))
 
 
-HANDED_BACK_SECONDS = 30.0
-laid_log = logging.getLogger("suyton.laid_drafts")
-
-
-class DraftReturner:
+class DraftReturner(Chore):
     """Hands drafts back whose signer has left, or whose office or assignment has ended."""
 
+    name = "laid_drafts"
+    pause_seconds = 30.0
+
     def __init__(self, drafts: LaidDrafts) -> None:
+        super().__init__()
         self._drafts = drafts
 
-    async def run(self) -> None:
-        """Look until cancelled; while the register is away, look again later."""
-        while True:
-            try:
-                await run_in_threadpool(self._drafts.hand_back, datetime.now(UTC))
-            except Exception as fault:
-                laid_log.warning("laid_drafts.waiting %s", type(fault).__name__)
-            await asyncio.sleep(HANDED_BACK_SECONDS)
+    async def take_turn(self) -> None:
+        await run_in_threadpool(self._drafts.hand_back, datetime.now(UTC))
 
 
 AT_ONCE = 8
@@ -358,7 +291,7 @@ class ManyActsRunner:
 
     def __init__(self, kept: Personal) -> None:
         self._kept = kept
-        self._running: set[asyncio.Task[None]] = set()
+        self._in_hand = WorkInHand()
 
     async def begin(self, many: ManyActs, doing: Doing, at_once: int = AT_ONCE) -> None:
         """Begin, unless the same was begun before; come back when it is done or takes long.
@@ -366,18 +299,12 @@ class ManyActsRunner:
         One ``at_once`` keeps their order.
         """
         if await run_in_threadpool(self._kept.begin, many):
-            task = asyncio.create_task(self._run(many, doing, at_once))
-            self._running.add(task)
-            task.add_done_callback(self._running.discard)
+            task = self._in_hand.begin(self._run(many, doing, at_once))
             await asyncio.wait({task}, timeout=SHORT_SECONDS)
 
     async def close(self) -> None:
         """Give what is in hand time to be finished."""
-        if self._running:
-            _, slow = await asyncio.wait(self._running, timeout=CLOSING_SECONDS)
-            for task in slow:
-                task.cancel()
-            await asyncio.gather(*slow, return_exceptions=True)
+        await self._in_hand.close()
 
     async def _run(self, many: ManyActs, doing: Doing, at_once: int) -> None:
         places, writing = asyncio.Semaphore(at_once), asyncio.Lock()
@@ -406,7 +333,6 @@ async def refusal_of(act: Callable[[], Awaitable[object]]) -> DomainError | None
     return None
 
 
-FORGOTTEN_PAUSE_SECONDS = 60.0
 SETTLED_AFTER = timedelta(minutes=1)
 """By then an act has been confirmed or lost: a local activity may take 15 seconds."""
 LOOKS_BACK = timedelta(days=1)
@@ -416,23 +342,21 @@ PAGE = 200
 forgotten_log = logging.getLogger("suyton.forgotten")
 
 
-class ForgottenActs:
-    """Runs beside the API for as long as it serves. Several may: looking twice is harmless."""
+class ForgottenActs(Chore):
+    """Tells a workflow of an act that stands in the book and that Temporal does not know."""
+
+    name = "forgotten"
+    pause_seconds = 60.0
 
     def __init__(self, records: RegisterQueries, client: Client, bring_back: BringBack) -> None:
+        super().__init__()
         self._records = records
         self._client = client
         self._bring_back = bring_back
         self._seen_until: datetime | None = None
 
-    async def run(self) -> None:
-        """Look until cancelled; while Temporal or the register is away, look again later."""
-        while True:
-            try:
-                await self.look(datetime.now(UTC))
-            except Exception as fault:
-                forgotten_log.warning("forgotten.waiting %s", type(fault).__name__)
-            await asyncio.sleep(FORGOTTEN_PAUSE_SECONDS)
+    async def take_turn(self) -> None:
+        await self.look(datetime.now(UTC))
 
     async def look(self, now: datetime) -> int:
         """Look for every act since the last look that came through; how many cases were told."""
@@ -474,12 +398,7 @@ class ForgottenActs:
 
     async def _tell(self, sealed: SealedEntry) -> bool:
         chain, unknown = sealed.entry.chain, UnknownAct(sealed.entry.key)
-        handle = self._client.get_workflow_handle(chain)
-        try:
-            await handle.signal("look_up", unknown, rpc_timeout=RPC_LIMIT)
-        except RPCError as fault:
-            if fault.status is not RPCStatusCode.NOT_FOUND:
-                raise
+        if not await _send_signal(self._client, chain, "look_up", unknown):
             # A case that is over did all that followed before it ended.
             return await self._bring_back(chain)
         # Perhaps for nothing: Temporal knows the updates of a case's last run only.

@@ -21,6 +21,7 @@ from api.background_tasks import (
     TurnoutRelay,
 )
 from api.case_papers import PaperSources
+from api.chores import Chore
 from api.files import FileSight, PublicChecks
 from api.limits import ExportPlaces, PublicLimits, SignInLimits
 from api.live import BookWatcher, ChangeWatcher
@@ -68,18 +69,7 @@ class Parts:
     changes: ChangeWatcher
     growth: BookWatcher
     condition: ServiceHealth
-    beside: tuple[
-        ServiceHealth
-        | TurnoutRelay
-        | SubscriptionStarter
-        | ForgottenActs
-        | DraftReturner
-        | DepartureWatch
-        | ChangeWatcher
-        | BookWatcher
-        | PortalIntake,
-        ...,
-    ]
+    beside: tuple[Chore | ServiceHealth | ChangeWatcher | BookWatcher, ...]
     """What runs for as long as the application serves."""
     closing: Secrets
     """Opens what the register keeps closed."""
