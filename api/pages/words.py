@@ -366,11 +366,18 @@ class Words:
             "office": lambda value: self.office(office_of(value)),
             **dict.fromkeys(("vice_chairs", "committee"), each(self.named)),
             "open_questions": each(partial(change_said, self.parts.wording, self.language)),
+            "published": self._say_published,
             "own_rule": self.rule_name,
             "own_value": each(self._own_value),
             "checked": partial(self.term, "provision.source"),
             "verdict_ground": self._ground,
         }
+
+    def _say_published(self, value: str) -> str:
+        """When a decision was published; of a ballot, which count was."""
+        if value.isalnum():
+            return self.say("page.history.published_count", sha256=value)
+        return self.time(datetime.fromisoformat(value))
 
     def _own_value(self, code: str) -> str:
         """Part of a rule's value, such as ``3/4`` or ``casting``."""

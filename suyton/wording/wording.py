@@ -13,11 +13,11 @@ facts, and only this package knows how they are said.
 import re
 import string
 import tomllib
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime
 from decimal import Decimal
-from functools import cache, cached_property
+from functools import cached_property
 from importlib.resources import files
 from typing import Any
 
@@ -47,7 +47,7 @@ class Wording:
     @classmethod
     def load(cls) -> "Wording":
         """Read the sentences that come with the package."""
-        return cls({language: _read_terms(language) for language in LANGUAGES})
+        return cls({language: dict(read_sentences(language)) for language in LANGUAGES})
 
     def with_terms(self, terms: Mapping[Language, Terms]) -> "Wording":
         """Return the wording with further terms, such as award names from the rule packs."""
@@ -173,22 +173,17 @@ class _Lacking(str):
     """Stands for a fact that was not given."""
 
 
-@cache
-def _read_terms(language: Language) -> Terms:
-    """All files of one language, flattened to dotted keys."""
+def read_sentences(language: Language) -> Iterator[tuple[str, str]]:
+    """Every sentence in the files of one language, with its dotted key."""
     folder = files("suyton.wording") / language
-    found: dict[str, str] = {}
     for file in sorted(folder.iterdir(), key=lambda entry: entry.name):
         if file.name.endswith(".toml"):
-            found.update(_flat("", tomllib.loads(file.read_text(encoding="utf-8"))))
-    return found
+            yield from _flat("", tomllib.loads(file.read_text(encoding="utf-8")))
 
 
-def _flat(prefix: str, table: Mapping[str, Any]) -> dict[str, str]:
-    found: dict[str, str] = {}
+def _flat(prefix: str, table: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     for key, value in table.items():
         if isinstance(value, dict):
-            found.update(_flat(f"{prefix}{key}.", value))
+            yield from _flat(f"{prefix}{key}.", value)
         else:
-            found[prefix + key] = str(value)
-    return found
+            yield prefix + key, str(value)

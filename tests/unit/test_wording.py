@@ -3,6 +3,7 @@
 import re
 import string
 import unicodedata
+from collections import Counter
 from datetime import datetime
 from pathlib import Path
 
@@ -29,6 +30,7 @@ from suyton.domain.units.blocs import BlocAct, BlocYearStage
 from suyton.domain.units.changes import UnitAct, UnitStage
 from suyton.wording import LANGUAGES, Language, Wording
 from suyton.wording.figures import shown_clock
+from suyton.wording.wording import read_sentences
 from tests.fixtures.province import rule_packs
 
 ROOT = Path(__file__).parent.parent.parent
@@ -82,6 +84,13 @@ def missing(language: Language, keys: set[str]) -> set[str]:
 
 def test_both_languages_have_the_same_keys() -> None:
     assert set(WORDING.sentences["vi"]) == set(WORDING.sentences["en"])
+
+
+@both_languages
+def test_no_key_stands_in_two_files(language: Language) -> None:
+    """The later file would win, and its sentence be said for both things."""
+    times = Counter(key for key, _ in read_sentences(language))
+    assert [key for key in times if times[key] > 1] == []
 
 
 def test_both_languages_take_the_same_facts_in_the_same_form() -> None:
