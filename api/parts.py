@@ -43,7 +43,7 @@ from suyton.payloads.cipher import Secrets
 from suyton.payloads.keys import keys_of
 from suyton.persistence.database import Database
 from suyton.persistence.register_queries import RegisterQueries
-from suyton.portal import PublicServicePortal
+from suyton.portal.interface import Access
 from suyton.ports import DocumentStore, Paperwork, Rulebooks
 from suyton.settings import Settings
 from suyton.wording import Language, Wording
@@ -121,13 +121,7 @@ class Parts:
         departures = DepartureWatch(database.records, client)
         changes = ChangeWatcher(database.watching)
         growth = BookWatcher(database.order)
-        filed = PortalIntake(
-            PublicServicePortal.of(settings, database),
-            acts,
-            database,
-            uploads,
-            wording,
-        )
+        filed = PortalIntake(Access.of(settings), acts, database, uploads, wording)
         laid = LaidFiles(paperwork.store, database.centres.laid_files).folder
         condition = ServiceHealth(settings, database, client, lambda: filed.waiting, laid)
         return cls(

@@ -11,7 +11,8 @@ import pytest
 from api.portal_intake import PortalIntake
 from suyton.data_file import DataFileFault
 from suyton.domain.units.organisation import Unit
-from suyton.portal import SOURCE, Access, PublicServicePortal
+from suyton.portal.interface import SOURCE, Access
+from suyton.portal.telling import PublicServicePortal
 from suyton.ports import PortalAway
 from tests.api.callers import API, KINDS, MERIT, Json, Program, program
 from tests.fixtures.browser import served
@@ -49,7 +50,7 @@ def access(folder: Path, address: str) -> Access:
     password, file = folder / "password", folder / "portal.toml"
     password.write_text("secret\n", "utf-8")
     file.write_text(FILE.format(address=address, password=password), "utf-8")
-    return Access.read(file)
+    return Access.read(file, "https://t.vn")
 
 
 async def proposal(unit: Program, deed: str) -> Json:
@@ -92,8 +93,8 @@ async def test_the_portal_hears_of_each_move_of_its_own_dossiers_and_of_ours(
     assert (await office.act(f"{where}/holds", held)).status_code == 200
     small = SmallPortal()
     async with served(small.app) as address:
-        portal = PublicServicePortal(service.database, access(tmp_path, address), "https://t.vn")
-        monkeypatch.setattr("suyton.portal.AGAIN_AFTER", timedelta())
+        portal = PublicServicePortal(service.database, access(tmp_path, address))
+        monkeypatch.setattr("suyton.portal.telling.AGAIN_AFTER", timedelta())
         small.stumbles_over = NUMBER
         place = await told(portal)
         assert place == service.database.order.last(), "one that is refused holds up no other"
@@ -136,12 +137,12 @@ async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(
     small.file("H03-6", "G22.1")
     small.dossiers["H03-6"]["TaiLieuNop"] = "?"
     async with served(small.app) as address:
-        portal = PublicServicePortal(service.database, access(tmp_path, address), "https://t.vn")
+        portal = PublicServicePortal(service.database, access(tmp_path, address))
         shared = parts.acts, parts.database, parts.uploads, parts.wording
-        desk = PortalIntake(portal, *shared)
+        desk = PortalIntake(access(tmp_path, address), *shared)
         place = service.database.order.last()
         for _ in range(2):
-            await desk.receive(portal)
+            await desk.take_turn()
         service.database.order.last()
         entered = [one.sealed.entry for one in service.database.order.after(place, 99)]
         (entry,) = [one for one in entered if one.account_id.startswith(SOURCE)]
@@ -163,7 +164,7 @@ async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(
         place = await told(portal, place)
         small.file("H03-1", "G22.1", *KINDS, person="Nguyễn Thị Hoa", content=pdf("more"))
         for _ in range(2):
-            await desk.receive(portal)
+            await desk.take_turn()
         await told(portal, place)
     steps = [one["TrangThai"] for one in small.progress if one["MaHoSo"] == "H03-1"]
     assert steps == ["4", "5", "4"]
@@ -174,4 +175,4 @@ def test_a_fault_in_the_file_is_told_with_its_key(tmp_path: Path) -> None:
     file = tmp_path / "portal.toml"
     file.write_text(file.read_text("utf-8").replace("since = 2020-01-01", "since = 2020"), "utf-8")
     with pytest.raises(DataFileFault, match="since"):
-        Access.read(file)
+        Access.read(file, "https://t.vn")
