@@ -9,13 +9,16 @@ from pathlib import Path
 import pytest
 from alembic.autogenerate import compare_metadata
 from alembic.migration import MigrationContext
+from alembic.operations import Operations
 from sqlalchemy import MetaData, Table, insert, inspect, text, update
 
+from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.nomination import Nomination
 from suyton.persistence import register
 from suyton.persistence.database import Database
 from suyton.persistence.lists import EVERYTHING, NominationFilter
 from suyton.persistence.migrating import migrate
+from suyton.persistence.migrations.list_columns import add_list_column
 from suyton.persistence.tables import Base
 from suyton.persistence.tables.base import type_adapter_for
 from suyton.persistence.tables.cases import NominationRow
@@ -105,6 +108,29 @@ def test_the_columns_of_cases_written_by_the_version_before_are_drawn(blank_url:
             connection.execute(update(table).values(state=state, revision=moved.revision))
         old.migrate()
         assert old.records.lines(NominationFilter()).items[0].unit_name == moved.unit_name
+
+
+def test_one_line_adds_a_column_that_lists_show_today_and_keep_for_each_day(blank_url: str) -> None:
+    with Database.connect(blank_url) as database:
+        database.migrate()
+        database.register.record_nomination(samples.proposed("u1"))
+        with database.engine.begin() as connection:
+            on = "" if connection.dialect.name == "sqlite" else " ON audit_entries"
+            connection.execute(text(f"DROP TRIGGER nominations_stand{on}"))
+            for table in ("nominations", "nominations_stood"):
+                connection.execute(text(f"ALTER TABLE {table} DROP COLUMN decision_number"))
+            with Operations.context(MigrationContext.configure(connection)):
+                add_list_column("decision_number", "?")
+        database.migrate()
+        database.register.record_nomination(samples.proposed("u2"))
+
+        def list_numbers(wanted: NominationFilter) -> dict[str, str]:
+            lines = database.records.lines(wanted).items
+            return {one.unit_id: one.decision_number for one in lines}
+
+        that_day = samples.NOW.astimezone(HANOI).date()
+        assert list_numbers(NominationFilter()) == {"u1": "", "u2": ""}
+        assert list_numbers(NominationFilter(on=that_day)) == {"u1": "?", "u2": ""}
 
 
 def test_a_round_of_before_is_known_whole_from_its_last_day_on(

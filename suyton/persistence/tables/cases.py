@@ -127,7 +127,7 @@ class NominationRow(StandingOfNomination, CaseRow):
 class StoodRow(StandingOfNomination, Base):
     """How a nomination stood at the end of each day from ``since`` until the one before ``until``.
 
-    The database writes it with each line of the book (migration 0021), whoever writes.
+    The database writes it with each line of the book (``migrations/list_columns.py``), whoever writes.
     """
 
     __tablename__ = "nominations_stood"

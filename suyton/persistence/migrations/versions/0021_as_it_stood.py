@@ -8,6 +8,8 @@ from typing import Any
 import sqlalchemy as sa
 from alembic import op
 
+from suyton.persistence.migrations.list_columns import write_standing_trigger
+
 revision = "0021"
 down_revision = "0020"
 branch_labels = None
@@ -45,8 +47,7 @@ def upgrade() -> None:
     # What is over is counted from an index alone.
     over: dict[str, Any] = dict.fromkeys(("sqlite_where", "postgresql_where"), sa.text("is_closed"))
     op.create_index(f"ix_{TABLE}_closed", TABLE, COUNTED, **over)
-    is_sqlite = op.get_bind().dialect.name == "sqlite"
-    if not is_sqlite:
+    if op.get_bind().dialect.name != "sqlite":
         # What was under way on a day is little, and found by its span.
         op.execute(
             f"CREATE INDEX ix_{TABLE}_under_way ON {TABLE} "
@@ -54,35 +55,4 @@ def upgrade() -> None:
         )
         # Else the planner takes what was over on a day for little too.
         op.execute(f"CREATE STATISTICS {TABLE}_over (mcv) ON stage, is_closed, until FROM {TABLE}")
-
-    # By a trigger, in the transaction of the act itself, whichever version of the service writes. A
-    # line dated before the one that it follows counts from that one's day on. A case whose earlier
-    # days were not read from the book yet waits until they are.
-    subject, copied = "substr(NEW.chain, 12)", ", ".join(COPIED)
-    standing = copied.replace("stage,", "NEW.stage_to,", 1)
-    last = f"(SELECT max(since) FROM {TABLE} WHERE nomination_id = {subject})"
-    today = f"max(date(NEW.at, '+7 hours'), coalesce({last}, ''))" if is_sqlite else "today"
-    write = f"""
-        UPDATE {TABLE} SET until = {today}
-            WHERE nomination_id = {subject} AND since < {today} AND until > {today};
-        INSERT INTO {TABLE} (nomination_id, since, until, {copied})
-            SELECT id, {today}, '9999-01-01', {standing} FROM nominations
-            WHERE id = {subject} AND (NEW.sequence = 1 OR {last} IS NOT NULL)
-            ON CONFLICT (nomination_id, since)
-            DO UPDATE SET {", ".join(f"{name} = excluded.{name}" for name in COPIED)};
-    """
-    if is_sqlite:
-        op.execute(
-            "CREATE TRIGGER nominations_stand AFTER INSERT ON audit_entries "
-            f"WHEN NEW.noun = 'nomination' BEGIN {write} END"
-        )
-        return
-    op.execute(
-        "CREATE FUNCTION nomination_stands() RETURNS trigger LANGUAGE plpgsql AS $$ DECLARE today "
-        f"date := greatest((NEW.at AT TIME ZONE INTERVAL '+07:00') :: date, {last}); "
-        f"BEGIN {write} RETURN NULL; END $$"
-    )
-    op.execute(
-        "CREATE TRIGGER nominations_stand AFTER INSERT ON audit_entries FOR EACH ROW "
-        "WHEN (NEW.noun = 'nomination') EXECUTE FUNCTION nomination_stands()"
-    )
+    write_standing_trigger()
