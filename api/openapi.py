@@ -131,12 +131,10 @@ def _example(code: str, status: int, title: str) -> dict[str, Any]:
 
 
 PUBLISHED_AS = {
-    "DraftBody": ("Draft", "Draft"),
     "ExplanationLine": ("Line", "Line"),
     "LoggedEntry": ("suyton__transparency__proofs__Standing", "Standing"),
     "Notice": ("Notice-Output", "Notice"),
     "NoticePaper": ("Notice-Input", "Notice"),
-    "OpenRoundBody": ("OpenRound", "OpenRound"),
     "StandIn": ("suyton__domain__sitting__state__StandIn", "StandIn"),
     "StationStanding": ("suyton__domain__nomination__explanation__Standing", "Standing"),
     "Substitute": ("suyton__domain__person__StandIn", "StandIn"),

@@ -1,10 +1,13 @@
-"""Every act on a case that exists, as programs send it: one row an act.
+"""Every act on a case, as programs send it: one row an act.
 
 Who may do it, when, and what it changes stands with its request in the domain.
 """
 
-from api.acts.operations import Operation
+from api.acts import Acts
+from api.acts.operations import OpeningOperation, Operation
 from api.schemas.fields import PAPER
+from suyton.domain import openings
+from suyton.domain.decision.decision import CorrectedDetails
 from suyton.domain.decision.requests import (
     CorrectEntry,
     HandInSigned,
@@ -23,6 +26,7 @@ from suyton.domain.exemplar.requests import (
     CorrectExemplar,
     ForgetExemplar,
     GiveUpExemplar,
+    OpenExemplar,
     PublishExemplar,
     RecordConsent,
     ReportUptake,
@@ -32,7 +36,12 @@ from suyton.domain.exemplar.requests import (
     WithdrawConsent,
     WriteExemplar,
 )
-from suyton.domain.movement.movement import JoinMovement, ReportMovement, ReviewMovement
+from suyton.domain.movement.movement import (
+    JoinMovement,
+    LaunchMovement,
+    ReportMovement,
+    ReviewMovement,
+)
 from suyton.domain.nomination.requests import (
     AnswerComplaint,
     AnswerConsultation,
@@ -58,6 +67,7 @@ from suyton.domain.nomination.requests import (
     Withdraw,
 )
 from suyton.domain.person import (
+    AdmitPerson,
     Appoint,
     DismissPerson,
     EndAbsence,
@@ -106,13 +116,15 @@ from suyton.domain.sitting.requests import (
     SetAsideItem,
     TakeBackSittingAct,
 )
-from suyton.domain.subscription import ChangeKey, EndSubscription, SendAgain
+from suyton.domain.sitting.state import Guest
+from suyton.domain.subscription import ChangeKey, EndSubscription, SendAgain, Subscribe
 from suyton.domain.units.centre import (
     ContinueNumbers,
     DemandKeys,
     DropFile,
     DropTemplate,
     EnterOffice,
+    FoundProvince,
     HandOver,
     SeatCouncil,
     SetDay,
@@ -190,6 +202,10 @@ NOMINATIONS = (
 )
 
 MOVEMENTS = (
+    OpeningOperation(LaunchMovement, "", "Launch a movement", "launched", ("period_reversed",),
+              {"name": "Chuyển đổi số 2026-2030", "begins_on": "2026-02-01", "ends_on": "2030-12-31",
+               "plan": "Mọi thủ tục hành chính được làm trực tuyến.", "papers": [PAPER]},
+              by=Acts.launch_movement, location="", published_as={LaunchMovement: "LaunchedMovement"}),
     Operation(JoinMovement, "/registrations", "Join a movement", "launched", ("award_unknown",),
               {"unit_id": "ban-dan-toc", "award_ids": ["provincial_certificate_of_merit"],
                "targets": "100% hồ sơ trực tuyến."}),
@@ -209,6 +225,9 @@ _METHOD: dict[str, object] = {
 }
 
 EXEMPLARS = (
+    OpeningOperation(OpenExemplar, "", "Make a model of an awarded case", "to_write", ("not_awarded",),
+              {"nomination_id": FLAG, "title": "Nhận hồ sơ tại chợ phiên", "sector": "administration"},
+              by=Acts.open_exemplar, published_as={OpenExemplar: "NewExemplar"}),
     Operation(WriteExemplar, "/method", "Write how it was done", "to_publish", ("method_incomplete",), _METHOD),
     Operation(RecordConsent, "/consents", "Record a person's consent", "to_publish", ("dossier_incomplete",),
               {"person": "Triệu Thị Mai", "paper": PAPER | {"kind": "consent"}}),
@@ -235,6 +254,10 @@ EXEMPLARS = (
 )
 
 PEOPLE = (
+    OpeningOperation(AdmitPerson, "", "Add a person", "at_work",
+              ("login_unfit", "login_taken", "office_unknown", "period_reversed", "deadline_in_past"),
+              {"login": "nguyen.thi.lan", "name": "Nguyễn Thị Lan", "office": "unit_officer/ban-dan-toc", "begins_on": "2026-01-01"},
+              by=Acts.admit_person, location="/{}/link", published_as={AdmitPerson: "NewPerson"}),
     Operation(Appoint, "/offices", "Assign a role", "at_work",
               ("own_account", "office_unknown", "office_held", "period_reversed", "deadline_in_past"),
               {"office": "records_clerk/bac-kan", "begins_on": "2026-01-01", "ends_on": "2026-12-31"}),
@@ -258,6 +281,10 @@ PEOPLE = (
 )
 
 PROVINCES = (
+    OpeningOperation(FoundProvince, "", "Begin a province", "standing", (),
+              {"name": "Tỉnh Bắc Kạn", "standing_body_name": "Sở Nội vụ",
+               "council_name": "Hội đồng Thi đua - Khen thưởng tỉnh Bắc Kạn", "keeper_name": "Đinh Quang Minh"},
+              by=Acts.found_province, location="", published_as={FoundProvince: "NewProvince"}),
     Operation(SeatCouncil, "/council", "Assign the posts of the council", "standing", ("not_a_council_member",),
               {"founding_decision": "12/QĐ-UBND", "chair": "chu-tich", "vice_chairs": ["uy-vien-02"],
                "committee": ["chu-tich", "uy-vien-02"]}),
@@ -303,6 +330,9 @@ PROVINCES = (
 )
 
 SUBSCRIPTIONS = (
+    OpeningOperation(Subscribe, "", "Subscribe another system to events", "unproved", ("address_unfit", "event_type_unknown"),
+              {"name": "Phần mềm văn thư", "address": "https://vanthu.example.vn/suyton", "types": ["decision:nomination:awarded"]},
+              by=Acts.subscribe, published_as={Subscribe: "NewSubscription"}),
     Operation(ChangeKey, "/key", "Sign with a new key", "live"),
     Operation(SendAgain, "/unsent/retry", "Send again what has not arrived", "live"),
     Operation(EndSubscription, "/end", "End a subscription", "ended",
@@ -310,6 +340,14 @@ SUBSCRIPTIONS = (
 )
 
 ROUNDS = (
+    OpeningOperation(openings.YearWithScores, "", "Open a bloc's year", "scoring",
+              ("round_exists", "rules_missing", "deadline_in_past", "plan_needed"),
+              {"bloc_id": "vhxh", "year": 2023, "scores_due_at": "2023-12-10T17:00:00+07:00"},
+              published_as={openings.YearWithScores: "OpenRound"}),
+    OpeningOperation(openings.YearWithPlan, "/launches", "Launch a bloc's year with its plan", "launched",
+              ("round_exists", "rules_missing"),
+              {"bloc_id": "vhxh", "year": 2024, "plan": "Đẩy mạnh chuyển đổi số.", "papers": [PAPER]},
+              published_as={openings.YearWithPlan: "LaunchedYear"}),
     Operation(Register, "/registrations", "Register a unit's goals", "launched",
               ("not_a_member", "award_unknown", "award_for_others", "reason_missing"),
               {"unit_id": "ban-dan-toc", "award_ids": ["provincial_emulation_flag"],
@@ -375,7 +413,14 @@ SHEETS = (
                   {"unit_id": "ban-dan-toc", "lines": [_CHANGED], "reason": ""}]}),
 )
 
+_LISTED = ("no_candidates", "nomination_not_ready", "case_held", "mixed_rules", "rules_missing")
+"""What may be wrong with any list of nominations."""
+
 SITTINGS = (
+    OpeningOperation(openings.Convening, "", "Convene a sitting of the council", "convened",
+              (*_LISTED, "not_for_this_body", "no_seats", "voting_form_fixed", "deadline_in_past"),
+              {"council_id": "hoi-dong-tdkt", "meets_at": "2024-01-15T08:00:00+07:00", "nomination_ids": [FLAG]},
+              published_as={openings.Convening: "Convening", Guest: "Invited"}),
     Operation(Postpone, "/postponement", "Postpone a sitting", "convened", ("deadline_in_past",),
               {"meets_at": "2024-01-18T08:00:00+07:00", "reason": "Trùng kỳ họp HĐND"}),
     Operation(Cancel, "/cancellation", "Cancel a sitting", "cancelled",
@@ -426,9 +471,25 @@ _DRAWING = ("not_the_signer", "no_live_assignment", "prize_uncertain", "already_
 
 _BY_HAND = ("day_ahead", "no_live_assignment", "chairman_alone", "number_taken", "document_missing")
 """What may be wrong with whatever is entered of a paper signed by hand."""
+_CHANGING = ("not_a_grant", "not_a_recipient", "already_cancelled", "nomination_not_ready", "no_candidates",
+             "reason_missing", "no_live_assignment", "chairman_alone")
 _SCAN = PAPER | {"kind": "paper_original"}
 
 DECISIONS = (
+    OpeningOperation(openings.Granting, "", "Send a draft decision for signature", "in_signing",
+              (*_LISTED, "mixed_awards", "mixed_destinations", "no_live_assignment", "chairman_alone"),
+              {"award_id": "provincial_emulation_flag", "title": "Tặng Cờ thi đua của UBND tỉnh năm 2023",
+               "nomination_ids": [FLAG], "signer_id": "pho-chu-tich"},
+              published_as={openings.Granting: "Draft"}),
+    OpeningOperation(openings.Correction, "/{decision_id}/corrections", "Draft a decision that amends names", "in_signing",
+              ("name_unchanged", *_CHANGING),
+              {"title": "Sửa đổi tên đơn vị", "names": {FLAG: "Ban Dân tộc tỉnh"}, "reason": "In sai tên đơn vị", "signer_id": "pho-chu-tich"},
+              name="correct", published_as={openings.Correction: "Correction", CorrectedDetails: "CorrectedText"}),
+    OpeningOperation(openings.Cancellation, "/{decision_id}/cancellations", "Draft a decision that cancels awards", "in_signing",
+              _CHANGING,
+              {"title": "Hủy bỏ Cờ thi đua", "nomination_ids": [FLAG], "ground": "false_declaration",
+               "reason": "Kết luận thanh tra số 12", "signer_id": "pho-chu-tich"},
+              name="cancel", published_as={openings.Cancellation: "Cancellation"}),
     Operation(StrikeRecipient, "/strikes", "Leave a name out of a draft", "in_signing",
               ("not_the_signer", "not_a_recipient", "last_recipient"),
               {"nomination_id": FLAG, "reason": "Chờ xác minh thêm"}),

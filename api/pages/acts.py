@@ -11,7 +11,7 @@ from decimal import Decimal
 from enum import StrEnum
 from functools import partial
 from types import UnionType
-from typing import Annotated, Any, TypeVar, Union, get_args, get_origin
+from typing import Annotated, Any, Literal, TypeVar, Union, get_args, get_origin
 
 from fastapi import HTTPException
 from starlette.concurrency import run_in_threadpool
@@ -37,12 +37,14 @@ from suyton.domain.exemplar.exemplar import Gain, MethodStep
 from suyton.domain.movement.movement import MovementHonour
 from suyton.domain.names import is_seen
 from suyton.domain.nomination.requests import Consult, ReturnForSupplement
+from suyton.domain.openings import Opening
 from suyton.domain.person import AdmitPerson, RenamePerson, Successor
 from suyton.domain.request import Figure, Request, asked_of, kinds, name_of
 from suyton.domain.sitting.state import Guest
 from suyton.domain.units.centre import FoundProvince
 from suyton.domain.units.own_papers import OwnBasis
 
+OpeningT = TypeVar("OpeningT", bound=Opening)
 RequestT = TypeVar("RequestT", bound=Request[Any])
 
 Options = Sequence[tuple[str, str]]
@@ -335,6 +337,19 @@ def read_act(
     form: Form, kind: type[RequestT], actor: Actor, papers: Sequence[DocumentReference] = ()
 ) -> RequestT:
     """The act that a person asks for by this form; raises FormFaults."""
+    return kind(actor, **_read_fields(form, kind, papers, {}))
+
+
+def read_opening(
+    form: Form, kind: type[OpeningT], papers: Sequence[DocumentReference] = (), **known: object
+) -> OpeningT:
+    """The same for what opens a case; ``known`` are the fields that the page has in a way of its own."""
+    return kind(**_read_fields(form, kind, papers, known))
+
+
+def _read_fields(
+    form: Form, kind: type, papers: Sequence[DocumentReference], known: Mapping[str, object]
+) -> dict[str, Any]:
     handed_in = {"files": lambda: tuple(papers), "file": lambda: next(iter(papers), None)}
     optional = {one.name for one in fields(kind) if one.default is not MISSING}
     optional |= {
@@ -344,10 +359,11 @@ def read_act(
         name: handed_in.get(kinds(kind).get(name, ""))
         or partial(_read_field, form, name, hint, is_required=name not in optional)
         for name, hint in asked_of(kind).items()
+        if name not in known
     }
     for name, is_person in _NAMES.get(kind, {}).items():
         readers[name] = partial(form.name, name, is_person=is_person)
-    return kind(actor, **read_all(readers))
+    return {**read_all(readers), **known}
 
 
 _SAID_BY: Mapping[type[Request[Any]], Mapping[str, str]] = {
@@ -378,7 +394,9 @@ def _read_field(form: Form, name: str, hint: Any, *, is_required: bool) -> Any:
             raise FormFault("missing", name)
     if isinstance(kind, type) and issubclass(kind, StrEnum):
         return form.one_of(name, kind)
-    if kind == tuple[str, ...]:
+    if get_origin(kind) is Literal:
+        return form.one_of(name, get_args(kind))
+    if get_origin(kind) is tuple and _bare(get_args(kind)[0]) is str:
         return tuple(
             line.strip() for one in form.many(name) for line in one.splitlines() if line.strip()
         )

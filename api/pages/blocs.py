@@ -6,13 +6,14 @@ from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.limits import takes_files
+from api.pages.acts import read_opening
 from api.pages.desk import AnyDay, Desk, SignedIn
 from api.pages.forms import AnyReceipt, Form, Refusal, case_of, year_of
 from api.pages.sent_forms import answer_form, store_files
 from api.sight import may_read, may_read_round
 from suyton.domain.authority import Role, bloc_year_scope
+from suyton.domain.openings import YearWithPlan, YearWithScores
 from suyton.domain.round.bloc_round import PROCEDURE, RoundAct, RoundStage, round_id
-from suyton.domain.round.requests import LaunchYear
 from suyton.domain.units.blocs import PROCEDURE as ROTATION
 from suyton.domain.units.blocs import BlocYearStage, plan_bloc_year, rotation_order
 from suyton.domain.units.changes import own_scopes, scopes
@@ -145,9 +146,8 @@ async def open_round(bloc_id: str, desk: SignedIn) -> Response:
     """The leader opens a year with a deadline for scores."""
 
     async def doing(form: Form) -> AnyReceipt:
-        return await desk.parts.acts.openings.open_round(
-            desk.actor, form.key, bloc_id, form.whole("year"), form.time("scores_due_at")
-        )
+        wanted = read_opening(form, YearWithScores, bloc_id=bloc_id)
+        return await desk.parts.acts.openings.open(desk.actor, form.key, wanted)
 
     return await answer_form(desk, doing, then=case_of, again=partial(_bloc, desk, bloc_id))
 
@@ -158,9 +158,8 @@ async def launch_year(bloc_id: str, desk: SignedIn) -> Response:
     """The bloc begins its year with a plan, for its units to register under."""
 
     async def doing(form: Form) -> AnyReceipt:
-        year, text = form.whole("year"), form.needed("plan")
-        plan = LaunchYear(desk.actor, text, await store_files(desk, form))
-        return await desk.parts.acts.openings.launch_year(desk.actor, form.key, bloc_id, year, plan)
+        wanted = read_opening(form, YearWithPlan, await store_files(desk, form), bloc_id=bloc_id)
+        return await desk.parts.acts.openings.open(desk.actor, form.key, wanted)
 
     return await answer_form(desk, doing, then=case_of, again=partial(_bloc, desk, bloc_id))
 

@@ -4,14 +4,13 @@ from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, time
 from functools import partial
-from typing import Annotated
+from typing import Annotated, Any
 from urllib.parse import quote
 
 from fastapi import APIRouter, Query
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
 
-from api.acts.openings import NO_TERMS, ChangeWanted, DecisionWanted, DecisionWording
 from api.case_papers import (
     OF_DRAFTS,
     DecisionPaper,
@@ -28,7 +27,16 @@ from api.case_papers import (
 from api.dossiers import find_archived
 from api.files import decision_file
 from api.limits import takes_files, takes_files_with
-from api.pages.acts import ActForm, FileField, Offer, Offers, build_forms, do_act, with_files
+from api.pages.acts import (
+    ActForm,
+    FileField,
+    Offer,
+    Offers,
+    build_forms,
+    do_act,
+    read_opening,
+    with_files,
+)
 from api.pages.case import ProgressStep, StepStanding, Tab
 from api.pages.desk import AnyDay, Desk, SignedIn
 from api.pages.forms import (
@@ -79,8 +87,8 @@ from suyton.domain.decision.requests import (
     WordMerit,
 )
 from suyton.domain.errors import DomainError, NamesAwaited
-from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.openings import Cancellation, Correction, Granting
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import NEVER_THE_UNIT
 from suyton.domain.units.organisation import Province
@@ -136,16 +144,10 @@ async def draft_correction(decision_id: str, desk: SignedIn) -> Response:
         if form.text(ALSO):
             raise ConfirmationNeeded
         names, more = await run_in_threadpool(_read_corrections, desk, form, decision_id)
-        change = ChangeWanted(
-            DecisionKind.CORRECT,
-            read_subject(form),
-            form.text("signer_id"),
-            form.text("reason"),
-            tuple(dict.fromkeys([*names, *more])),
-            names,
-            corrections=more,
+        known: dict[str, Any] = {"decision_id": decision_id, "names": names, "corrections": more}
+        return await _change(
+            desk, form, read_opening(form, Correction, title=read_subject(form), **known)
         )
-        return await _change(desk, form, decision_id, change)
 
     again = partial(_correction, desk, decision_id)
     return await answer_form(desk, doing, then=case_of, again=again)
@@ -177,30 +179,28 @@ async def draft_cancellation(decision_id: str, desk: SignedIn) -> Response:
     """Draft a cancellation for the names that were ticked."""
 
     async def doing(form: Form) -> AnyReceipt:
-        change = ChangeWanted(
-            DecisionKind.CANCEL,
-            read_subject(form),
-            form.text("signer_id"),
-            form.text("reason"),
-            form.many("nomination_id"),
-            ground=form.one_of("ground", CancellationGround),
+        known: dict[str, Any] = {
+            "decision_id": decision_id,
+            "nomination_ids": form.many("nomination_id"),
+        }
+        return await _change(
+            desk, form, read_opening(form, Cancellation, title=read_subject(form), **known)
         )
-        return await _change(desk, form, decision_id, change)
 
     return await answer_form(desk, doing, then=case_of, again=again(desk, decision_id))
 
 
-async def _change(desk: Desk, form: Form, decision_id: str, change: ChangeWanted) -> AnyReceipt:
+async def _change(desk: Desk, form: Form, change: Correction | Cancellation) -> AnyReceipt:
     """Draft what changes an issued decision, once it was seen whom it takes what from."""
     if change.nomination_ids:
-        form.check_reviewed(await run_in_threadpool(_change_said, desk, decision_id, change))
-    return await desk.parts.acts.openings.draft_change(desk.actor, form.key, decision_id, change)
+        form.check_reviewed(await run_in_threadpool(_change_said, desk, change))
+    return await desk.parts.acts.openings.open(desk.actor, form.key, change)
 
 
-def _change_said(desk: Desk, decision_id: str, change: ChangeWanted) -> list[tuple[str, str]]:
+def _change_said(desk: Desk, change: Correction | Cancellation) -> list[tuple[str, str]]:
     """Say whose right ends and how much money comes back, or which name becomes which."""
-    decision = desk.records.decision(decision_id)
-    check_sight(may_read_decision(desk.sight, decision), "decision", decision_id)
+    decision = desk.records.decision(change.decision_id)
+    check_sight(may_read_decision(desk.sight, decision), "decision", change.decision_id)
     concerned = [one for one in decision.standing if one.nomination_id in change.nomination_ids]
     said = [(desk.say("page.decision.refers_to"), decision.number)]
     if change.kind is DecisionKind.CANCEL:
@@ -463,9 +463,6 @@ def _drafting(
         "decision/new.html",
         refusal,
         sent_back=before,
-        terms=DecisionWording(before.proposal, before.effective_on, before.copies_to)
-        if before
-        else NO_TERMS,
         subject=before.title
         if before
         else _subject(desk, [one.id for one in nominations if one.id in chosen or not chosen]),
@@ -537,14 +534,12 @@ async def draft_decision(desk: SignedIn) -> Response:
     award_id, sent_back = sent.text("award_id"), sent.text("sent_back")
 
     async def doing(form: Form) -> AnyReceipt:
-        terms = DecisionWording(
-            form.text("proposal"),
-            form.optional_day("effective_on"),
-            tuple(line.strip() for line in form.text("copies_to").splitlines() if line.strip()),
-        )
-        nominations, signer = form.many("nomination_id"), form.text("signer_id")
-        wanted = DecisionWanted(award_id, read_subject(form), nominations, signer, terms)
-        return await desk.parts.acts.openings.draft(desk.actor, form.key, wanted, sent_back)
+        known: dict[str, Any] = {
+            "nomination_ids": form.many("nomination_id"),
+            "sent_back": sent_back,
+        }
+        wanted = read_opening(form, Granting, title=read_subject(form), **known)
+        return await desk.parts.acts.openings.open(desk.actor, form.key, wanted)
 
     again = partial(_drafting, desk, award_id, (), sent_back=sent_back)
     return await answer_form(desk, doing, then=case_of, again=again)

@@ -206,12 +206,12 @@ class Form:
         except ValueError:
             raise FormFault("time_unreadable", name, given=self.text(name)) from None
 
-    def one_of(self, name: str, kind: type[EnumT]) -> EnumT:
+    def one_of(self, name: str, choices: Iterable[EnumT]) -> EnumT:
         """A choice from a list; raises FormFault where none of it was chosen."""
-        try:
-            return kind(self.text(name))
-        except ValueError:
-            raise FormFault("choice_unknown", name, given=self.text(name)) from None
+        chosen = find_choice(choices, self.text(name))
+        if chosen is None:
+            raise FormFault("choice_unknown", name, given=self.text(name))
+        return chosen
 
     def day(self, name: str) -> date:
         """A day, as a field or a person writes it; raises FormFault."""
@@ -328,6 +328,11 @@ def score_of(text: str, field: str = "") -> Decimal:
     if not re.fullmatch(r"[+-]?(\d{1,12}(\.\d{0,8})?|\.\d{1,8})", written):
         raise FormFault("score_unreadable", field, given=text)
     return Decimal(written)
+
+
+def find_choice(choices: Iterable[EnumT], text: str | None) -> EnumT | None:
+    """The choice that a field or an address names; None where it names none of these."""
+    return next((one for one in choices if one == text), None)
 
 
 def count_of(text: str) -> int | None:

@@ -1,23 +1,20 @@
 """Who works for a province, and in which offices, over the JSON API; and one's own password."""
 
 from typing import Annotated
-from urllib.parse import quote
 
-from fastapi import APIRouter, Depends, Request, Response
+from fastapi import APIRouter, Depends, Request
 
 from api.acts.operations import add_operations
 from api.acts.table import PEOPLE
 from api.errors import ApiFault
-from api.identity import Key, SignedIn, change_password
-from api.openapi import act, operation
+from api.identity import SignedIn, change_password
+from api.openapi import operation
 from api.parts import TheParts
 from api.schemas import examples
 from api.schemas.answers import Listed
 from api.schemas.people import LinkShown, PasswordChange
-from api.schemas.request_bodies import NewPerson
 from api.sight import check_keeps, staffed_province
-from suyton.domain.audit import Receipt
-from suyton.domain.person import PROCEDURE, AdmitPerson, Person
+from suyton.domain.person import PROCEDURE, Person
 from suyton.persistence.register_queries import require_found
 
 router = APIRouter(prefix="/people", tags=["people"])
@@ -37,31 +34,6 @@ Staffed = Annotated[str, Depends(province_staffed)]
 def people(province_id: Staffed, parts: TheParts) -> Listed[Person]:
     """All at once, by name, those who have left too. For those who work at the centre."""
     return Listed(items=list(parts.database.people.every(province_id)))
-
-
-@router.post(
-    "",
-    **act(
-        "Add a person",
-        examples.example_receipt(
-            examples.PERSON.chain, "administrator:account:admitted", "at_work"
-        ),
-        "login_unfit",
-        "login_taken",
-        "office_unknown",
-        "period_reversed",
-        "deadline_in_past",
-        status=201,
-    ),
-)
-async def admit_person(
-    wanted: NewPerson, caller: SignedIn, key: Key, response: Response, parts: TheParts
-) -> Receipt:
-    """By an administrator. The person chooses a password by the account's link."""
-    admit = AdmitPerson(caller.actor, **dict(wanted))
-    receipt = await parts.acts.admit_person(caller.actor, key, admit)
-    response.headers["Location"] = f"/api/v1/people/{quote(wanted.login)}/link"
-    return receipt
 
 
 @router.get(

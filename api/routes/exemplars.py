@@ -8,19 +8,15 @@ from fastapi import APIRouter, Depends, Request, Response
 from api import exemplars as reading
 from api.acts.operations import add_operations
 from api.acts.table import EXEMPLARS
-from api.identity import Key, SignedIn
 from api.limits import address_of
-from api.openapi import act, operation
+from api.openapi import operation
 from api.parts import TheParts
 from api.routes.asking import CallerSight
 from api.schemas.answers import Listed
-from api.schemas.examples import AT, EXEMPLAR, example_of, example_page, example_receipt
+from api.schemas.examples import AT, EXEMPLAR, example_of, example_page
 from api.schemas.fields import Year
-from api.schemas.request_bodies import NewExemplar
 from api.sight import check_sight, may_read
-from suyton.domain.audit import Receipt
-from suyton.domain.exemplar.exemplar import Exemplar, Uptake, exemplar_id
-from suyton.domain.exemplar.requests import OpenExemplar
+from suyton.domain.exemplar.exemplar import Exemplar, Uptake
 from suyton.domain.exemplar.showing import ExemplarFilter, ShownExemplar, show_exemplar
 from suyton.domain.exemplar.suggestions import ExemplarSuggestion
 
@@ -95,19 +91,6 @@ def uptake(exemplar_id: str, unit_id: str, sight: CallerSight, parts: TheParts) 
     """For that unit and the centre. Once confirmed, its `proof` serves as evidence on a score sheet."""
     model = reading.find_exemplar(parts, exemplar_id, sight)
     return reading.with_own_uptakes(model, sight).uptake(unit_id)
-
-
-_OPENED = example_receipt(EXEMPLAR.chain, "standing:exemplar:opened", "to_write")
-
-
-@router.post("", **act("Make a model of an awarded case", _OPENED, "not_awarded", status=201))
-async def open_exemplar(
-    wanted: NewExemplar, caller: SignedIn, key: Key, response: Response, parts: TheParts
-) -> Receipt:
-    """By the standing body; the unit is asked to write how it was done."""
-    opening = OpenExemplar(caller.actor, **dict(wanted))
-    response.headers["Location"] = f"/api/v1/exemplars/{exemplar_id(wanted.nomination_id)}"
-    return await parts.acts.open_exemplar(caller.actor, key, opening)
 
 
 add_operations(router, "exemplar", EXEMPLARS)

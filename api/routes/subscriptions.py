@@ -1,23 +1,19 @@
 """Who is told what happens, over the JSON API: for a province's administrators."""
 
-from urllib.parse import quote
-
-from fastapi import APIRouter, Response
+from fastapi import APIRouter
 
 from api.acts.operations import add_operations
 from api.acts.table import SUBSCRIPTIONS
 from api.errors import ApiFault
-from api.identity import Key, SignedIn
-from api.openapi import act, operation
+from api.identity import SignedIn
+from api.openapi import operation
 from api.parts import TheParts
 from api.routes.asking import WantedPage
 from api.schemas import examples
 from api.schemas.answers import Listed, SubscriptionShown
-from api.schemas.request_bodies import NewSubscription
 from api.sight import own_subscription
-from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role
-from suyton.domain.subscription import PROCEDURE, Subscribe
+from suyton.domain.subscription import PROCEDURE
 from suyton.persistence.subscriptions import Unsent
 from suyton.webhooks import shared_secrets
 
@@ -32,30 +28,6 @@ def subscriptions(caller: SignedIn, parts: TheParts) -> Listed[SubscriptionShown
     kept = caller.actor.scopes(Role.ADMINISTRATOR, caller.at)
     every = parts.database.subscriptions.of_provinces(kept)
     return Listed(items=[SubscriptionShown.of(one, caller.at) for one in every])
-
-
-@router.post(
-    "",
-    **act(
-        "Subscribe another system to events",
-        examples.example_receipt(
-            examples.SUBSCRIPTION.chain, "administrator:subscription:begun", "unproved"
-        ),
-        "address_unfit",
-        "event_type_unknown",
-        status=201,
-    ),
-)
-async def subscribe(
-    wanted: NewSubscription, caller: SignedIn, key: Key, response: Response, parts: TheParts
-) -> Receipt:
-    """By an administrator. Its receiver is first asked whether it holds the key, as Standard Webhooks
-    verifies an endpoint; then it is told everything that happens in the province."""
-    asked = Subscribe(caller.actor, **dict(wanted))
-    receipt = await parts.acts.subscribe(caller.actor, key, asked)
-    subscription_id = receipt.chain.partition(":")[2]
-    response.headers["Location"] = f"/api/v1/subscriptions/{quote(subscription_id)}"
-    return receipt
 
 
 @router.get(

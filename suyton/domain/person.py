@@ -212,7 +212,8 @@ class OnPerson(Request[Person]):
 
 @dataclass(frozen=True)
 class AdmitPerson(OnPerson):
-    """Somebody new may sign in, with a first office; they choose their password themselves."""
+    """An administrator lets somebody new sign in, who chooses a password by the account's link. `office`
+    is a role and where it counts; that of the account which they replace ends as theirs begins."""
 
     login: str
     name: str
@@ -220,7 +221,6 @@ class AdmitPerson(OnPerson):
     begins_on: date
     ends_on: date | None = None
     replaces: str = ""
-    """Who held the office until then, by their account; theirs ends as this one begins."""
     act = PersonAct.ADMIT
 
     def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:

@@ -122,7 +122,8 @@ class OnSubscription(Request[Subscription]):
 
 @dataclass(frozen=True)
 class Subscribe(OnSubscription):
-    """Another system is to hear of what happens in the province."""
+    """An administrator has another system told what happens in the province: events of these `types`, or
+    all. Its receiver is first asked whether it holds the key, as Standard Webhooks verifies an endpoint."""
 
     name: str
     address: str

@@ -79,7 +79,8 @@ class Access:
     @classmethod
     def of(cls, settings: Settings) -> Self | None:
         """None without a file."""
-        return settings.portal_file and cls.read(settings.portal_file, settings.public_url)
+        file = settings.portal_file
+        return cls.read(file, settings.public_url) if file else None
 
     @classmethod
     def read(cls, file: Path, public_url: str) -> Self:

@@ -38,7 +38,7 @@ class PublicServicePortal:
     def of(cls, settings: Settings, database: Database) -> Self | None:
         """None where the province has no access."""
         access = Access.of(settings)
-        return access and cls(database, access)
+        return cls(database, access) if access else None
 
     def tell(self, place: int) -> int:
         until = time.monotonic() + TURN_SECONDS

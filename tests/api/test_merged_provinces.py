@@ -6,7 +6,6 @@ from pathlib import Path
 
 import pytest
 
-from api.acts.openings import DecisionWanted
 from api.sight import sight_of
 from suyton.data_file import DataFileFault
 from suyton.demo.province import BAC_KAN, load
@@ -14,6 +13,7 @@ from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.errors import NotAuthorised
 from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.openings import Granting, YearWithScores
 from suyton.persistence.database import Database
 from tests.api.caught import caught
 from tests.fixtures.province import rule_packs
@@ -60,12 +60,12 @@ async def test_what_was_under_way_is_decided_by_the_province_that_carries_on(
         appraised(provinces, "cb-y-te", "cao-bang").id,
     ]
     engine, openings = caught(provinces)
-    wanted = DecisionWanted(samples.FLAG, TITLE, cases, EVERYTHING_THERE)
+    wanted = Granting(TITLE, EVERYTHING_THERE, samples.FLAG, tuple(cases))
     with pytest.raises(NotAuthorised):
-        await openings.draft(provinces.accounts.actor(EVERYTHING_THERE), "k1", wanted)
+        await openings.open(provinces.accounts.actor(EVERYTHING_THERE), "k1", wanted)
     merge(provinces, tmp_path)
     office = provinces.accounts.actor(EVERYTHING_THERE)
-    await openings.draft(office, "k1", wanted)
+    await openings.open(office, "k1", wanted)
     # Its number comes from the series of the province that it names.
     assert engine.case.decision.province_id == "cao-bang"
     assert len(engine.case.decision.recipients) == 2
@@ -78,7 +78,7 @@ async def test_units_and_blocs_go_on_under_the_other_centre(
     assert provinces.records.province_of("so-y-te").id == "cao-bang"
     engine, openings = caught(provinces)
     leader = provinces.accounts.actor("truong-khoi")
-    await openings.open_round(leader, "k1", "vhxh", 2023, samples.later(days=9999))
+    await openings.open(leader, "k1", YearWithScores("vhxh", 2023, samples.later(days=9999)))
     assert (engine.case.round.province_id, engine.case.round.standing_body_id) == (
         "cao-bang",
         "cb-noi-vu",

@@ -5,6 +5,7 @@ from datetime import UTC, date, datetime, timedelta
 import httpx
 import pytest
 
+from suyton.domain.openings import YearWithScores
 from suyton.domain.units.organisation import UnitEnding
 from suyton.persistence.database import Database
 from tests.api.callers import MERIT, Program, code, fresh_key, in_days, program
@@ -182,7 +183,7 @@ async def test_a_round_opens_over_the_members_that_still_are_under_their_names_o
     sqlite_database.units.end("so-xay-dung", ahead, office, "end", now)
     engine, openings = caught(sqlite_database)
     leader = sqlite_database.accounts.actor("so-tai-chinh")
-    await openings.open_round(leader, "k1", "kinh-te", 2024, now + timedelta(days=9))
+    await openings.open(leader, "k1", YearWithScores("kinh-te", 2024, now + timedelta(days=9)))
     assert [line.unit_name for line in engine.case.round.scores] == [
         "Sở Tài chính",
         "Sở Xây dựng",

@@ -177,13 +177,13 @@ class OnCentre(Request[Centre]):
 
 @dataclass(frozen=True)
 class FoundProvince(OnCentre):
-    """A province begins to work with the service. There is one in a register, unless it merges."""
+    """A province begins to work with the service, by whoever was given the first link of an empty
+    register: its administrator from then on, called `keeper_name`. There is one, unless it merges."""
 
     name: str
     standing_body_name: str
     council_name: str
     keeper_name: str
-    """What its first administrator is called."""
     act = CentreAct.FOUND
 
     def centre(self, at: datetime) -> Centre:

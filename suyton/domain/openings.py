@@ -1,0 +1,198 @@
+"""What a person gives to open a round, a sitting or a decision. Like a request, each is written once:
+the body of its JSON operation and the reading of its form follow from the class.
+
+The case is drawn up from it before its workflow starts, so its first act carries no more of it than
+the sum by which the same act is known again.
+"""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from datetime import date, datetime
+from typing import Annotated, Any, ClassVar, Literal
+
+from suyton.domain.authority import Actor
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision.decision import CorrectedDetails, Decision, DecisionKind, DecisionStage
+from suyton.domain.decision.requests import Draft
+from suyton.domain.nomination.incidents import CancellationGround
+from suyton.domain.request import Files, LookedUp, Reason, Request, Text, Year
+from suyton.domain.round.requests import LaunchYear, OpenRound
+from suyton.domain.rules.terms import Station, VoteBy
+from suyton.domain.sitting.requests import Convene
+from suyton.domain.sitting.state import Guest, Sitting, SittingStage
+from suyton.domain.units.organisation import Council, Province
+
+
+@dataclass(frozen=True)
+class Opening:
+    first_act: ClassVar[type[Request[Any]]]
+
+    def to_request(self, actor: Actor) -> Request[Any]:
+        """The first act, with the sum of what was given. The book keeps that sum, so what it is made of
+        stays."""
+        return self.first_act(actor).with_content_sum(self)
+
+
+# --- a bloc's year -------------------------------------------------------------------------------
+
+
+@dataclass(frozen=True)
+class YearWithScores(Opening):
+    """The bloc's leader or deputy of that year begins it with a deadline for scores."""
+
+    bloc_id: str
+    year: Year
+    scores_due_at: datetime
+    first_act = OpenRound
+
+    def to_request(self, actor: Actor) -> OpenRound:
+        return OpenRound(actor).with_content_sum(self.scores_due_at)
+
+
+@dataclass(frozen=True)
+class YearWithPlan(Opening):
+    """The bloc's leader or deputy of that year begins it with a plan, under which its units register.
+    Scoring is opened later, when the year ends."""
+
+    bloc_id: str
+    year: Year
+    plan: Text
+    papers: Files = ()
+    first_act = LaunchYear
+
+    @property
+    def scores_due_at(self) -> datetime:
+        return datetime(self.year, 12, 31, 17, tzinfo=HANOI)
+
+    def to_request(self, actor: Actor) -> LaunchYear:
+        return LaunchYear(actor, self.plan, self.papers).with_content_sum()
+
+
+# --- a sitting -----------------------------------------------------------------------------------
+
+
+@dataclass(frozen=True)
+class Convening(Opening):
+    """The council's secretary or the standing body calls a sitting over appraised nominations, whose
+    routes say which `body` reviews them. Without `vote_by` it votes as the rules fix it, else in one
+    paper."""
+
+    council_id: str
+    meets_at: datetime
+    nomination_ids: tuple[str, ...]
+    body: Literal[Station.COUNCIL, Station.STANDING_COMMITTEE] = Station.COUNCIL
+    guests: tuple[Guest, ...] = ()
+    vote_by: VoteBy | None = None
+    first_act = Convene
+
+    def sitting(self, id_: str, council: Council, province: Province, at: datetime) -> Sitting:
+        """Return the new sitting as it is before its list is read."""
+        return Sitting(
+            id=id_,
+            council_id=council.id,
+            council_name=council.name,
+            province_id=council.province_id,
+            standing_body_id=province.standing_body_id,
+            founding_decision=council.founding_decision,
+            seats=council.seats_of(self.body),
+            body=self.body,
+            agenda=(),
+            stage=SittingStage.NEW,
+            stage_since=at,
+            meets_at=self.meets_at,
+            pack_id="",
+            invited=self.guests,
+        )
+
+
+# --- a decision ----------------------------------------------------------------------------------
+
+
+@dataclass(frozen=True)
+class Drafting(Opening):
+    """The standing body lays a draft before its signer."""
+
+    title: Text
+    signer_id: str
+    first_act = Draft
+
+    def decision(self, id_: str, award_id: str, province: Province, at: datetime) -> Decision:
+        """Return the new draft as it is before it names anybody."""
+        return Decision(
+            id=id_,
+            award_id=award_id,
+            title=self.title,
+            province_id=province.id,
+            standing_body_id=province.standing_body_id,
+            recipients=(),
+            signer_id=self.signer_id,
+            signer_name="",
+            stage=DecisionStage.NEW,
+            stage_since=at,
+        )
+
+
+@dataclass(frozen=True)
+class Granting(Drafting):
+    """The standing body drafts a decision over nominations that the council has recommended;
+    `proposal` is the submission that it follows."""
+
+    award_id: str
+    nomination_ids: tuple[str, ...]
+    proposal: Text = ""
+    effective_on: date | None = None
+    copies_to: tuple[Text, ...] = ()
+    sent_back: Annotated[str, LookedUp] = ""
+    """An earlier draft: whom that names is honoured for what it says."""
+
+    @property
+    def terms(self) -> dict[str, Any]:
+        """What the paper says besides whom it honours."""
+        return {name: getattr(self, name) for name in ("proposal", "effective_on", "copies_to")}
+
+    def to_request(self, actor: Actor) -> Draft:
+        names = ("award_id", "title", "nomination_ids", "signer_id", "terms")
+        return Draft(actor).with_content_sum({name: getattr(self, name) for name in names})
+
+
+@dataclass(frozen=True)
+class Correction(Drafting):
+    """The standing body amends an issued decision by another, which is signed and numbered as any.
+    `names` are the names as they are to be printed, by nomination; `corrections` the rest."""
+
+    decision_id: str
+    reason: Reason
+    names: Mapping[str, Text] = field(default_factory=dict)
+    corrections: Mapping[str, CorrectedDetails] = field(default_factory=dict)
+    kind = DecisionKind.CORRECT
+    ground = None
+
+    @property
+    def nomination_ids(self) -> tuple[str, ...]:
+        return tuple(dict.fromkeys([*self.names, *self.corrections]))
+
+    def to_request(self, actor: Actor) -> Draft:
+        return _draft_change(actor, self)
+
+
+@dataclass(frozen=True)
+class Cancellation(Drafting):
+    """The standing body cancels awards of an issued decision, on one of the four grounds of Law
+    06/2022/QH15 Art. 93.2."""
+
+    decision_id: str
+    reason: Reason
+    nomination_ids: tuple[str, ...]
+    ground: CancellationGround
+    kind = DecisionKind.CANCEL
+    names: ClassVar[Mapping[str, str]] = {}
+    corrections: ClassVar[Mapping[str, CorrectedDetails]] = {}
+
+    def to_request(self, actor: Actor) -> Draft:
+        return _draft_change(actor, self)
+
+
+def _draft_change(actor: Actor, change: Correction | Cancellation) -> Draft:
+    names = ("kind", "title", "signer_id", "reason", "nomination_ids", "names", "ground")
+    given = {name: getattr(change, name) for name in (*names, "corrections")}
+    return Draft(actor, change.reason).with_content_sum(change.decision_id, given)

@@ -1,0 +1,29 @@
+"""An opening that is sent again is known by the sum that the book has of it, whichever version wrote that."""
+
+from datetime import UTC, datetime
+
+import pytest
+
+from suyton.domain import openings
+from suyton.domain.authority import Actor
+from suyton.domain.decision.decision import CorrectedDetails
+from suyton.domain.nomination.incidents import CancellationGround
+from suyton.domain.sitting.state import Guest
+
+AT = datetime(2030, 1, 5, 10, tzinfo=UTC)
+FORGED = CancellationGround.FORGED_EVIDENCE
+IN_THE_BOOK = {
+    "fc035105d6a1": openings.YearWithScores("b", 2030, AT),
+    "45a2badafe40": openings.YearWithPlan("b", 2030, "plan"),
+    "94f0725bae68": openings.Convening("c", AT, ("n",), guests=(Guest("G"),)),
+    "a2755a0dd01a": openings.Granting("T", "s", "flag", ("n",), "p", None, ("x",), "d-0"),
+    "a29ef68b644e": openings.Correction(
+        "T", "s", "d", "why", {"n": "N"}, {"m": CorrectedDetails("P")}
+    ),
+    "e0420b8d6802": openings.Cancellation("T", "s", "d", "why", ("n",), FORGED),
+}
+
+
+@pytest.mark.parametrize("known_by", IN_THE_BOOK)
+def test_its_sum_stays(known_by: str) -> None:
+    assert IN_THE_BOOK[known_by].to_request(Actor("a", "A")).asked.startswith(known_by)
