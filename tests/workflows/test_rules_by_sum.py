@@ -20,6 +20,7 @@ from suyton.persistence.database import Database
 from suyton.persistence.tables.rules import CarriedRulesRow
 from tests.fixtures.offices import at_work, close, office_of, office_on
 from tests.fixtures.province import rule_packs
+from tests.support.desk import UNITS
 from tests.support.paths import in_appraisal
 from worker import WORKFLOWS
 from workflows.messages import NominationCase
@@ -90,7 +91,9 @@ async def test_a_history_that_names_its_rules_replays_in_another_process(
     async with office_on(speaking(dev_server, naming), sqlite_database) as office:
         handle = office.client.get_workflow_handle(f"nomination:{await in_appraisal(office)}")
         history = await handle.fetch_history()
-    assert b"score_maximum" not in history.events[0].SerializeToString()
+    kept = b"".join(event.SerializeToString() for event in history.events)
+    assert b"score_maximum" not in kept
+    assert UNITS[2].encode() not in kept  # nor the lines of the bloc's other units
     await Replayer(
         workflows=WORKFLOWS,
         workflow_runner=UnsandboxedWorkflowRunner(),
