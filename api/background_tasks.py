@@ -1,4 +1,4 @@
-"""What runs beside the requests: turnout is told, forgotten acts are caught up, much done at once.
+"""What runs beside the requests: turnout is told, and much is done at once.
 
 Casting a paper does not wait for Temporal. The word of it is in the same transaction as the
 paper, so it is told sooner or later, at least once; a workflow heeds the highest count only.
@@ -6,9 +6,9 @@ paper, so it is told sooner or later, at least once; a workflow heeds the highes
 
 import asyncio
 import logging
-from collections.abc import Awaitable, Callable, Iterable, Iterator, Sequence
+from collections.abc import Awaitable, Callable, Iterable, Sequence
 from contextlib import suppress
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, datetime
 from functools import partial
 from uuid import NAMESPACE_URL, uuid5
 
@@ -16,18 +16,15 @@ from pydantic import SecretStr
 from starlette.concurrency import run_in_threadpool
 from temporalio.client import (
     Client,
-    RPCError,
-    WorkflowUpdateFailedError,
-    WorkflowUpdateRPCTimeoutOrCancelledError,
 )
 from temporalio.common import WorkflowIDConflictPolicy
-from temporalio.service import RPCStatusCode
 
 from api.acts.signing import SigningActs
 from api.chores import Chore, WorkInHand
+from api.engine.absences import send_signal
+from api.engine.repairs import BringBack
 from api.sight import refusal_as_told
-from suyton.domain.audit import SealedEntry
-from suyton.domain.authority import PROCESS, Actor
+from suyton.domain.authority import Actor
 from suyton.domain.decision import signing as signing_batch
 from suyton.domain.decision.decision import PROCEDURE as DECISIONS
 from suyton.domain.decision.signing import BatchAct, SigningBatch
@@ -37,27 +34,13 @@ from suyton.persistence.ballot_box import TurnoutOutbox, TurnoutWord
 from suyton.persistence.database import Database
 from suyton.persistence.laid_drafts import LaidDrafts
 from suyton.persistence.personal import Personal
-from suyton.persistence.register_queries import HistoryFilter, RegisterQueries
+from suyton.persistence.register_queries import RegisterQueries
 from suyton.persistence.subscriptions import Subscriptions
-from workflows.addresses import TASK_QUEUE, is_workflow, update_id
+from workflows.addresses import TASK_QUEUE, update_id
 from workflows.connection import RPC_LIMIT
-from workflows.messages import UnknownAct, VotersLeft, VotesCast
-
-BringBack = Callable[[str], Awaitable[bool]]
-"""Begins a case anew whose workflow was not found though it is not over; whether it was so."""
+from workflows.messages import VotersLeft, VotesCast
 
 BATCH = 200
-
-
-async def _send_signal(client: Client, chain: str, name: str, word: object) -> bool:
-    """Signal the workflow of a case; whether there is one."""
-    try:
-        await client.get_workflow_handle(chain).signal(name, word, rpc_timeout=RPC_LIMIT)
-    except RPCError as fault:
-        if fault.status is not RPCStatusCode.NOT_FOUND:
-            raise
-        return False
-    return True
 
 
 class TurnoutRelay(Chore):
@@ -88,7 +71,7 @@ class TurnoutRelay(Chore):
     async def _signal(self, word: TurnoutWord) -> None:
         turnout = word.turnout
         cast = VotesCast(turnout.ballot_id, turnout.cast, turnout.roll)
-        if not await _send_signal(self._client, word.workflow_id, "votes_cast", cast):
+        if not await send_signal(self._client, word.workflow_id, "votes_cast", cast):
             # One that has counted and gone needs no word any more; one begun anew asks the box.
             await self._bring_back(word.workflow_id)
 
@@ -119,7 +102,7 @@ class DepartureWatch(Chore):
         for sitting in {*found, *self._told}:
             left = found.get(sitting, ())
             if left != self._told.get(sitting, ()):
-                await _send_signal(self._client, sitting, "voters_left", VotersLeft(left))
+                await send_signal(self._client, sitting, "voters_left", VotersLeft(left))
                 self._told[sitting] = left
 
 
@@ -331,78 +314,3 @@ async def refusal_of(act: Callable[[], Awaitable[object]]) -> DomainError | None
     except DomainError as refusal:
         return refusal
     return None
-
-
-SETTLED_AFTER = timedelta(minutes=1)
-"""By then an act has been confirmed or lost: a local activity may take 15 seconds."""
-LOOKS_BACK = timedelta(days=1)
-"""How far the first look after a start goes back: the service may have been down for a night."""
-PAGE = 200
-
-forgotten_log = logging.getLogger("suyton.forgotten")
-
-
-class ForgottenActs(Chore):
-    """Tells a workflow of an act that stands in the book and that Temporal does not know."""
-
-    name = "forgotten"
-    pause_seconds = 60.0
-
-    def __init__(self, records: RegisterQueries, client: Client, bring_back: BringBack) -> None:
-        super().__init__()
-        self._records = records
-        self._client = client
-        self._bring_back = bring_back
-        self._seen_until: datetime | None = None
-
-    async def take_turn(self) -> None:
-        await self.look(datetime.now(UTC))
-
-    async def look(self, now: datetime) -> int:
-        """Look for every act since the last look that came through; how many cases were told."""
-        until = now - SETTLED_AFTER
-        since = self._seen_until or until - LOOKS_BACK
-        latest = await run_in_threadpool(lambda: list(self._latest(since, until)))
-        told = [await self._tell(one) for one in latest if not await self._is_known(one)]
-        self._seen_until = until
-        return sum(told)
-
-    def _latest(self, since: datetime, until: datetime) -> Iterator[SealedEntry]:
-        """The last act of each case, where a person did it: whatever it follows is known."""
-        wanted = HistoryFilter(since=since, before=until)
-        seen: set[str] = set()
-        cursor = ""
-        while True:
-            page = self._records.history(wanted, cursor, PAGE)
-            for sealed in page.items:
-                chain = sealed.entry.chain
-                if chain not in seen and is_workflow(chain):
-                    seen.add(chain)
-                    if sealed.entry.account_id != PROCESS.account_id:
-                        yield sealed
-            cursor = page.next_cursor
-            if not cursor:
-                return
-
-    async def _is_known(self, sealed: SealedEntry) -> bool:
-        handle = self._client.get_workflow_handle(sealed.entry.chain)
-        try:
-            await handle.get_update_handle(sealed.entry.key).result(rpc_timeout=RPC_LIMIT)
-        except (WorkflowUpdateFailedError, WorkflowUpdateRPCTimeoutOrCancelledError):
-            return True  # refused when it was sent again, or on its way still
-        except RPCError as fault:
-            if fault.status is not RPCStatusCode.NOT_FOUND:
-                raise
-            return False
-        return True
-
-    async def _tell(self, sealed: SealedEntry) -> bool:
-        chain, unknown = sealed.entry.chain, UnknownAct(sealed.entry.key)
-        if not await _send_signal(self._client, chain, "look_up", unknown):
-            # A case that is over did all that followed before it ended.
-            return await self._bring_back(chain)
-        # Perhaps for nothing: Temporal knows the updates of a case's last run only.
-        forgotten_log.info("case.told_to_look_up", extra={"chain": chain})
-        # Where the engine was put back, a worker may remember too much to hear it.
-        await self._bring_back(chain)
-        return True

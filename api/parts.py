@@ -10,18 +10,18 @@ from starlette.concurrency import run_in_threadpool
 from temporalio.client import Client
 
 from api.acts import Acts
-from api.acts.repairs import Repairs
 from api.background_tasks import (
     BatchSigner,
     DepartureWatch,
     DraftReturner,
-    ForgottenActs,
     ManyActsRunner,
     SubscriptionStarter,
     TurnoutRelay,
 )
 from api.case_papers import PaperSources
 from api.chores import Chore
+from api.engine.forgotten import ForgottenActs
+from api.engine.repairs import Repairs
 from api.files import FileSight, PublicChecks
 from api.limits import ExportPlaces, PublicLimits, SignInLimits
 from api.live import BookWatcher, ChangeWatcher

@@ -9,11 +9,10 @@ import logging
 from collections.abc import Callable
 from dataclasses import replace
 from datetime import UTC, datetime
-from uuid import uuid4
 
 from starlette.concurrency import run_in_threadpool
 
-from api.acts.engine import ActSender, SentAct
+from api.engine.sender import ActSender, SentAct
 from api.limits import RateLimit
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
@@ -172,7 +171,7 @@ class SigningActs:
         numbered: Decision = await run_in_threadpool(self._engine.case, sending)
         if numbered.numbered_paper is None:
             # The engine repeats its answer to the same update; asked anew, the workflow fills it in.
-            await self._engine.act(replace(sending, attempt=uuid4().hex))
+            await self._engine.act(sending.anew())
             numbered = await run_in_threadpool(self._engine.case, sending)
         if numbered.numbered_paper is None:
             raise Unsettled()

@@ -8,9 +8,10 @@ whoever has heard it does not heed it twice.
 
 import asyncio
 import logging
-from collections.abc import Iterable
-from dataclasses import dataclass
-from enum import StrEnum
+from collections.abc import Awaitable, Callable, Iterable
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from enum import Enum, StrEnum, auto
 
 from starlette.concurrency import run_in_threadpool
 from temporalio.client import (
@@ -19,22 +20,21 @@ from temporalio.client import (
     WorkflowExecutionStatus,
     WorkflowHandle,
     WorkflowQueryFailedError,
+    WorkflowUpdateRPCTimeoutOrCancelledError,
 )
 from temporalio.service import RPCStatusCode
 
-from api.acts.starts import Starts
+from api.engine.absences import NotRunning, absences, missing_workflow
+from api.engine.starts import Starts, WorkflowStart, start_from
+from suyton.domain.ballot.ballot import Candidate
+from suyton.domain.errors import DomainError, EngineAway, Unavailable, Unknown
 from suyton.domain.nomination.nomination import NominationStage
-from suyton.domain.round.plan import rules_of_year
-from suyton.domain.rules.rulebook import Rulebook
 from suyton.persistence.book import receipt_of
 from suyton.persistence.database import Database
 from suyton.ports import Rulebooks
 from workflows.addresses import TASK_QUEUE, is_workflow
 from workflows.connection import RPC_LIMIT
 from workflows.messages import (
-    AnyCase,
-    DecisionCase,
-    NominationCase,
     RoundCase,
     SittingCase,
     Unheard,
@@ -86,6 +86,20 @@ class CaseGap:
     """The run that was looked at; empty where none is left."""
 
 
+class Obstacle(Enum):
+    """What became of what kept an act from being done."""
+
+    GONE = auto()
+    """The act may be sent again at once."""
+    GOING = auto()
+    """The case is about to move by itself."""
+    LASTING = auto()
+
+
+BringBack = Callable[[str], Awaitable[bool]]
+"""Begins a case anew whose workflow was not found though it is not over; whether it was so."""
+
+
 class Repairs:
     """Compares cases, and begins them anew. Several may do so at once: one workflow starts."""
 
@@ -134,12 +148,11 @@ class Repairs:
         # In this order each has what the one before it has: the worker, the engine, the register.
         handle = self._client.get_workflow_handle(chain)
         try:
-            known = await _ask_progress(handle)
-            run = await handle.describe(rpc_timeout=RPC_LIMIT)
+            with missing_workflow():
+                known = await _ask_progress(handle)
+                run = await handle.describe(rpc_timeout=RPC_LIMIT)
             is_running, run_id = run.status is WorkflowExecutionStatus.RUNNING, run.run_id
-        except RPCError as fault:
-            if fault.status is not RPCStatusCode.NOT_FOUND:
-                raise
+        except NotRunning:
             is_running, run_id, known = False, "", WorkerProgress(0, "", 0)
         standing = await run_in_threadpool(self._registered.standing, chain)
         gap: Gap | None
@@ -158,42 +171,78 @@ class Repairs:
         revision = known.revision if known else 0
         return CaseGap(chain, gap, standing.revision, revision, run_id if is_running else "")
 
+    # --- what was in the way of an act ---------------------------------------------------------
+
+    async def look_into(self, chain: str, fault: NotRunning | DomainError) -> Obstacle:
+        """Find why an act on this case was not done, and mend what the engine has lost there.
+
+        Raises EngineAway.
+        """
+        with suppress(NotRunning), absences():
+            if isinstance(fault, NotRunning):
+                return Obstacle.GONE if await self.bring_back(chain) else Obstacle.LASTING
+            if not isinstance(fault, EngineAway):
+                return await self._look_into_refusal(chain, fault)
+            if isinstance(fault.__cause__, WorkflowUpdateRPCTimeoutOrCancelledError):
+                await self.bring_back_lists(chain)
+        return Obstacle.LASTING
+
+    async def _look_into_refusal(self, chain: str, refusal: DomainError) -> Obstacle:
+        """Of whatever kind: a case that the engine has put back refuses by what it remembers."""
+        if isinstance(refusal, Unavailable):
+            return (
+                Obstacle.GONE
+            )  # for all that is known: the engine may have repeated an old answer
+        if named := refusal.facts.get("nomination"):
+            chain = f"nomination:{named}"
+        is_unsettled = await self._is_unsettled(chain)
+        if await run_in_threadpool(self._has_gone_on, chain, refusal):
+            return Obstacle.GONE
+        return Obstacle.GOING if is_unsettled else Obstacle.LASTING
+
+    def _has_gone_on(self, chain: str, refusal: DomainError) -> bool:
+        """Whether the case in the way is no longer where the refusal says."""
+        try:
+            found = self._records.case(chain)
+        except Unknown:  # the act would have begun it
+            return False
+        if refusal.revision is None or "nomination" in refusal.facts:
+            return refusal.facts.get("stage") not in {None, found.stage}
+        return found.revision > refusal.revision
+
+    async def _is_unsettled(self, chain: str) -> bool:
+        """Whether a case is to move by itself: its ballot is being counted, it has not heard yet
+        what a list decided, or the engine had lost it and it begins anew."""
+        if await self._is_over(chain):
+            return False
+        found = await self._look_and_mend(chain)
+        if found is not None:
+            return found.gap in TO_MEND
+        return await run_in_threadpool(self._registered.is_moving, chain)
+
     # --- what is done about it -----------------------------------------------------------------
 
     async def bring_back(self, chain: str) -> bool:
         """Begin a case anew whose workflow was not found; False where that is as it should be."""
         if await self._is_over(chain):
             return False
-        found = await self._mended(chain)
+        found = await self._look_and_mend(chain)
         return found is None or found.gap in TO_MEND
+
+    async def bring_back_lists(self, chain: str) -> None:
+        """A nomination that does not answer may wait for a list that the engine has lost."""
+        for one in await run_in_threadpool(self._registered.lists_of, chain):
+            await self.bring_back(one)
 
     async def _is_over(self, chain: str) -> bool:
         standing = await run_in_threadpool(self._registered.standing, chain)
         return standing.is_closed
 
-    async def _mended(self, chain: str) -> CaseGap | None:
-        """Look for a gap between register and engine, and mend it if possible. None where they
-        agree."""
+    async def _look_and_mend(self, chain: str) -> CaseGap | None:
         found = await self.look(chain)
         if found is not None and found.gap in TO_MEND:
             await self.mend([found])
         return found
-
-    async def is_unsettled(self, chain: str) -> bool:
-        """Whether a case is to move by itself: its ballot is being counted, it has not heard yet
-        what a list decided, or the engine had lost it and it begins anew."""
-        if await self._is_over(chain):
-            return False
-        found = await self._mended(chain)
-        if found is not None:
-            return found.gap in TO_MEND
-        return await run_in_threadpool(self._registered.is_moving, chain)
-
-    async def bring_back_lists(self, chain: str) -> None:
-        """Bring back the lists that a nomination is on: it may wait for an answer of one that the
-        engine has lost."""
-        for one in await run_in_threadpool(self._registered.lists_of, chain):
-            await self.bring_back(one)
 
     async def mend(self, found: Iterable[CaseGap]) -> None:
         """Begin these cases anew, and have the lists that they are on say again what they may
@@ -217,61 +266,37 @@ class Repairs:
     async def _end(self, one: CaseGap) -> None:
         """End the run that was looked at, and none that somebody has started since."""
         handle = self._client.get_workflow_handle(one.chain, run_id=one.run_id)
-        try:
+        with suppress(NotRunning), missing_workflow():
             await handle.terminate("begins anew from the register", rpc_timeout=RPC_LIMIT)
-        except RPCError as fault:
-            if fault.status is not RPCStatusCode.NOT_FOUND:
-                raise
 
     async def _begin(self, chain: str, by: str) -> None:
         """Start a case from the register unless it runs; either way it says all again."""
-        name, case = await run_in_threadpool(self._carried, chain)
+        start = await run_in_threadpool(self._carried, chain)
         await self._client.start_workflow(
-            name,
-            case,
-            **await self._starts.options(chain, case),
+            start.workflow,
+            start.case,
+            **await self._starts.options(chain, start.case),
             start_signal="say_again",
             start_signal_args=[Unheard(by)],
             rpc_timeout=RPC_LIMIT,
         )
 
-    # --- a case as its workflow would have carried it on ---------------------------------------
-
-    def _carried(self, chain: str) -> tuple[str, AnyCase]:
-        """The workflow's name, and what it goes on with."""
-        noun, _, case_id = chain.partition(":")
+    def _carried(self, chain: str) -> WorkflowStart:
+        """The case as its workflow would have carried it on."""
+        start = start_from(self._records.case(chain), self._records, self._rulebooks)
         latest = self._records.chain(chain)[-RECEIPTS_KEPT:]
-        receipts = {sealed.entry.key: receipt_of(sealed) for sealed in latest}
-        match noun:
-            case "nomination":
-                nomination = self._records.nomination(case_id)
-                rulebook = self._rulebooks.of(nomination).only([nomination.award_id])
-                return "NominationWorkflow", NominationCase(nomination, rulebook, receipts)
-            case "round":
-                round_ = self._records.round(case_id)
-                rulebook = rules_of_year(self._rulebooks.of(round_))
-                gone = self._withdrawn(one.nomination_id for one in round_.slate)
-                return "BlocRoundWorkflow", RoundCase(round_, rulebook, receipts, gone)
-            case "sitting":
-                sitting = self._records.sitting(case_id)
+        case = replace(start.case, receipts={one.entry.key: receipt_of(one) for one in latest})
+        match case:
+            case RoundCase(round_):
+                case = replace(case, withdrawn=self._withdrawn(round_.slate))
+            case SittingCase(sitting):
                 items = (*sitting.agenda, *(one.item for one in sitting.set_aside))
-                named = [one.nomination_id for one in items]
-                rulebook = self._voted_by(named[0])
-                gone = self._withdrawn(named)
-                return "CouncilSessionWorkflow", SittingCase(sitting, rulebook, receipts, gone)
-            case _:
-                decision = self._records.decision(case_id)
-                first = decision.recipients[0].nomination_id
-                rulebook = self._voted_by(first, {decision.award_id})
-                return "DecisionWorkflow", DecisionCase(decision, rulebook, receipts)
+                case = replace(case, withdrawn=self._withdrawn(items))
+        return replace(start, case=case)
 
-    def _voted_by(self, nomination_id: str, award_ids: Iterable[str] | None = None) -> Rulebook:
-        nomination = self._records.nomination(nomination_id)
-        return self._rulebooks.of(nomination).to_vote_on(award_ids)
-
-    def _withdrawn(self, nomination_ids: Iterable[str]) -> tuple[str, ...]:
+    def _withdrawn(self, candidates: Iterable[Candidate]) -> tuple[str, ...]:
         """List who has left a list since it was made."""
-        listed = self._records.nominations_by_id(nomination_ids)
+        listed = self._records.nominations_by_id(one.nomination_id for one in candidates)
         return tuple(one.id for one in listed.values() if one.stage is NominationStage.WITHDRAWN)
 
 

@@ -1,5 +1,6 @@
 """How the workflow of a case is started, by its first act or anew from the register."""
 
+from dataclasses import dataclass
 from typing import TypedDict
 
 from temporalio.client import Client, RPCError
@@ -10,14 +11,59 @@ from temporalio.common import (
 )
 from temporalio.service import RPCStatusCode
 
+from suyton.domain.decision.decision import Decision
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.plan import rules_of_year
+from suyton.domain.sitting.state import Sitting
+from suyton.persistence.register_queries import RegisterQueries, StoredCase
+from suyton.ports import Rulebooks
 from workflows.addresses import TASK_QUEUE
 from workflows.connection import RPC_LIMIT
-from workflows.messages import AnyCase, title_of
+from workflows.messages import (
+    AnyCase,
+    DecisionCase,
+    NominationCase,
+    RoundCase,
+    SittingCase,
+    title_of,
+)
 from workflows.search_attributes import ALL as SEARCH_ATTRIBUTES
 from workflows.search_attributes import search_attributes_of
 
 UNKNOWN = {RPCStatusCode.INVALID_ARGUMENT, RPCStatusCode.UNIMPLEMENTED}
 """The namespace has no such attribute, or the server (one for tests) no search at all."""
+
+
+@dataclass(frozen=True)
+class WorkflowStart:
+    """A workflow by its name, and the case that it begins with."""
+
+    workflow: str
+    case: AnyCase
+
+
+def start_from(
+    stored: StoredCase, records: RegisterQueries, rulebooks: Rulebooks, *, woken: bool = False
+) -> WorkflowStart:
+    """The workflow of a case as the register has it, with the rules that it goes by."""
+    match stored:
+        case Nomination():
+            rulebook = rulebooks.of(stored).only([stored.award_id])
+            return WorkflowStart(
+                "NominationWorkflow", NominationCase(stored, rulebook, woken=woken)
+            )
+        case BlocRound():
+            rulebook = rules_of_year(rulebooks.of(stored))
+            return WorkflowStart("BlocRoundWorkflow", RoundCase(stored, rulebook, woken=woken))
+        case Sitting():
+            first, *_ = (*stored.agenda, *(one.item for one in stored.set_aside))
+            rulebook = rulebooks.of(records.nomination(first.nomination_id)).to_vote_on()
+            return WorkflowStart("CouncilSessionWorkflow", SittingCase(stored, rulebook))
+        case Decision():
+            named = records.nomination(stored.recipients[0].nomination_id)
+            rulebook = rulebooks.of(named).to_vote_on([stored.award_id])
+            return WorkflowStart("DecisionWorkflow", DecisionCase(stored, rulebook, woken=woken))
 
 
 class StartOptions(TypedDict):

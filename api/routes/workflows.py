@@ -9,7 +9,7 @@ from fastapi import APIRouter, Path
 from starlette.concurrency import run_in_threadpool
 from temporalio.client import Client, WorkflowExecutionStatus
 
-from api.acts.engine import NotRunning, absences
+from api.engine.absences import NotRunning, absences
 from api.openapi import operation
 from api.parts import TheParts
 from api.routes.asking import CallerSight

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator, Mapping
 
 from temporalio.client import Client
 
-from api.acts.repairs import TO_MEND, CaseGap, Gap, Repairs
+from api.engine.repairs import TO_MEND, CaseGap, Gap, Repairs
 from suyton.commands.production import rulebooks_of
 from suyton.monitoring.logs import start_logging
 from suyton.payloads.keys import keys_of

@@ -17,8 +17,8 @@ import uvicorn
 import uvloop
 from temporalio.service import RPCError
 
-from api.acts.repairs import TO_MEND, Repairs
 from api.app import create_app, warm_up
+from api.engine.repairs import TO_MEND, Repairs
 from suyton.client import NoAnswer
 from suyton.commands.production import how_to_begin
 from suyton.demo import province, signing, subject_records

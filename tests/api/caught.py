@@ -5,8 +5,9 @@ from contextlib import asynccontextmanager
 from datetime import UTC, datetime
 from typing import Any, cast
 
-from api.acts.engine import ActSender, SentAct, WorkflowStart
 from api.acts.openings import CaseOpener
+from api.engine.sender import ActSender, SentAct
+from api.engine.starts import WorkflowStart
 from api.files import FileSight
 from suyton.documents.offices import IssuingOffices
 from suyton.documents.rendering import TypstRenderer

@@ -8,7 +8,7 @@ import pytest
 from temporalio.client import Client, RPCError
 from temporalio.service import RPCStatusCode
 
-from api.background_tasks import LOOKS_BACK, SETTLED_AFTER, ForgottenActs
+from api.engine.forgotten import LOOKS_BACK, SETTLED_AFTER, ForgottenActs
 from suyton.domain.audit import Entry, SealedEntry
 from suyton.domain.authority import PROCESS
 from suyton.persistence.register_queries import HistoryFilter, RegisterQueries

@@ -2,7 +2,6 @@
 
 import asyncio
 from datetime import UTC, datetime
-from typing import cast
 
 import httpx
 import pytest
@@ -11,8 +10,7 @@ from temporalio.api.enums.v1 import EventType, ResetReapplyType
 from temporalio.api.workflowservice.v1 import ResetWorkflowExecutionRequest
 from temporalio.client import Client
 
-from api.acts.engine import ActSender, SentAct
-from api.acts.repairs import Repairs
+from api.engine.sender import ActSender, SentAct
 from suyton.domain.authority import PROCESS
 from suyton.domain.errors import ScoreMissing, Unsettled, WrongStage
 from suyton.domain.round.bloc_round import round_id
@@ -92,17 +90,9 @@ async def test_a_case_that_the_engine_has_put_back_does_not_deny_what_it_has_for
         given = await (await program(caller, unit)).act(f"{path}/self-scores", score)
         assert given.status_code == 200, given.text
     await put_back(service.client, f"round:{path.rpartition('/')[2]}")
-    finals, key = {"finals": [{"unit_id": unit, "score": "90"} for unit in UNITS]}, fresh_key()
-    early = await leader.act(f"{path}/adoption", finals, key=key)
-    assert code(early) == (503, "unsettled")
-    assert (await leader.act(f"{path}/adoption", finals, key=key)).status_code == 200
-
-
-class Alike:
-    """Register and engine, as they are when both have caught up before anybody looks."""
-
-    async def is_unsettled(self, _: str) -> bool:
-        return False
+    finals = {"finals": [{"unit_id": unit, "score": "90"} for unit in UNITS]}
+    adopted = await leader.act(f"{path}/adoption", finals)
+    assert adopted.status_code == 200, adopted.text
 
 
 async def test_a_refusal_by_a_state_that_the_case_has_left_is_none(
@@ -112,7 +102,7 @@ async def test_a_refusal_by_a_state_that_the_case_has_left_is_none(
     name = await opened(service, await program(caller, UNITS[0]), 2022)
     records = service.database.records
     request = ExtendScoring(PROCESS, datetime.now(UTC), "Chờ hai đơn vị")
-    engine = ActSender(service.client, records, cast(Repairs, Alike()))
+    engine = ActSender(service.client, records, service.app.state.parts.repairs)
     for stage, told in (("launched", Unsettled), (records.round(name).stage.value, WrongStage)):
         with pytest.raises(told):
             async with engine.settled(SentAct(name, request, "key")):

@@ -18,8 +18,9 @@ import pytest
 from fastapi import FastAPI
 
 from api.acts import table
-from api.acts.engine import ActSender, SentAct, WorkflowStart
 from api.acts.operations import Operation
+from api.engine.sender import ActSender, SentAct
+from api.engine.starts import WorkflowStart
 from api.files import FileSight
 from api.identity import Caller, signed_in
 from suyton.domain.audit import Entry, Receipt

@@ -1,5 +1,7 @@
 """The book cannot be rewritten, and when someone does it all the same, it shows."""
 
+from dataclasses import replace
+
 import pytest
 from sqlalchemy import text
 from sqlalchemy.exc import DatabaseError
@@ -27,6 +29,17 @@ def with_three_entries(database: Database) -> Database:
     database.register.record_nomination(step)
     database.register.record_nomination(samples.proposed("so-y-te"))
     return database
+
+
+def test_the_book_tells_by_which_ground_each_case_was_last_let_pass(database: Database) -> None:
+    step, other = samples.proposed(), samples.proposed("so-y-te")
+    database.register.record_nomination(step)
+    database.register.record_nomination(other)
+    for key, facts in enumerate(({"verdict_ground": "first"}, {"verdict_ground": "last"}, {})):
+        state = replace(step.state, revision=step.state.revision + 1)
+        step = replace(step, state=state, entry=replace(step.entry, key=f"{key}", facts=facts))
+        database.register.record_nomination(step)
+    assert database.records.grounds_passed([CHAIN, other.state.chain]) == {CHAIN: "last"}
 
 
 def test_entries_hang_together(with_three_entries: Database) -> None:

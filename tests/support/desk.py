@@ -19,8 +19,8 @@ from temporalio.common import WorkflowIDConflictPolicy
 from temporalio.testing import WorkflowEnvironment
 
 from activities.failures import refusal_in
-from api.acts.engine import PASSING
-from api.acts.repairs import Repairs
+from api.engine.absences import ASKED_WRONGLY
+from api.engine.repairs import Repairs
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor, Role
 from suyton.domain.documents import DocumentReference
@@ -155,7 +155,7 @@ class Desk:
             raise refusal_in(failure) or failure from failure
         except RPCError as fault:
             # The server lost a task, not the act: people send the form again, and so does this desk.
-            if not any(sign in str(fault) for sign in PASSING):
+            if fault.status in ASKED_WRONGLY:
                 raise
             return await self.start(kind, workflow_id, case, request, key=key)
         run = await start.workflow_handle()

@@ -1,0 +1,25 @@
+"""Temporal's faults are told apart by their status, whatever words the server chooses."""
+
+import pytest
+from temporalio.service import RPCError, RPCStatusCode
+
+from api.engine.absences import NotRunning, absences
+from suyton.domain.errors import EngineAway
+
+
+@pytest.mark.parametrize(
+    ("status", "told"),
+    [
+        (RPCStatusCode.UNAVAILABLE, EngineAway),
+        (RPCStatusCode.RESOURCE_EXHAUSTED, EngineAway),
+        (RPCStatusCode.UNKNOWN, EngineAway),
+        (RPCStatusCode.INTERNAL, EngineAway),
+        (RPCStatusCode.FAILED_PRECONDITION, EngineAway),
+        (RPCStatusCode.NOT_FOUND, NotRunning),
+        (RPCStatusCode.INVALID_ARGUMENT, RPCError),
+        (RPCStatusCode.PERMISSION_DENIED, RPCError),
+    ],
+)
+def test_only_what_may_pass_is_answered_with_try_again(status, told) -> None:
+    with pytest.raises(told), absences():
+        raise RPCError("words of another version of the server", status, b"")
