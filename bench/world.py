@@ -29,6 +29,8 @@ from workflows.connection import connect
 
 READY_WITHIN_SECONDS = 300
 STOPS_WITHIN_SECONDS = 15
+AT_REST_SECONDS = 0.03
+"""Of processor time in a second: what a process that waits for work still takes."""
 
 
 @dataclass(frozen=True)
@@ -39,14 +41,26 @@ class World:
     """The processes that make the service."""
 
     def worked(self) -> Counter[str]:
-        """Seconds that a processor worked so far for each of them."""
+        """Seconds that a processor worked so far for each of them, for the bench, and for others."""
         tick = os.sysconf("SC_CLK_TCK")
         # After the name, which may hold blanks, user and system time are the 12th and 13th field.
         stats = {
             name: Path(f"/proc/{pid}/stat").read_text("utf-8").rpartition(")")[2].split()
-            for name, pid in self.pids.items()
+            for name, pid in {**self.pids, "bench": os.getpid()}.items()
         }
-        return Counter({name: sum(map(int, one[11:13])) / tick for name, one in stats.items()})
+        ticks = {name: sum(map(int, one[11:13])) for name, one in stats.items()}
+        user, nice, system, _, _, hard, soft, stolen = map(
+            int, Path("/proc/stat").read_text("utf-8").split()[1:9]
+        )
+        ticks["others"] = user + nice + system + hard + soft + stolen - sum(ticks.values())
+        return Counter({name: count / tick for name, count in ticks.items()})
+
+    async def come_to_rest(self) -> None:
+        """Wait until worker and API have done what they do at their start."""
+        before, now = Counter[str](), self.worked()
+        while any(now[name] - before[name] > AT_REST_SECONDS for name in ("worker", "api")):
+            await asyncio.sleep(1)
+            before, now = now, self.worked()
 
     def resident(self) -> dict[str, int]:
         """Bytes of memory that each of them holds now."""
