@@ -40,7 +40,7 @@ check: .venv/test ## Lint, types, import contracts, templates
 	$(BIN)/lint-imports
 	$(BIN)/djlint --lint --quiet api/templates
 
-bench: .venv/test ## Measure whole nominations a second, against the bare engine
+bench: .venv/runtime ## Measure whole nominations a second, against the bare engine
 	$(BIN)/python -m bench
 
 pictures: .venv/test provide ## Take the README's pictures anew, in both languages

@@ -19,14 +19,12 @@ from pathlib import Path
 import httpx
 
 from api.identity import SESSION_COOKIE
-from bench.pages import AUDITOR, UNIT
-from bench.world import settings, wait_until_ready
+from bench.pages import AUDITOR, UNIT, settings_without_engine
+from bench.world import wait_until_ready
+from bench.year.populated import populate
+from bench.year.registers import open_register
 from suyton.persistence.database import Database
 from suyton.persistence.tables.cases import NominationRow
-from suyton.sealing.key_folder import FolderKeys
-from tests.e2e.populated import populate
-from tests.fixtures.database import QUICK_HASHER
-from tests.fixtures.service import NO_SERVER
 
 NOMINATIONS = 6_000
 EXPORTS = 10
@@ -39,12 +37,8 @@ def report(nominations: int = NOMINATIONS) -> str:
     """How long the page takes alone and beside the exports, and the ratio."""
     with tempfile.TemporaryDirectory(prefix="suyton-bench-") as folder:
         home = Path(folder)
-        environ = settings(home) | {"SUYTON_TEMPORAL_ADDRESS": NO_SERVER}
-        for name in ("SUYTON_TEMPLATES_DIR", "SUYTON_TRUST_DIR", "SUYTON_SIGNING_KEYS_DIR"):
-            Path(environ[name]).mkdir()
-        url, keys = environ["SUYTON_DATABASE_URL"], FolderKeys(home / "ballot-keys")
-        with Database.connect(url, hasher=QUICK_HASHER, ballot_keys=keys) as database:
-            database.migrate()
+        environ = settings_without_engine(home)
+        with open_register(home) as database:
             populate(database)
             _fill(database, nominations)
             with _serving(home, environ) as base_url:

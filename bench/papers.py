@@ -9,6 +9,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 from statistics import median
 
+from bench.year.blanks import MERIT, blank_decision
 from suyton.documents.offices import read_office
 from suyton.documents.rendering import TypstRenderer
 from suyton.domain.decision.decision import Decision, DecisionStage, Recipient
@@ -21,18 +22,8 @@ ROUNDS, MANY = 9, 30
 AT = datetime(2024, 1, 5, tzinfo=UTC)
 OFFICE = read_office("bac-kan")
 RULES = RulePacks.load().for_year(2023)
-EMPTY = Decision(
-    id="d-1",
-    award_id="provincial_certificate_of_merit",
-    title="Tặng Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh năm 2023",
-    province_id="bac-kan",
-    standing_body_id="so-noi-vu",
-    recipients=(),
-    signer_id="pho-chu-tich",
-    signer_name="Lê Thị Hạnh",
-    stage=DecisionStage.IN_SIGNING,
-    stage_since=AT,
-)
+TITLE = "Tặng Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh năm 2023"
+EMPTY = blank_decision("d-1", MERIT, TITLE, AT, stage=DecisionStage.IN_SIGNING)
 
 
 def table() -> str:

@@ -7,7 +7,7 @@ Counted is the time that a processor works for it, here and in PostgreSQL.
 import statistics
 import tempfile
 from collections.abc import Callable, Mapping
-from datetime import date, timedelta
+from datetime import UTC, date, datetime, timedelta
 from functools import partial
 from itertools import count
 from pathlib import Path
@@ -17,16 +17,18 @@ from sqlalchemy import text
 
 from bench.crowd import Crowd, add_communes, fill
 from bench.pages import SignedInProvince, worked_ms
+from bench.postgres_cluster import QUICK, running_cluster
+from bench.year.blanks import FLAG, blank_nomination
+from bench.year.populated import populate
+from bench.year.registers import open_register
+from bench.year.registrar import PAPER
+from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.calendar import end_of
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.nomination import NominationAct, NominationStage, step
+from suyton.domain.procedure import Act
 from suyton.persistence.database import Database
 from suyton.persistence.lists import Facet, NominationFilter
 from suyton.persistence.register_queries import DecisionFilter, HistoryFilter
-from suyton.sealing.key_folder import FolderKeys
-from tests.e2e.populated import populate
-from tests.fixtures.database import LOG_KEYS, QUICK_HASHER
-from tests.persistence import samples
-from tests.support.postgres_cluster import QUICK, running_cluster
 
 ENTRIES = 3_000_000
 TIMES = 5
@@ -48,14 +50,8 @@ def report(entries: int = ENTRIES) -> str:
     with (
         tempfile.TemporaryDirectory(prefix="suyton-bench-") as home,
         running_cluster((*QUICK, ALONE)) as cluster,
-        Database.connect(
-            f"{cluster.url}/postgres",
-            hasher=QUICK_HASHER,
-            ballot_keys=FolderKeys(Path(home)),
-            log_keys=LOG_KEYS,
-        ) as database,
+        open_register(Path(home), f"{cluster.url}/postgres") as database,
     ):
-        database.migrate()
         populate(database)
         add_communes(database)
         fill(database.engine, Crowd(entries // Crowd.entries_each))
@@ -110,7 +106,7 @@ ASKED: Mapping[str, Callable[[Database, date | None], object]] = {
 
 def _prove(database: Database) -> None:
     """As for a case file: a new checkpoint, and the proof of every line of a case."""
-    database.register.record_nomination(samples.proposed(f"proved-{next(_NUMBERS)}"))
+    _propose(database)
     case = database.records.lines(NominationFilter(year=2020), limit=1).items[0]
     database.log.proofs([case.chain])
 
@@ -142,4 +138,15 @@ def _acts(database: Database) -> tuple[float, float]:
 
 def _act(database: Database) -> None:
     for _ in range(ACTS):
-        database.register.record_nomination(samples.proposed(f"new-{next(_NUMBERS)}"))
+        _propose(database)
+
+
+def _propose(database: Database) -> None:
+    """The proposal of a unit that has made none before; nothing is read for it."""
+    unit, now = f"new-{next(_NUMBERS)}", datetime.now(UTC)
+    officer = Actor(unit, unit, (Appointment(Role.UNIT_OFFICER, unit, now),))
+    blank, act = (
+        blank_nomination("2023.vhxh", unit, FLAG, now),
+        Act("k", officer, now, "", (PAPER,)),
+    )
+    database.register.record_nomination(step(blank, NominationAct.PROPOSE, act))

@@ -12,9 +12,8 @@ from bench.ballots.casting import Casting, migrated, throughput
 from bench.ballots.counter import MeasuredCount, at_the_counter
 from bench.ballots.held import held
 from bench.ballots.sizes import sizes
+from bench.postgres_cluster import DURABLE, lack_of_cluster, running_cluster
 from suyton.persistence.database import Database
-from tests.support import binaries
-from tests.support.postgres_cluster import DURABLE, running_cluster
 
 CLIENTS = (1, 8)
 VOTERS, SLATES, TIMES = 10, (1, 10, 100), 5
@@ -54,7 +53,7 @@ def _databases(home: Path) -> Iterator[Database]:
     """SQLite, then PostgreSQL where it can be had, each empty and as durable as in service."""
     with migrated(f"sqlite:///{home / 'casting.db'}", home) as database:
         yield database
-    if not binaries.lack_of_postgresql():
+    if not lack_of_cluster():
         with (
             running_cluster(DURABLE) as cluster,
             migrated(f"{cluster.url}/postgres", home) as database,

@@ -7,12 +7,12 @@ from zipfile import ZipFile
 import httpx
 import pytest
 
+from bench.year.registers import LOG_KEYS
+from bench.year.registrar import Registrar
 from suyton.domain.nomination.nomination import NominationAct
 from suyton.evidence.case_file import examine
 from suyton.persistence.lists import NominationFilter
 from tests.api.callers import FLAG, code, in_days, program
-from tests.e2e.register_writing import Province
-from tests.fixtures.database import LOG_KEYS
 from tests.fixtures.province import rule_packs
 from tests.fixtures.service import Service
 
@@ -116,7 +116,7 @@ async def test_lists_take_only_cases_that_are_ready(
 async def test_a_body_is_only_convened_over_what_its_route_gives_it(
     played: Service, caller: httpx.AsyncClient
 ) -> None:
-    there = Province(played.database, rule_packs().for_year(2023), datetime.now(UTC))
+    there = Registrar(played.database, rule_packs().for_year(2023), datetime.now(UTC))
     records = played.database.records
     proposed = records.nominations(NominationFilter(round_id="2023.vhxh"), limit=200).items
     taken = {one.unit_id for one in proposed if one.award_id == FLAG}

@@ -10,12 +10,12 @@ import bagit
 import httpx
 from openpyxl import load_workbook
 
+from bench.year.registers import LOG_KEYS
+from bench.year.registrar import Registrar
 from suyton.domain.nomination.nomination import Nomination, NominationStage
 from suyton.evidence.case_file import examine
 from suyton.persistence.database import Database
 from tests.api.callers import code, program
-from tests.e2e.register_writing import Province
-from tests.fixtures.database import LOG_KEYS
 from tests.fixtures.province import rule_packs
 from tests.persistence import samples
 
@@ -42,7 +42,7 @@ def sent_to_the_state(database: Database, unit_id: str) -> Nomination:
 async def test_what_ended_in_a_year_is_packed_checked_and_taken(
     without_engine: httpx.AsyncClient, sqlite_database: Database, tmp_path: Path
 ) -> None:
-    there = Province(sqlite_database, rule_packs().for_year(2025), ENDED)
+    there = Registrar(sqlite_database, rule_packs().for_year(2025), ENDED)
     ready = samples.at_stage(NominationStage.AWAITING_DECISION)
     sqlite_database.register.record_nomination(ready)
     decision = there.issued(there.decision("d-1", (ready.state,)))

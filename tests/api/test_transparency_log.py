@@ -6,6 +6,7 @@ from pathlib import Path
 import httpx
 import pytest
 
+from bench.year.registers import LOG_KEYS
 from suyton.commands.witness import serving
 from suyton.persistence.database import Database
 from suyton.transparency import witnesses as asking
@@ -15,7 +16,6 @@ from suyton.transparency.tree import ProofFault, of_leaf
 from suyton.transparency.witnesses import LogKeys, Witness
 from suyton.transparency.witnessing import WitnessBook
 from tests.fixtures.browser import served
-from tests.fixtures.database import LOG_KEYS
 from tests.fixtures.service import Service
 from tests.persistence import samples
 

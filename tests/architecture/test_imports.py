@@ -1,5 +1,9 @@
 """Who may import whom: the contracts in ``pyproject.toml`` hold."""
 
+import ast
+import re
+import sys
+from importlib.metadata import packages_distributions
 from pathlib import Path
 
 import pytest
@@ -16,6 +20,23 @@ def test_the_import_contracts_hold(
     monkeypatch.setattr("logging.config.dictConfig", lambda _: None)
     status = lint_imports(str(ROOT / "pyproject.toml"), no_cache=True, no_logo=True)
     assert status == 0, capsys.readouterr().out
+
+
+def test_product_and_benchmarks_import_only_what_is_installed_to_run() -> None:
+    """Neither the tests, nor a package that comes with them alone."""
+    locked = set(re.findall(r"^[\w-]+", (ROOT / "requirements.lock").read_text("utf-8"), re.M))
+    there = {top.removesuffix(".py") for top in (*PRODUCT, "bench")} | sys.stdlib_module_names
+    for module, packages in packages_distributions().items():
+        if locked & {package.lower().replace("_", "-") for package in packages}:
+            there.add(module)
+    assert not [
+        f"{source.place(node)} {name}"
+        for source in sources(*PRODUCT, "bench")
+        for node in source.walk()
+        if isinstance(node, ast.Import | ast.ImportFrom)
+        for name in (getattr(node, "module", "") or one.name for one in node.names)
+        if name.partition(".")[0] not in there
+    ]
 
 
 def test_every_folder_of_python_is_a_package() -> None:

@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 from argon2 import PasswordHasher
 
+from bench.year.registers import QUICK_HASHER
 from suyton.commands import production
 from suyton.data_file import DataFileFault
 from suyton.demo.province import BAC_KAN, DEMONSTRATIONS, load
@@ -18,7 +19,6 @@ from suyton.domain.person import Relieve
 from suyton.persistence import passwords
 from suyton.persistence.accounts import Account
 from suyton.persistence.database import Database
-from tests.fixtures.database import QUICK_HASHER
 from tests.fixtures.province import PASSWORD, actor, province_file, rule_packs
 
 NOW = datetime(2024, 1, 5, 3, tzinfo=UTC)

@@ -7,6 +7,7 @@ from dataclasses import dataclass, replace
 
 import pytest
 
+from bench.year.registers import QUICK_HASHER
 from suyton.client import Json
 from suyton.demo.council_story import STANDING_OFFICER
 from suyton.demo.player import Player
@@ -20,7 +21,6 @@ from suyton.documents.configured import store_of
 from suyton.persistence.database import Database
 from suyton.sealing.configured import ballot_keys_of
 from tests.fixtures.browser import served
-from tests.fixtures.database import QUICK_HASHER
 from tests.fixtures.province import PASSWORD, settle
 from tests.fixtures.service import application, settings_for
 from tests.fixtures.temporal import running_dev_server

@@ -10,8 +10,8 @@ from fastapi import FastAPI
 
 from api import pages
 from api.background_tasks import ManyActsRunner
-from tests.e2e.populated import copied, filled
-from tests.e2e.register_writing import Province
+from bench.year.registrar import Registrar
+from tests.e2e.filling import copied, filled
 from tests.e2e.told import Told
 from tests.fixtures.service import NO_SERVER, application, settings_for
 from tests.support.paper_sources import drawn_papers
@@ -19,7 +19,7 @@ from workflows.connection import connect
 
 
 @pytest.fixture(scope="session")
-def kept_province(tmp_path_factory: pytest.TempPathFactory) -> tuple[Path, Province]:
+def kept_province(tmp_path_factory: pytest.TempPathFactory) -> tuple[Path, Registrar]:
     """The folder of a province that is filled once, to be copied from."""
     folder = tmp_path_factory.mktemp("filled") / "province"
     folder.mkdir()
@@ -29,15 +29,22 @@ def kept_province(tmp_path_factory: pytest.TempPathFactory) -> tuple[Path, Provi
 
 @pytest.fixture(scope="module")
 def populated(
-    kept_province: tuple[Path, Province], tmp_path_factory: pytest.TempPathFactory
-) -> Iterator[Province]:
+    kept_province: tuple[Path, Registrar], tmp_path_factory: pytest.TempPathFactory
+) -> Iterator[Registrar]:
     """A filled province for the tests of one file: what they change, no other file meets."""
     with copied(*kept_province, tmp_path_factory.mktemp("populated") / "province") as there:
         yield there
 
 
+@pytest.fixture
+def there(kept_province: tuple[Path, Registrar], tmp_path: Path) -> Iterator[Registrar]:
+    """A filled province of one test's own."""
+    with copied(*kept_province, tmp_path / "province") as own:
+        yield own
+
+
 @pytest.fixture(scope="module")
-async def app(populated: Province, tmp_path_factory: pytest.TempPathFactory) -> FastAPI:
+async def app(populated: Registrar, tmp_path_factory: pytest.TempPathFactory) -> FastAPI:
     """The application over the filled province; its Temporal is away."""
     settings = settings_for(tmp_path_factory.mktemp("store"))
     client = await connect(NO_SERVER, lazy=True)

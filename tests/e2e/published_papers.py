@@ -3,11 +3,11 @@
 from dataclasses import dataclass, replace
 from io import BytesIO
 
+from bench.year.registrar import Registrar
 from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.nomination.nomination import NominationAct
 from suyton.ports import DocumentStore
-from tests.e2e.register_writing import Province
 
 MERIT = "provincial_certificate_of_merit"
 
@@ -22,7 +22,7 @@ class OnTheList:
     unknown_code: str = "7K3M9QXT24NZ"
 
 
-def published(there: Province, store: DocumentStore, pdf: bytes) -> OnTheList:
+def published(there: Registrar, store: DocumentStore, pdf: bytes) -> OnTheList:
     """Over a populated province: ``pdf`` is the paper of the decision that stands."""
     records = there.database.records
     paper = store.put(BytesIO(pdf), "application/pdf", "quyet-dinh.pdf", "issued")
@@ -31,7 +31,7 @@ def published(there: Province, store: DocumentStore, pdf: bytes) -> OnTheList:
     return OnTheList(standing, records.decision("d-0"), _cancelled(there))
 
 
-def _cancelled(there: Province) -> Decision:
+def _cancelled(there: Registrar) -> Decision:
     """Granted to one, and taken back by a later decision."""
     waiting = there.database.records.nomination(f"2023.vhxh.so-lao-dong.{MERIT}")
     ways = (NominationAct.PLACE_ON_AGENDA, NominationAct.RECOMMEND)

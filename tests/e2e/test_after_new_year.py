@@ -8,10 +8,10 @@ import httpx
 import pytest
 
 from api.pages import desk
+from bench.year.registrar import Registrar
 from suyton.domain.calendar import HANOI
 from suyton.domain.units.organisation import BlocYear
 from tests.e2e.page_reading import PageRead, read_page
-from tests.e2e.register_writing import Province
 from tests.e2e.signing_in import sign_in
 
 ENDED = datetime.now(HANOI).year
@@ -33,7 +33,7 @@ def january(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture(autouse=True, scope="module")
-def unopened(populated: Province) -> Iterator[None]:
+def unopened(populated: Registrar) -> Iterator[None]:
     """A bloc that has leaders for both years, and has begun neither."""
     for year in (ENDED, RUNS):
         planned = BlocYear("kinh-te", year, MEMBERS[0], MEMBERS[1], MEMBERS)

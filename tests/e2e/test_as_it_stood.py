@@ -7,14 +7,14 @@ from decimal import Decimal
 import httpx
 import pytest
 
+from bench.year.blanks import FLAG, MERIT
+from bench.year.registrar import Registrar
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.requests import SendBack
 from suyton.domain.round.requests import SubmitSelfScore
 from suyton.domain.sitting.requests import ExtendSitting
 from suyton.domain.units.organisation import Unit, UnitName
 from tests.e2e.page_reading import read_page
-from tests.e2e.populated import FLAG, MERIT
-from tests.e2e.register_writing import Province
 from tests.e2e.signing_in import sign_in
 
 AWARDED = f"2023.vhxh.ban-dan-toc.{FLAG}"
@@ -22,13 +22,13 @@ OTHERS = f"2023.vhxh.so-y-te.{MERIT}"
 
 
 @pytest.fixture
-def then(populated: Province) -> str:
+def then(populated: Registrar) -> str:
     """The day on which all of it was done."""
     return f"{(populated.now - timedelta(days=5)).astimezone(HANOI) + timedelta(hours=3):%Y-%m-%d}"
 
 
 @pytest.fixture
-def before(populated: Province) -> str:
+def before(populated: Registrar) -> str:
     return f"{(populated.now - timedelta(days=7)).astimezone(HANOI):%Y-%m-%d}"
 
 
@@ -86,7 +86,7 @@ async def test_programs_ask_as_of_a_day_within_their_sight_of_today(
 
 
 async def test_a_round_a_sitting_and_a_decision_are_shown_as_they_were_before_what_came_since(
-    visitor: httpx.AsyncClient, populated: Province, then: str, before: str
+    visitor: httpx.AsyncClient, populated: Registrar, then: str, before: str
 ) -> None:
     today, records = copy(populated), populated.database.records
     today.now += timedelta(days=5)
@@ -119,7 +119,7 @@ async def test_a_round_a_sitting_and_a_decision_are_shown_as_they_were_before_wh
 
 
 async def test_a_draft_of_then_is_the_centres_own_though_it_was_issued_since(
-    visitor: httpx.AsyncClient, populated: Province, then: str
+    visitor: httpx.AsyncClient, populated: Registrar, then: str
 ) -> None:
     await sign_in(visitor, "so-tai-chinh")
     every = (await visitor.get("/api/v1/decisions", params={"on": then})).json()["items"]
@@ -128,7 +128,7 @@ async def test_a_draft_of_then_is_the_centres_own_though_it_was_issued_since(
 
 
 async def test_units_bear_the_names_of_then_and_those_founded_since_are_left_out(
-    visitor: httpx.AsyncClient, populated: Province, then: str
+    visitor: httpx.AsyncClient, populated: Registrar, then: str
 ) -> None:
     units, office, now = populated.database.units, populated.actor("so-noi-vu"), populated.now
     today = now.astimezone(HANOI).date()

@@ -5,13 +5,13 @@ from dataclasses import replace
 import httpx
 import pytest
 
+from bench.year.blanks import FLAG, MERIT
+from bench.year.registrar import Registrar
 from suyton.domain.nomination.nomination import CLOSED, Nomination, NominationAct, NominationStage
 from suyton.domain.nomination.requests import AnswerComplaint, Complain
 from suyton.domain.rules.terms import Station
 from suyton.domain.units.organisation import BlocYear
 from tests.api.callers import program
-from tests.e2e.populated import FLAG, MERIT
-from tests.e2e.register_writing import Province
 
 _A = NominationAct
 _S = NominationStage
@@ -33,7 +33,7 @@ OPEN = {
 
 
 @pytest.fixture(scope="module")
-def cases(populated: Province) -> dict[NominationStage, str]:
+def cases(populated: Registrar) -> dict[NominationStage, str]:
     """A nomination at each of them."""
     return {
         **{one.stage: one.id for one in _further(populated)},
@@ -47,19 +47,17 @@ def cases(populated: Province) -> dict[NominationStage, str]:
     }
 
 
-def _further(there: Province) -> list[Nomination]:
+def _further(there: Registrar) -> list[Nomination]:
     """Those that the filled province has at no other place."""
     units = ("so-tai-chinh", "so-xay-dung", "so-nong-nghiep")
     there.database.organisation.save_bloc_year(BlocYear("kinh-te", 2023, *units[:2], units))
-    round_ = there.scored(there.round("kinh-te", 2023, units[0]), units[0])
-    slated = [there.process(there.proposed(round_, one, MERIT), _A.PLACE_ON_SLATE) for one in units]
-    balloting = there.ballot_opened(round_, units[0], slated)
+    balloting, slated = there.put_to_vote(
+        "kinh-te", 2023, units[0], [(one, MERIT) for one in units]
+    )
     there.voted(balloting, units)
     there.counted(balloting)
     acclaimed, another, third = (there.process(one, _A.ACCLAIM) for one in slated)
-    appraised = there.moved(
-        there.process(another, _A.REPORT), _A.PASS_APPRAISAL, there.act(there.actor("so-noi-vu"))
-    )
+    appraised = there.appraise(there.process(another, _A.REPORT))
     recommended = there.process(appraised, _A.PLACE_ON_AGENDA, _A.RECOMMEND)
     awarded = replace(third, stage=_S.AWARDED)
     alone = replace(third, id="alone", route=(Station.UNIT_DECISION,), stage=_S.NEW, revision=0)

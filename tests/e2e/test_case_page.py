@@ -10,12 +10,12 @@ from PIL import Image
 
 from api.pages import nominations
 from api.pages.desk import Desk
+from bench.year.blanks import FLAG, MERIT
+from bench.year.registrar import Registrar
 from suyton.domain.authority import Role
 from suyton.domain.errors import SignUnprintable
 from suyton.domain.task import Task
 from tests.e2e.page_reading import read_page
-from tests.e2e.populated import FLAG, MERIT
-from tests.e2e.register_writing import Province
 from tests.e2e.signing_in import sign_in
 
 AWARDED = f"/nominations/2023.vhxh.ban-dan-toc.{FLAG}"
@@ -60,7 +60,7 @@ async def test_the_council_s_count_is_the_centre_s_to_read(visitor: httpx.AsyncC
 
 
 async def test_a_file_handed_in_is_seen_as_our_picture_and_given_as_a_file_alone(
-    visitor: httpx.AsyncClient, app: FastAPI, populated: Province
+    visitor: httpx.AsyncClient, app: FastAPI, populated: Registrar
 ) -> None:
     scan = io.BytesIO()
     Image.new("RGB", (300, 400), "white").save(scan, "JPEG")

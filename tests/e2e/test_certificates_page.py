@@ -2,8 +2,8 @@
 
 import httpx
 
+from bench.year.registrar import Registrar
 from tests.e2e.page_reading import read_page
-from tests.e2e.register_writing import Province
 from tests.e2e.signing_in import sign_in
 from tests.support.pki import Authority
 from tests.support.plain_papers import SECRET, bind_plain, signed_by
@@ -46,7 +46,7 @@ async def test_a_signers_certificate_is_bound_from_its_file_and_ended(
 
 
 async def test_signing_is_tried_on_a_page_of_no_value(
-    visitor: httpx.AsyncClient, populated: Province
+    visitor: httpx.AsyncClient, populated: Registrar
 ) -> None:
     """By the PIN of a key that the service reaches, or with the page signed elsewhere."""
     bind_plain(populated.database)

@@ -5,7 +5,7 @@ import re
 import httpx
 from sqlalchemy import text
 
-from tests.e2e.register_writing import Province
+from bench.year.registrar import Registrar
 from tests.e2e.signing_in import sign_in
 
 
@@ -20,7 +20,7 @@ async def test_auditors_and_administrators_find_it_and_nobody_else_does(
 
 
 async def test_each_night_stands_there_with_what_was_found(
-    visitor: httpx.AsyncClient, populated: Province
+    visitor: httpx.AsyncClient, populated: Registrar
 ) -> None:
     await sign_in(visitor, "kiem-toan")
     assert "Chưa có lần kiểm tra nào" in (await visitor.get("/condition")).text

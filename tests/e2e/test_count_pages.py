@@ -3,11 +3,11 @@
 import httpx
 import pytest
 
+from bench.year.registrar import Registrar
 from suyton.domain.audit import SealedEntry
 from suyton.domain.ballot.published import CAST_TAG, examine, receipt_of
 from suyton.sealing import count_file
 from tests.e2e.page_reading import read_page
-from tests.e2e.register_writing import Province
 from tests.e2e.signing_in import sign_in
 
 BALLOT = "2023.vhxh.b1"
@@ -20,13 +20,13 @@ async def shown(visitor: httpx.AsyncClient, address: str) -> str:
     return " ".join(read_page(answer.text).text.split())
 
 
-def casts(populated: Province, ballot_id: str) -> list[SealedEntry]:
+def casts(populated: Registrar, ballot_id: str) -> list[SealedEntry]:
     entries = populated.database.records.chain(f"ballot:{ballot_id}")
     return [sealed for sealed in entries if sealed.entry.tag == CAST_TAG]
 
 
 async def test_the_bloc_reads_totals_arithmetic_both_lists_and_how_to_count_again(
-    visitor: httpx.AsyncClient, populated: Province
+    visitor: httpx.AsyncClient, populated: Registrar
 ) -> None:
     await sign_in(visitor, "ban-dan-toc")
     page = await shown(visitor, COUNT)
@@ -50,7 +50,7 @@ async def test_the_file_behind_the_page_is_the_one_that_can_be_counted_again(
 
 
 async def test_a_voter_finds_the_paper_of_their_receipt_and_no_other(
-    visitor: httpx.AsyncClient, populated: Province
+    visitor: httpx.AsyncClient, populated: Registrar
 ) -> None:
     await sign_in(visitor, "ban-dan-toc")
     paper = receipt_of(casts(populated, BALLOT)[0]).paper
@@ -75,7 +75,7 @@ async def test_an_open_ballot_has_no_count_yet(visitor: httpx.AsyncClient) -> No
 
 
 async def test_each_sees_their_own_receipts_and_nobody_elses(
-    visitor: httpx.AsyncClient, populated: Province
+    visitor: httpx.AsyncClient, populated: Registrar
 ) -> None:
     papers = {one.entry.facts["voter"]: receipt_of(one) for one in casts(populated, BALLOT)}
     mine = papers.pop("ban-dan-toc")

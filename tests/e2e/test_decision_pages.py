@@ -5,11 +5,11 @@ from datetime import UTC, datetime
 
 import httpx
 
+from bench.year.registrar import Registrar
 from suyton.domain.authority import PROCESS, Appointment, Role
 from suyton.domain.decision.decision import DecisionKind, strike_nomination
 from suyton.domain.decision.requests import SendBack, StrikeRecipient
 from suyton.persistence.accounts import Account
-from tests.e2e.register_writing import Province
 from tests.e2e.signing_in import sign_in
 from tests.e2e.test_pages_act import opened, send
 from tests.e2e.told import Told
@@ -18,7 +18,7 @@ UNITS = ("so-giao-duc", "ban-dan-toc")
 
 
 async def test_the_signer_leaves_out_one_of_several_names(
-    clerk: httpx.AsyncClient, told: Told, populated: Province
+    clerk: httpx.AsyncClient, told: Told, populated: Registrar
 ) -> None:
     names = [f"2023.vhxh.{unit}.provincial_certificate_of_merit" for unit in UNITS]
     populated.correcting("d-9", "d-0", populated.database.register.nominations_named(names))
@@ -34,7 +34,7 @@ async def test_the_signer_leaves_out_one_of_several_names(
 
 
 async def test_a_draft_that_names_nobody_any_more_can_still_be_read(
-    clerk: httpx.AsyncClient, populated: Province
+    clerk: httpx.AsyncClient, populated: Registrar
 ) -> None:
     draft = populated.database.records.decision("d-1")
     withdrawn = populated.act(PROCESS, "Đơn vị rút")
@@ -45,7 +45,7 @@ async def test_a_draft_that_names_nobody_any_more_can_still_be_read(
 
 
 async def test_only_who_may_sign_today_is_offered_as_signer(
-    clerk: httpx.AsyncClient, populated: Province
+    clerk: httpx.AsyncClient, populated: Registrar
 ) -> None:
     accounts = populated.database.accounts
     accounts.save_account(Account("pct-2", "pct-2", "Nông Văn Hai"), "x" * 12)
@@ -59,7 +59,7 @@ async def test_only_who_may_sign_today_is_offered_as_signer(
 
 
 async def test_a_draft_that_was_sent_back_is_read_with_its_reason_and_laid_again(
-    clerk: httpx.AsyncClient, populated: Province
+    clerk: httpx.AsyncClient, populated: Registrar
 ) -> None:
     names = [f"2023.vhxh.{unit}.provincial_certificate_of_merit" for unit in UNITS]
     populated.correcting("d-10", "d-0", populated.database.register.nominations_named(names))

@@ -10,6 +10,7 @@ import pytest
 
 from api import case_papers
 from api.case_papers import DOCX, PDF, SittingPaper
+from bench.year.registrar import Registrar
 from suyton.domain.authority import PROCESS
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
 from suyton.domain.nomination.nomination import NominationAct
@@ -18,7 +19,6 @@ from suyton.persistence.database import Database
 from suyton.persistence.lists import Sight
 from suyton.wording import Wording
 from tests.e2e.page_reading import read_page
-from tests.e2e.register_writing import Province
 from tests.e2e.signing_in import sign_in
 from tests.fixtures.province import rule_packs, settle
 from tests.support.paper_sources import paper_sources
@@ -140,7 +140,7 @@ async def test_a_page_of_a_paper_is_a_picture_for_those_who_may_have_the_paper(
 
 
 async def test_minutes_state_the_figures_of_the_count(
-    visitor: httpx.AsyncClient, populated: Province
+    visitor: httpx.AsyncClient, populated: Registrar
 ) -> None:
     await sign_in(visitor, "so-noi-vu")
     told = text_of((await visitor.get(f"{API}/rounds/{ROUND}/papers/bloc_minutes")).content)
@@ -262,7 +262,7 @@ async def test_the_template_in_use_is_there_to_begin_another_from(
 
 def test_what_a_sitting_recommends_is_laid_before_the_chairman(sqlite_database: Database) -> None:
     settle(sqlite_database)
-    there = Province(sqlite_database, rule_packs().for_year(2023), datetime.now(UTC))
+    there = Registrar(sqlite_database, rule_packs().for_year(2023), datetime.now(UTC))
     round_ = there.scored(there.round("vhxh", 2023, "truong-khoi"), "truong-khoi")
     merit = "provincial_certificate_of_merit"
     ways = (NominationAct.PLACE_ON_SLATE, NominationAct.ACCLAIM, NominationAct.REPORT)

@@ -9,10 +9,10 @@ import httpx
 import pytest
 from sqlalchemy import MetaData, select
 
+from bench.year.registrar import Registrar
 from suyton.persistence.database import Database
 from suyton.wording.retelling import known_again
 from tests.e2e.page_reading import VOID
-from tests.e2e.register_writing import Province
 from tests.e2e.signing_in import sign_in
 from tests.e2e.test_every_eye import PAGES
 
@@ -40,7 +40,7 @@ ON_PAPERS = {"/provinces/bac-kan/office", "/provinces/bac-kan/templates"}
 
 @pytest.mark.parametrize("login", PAGES)
 async def test_no_sentence_of_ours_is_vietnamese(
-    visitor: httpx.AsyncClient, populated: Province, login: str
+    visitor: httpx.AsyncClient, populated: Registrar, login: str
 ) -> None:
     visitor.headers["Accept-Language"] = "en"
     if login != "-":

@@ -11,7 +11,7 @@ from axe_playwright_python.base import AXE_SCRIPT
 from fastapi import FastAPI
 from playwright.async_api import Browser, Page
 
-from tests.e2e.populated import MODEL
+from bench.year.populated import MODEL
 from tests.e2e.signing_in import PASSWORD
 from tests.fixtures.browser import served, window
 from tests.support.not_run import needs_chromium

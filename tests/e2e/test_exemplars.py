@@ -10,6 +10,7 @@ import pytest
 from PIL import Image
 
 from api.identity import LANGUAGE_COOKIE
+from bench.year.populated import AWAITED, AWARDED, BY_TABLE, LEADER, MODEL
 from suyton.demo.exemplar_story import METHOD, NAMED, PERSON
 from suyton.domain.exemplar.exemplar import exemplar_id
 from suyton.domain.nomination.nomination import NominationAct, NominationStage
@@ -19,7 +20,6 @@ from suyton.domain.round.sheets import AdoptScoreTable
 from suyton.domain.rules.terms import CommendationKind, Station, SubjectKind
 from tests.api.callers import API, MERIT, code, fresh_key, program
 from tests.e2e.page_reading import read_page
-from tests.e2e.populated import AWAITED, AWARDED, BY_TABLE, LEADER, MODEL, copied
 from tests.e2e.signing_in import sign_in
 from tests.fixtures.service import NO_SERVER, application, settings_for
 from tests.support.plain_papers import pdf
@@ -29,12 +29,6 @@ HERE = f"/exemplars/{MODEL}"
 PUBLIC = f"{API}/exemplars/published/{MODEL}"
 UPTAKE = f"{HERE}/uptakes/{AWAITED}"
 MOVEMENT = "chuyen-doi-so-2026-2030"
-
-
-@pytest.fixture
-def there(kept_province, tmp_path):
-    with copied(*kept_province, tmp_path / "province") as province:
-        yield province
 
 
 @pytest.fixture

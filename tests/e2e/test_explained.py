@@ -3,11 +3,11 @@
 import httpx
 import pytest
 
+from bench.year.blanks import FLAG, MERIT
+from bench.year.registrar import Registrar
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.wording import Wording
 from tests.e2e.page_reading import read_page
-from tests.e2e.populated import FLAG, MERIT
-from tests.e2e.register_writing import Province
 from tests.e2e.signing_in import sign_in
 
 IN_BALLOT = f"2024.kinh-te.so-xay-dung.{MERIT}"
@@ -16,7 +16,7 @@ IN_BLOC = f"2024.vhxh.ban-dan-toc.{FLAG}"
 
 @pytest.mark.parametrize("language", ["vi", "en"])
 async def test_every_case_explains_itself_on_a_page(
-    visitor: httpx.AsyncClient, populated: Province, language: str
+    visitor: httpx.AsyncClient, populated: Registrar, language: str
 ) -> None:
     visitor.cookies.set("language", language)
     await sign_in(visitor, "so-noi-vu")
@@ -54,7 +54,7 @@ async def test_a_case_out_of_sight_explains_nothing(visitor: httpx.AsyncClient) 
 
 @pytest.mark.parametrize("tail", ["", "/history"])
 async def test_a_case_names_whose_paper_or_opinion_it_waits_for(
-    visitor: httpx.AsyncClient, populated: Province, tail: str
+    visitor: httpx.AsyncClient, populated: Registrar, tail: str
 ) -> None:
     await sign_in(visitor, "so-noi-vu")
     cases = (await visitor.get("/api/v1/nominations")).json()["items"]

@@ -2,10 +2,10 @@
 
 import httpx
 
+from bench.year.registrar import Registrar
 from suyton.domain.nomination.incidents import HoldCause
 from suyton.domain.nomination.requests import OpenHold
 from tests.e2e.page_reading import read_page
-from tests.e2e.register_writing import Province
 from tests.e2e.signing_in import sign_in
 
 CASE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
@@ -14,7 +14,7 @@ WHY, NOTE = "Đang xác minh một số nội dung", "Đơn của bà Hoa"
 
 
 async def test_the_unit_reads_the_reason_of_a_hold_and_not_that_it_was_denounced(
-    populated: Province, visitor: httpx.AsyncClient
+    populated: Registrar, visitor: httpx.AsyncClient
 ) -> None:
     case, office = populated.database.records.nomination(CASE), populated.actor("so-noi-vu")
     populated.done(case, OpenHold(office, HoldCause.COMPLAINT, WHY, NOTE))

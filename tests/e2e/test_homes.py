@@ -11,11 +11,11 @@ import httpx
 import pytest
 from openpyxl import load_workbook
 
+from bench.year.registrar import Registrar
 from suyton.domain.nomination.requests import Consult
 from suyton.domain.units.organisation import UnitName
+from tests.e2e.filling import filled
 from tests.e2e.page_reading import read_page
-from tests.e2e.populated import filled
-from tests.e2e.register_writing import Province
 from tests.e2e.signing_in import sign_in
 from tests.fixtures.service import NO_SERVER, application, settings_for
 from workflows.connection import connect
@@ -161,7 +161,7 @@ async def test_a_page_is_kept_under_a_name_with_a_count_and_dropped_again(
 
 
 async def test_notices_are_new_until_they_are_looked_at(
-    visitor: httpx.AsyncClient, populated: Province
+    visitor: httpx.AsyncClient, populated: Registrar
 ) -> None:
     await sign_in(visitor, "ban-dan-toc")
     await visitor.get("/notices")
@@ -176,7 +176,7 @@ async def test_notices_are_new_until_they_are_looked_at(
 
 
 async def test_what_waits_for_an_agency_is_not_asked_of_the_office(
-    visitor: httpx.AsyncClient, populated: Province
+    visitor: httpx.AsyncClient, populated: Registrar
 ) -> None:
     """It stands last and says who is awaited; as a task for the program too."""
     case = populated.database.records.nomination(WAITS_FOR_OFFICE)

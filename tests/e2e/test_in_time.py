@@ -5,11 +5,11 @@ from dataclasses import replace
 from datetime import UTC, date, datetime
 
 from api.pages import nomination_list
+from bench.year.populated import AWARDED
 from suyton.domain.nomination.nomination import Hold, HoldCause, NominationAct, NominationStage
 from suyton.domain.nomination.timeliness import StageTime, time_awards
 from suyton.domain.rules.terms import CommendationKind, Station
 from tests.api.callers import program
-from tests.e2e.populated import AWARDED
 from tests.e2e.signing_in import sign_in
 
 SUDDEN, APPRAISAL = CommendationKind.SUDDEN, NominationStage.IN_APPRAISAL

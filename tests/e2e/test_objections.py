@@ -4,10 +4,10 @@ from dataclasses import replace
 
 import httpx
 
+from bench.year.registrar import Registrar
 from suyton.domain.nomination.incidents import Publication
 from suyton.domain.nomination.requests import InviteObjections, RecordObjection
 from tests.e2e.page_reading import read_page
-from tests.e2e.register_writing import Province
 from tests.e2e.signing_in import sign_in
 
 CASE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
@@ -15,7 +15,7 @@ OBJECTION = "Bà Hoa: số liệu chưa đúng"
 
 
 async def test_a_name_stands_on_the_public_page_while_it_may_be_objected_to(
-    populated: Province, visitor: httpx.AsyncClient
+    populated: Registrar, visitor: httpx.AsyncClient
 ) -> None:
     case, office = populated.database.records.nomination(CASE), populated.actor("so-noi-vu")
     assert case.unit_name not in read_page((await visitor.get("/published")).text).text

@@ -15,6 +15,8 @@ from fastapi.routing import APIRoute
 from api import pages, routes
 from api.acts.table import DECISIONS, MOVEMENTS, NOMINATIONS, PEOPLE, ROUNDS, SITTINGS
 from api.app import PREFIX
+from bench.year.populated import MODEL
+from bench.year.registrar import MINUTES, Registrar
 from suyton.demo import province
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
@@ -23,8 +25,6 @@ from suyton.domain.nomination.requests import CloseHold, OpenHold
 from suyton.domain.procedure import Change
 from suyton.domain.request import name_of
 from tests.e2e.page_reading import read_page
-from tests.e2e.populated import MINUTES, MODEL
-from tests.e2e.register_writing import Province
 from tests.e2e.signing_in import PASSWORD, sign_in
 
 STRANGER = "so-xay-dung"
@@ -150,7 +150,7 @@ def answered(answer: httpx.Response, asked: str) -> tuple[int, str]:
 
 
 @pytest.fixture(scope="module")
-def neighbours(populated: Province) -> None:
+def neighbours(populated: Registrar) -> None:
     """Another province in the same register."""
     province.load(populated.database, path=Path(__file__).with_name("cao_bang.toml"))
 
@@ -254,7 +254,7 @@ async def test_what_is_out_of_sight_is_followed_by_nobody(
 
 
 async def test_a_unit_reads_its_bloc_in_the_years_in_which_it_belongs_to_it(
-    visitor: httpx.AsyncClient, populated: Province
+    visitor: httpx.AsyncClient, populated: Registrar
 ) -> None:
     year = populated.database.records.bloc_year("vhxh", 2024)
     rest = tuple(one for one in year.member_unit_ids if one != "so-y-te")
@@ -278,7 +278,7 @@ NOTED = "Đơn tố cáo của ông Y"
 
 
 async def test_what_is_on_a_units_record_is_not_told_to_its_bloc(
-    visitor: httpx.AsyncClient, populated: Province
+    visitor: httpx.AsyncClient, populated: Registrar
 ) -> None:
     body = populated.actor("so-noi-vu")
     case = populated.database.records.nomination(HELD)

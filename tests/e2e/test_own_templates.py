@@ -9,10 +9,10 @@ import pytest
 from temporalio.client import Client
 
 from api.app import create_app
+from bench.year.registrar import Registrar
 from suyton.documents.store import FolderStore
 from suyton.settings import Settings
 from tests.e2e.page_reading import read_page
-from tests.e2e.register_writing import Province
 from tests.e2e.signing_in import sign_in
 from tests.fixtures.province import rule_packs
 from tests.support.plain_papers import plain_paperwork
@@ -24,7 +24,7 @@ ROUND = "rounds/2023.vhxh"
 
 @pytest.fixture
 async def visitor_of_own(
-    populated: Province, tmp_path: Path
+    populated: Registrar, tmp_path: Path
 ) -> AsyncIterator[tuple[httpx.AsyncClient, Path]]:
     """A browser at a service whose province keeps templates of its own, all of them faulty."""
     own = tmp_path / "templates"

@@ -7,6 +7,7 @@ import httpx
 import pytest
 from fastapi import FastAPI
 
+from bench.year.registrar import Registrar
 from suyton.domain.authority import PROCESS, Role
 from suyton.domain.ballot.ballot import (
     AwardBallotRule,
@@ -24,10 +25,9 @@ from suyton.domain.rules.terms import PaperForm
 from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting import sitting
 from suyton.domain.sitting.state import SittingStage
+from tests.e2e.filling import filled
 from tests.e2e.forms_asked import SOON, SOON_UTC
 from tests.e2e.page_reading import FormRead, read_page
-from tests.e2e.populated import filled
-from tests.e2e.register_writing import Province
 from tests.e2e.signing_in import sign_in
 from tests.e2e.told import Told
 from tests.fixtures.service import NO_SERVER, application, settings_for
@@ -39,7 +39,7 @@ PAGE = "/ballots/2024.kinh-te.forms"
 
 
 @pytest.fixture(scope="module")
-def populated(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Province]:
+def populated(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Registrar]:
     """A province of this file's own, with one ballot more: here papers are cast."""
     with filled(tmp_path_factory.mktemp("forms")) as there:
         there.database.box.open(_ballot(there), "open", there.now)
@@ -47,12 +47,12 @@ def populated(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Province]:
 
 
 @pytest.fixture(scope="module")
-async def app(populated: Province, tmp_path_factory: pytest.TempPathFactory) -> FastAPI:
+async def app(populated: Registrar, tmp_path_factory: pytest.TempPathFactory) -> FastAPI:
     settings = settings_for(tmp_path_factory.mktemp("store"))
     return application(settings, populated.database, await connect(NO_SERVER, lazy=True))
 
 
-def _ballot(there: Province) -> Ballot:
+def _ballot(there: Registrar) -> Ballot:
     """Yes to one flag at most, and two certificates chosen out of three."""
     rule = there.rulebook.award(FLAG).bloc_ballot
     capped = replace(rule, quota=1, caps_yes=True)
@@ -75,7 +75,7 @@ def _ballot(there: Province) -> Ballot:
 
 
 async def test_a_paper_states_its_limits_and_a_refused_one_keeps_what_was_filled_in(
-    visitor: httpx.AsyncClient, populated: Province
+    visitor: httpx.AsyncClient, populated: Registrar
 ) -> None:
     await sign_in(visitor, "so-nong-nghiep")
     text = (await visitor.get(PAGE)).text
@@ -113,7 +113,7 @@ async def test_a_paper_states_its_limits_and_a_refused_one_keeps_what_was_filled
 
 
 async def test_a_paper_sent_before_it_was_looked_at_once_more_comes_back_as_filled_in(
-    visitor: httpx.AsyncClient, populated: Province
+    visitor: httpx.AsyncClient, populated: Registrar
 ) -> None:
     """Enter in a field presses the form's first button, which is none that casts."""
     page = "/ballots/2024.kinh-te.b1"
@@ -132,7 +132,7 @@ async def test_a_paper_sent_before_it_was_looked_at_once_more_comes_back_as_fill
 
 
 async def test_a_line_left_blank_is_named_and_the_page_leads_there(
-    visitor: httpx.AsyncClient, populated: Province
+    visitor: httpx.AsyncClient, populated: Registrar
 ) -> None:
     await sign_in(visitor, "so-cong-thuong")
     form = read_page((await visitor.get("/ballots/2024.kinh-te.b1")).text).form("cast")
@@ -154,7 +154,7 @@ async def test_a_counted_ballot_says_how_it_adds_up(visitor: httpx.AsyncClient) 
 
 
 async def test_with_a_second_ballot_due_the_leader_is_offered_it_and_no_choice(
-    clerk: httpx.AsyncClient, populated: Province, told: Told
+    clerk: httpx.AsyncClient, populated: Registrar, told: Told
 ) -> None:
     round_ = populated.database.records.round("2024.kinh-te")
     again = _to_be_voted_on_again(round_.slate)
@@ -170,7 +170,7 @@ async def test_with_a_second_ballot_due_the_leader_is_offered_it_and_no_choice(
 
 
 async def test_with_a_second_ballot_due_only_whoever_chairs_the_sitting_is_offered_it(
-    clerk: httpx.AsyncClient, populated: Province, told: Told
+    clerk: httpx.AsyncClient, populated: Registrar, told: Told
 ) -> None:
     meeting = replace(
         populated.database.records.sitting("s-2"), stage=SittingStage.VOTING, tally=None

@@ -6,10 +6,10 @@ import httpx
 import pypdf
 from fastapi import FastAPI
 
+from bench.year.blanks import FLAG, MERIT
+from bench.year.registrar import Registrar
 from suyton.domain.nomination.nomination import NominationAct
 from tests.e2e.page_reading import read_page
-from tests.e2e.populated import FLAG, MERIT
-from tests.e2e.register_writing import Province
 from tests.e2e.signing_in import sign_in
 
 AWARDED = f"2023.vhxh.ban-dan-toc.{FLAG}"
@@ -17,7 +17,7 @@ REPORT = f"/api/v1/nominations/{AWARDED}/papers/achievement_report"
 
 
 async def test_the_report_for_an_award_does_not_say_that_the_unit_has_it(
-    visitor: httpx.AsyncClient, populated: Province
+    visitor: httpx.AsyncClient, populated: Registrar
 ) -> None:
     held = populated.database.subject_records.record("ban-dan-toc").honours
     assert [one.decision_number for one in held] == ["01/QĐ-UBND"]
@@ -31,7 +31,7 @@ async def test_the_report_for_an_award_does_not_say_that_the_unit_has_it(
 
 
 async def test_the_report_that_the_unit_handed_in_is_open_first(
-    visitor: httpx.AsyncClient, app: FastAPI, populated: Province
+    visitor: httpx.AsyncClient, app: FastAPI, populated: Registrar
 ) -> None:
     said = "Đã vận động 120 hộ dân hiến đất làm đường."
     store, records = app.state.parts.store, populated.database.records

@@ -6,11 +6,11 @@ from typing import Any
 import httpx
 import pytest
 
+from bench.year.registrar import Registrar
 from suyton.domain.nomination.nomination import Candidature, NominationStage
 from suyton.domain.nomination.particulars import Honorific, Particulars
 from suyton.domain.rules.terms import SubjectKind
 from tests.e2e.page_reading import FormRead, read_page
-from tests.e2e.register_writing import Province
 from tests.e2e.signing_in import sign_in
 from tests.e2e.told import Told
 from tests.persistence.test_honouring import stored
@@ -172,7 +172,7 @@ async def test_a_persons_year_of_merit_goes_past_the_ballot_of_the_bloc(
 
 
 async def test_a_namesake_is_told_apart_by_year_of_birth_or_department(
-    clerk: httpx.AsyncClient, told: Told, populated: Province
+    clerk: httpx.AsyncClient, told: Told, populated: Registrar
 ) -> None:
     lan = {"subject_id": "lan", "subject_name": "Lường Thị Lan"}
     person = {"subject_kind": SubjectKind.INDIVIDUAL, **lan}

@@ -5,13 +5,13 @@ from datetime import datetime
 import httpx
 import pytest
 
+from bench.year.registrar import Registrar
 from suyton.domain.calendar import HANOI
 from suyton.domain.record.record import Fact, Honour, Rating, RatingLevel
 from suyton.domain.rules.terms import SubjectKind
 from suyton.persistence.tables.records import SubjectRow
 from suyton.persistence.transactions import Transactions
 from tests.e2e.page_reading import read_page
-from tests.e2e.register_writing import Province
 from tests.e2e.signing_in import sign_in
 from tests.fixtures.province import rule_packs
 
@@ -25,7 +25,7 @@ FACTS: tuple[tuple[str, Fact], ...] = (
 
 
 @pytest.fixture(autouse=True, scope="module")
-def history(populated: Province) -> None:
+def history(populated: Registrar) -> None:
     """An excellent year of the unit, and two titles of one of its people."""
     database, body = populated.database, populated.actor("so-noi-vu")
     with Transactions(database.engine).write() as session:

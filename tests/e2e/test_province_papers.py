@@ -6,10 +6,10 @@ import httpx
 import pytest
 from playwright.async_api import Browser
 
+from bench.year.registrar import Registrar
 from suyton.domain.documents import DraftPaper
 from tests.e2e.hands import hand
 from tests.e2e.page_reading import read_page
-from tests.e2e.register_writing import Province
 from tests.e2e.signing_in import sign_in
 from tests.fixtures.browser import served
 from tests.fixtures.service import NO_SERVER, application, settings_for
@@ -23,7 +23,9 @@ PROPOSED = f"Theo đề nghị của Trưởng ban {NAME}."
 
 
 @pytest.fixture(scope="module")
-async def site(populated: Province, tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[str]:
+async def site(
+    populated: Registrar, tmp_path_factory: pytest.TempPathFactory
+) -> AsyncIterator[str]:
     """The pages with decisions drawn as the register has them headed."""
     database = populated.database
     settings = settings_for(tmp_path_factory.mktemp("store"))

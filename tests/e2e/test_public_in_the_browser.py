@@ -12,7 +12,7 @@ from playwright.async_api import Browser, FilePayload, Page
 from suyton.documents.configured import store_of
 from suyton.wording import Language, Wording
 from tests.documents.signing.desk import Desk
-from tests.e2e import populated
+from tests.e2e import filling
 from tests.e2e.published_papers import OnTheList, published
 from tests.fixtures.browser import served, window
 from tests.fixtures.service import NO_SERVER, application, settings_for
@@ -43,7 +43,7 @@ def filled(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[FastAPI, 
     folder = tmp_path_factory.mktemp("public")
     desk = Desk(folder / "desk")
     settings = replace(settings_for(folder), trust_dir=desk.folder / "trust")
-    with populated.filled(folder) as there:
+    with filling.filled(folder) as there:
         listed = published(there, store_of(settings), desk.sealed)
         client = asyncio.run(connect(NO_SERVER, lazy=True))
         yield application(settings, there.database, client), listed, desk

@@ -4,9 +4,9 @@ from datetime import date
 
 import httpx
 
+from bench.year.registrar import Registrar
 from suyton.domain.record.record import Discipline
 from tests.e2e.page_reading import FormRead, PageRead, read_page
-from tests.e2e.register_writing import Province
 from tests.e2e.signing_in import sign_in
 
 RECORD = "/subjects/ban-dan-toc"
@@ -61,7 +61,7 @@ async def test_the_case_of_a_unit_shows_it_the_verdict_and_leads_to_its_record(
 
 
 async def test_whoever_reads_of_a_disciplinary_measure_is_named_to_the_unit(
-    visitor: httpx.AsyncClient, populated: Province
+    visitor: httpx.AsyncClient, populated: Registrar
 ) -> None:
     database, since = populated.database, date(2024, 3, 1)
     office = database.accounts.actor("so-noi-vu")

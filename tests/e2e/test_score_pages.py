@@ -8,13 +8,13 @@ import pytest
 from openpyxl import load_workbook
 
 from api.files import MEDIA_TYPE
+from bench.year.populated import AWAITED, CHECKED, FILLED, LEADER
+from bench.year.populated import BY_TABLE as ROUND
+from bench.year.sheets import TABLE, lines, own
 from suyton.domain.round.score_table import SheetLine
 from tests.e2e.page_reading import read_page
-from tests.e2e.populated import AWAITED, CHECKED, FILLED, LEADER
-from tests.e2e.populated import BY_TABLE as ROUND
 from tests.e2e.signing_in import sign_in
 from tests.e2e.told import Told
-from tests.support.score_paths import TABLE, lines, own
 
 
 async def test_three_sheets_stand_side_by_side_with_reasons_and_evidence(

@@ -10,11 +10,9 @@ from fastapi import FastAPI
 from playwright.async_api import Browser, Page, expect
 
 from api import pages
+from bench.year.registrar import Registrar
 from suyton.domain.nomination.nomination import NominationAct
-from suyton.persistence.database import Database
 from tests.e2e.page_reading import read_page
-from tests.e2e.populated import populate
-from tests.e2e.register_writing import Province
 from tests.e2e.signing_in import sign_in
 from tests.e2e.test_in_the_browser import enter
 from tests.e2e.told import Told
@@ -28,13 +26,7 @@ CASE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
 
 
 @pytest.fixture
-def there(sqlite_database: Database) -> Province:
-    """A filled province of this test's own: what it changes, others must not meet."""
-    return populate(sqlite_database)
-
-
-@pytest.fixture
-async def page(browser: Browser, there: Province, tmp_path: Path) -> AsyncIterator[Page]:
+async def page(browser: Browser, there: Registrar, tmp_path: Path) -> AsyncIterator[Page]:
     """A window with script, in which the standing body has signed in."""
     client = await connect(NO_SERVER, lazy=True)
     app = application(settings_for(tmp_path), there.database, client)
@@ -46,7 +38,7 @@ async def page(browser: Browser, there: Province, tmp_path: Path) -> AsyncIterat
 
 @needs_chromium
 async def test_a_page_says_that_its_case_changed_and_keeps_what_was_typed(
-    page: Page, there: Province
+    page: Page, there: Registrar
 ) -> None:
     await page.goto(f"/nominations/{CASE}")
     reason = page.locator("#return_for_supplement [name=reason]")
@@ -66,7 +58,9 @@ async def test_a_page_says_that_its_case_changed_and_keeps_what_was_typed(
 
 
 @needs_chromium
-async def test_new_work_is_counted_in_the_menu_of_an_open_page(page: Page, there: Province) -> None:
+async def test_new_work_is_counted_in_the_menu_of_an_open_page(
+    page: Page, there: Registrar
+) -> None:
     case = there.database.records.nomination(CASE)
     returned = there.moved(
         case, NominationAct.RETURN, there.act(there.actor("so-noi-vu"), "Thiếu biên bản")
@@ -104,7 +98,7 @@ async def test_nobody_is_told_of_a_case_out_of_sight(visitor: httpx.AsyncClient)
 
 
 async def test_without_script_the_form_says_first_what_happened_meanwhile(
-    there: Province, tmp_path: Path, told: Told
+    there: Registrar, tmp_path: Path, told: Told
 ) -> None:
     app = application(settings_for(tmp_path), there.database, await connect(NO_SERVER, lazy=True))
     telling = FastAPI()

@@ -8,10 +8,10 @@ import pytest
 from fastapi import FastAPI
 
 from api.pages import desk, signing
+from bench.year.registrar import Registrar
 from suyton.domain.decision.signing import BatchAct, begin_batch
 from suyton.domain.task import Task
 from tests.e2e.page_reading import PageRead, read_page
-from tests.e2e.register_writing import Province
 from tests.e2e.signing_in import sign_in
 from tests.e2e.test_pages_act import opened, send
 
@@ -48,7 +48,7 @@ async def test_the_paper_is_on_the_desk_with_whom_how_much_and_on_whose_behalf(
 
 
 async def test_only_what_its_reader_says_is_read(
-    clerk: httpx.AsyncClient, populated: Province
+    clerk: httpx.AsyncClient, populated: Registrar
 ) -> None:
     names = ["2023.vhxh.ban-dan-toc.provincial_emulation_flag"]
     populated.correcting("d-7", "d-0", populated.database.register.nominations_named(names))

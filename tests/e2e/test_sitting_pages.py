@@ -5,13 +5,13 @@ from datetime import timedelta
 import httpx
 import pytest
 
+from bench.year.registrar import Registrar
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
 from suyton.domain.nomination.requests import CloseHold, OpenHold
 from suyton.domain.sitting.requests import Postpone, RecordPresence
 from suyton.domain.sitting.state import Guest
 from tests.e2e.forms_asked import SOON, SOON_UTC
 from tests.e2e.page_reading import read_page
-from tests.e2e.register_writing import Province
 from tests.e2e.signing_in import sign_in
 from tests.e2e.told import Told
 
@@ -20,7 +20,7 @@ WAITING = "2023.vhxh.so-lao-dong.provincial_certificate_of_merit"
 
 
 async def test_everyone_is_present_but_those_ticked(
-    clerk: httpx.AsyncClient, told: Told, populated: Province
+    clerk: httpx.AsyncClient, told: Told, populated: Registrar
 ) -> None:
     await sign_in(clerk, "thu-ky")
     form = read_page((await clerk.get("/sittings/s-3")).text).form("record_presence")
@@ -66,7 +66,7 @@ async def test_a_sitting_is_called_by_one_press(
     assert told.last[2].nomination_ids == (WAITING,)
 
 
-async def test_what_is_held_is_not_offered(clerk: httpx.AsyncClient, populated: Province) -> None:
+async def test_what_is_held_is_not_offered(clerk: httpx.AsyncClient, populated: Registrar) -> None:
     await sign_in(clerk, "thu-ky")
     office, case = populated.actor("so-noi-vu"), populated.database.records.nomination(WAITING)
     held = populated.done(case, OpenHold(office, HoldCause.PRESS, "Báo nêu"))
@@ -83,7 +83,7 @@ async def test_the_wall_loads_itself_anew_until_all_is_counted(visitor: httpx.As
     assert "refresh" not in (await visitor.get("/sittings/s-6/wall")).headers
 
 
-async def test_a_task_at_a_sitting_says_which_one(populated: Province) -> None:
+async def test_a_task_at_a_sitting_says_which_one(populated: Registrar) -> None:
     """Two sittings of one council are told apart by when they meet."""
     meeting = populated.database.records.sitting("s-3")
     (task,) = populated.database.records.awaited(meeting.chain)
@@ -92,7 +92,7 @@ async def test_a_task_at_a_sitting_says_which_one(populated: Province) -> None:
 
 
 async def test_nobody_is_asked_who_came_before_the_day_of_the_sitting(
-    visitor: httpx.AsyncClient, populated: Province
+    visitor: httpx.AsyncClient, populated: Registrar
 ) -> None:
     meeting = populated.database.records.sitting("s-3")
     secretary, in_three_days = populated.actor("thu-ky"), populated.now + timedelta(days=3)

@@ -6,9 +6,9 @@ import httpx
 import pytest
 
 from api.rendering import task_address
+from bench.year.populated import AWAITED, BY_TABLE
+from bench.year.registrar import Registrar
 from tests.e2e.page_reading import read_page
-from tests.e2e.populated import AWAITED, BY_TABLE
-from tests.e2e.register_writing import Province
 from tests.e2e.signing_in import sign_in
 from tests.e2e.test_pages_render import LOGINS
 
@@ -24,7 +24,7 @@ async def followed(visitor: httpx.AsyncClient, address: str) -> tuple[str, httpx
 
 @pytest.mark.parametrize("login", [*LOGINS, AWAITED])
 async def test_every_task_leads_to_its_form(
-    visitor: httpx.AsyncClient, populated: Province, login: str
+    visitor: httpx.AsyncClient, populated: Registrar, login: str
 ) -> None:
     await sign_in(visitor, login)
     for task in populated.database.records.tasks(populated.actor(login), populated.now):

@@ -8,11 +8,9 @@ import pytest
 from playwright.async_api import Browser
 from temporalio.client import Client
 
+from bench.year.registrar import Registrar
 from suyton.domain.calendar import HANOI
-from suyton.persistence.database import Database
 from tests.e2e.hands import hand
-from tests.e2e.populated import populate
-from tests.e2e.register_writing import Province
 from tests.fixtures.browser import served
 from tests.fixtures.service import NO_SERVER, application, settings_for
 from tests.support.not_run import needs_chromium
@@ -24,13 +22,7 @@ ISSUED = "/decisions/d-0"
 
 
 @pytest.fixture
-def there(sqlite_database: Database) -> Province:
-    """A filled province of this test's own: what it changes, others must not meet."""
-    return populate(sqlite_database)
-
-
-@pytest.fixture
-async def site(there: Province, tmp_path: Path) -> AsyncIterator[str]:
+async def site(there: Registrar, tmp_path: Path) -> AsyncIterator[str]:
     client = await Client.connect(NO_SERVER, lazy=True)
     async with served(application(settings_for(tmp_path), there.database, client)) as address:
         yield address
@@ -62,7 +54,7 @@ async def test_a_unit_takes_a_new_name_and_its_case_says_how_it_was_called(
 
 
 async def test_a_merged_unit_says_who_carries_on_and_its_form_is_gone(
-    browser: Browser, site: str, there: Province
+    browser: Browser, site: str, there: Registrar
 ) -> None:
     yesterday = (there.now.astimezone(HANOI).date() - timedelta(days=1)).isoformat()
     ending = {"effective_on": yesterday, "decision_number": "7/NQ-HĐND"}

@@ -5,8 +5,8 @@ import pytest
 from fastapi import FastAPI
 
 from api.limits import PublicLimits, RateLimit
+from bench.year.registrar import Registrar
 from tests.e2e.page_reading import read_page
-from tests.e2e.register_writing import Province
 
 ISSUED, DRAFT = "7K3M9QXT24N0", "7K3M9QXT24N1"
 NOTHING = "7K3M9QXT24NZ"
@@ -44,7 +44,7 @@ async def test_a_draft_is_answered_as_what_there_is_not(visitor: httpx.AsyncClie
     assert {answer.status_code for answer in answers} == {404}
 
 
-def test_the_register_itself_gives_no_draft_by_its_code(populated: Province) -> None:
+def test_the_register_itself_gives_no_draft_by_its_code(populated: Registrar) -> None:
     records = populated.database.records
     assert records.decision("d-1").code == DRAFT
     assert [records.decision_by_code(code) for code in (DRAFT, NOTHING, "")] == [None, None, None]

@@ -7,6 +7,8 @@ import httpx
 import pytest
 from fastapi import FastAPI
 
+from bench.year.blanks import FLAG, MERIT
+from bench.year.registrar import Registrar
 from suyton.domain.authority import PROCESS
 from suyton.domain.ballot.ballot import Choice, LineResult, count
 from suyton.domain.decision import decision
@@ -17,10 +19,9 @@ from suyton.domain.round import ballot as round_ballot
 from suyton.domain.round import bloc_round
 from suyton.domain.round import requests as of_round
 from suyton.domain.round.bloc_round import BlocRound, RoundStage
+from tests.e2e.filling import filled
 from tests.e2e.forms_asked import SOON, SOON_UTC
 from tests.e2e.page_reading import read_page
-from tests.e2e.populated import FLAG, MERIT, filled
-from tests.e2e.register_writing import Province
 from tests.e2e.signing_in import sign_in
 from tests.e2e.told import Told
 from tests.fixtures.service import NO_SERVER, application, settings_for
@@ -30,19 +31,19 @@ REPORTED = "/rounds/2023.vhxh"
 
 
 @pytest.fixture(scope="module")
-def populated(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Province]:
+def populated(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Registrar]:
     """A province of this file's own, whose rounds go on."""
     with filled(tmp_path_factory.mktemp("again")) as there:
         yield there
 
 
 @pytest.fixture(scope="module")
-async def app(populated: Province, tmp_path_factory: pytest.TempPathFactory) -> FastAPI:
+async def app(populated: Registrar, tmp_path_factory: pytest.TempPathFactory) -> FastAPI:
     settings = settings_for(tmp_path_factory.mktemp("store"))
     return application(settings, populated.database, await connect(NO_SERVER, lazy=True))
 
 
-def voided(there: Province, round_: BlocRound) -> BlocRound:
+def voided(there: Registrar, round_: BlocRound) -> BlocRound:
     """One unit alone has voted."""
     box = round_ballot.ballot(round_, there.rulebook)
     tally = count(box, [{one.nomination_id: Choice.YES for one in box.slate}])
@@ -51,7 +52,7 @@ def voided(there: Province, round_: BlocRound) -> BlocRound:
 
 
 async def test_after_a_second_ballot_without_its_quorum_the_leader_holds_it_again(
-    clerk: httpx.AsyncClient, populated: Province, told: Told
+    clerk: httpx.AsyncClient, populated: Registrar, told: Told
 ) -> None:
     there, leader = populated, populated.actor("so-tai-chinh")
     round_ = there.database.records.round("2024.kinh-te")
@@ -83,7 +84,7 @@ async def test_after_a_second_ballot_without_its_quorum_the_leader_holds_it_agai
 
 
 async def test_after_an_upheld_complaint_the_leader_has_the_bloc_vote_afresh(
-    clerk: httpx.AsyncClient, populated: Province, told: Told
+    clerk: httpx.AsyncClient, populated: Registrar, told: Told
 ) -> None:
     there, leader = populated, populated.actor("so-giao-duc")
     await sign_in(clerk, "so-giao-duc")

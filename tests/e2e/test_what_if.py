@@ -5,10 +5,10 @@ from typing import Any
 import httpx
 import pytest
 
+from bench.year.registrar import Registrar
 from suyton.domain.record.record import Answer
 from suyton.wording import Language, Wording
 from tests.e2e.page_reading import read_page
-from tests.e2e.register_writing import Province
 from tests.e2e.signing_in import sign_in
 from tests.e2e.test_pages_render import check
 from tests.fixtures.province import rule_packs
@@ -54,7 +54,7 @@ async def asked(visitor: httpx.AsyncClient, body: Json) -> httpx.Response:
 
 
 async def test_a_claim_whose_facts_all_hold_is_eligible_with_its_pack_way_and_papers(
-    visitor: httpx.AsyncClient, populated: Province
+    visitor: httpx.AsyncClient, populated: Registrar
 ) -> None:
     before = populated.database.records.chains()
     found = (await asked(visitor, BODY)).json()

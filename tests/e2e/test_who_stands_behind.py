@@ -3,11 +3,11 @@
 import httpx
 import pytest
 
+from bench.year.blanks import FLAG, MERIT
+from bench.year.registrar import Registrar
 from suyton.persistence.register_queries import HistoryFilter
 from tests.api.callers import Json, program
 from tests.e2e.page_reading import read_page
-from tests.e2e.populated import FLAG, MERIT
-from tests.e2e.register_writing import Province
 from tests.e2e.signing_in import sign_in
 from tests.support.statements import sent_to
 
@@ -60,7 +60,7 @@ async def test_who_chaired_the_council_is_the_centre_s_to_know(visitor: httpx.As
     assert drafted["decision:nomination:listed"] is None
 
 
-def test_a_page_of_lines_costs_one_question_more(populated: Province) -> None:
+def test_a_page_of_lines_costs_one_question_more(populated: Registrar) -> None:
     records = populated.database.records
     with sent_to(populated.database.engine) as sent:
         lines = records.history(HistoryFilter(noun="nomination"), limit=100).items

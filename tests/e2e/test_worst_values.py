@@ -8,6 +8,7 @@ no refusal there would be tried again for ever, and every later act on the case 
 import json
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import nullcontext
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from decimal import Decimal
@@ -23,6 +24,7 @@ from api.engine.sender import ActSender, SentAct
 from api.engine.starts import WorkflowStart
 from api.files import FileSight
 from api.identity import Caller, signed_in
+from bench.year.registrar import Registrar
 from suyton.domain.audit import Entry, Receipt
 from suyton.domain.authority import PROCESS, Actor, Role
 from suyton.domain.decision.decision import Decision
@@ -53,15 +55,12 @@ from suyton.domain.sitting.requests import GiveOpinion
 from suyton.domain.sitting.state import Sitting
 from suyton.payloads.converter import DATA_CONVERTER
 from suyton.persistence.accounts import Account
-from suyton.persistence.database import Database
 from suyton.persistence.lists import NominationFilter
-from suyton.sealing.key_folder import FolderKeys
 from tests.api.callers import API, Json, fresh_key
+from tests.e2e.filling import filled
 from tests.e2e.forms_asked import FORMS
-from tests.e2e.populated import filled, populate
-from tests.e2e.register_writing import Province
 from tests.e2e.test_pages_act import opened, send
-from tests.fixtures.database import QUICK_HASHER, new_postgres_database
+from tests.fixtures.database import new_postgres_database
 from tests.support.not_run import needs_postgresql
 
 TEXTS = (
@@ -109,22 +108,17 @@ def spoilt(value: Any) -> Iterator[Any]:
 )
 def populated(
     request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory
-) -> Iterator[Province]:
+) -> Iterator[Registrar]:
     """A filled province on each of the two databases."""
-    folder = tmp_path_factory.mktemp("worst")
     if request.param == "sqlite":
-        with filled(folder) as there:
-            yield there
-        return
-    with (
-        new_postgres_database(request.getfixturevalue("postgres_server")) as url,
-        Database.connect(url, hasher=QUICK_HASHER, ballot_keys=FolderKeys(folder)) as database,
-    ):
-        database.migrate()
-        yield populate(database)
+        database = nullcontext("")
+    else:
+        database = new_postgres_database(request.getfixturevalue("postgres_server"))
+    with database as url, filled(tmp_path_factory.mktemp("worst"), url) as there:
+        yield there
 
 
-def put(there: Province, case: Any) -> Any:
+def put(there: Registrar, case: Any) -> Any:
     """Write a case as it is given here, whatever it has become meanwhile."""
     now = getattr(there.database.records, case.chain.partition(":")[0])(case.id)
     process = (PROCESS.account_id, PROCESS.name, Role.PROCESS.value, "")
@@ -135,7 +129,7 @@ def put(there: Province, case: Any) -> Any:
 
 
 @pytest.fixture
-def at_once(populated: Province, monkeypatch: pytest.MonkeyPatch) -> None:
+def at_once(populated: Registrar, monkeypatch: pytest.MonkeyPatch) -> None:
     """Acts are judged and written here; then the case is put back, so that the next finds it so."""
 
     async def act(engine: ActSender, sending: SentAct, _: WorkflowStart | None = None) -> Receipt:
@@ -211,7 +205,7 @@ def scored(case: BlocRound, table: ScoreTable | None) -> BlocRound:
     return replace(case, table=table, scores=tuple(lines), scores_due_at=case.stage_since)
 
 
-def ready(there: Province, request: type[Request[Any]]) -> Iterator[Any]:
+def ready(there: Registrar, request: type[Request[Any]]) -> Iterator[Any]:
     """Cases on which the act may be possible."""
     noun, records = request.procedure.noun, there.database.records
     every: Sequence[Any] = (
@@ -270,7 +264,7 @@ async def test_an_act_of_a_program_is_refused_or_done(
     operation: Operation,
     app: FastAPI,
     visitor: httpx.AsyncClient,
-    populated: Province,
+    populated: Registrar,
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     request, noun = operation.request, operation.request.procedure.noun

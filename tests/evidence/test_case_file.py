@@ -9,6 +9,7 @@ from zipfile import ZipFile
 
 import pytest
 
+from bench.year.registers import QUICK_HASHER
 from suyton.__main__ import run
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination import nomination
@@ -18,7 +19,6 @@ from suyton.evidence.case_file import NoCaseFile, examine, pack
 from suyton.persistence.database import Database
 from suyton.transparency.notes import LOG, SigningKey
 from suyton.transparency.witnesses import LogKeys
-from tests.fixtures.database import QUICK_HASHER
 from tests.persistence import samples
 from tests.persistence.samples import LEADER, NOW, act, officer
 from tests.support.not_run import needs_node

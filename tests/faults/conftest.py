@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
+from bench.postgres_cluster import DURABLE, Cluster, running_cluster
 from tests.support.machine import Machine, running_machine
-from tests.support.postgres_cluster import DURABLE, Cluster, running_cluster
 
 EVENT = re.compile(r"[-\d]{10}T[:.\d]{12}Z (DEBUG|INFO|WARNING|ERROR) [\w.]+ ")
 FAULTS_TOLD = 50

@@ -14,12 +14,12 @@ from urllib.parse import urlsplit
 import psycopg
 
 from bench.bare import Workload
+from bench.postgres_cluster import DURABLE, Cluster, running_cluster
 from bench.world import prepare, settings
+from bench.year.registers import QUICK_HASHER
 from tests.faults.lines import Line, Lines
 from tests.faults.plan import PROCESSES, SERVICE, Fault
-from tests.fixtures.database import QUICK_HASHER
 from tests.support import binaries
-from tests.support.postgres_cluster import DURABLE, Cluster, running_cluster
 from tests.support.processes import (
     Processes,
     answers,

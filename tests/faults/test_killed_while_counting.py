@@ -4,9 +4,9 @@ import time
 
 import pytest
 
+from bench.postgres_cluster import Cluster
 from tests.support.machine import Machine
 from tests.support.not_run import needs_postgresql
-from tests.support.postgres_cluster import Cluster
 from tests.support.stricken_worker import GO, HELD
 from tests.support.watched_ballot import UNITS, WatchedBallot, all_agree, open_ballot
 

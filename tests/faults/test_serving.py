@@ -11,9 +11,9 @@ from pathlib import Path
 import httpx
 import pytest
 
+from bench.process_tree import children_of, is_alive
 from suyton import temporal_server
 from suyton.process import CannotStart, check_port, hold_port, language_of_console
-from tests.support.process_tree import children_of, is_alive
 from tests.support.processes import (
     Processes,
     answers,

@@ -2,10 +2,10 @@
 
 from dataclasses import replace
 
+from bench.year.sheets import PROOF
 from suyton.persistence.database import Database
 from tests.persistence.samples import NOW, PAPER, later, proposed
 from tests.persistence.test_score_keeping import self_scored, with_table
-from tests.support.score_paths import PROOF
 
 
 def test_a_file_is_noted_once_for_each_who_handed_it_in(database: Database) -> None:

@@ -6,6 +6,7 @@ from decimal import Decimal
 import pytest
 from sqlalchemy import delete, select, update
 
+from bench.year.sheets import TABLE, lines, own
 from suyton.domain.authority import Role
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.score_table import FinalSheet, ScoreTable
@@ -16,7 +17,6 @@ from tests.persistence import samples
 from tests.persistence.samples import LEADER, NOW, done
 from tests.support.acting import act_of, adopting
 from tests.support.people import person
-from tests.support.score_paths import TABLE, lines, own
 from tests.unit.domain.cases import rulebook
 
 OFFICER = person("u0", (Role.UNIT_OFFICER, "u0"))

@@ -4,13 +4,13 @@ from pathlib import Path
 
 import pytest
 
+from bench.year.registers import LOG_KEYS
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.persistence.database import Database
 from suyton.transparency.notes import LOG, Checkpoint, SigningKey, hash_lines
 from suyton.transparency.proofs import Proof
 from suyton.transparency.tree import TILE, ProofFault, check_consistency
 from suyton.transparency.witnessing import WitnessBook
-from tests.fixtures.database import LOG_KEYS
 from tests.persistence import samples
 from tests.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, PAPER
 from tests.support.tampering import copy_of, put_back, seal_anew, tamper

@@ -1,9 +1,10 @@
 """Programs from outside Python that some tests need, and where this machine has them."""
 
 import os
-import pwd
 import shutil
 from pathlib import Path
+
+from bench.postgres_cluster import lack_of_cluster
 
 POSTGRES_URL = "SUYTON_TEST_POSTGRES_URL"
 """A running server to use instead of starting one; its user must be allowed to create databases."""
@@ -11,39 +12,11 @@ POSTGRES_URL = "SUYTON_TEST_POSTGRES_URL"
 CHROMIUM = "SUYTON_TEST_CHROMIUM"
 """The browser to use, if it is not on the path under one of its usual names."""
 
-SERVER_ACCOUNT = "postgres"
-"""PostgreSQL refuses to run as root, so root starts it as this account."""
-
-
-def postgresql_folder() -> Path | None:
-    """The folder with initdb and postgres, the newest version first; None where there is none."""
-    found = shutil.which("initdb")
-    folders = [Path(found).resolve().parent] if found else []
-    versions = Path("/usr/lib/postgresql")
-    if versions.is_dir():
-        numbered = (folder for folder in versions.iterdir() if folder.name.isdigit())
-        newest_first = sorted(numbered, key=lambda folder: -int(folder.name))
-        folders.extend(folder / "bin" for folder in newest_first)
-    return next((folder for folder in folders if (folder / "postgres").exists()), None)
-
 
 def lack_of_postgresql() -> str:
     """Why no PostgreSQL can be had for tests; empty when it can."""
-    if os.environ.get(POSTGRES_URL):
-        return ""
-    if postgresql_folder() is None:
-        return f"no initdb is installed here and {POSTGRES_URL} is not set"
-    if os.geteuid() == 0 and not _has_account(SERVER_ACCOUNT):
-        return f"PostgreSQL does not run as root and there is no account {SERVER_ACCOUNT}"
-    return ""
-
-
-def _has_account(name: str) -> bool:
-    try:
-        pwd.getpwnam(name)
-    except KeyError:
-        return False
-    return True
+    lack = "" if os.environ.get(POSTGRES_URL) else lack_of_cluster()
+    return lack and f"{lack} and {POSTGRES_URL} is not set"
 
 
 def chromium() -> str | None:

@@ -6,12 +6,11 @@ from pathlib import Path
 
 from fastapi import FastAPI
 
+from bench.year.registrar import Registrar
 from suyton.domain.audit import SealedEntry
 from suyton.domain.ballot.ballot import Ballot
 from suyton.domain.ballot.published import CAST_TAG
-from suyton.domain.nomination.nomination import NominationAct
 from suyton.persistence.database import Database
-from tests.e2e.register_writing import Province
 from tests.fixtures.province import rule_packs, settle
 from tests.fixtures.service import NO_SERVER, application, settings_for
 from workflows.connection import connect
@@ -61,11 +60,8 @@ class Hall:
 async def open_hall(database: Database, folder: Path) -> Hall:
     """The bloc of 2023 on an empty, migrated database, its box just opened."""
     settle(database)
-    there = Province(database, rule_packs().for_year(2023), datetime.now(UTC))
-    round_ = there.scored(there.round("vhxh", 2023, LEADER), LEADER)
-    proposed = [there.proposed(round_, unit, MERIT) for unit in CANDIDATES]
-    slated = [there.process(one, NominationAct.PLACE_ON_SLATE) for one in proposed]
-    round_ = there.ballot_opened(round_, LEADER, slated)
+    there = Registrar(database, rule_packs().for_year(2023), datetime.now(UTC))
+    round_, _ = there.put_to_vote("vhxh", 2023, LEADER, [(unit, MERIT) for unit in CANDIDATES])
     client = await connect(NO_SERVER, lazy=True)
     app = application(settings_for(folder), database, client)
     return Hall(app, database, database.records.ballot(round_.ballot_id).ballot)

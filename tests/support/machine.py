@@ -4,11 +4,11 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
+from bench.year.registers import QUICK_HASHER
 from suyton.demo import province, signing
 from suyton.demo.province_file import read_province
 from suyton.persistence.database import Database
 from suyton.persistence.migrating import let_serve
-from tests.fixtures.database import QUICK_HASHER
 from tests.support.processes import (
     Processes,
     answers,

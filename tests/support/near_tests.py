@@ -14,7 +14,7 @@ import grimp  # import-linter brings it along
 import pytest
 
 ROOT = Path(__file__).parents[2]
-PACKAGES = ("workflows", "activities", "api", "suyton", "tests")
+PACKAGES = ("workflows", "activities", "api", "suyton", "bench", "tests")
 ALWAYS = "tests/architecture"
 MOST = 30
 """Files of tests besides; a minute or two has room for no more."""

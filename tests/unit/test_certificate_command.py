@@ -4,11 +4,11 @@ from pathlib import Path
 
 import pytest
 
+from bench.year.registers import QUICK_HASHER
 from suyton.__main__ import run
 from suyton.demo import province
 from suyton.demo.keys import certificate_file, make_demonstration
 from suyton.persistence.database import Database
-from tests.fixtures.database import QUICK_HASHER
 
 WHO = ["--by", "quan-tri"]
 WHERE = ["--province", "bac-kan"]

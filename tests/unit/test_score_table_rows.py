@@ -7,11 +7,11 @@ import pytest
 
 from api.pages.forms import FormFault
 from api.pages.score_tables import check_codes, kinds_by_name, move_row, read_criterion, rows_of
+from bench.year.sheets import TABLE
 from suyton.domain.round.score_table import Criterion, CriterionKind
 from suyton.spreadsheets.criteria_lists import TypedCriterion, read_criteria, read_pasted
 from suyton.spreadsheets.workbook import FileUnusable
 from tests.spreadsheets.test_lists_of_offices import table
-from tests.support.score_paths import TABLE
 
 KINDS = kinds_by_name([("bonus", "Điểm thưởng")])
 

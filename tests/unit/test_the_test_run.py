@@ -16,8 +16,8 @@ def test_anywhere(): pass
 def test_on_postgresql(): pass
 """
 WITHOUT_POSTGRESQL = """
-from tests.support import binaries
-binaries.postgresql_folder = lambda: None
+from bench import postgres_cluster
+postgres_cluster.postgresql_folder = lambda: None
 """
 """A plugin, so that each of several processes is without it."""
 SIDE_BY_SIDE = ("-p", "xdist", "-n", "2", "--dist", "loadfile")

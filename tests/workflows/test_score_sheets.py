@@ -5,6 +5,7 @@ from decimal import Decimal
 from temporalio.contrib.pydantic import pydantic_data_converter
 from temporalio.testing import WorkflowEnvironment
 
+from bench.year.sheets import PROOF, TABLE, lines, own
 from suyton.domain.round.score_table import Criterion, FinalSheet, ScoreTable, SheetLine
 from suyton.domain.round.sheets import (
     AdoptSheets,
@@ -14,7 +15,7 @@ from suyton.domain.round.sheets import (
 from suyton.persistence.database import Database
 from tests.fixtures.offices import office_on
 from tests.support.acting import adopting
-from tests.support.score_paths import PROOF, TABLE, fill, lines, own
+from tests.support.score_paths import fill
 
 CRITERIA, UNITS = 60, 12
 STATE_AT_MOST_BYTES = 60_000

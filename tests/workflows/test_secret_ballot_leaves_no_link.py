@@ -16,6 +16,7 @@ from temporalio.client import Client
 from temporalio.contrib.pydantic import pydantic_data_converter
 from temporalio.testing import WorkflowEnvironment
 
+from bench.year.registers import QUICK_HASHER
 from suyton.domain.ballot.ballot import Choice, Choices
 from suyton.domain.ballot.published import PublishedPaper, examine
 from suyton.domain.units.organisation import Bloc, BlocYear
@@ -28,7 +29,6 @@ from suyton.sealing import count_file, paper
 from suyton.sealing.key_folder import FolderKeys
 from tests.api.callers import code, program
 from tests.fixtures.browser import served
-from tests.fixtures.database import QUICK_HASHER
 from tests.fixtures.offices import office_on
 from tests.fixtures.province import settle
 from tests.fixtures.service import application, settings_for

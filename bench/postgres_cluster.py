@@ -13,9 +13,11 @@ from pathlib import Path
 
 import psycopg
 
+from bench.process_tree import children_of
 from suyton.process import free_port
-from tests.support import binaries
-from tests.support.process_tree import children_of
+
+SERVER_ACCOUNT = "postgres"
+"""PostgreSQL refuses to run as root, so root starts it as this account."""
 
 START_LIMIT_S = 30
 STOP_LIMIT_S = 20
@@ -30,17 +32,46 @@ WHO_GETS_IN = "host all suyton 127.0.0.1/32 trust\nhost all all 127.0.0.1/32 scr
 """Roles that a test makes give their password, as in production."""
 
 
+def postgresql_folder() -> Path | None:
+    """The folder with initdb and postgres, the newest version first; None where there is none."""
+    found = shutil.which("initdb")
+    folders = [Path(found).resolve().parent] if found else []
+    versions = Path("/usr/lib/postgresql")
+    if versions.is_dir():
+        numbered = (folder for folder in versions.iterdir() if folder.name.isdigit())
+        newest_first = sorted(numbered, key=lambda folder: -int(folder.name))
+        folders.extend(folder / "bin" for folder in newest_first)
+    return next((folder for folder in folders if (folder / "postgres").exists()), None)
+
+
+def lack_of_cluster() -> str:
+    """Why no server can be started here; empty when one can."""
+    if postgresql_folder() is None:
+        return "no initdb is installed here"
+    if os.geteuid() == 0 and not _has_account(SERVER_ACCOUNT):
+        return f"PostgreSQL does not run as root and there is no account {SERVER_ACCOUNT}"
+    return ""
+
+
+def _has_account(name: str) -> bool:
+    try:
+        pwd.getpwnam(name)
+    except KeyError:
+        return False
+    return True
+
+
 class Cluster:
     """A server on a free local port that can be killed and started again over the same data."""
 
     def __init__(self, home: Path, settings: tuple[str, ...]) -> None:
-        folder = binaries.postgresql_folder()
+        folder = postgresql_folder()
         if folder is None:
-            raise RuntimeError(binaries.lack_of_postgresql())
+            raise RuntimeError(lack_of_cluster())
         self._folder = folder
         self._data = home / "data"
         self._settings = settings
-        self._account = binaries.SERVER_ACCOUNT if os.geteuid() == 0 else None
+        self._account = SERVER_ACCOUNT if os.geteuid() == 0 else None
         if self._account is not None:
             owner = pwd.getpwnam(self._account)
             os.chown(home, owner.pw_uid, owner.pw_gid)

@@ -1,12 +1,14 @@
 """Acts written straight to the register, step by step as the workflows would, without Temporal."""
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
-from datetime import datetime, timedelta
+from datetime import UTC, datetime, timedelta
 from decimal import Decimal
 from itertools import count as counting
-from typing import Any
+from typing import Any, Self
 
+from bench.year.blanks import blank_decision, blank_nomination, blank_round, blank_sitting, pack_of
+from suyton.demo import province
 from suyton.domain.authority import PROCESS, Actor, Role
 from suyton.domain.ballot import ballot
 from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, Choice, Tally, Voter
@@ -28,32 +30,36 @@ from suyton.domain.nomination.nomination import Nomination, NominationAct, Nomin
 from suyton.domain.procedure import Act, CaseT, Change, Step
 from suyton.domain.request import Request
 from suyton.domain.round import bloc_round
-from suyton.domain.round.bloc_round import BlocRound, RoundStage
+from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.requests import (
     AdoptScores,
     LaunchYear,
     OpenBallot,
     OpenRound,
+    ReportRound,
     SubmitSelfScore,
 )
 from suyton.domain.round.score_table import FinalScore, ScoreLine
 from suyton.domain.round.sheets import ScoredStep
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting.requests import Convene, GiveOpinion, RecordPresence
-from suyton.domain.sitting.state import Sitting, SittingStage
+from suyton.domain.sitting.sitting import conclude_sitting
+from suyton.domain.sitting.state import Sitting
 from suyton.persistence.database import Database
 from suyton.ports import Notice
+from suyton.rules import RulePacks
 
 PAPER = DocumentReference("ab" * 32, 123456, "application/pdf", "Tờ trình.pdf", "submission_letter")
 FILE = DocumentReference("f" * 64, 10, "application/pdf", "quyet-dinh.pdf", "prepared")
 """A decision's paper where nobody looks at it."""
+MINUTES = DocumentReference("cd" * 32, 4096, "application/pdf", "Biên bản.pdf", "ballot_minutes")
 BODIES = {"bloc": "round", "council": "sitting", "decision": "decision"}
 """For whom the process enters something on a nomination, by the beginning of its tag."""
 
 
 @dataclass
-class Province:
-    """A province's register, and the acts that are written to it one after the other."""
+class Registrar:
+    """Writes the acts of a province's people into its register, one after the other."""
 
     database: Database
     rulebook: Rulebook
@@ -62,6 +68,13 @@ class Province:
     def __post_init__(self) -> None:
         self._keys = (f"populated-{number}" for number in counting(1))
         self._minutes = counting(1)
+
+    @classmethod
+    def begin(cls, database: Database) -> Self:
+        """Migrate an empty register and put Bắc Kạn into it, to be played by the rules of 2023."""
+        database.migrate()
+        province.load(database)
+        return cls(database, RulePacks.load().for_year(2023), datetime.now(UTC))
 
     def actor(self, login: str) -> Actor:
         found = {account.login: account.id for account in self.database.accounts.accounts()}
@@ -94,22 +107,13 @@ class Province:
         lines = tuple(
             ScoreLine(unit, records.unit(unit).name) for unit in bloc_year.member_unit_ids
         )
-        blank = BlocRound(
-            id=bloc_round.round_id(bloc_id, year),
-            bloc_id=bloc_id,
+        blank = blank_round(
+            bloc_year,
+            self.now,
             bloc_name=records.bloc(bloc_id).name,
-            province_id="bac-kan",
-            standing_body_id="so-noi-vu",
-            year=year,
-            leader_unit_id=bloc_year.leader_unit_id,
-            deputy_unit_id=bloc_year.deputy_unit_id,
-            stage=RoundStage.NEW,
-            stage_since=self.now,
             scores=lines,
             scores_due_at=self.now + timedelta(days=3),
-            pack_id=self.rulebook.pack_id,
-            pack_sha256=self.rulebook.pack_sha256,
-            pack_reason=self.rulebook.chosen_because,
+            **pack_of(self.rulebook),
         )
         who = self.actor(leader)
         return self.done(blank, LaunchYear(who, plan, (PAPER,)) if plan else OpenRound(who))
@@ -124,6 +128,23 @@ class Province:
             FinalScore(line.unit_id, line.latest or Decimal(0)) for line in round_.scores
         )
         return self.done(round_, AdoptScores(self.actor(leader), finals))
+
+    def put_to_vote(
+        self, bloc_id: str, year: int, leader: str, proposals: Iterable[tuple[str, str]]
+    ) -> tuple[BlocRound, list[Nomination]]:
+        """A bloc's year up to its open ballot, and what stands on it: each a unit for an award."""
+        round_ = self.scored(self.round(bloc_id, year, leader), leader)
+        proposed = [self.proposed(round_, unit, award) for unit, award in proposals]
+        slated = [self.process(one, NominationAct.PLACE_ON_SLATE) for one in proposed]
+        return self.ballot_opened(round_, leader, slated), slated
+
+    def report(
+        self, round_: BlocRound, leader: str, slated: Iterable[Nomination]
+    ) -> list[Nomination]:
+        """Every unit is for all of them, and the leader reports them upward."""
+        self.voted(round_, [line.unit_id for line in round_.scores])
+        self.done(self.counted(round_), ReportRound(self.actor(leader), (MINUTES,)))
+        return [self.process(one, NominationAct.ACCLAIM, NominationAct.REPORT) for one in slated]
 
     def ballot_opened(
         self, round_: BlocRound, leader: str, nominations: Iterable[Nomination]
@@ -197,22 +218,14 @@ class Province:
 
     def proposed(self, round_: BlocRound, unit_id: str, award_id: str) -> Nomination:
         act = self.act(self.actor(unit_id), "", PAPER)
-        blank = Nomination(
-            id=nomination.nomination_id(round_.id, unit_id, award_id),
-            round_id=round_.id,
-            bloc_id=round_.bloc_id,
-            province_id="bac-kan",
-            standing_body_id="so-noi-vu",
-            unit_id=unit_id,
+        blank = blank_nomination(
+            round_.id,
+            unit_id,
+            award_id,
+            act.at,
             unit_name=self.database.records.unit(unit_id).name,
-            award_id=award_id,
-            year=round_.year,
-            pack_id=round_.pack_id,
-            pack_sha256=round_.pack_sha256,
-            pack_reason=round_.pack_reason,
-            stage=NominationStage.NEW,
-            stage_since=act.at,
             summary="Hoàn thành xuất sắc nhiệm vụ năm.\nDẫn đầu phong trào thi đua của khối.",
+            **pack_of(self.rulebook),
         )
         return self.moved(blank, NominationAct.PROPOSE, act)
 
@@ -232,6 +245,10 @@ class Province:
             one = self.moved(one, what, self.act(PROCESS, "Đạt 10/8 phiếu cần thiết"), **ids)
         return one
 
+    def appraise(self, one: Nomination) -> Nomination:
+        """The standing body finds it fit for the council."""
+        return self.moved(one, NominationAct.PASS_APPRAISAL, self.act(self.actor("so-noi-vu")))
+
     def told(self, one: Nomination, code: str, **facts: str) -> None:
         given = {"unit": one.unit_name, "award": one.award_id, "until": self.now.isoformat()}
         key, officer = next(self._keys), Role.UNIT_OFFICER
@@ -243,21 +260,26 @@ class Province:
 
     def sitting(self, sitting_id: str, items: Iterable[Nomination], **terms: Any) -> Sitting:
         council = self.database.records.council("hoi-dong-tdkt")
-        blank = Sitting(
-            id=sitting_id,
-            council_id=council.id,
-            council_name=council.name,
-            province_id="bac-kan",
-            standing_body_id="so-noi-vu",
-            founding_decision=council.founding_decision,
-            seats=council.seats,
+        blank = blank_sitting(
+            sitting_id,
+            council,
+            self.now,
             agenda=tuple(map(candidate, items)),
-            stage=SittingStage.NEW,
-            stage_since=self.now,
             meets_at=self.now + timedelta(minutes=30),
             pack_id=self.rulebook.pack_id,
         )
         return self.done(replace(blank, **terms), Convene(self.actor("thu-ky")))
+
+    def convene(
+        self, sitting_id: str, items: Sequence[Nomination], **terms: Any
+    ) -> tuple[Sitting, list[Nomination]]:
+        """A sitting, and its items once they have heard of it."""
+        meeting = self.sitting(sitting_id, items, **terms)
+        placing = NominationAct.PLACE_ON_AGENDA
+        return meeting, [self.process(one, placing, sitting_id=sitting_id) for one in items]
+
+    def conclude(self, meeting: Sitting, tally: Tally) -> Sitting:
+        return self.kept(conclude_sitting(meeting, tally, self.act(PROCESS)))
 
     def attended(self, meeting: Sitting) -> Sitting:
         """All but the last two members are there."""
@@ -281,18 +303,13 @@ class Province:
         self.database.box.open(replace(box, title=meeting.council_name), next(self._keys), self.now)
 
     def decision(self, decision_id: str, items: tuple[Nomination, ...]) -> Decision:
-        signer = self.actor("pho-chu-tich")
-        blank = Decision(
-            id=decision_id,
-            award_id=items[0].award_id,
-            title="Về việc tặng thưởng năm 2023",
-            province_id="bac-kan",
-            standing_body_id="so-noi-vu",
+        blank = blank_decision(
+            decision_id,
+            items[0].award_id,
+            "Về việc tặng thưởng năm 2023",
+            self.now,
             recipients=recipients_of(items),
-            signer_id=signer.account_id,
-            signer_name=signer.name,
-            stage=DecisionStage.NEW,
-            stage_since=self.now,
+            signer_name=self.actor("pho-chu-tich").name,
             code=f"7K3M9QXT24N{decision_id[-1]}",
         )
         return self.done(blank, Draft(self.actor("so-noi-vu")))

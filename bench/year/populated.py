@@ -3,20 +3,19 @@
 No Temporal is needed to read, so none is started: pages are rendered from what stands here.
 """
 
-from collections.abc import Iterator
-from contextlib import contextmanager
-from copy import copy
 from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
-from pathlib import Path
-from shutil import copytree
 
+from bench.year.blanks import FLAG, MERIT
+from bench.year.registrar import MINUTES, PAPER, Registrar
+from bench.year.sheets import TABLE, lines, own
+from suyton.demo.province import BAC_KAN
+from suyton.demo.province_file import read_province
 from suyton.domain.authority import PROCESS, Appointment, Role
 from suyton.domain.ballot import published
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
 from suyton.domain.decision import signing
 from suyton.domain.decision.signing import BatchAct, BatchItem, ItemStanding
-from suyton.domain.documents import DocumentReference
 from suyton.domain.exemplar.exemplar import Gain, MethodStep, Sector, exemplar_id
 from suyton.domain.exemplar.requests import (
     OpenExemplar,
@@ -29,11 +28,11 @@ from suyton.domain.movement.movement import JoinMovement, LaunchMovement
 from suyton.domain.nomination.nomination import Nomination, NominationAct, NominationStage
 from suyton.domain.record.record import Fact, Initiative, Rating, RatingLevel, Share
 from suyton.domain.round import bloc_round
-from suyton.domain.round.requests import Register, ReportRound, SubmitSelfScore
+from suyton.domain.round.requests import Register, SubmitSelfScore
 from suyton.domain.round.score_table import SheetLine
 from suyton.domain.round.sheets import AdoptScoreTable, CrossCheckSheet, SubmitSelfSheet
 from suyton.domain.rules.terms import Ratio, VoteBy
-from suyton.domain.sitting import items, sitting
+from suyton.domain.sitting import items
 from suyton.domain.sitting.requests import CloseItem, OpenItem
 from suyton.domain.subscription import ChangeKey, Subscribe, SubscriptionAct
 from suyton.domain.units.organisation import BlocYear
@@ -41,17 +40,8 @@ from suyton.payloads.cipher import Secrets
 from suyton.persistence.accounts import Account
 from suyton.persistence.book_order import OrderedLine
 from suyton.persistence.database import Database
-from suyton.sealing.configured import ballot_keys_of
 from suyton.webhooks import with_fresh_key
-from tests.e2e.register_writing import PAPER, Province
-from tests.e2e.signing_in import PASSWORD
-from tests.fixtures.database import LOG_KEYS, QUICK_HASHER
-from tests.fixtures.province import rule_packs, settle
-from tests.fixtures.service import settings_for
-from tests.support.score_paths import TABLE, lines, own
 
-FLAG = "provincial_emulation_flag"
-MERIT = "provincial_certificate_of_merit"
 LEADER_OF_TIED = "van-phong"
 """Whoever leads the bloc whose ballot ended in a tie."""
 BY_TABLE = "2023.noi-chinh"
@@ -60,40 +50,11 @@ CHECKED, FILLED, AWAITED = "thanh-tra", "so-tu-phap", "van-phong"
 LEADER = AWAITED
 TO_REPORT = (NominationAct.PLACE_ON_SLATE, NominationAct.ACCLAIM, NominationAct.REPORT)
 """How a nomination leaves its bloc."""
-MINUTES = DocumentReference("cd" * 32, 4096, "application/pdf", "Biên bản.pdf", "ballot_minutes")
 
 
-@contextmanager
-def filled(folder: Path) -> Iterator[Province]:
-    """A filled province in a register of its own."""
-    with _register_in(folder) as database:
-        database.migrate()
-        yield populate(database)
-
-
-@contextmanager
-def copied(folder: Path, there: Province, to: Path) -> Iterator[Province]:
-    """The same province once more, from the folder of one that was filled and closed."""
-    copytree(folder, to)
-    with _register_in(to) as database:
-        again = copy(there)  # it goes on counting its acts where the first one stopped
-        again.database = database
-        yield again
-
-
-def _register_in(folder: Path) -> Database:
-    settings = settings_for(folder)
-    keys = ballot_keys_of(settings)
-    return Database.connect(
-        settings.database_url, hasher=QUICK_HASHER, ballot_keys=keys, log_keys=LOG_KEYS
-    )
-
-
-def populate(database: Database) -> Province:
-    """Fill an empty, migrated database so that each page has something of each kind to show."""
-    settle(database)
-    now = datetime.now(UTC)
-    there = Province(database, rule_packs().for_year(2023), now)
+def populate(database: Database) -> Registrar:
+    """Fill an empty register so that each page has something of each kind to show."""
+    there = Registrar.begin(database)
     _played(there)
     _under_way(there)
     _on_record(there)
@@ -109,7 +70,7 @@ def populate(database: Database) -> Province:
     return there
 
 
-def _on_record(there: Province) -> None:
+def _on_record(there: Registrar) -> None:
     """One unit has a fact of each standing that a person can give it, and a closed year."""
     records, unit = there.database.subject_records, "ban-dan-toc"
     officer, body = there.actor(unit), there.actor("so-noi-vu")
@@ -125,7 +86,7 @@ def _on_record(there: Province) -> None:
     records.close_year(unit, 2022, body, "y-2022", there.now)
 
 
-def _batches(there: Province) -> None:
+def _batches(there: Registrar) -> None:
     """Two batches of the signer: one that runs, one that ended with a refusal."""
     kept = there.database.signing_batches
     for name in ("running", "ended"):
@@ -143,25 +104,15 @@ def _batches(there: Province) -> None:
     kept.end("ended", there.now)
 
 
-def _played(there: Province) -> None:
+def _played(there: Registrar) -> None:
     """The round of 2023 is reported; its cases stand at every station beyond the bloc."""
-    round_ = there.scored(there.round("vhxh", 2023, "truong-khoi"), "truong-khoi")
     units = ("so-giao-duc", "ban-dan-toc", "so-lao-dong", "so-van-hoa", "so-y-te")
-    flag = there.proposed(round_, "ban-dan-toc", FLAG)
-    merits = [there.proposed(round_, unit, MERIT) for unit in units]
-    every = [there.process(one, NominationAct.PLACE_ON_SLATE) for one in (flag, *merits)]
-    round_ = there.ballot_opened(round_, "truong-khoi", every)
-    there.voted(round_, [line.unit_id for line in round_.scores])
-    round_ = there.counted(round_)
-    there.done(round_, ReportRound(there.actor("truong-khoi"), (MINUTES,)))
-    reported = [there.process(one, NominationAct.ACCLAIM, NominationAct.REPORT) for one in every]
-    officer = there.actor("so-noi-vu")
-    returning = there.act(officer, "Thiếu xác nhận thuế")
+    proposals = [("ban-dan-toc", FLAG), *((unit, MERIT) for unit in units)]
+    round_, slated = there.put_to_vote("vhxh", 2023, "truong-khoi", proposals)
+    reported = there.report(round_, "truong-khoi", slated)
+    returning = there.act(there.actor("so-noi-vu"), "Thiếu xác nhận thuế")
     there.moved(reported[-1], NominationAct.RETURN, returning, outcome="returned")
-    passed = [
-        there.moved(one, NominationAct.PASS_APPRAISAL, there.act(officer)) for one in reported[:-2]
-    ]
-    first, second, third, fourth = passed
+    first, second, third, fourth = map(there.appraise, reported[:-2])
     _recommended(there, (first, second))
     for number, one in enumerate((first, second)):
         listed = there.process(
@@ -174,14 +125,13 @@ def _played(there: Province) -> None:
             given = {"decision_number": number_given, "decided_at": there.now, "outcome": "awarded"}
             awarded = there.process(laid, NominationAct.AWARD, **given)
             there.signed(there.correcting("d-8", draft.id, (awarded,)))
-    meeting = there.sitting("s-1", (third,))
-    there.process(third, NominationAct.PLACE_ON_AGENDA, sitting_id=meeting.id)
+    meeting, _ = there.convene("s-1", [third])
     there.voting(meeting)
     assert fourth.stage is NominationStage.AWAITING_COUNCIL
-    there.told(flag, "nomination_returned", reason="Thiếu xác nhận thuế")
+    there.told(first, "nomination_returned", reason="Thiếu xác nhận thuế")
 
 
-def _recommended(there: Province, items: tuple[Nomination, ...]) -> None:
+def _recommended(there: Registrar, items: tuple[Nomination, ...]) -> None:
     """The sitting ``s-0``, in which everyone there was for each of them."""
     meeting = there.attended(there.sitting("s-0", items))
     there.box_opened(meeting)
@@ -192,41 +142,32 @@ def _recommended(there: Province, items: tuple[Nomination, ...]) -> None:
         for one in items
     )
     tally = Tally(meeting.ballot_id, meeting.members, here, 10, True, tuple(lines))
-    there.kept(sitting.conclude_sitting(meeting, tally, there.act(PROCESS)))
+    there.conclude(meeting, tally)
 
 
-def _under_way(there: Province) -> None:
+def _under_way(there: Registrar) -> None:
     """Two rounds of 2024: one scores, one votes."""
     scoring = there.round("vhxh", 2024, "pho-khoi")
     there.proposed(scoring, "ban-dan-toc", FLAG)
     there.done(scoring, SubmitSelfScore(there.actor("so-van-hoa"), "so-van-hoa", Decimal(98)))
-    voting = there.scored(there.round("kinh-te", 2024, "so-tai-chinh"), "so-tai-chinh")
-    slated = [
-        there.process(there.proposed(voting, "so-xay-dung", MERIT), NominationAct.PLACE_ON_SLATE)
-    ]
-    voting = there.ballot_opened(voting, "so-tai-chinh", slated)
+    voting, _ = there.put_to_vote("kinh-te", 2024, "so-tai-chinh", [("so-xay-dung", MERIT)])
     there.voted(voting, ["so-xay-dung"])
 
 
-def _tied(there: Province) -> None:
+def _tied(there: Registrar) -> None:
     """A round whose leader, and a sitting whose chair, must break a tie for one place."""
-    round_ = there.scored(there.round("noi-chinh", 2024, LEADER_OF_TIED), LEADER_OF_TIED)
-    merits = [there.proposed(round_, line.unit_id, MERIT) for line in round_.scores[:2]]
-    slated = [there.process(one, NominationAct.PLACE_ON_SLATE) for one in merits]
-    round_ = there.ballot_opened(round_, LEADER_OF_TIED, slated)
+    units = there.database.records.bloc_year("noi-chinh", 2024).member_unit_ids
+    merits = [(unit, MERIT) for unit in units[:2]]
+    round_, slated = there.put_to_vote("noi-chinh", 2024, LEADER_OF_TIED, merits)
     tied = _equal_votes(round_.ballot_id, slated, len(round_.scores))
     there.kept(bloc_round.enter_count(round_, tied, there.act(PROCESS)))
 
-    earlier = there.database.records.round("2023.vhxh")
-    cases = [there.proposed(earlier, unit, MERIT) for unit in ("cao-dang", "dai-phat-thanh")]
-    passed = [_passed(there, one) for one in cases]
-    meeting = there.sitting("s-2", passed)
-    for one in passed:
-        there.process(one, NominationAct.PLACE_ON_AGENDA, sitting_id=meeting.id)
+    passed = [_pass_late(there, unit, MERIT) for unit in ("cao-dang", "dai-phat-thanh")]
+    meeting, _ = there.convene("s-2", passed)
     meeting = there.voting(meeting)
     answered = len(meeting.roll) + len(meeting.opinions)
     equal = _equal_votes(meeting.ballot_id, passed, meeting.members, answered)
-    there.kept(sitting.conclude_sitting(meeting, equal, there.act(PROCESS)))
+    there.conclude(meeting, equal)
 
 
 def _equal_votes(
@@ -241,13 +182,13 @@ def _equal_votes(
     return Tally(ballot_id, electorate, cast, 1, True, tuple(lines))
 
 
-def _passed(there: Province, proposed: Nomination) -> Nomination:
-    """Through its bloc and found fit for the council."""
-    reported = there.process(proposed, *TO_REPORT)
-    return there.moved(reported, NominationAct.PASS_APPRAISAL, there.act(there.actor("so-noi-vu")))
+def _pass_late(there: Registrar, unit: str, award_id: str) -> Nomination:
+    """One more of the round of 2023, through its bloc and found fit for the council."""
+    proposed = there.proposed(there.database.records.round("2023.vhxh"), unit, award_id)
+    return there.appraise(there.process(proposed, *TO_REPORT))
 
 
-def _scored_by_table(there: Province) -> None:
+def _scored_by_table(there: Registrar) -> None:
     """One unit's sheet is checked, one is filled, one is awaited."""
     members = (CHECKED, FILLED, AWAITED)
     there.database.organisation.save_bloc_year(BlocYear("noi-chinh", 2023, LEADER, FILLED, members))
@@ -264,7 +205,7 @@ def _scored_by_table(there: Province) -> None:
     there.done(round_, CrossCheckSheet(checker, CHECKED, FILLED, 1, lower, "Đã xem minh chứng"))
 
 
-def _begun_with_a_plan(there: Province) -> None:
+def _begun_with_a_plan(there: Registrar) -> None:
     """One unit has registered, the others are awaited."""
     members = ("so-tai-chinh", "so-xay-dung", "so-nong-nghiep")
     year = BlocYear("kinh-te", 2025, members[0], members[1], members)
@@ -274,7 +215,7 @@ def _begun_with_a_plan(there: Province) -> None:
     there.done(round_, aims)
 
 
-def _movement(there: Province) -> None:
+def _movement(there: Registrar) -> None:
     """One unit has joined it."""
     first, last = date(2026, 2, 1), date(2030, 12, 31)
     office, unit = there.actor("so-noi-vu"), there.actor("ban-dan-toc")
@@ -290,7 +231,7 @@ AWARDED = f"2023.vhxh.ban-dan-toc.{FLAG}"
 MODEL = exemplar_id(AWARDED)
 
 
-def _exemplar(there: Province) -> None:
+def _exemplar(there: Registrar) -> None:
     """The flag is a published model, which one unit applies."""
     office, unit = there.actor("so-noi-vu"), there.actor("ban-dan-toc")
     named = "Nhận hồ sơ tại chợ phiên", Sector.ADMINISTRATION
@@ -306,7 +247,7 @@ def _exemplar(there: Province) -> None:
         there.database.exemplars.do(MODEL, act, act.act, there.now, there.rulebook)
 
 
-def _subscribed(there: Province) -> None:
+def _subscribed(there: Registrar) -> None:
     """Another system is told what happens, and has not taken everything."""
     keeper, kept = there.actor("quan-tri"), there.database.subscriptions
     wanted = (
@@ -330,19 +271,17 @@ def _subscribed(there: Province) -> None:
             kept.not_arrived(case.id, line, answer, there.now)
 
 
-def _to_vote_by_item(there: Province) -> None:
+def _to_vote_by_item(there: Registrar) -> None:
     """Sittings that vote item by item: one called, one between two items, one with an item open;
     and somebody whom a member could send."""
     deputy = Account("pho-so-y-te", "pho-so-y-te", "Phó Giám đốc Sở Y tế")
-    there.database.accounts.save_account(deputy, PASSWORD)
+    there.database.accounts.save_account(deputy, read_province(BAC_KAN).initial_password)
     long_ago = datetime(2020, 1, 1, tzinfo=UTC)
     seat = Appointment(Role.COUNCIL_MEMBER, "hoi-dong-tdkt", long_ago)
     there.database.accounts.appoint(deputy.id, seat)
-    earlier = there.database.records.round("2023.vhxh")
     for number, unit in enumerate(("so-thong-tin", "so-khoa-hoc", "bao-hiem"), start=3):
-        passed = _passed(there, there.proposed(earlier, unit, MERIT))
-        meeting = there.sitting(f"s-{number}", (passed,), vote_by=VoteBy.ITEM_BY_ITEM)
-        there.process(passed, NominationAct.PLACE_ON_AGENDA, sitting_id=meeting.id)
+        passed = _pass_late(there, unit, MERIT)
+        meeting, _ = there.convene(f"s-{number}", [passed], vote_by=VoteBy.ITEM_BY_ITEM)
         if number > 3:
             meeting = there.attended(meeting)
         if number > 4:
@@ -350,13 +289,11 @@ def _to_vote_by_item(there: Province) -> None:
             there.box_opened(meeting)
 
 
-def _voted_by_item(there: Province) -> None:
+def _voted_by_item(there: Registrar) -> None:
     """A sitting whose one item had a vote of its own. Nobody came to the box, so the count is
     empty; what matters is that it is published."""
-    earlier = there.database.records.round("2023.vhxh")
-    passed = _passed(there, there.proposed(earlier, "so-y-te", FLAG))
-    meeting = there.sitting("s-6", (passed,), vote_by=VoteBy.ITEM_BY_ITEM)
-    there.process(passed, NominationAct.PLACE_ON_AGENDA, sitting_id=meeting.id)
+    passed = _pass_late(there, "so-y-te", FLAG)
+    meeting, _ = there.convene("s-6", [passed], vote_by=VoteBy.ITEM_BY_ITEM)
     office = there.actor("thu-ky")
     meeting = there.done(there.attended(meeting), OpenItem(office, passed.id))
     there.box_opened(meeting)
@@ -370,4 +307,4 @@ def _voted_by_item(there: Province) -> None:
     counted = published.publish_count(ballot, opened.sealed, opened.papers, (), ())
     box.record_count(counted, "count", there.now)
     whole = items.merge_item_counts(meeting, [counted.tally], ballot.rules, meeting.members)
-    there.kept(sitting.conclude_sitting(meeting, whole, there.act(PROCESS)))
+    there.conclude(meeting, whole)

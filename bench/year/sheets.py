@@ -1,0 +1,36 @@
+"""A bloc's table of criteria, and what its units write on their sheets."""
+
+from collections.abc import Mapping
+from decimal import Decimal
+
+from suyton.domain.documents import DocumentReference
+from suyton.domain.round.score_table import Criterion, CriterionKind, ScoreTable, SheetLine
+
+TABLE = ScoreTable(
+    criteria=(
+        Criterion("I.1", "Nhiệm vụ chuyên môn", "I", Decimal(60), evidence=True),
+        Criterion("I.2", "Xây dựng Đảng", "I", Decimal(20)),
+        Criterion("II.1", "Cải cách hành chính", "II", Decimal(20)),
+        Criterion("T.1", "Khen thưởng cấp Nhà nước", "T", Decimal(5), CriterionKind.BONUS),
+        Criterion("P.1", "Báo cáo chậm", "P", Decimal(5), CriterionKind.DEDUCTION),
+    ),
+    decimals=1,
+    bonus_maximum=Decimal(5),
+)
+PROOF = DocumentReference("e" * 64, 1200, "application/pdf", "minh-chung.pdf", "evidence")
+
+
+def lines(
+    points: Mapping[str, str], reasons: Mapping[str, str] | None = None
+) -> tuple[SheetLine, ...]:
+    """These points, with a paper beside the criterion that asks for one."""
+    told = reasons or {}
+    return tuple(
+        SheetLine(code, Decimal(given), told.get(code, ""), (PROOF,) if code == "I.1" else ())
+        for code, given in points.items()
+    )
+
+
+def own(place: int) -> dict[str, str]:
+    """What the unit at this place gives itself: one point less than the unit before it."""
+    return {"I.1": str(58 - place), "I.2": "20", "II.1": "20", "T.1": "1"}
