@@ -11,7 +11,6 @@ from temporalio.testing import WorkflowEnvironment
 from api.app import create_app
 from suyton.documents.paperwork import paperwork_of
 from suyton.documents.store import FolderStore
-from suyton.domain.authority import Role
 from suyton.domain.decision.certificates import BoundCertificate, seal_of
 from suyton.domain.decision.decision import Decision, DecisionStage
 from suyton.domain.documents import DocumentReference
@@ -22,7 +21,7 @@ from tests.fixtures.offices import office_on
 from tests.fixtures.province import rule_packs, settle
 from tests.fixtures.service import settings_for
 from tests.support.not_run import needs_softhsm
-from tests.support.people import LONG_AGO, person
+from tests.support.people import ADMINISTRATOR, LONG_AGO
 from tests.support.pki import Authority, lay_trust
 from tests.support.softhsm import PIN, SoftTokens
 from tests.workflows.test_real_papers import laid_before_the_signer
@@ -88,7 +87,6 @@ def _plug_in(tokens: SoftTokens, database: Database, keys: Path, trust: Path) ->
     authority = Authority.root("CA thử nghiệm")
     lay_trust(trust, authority)
     keys.mkdir()
-    administrator = person("quan-tri", (Role.ADMINISTRATOR, "bac-kan"))
     for holder in (SIGNER, SEAL):
         label = holder.replace(":", "_")
         issued = authority.issue(f"Thẻ của {label}")
@@ -97,7 +95,7 @@ def _plug_in(tokens: SoftTokens, database: Database, keys: Path, trust: Path) ->
         lines = (f'module = "{tokens.module}"', f'token = "{label}"', 'key = "key"')
         (keys / f"{label}.toml").write_text("\n".join(lines), encoding="utf-8")
         bound = BoundCertificate(holder, "bac-kan", issued.described, LONG_AGO)
-        database.certificates.bind(bound, administrator, f"token:{holder}", LONG_AGO)
+        database.certificates.bind(bound, ADMINISTRATOR, f"token:{holder}", LONG_AGO)
 
 
 async def refused_twice(counter: Counter, who: Program, act: str, key: str) -> None:

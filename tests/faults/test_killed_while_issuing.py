@@ -15,7 +15,6 @@ from suyton.demo.site import Site, SiteUser
 from suyton.documents.store import FolderStore
 from suyton.persistence.database import Database
 from tests.fixtures.province import rule_packs
-from tests.support.decision_paths import two_in_a_draft
 from tests.support.desk import keep_dossier
 from tests.support.machine import PASSWORD, Machine
 from tests.support.office import Office
@@ -43,7 +42,7 @@ async def test_a_decision_is_issued_once_whatever_dies_on_the_way_of_its_paper(
     with machine.database() as database, Site(machine.base_url, PASSWORD) as service:
         office = await at_work(machine, database)
         keep_dossier(FolderStore(machine.folder / "documents"))
-        *nominations, draft = await two_in_a_draft(office)
+        *nominations, draft = await office.bring_to_signer()
         path = f"/decisions/{draft}"
         signer, clerk = service.person("pho-chu-tich"), service.person("van-thu")
         await died_while(machine, ("signed",), signer, f"{path}/signature")

@@ -1,7 +1,9 @@
 """Someone at work, straight on Temporal: one method is one act as the API would send it."""
 
 import asyncio
-from dataclasses import dataclass, field
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from hashlib import sha256
 from io import BytesIO
@@ -13,6 +15,7 @@ from temporalio.client import (
     Client,
     RPCError,
     WithStartWorkflowOperation,
+    WorkflowHandle,
     WorkflowUpdateFailedError,
 )
 from temporalio.common import WorkflowIDConflictPolicy
@@ -21,28 +24,34 @@ from temporalio.testing import WorkflowEnvironment
 from activities.failures import refusal_in
 from api.engine.absences import ASKED_WRONGLY
 from api.engine.repairs import Repairs
+from bench.year.blanks import MERIT
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor, Role
 from suyton.domain.documents import DocumentReference
-from suyton.domain.nomination.nomination import nomination_id
+from suyton.domain.nomination.nomination import Nomination, nomination_id
 from suyton.domain.procedure import Act
 from suyton.domain.request import Request, name_of
+from suyton.domain.round.sheets import ScoredStep
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.terms import Citation
 from suyton.persistence.database import Database
 from suyton.ports.register import DocumentStore
 from tests.fixtures.province import rule_packs
 from tests.support.acting import act_of
-from tests.support.people import person
+from tests.support.people import CHAIRMAN, person
+from tests.support.waiting import until
 from workflows import addresses
+from workflows.messages import NominationCase
 
-FLAG = "provincial_emulation_flag"
-MERIT = "provincial_certificate_of_merit"
 UNITS = ("ban-dan-toc", "so-van-hoa", "so-lao-dong", "so-giao-duc", "so-khoa-hoc")
+FIRST, SECOND = UNITS[:2]
 FOREVER = 100_000
 """A history limit that no test reaches."""
 
-PATIENCE_LOOKS = 600
-"""How often, 0.05 s apart, a test looks for what a process has still to do."""
+TWO_DAYS = timedelta(days=2)
+"""By then every ballot is over that nobody set another time for."""
+
+INVENTED = Citation("đặt ra để thử", confirmed=False)
 
 DOSSIER = tuple(
     DocumentReference(sha256(kind.encode()).hexdigest(), len(kind), "application/pdf", kind=kind)
@@ -96,11 +105,24 @@ class Desk:
         """What begins this office's cases anew where the engine has lost them."""
         return Repairs(self.client, self.database, rule_packs(), self.task_queue)
 
+    def change_merit(self, **terms: Any) -> None:
+        """Give the certificate other terms than the demonstration's province does."""
+        awards = (replace(one, **terms) if one.id == MERIT else one for one in self.rulebook.awards)
+        self.rulebook = replace(self.rulebook, awards=tuple(awards))
+
+    def change_ballot(self, which: str, **terms: Any) -> None:
+        """The same for its ``bloc_ballot`` or its ``council_ballot``."""
+        self.change_merit(**{which: replace(getattr(self.rulebook.award(MERIT), which), **terms)})
+
     # --- people --------------------------------------------------------------------------------
 
     def officer(self, unit: str) -> Actor:
         """Whoever acts for a unit."""
         return person(unit, (Role.UNIT_OFFICER, unit))
+
+    @property
+    def officers(self) -> list[Actor]:
+        return [self.officer(unit) for unit in self.units]
 
     @property
     def leader(self) -> Actor:
@@ -126,10 +148,26 @@ class Desk:
             raise refusal_in(failure) or failure from failure
         return receipt
 
-    async def forgotten(self, request: Request[Any]) -> Act:
-        """The act as its workflow would have taken it before it forgot it."""
+    async def on(self, nomination: str, request: Request[Nomination]) -> Nomination:
+        """Do one act on a nomination; its state as recorded then."""
+        await self.act(f"nomination:{nomination}", request)
+        return self.case(nomination)
+
+    async def wake(self, nomination: str, request: Request[Nomination]) -> Nomination:
+        """The same on one that is over, as the API does it."""
+        await self.ends(nomination)
+        case = NominationCase(self.case(nomination), self.rulebook, woken=True)
+        await self.start("NominationWorkflow", f"nomination:{nomination}", case, request)
+        return self.case(nomination)
+
+    async def forget(self, known: Any, request: Request[Any]) -> Any:
+        """Write an act on a case into the register alone, as its workflow does before it dies and
+        forgets; the act's key is ``forgotten``. What the register answers."""
         key = addresses.update_id(request.actor.account_id, "forgotten")
-        return act_of(request, await self.now(), key)
+        step = request.step(known, act_of(request, await self.now(), key), self.rulebook)
+        sheets = {"sheets": step.sheets} if isinstance(step, ScoredStep) else {}
+        noun = known.chain.partition(":")[0]
+        return getattr(self.database.register, f"record_{noun}")(step, **sheets)
 
     async def start(
         self, kind: str, workflow_id: str, case: Any, request: Request[Any], *, key: str = ""
@@ -162,6 +200,19 @@ class Desk:
         self.started[run.first_execution_run_id or ""] = workflow_id
         return receipt
 
+    async def run(self, workflow: Any, workflow_id: str, *given: Any) -> WorkflowHandle[Any, Any]:
+        """Start a workflow that is no case."""
+        handle = await self.client.start_workflow(
+            workflow, args=given, id=workflow_id, task_queue=self.task_queue
+        )
+        self.started[handle.first_execution_run_id or ""] = workflow_id
+        return handle
+
+    async def note_run(self, nomination: str) -> None:
+        """Note the run that a decision has started, for the recorder and for closing."""
+        handle = self.client.get_workflow_handle(f"nomination:{nomination}")
+        self.started[(await handle.describe()).run_id] = handle.id
+
     async def runs_of(self, workflow_id: str) -> int:
         """In how many runs a case has gone on as new."""
         run = next(first for first, started in self.started.items() if started == workflow_id)
@@ -175,38 +226,39 @@ class Desk:
 
     # --- watching ------------------------------------------------------------------------------
 
+    def case(self, nomination: str) -> Nomination:
+        return self.database.records.nomination(nomination)
+
     def stage(self, nomination: str) -> str:
-        return self.database.records.nomination(nomination).stage.value
+        return self.case(nomination).stage.value
 
-    async def reaches(self, nomination: str, stage: str) -> None:
-        """Wait until a word from another body has moved the nomination."""
-        for _ in range(PATIENCE_LOOKS):
-            if self.stage(nomination) == stage:
-                return
-            await asyncio.sleep(0.05)
-        raise AssertionError(f"{nomination} is at {self.stage(nomination)}, not {stage}")
+    async def reaches(self, nominations: str | Sequence[str], stage: str) -> None:
+        """Wait until a word from another body has moved the nomination, or each of several."""
+        await self._shows(nominations, "stage", stage)
 
-    async def leaves(self, nomination: str, stage: str) -> None:
-        """Wait until a word from another body has moved the nomination on."""
-        for _ in range(PATIENCE_LOOKS):
-            if self.stage(nomination) != stage:
-                return
-            await asyncio.sleep(0.05)
-        raise AssertionError(f"{nomination} stays at {stage}")
+    async def becomes(self, nominations: str | Sequence[str], outcome: str) -> None:
+        """Wait until each carries this outcome."""
+        await self._shows(nominations, "outcome", outcome)
+
+    async def _shows(self, nominations: str | Sequence[str], name: str, wanted: str) -> None:
+        for one in [nominations] if isinstance(nominations, str) else nominations:
+            await until(lambda one=one: getattr(self.case(one), name), lambda now: now == wanted)
+
+    async def ends(self, nomination: str) -> None:
+        """Wait until the run of a closed case is over."""
+        handle = self.client.get_workflow_handle(f"nomination:{nomination}")
+        await asyncio.wait_for(handle.result(), 10)
+
+    async def notices(self, reader: Actor) -> Counter[str]:
+        """How often each notice was left for somebody."""
+        page = self.database.records.notices(reader, await self.now(), limit=200)
+        return Counter(notice.code for notice in page.items)
 
     async def is_told(self, unit: str, code: str) -> None:
         """Wait until the unit finds a notice of this code about its case, and only one."""
-        officer = self.officer(unit)
-        for _ in range(PATIENCE_LOOKS):
-            told = self.database.records.notices(officer, await self.now(), limit=200).items
-            mine = [notice for notice in told if notice.code == code]
-            if mine:
-                assert len(mine) == 1
-                return
-            await asyncio.sleep(0.05)
-        raise AssertionError(f"{unit} was not told {code}")
+        told = await until(lambda: self.notices(self.officer(unit)), lambda told: told[code])
+        assert told[code] == 1
 
     def revoke_assignment(self, at: datetime) -> None:
         """The Chairman takes back what he gave the vice-chairman."""
-        chairman = person("chu-tich", (Role.CHAIRMAN, "bac-kan"))
-        self.database.accounts.revoke_assignment("pc-1", Act("revoked", chairman, at, "Đi học"))
+        self.database.accounts.revoke_assignment("pc-1", Act("revoked", CHAIRMAN, at, "Đi học"))

@@ -16,3 +16,11 @@ def person(account_id: str, *roles: tuple[Role, str]) -> Actor:
 def member(number: int) -> Actor:
     """The council's member of this number."""
     return person(f"uy-vien-{number:02}", (Role.COUNCIL_MEMBER, "hoi-dong"))
+
+
+STANDING = person("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu"))
+SECRETARY = person("thu-ky", (Role.COUNCIL_SECRETARY, "hoi-dong"))
+CHAIRMAN = person("chu-tich", (Role.CHAIRMAN, "bac-kan"))
+SIGNER = person("pho-chu-tich", (Role.VICE_CHAIRMAN, "bac-kan"))
+CLERK = person("van-thu", (Role.RECORDS_CLERK, "bac-kan"))
+ADMINISTRATOR = person("quan-tri", (Role.ADMINISTRATOR, "bac-kan"))

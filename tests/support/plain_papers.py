@@ -10,7 +10,6 @@ from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta
 from typing import BinaryIO
 
-from suyton.domain.authority import Role
 from suyton.domain.decision.certificates import BoundCertificate, Certificate, seal_of
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.signing import Examination, SignatureFacts
@@ -30,7 +29,7 @@ from suyton.domain.errors import (
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.persistence.database import Database
 from suyton.ports import DocumentStore, Paperwork, SigningWish
-from tests.support.people import LONG_AGO, person
+from tests.support.people import ADMINISTRATOR, LONG_AGO
 
 SECRET = "suyton-demo"
 HOLDERS = ("pho-chu-tich", "pho-chu-tich-2", "chu-tich", seal_of("bac-kan"))
@@ -183,6 +182,5 @@ def plain_paperwork(store: DocumentStore | None = None) -> Paperwork:
 
 def bind_plain(database: Database) -> None:
     """Enter the certificates of everyone who signs here; again changes nothing."""
-    administrator = person("quan-tri", (Role.ADMINISTRATOR, "bac-kan"))
     for holder in HOLDERS:
-        database.certificates.bind(bound_to(holder), administrator, holder, LONG_AGO)
+        database.certificates.bind(bound_to(holder), ADMINISTRATOR, holder, LONG_AGO)

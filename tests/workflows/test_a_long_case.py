@@ -7,9 +7,9 @@ from pathlib import Path
 from shutil import copytree
 
 import pytest
-from temporalio.testing import WorkflowEnvironment
 
 import suyton.rules
+from bench.year.blanks import MERIT
 from suyton.domain.authority import Assignment, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import Decision
@@ -24,12 +24,10 @@ from suyton.persistence.database import Database
 from suyton.rules import RulePacks
 from suyton.rules.keeping import KeptRulebooks, keep_rulebooks
 from tests.fixtures.offices import office_on
-from tests.support.desk import MERIT
-from tests.support.incident_paths import ended
+from tests.paths.unit import settle
+from tests.support.desk import FIRST, SECOND
 from tests.support.office import Office
-from tests.support.paths import FIRST, SECOND
-from tests.support.people import LONG_AGO, person
-from tests.support.unit_paths import settle
+from tests.support.people import CHAIRMAN, LONG_AGO, person
 from workflows.messages import NominationCase
 
 SUDDEN = CommendationKind.SUDDEN
@@ -102,7 +100,7 @@ async def proposed(office: Office, unit: str, books: KeptRulebooks) -> Nominatio
     request = Propose(office.officer(unit), "Cứu người trong lũ", PAPERS)
     case = NominationCase(draft, book)
     await office.start("NominationWorkflow", draft.chain, case, request)
-    return office.database.records.nomination(draft.id)
+    return office.case(draft.id)
 
 
 async def reassigned(office: Office, decision: str) -> None:
@@ -111,12 +109,11 @@ async def reassigned(office: Office, decision: str) -> None:
     office.revoke_assignment(now - timedelta(seconds=1))
     with pytest.raises(NoLiveAssignment):
         await office.sign(decision)
-    chairman = person("chu-tich", (Role.CHAIRMAN, "bac-kan"))
     office.signer = person("pho-chu-tich-2", (Role.VICE_CHAIRMAN, "bac-kan"))
     assignment = Assignment(
-        "pc-2", "bac-kan", chairman.account_id, office.signer.account_id, LONG_AGO
+        "pc-2", "bac-kan", CHAIRMAN.account_id, office.signer.account_id, LONG_AGO
     )
-    office.database.accounts.assign(assignment, chairman, "given-2", now)
+    office.database.accounts.assign(assignment, CHAIRMAN, "given-2", now)
     other = Reassign(
         office.standing,
         office.signer.account_id,
@@ -151,8 +148,8 @@ def check_kept(case: Nomination, proposed_as: Nomination) -> None:
 
 
 async def test_a_case_keeps_its_rules_while_law_name_wage_and_signer_change(
-    time_skipping: WorkflowEnvironment, sqlite_database: Database, tmp_path: Path
-) -> None:
+    time_skipping, sqlite_database, tmp_path
+):
     async with office_on(time_skipping, sqlite_database) as office:
         settle(office)
         begun = await office.now()
@@ -178,11 +175,10 @@ async def test_a_case_keeps_its_rules_while_law_name_wage_and_signer_change(
         old_book = books.of(sqlite_database.records.nomination(old.id))
         assert (old_book.pack_id, old_book.pack_sha256) == (old.pack_id, old.pack_sha256)
         office.rulebook = old_book.to_vote_on([MERIT])
-        decision = await office.draft([old.id])
-        await office.reaches(old.id, "in_signing")
+        decision = await office.lay(old.id)
         await reassigned(office, decision)
         await office.reaches(old.id, "awarded")
-        await ended(office, old.id)
+        await office.ends(old.id)
 
         issued = sqlite_database.records.decision(decision)
         check_issued(issued)

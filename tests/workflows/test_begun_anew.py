@@ -34,9 +34,8 @@ from tests.fixtures.offices import office_on
 from tests.fixtures.temporal import running_dev_server
 from tests.support.desk import UNITS
 from tests.support.office import Office
-from tests.support.paths import in_appraisal, recommended
 from tests.support.processes import copy_in_use, free_port, processes, put_back, temporal_server
-from tests.workflows.test_lists_and_withdrawal import SCORES, appraised, withdraw
+from tests.workflows.test_lists_and_withdrawal import withdraw
 from tests.workflows.test_time import told
 from workflows.connection import connect
 
@@ -72,122 +71,93 @@ async def begin_anew(office: Office) -> None:
 
 
 async def test_a_year_comes_out_as_any_other_when_the_engine_loses_everything_after_each_step(
-    dev_server: WorkflowEnvironment, sqlite_database: Database
-) -> None:
-    async with office_on(dev_server, sqlite_database) as office:
-        await office.open_round()
-        one, other = names = [await office.propose(unit) for unit in UNITS[:2]]
-        await begin_anew(office)
-        await office.score(SCORES)
-        await begin_anew(office)
-        await office.open_ballot()
-        for name in names:
-            await office.reaches(name, "in_ballot")
-        voters = [office.officer(unit) for unit in UNITS]
-        await office.vote(voters[:2], names)
-        await begin_anew(office)
-        await office.vote(voters[2:], names)
-        for name in names:
-            await office.reaches(name, "acclaimed")
-        await begin_anew(office)
-        await office.report()
-        for name in names:
-            await office.reaches(name, "in_appraisal")
-        await begin_anew(office)
-        for name in names:
-            await office.appraise(name)
-        await begin_anew(office)
-        sitting = await office.convene(names)
-        for name in names:
-            await office.reaches(name, "in_council")
-        await begin_anew(office)
-        present, absent = office.members[:14], office.members[14]
-        await office.attend(sitting, present)
-        await office.vote(present[:7], names)
-        await begin_anew(office)
-        await office.vote(present[7:], names)
-        await office.opine(sitting, absent, dict.fromkeys(names, Choice.YES))
-        for name in names:
-            await office.reaches(name, "awaiting_decision")
-        await begin_anew(office)
-        drafted = await office.draft(names)
-        for name in names:
-            await office.reaches(name, "in_signing")
-        await begin_anew(office)
-        await office.prepare(drafted)
-        await office.put_name(drafted)
-        await begin_anew(office)
-        await office.number(drafted)
-        await begin_anew(office)
-        await office.issue(drafted)
-        await office.reaches(one, "awarded")
-        await office.reaches(other, "awarded")
-        assert await differing(office) == []
-        assert list(sqlite_database.records.broken_links()) == []
+    office,
+):
+    await office.open_round()
+    one, other = names = [await office.propose(unit) for unit in UNITS[:2]]
+    await begin_anew(office)
+    await office.score()
+    await begin_anew(office)
+    await office.put_to_vote(*names)
+    voters = office.officers
+    await office.vote(voters[:2], names)
+    await begin_anew(office)
+    await office.vote(voters[2:], names)
+    await office.reaches(names, "acclaimed")
+    await begin_anew(office)
+    await office.send_up(*names)
+    await begin_anew(office)
+    await office.appraise(*names)
+    await begin_anew(office)
+    sitting = await office.put_on_agenda(*names)
+    await begin_anew(office)
+    present, absent = office.members[:14], office.members[14]
+    await office.attend(sitting, present)
+    await office.vote(present[:7], names)
+    await begin_anew(office)
+    await office.vote(present[7:], names)
+    await office.opine(sitting, absent, dict.fromkeys(names, Choice.YES))
+    await office.reaches(names, "awaiting_decision")
+    await begin_anew(office)
+    drafted = await office.lay(*names)
+    await begin_anew(office)
+    await office.prepare(drafted)
+    await office.put_name(drafted)
+    await begin_anew(office)
+    await office.number(drafted)
+    await begin_anew(office)
+    await office.issue(drafted)
+    await office.reaches((one, other), "awarded")
+    assert await differing(office) == []
+    assert list(office.database.records.broken_links()) == []
 
 
-async def test_a_nomination_that_was_lost_while_its_bloc_voted_hears_what_came_of_it(
-    dev_server: WorkflowEnvironment, sqlite_database: Database
-) -> None:
-    async with office_on(dev_server, sqlite_database) as office:
-        await office.open_round()
-        lost, other = names = [await office.propose(unit) for unit in UNITS[:2]]
-        await office.score(SCORES)
-        await lose(office, f"nomination:{lost}")
-        await office.open_ballot()
-        await office.reaches(other, "in_ballot")
-        await office.vote([office.officer(unit) for unit in UNITS], names)
-        await office.reaches(other, "acclaimed")
-        await office.report()
-        await office.reaches(other, "in_appraisal")
-        assert office.stage(lost) == "in_bloc"
-        found = await differing(office)
-        gaps = {one.chain: one.gap for one in found}
-        assert gaps == {f"nomination:{lost}": Gap.GONE, office.round_chain: Gap.UNHEARD}
-        await office.repairs.mend(found)
-        await office.reaches(lost, "in_appraisal")
-        assert await differing(office) == []
+async def test_a_nomination_that_was_lost_while_its_bloc_voted_hears_what_came_of_it(office):
+    lost, other = names = await office.bring(2, "in_bloc")
+    await lose(office, f"nomination:{lost}")
+    await office.put_to_vote(other)
+    await office.vote(office.officers, names)
+    await office.reaches(other, "acclaimed")
+    await office.send_up(other)
+    assert office.stage(lost) == "in_bloc"
+    found = await differing(office)
+    gaps = {one.chain: one.gap for one in found}
+    assert gaps == {f"nomination:{lost}": Gap.GONE, office.round_chain: Gap.UNHEARD}
+    await office.repairs.mend(found)
+    await office.reaches(lost, "in_appraisal")
+    assert await differing(office) == []
 
 
-async def test_a_case_that_knows_less_than_the_register_begins_anew_and_tells_what_follows(
-    dev_server: WorkflowEnvironment, sqlite_database: Database
-) -> None:
-    async with office_on(dev_server, sqlite_database) as office:
-        await office.open_round()
-        name = await office.propose(UNITS[0])
-        await office.score(SCORES)
-        known = sqlite_database.records.round(office.round_id)
-        request = OpenBallot(office.leader, await office.soon(days=9))
-        opening = replace(request, nominations=sqlite_database.register.nominations_named([name]))
-        step = opening.step(known, await office.forgotten(request), office.rulebook)
-        sqlite_database.register.record_round(step)
-        (found,) = await differing(office)
-        assert (found.chain, found.gap) == (office.round_chain, Gap.BEHIND)
-        assert found.registered == found.known + 1
-        # The box was never set up: nobody could vote.
-        await asyncio.gather(office.repairs.mend([found]), office.repairs.mend([found]))
-        await office.reaches(name, "in_ballot")
-        await office.vote([office.officer(unit) for unit in UNITS], [name])
-        await office.reaches(name, "acclaimed")
+async def test_a_case_that_knows_less_than_the_register_begins_anew_and_tells_what_follows(office):
+    name = await office.bring_one("in_bloc")
+    request = OpenBallot(office.leader, await office.soon(days=9))
+    opening = replace(request, nominations=office.database.register.nominations_named([name]))
+    await office.forget(office.round, opening)
+    (found,) = await differing(office)
+    assert (found.chain, found.gap) == (office.round_chain, Gap.BEHIND)
+    assert found.registered == found.known + 1
+    # The box was never set up: nobody could vote.
+    await asyncio.gather(office.repairs.mend([found]), office.repairs.mend([found]))
+    await office.reaches(name, "in_ballot")
+    await office.acclaim(name)
 
 
 async def test_a_case_of_which_the_register_has_lost_acts_is_told_and_left_as_it_is(
-    dev_server: WorkflowEnvironment, sqlite_database: Database, tmp_path: Path
-) -> None:
-    async with office_on(dev_server, sqlite_database) as office:
-        await office.open_round()
-        older = tmp_path / "older.sqlite"
-        with closing(sqlite3.connect(older)) as kept:
-            _connection(sqlite_database).backup(kept)
-            await office.score(SCORES)
-            kept.backup(_connection(sqlite_database))
-        (found,) = await differing(office)
-        assert (found.chain, found.gap, found.registered) == (office.round_chain, Gap.AHEAD, 1)
-        assert found.known > found.registered
-        assert not await office.repairs.bring_back(office.round_chain)
-        await office.repairs.mend([found])  # somebody has decided to give those acts up
-        await office.score(SCORES)
-        assert await differing(office) == []
+    office, tmp_path
+):
+    await office.open_round()
+    older = tmp_path / "older.sqlite"
+    with closing(sqlite3.connect(older)) as kept:
+        _connection(office.database).backup(kept)
+        await office.score()
+        kept.backup(_connection(office.database))
+    (found,) = await differing(office)
+    assert (found.chain, found.gap, found.registered) == (office.round_chain, Gap.AHEAD, 1)
+    assert found.known > found.registered
+    assert not await office.repairs.bring_back(office.round_chain)
+    await office.repairs.mend([found])  # somebody has decided to give those acts up
+    await office.score()
+    assert await differing(office) == []
 
 
 @asynccontextmanager
@@ -204,7 +174,7 @@ async def put_back_at_work(database: Database, folder: Path) -> AsyncIterator[Of
             await office.propose(UNITS[0])
             await rests(office)
             copy_in_use(kept, backup)
-            await office.score(SCORES)
+            await office.score()
             await rests(office)
             started.kill("engine")
             put_back(backup, kept)
@@ -220,10 +190,8 @@ async def test_a_worker_that_remembers_more_than_the_engine_hides_no_loss(
         (found,) = await differing(office)
         assert (found.chain, found.gap) == (office.round_chain, Gap.REMEMBERED)
         await office.repairs.mend([found])
-        await office.open_ballot()
-        await office.reaches(office.of(UNITS[0]), "in_ballot")
-        await office.vote([office.officer(unit) for unit in UNITS], [office.of(UNITS[0])])
-        await office.reaches(office.of(UNITS[0]), "acclaimed")
+        await office.put_to_vote(office.of(UNITS[0]))
+        await office.acclaim(office.of(UNITS[0]))
 
 
 async def test_an_act_on_a_case_that_a_worker_remembers_too_well_is_done(
@@ -258,29 +226,17 @@ async def reached(port: int) -> Client:
         await asyncio.sleep(0.1)
 
 
-async def test_a_unit_that_waits_for_a_lost_draft_to_strike_it_is_let_go(
-    dev_server: WorkflowEnvironment, sqlite_database: Database
-) -> None:
-    async with office_on(dev_server, sqlite_database) as office:
-        leaving, staying = names = await appraised(office, 2)
-        sitting = await office.convene(names)
-        for name in names:
-            await office.reaches(name, "in_council")
-        await office.attend(sitting, office.members)
-        await office.vote(office.members, names)
-        for name in names:
-            await office.reaches(name, "awaiting_decision")
-        drafted = await office.draft(names)
-        for name in names:
-            await office.reaches(name, "in_signing")
-        await lose(office, f"decision:{drafted}")
-        going = asyncio.create_task(withdraw(office, leaving))
-        await asyncio.sleep(0.5)
-        assert office.stage(leaving) == "in_signing"
-        await office.repairs.bring_back_lists(f"nomination:{leaving}")
-        assert await going == "withdrawn"
-        await office.sign(drafted)
-        await office.reaches(staying, "awarded")
+async def test_a_unit_that_waits_for_a_lost_draft_to_strike_it_is_let_go(office):
+    leaving, staying = names = await office.bring(2, "awaiting_decision")
+    drafted = await office.lay(*names)
+    await lose(office, f"decision:{drafted}")
+    going = asyncio.create_task(withdraw(office, leaving))
+    await asyncio.sleep(0.5)
+    assert office.stage(leaving) == "in_signing"
+    await office.repairs.bring_back_lists(f"nomination:{leaving}")
+    assert await going == "withdrawn"
+    await office.sign(drafted)
+    await office.reaches(staying, "awarded")
 
 
 def _connection(database: Database) -> sqlite3.Connection:
@@ -299,15 +255,13 @@ async def begin_anew_late(office: Office, chain: str, away: timedelta) -> None:
 
 
 async def test_an_open_ballot_closes_at_its_deadline_and_is_counted_though_it_was_lost(
-    time_skipping: WorkflowEnvironment, sqlite_database: Database
-) -> None:
+    time_skipping, sqlite_database
+):
     async with office_on(time_skipping, sqlite_database) as office:
-        await office.open_round()
-        name = await office.propose(UNITS[0])
-        await office.score(SCORES)
+        name = await office.bring_one("in_bloc")
         await office.open_ballot(timedelta(days=2))
         await office.reaches(name, "in_ballot")
-        await office.vote([office.officer(unit) for unit in UNITS[:4]], [name])
+        await office.vote(office.officers[:4], [name])
         await begin_anew_late(office, office.round_chain, timedelta(days=1))
         await office.environment.sleep(timedelta(hours=23))
         assert office.stage(name) == "in_ballot"
@@ -316,10 +270,10 @@ async def test_an_open_ballot_closes_at_its_deadline_and_is_counted_though_it_wa
 
 
 async def test_a_limit_that_passed_while_a_case_was_lost_is_called_late_once(
-    time_skipping: WorkflowEnvironment, sqlite_database: Database
-) -> None:
+    time_skipping, sqlite_database
+):
     async with office_on(time_skipping, sqlite_database) as office:
-        name = await in_appraisal(office)
+        name = await office.bring_one("in_appraisal")
         await begin_anew_late(office, f"nomination:{name}", timedelta(days=60))
         await office.environment.sleep(timedelta(days=60))
         standing = await told(office, Role.STANDING_OFFICER, "so-noi-vu")
@@ -330,14 +284,13 @@ async def test_a_limit_that_passed_while_a_case_was_lost_is_called_late_once(
 
 
 async def test_an_act_that_came_too_early_is_heard_when_it_is_sent_again(
-    dev_server: WorkflowEnvironment, sqlite_database: Database, monkeypatch: pytest.MonkeyPatch
-) -> None:
+    dev_server, sqlite_database, monkeypatch
+):
     """Temporal would repeat its first refusal for good; the signer has waited, and sends it again."""
     monkeypatch.setattr("workflows.decision.PLACED_WITHIN", timedelta(0))
     async with office_on(dev_server, sqlite_database) as office:
-        nomination = await recommended(office)
-        draft = await office.draft([nomination])
-        await office.reaches(nomination, "in_signing")
+        nomination = await office.bring_one("awaiting_decision")
+        draft = await office.lay(nomination)
         engine = ActSender(office.client, sqlite_database.records, office.repairs)
         signing = SentAct(draft, Prepare(office.signer).with_content_sum(), "key")
         placed = sqlite_database.records.nomination(nomination)

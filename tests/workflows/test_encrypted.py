@@ -9,11 +9,9 @@ from suyton.domain.nomination.requests import Propose
 from suyton.payloads.codec import encrypting
 from suyton.payloads.converter import DATA_CONVERTER
 from suyton.payloads.keys import PayloadKeys
-from suyton.persistence.database import Database
 from tests.fixtures.offices import office_on
-from tests.support.incident_paths import held
+from tests.support.desk import FIRST
 from tests.support.office import Office
-from tests.support.paths import FIRST, in_appraisal
 
 KEYS = PayloadKeys({"k1": b"1" * 32})
 REASON = "Đang thanh tra"
@@ -23,7 +21,7 @@ async def history_kept(office: Office, nomination: str) -> bytes:
     """Everything that Temporal keeps of a case that was held and wrongly proposed again."""
     request = Propose(office.officer(FIRST), "Vẫn là đơn vị ấy", ())
     with pytest.raises(AlreadyProposed):
-        await office.act(f"nomination:{nomination}", request)
+        await office.on(nomination, request)
     handle = office.client.get_workflow_handle(f"nomination:{nomination}")
     events = (await handle.fetch_history()).events
     return b"".join(event.SerializeToString() for event in events)
@@ -31,15 +29,15 @@ async def history_kept(office: Office, nomination: str) -> bytes:
 
 @pytest.mark.parametrize("is_sealed", [True, False])
 async def test_a_history_shows_what_was_said_only_where_there_is_no_key(
-    dev_server: WorkflowEnvironment, database: Database, is_sealed: bool
-) -> None:
+    dev_server, database, is_sealed
+):
     config = dev_server.client.config()
     if is_sealed:
         config["data_converter"] = encrypting(DATA_CONVERTER, KEYS)
     environment = WorkflowEnvironment.from_client(Client(**config))
     async with office_on(environment, database) as office:
-        nomination = await in_appraisal(office)
-        case = await held(office, nomination)
+        nomination = await office.bring_one("in_appraisal")
+        case = await office.hold(nomination)
         kept = await history_kept(office, nomination)
     shown = [told for told in (REASON, case.pack_sha256) if told.encode() in kept]
     assert shown == ([] if is_sealed else [REASON, case.pack_sha256])

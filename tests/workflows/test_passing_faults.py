@@ -7,16 +7,14 @@ from typing import Any
 
 import pytest
 from temporalio.client import WorkflowExecutionStatus
-from temporalio.testing import WorkflowEnvironment
 
 from activities.documents import DocumentActivities
 from suyton.documents.store import FolderStore
 from suyton.domain.decision.decision import DecisionStage
 from suyton.domain.errors import BallotKeyMissing, DocumentDamaged, StoreFull
-from suyton.persistence.database import Database
 from suyton.sealing.key_folder import FolderKeys
 from tests.fixtures.offices import office_on
-from tests.support import paths
+from tests.support.waiting import until
 from tests.workflows.test_real_papers import Desk, desk  # noqa: F401
 from workflows.messages import Unheard
 
@@ -61,16 +59,15 @@ async def test_a_number_is_filled_in_by_itself_once_there_is_room(
         await asyncio.sleep(1)
         assert (await running.describe()).status is WorkflowExecutionStatus.RUNNING
         assert desk.now.numbered_paper is None
-    while desk.now.numbered_paper is None:  # noqa: ASYNC110 (another thread writes it)
-        await asyncio.sleep(0.1)
+    await until(lambda: desk.now.numbered_paper)
     await desk.issue()
     tags = [one.entry.tag for one in desk.database.records.chain(desk.now.chain)]
     assert tags.count("decision:decision:filled") == 1
 
 
 async def test_a_ballot_opens_once_the_folder_of_keys_is_back(
-    dev_server: WorkflowEnvironment, sqlite_database: Database, monkeypatch: pytest.MonkeyPatch
-) -> None:
+    dev_server, sqlite_database, monkeypatch
+):
     make, asked = FolderKeys.make, count()
 
     def make_at_second_asking(keys: FolderKeys, ballot_id: str) -> bytes:
@@ -80,4 +77,4 @@ async def test_a_ballot_opens_once_the_folder_of_keys_is_back(
 
     monkeypatch.setattr(FolderKeys, "make", make_at_second_asking)
     async with office_on(dev_server, sqlite_database) as office:
-        assert await paths.acclaimed(office)
+        assert await office.bring_one("acclaimed")

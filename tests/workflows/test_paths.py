@@ -8,13 +8,10 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 import pytest
-from temporalio.testing import WorkflowEnvironment
 
-from suyton.persistence.database import Database
 from tests.fixtures.offices import office_on
-from tests.support.all_paths import PATHS, PATHS_OVER_TIME
+from tests.support.every_path import PATHS, PATHS_OVER_TIME, Path
 from tests.support.not_run import needs_postgresql
-from tests.support.paths import Path
 
 
 def played(paths: Mapping[str, Path]) -> Iterator[Any]:
@@ -26,9 +23,7 @@ def played(paths: Mapping[str, Path]) -> Iterator[Any]:
 
 
 @pytest.mark.parametrize(("path", "database_url"), list(played(PATHS)), indirect=["database_url"])
-async def test_a_case_can_go_this_way(
-    path: Path, dev_server: WorkflowEnvironment, database: Database
-) -> None:
+async def test_a_case_can_go_this_way(path, dev_server, database):
     async with office_on(dev_server, database) as office:
         await path(office)
         assert list(database.records.broken_links()) == []
@@ -37,9 +32,7 @@ async def test_a_case_can_go_this_way(
 @pytest.mark.parametrize(
     ("path", "database_url"), list(played(PATHS_OVER_TIME)), indirect=["database_url"]
 )
-async def test_a_case_can_go_this_way_over_time(
-    path: Path, time_skipping: WorkflowEnvironment, database: Database
-) -> None:
+async def test_a_case_can_go_this_way_over_time(path, time_skipping, database):
     async with office_on(time_skipping, database) as office:
         await path(office)
         assert list(database.records.broken_links()) == []

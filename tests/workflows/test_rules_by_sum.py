@@ -21,7 +21,6 @@ from suyton.persistence.tables.rules import CarriedRulesRow
 from tests.fixtures.offices import at_work, close, office_of, office_on
 from tests.fixtures.province import rule_packs
 from tests.support.desk import UNITS
-from tests.support.paths import in_appraisal
 from worker import WORKFLOWS
 from workflows.messages import NominationCase
 
@@ -89,7 +88,9 @@ async def test_a_history_that_names_its_rules_replays_in_another_process(
 ) -> None:
     naming = naming_rules(DATA_CONVERTER, sqlite_database.rulebooks)
     async with office_on(speaking(dev_server, naming), sqlite_database) as office:
-        handle = office.client.get_workflow_handle(f"nomination:{await in_appraisal(office)}")
+        handle = office.client.get_workflow_handle(
+            f"nomination:{await office.bring_one('in_appraisal')}"
+        )
         history = await handle.fetch_history()
     kept = b"".join(event.SerializeToString() for event in history.events)
     assert b"score_maximum" not in kept
@@ -106,7 +107,7 @@ async def test_a_case_that_began_with_its_rules_inside_goes_on(
 ) -> None:
     before = office_of(dev_server, sqlite_database)
     async with at_work(before):
-        nomination = await in_appraisal(before)
+        nomination = await before.bring_one("in_appraisal")
     naming = speaking(dev_server, naming_rules(DATA_CONVERTER, sqlite_database.rulebooks))
     after = replace(before, client=naming.client)
     async with at_work(after):

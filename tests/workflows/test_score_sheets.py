@@ -3,7 +3,6 @@
 from decimal import Decimal
 
 from temporalio.contrib.pydantic import pydantic_data_converter
-from temporalio.testing import WorkflowEnvironment
 
 from bench.year.sheets import PROOF, TABLE, lines, own
 from suyton.domain.round.score_table import Criterion, FinalSheet, ScoreTable, SheetLine
@@ -12,10 +11,9 @@ from suyton.domain.round.sheets import (
     CrossCheckSheet,
     SubmitSelfSheet,
 )
-from suyton.persistence.database import Database
 from tests.fixtures.offices import office_on
+from tests.paths.score import fill
 from tests.support.acting import adopting
-from tests.support.score_paths import fill
 
 CRITERIA, UNITS = 60, 12
 STATE_AT_MOST_BYTES = 60_000
@@ -41,37 +39,34 @@ def size_of(value: object) -> int:
     return len(payload.data)
 
 
-async def test_sixty_criteria_of_twelve_units_keep_the_state_small(
-    dev_server: WorkflowEnvironment, sqlite_database: Database
-) -> None:
-    async with office_on(dev_server, sqlite_database) as office:
-        office.units = tuple(f"don-vi-{number}" for number in range(UNITS))
-        await office.open_round()
-        table = adopting(office.leader, LARGE)
-        await office.act(office.round_chain, table)
-        filled = tuple(SheetLine(one.code, Decimal("1.5"), "", (PROOF,)) for one in LARGE.criteria)
-        why = "Minh chứng chưa đủ theo hướng dẫn của khối"
-        checked = tuple(SheetLine(one.code, Decimal("1.4"), why) for one in LARGE.criteria)
-        for unit in office.units:
-            own_sheet = SubmitSelfSheet(office.officer(unit), unit, 1, filled)
-            await office.act(office.round_chain, own_sheet)
-        for unit, by in zip(office.units, office.units[1:] + office.units[:1], strict=True):
-            check = CrossCheckSheet(office.officer(by), unit, by, 1, checked)
-            await office.act(office.round_chain, check)
-        finals = tuple(FinalSheet(unit) for unit in office.units)
-        adoption = AdoptSheets(office.leader, 1, finals)
-        await office.act(office.round_chain, adoption)
-        round_ = sqlite_database.records.round(office.round_id)
-        assert {line.final_score for line in round_.scores} == {Decimal("84.00")}
-        assert size_of(round_) < STATE_AT_MOST_BYTES
-        sheets = sqlite_database.records.score_sheets(round_)
-        assert len(sheets) == 3 * UNITS
-        assert sum(map(size_of, sheets.values())) > 4 * STATE_AT_MOST_BYTES
+async def test_sixty_criteria_of_twelve_units_keep_the_state_small(office):
+    office.units = tuple(f"don-vi-{number}" for number in range(UNITS))
+    await office.open_round()
+    table = adopting(office.leader, LARGE)
+    await office.act(office.round_chain, table)
+    filled = tuple(SheetLine(one.code, Decimal("1.5"), "", (PROOF,)) for one in LARGE.criteria)
+    why = "Minh chứng chưa đủ theo hướng dẫn của khối"
+    checked = tuple(SheetLine(one.code, Decimal("1.4"), why) for one in LARGE.criteria)
+    for unit in office.units:
+        own_sheet = SubmitSelfSheet(office.officer(unit), unit, 1, filled)
+        await office.act(office.round_chain, own_sheet)
+    for unit, by in zip(office.units, office.units[1:] + office.units[:1], strict=True):
+        check = CrossCheckSheet(office.officer(by), unit, by, 1, checked)
+        await office.act(office.round_chain, check)
+    finals = tuple(FinalSheet(unit) for unit in office.units)
+    adoption = AdoptSheets(office.leader, 1, finals)
+    await office.act(office.round_chain, adoption)
+    round_ = office.round
+    assert {line.final_score for line in round_.scores} == {Decimal("84.00")}
+    assert size_of(round_) < STATE_AT_MOST_BYTES
+    sheets = office.database.records.score_sheets(round_)
+    assert len(sheets) == 3 * UNITS
+    assert sum(map(size_of, sheets.values())) > 4 * STATE_AT_MOST_BYTES
 
 
 async def test_a_round_that_goes_on_as_new_still_knows_its_table_and_sheets(
-    dev_server: WorkflowEnvironment, sqlite_database: Database
-) -> None:
+    dev_server, sqlite_database
+):
     async with office_on(dev_server, sqlite_database, history_limit_events=12) as office:
         await office.open_round()
         table = adopting(office.leader, TABLE)
@@ -84,30 +79,25 @@ async def test_a_round_that_goes_on_as_new_still_knows_its_table_and_sheets(
         await office.act(office.round_chain, check)
         described = await office.client.get_workflow_handle(office.round_chain).describe()
         assert described.run_id not in office.started, "another run holds the case by now"
-        round_ = sqlite_database.records.round(office.round_id)
+        round_ = office.round
         assert round_.line(first).cross_score == Decimal("98.0")
         assert len(sqlite_database.records.score_sheets(round_)) == len(office.units) + 1
 
 
-async def test_a_sheet_that_its_workflow_forgot_is_taken_up_from_the_register(
-    dev_server: WorkflowEnvironment, sqlite_database: Database
-) -> None:
-    async with office_on(dev_server, sqlite_database) as office:
-        await office.open_round()
-        table = adopting(office.leader, TABLE)
-        await office.act(office.round_chain, table)
-        first, second = office.units[:2]
-        known = sqlite_database.records.round(office.round_id)
-        officer = office.officer(first)
-        sheet = SubmitSelfSheet(officer, first, 1, lines(own(0)))
-        step = sheet.step(known, await office.forgotten(sheet), office.rulebook)
-        written = sqlite_database.register.record_round(step, step.sheets)
-        await fill(office, second, own(1), 1)
-        round_ = sqlite_database.records.round(office.round_id)
-        assert [line.self_score for line in round_.scores[:2]] == [Decimal("99.0"), Decimal("98.0")]
-        receipt = await office.act(office.round_chain, sheet, key="forgotten")
-        assert receipt == written
-        lower = lines(own(0) | {"I.1": "57"}, {"I.1": "Chậm"})
-        check = CrossCheckSheet(office.officer(second), first, second, 1, lower)
-        await office.act(office.round_chain, check)
-        assert list(sqlite_database.records.broken_links()) == []
+async def test_a_sheet_that_its_workflow_forgot_is_taken_up_from_the_register(office):
+    await office.open_round()
+    table = adopting(office.leader, TABLE)
+    await office.act(office.round_chain, table)
+    first, second = office.units[:2]
+    officer = office.officer(first)
+    sheet = SubmitSelfSheet(officer, first, 1, lines(own(0)))
+    written = await office.forget(office.round, sheet)
+    await fill(office, second, own(1), 1)
+    round_ = office.round
+    assert [line.self_score for line in round_.scores[:2]] == [Decimal("99.0"), Decimal("98.0")]
+    receipt = await office.act(office.round_chain, sheet, key="forgotten")
+    assert receipt == written
+    lower = lines(own(0) | {"I.1": "57"}, {"I.1": "Chậm"})
+    check = CrossCheckSheet(office.officer(second), first, second, 1, lower)
+    await office.act(office.round_chain, check)
+    assert list(office.database.records.broken_links()) == []

@@ -6,6 +6,7 @@ import logging
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, closing
 from dataclasses import dataclass, field
+from functools import partial
 from itertools import islice, product
 from pathlib import Path
 
@@ -35,7 +36,7 @@ from tests.fixtures.service import application, settings_for
 from tests.persistence import samples
 from tests.support import dumps
 from tests.support.office import Office
-from tests.support.paths import scores
+from tests.support.waiting import until
 
 KEYS = PayloadKeys({"k1": b"1" * 32})
 VOTERS, BALLOTS = 5, 120
@@ -149,11 +150,7 @@ async def _open(
             served(app, log_config=None, log_level="debug") as address,
             httpx.AsyncClient(base_url=address, timeout=30) as site,
         ):
-            await office.open_round()
-            for unit in office.units:
-                await office.propose(unit)
-            await office.score(scores(office))
-            await office.open_ballot()
+            await office.bring(len(office.units), "in_ballot")
             yield office, site
 
 
@@ -218,7 +215,7 @@ async def test_nothing_that_is_kept_of_a_secret_ballot_ties_a_choice_to_a_voter(
 
     await put_in(polling, office.units[-1], papers)
     for unit in office.units:
-        await office.leaves(office.of(unit), "in_ballot")
+        await until(partial(office.stage, office.of(unit)), lambda stage: stage != "in_ballot")
     assert code(await polling.cast(office.units[0], {})) == (409, "ballot_closed")
 
     # Counted: the opened papers stand in what is published (and so in the database's file, whole),

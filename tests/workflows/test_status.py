@@ -1,12 +1,7 @@
 """Each workflow of a case tells where it stands, and Temporal's own page says the same."""
 
-from temporalio.testing import WorkflowEnvironment
-
-from suyton.domain.nomination.incidents import HoldCause
-from suyton.domain.nomination.requests import OpenHold
-from suyton.persistence.database import Database
+from bench.year.blanks import FLAG
 from tests.fixtures.offices import office_on
-from tests.support.desk import FLAG, UNITS
 from tests.support.office import Office
 from workflows.messages import CaseStatus
 
@@ -22,31 +17,26 @@ async def waits_for(office: Office, chain: str) -> tuple[str, str, set[str]]:
     return told.stage, told.waits_for, {task.act for task in told.awaited}
 
 
-async def test_a_case_and_what_it_lies_with_tell_who_is_awaited(
-    dev_server: WorkflowEnvironment, database: Database
-) -> None:
+async def test_a_case_and_what_it_lies_with_tell_who_is_awaited(dev_server, database):
     async with office_on(dev_server, database) as office:
         await office.open_round()
         flag = await office.propose("ban-dan-toc", FLAG)
         case, bloc_year = f"nomination:{flag}", f"round:{office.round_id}"
-        await office.score({unit: str(98 - place) for place, unit in enumerate(UNITS)})
+        await office.score()
         assert await waits_for(office, bloc_year) == (
             "adopted",
             "the leader to open the ballot",
             {"open_ballot"},
         )
-        await office.open_ballot()
-        await office.reaches(flag, "in_ballot")
+        await office.put_to_vote(flag)
         in_ballot = await status(office, case)
         assert (in_ballot.stage, in_ballot.lies_with) == ("in_ballot", bloc_year)
         assert in_ballot.waits_for == "its bloc to endorse it by secret ballot"
         voting = await status(office, bloc_year)
         assert voting.waits_for == "every unit to vote"
-        assert voting.due_at == office.database.records.round(office.round_id).ballot_closes_at
-        await office.vote([office.officer(unit) for unit in UNITS], [flag])
-        await office.reaches(flag, "acclaimed")
-        await office.report()
-        await office.reaches(flag, "in_appraisal")
+        assert voting.due_at == office.round.ballot_closes_at
+        await office.acclaim(flag)
+        await office.send_up(flag)
         stage, whom, acts = await waits_for(office, case)
         assert (stage, acts) == ("in_appraisal", {"pass_appraisal"})
         assert whom == "the standing body to pass, return or refuse it"
@@ -74,9 +64,7 @@ async def test_a_case_and_what_it_lies_with_tell_who_is_awaited(
         assert awarded.decision.endswith("/QĐ-UBND")
 
 
-async def test_temporals_own_page_says_it_in_words(
-    dev_server: WorkflowEnvironment, database: Database
-) -> None:
+async def test_temporals_own_page_says_it_in_words(dev_server, database):
     async with office_on(dev_server, database) as office:
         await office.open_round()
         case = await office.propose("ban-dan-toc", FLAG)
@@ -85,8 +73,7 @@ async def test_temporals_own_page_says_it_in_words(
         assert "**in_bloc** since" in details
         assert "Waits for its bloc to endorse it by secret ballot." in details
         assert "Last act: `unit:nomination:proposed`" in details
-        hold = OpenHold(office.standing, HoldCause.INSPECTION, "Đang thanh tra")
-        await office.act(f"nomination:{case}", hold)
+        await office.hold(case)
         details = (await handle.query("__temporal_workflow_metadata")).current_details
         assert "conclude the matter for which it is on hold" in details
         assert "endorse it" not in details

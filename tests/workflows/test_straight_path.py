@@ -1,26 +1,20 @@
 """The way of the 2023 conference, on the real dev server and a real database."""
 
-from temporalio.testing import WorkflowEnvironment
-
+from bench.year.blanks import FLAG
 from suyton.domain.ballot.ballot import Choice
-from suyton.persistence.database import Database
 from tests.fixtures.offices import office_on
-from tests.support.desk import FLAG, UNITS
+from tests.support.desk import UNITS
 
 
-async def test_a_flag_and_a_certificate_go_from_proposal_to_signature(
-    dev_server: WorkflowEnvironment, database: Database
-) -> None:
+async def test_a_flag_and_a_certificate_go_from_proposal_to_signature(dev_server, database):
     async with office_on(dev_server, database) as office:
         await office.open_round()
         flag = await office.propose("ban-dan-toc", FLAG)
         merit = [await office.propose(unit) for unit in UNITS[1:]]
-        await office.score({unit: str(98 - place) for place, unit in enumerate(UNITS)})
-        await office.open_ballot()
-        await office.reaches(flag, "in_ballot")
-        await office.vote([office.officer(unit) for unit in UNITS], [flag, merit[0], merit[1]])
-        await office.reaches(flag, "acclaimed")
-        await office.reaches(merit[0], "acclaimed")
+        await office.score()
+        await office.put_to_vote(flag)
+        await office.vote(office.officers, [flag, merit[0], merit[1]])
+        await office.reaches((flag, merit[0]), "acclaimed")
         await office.reaches(merit[3], "not_acclaimed")
         await office.report()
         for nomination in (flag, *merit[:2]):

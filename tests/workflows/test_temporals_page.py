@@ -1,18 +1,19 @@
 """On Temporal's own page a case can be found by what it is about, and read."""
 
-import asyncio
 import json
+from functools import partial
 from pathlib import Path
 from typing import Any
 
 import httpx
 import pytest
-from temporalio.client import Client, WorkflowHandle
+from temporalio.client import WorkflowHandle
 
 from suyton.domain.round.bloc_round import round_id
 from tests.api.callers import in_days, program
 from tests.fixtures.service import running
 from tests.fixtures.temporal import running_dev_server
+from tests.support.waiting import until
 from workflows.addresses import round_workflow_id
 from workflows.namespace import prepare
 from workflows.search_attributes import ABOUT
@@ -37,7 +38,8 @@ async def test_a_case_is_named_and_found(tmp_path: Path, is_prepared: bool) -> N
             await is_named(case, is_found=is_prepared)
             at_scoring = f'EmulationYear = 2024 AND Stage = "scoring" AND WorkflowId = "{case.id}"'
             if is_prepared:
-                assert await is_counted(server.client, at_scoring)
+                counting = partial(server.client.count_workflows, at_scoring)
+                await until(counting, lambda found: found.count == 1)
             opened = json.dumps("bloc:round:opened").encode()
             events = (await case.fetch_history()).events
             assert opened in [event.user_metadata.summary.data for event in events]
@@ -53,12 +55,3 @@ async def is_named(case: WorkflowHandle[Any, Any], *, is_found: bool) -> None:
     shown = await case.describe()
     assert await shown.static_summary() == "Khối thi đua Văn hóa - Xã hội 2024"
     assert shown.typed_search_attributes.get(ABOUT) == (["2024", "vhxh"] if is_found else None)
-
-
-async def is_counted(client: Client, query: str) -> bool:
-    """Whether Temporal finds exactly one case so; it enters a moment later what it is found by."""
-    for _ in range(100):
-        if (await client.count_workflows(query)).count == 1:
-            return True
-        await asyncio.sleep(0.1)
-    return False

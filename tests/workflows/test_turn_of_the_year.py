@@ -2,32 +2,25 @@
 
 from datetime import UTC, datetime, time, timedelta
 
-from temporalio.testing import WorkflowEnvironment
-
 from suyton.domain.calendar import HANOI, end_of
 from suyton.domain.decision.issue import day_of, signed_on
 from suyton.domain.yearly_table import period_of
 from suyton.papers.certificate import certificates_of
 from suyton.papers.money_table import money_table_of
 from suyton.papers.office import day_in_words
-from suyton.persistence.database import Database
 from suyton.persistence.lists import NominationFilter
 from suyton.persistence.register_queries import DecisionFilter
 from tests.fixtures.offices import office_on
 from tests.papers.samples import OFFICE
 from tests.support.office import Office
-from tests.support.paths import recommended
 
 
-async def test_a_decision_belongs_to_the_year_of_its_number(
-    time_skipping: WorkflowEnvironment, sqlite_database: Database
-) -> None:
+async def test_a_decision_belongs_to_the_year_of_its_number(time_skipping, sqlite_database):
     async with office_on(time_skipping, sqlite_database) as office:
-        nomination = await recommended(office)
+        nomination = await office.bring_one("awaiting_decision")
         new_years_eve = (await office.now()).astimezone(HANOI).date().replace(month=12, day=31)
         new_year = new_years_eve + timedelta(days=1)
-        decision_id = await office.draft([nomination])
-        await office.reaches(nomination, "in_signing")
+        decision_id = await office.lay(nomination)
         await _sleep_until(office, datetime.combine(new_years_eve, time(23, 30), HANOI))
         await office.prepare(decision_id)
         await office.put_name(decision_id)
@@ -74,13 +67,12 @@ async def _sleep_until(office: Office, at: datetime) -> None:
 
 
 async def test_a_decision_numbered_in_the_old_year_stays_there_though_sealed_in_the_new(
-    time_skipping: WorkflowEnvironment, sqlite_database: Database
-) -> None:
+    time_skipping, sqlite_database
+):
     async with office_on(time_skipping, sqlite_database) as office:
-        nomination = await recommended(office)
+        nomination = await office.bring_one("awaiting_decision")
         last_day = (await office.now()).astimezone(HANOI).date().replace(month=12, day=31)
-        decision_id = await office.draft([nomination])
-        await office.reaches(nomination, "in_signing")
+        decision_id = await office.lay(nomination)
         await _sleep_until(office, datetime.combine(last_day, time(23, 30), HANOI))
         await office.prepare(decision_id)
         await office.put_name(decision_id)

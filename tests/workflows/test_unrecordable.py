@@ -4,21 +4,17 @@ from datetime import datetime
 from decimal import Decimal
 
 import pytest
-from temporalio.testing import WorkflowEnvironment
 
 from suyton.domain.errors import CaseFull, Unrecordable
 from suyton.domain.round.requests import ExtendScoring, SubmitSelfScore
 from suyton.domain.sitting.requests import RecordDiffering
-from suyton.persistence.database import Database
 from tests.fixtures.offices import office_on
-from tests.support.paths import FIRST, before_the_council
+from tests.support.desk import FIRST
 
 BEYOND_TIME = datetime.fromisoformat("9999-12-31T23:59:59-12:00")
 
 
-async def test_a_text_and_a_time_that_cannot_be_kept_do_not_stop_the_case(
-    dev_server: WorkflowEnvironment, database: Database
-) -> None:
+async def test_a_text_and_a_time_that_cannot_be_kept_do_not_stop_the_case(dev_server, database):
     async with office_on(dev_server, database) as office:
         await office.open_round()
         score = SubmitSelfScore(office.officer(FIRST), FIRST, Decimal(97), "NUL \0")
@@ -30,17 +26,13 @@ async def test_a_text_and_a_time_that_cannot_be_kept_do_not_stop_the_case(
             await office.act(office.round_chain, extension)
         plain = SubmitSelfScore(office.officer(FIRST), FIRST, Decimal(98), "Đủ")
         await office.act(office.round_chain, plain)
-        scores = {
-            one.unit_id: one.self_score for one in database.records.round(office.round_id).scores
-        }
+        scores = {one.unit_id: one.self_score for one in office.round.scores}
         assert scores[FIRST] == Decimal(98)
 
 
-async def test_nobody_can_write_so_much_that_a_case_stands_still(
-    dev_server: WorkflowEnvironment, sqlite_database: Database
-) -> None:
+async def test_nobody_can_write_so_much_that_a_case_stands_still(dev_server, sqlite_database):
     async with office_on(dev_server, sqlite_database, history_limit_events=60) as office:
-        sitting_id = await before_the_council(office)
+        sitting_id, _ = await office.bring_to_council()
         await office.attend(sitting_id, office.members[:12])
         writer, other = office.members[:2]
         chain = f"sitting:{sitting_id}"

@@ -7,20 +7,14 @@ from sqlalchemy import text
 from temporalio.testing import ActivityEnvironment
 
 from activities.verification import VerificationActivities
-from suyton.domain.audit import Verification
 from suyton.persistence.database import Database
 from tests.fixtures.temporal import running_dev_server
 from tests.persistence import samples
 from tests.support.plain_papers import HeldFiles, plain_paperwork
+from tests.support.waiting import until
 from worker import build_worker
 from workflows.addresses import VERIFICATION
 from workflows.namespace import prepare
-
-
-async def first_walk(database: Database) -> Verification:
-    while not (found := database.verifications.latest()):  # noqa: ASYNC110 (another thread writes it)
-        await asyncio.sleep(0.05)
-    return found[0]
 
 
 def two_cases_one_changed(database: Database) -> str:
@@ -43,7 +37,7 @@ async def test_a_new_installation_looks_through_its_book_by_itself(
         client = server.client
         await asyncio.gather(prepare(client), prepare(client))
         async with build_worker(client, sqlite_database, plain_paperwork()):
-            found = await first_walk(sqlite_database)
+            found, *_ = await until(sqlite_database.verifications.latest)
         assert (found.chains, found.broken) == (2, 1)
         assert [link.chain for link in found.links] == [changed]
         schedule = client.get_schedule_handle(VERIFICATION)

@@ -1,10 +1,10 @@
 """Whatever a receiver does, it gets every event at least once, and those of one case in their order."""
 
-import asyncio
 from collections.abc import AsyncIterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime, timedelta
+from functools import partial
 from uuid import uuid4
 
 import pytest
@@ -37,6 +37,7 @@ from tests.fixtures.province import rule_packs, settle
 from tests.persistence import samples
 from tests.support.plain_papers import plain_paperwork
 from tests.support.receiver import Receiver
+from tests.support.waiting import until
 from worker import build_worker
 from workflows.subscription import SubscriptionWorkflow
 
@@ -60,11 +61,8 @@ class Subscribed:
 
     async def refused(self) -> Unsent:
         """The first event that its receiver has not taken."""
-        while True:
-            for one in self.database.subscriptions.unsent(self.case.id).items:
-                if one.answer:
-                    return one
-            await asyncio.sleep(0.1)
+        unsent = partial(self.database.subscriptions.unsent, self.case.id)
+        return await until(lambda: next((one for one in unsent().items if one.answer), None))
 
     @property
     def now(self) -> Subscription:

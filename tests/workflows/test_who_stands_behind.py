@@ -1,11 +1,9 @@
 """What the process enters on a nomination is read back with whoever decided in the other case."""
 
-from temporalio.testing import WorkflowEnvironment
-
 from suyton.domain.audit import Cause
-from suyton.persistence.database import Database
 from tests.fixtures.offices import office_on
-from tests.support import paths, tie_paths
+from tests.paths.tie import tie_broken_in_the_bloc
+from tests.support.desk import FIRST, SECOND
 from tests.support.office import Office
 
 
@@ -15,15 +13,10 @@ def causes(office: Office, nomination: str) -> dict[str, Cause | None]:
     return {one.entry.tag: one.caused_by for one in book}
 
 
-async def test_counts_and_signature_are_told_with_their_people(
-    dev_server: WorkflowEnvironment, database: Database
-) -> None:
+async def test_counts_and_signature_are_told_with_their_people(dev_server, database):
     async with office_on(dev_server, database) as office:
-        nomination = await paths.recommended(office)
-        decision = await office.draft([nomination])
-        await office.reaches(nomination, "in_signing")
-        await office.sign(decision)
-        await office.reaches(nomination, "awarded")
+        nomination = await office.bring_one("awaiting_decision")
+        decision = await office.award(nomination)
         found = causes(office, nomination)
 
     def told(tag: str) -> tuple[str, int | None, int | None]:
@@ -39,15 +32,13 @@ async def test_counts_and_signature_are_told_with_their_people(
     signed = found["decision:nomination:awarded"]
     assert signed is not None
     assert (signed.name, signed.capacity) == (office.signer.name, "for_the_chairman")
-    assert signed.number == office.database.records.decision(decision).number
+    assert signed.number == office.decision(decision).number
 
 
-async def test_whoever_broke_a_tie_is_named(
-    dev_server: WorkflowEnvironment, database: Database
-) -> None:
+async def test_whoever_broke_a_tie_is_named(dev_server, database):
     async with office_on(dev_server, database) as office:
-        await tie_paths.tie_broken_in_the_bloc(office)
-        for unit, tag in ((paths.SECOND, "acclaimed"), (paths.FIRST, "not_acclaimed")):
+        await tie_broken_in_the_bloc(office)
+        for unit, tag in ((SECOND, "acclaimed"), (FIRST, "not_acclaimed")):
             cause = causes(office, office.of(unit))[f"bloc:nomination:{tag}"]
             assert cause is not None
             assert (cause.tag, cause.name) == ("bloc:ballot:tie_broken", office.leader.name)

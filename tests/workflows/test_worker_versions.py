@@ -13,8 +13,8 @@ from suyton.persistence.database import Database
 from tests.fixtures.province import rule_packs
 from tests.fixtures.temporal import running_dev_server
 from tests.support.office import Office
-from tests.support.paths import scores
 from tests.support.plain_papers import plain_paperwork
+from tests.support.waiting import until
 from worker import build_worker
 from workflows.addresses import DEPLOYMENT, TASK_QUEUE
 from workflows.connection import workers
@@ -46,8 +46,7 @@ async def make_current(client: Client, version: str) -> None:
 
 
 async def are(client: Client, wanted: Mapping[str, bool]) -> None:
-    while await workers(client) != wanted:  # noqa: ASYNC110 (Temporal sends no word of it)
-        await asyncio.sleep(0.1)
+    await until(lambda: workers(client), lambda found: found == wanted)
 
 
 @pytest.mark.timeout(60)
@@ -73,7 +72,7 @@ async def test_a_running_case_goes_on_with_the_version_that_is_current(
                 await are(client, {"1": True, "2": False})
                 await make_current(client, "2")
                 await are(client, {"1": False, "2": True})
-                await office.score(scores(office))
+                await office.score()
         case = client.get_workflow_handle(f"round:{office.round_id}")
         found = (await case.describe()).raw_description.workflow_execution_info.versioning_info
         assert found.deployment_version.build_id == "2"

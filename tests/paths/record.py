@@ -7,7 +7,7 @@ import pytest
 
 from suyton.domain.errors import EligibilityUnproven, NotEligible
 from suyton.domain.nomination.incidents import RefusalGround
-from suyton.domain.nomination.requests import Propose, Refuse
+from suyton.domain.nomination.requests import Refuse
 from suyton.domain.record.record import Fact, Honour, Initiative, Rating, RatingLevel
 from suyton.domain.rules.terms import (
     CommendationKind,
@@ -16,16 +16,12 @@ from suyton.domain.rules.terms import (
     GeneralRuleId,
     Ground,
     Measure,
-    Route,
     Station,
     Unproven,
 )
 from suyton.domain.units.organisation import Province, Unit
-from tests.support.desk import DOSSIER, MERIT
-from tests.support.incident_paths import INVENTED, case_of, on
+from tests.support.desk import FIRST, INVENTED, SECOND
 from tests.support.office import Office
-from tests.support.paths import FIRST, SECOND, in_appraisal
-from workflows.messages import NominationCase
 
 RATED = Condition("rating", Measure.RATING, INVENTED, (RatingLevel.GOOD.value,))
 DEED = "cuu-ho-lu-2023"
@@ -49,12 +45,9 @@ def on_record(office: Office, unit: str, *facts: Fact, closed: tuple[int, ...] =
 def asks(office: Office, *conditions: Condition, unproven: Unproven = Unproven.NOTE) -> None:
     """Give the certificate one ground, every general rule, and a policy for what is open."""
     only = Ground("by_record", "Theo hồ sơ", "By record", INVENTED, conditions=conditions)
-    awards = tuple(
-        replace(rule, grounds=(only,)) if rule.id == MERIT else rule
-        for rule in office.rulebook.awards
-    )
+    office.change_merit(grounds=(only,))
     general = tuple(GeneralRule(one, INVENTED) for one in GeneralRuleId)
-    office.rulebook = replace(office.rulebook, awards=awards, general=general, unproven=unproven)
+    office.rulebook = replace(office.rulebook, general=general, unproven=unproven)
 
 
 def kept(office: Office, nomination: str) -> dict[str, str]:
@@ -62,11 +55,11 @@ def kept(office: Office, nomination: str) -> dict[str, str]:
     return dict(office.database.records.chain(f"nomination:{nomination}")[-1].entry.facts)
 
 
-async def appraised_with_a_record(office: Office) -> None:
+async def appraised_with_record(office: Office) -> None:
     """The record proves the claim: it passes, and the book says on which ground."""
     asks(office, RATED, unproven=Unproven.REFUSE)
     on_record(office, FIRST, Rating(2023, RatingLevel.GOOD))
-    nomination = await in_appraisal(office)
+    nomination = await office.bring_one("in_appraisal")
     await office.appraise(nomination)
     assert office.stage(nomination) == "awaiting_council"
     facts = kept(office, nomination)
@@ -76,7 +69,7 @@ async def appraised_with_a_record(office: Office) -> None:
 async def appraised_with_open_questions(office: Office) -> None:
     """Nothing is on record: it passes, and the book says what is still open and who let it pass."""
     asks(office, RATED)
-    nomination = await in_appraisal(office)
+    nomination = await office.bring_one("in_appraisal")
     await office.appraise(nomination)
     facts = kept(office, nomination)
     assert (facts["verdict"], facts["open_questions"]) == ("cannot_tell", "rating:2023")
@@ -86,7 +79,7 @@ async def appraised_with_open_questions(office: Office) -> None:
 async def not_appraised_unproven(office: Office) -> None:
     """The province refuses what is not proven; once it is, the same case passes."""
     asks(office, RATED, unproven=Unproven.REFUSE)
-    nomination = await in_appraisal(office)
+    nomination = await office.bring_one("in_appraisal")
     with pytest.raises(EligibilityUnproven):
         await office.appraise(nomination)
     assert office.stage(nomination) == "in_appraisal"
@@ -99,63 +92,44 @@ async def not_appraised_against_the_record(office: Office) -> None:
     """The year is complete without the rating: nobody may pass it, and it is refused."""
     asks(office, RATED)
     on_record(office, FIRST, closed=(2023,))
-    nomination = await in_appraisal(office)
+    nomination = await office.bring_one("in_appraisal")
     with pytest.raises(NotEligible, match=r"rating\.not_eligible"):
         await office.appraise(nomination)
     assert office.stage(nomination) == "in_appraisal"
     refusal = Refuse(office.standing, "Chưa đủ tiêu chuẩn", RefusalGround.STANDARDS)
-    case = await on(office, nomination, refusal)
+    case = await office.on(nomination, refusal)
     assert (case.stage, case.outcome) == ("refused", "refused_standards")
 
 
-async def refused_for_a_rewarded_achievement(office: Office) -> None:
+async def refused_duplicate_achievement(office: Office) -> None:
     asks(office)
     on_record(office, FIRST, Honour("giay_khen", 2023, CommendationKind.SUDDEN, DEED))
-    nomination = await straight(office, FIRST, achievement_id=DEED)
+    nomination = await _claim(office, FIRST, achievement_id=DEED)
     with pytest.raises(NotEligible, match=r"one_reward\.not_eligible"):
         await office.appraise(nomination)
     refusal = Refuse(office.standing, "Đã khen thưởng", RefusalGround.STANDARDS)
-    case = await on(office, nomination, refusal)
+    case = await office.on(nomination, refusal)
     assert (case.stage, case.outcome) == ("refused", "refused_duplicate_achievement")
 
 
-async def refused_for_an_initiative_used_before(office: Office) -> None:
+async def refused_initiative_used(office: Office) -> None:
     """Two cases with one initiative: the first that passes has it."""
     asks(office, Condition("initiative", Measure.INITIATIVE, INVENTED, ("provincial",)))
     initiative = Initiative("sk-1", "Số hóa hồ sơ", "provincial", date(2023, 5, 1))
     on_record(office, FIRST, initiative, closed=(2023,))
     on_record(office, SECOND, initiative, closed=(2023,))
-    first = await straight(office, FIRST, initiatives=("sk-1",))
+    first = await _claim(office, FIRST, initiatives=("sk-1",))
     await office.appraise(first)
-    second = await straight(office, SECOND, initiatives=("sk-1",))
+    second = await _claim(office, SECOND, initiatives=("sk-1",))
     with pytest.raises(NotEligible, match=r"initiative\.not_eligible"):
         await office.appraise(second)
     refusal = Refuse(office.standing, "Sáng kiến đã dùng", RefusalGround.STANDARDS)
-    case = await on(office, second, refusal)
+    case = await office.on(second, refusal)
     assert (case.stage, case.outcome) == ("refused", "refused_initiative_used")
-    assert case_of(office, first).stage == "awaiting_decision"
+    assert office.case(first).stage == "awaiting_decision"
 
 
-async def straight(office: Office, unit: str, **claimed: object) -> str:
+async def _claim(office: Office, unit: str, **claimed: object) -> str:
     """A case that goes to appraisal at once and to the Chairman from there."""
-    stations = (Station.APPRAISAL, Station.DECISION)
-    route = Route(CommendationKind.MERIT, stations, INVENTED)
-    office.rulebook = replace(
-        office.rulebook,
-        awards=tuple(
-            replace(rule, routes=(route,)) if rule.id == MERIT else rule
-            for rule in office.rulebook.awards
-        ),
-    )
-    draft = replace(
-        office.draft_nomination(unit, MERIT, await office.now()),
-        id=f"2023.{office.bloc}-{unit}.{MERIT}",
-        round_id="",
-        bloc_id="",
-        route=stations,
-        **claimed,  # type: ignore[arg-type]
-    )
-    request = Propose(office.officer(unit), "Thành tích", DOSSIER)
-    case = NominationCase(draft, office.rulebook)
-    await office.start("NominationWorkflow", draft.chain, case, request)
-    return draft.id
+    route, merit = (Station.APPRAISAL, Station.DECISION), CommendationKind.MERIT
+    return await office.propose_outside_bloc(*route, unit=unit, kind=merit, **claimed)

@@ -6,6 +6,7 @@ from decimal import Decimal
 
 import pytest
 
+from bench.year.blanks import FLAG
 from bench.year.sheets import TABLE, lines, own
 from suyton.domain.errors import CheckedByAnother, CriterionUnexplained, ScoredByTable
 from suyton.domain.round.requests import AssignChecks, SubmitSelfScore, proposed_checks
@@ -21,9 +22,8 @@ from suyton.domain.round.sheets import (
     SubmitSelfSheet,
 )
 from tests.support.acting import adopting
-from tests.support.desk import FLAG
+from tests.support.desk import FIRST, SECOND
 from tests.support.office import Office
-from tests.support.paths import FIRST, SECOND
 
 
 async def adopt_table(office: Office, table: ScoreTable = TABLE, reason: str = "") -> None:
@@ -50,7 +50,7 @@ async def scored_by_table(office: Office) -> None:
     await adopt_table(office)
     await fill(office, FIRST, own(0), 1)
     await adopt_table(office, replace(TABLE, bonus_maximum=Decimal(3)), "Hạ mức điểm thưởng")
-    assert office.database.records.round(office.round_id).scores[0].self_score is None
+    assert office.round.scores[0].self_score is None
     told = office.database.records.notices(office.officer(FIRST), await office.now()).items
     adopted = [one for one in told if one.code == "score_table_adopted"]
     assert {one.facts["version"] for one in adopted} == {"1", "2"}
@@ -72,7 +72,7 @@ async def scored_by_table(office: Office) -> None:
     await office.open_ballot()
     await office.reaches(flags[0], "in_ballot")
     await office.reaches(flags[1], "not_acclaimed")
-    await office.vote([office.officer(unit) for unit in office.units], flags[:1])
+    await office.vote(office.officers, flags[:1])
     await office.reaches(flags[0], "acclaimed")
     await office.report()
 
@@ -81,7 +81,7 @@ async def checked_as_assigned(office: Office) -> None:
     """The leader says who checks whom; whoever's score is changed by others is told, with the reason."""
     await office.open_round()
     await adopt_table(office)
-    next_in_turn = proposed_checks(office.database.records.round(office.round_id))
+    next_in_turn = proposed_checks(office.round)
     await office.act(office.round_chain, AssignChecks(office.leader, next_in_turn))
     checker = {one.unit_id: one.by_unit_id for one in next_in_turn}
     for place, unit in enumerate(office.units):

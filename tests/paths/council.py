@@ -6,90 +6,96 @@ import pytest
 
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.decision.requests import SendBack
-from suyton.domain.errors import NoLiveAssignment
+from suyton.domain.errors import NoLiveAssignment, NotForThisBody
+from suyton.domain.rules.terms import Station
 from suyton.domain.sitting.requests import Cancel
+from tests.paths import over_time
+from tests.support.desk import FIRST, TWO_DAYS
 from tests.support.office import Office
-from tests.support.paths import FIRST, TWO_DAYS, before_the_council, recommended
-from tests.support.tie_paths import becomes
 
 
+@over_time
 async def below_the_threshold(office: Office) -> None:
     """The flag of the facts' counter-case would fail at 11 of 15; a merit at fewer than half."""
-    sitting = await before_the_council(office)
-    nomination = office.of(FIRST)
+    sitting, nomination = await office.bring_to_council()
     await office.attend(sitting, office.members[:12])
     await office.vote(office.members[:4], [nomination])
     await office.vote(office.members[4:12], [])
     await office.environment.sleep(TWO_DAYS)
     await office.reaches(nomination, "not_recommended")
-    assert "4 phiếu đồng ý" in office.database.records.nomination(nomination).reason
+    assert "4 phiếu đồng ý" in office.case(nomination).reason
     await office.is_told(FIRST, "nomination_not_recommended")
 
 
 async def quorum_missed_at_the_council(office: Office) -> None:
     """Too few come: the sitting is put off, and held on its new date."""
-    sitting = await before_the_council(office)
-    nomination = office.of(FIRST)
-    before = office.database.records.sitting(sitting).meets_at
+    sitting, nomination = await office.bring_to_council()
+    before = office.sitting(sitting).meets_at
     await office.attend(sitting, office.members[:3])
-    put_off = office.database.records.sitting(sitting)
+    put_off = office.sitting(sitting)
     assert (put_off.stage, put_off.times_postponed) == ("convened", 1)
     assert put_off.meets_at > before
-    await office.attend(sitting, office.members)
-    await office.vote(office.members, [nomination])
-    await office.reaches(nomination, "awaiting_decision")
+    await office.recommend(nomination)
 
 
+@over_time
 async def too_few_vote_at_the_council(office: Office) -> None:
     """Thirteen are there, and nobody casts a paper: no result, and the council votes again."""
-    sitting = await before_the_council(office)
-    nomination = office.of(FIRST)
+    sitting, nomination = await office.bring_to_council()
     await office.attend(sitting, office.members[:13])
     for absent in office.members[13:]:
         await office.opine(sitting, absent, {nomination: Choice.YES})
     await office.environment.sleep(TWO_DAYS)
-    missed = office.database.records.sitting(sitting)
+    missed = office.sitting(sitting)
     assert (missed.stage, missed.tally and missed.tally.cast) == ("convened", 2)
-    await becomes(office, nomination, "ballot_without_quorum")
-    await office.attend(sitting, office.members)
-    await office.vote(office.members, [nomination])
-    await office.reaches(nomination, "awaiting_decision")
+    await office.becomes(nomination, "ballot_without_quorum")
+    await office.recommend(nomination)
 
 
 async def sitting_cancelled(office: Office) -> None:
     """The office calls it off; the item waits for another sitting and finds one."""
-    sitting = await before_the_council(office)
-    nomination = office.of(FIRST)
-    await office.reaches(nomination, "in_council")
+    sitting, nomination = await office.bring_to_council()
     request = Cancel(office.secretary, "Trùng lịch")
     await office.act(f"sitting:{sitting}", request)
     await office.reaches(nomination, "awaiting_council")
-    await office.convene([nomination])
-    await office.reaches(nomination, "in_council")
+    await office.put_on_agenda(nomination)
 
 
 async def sent_back_by_the_signer(office: Office) -> None:
     """The draft comes back with a reason, is drafted anew and signed."""
-    nomination = await recommended(office)
-    draft = await office.draft([nomination])
-    await office.reaches(nomination, "in_signing")
+    nomination = await office.bring_one("awaiting_decision")
+    draft = await office.lay(nomination)
     request = SendBack(office.signer, "Sửa căn cứ")
     await office.act(f"decision:{draft}", request)
     await office.reaches(nomination, "awaiting_decision")
-    case = office.database.records.nomination(nomination)
+    case = office.case(nomination)
     assert (case.reason, case.outcome) == ("Sửa căn cứ", "sent_back_by_signer")
-    again = await office.draft([nomination])
-    await office.reaches(nomination, "in_signing")
-    await office.sign(again)
-    await office.reaches(nomination, "awarded")
+    await office.award(nomination)
 
 
 async def signer_without_an_assignment(office: Office) -> None:
     """The Chairman has taken the assignment back: nothing is signed and no number spent."""
-    nomination = await recommended(office)
+    nomination = await office.bring_one("awaiting_decision")
     draft = await office.draft([nomination])
     office.revoke_assignment(await office.now() - timedelta(seconds=1))
     with pytest.raises(NoLiveAssignment):
         await office.sign(draft)
-    assert office.database.records.decision(draft).number == ""
+    assert office.decision(draft).number == ""
     assert office.stage(nomination) == "in_signing"
+
+
+async def recommended_by_the_committee(office: Office) -> None:
+    """The council may not list it; five sit in the committee, and three of five carry it."""
+    route = Station.APPRAISAL, Station.STANDING_COMMITTEE, Station.DECISION
+    nomination = await office.propose_outside_bloc(*route)
+    await office.appraise(nomination)
+    with pytest.raises(NotForThisBody):
+        await office.convene([nomination])
+    sitting = await office.put_on_agenda(nomination, body=Station.STANDING_COMMITTEE)
+    committee = office.members[:5]
+    await office.attend(sitting, committee)
+    await office.vote(committee[:3], [nomination])
+    await office.vote(committee[3:], [])
+    await office.reaches(nomination, "awaiting_decision")
+    held = office.sitting(sitting)
+    assert (held.body, held.tally.electorate) == (Station.STANDING_COMMITTEE, 5)

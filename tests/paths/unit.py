@@ -1,28 +1,27 @@
 """What units and their leadership do to running cases: renamed, merged, another year's leader."""
 
 from datetime import timedelta
-from typing import Any
 
+import pytest
+
+from bench.year.blanks import MERIT
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.errors import NotAuthorised
 from suyton.domain.nomination.requests import ReturnForSupplement, Withdraw
-from suyton.domain.request import Request
 from suyton.domain.round.requests import ExtendScoring, ReportRound
 from suyton.domain.units.organisation import BlocYear, Province, Unit, UnitEnding, UnitName
 from suyton.persistence.accounts import Account
-from tests.support.desk import MERIT
+from tests.support.desk import FIRST, SECOND
 from tests.support.office import Office
-from tests.support.paths import FIRST, SECOND, recommended, scores
 from tests.support.people import LONG_AGO
 
 
 async def renamed_before_the_signature(office: Office) -> None:
     """The decision prints the new name; the nomination keeps the one it was proposed under."""
     settle(office)
-    nomination = await recommended(office)
-    decision = await office.draft([nomination])
-    await office.reaches(nomination, "in_signing")
+    nomination = await office.bring_one("awaiting_decision")
+    decision = await office.lay(nomination)
     now = await office.now()
     name = UnitName("Sở Dân tộc và Tôn giáo", now.astimezone(HANOI).date(), "12/NQ-HĐND")
     office.database.units.rename(FIRST, name, office.standing, "renamed", now)
@@ -41,13 +40,14 @@ async def merged_and_carried_on(office: Office) -> None:
     await office.open_round()
     nomination = await office.propose(FIRST)
     request = Withdraw(officer_of(office, SECOND), "Đơn vị đã sáp nhập")
-    await refused(office, f"nomination:{nomination}", request)
+    with pytest.raises(NotAuthorised):
+        await office.act(f"nomination:{nomination}", request)
     now = await office.now()
     yesterday = now.astimezone(HANOI).date() - timedelta(days=1)
     ending = UnitEnding(yesterday, "7/NQ-HĐND", SECOND)
     office.database.units.end(FIRST, ending, office.standing, "merged", now)
     request = Withdraw(officer_of(office, SECOND), "Đơn vị đã sáp nhập")
-    await office.act(f"nomination:{nomination}", request)
+    await office.on(nomination, request)
     assert office.stage(nomination) == "withdrawn"
     entered = office.database.records.chain(f"nomination:{nomination}")[-1].entry
     assert (entered.account_id, entered.on_behalf_of) == (SECOND, FIRST)
@@ -61,10 +61,11 @@ async def led_by_the_year(office: Office) -> None:
     await office.open_round()
     nomination = await office.propose(FIRST, MERIT)
     extension = ExtendScoring(next_leader, await office.soon(days=30), "Chậm")
-    await refused(office, office.round_chain, extension)
+    with pytest.raises(NotAuthorised):
+        await office.act(office.round_chain, extension)
     giving_back = ReturnForSupplement(leader, "Thiếu số liệu")
-    await office.act(f"nomination:{nomination}", giving_back)
-    await office.score(scores(office))
+    await office.on(nomination, giving_back)
+    await office.score()
     reporting = ReportRound(leader, remark="Không có đề nghị nào")
     await office.act(office.round_chain, reporting)
     await office.reaches(nomination, "not_acclaimed")
@@ -88,12 +89,3 @@ def officer_of(office: Office, unit_id: str) -> Actor:
     accounts.save_account(Account(unit_id, unit_id, unit_id), None)
     accounts.appoint(unit_id, Appointment(Role.UNIT_OFFICER, unit_id, LONG_AGO))
     return accounts.actor(unit_id)
-
-
-async def refused(office: Office, chain: str, request: Request[Any]) -> None:
-    """The act is not this person's."""
-    try:
-        await office.act(chain, request)
-    except NotAuthorised:
-        return
-    raise AssertionError(f"{request} was permitted")

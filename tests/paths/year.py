@@ -5,16 +5,17 @@ from datetime import datetime, timedelta
 
 import pytest
 
-from suyton.domain.authority import Actor
+from bench.year.blanks import FLAG, MERIT
 from suyton.domain.calendar import HANOI
 from suyton.domain.errors import ReasonMissing, WrongStage
 from suyton.domain.round.bloc_round import check_may_propose
 from suyton.domain.round.requests import LaunchYear, OpenScoring, Register, ReviewYear
-from tests.support.desk import FLAG, MERIT
+from tests.paths import over_time
+from tests.support.desk import FIRST, SECOND
 from tests.support.office import Office
-from tests.support.paths import FIRST, SECOND, scores
 
 
+@over_time
 async def begun_with_a_plan(office: Office) -> None:
     """Whoever is silent is reminded and needs a reason afterwards; nobody proposes before the scores."""
     office.year = (await office.now()).year + 1
@@ -24,7 +25,7 @@ async def begun_with_a_plan(office: Office) -> None:
         await office.act(office.round_chain, aims)
     await office.environment.sleep(timedelta(days=45))
     told = [
-        await times_told(office, office.officer(unit), "registration_awaited")
+        (await office.notices(office.officer(unit)))["registration_awaited"]
         for unit in office.units
     ]
     assert told == [2, 1, 1, 1, 1]
@@ -34,22 +35,16 @@ async def begun_with_a_plan(office: Office) -> None:
     await office.act(office.round_chain, replace(late, reason="Mới kiện toàn lãnh đạo"))
     august = datetime(office.year, 8, 1, tzinfo=HANOI)
     await office.environment.sleep(august - await office.now())
-    assert await times_told(office, office.leader, "review_awaited") == 1
+    assert (await office.notices(office.leader))["review_awaited"] == 1
     await office.act(office.round_chain, ReviewYear(office.leader, "Tám đơn vị đạt tiến độ"))
     with pytest.raises(WrongStage):
-        check_may_propose(office.database.records.round(office.round_id), SECOND)
+        check_may_propose(office.round, SECOND)
     await office.act(office.round_chain, OpenScoring(office.leader, await office.soon(days=10)))
-    assert await times_told(office, office.officer(FIRST), "scoring_opened") == 1
+    assert (await office.notices(office.officer(FIRST)))["scoring_opened"] == 1
     nomination = await office.propose(FIRST)
-    await office.score(scores(office))
-    await office.open_ballot()
-    await office.reaches(nomination, "in_ballot")
-    line = office.database.records.round(office.round_id).line(FIRST)
+    await office.score()
+    await office.put_to_vote(nomination)
+    line = office.round.line(FIRST)
     assert line.registration is not None
     assert line.registration.award_ids == (MERIT,)
     assert line.final_score == 98
-
-
-async def times_told(office: Office, actor: Actor, code: str) -> int:
-    told = office.database.records.notices(actor, await office.now(), limit=200).items
-    return sum(notice.code == code for notice in told)

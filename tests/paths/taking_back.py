@@ -19,22 +19,19 @@ from suyton.domain.sitting.requests import (
     RecordOpinion,
     TakeBackSittingAct,
 )
-from tests.support.desk import DOSSIER
-from tests.support.incident_paths import on, woken
-from tests.support.item_paths import appraised, concludes, of
+from tests.support.desk import DOSSIER, FIRST
 from tests.support.office import Office
-from tests.support.paths import FIRST, before_the_bloc, in_appraisal, recommended
 
 
 async def passed_by_mistake(office: Office) -> None:
-    nomination = await in_appraisal(office)
-    before = office.database.records.nomination(nomination)
+    nomination = await office.bring_one("in_appraisal")
+    before = office.case(nomination)
     chain = f"nomination:{nomination}"
     await office.act(chain, PassAppraisal(office.standing, "Đủ điều kiện"))
     assert office.stage(nomination) == "awaiting_council"
     receipt = await office.act(chain, TakeBack(office.standing, "Nhầm hồ sơ"), key="once")
     assert await office.act(chain, TakeBack(office.standing, "Nhầm hồ sơ"), key="once") == receipt
-    after = office.database.records.nomination(nomination)
+    after = office.case(nomination)
     assert (after.stage, after.due_at, after.outcome) == (
         before.stage,
         before.due_at,
@@ -46,7 +43,7 @@ async def passed_by_mistake(office: Office) -> None:
 
 async def returned_by_mistake(office: Office) -> None:
     """The unit is told of the return, and that it is taken back; once it has answered, it is not."""
-    nomination = await in_appraisal(office)
+    nomination = await office.bring_one("in_appraisal")
     chain = f"nomination:{nomination}"
     back = ReturnForSupplement(office.standing, "Thiếu báo cáo")
     await office.act(chain, back)
@@ -56,15 +53,15 @@ async def returned_by_mistake(office: Office) -> None:
     await office.act(chain, back)
     await office.act(chain, Resubmit(office.officer(FIRST), dossier=DOSSIER, remark="Đã bổ sung"))
     with pytest.raises(ActedOnSince):
-        await on(office, nomination, TakeBack(office.standing))
+        await office.on(nomination, TakeBack(office.standing))
 
 
 async def refused_by_mistake(office: Office) -> None:
     """The case was over, and goes on as if nothing had been."""
-    nomination = await in_appraisal(office)
-    await office.act(f"nomination:{nomination}", Refuse(office.standing, "Không đúng đối tượng"))
+    nomination = await office.bring_one("in_appraisal")
+    await office.on(nomination, Refuse(office.standing, "Không đúng đối tượng"))
     await office.is_told(FIRST, "nomination_refused")
-    await woken(office, nomination, TakeBack(office.standing, "Nhầm hồ sơ"))
+    await office.wake(nomination, TakeBack(office.standing, "Nhầm hồ sơ"))
     assert office.stage(nomination) == "in_appraisal"
     await office.is_told(FIRST, "act_taken_back")
     await office.appraise(nomination)
@@ -73,45 +70,38 @@ async def refused_by_mistake(office: Office) -> None:
 
 async def drafted_by_mistake(office: Office) -> None:
     """The draft leaves the signer's desk, and its names await another."""
-    nomination = await recommended(office)
-    wrong = await office.draft([nomination])
-    await office.reaches(nomination, "in_signing")
+    nomination = await office.bring_one("awaiting_decision")
+    wrong = await office.lay(nomination)
     await office.act(f"decision:{wrong}", TakeBackDraft(office.standing, "Nhầm danh sách"))
     await office.reaches(nomination, "awaiting_decision")
-    assert office.database.records.nomination(nomination).outcome == "draft_taken_back"
-    right = await office.draft([nomination])
-    await office.reaches(nomination, "in_signing")
-    await office.sign(right)
-    await office.reaches(nomination, "awarded")
+    assert office.case(nomination).outcome == "draft_taken_back"
+    await office.award(nomination)
 
 
 async def put_right_in_the_bloc(office: Office) -> None:
     """The leader adopts scores and opens the ballot too early; from the first paper on it goes on."""
-    nomination = await before_the_bloc(office)
+    nomination = await office.bring_one("in_bloc")
     chain, undoing = f"round:{office.round_id}", TakeBackRoundAct(office.leader, "Nhầm")
-    await office.open_ballot()
-    await office.reaches(nomination, "in_ballot")
+    await office.put_to_vote(nomination)
     await office.act(chain, undoing)
     await office.reaches(nomination, "in_bloc")
-    assert office.database.records.nomination(nomination).outcome == "ballot_called_off"
-    await office.open_ballot()
-    await office.reaches(nomination, "in_ballot")
-    await office.vote([office.officer(unit) for unit in office.units[:1]], [nomination])
+    assert office.case(nomination).outcome == "ballot_called_off"
+    await office.put_to_vote(nomination)
+    await office.vote(office.officers[:1], [nomination])
     with pytest.raises(ActedOnSince):
         await office.act(chain, undoing)
-    await office.vote([office.officer(unit) for unit in office.units[1:]], [nomination])
+    await office.vote(office.officers[1:], [nomination])
     await office.reaches(nomination, "acclaimed")
 
 
 async def put_right_at_a_sitting(office: Office) -> None:
     """Its call, its list, its opening and who is there are put right; after a paper it stays open."""
-    first, second = await appraised(office, 2)
+    first, second = await office.bring(2, "awaiting_council")
     undoing = TakeBackSittingAct(office.secretary, "Nhầm")
-    wrong = await office.convene([first])
-    await office.reaches(first, "in_council")
+    wrong = await office.put_on_agenda(first)
     await office.act(f"sitting:{wrong}", undoing)
     await office.reaches(first, "awaiting_council")
-    assert of(office, wrong).stage == "cancelled"
+    assert office.sitting(wrong).stage == "cancelled"
 
     sitting = await office.convene([first])
     chain, adding = f"sitting:{sitting}", AddItems(office.secretary, (second,))
@@ -121,19 +111,19 @@ async def put_right_at_a_sitting(office: Office) -> None:
     await office.reaches(second, "awaiting_council")
     await office.act(chain, adding)
     await office.reaches(second, "in_council")
-    assert of(office, sitting).numbers == {first: 1, second: 2}
+    assert office.sitting(sitting).numbers == {first: 1, second: 2}
 
     members = office.members
     await office.attend(sitting, members[:12])
     await office.act(chain, undoing)
-    assert (of(office, sitting).stage, of(office, sitting).present) == ("convened", ())
+    assert (office.sitting(sitting).stage, office.sitting(sitting).present) == ("convened", ())
     await office.attend(sitting, members[:12])
     await office.vote(members[1:2], [first, second])
     with pytest.raises(ActedOnSince):
         await office.act(chain, undoing)
     there = tuple(one.account_id for one in members)
     await office.act(chain, CorrectPresence(office.secretary, (*there[1:13], there[14])))
-    assert [one.account_id for one in of(office, sitting).absent] == [there[0], there[13]]
+    assert [one.account_id for one in office.sitting(sitting).absent] == [there[0], there[13]]
     await office.opine(sitting, members[0], {first: Choice.YES, second: Choice.YES})
     scan = office.keep(b"%PDF-1.7 signed")
     on_paper = RecordOpinion(office.secretary, there[13], {}, scan, rest=Choice.YES)
@@ -141,7 +131,6 @@ async def put_right_at_a_sitting(office: Office) -> None:
     await office.act(chain, undoing)
     await office.act(chain, on_paper)
     await office.vote([*members[2:13], members[14]], [first, second])
-    tally = (await concludes(office, sitting)).tally
-    assert tally is not None
+    tally = (await office.concludes(sitting)).tally
     assert [line.yes for line in tally.lines] == [15, 15]
     assert office.database.records.chain(chain)[-1].entry.attachments == (scan,)

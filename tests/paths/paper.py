@@ -23,30 +23,26 @@ from suyton.domain.errors import (
     WrongCertificate,
     WrongStage,
 )
-from suyton.domain.nomination.requests import Withdraw
 from suyton.ports.documents import SEAL, SIGNATURE
-from tests.support.decision_paths import keep_woken, two_in_a_draft
-from tests.support.incident_paths import case_of, ended
+from tests.support.desk import FIRST, SECOND
 from tests.support.office import Office
-from tests.support.paths import FIRST, SECOND
 from workflows.messages import DecisionCase
 
 
 async def issued_on_paper(office: Office) -> None:
     """Prepared, signed, numbered, sealed and issued; its recipients hear of it last."""
-    first, second, draft = await two_in_a_draft(office)
+    first, second, draft = await office.bring_to_signer()
     await office.prepare(draft)
     await office.put_name(draft)
-    signed = office.database.records.decision(draft)
+    signed = office.decision(draft)
     assert (signed.stage, signed.number) == (DecisionStage.SIGNED, "")
     await office.number(draft)
-    numbered = office.database.records.decision(draft)
+    numbered = office.decision(draft)
     assert (numbered.stage, numbered.number) == (DecisionStage.NUMBERED, "01/QĐ-UBND")
     assert office.stage(first) == office.stage(second) == "in_signing"
     await office.issue(draft, publish=True)
-    for nomination in (first, second):
-        await office.reaches(nomination, "awarded")
-    issued = office.database.records.decision(draft)
+    await office.reaches((first, second), "awarded")
+    issued = office.decision(draft)
     assert issued.published_at is not None
     assert issued.issued_paper not in {None, issued.numbered_paper}
 
@@ -54,25 +50,25 @@ async def issued_on_paper(office: Office) -> None:
 async def signed_by_hand(office: Office) -> None:
     """An office that signs on paper: entered, the decision is issued, and its recipients hear of it.
     A mistyped number is put right, for them as well."""
-    first, second, draft = await two_in_a_draft(office)
+    first, second, draft = await office.bring_to_signer()
     await office.issue_on_paper(draft, 3127)
     for nomination in (first, second):
         await office.reaches(nomination, "awarded")
-        await ended(office, nomination)
-    issued = office.database.records.decision(draft)
+        await office.ends(nomination)
+    issued = office.decision(draft)
     assert (issued.stage, issued.number, issued.is_on_paper) == ("issued", "3127/QĐ-UBND", True)
     assert issued.capacity == "for_the_chairman"
     await put_entry_right(office, draft, 3128)
-    assert office.database.records.decision(draft).issued_paper == issued.issued_paper
+    assert office.decision(draft).issued_paper == issued.issued_paper
     for unit, nomination in ((FIRST, first), (SECOND, second)):
         await office.is_told(unit, "decision_renumbered")
-        assert case_of(office, nomination).decision_number == "3128/QĐ-UBND"
-        await keep_woken(office, nomination)
+        assert office.case(nomination).decision_number == "3128/QĐ-UBND"
+        await office.note_run(nomination)
 
 
 async def put_entry_right(office: Office, decision_id: str, number: int) -> None:
     """The decision is woken for it, as its nominations are."""
-    issued = office.database.records.decision(decision_id)
+    issued = office.decision(decision_id)
     leave = office.database.register.assignment_on(issued, issued.dated_on)
     correcting = CorrectEntry(
         office.clerk, number, issued.dated_on, assignment=leave, reason="Gõ nhầm số"
@@ -83,9 +79,9 @@ async def put_entry_right(office: Office, decision_id: str, number: int) -> None
 
 async def handed_in_by_the_office(office: Office) -> None:
     """An assistant prepares the file and brings it back signed: the signer is whose certificate it is."""
-    first, _, draft = await two_in_a_draft(office)
+    first, _, draft = await office.bring_to_signer()
     await office.prepare(draft, office.clerk)
-    assert office.database.records.decision(draft).capacity == "for_the_chairman"
+    assert office.decision(draft).capacity == "for_the_chairman"
     own = office.with_signature(draft, "paper", SIGNATURE, seal_of("bac-kan"))
     with pytest.raises(WrongCertificate):
         await office.act(f"decision:{draft}", HandInSigned(office.clerk, own))
@@ -98,12 +94,12 @@ async def handed_in_by_the_office(office: Office) -> None:
 
 async def changed_after_it_was_prepared(office: Office) -> None:
     """A name is left out: the paper that says it is dropped, and one drawn anew is signed."""
-    first, second, draft = await two_in_a_draft(office)
+    first, second, draft = await office.bring_to_signer()
     await office.prepare(draft)
     old = office.with_signature(draft, "paper", SIGNATURE, office.signer.account_id)
     striking = StrikeRecipient(office.signer, first, "Chờ xác minh thêm")
     await office.act(f"decision:{draft}", striking)
-    assert office.database.records.decision(draft).paper is None
+    assert office.decision(draft).paper is None
     signing = Sign(office.signer, old)
     with pytest.raises(DocumentNotPrepared):
         await office.act(f"decision:{draft}", signing)
@@ -119,54 +115,45 @@ async def changed_after_it_was_prepared(office: Office) -> None:
 
 async def sent_back_after_it_was_signed(office: Office) -> None:
     """Without a number it can still go back; the next draft takes the first number."""
-    first, second, draft = await two_in_a_draft(office)
+    first, second, draft = await office.bring_to_signer()
     await office.prepare(draft)
     await office.put_name(draft)
     back = SendBack(office.signer, "Sai căn cứ")
     await office.act(f"decision:{draft}", back)
-    for nomination in (first, second):
-        await office.reaches(nomination, "awaiting_decision")
-    again = await office.draft([first, second])
-    for nomination in (first, second):
-        await office.reaches(nomination, "in_signing")
-    await office.sign(again)
-    for nomination in (first, second):
-        await office.reaches(nomination, "awarded")
-    numbers = [office.database.records.decision(one).number for one in (draft, again)]
+    await office.reaches((first, second), "awaiting_decision")
+    again = await office.award(first, second)
+    numbers = [office.decision(one).number for one in (draft, again)]
     assert numbers == ["", "01/QĐ-UBND"]
 
 
 async def numbered_and_forgotten(office: Office) -> None:
     """The number stands in the book alone: the paper still gets it, once, and no other number."""
-    first, _, draft = await two_in_a_draft(office)
+    first, _, draft = await office.bring_to_signer()
     await office.prepare(draft)
     await office.put_name(draft)
-    numbering = Number(office.clerk)
-    act = await office.forgotten(numbering)
-    step = numbering.step(office.database.records.decision(draft), act, office.rulebook)
-    written = office.database.register.record_decision(step)
+    written = await office.forget(office.decision(draft), Number(office.clerk))
     assert written.decision.numbered_paper is None
     # Another key: the workflow finds the act in the book, fills the number in, and refuses this one.
     with pytest.raises(WrongStage):
         await office.number(draft)
-    filled = office.database.records.decision(draft)
+    filled = office.decision(draft)
     assert filled.numbered_paper is not None
     assert filled.number == written.decision.number == "01/QĐ-UBND"
-    assert office.database.records.receipt(f"decision:{draft}", act.key) == written.receipt
+    assert office.database.records.receipt(filled.chain, written.receipt.key) == written.receipt
     await office.issue(draft)
     await office.reaches(first, "awarded")
 
 
 async def number_put_right(office: Office) -> None:
     """A mistyped number, twice over: the paper is filled in anew each time, then sealed."""
-    first, _, draft = await two_in_a_draft(office)
+    first, _, draft = await office.bring_to_signer()
     await office.prepare(draft)
     await office.put_name(draft)
     await office.number(draft)
     papers = set()
     for number in (3100, 3128):
         await office.act(f"decision:{draft}", Renumber(office.clerk, number, "Gõ nhầm"))
-        filled = office.database.records.decision(draft)
+        filled = office.decision(draft)
         assert filled.number == f"{number}/QĐ-UBND"
         assert filled.numbered_paper is not None
         papers.add(filled.numbered_paper.sha256)
@@ -177,40 +164,37 @@ async def number_put_right(office: Office) -> None:
 
 async def withdrawn_after_it_was_signed(office: Office) -> None:
     """A unit that comes too late is told so at once, however long the clerk takes."""
-    first, second, draft = await two_in_a_draft(office)
+    first, second, draft = await office.bring_to_signer()
     await office.prepare(draft)
     await office.put_name(draft)
-    for unit, nomination in ((FIRST, first), (SECOND, second)):
-        request = Withdraw(office.officer(unit), "Đơn vị rút")
-        with pytest.raises(AlreadySigned):
-            await office.act(f"nomination:{nomination}", request)
-        if nomination == first:
-            await office.number(draft)
+    with pytest.raises(AlreadySigned):
+        await office.withdraw(first)
+    await office.number(draft)
+    with pytest.raises(AlreadySigned):
+        await office.withdraw(second)
     await office.issue(draft)
-    for nomination in (first, second):
-        await office.reaches(nomination, "awarded")
+    await office.reaches((first, second), "awarded")
 
 
 async def forget_signature(office: Office, draft: str, signed: DocumentReference) -> None:
     """Write the signature into the book alone."""
-    register, signer = office.database.register, office.signer
-    leave = register.assignment_for(signer.account_id, "bac-kan", await office.now())
-    signing = Sign(signer, signed, leave, is_looked_up=True)
-    known, act = office.database.records.decision(draft), await office.forgotten(signing)
-    register.record_decision(signing.step(known, act, office.rulebook))
+    signer = office.signer
+    leave = office.database.register.assignment_for(
+        signer.account_id, "bac-kan", await office.now()
+    )
+    await office.forget(office.decision(draft), Sign(signer, signed, leave, is_looked_up=True))
 
 
 async def signed_and_forgotten(office: Office) -> None:
     """The signature stands in the book alone: the clerk hears of it with the next act."""
-    first, _, draft = await two_in_a_draft(office)
+    first, _, draft = await office.bring_to_signer()
     await office.prepare(draft)
     signed = office.with_signature(draft, "paper", SIGNATURE, office.signer.account_id)
     await forget_signature(office, draft, signed)
     striking = StrikeRecipient(office.signer, first, "Chờ xác minh thêm")
     with pytest.raises(WrongStage):
         await office.act(f"decision:{draft}", striking)
-    told = office.database.records.notices(office.clerk, await office.now(), limit=200).items
-    assert [notice.code for notice in told] == ["decision_to_issue"]
+    assert await office.notices(office.clerk) == {"decision_to_issue": 1}
     await office.number(draft)
     await office.issue(draft)
     await office.reaches(first, "awarded")
@@ -218,7 +202,7 @@ async def signed_and_forgotten(office: Office) -> None:
 
 async def issued_and_forgotten(office: Office) -> None:
     """The issue stands in the book alone, and nobody sends it again: the watch makes it good."""
-    first, second, draft = await two_in_a_draft(office)
+    first, second, draft = await office.bring_to_signer()
     await office.prepare(draft)
     await office.put_name(draft)
     records = office.database.records
@@ -226,12 +210,8 @@ async def issued_and_forgotten(office: Office) -> None:
     assert await watch.look(await office.now() + 2 * SETTLED_AFTER) == 0  # the signature is known
     await office.number(draft)
     sealed = office.with_signature(draft, "numbered_paper", SEAL, seal_of("bac-kan"))
-    issuing = Issue(office.clerk, sealed)
-    act = await office.forgotten(issuing)
-    step = issuing.step(records.decision(draft), act, office.rulebook)
-    office.database.register.record_decision(step)
+    at = (await office.forget(office.decision(draft), Issue(office.clerk, sealed))).receipt.at
     watch = ForgottenActs(records, office.client, office.repairs.bring_back)
-    assert await watch.look(act.at + SETTLED_AFTER) == 0  # it may still be on its way
-    assert await watch.look(act.at + 2 * SETTLED_AFTER) == 1
-    for nomination in (first, second):
-        await office.reaches(nomination, "awarded")
+    assert await watch.look(at + SETTLED_AFTER) == 0  # it may still be on its way
+    assert await watch.look(at + 2 * SETTLED_AFTER) == 1
+    await office.reaches((first, second), "awarded")

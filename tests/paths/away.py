@@ -5,7 +5,6 @@ from contextlib import contextmanager
 from typing import Any
 
 from tests.support.office import Office
-from tests.support.paths import in_appraisal
 
 ATTEMPTS_BEFORE_PATIENCE = 5
 
@@ -35,7 +34,7 @@ def away(port: Any, method: str, times: int) -> Iterator[list[int]]:
 
 async def register_away_at_the_appraisal(office: Office) -> None:
     """Away for longer than the quick attempts last: the act is answered once it is back."""
-    nomination = await in_appraisal(office)
+    nomination = await office.bring_one("in_appraisal")
     times = ATTEMPTS_BEFORE_PATIENCE + 1
     with away(office.database.register, "record_nomination", times) as calls:
         await office.appraise(nomination)

@@ -1,0 +1,73 @@
+"""The workflows that are no case: each looks through the book, or tells somebody of it."""
+
+import asyncio
+from datetime import UTC, datetime, timedelta
+from unittest.mock import patch
+from uuid import uuid4
+
+import activities.subscriptions
+from suyton.domain.authority import Role
+from suyton.domain.letters import MailWish
+from suyton.domain.subscription import EndSubscription, Subscribe
+from suyton.payloads.cipher import Secrets
+from suyton.persistence.accounts import Account
+from suyton.webhooks import with_fresh_key
+from tests.support.desk import FIRST
+from tests.support.office import Office
+from tests.support.people import person
+from workflows.letters import LettersWorkflow
+from workflows.portal import PortalWorkflow
+from workflows.reminders import RemindersWorkflow
+from workflows.subscription import SubscriptionWorkflow
+from workflows.verification import VerificationWorkflow
+
+
+async def book_looked_through(office: Office) -> None:
+    """Every chain is walked, and all hold."""
+    await office.open_round()
+    handle = await office.run(VerificationWorkflow.run, f"verification:{uuid4().hex}")
+    found = await handle.result()
+    assert (found.chains > 0, found.broken) == (True, 0)
+    assert office.database.verifications.latest() == (found,)
+
+
+async def told_what_happens(office: Office) -> None:
+    """A system is subscribed that cannot be reached, spell after spell, until that is ended."""
+    keeper, now = person("quan-tri", (Role.ADMINISTRATOR, "bac-kan")), await office.now()
+    asked = with_fresh_key(Subscribe(keeper, "Văn thư", "https://127.0.0.1:1/"), Secrets())
+    case = asked.subscription(f"s-{uuid4().hex[:10]}", "bac-kan", now)
+    subscriptions = office.database.subscriptions
+    subscriptions.do(case, asked, "begun", now, office.rulebook)
+    with patch.object(activities.subscriptions, "SPELL", timedelta(seconds=1)):
+        handle = await office.run(SubscriptionWorkflow.run, case.chain, case.id)
+        await asyncio.sleep(3)
+        ended = EndSubscription(keeper, "Ngừng dùng")
+        subscriptions.do(case, ended, "ended", await office.now(), office.rulebook)
+        await handle.result()
+    assert [one.answer for one in subscriptions.unsent(case.id).items] == ["inside"]
+
+
+async def portal_told(office: Office) -> None:
+    """The portal hears of the whole book, some at a time."""
+    await office.open_round()
+    handle = await office.run(PortalWorkflow.run, f"portal:{uuid4().hex}")
+    assert await handle.result() == office.database.order.last()
+
+
+async def letters_sent(office: Office) -> None:
+    """Whoever wants to be written to hears of the scores that are awaited."""
+    accounts, officer, now = office.database.accounts, office.officer(FIRST), datetime.now(UTC)
+    accounts.save_account(Account(officer.account_id, officer.account_id, officer.name), None)
+    for held in officer.appointments:
+        accounts.appoint(officer.account_id, held)
+    office.database.letters.choose(MailWish(officer.account_id, "a@example.vn", "vi", now))
+    await office.open_round()
+    handle = await office.run(LettersWorkflow.run, f"letters:{uuid4().hex}")
+    assert await handle.result() == 1
+
+
+async def reminded(office: Office) -> None:
+    """A morning on which no unit applies a model."""
+    handle = await office.run(RemindersWorkflow.run, f"reminders:{uuid4().hex}")
+    await handle.result()
+    assert not office.database.records.notices(office.officer(FIRST), datetime.now(UTC)).items

@@ -1,0 +1,126 @@
+"""Ties that lead to a second ballot among those tied, each told once."""
+
+import pytest
+
+from suyton.domain.ballot.ballot import Choice
+from suyton.domain.errors import NotInTheChair, SecondBallotDue, WrongStage
+from suyton.domain.round import requests as round_requests
+from suyton.domain.rules.terms import TieRule
+from tests.paths import over_time
+from tests.paths.tie import WHY, tie_in_bloc
+from tests.support.desk import TWO_DAYS, UNITS
+from tests.support.office import Office
+
+
+async def voted_on_again_in_the_bloc(office: Office) -> None:
+    """Equal votes, one place: before the leader may choose, a second ballot settles it."""
+    first, second = await tie_in_bloc(office, TieRule.CASTING, second_ballots=1)
+    (task,) = office.database.records.awaited(office.round_chain)
+    assert (task.act, task.role) == ("hold_second_ballot", "bloc_leader")
+    chosen = round_requests.BreakTie(office.leader, (second,), WHY)
+    with pytest.raises(SecondBallotDue):
+        await office.act(office.round_chain, chosen)
+    await office.hold_second_ballot(office.round_chain, office.leader)
+    ballot_id = f"{office.round_id}.b2"
+    held = office.database.records.ballot(ballot_id)
+    assert [one.nomination_id for one in held.ballot.slate] == [first, second]
+    await office.vote_again(ballot_id, office.officers, {first: len(UNITS), second: 1})
+    await office.reaches(first, "acclaimed")
+    await office.reaches(second, "not_acclaimed")
+    tally = office.round.tally
+    assert [(line.yes, line.ballot_id) for line in tally.lines] == [
+        (len(UNITS), ballot_id),
+        (1, ballot_id),
+    ]
+    with pytest.raises(WrongStage):
+        await office.hold_second_ballot(office.round_chain, office.leader)
+    await office.send_up(first)
+
+
+async def tied_again_in_the_bloc(office: Office) -> None:
+    """The second ballot ends in a tie too: none is left, and by the rules nobody goes in."""
+    first, second = await tie_in_bloc(office, TieRule.NOBODY, second_ballots=1)
+    await office.hold_second_ballot(office.round_chain, office.leader)
+    said = {first: len(UNITS), second: len(UNITS)}
+    await office.vote_again(f"{office.round_id}.b2", office.officers, said)
+    for nomination in (first, second):
+        await office.reaches(nomination, "not_acclaimed")
+        assert office.case(nomination).outcome == "bloc_tie_lost"
+    await office.report()
+
+
+async def voted_on_again_at_the_council(office: Office) -> None:
+    """Equal votes, one place: the chair has both voted on again, and the absent are asked again."""
+    office.change_ballot("council_ballot", quota=1, tie=TieRule.CASTING, second_ballots=1)
+    sitting, first, second = await office.bring_to_council(2)
+    *there, absent = office.members
+    await office.attend(sitting, there)
+    await office.opine(sitting, absent, {first: Choice.YES, second: Choice.YES})
+    await office.vote(there, [first, second])
+    await office.becomes((first, second), "tie_open")
+    with pytest.raises(NotInTheChair):
+        await office.hold_second_ballot(f"sitting:{sitting}", office.members[1])
+    await office.hold_second_ballot(f"sitting:{sitting}", office.members[0])
+    said = {first: 1, second: len(there)}
+    await office.vote_again(f"{sitting}.again1", there, said)
+    await office.opine(sitting, absent, {first: Choice.NO, second: Choice.YES})
+    await office.reaches(second, "awaiting_decision")
+    await office.reaches(first, "not_recommended")
+    held = office.sitting(sitting)
+    assert (held.stage, len(held.first_opinions), len(held.opinions)) == ("concluded", 1, 1)
+
+
+@over_time
+async def too_few_vote_again_in_the_bloc(office: Office) -> None:
+    """Two of five vote in the second ballot: it decides nothing, and the bloc holds it again."""
+    first, second = await tie_in_bloc(office, TieRule.NOBODY, second_ballots=1)
+    await office.hold_second_ballot(office.round_chain, office.leader)
+    await office.vote_again(f"{office.round_id}.b2", office.officers[:2], {first: 2, second: 0})
+    await office.environment.sleep(TWO_DAYS)
+    for nomination in (first, second):
+        await office.becomes(nomination, "ballot_without_quorum")
+        assert office.stage(nomination) == "in_ballot"
+    (task,) = office.database.records.awaited(office.round_chain)
+    assert (task.act, task.role) == ("hold_second_ballot", "bloc_leader")
+    await office.hold_second_ballot(office.round_chain, office.leader)
+    said = {first: 1, second: len(office.officers)}
+    await office.vote_again(f"{office.round_id}.b3", office.officers, said)
+    await office.reaches(second, "acclaimed")
+    await office.reaches(first, "not_acclaimed")
+
+
+@over_time
+async def reported_while_tied(office: Office) -> None:
+    """Nobody comes to the second ballot: the leader reports without another, and both have lost."""
+    pair = await tie_in_bloc(office, TieRule.CASTING, second_ballots=1)
+    with pytest.raises(WrongStage):
+        await office.report()
+    await office.hold_second_ballot(office.round_chain, office.leader)
+    await office.environment.sleep(TWO_DAYS)
+    await office.becomes(pair[0], "ballot_without_quorum")
+    await office.report()
+    for nomination in pair:
+        await office.reaches(nomination, "not_acclaimed")
+        assert office.case(nomination).outcome == "bloc_tie_lost"
+
+
+@over_time
+async def too_few_vote_again_at_the_council(office: Office) -> None:
+    """Two of fifteen vote in the second ballot: it decides nothing, and the council holds it again."""
+    office.change_ballot("council_ballot", quota=1, tie=TieRule.NOBODY, second_ballots=1)
+    sitting, first, second = await office.bring_to_council(2)
+    await office.attend(sitting, office.members)
+    await office.vote(office.members, [first, second])
+    await office.becomes(first, "tie_open")
+    chain, chair = f"sitting:{sitting}", office.members[0]
+    await office.hold_second_ballot(chain, chair)
+    await office.vote_again(f"{sitting}.again1", office.members[:2], {first: 2, second: 0})
+    await office.environment.sleep(TWO_DAYS)
+    for nomination in (first, second):
+        await office.becomes(nomination, "ballot_without_quorum")
+        assert office.stage(nomination) == "in_council"
+    await office.hold_second_ballot(chain, chair)
+    said = {first: 1, second: len(office.members)}
+    await office.vote_again(f"{sitting}.again2", office.members, said)
+    await office.reaches(second, "awaiting_decision")
+    await office.reaches(first, "not_recommended")
