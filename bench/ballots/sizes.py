@@ -7,10 +7,11 @@ from temporalio.contrib.pydantic import pydantic_data_converter
 
 from activities.ballots import BallotCount
 from bench.ballots.slates import AWARD, RULE, new_ballot, paper
+from bench.year.blanks import blank_sitting
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, count
 from suyton.domain.sitting.state import Opinion, Sitting, SittingStage
-from suyton.domain.units.organisation import Seat
+from suyton.domain.units.organisation import Council, Seat
 from suyton.rules import RulePacks
 from workflows.messages import SittingCase
 
@@ -50,21 +51,10 @@ async def sizes() -> Sizes:
 
 
 def _sitting(ballot: Ballot, now: datetime) -> Sitting:
-    return Sitting(
-        id="s-bench",
-        council_id="council",
-        council_name="Council",
-        province_id="bench",
-        standing_body_id="so-noi-vu",
-        founding_decision="1",
-        seats=tuple(Seat(voter.id, voter.name, "member") for voter in ballot.roll),
-        agenda=ballot.slate,
-        stage=SittingStage.CONCLUDED,
-        stage_since=now,
-        meets_at=now,
-        pack_id="2024",
-        present=tuple(voter.id for voter in ballot.roll[ABSENT:]),
-    )
+    seats = tuple(Seat(voter.id, voter.name, "member") for voter in ballot.roll)
+    blank = blank_sitting("s-bench", Council("council", "Council", "bench", "1", seats), now)
+    present = tuple(voter.id for voter in ballot.roll[ABSENT:])
+    return replace(blank, agenda=ballot.slate, stage=SittingStage.CONCLUDED, present=present)
 
 
 async def _bytes(value: object) -> int:

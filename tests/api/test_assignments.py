@@ -41,8 +41,7 @@ async def test_only_the_chairman_gives_and_ends_an_assignment_each_once(
     other = await program(without_engine, "pho-chu-tich")
     assert code(await other.act(address, why)) == (403, "not_authorised")
     assert code(await chairman.act(address, {"reason": " "})) == (422, "reason_missing")
-    ended = await chairman.act(address, why)
-    assert ended.status_code == 200, ended.text
+    await chairman.do(address, why)
     assert code(await chairman.act(address, why)) == (409, "wrong_stage")
 
 
@@ -77,5 +76,4 @@ async def test_the_office_enters_what_the_chairman_has_signed_on_paper(
     entered = next(one for one in kept if one["id"] == id_)
     assert (entered["chairman_id"], entered["paper"]["number"]) == ("chu-tich", "15/QĐ-UBND")
     standing = await program(without_engine, "so-noi-vu")
-    ended = await standing.act(f"/assignments/{id_}/revocation", {"reason": "Ghi nhầm người"})
-    assert ended.status_code == 200, ended.text
+    await standing.do(f"/assignments/{id_}/revocation", {"reason": "Ghi nhầm người"})

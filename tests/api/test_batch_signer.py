@@ -18,9 +18,9 @@ from suyton.domain.decision.signing import BatchAct, BatchStanding, ItemStanding
 from suyton.domain.errors import EngineAway, WrongSecret, WrongStage
 from suyton.persistence.database import Database
 from tests.fixtures.province import settle
-from tests.fixtures.service import NO_SERVER, application, settings_for
 from tests.support.dumps import rows
-from workflows.connection import connect
+from tests.support.in_process import build_app
+from tests.support.waiting import until
 
 PIN = "pin-4711-of-a-token"
 LIST = ("d-1", "d-2", "d-3")
@@ -79,12 +79,7 @@ async def seen(
     database: Database, batch: SigningBatch, wanted: Callable[[SigningBatch], bool]
 ) -> SigningBatch:
     """The batch as it is kept, once it is as wanted."""
-    for _ in range(1000):
-        now = database.signing_batches.batch(batch.id)
-        if wanted(now):
-            return now
-        await asyncio.sleep(0.01)
-    raise AssertionError(f"never so: {now}")
+    return await until(lambda: database.signing_batches.batch(batch.id), wanted)
 
 
 async def ended(database: Database, batch: SigningBatch) -> SigningBatch:
@@ -279,8 +274,7 @@ async def test_a_service_that_stops_lets_go_of_its_batches(
         closed.append(signer)
 
     monkeypatch.setattr(BatchSigner, "close", close)
-    client = await connect(NO_SERVER, lazy=True)
-    app = application(settings_for(tmp_path), sqlite_database, client)
+    app = await build_app(sqlite_database, tmp_path)
     async with app.router.lifespan_context(app):
         assert closed == []
     assert closed == [app.state.parts.batch_signer]

@@ -18,8 +18,8 @@ from suyton.persistence.database import Database
 from tests.api.callers import API, program
 from tests.fixtures.browser import served
 from tests.fixtures.province import settle
-from tests.fixtures.service import NO_SERVER, UPLOAD_LIMIT_MB, application, settings_for
-from workflows.connection import connect
+from tests.fixtures.service import UPLOAD_LIMIT_MB
+from tests.support.in_process import build_app
 
 CHUNK = b"10000\r\n" + b"x" * 0x10000 + b"\r\n"
 PART = b'--b\r\nContent-Disposition: form-data; name="file"; filename="a.pdf"\r\n\r\n%PDF-1.7\n'
@@ -33,7 +33,7 @@ GRACE = 3.0
 async def address(sqlite_database: Database, tmp_path: Path) -> AsyncIterator[str]:
     """A server of this test's own, which hears nobody out for long; two files may be checked."""
     settle(sqlite_database)
-    app = application(settings_for(tmp_path), sqlite_database, await connect(NO_SERVER, lazy=True))
+    app = await build_app(sqlite_database, tmp_path)
     limits = PublicLimits(checks=RateLimit(2, 3_600))
     app.state.parts = replace(app.state.parts, public_limits=limits)
     for one in app.user_middleware:

@@ -17,6 +17,7 @@ from suyton.persistence.database import Database
 from tests.api.callers import Json, code, program
 from tests.fixtures.province import PASSWORD, settle
 from tests.fixtures.service import NO_SERVER, application, settings_for
+from tests.support.in_process import visit
 from workflows.connection import connect
 
 UI = "http://temporal.test"
@@ -46,7 +47,7 @@ async def site(sqlite_database: Database, tmp_path: Path, keys: PayloadKeys) -> 
     settle(sqlite_database)
     settings = settings_for(tmp_path, temporal_ui_url=UI)
     app = application(settings, sqlite_database, await connect(NO_SERVER, lazy=True, keys=keys))
-    return httpx.AsyncClient(transport=httpx.ASGITransport(app), base_url="http://codec.test")
+    return visit(app)
 
 
 def said(payload: Json) -> Any:

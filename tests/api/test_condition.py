@@ -21,6 +21,7 @@ from suyton.settings import Settings
 from tests.fixtures.province import actor, settle
 from tests.fixtures.service import NO_SERVER, application, running, settings_for
 from tests.fixtures.temporal import running_dev_server
+from tests.support.in_process import visit
 from tests.support.pki import Authority, lay_trust
 from workflows.connection import connect
 
@@ -31,8 +32,7 @@ SIGNER = "Chứng thư của văn phòng"
 async def readiness(settings: Settings, database: Database, address: str) -> httpx.Response:
     """What a new API process answers."""
     app = application(settings, database, await connect(address, lazy=True))
-    transport = httpx.ASGITransport(app)
-    async with httpx.AsyncClient(transport=transport, base_url="http://ready.test") as caller:
+    async with visit(app) as caller:
         return await caller.get("/health/ready", headers={"Accept-Language": "en"})
 
 

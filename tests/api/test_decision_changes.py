@@ -81,8 +81,7 @@ async def test_a_correction_is_a_draft_that_may_change_hands_and_be_sent_back(
     assert (await office.act(f"{here}/reassignment", to_chairman)).status_code == 200
     assert code(await office.act(f"{here}/reassignment", to_chairman)) == (409, "same_signer")
     chairman = await program(caller, "chu-tich")
-    back = await chairman.act(f"{here}/sending-back", {"reason": "Không cần"})
-    assert back.status_code == 200, back.text
+    await chairman.do(f"{here}/sending-back", {"reason": "Không cần"})
     assert (await office.ask(f"/nominations/{named}")).json()["stage"] == "awarded"
 
 
@@ -147,8 +146,7 @@ async def test_a_correction_that_was_signed_by_hand_is_issued_with_its_scan(
     again = await clerk.act(f"{here}/paper-original", entry, key=key)
     assert (done.status_code, again.json()) == (200, done.json()), done.text
     right = entry | {"number": 4128, "scan": None, "reason": "Gõ nhầm số"}
-    mended = await clerk.act(f"{here}/paper-original/correction", right)
-    assert mended.status_code == 200, mended.text
+    await clerk.do(f"{here}/paper-original/correction", right)
     stored = played.database.records.decision(here.rpartition("/")[2])
     said = (await caller.get(f"/api/v1/verify/{stored.code}")).json()
     assert (said["number"], said["sha256"]) == ("4128/QĐ-UBND", scan["sha256"])

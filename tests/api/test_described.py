@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 from typing import Any
 
-import httpx
 import jsonschema
 import pytest
 
@@ -13,6 +12,7 @@ from suyton.domain.event import TYPES
 from suyton.persistence.database import Database
 from tests.api.callers import API
 from tests.fixtures.service import NO_SERVER, application, settings_for
+from tests.support.in_process import visit
 from workflows.connection import connect
 
 METHODS = ("get", "post", "delete", "put", "patch")
@@ -51,8 +51,7 @@ async def described(tmp_path_factory: pytest.TempPathFactory) -> Json:
     settings = settings_for(tmp_path_factory.mktemp("described"))
     with Database.connect(settings.database_url) as database:
         app = application(settings, database, await connect(NO_SERVER, lazy=True))
-        transport = httpx.ASGITransport(app)
-        async with httpx.AsyncClient(transport=transport, base_url="http://api.test") as client:
+        async with visit(app) as client:
             answer = await client.get(f"{API}/openapi.json")
     assert answer.status_code == 200
     document: Json = answer.json()

@@ -13,6 +13,7 @@ from suyton.persistence.database import Database
 from tests.api.callers import API, code, program
 from tests.fixtures.province import settle
 from tests.fixtures.service import NO_SERVER, UPLOAD_LIMIT_MB, application, settings_for
+from tests.support.in_process import visit
 from tests.support.plain_papers import pdf
 from workflows.connection import connect
 
@@ -93,8 +94,7 @@ async def set_to(
     settle(database)
     chosen = replace(settings_for(folder), **settings)  # type: ignore[arg-type]
     app = application(chosen, database, await connect(NO_SERVER, lazy=True))
-    transport = httpx.ASGITransport(app)
-    async with httpx.AsyncClient(transport=transport, base_url="http://service.test") as client:
+    async with visit(app) as client:
         yield client
 
 
@@ -119,6 +119,5 @@ async def test_an_account_hands_in_so_much_until_cases_use_it(
         assert code(await unit.upload("b.pdf", "other", half + b"b")) == (413, "files_unused")
         assert (await other.upload("b.pdf", "other", half + b"b")).status_code == 201
         rating = {"kind": "rating", "content": {"year": 2022, "level": "excellent"}}
-        told = await unit.act("/subjects/ban-dan-toc/facts", rating | {"evidence": proof})
-        assert told.status_code == 201, told.text
+        await unit.do("/subjects/ban-dan-toc/facts", rating | {"evidence": proof}, 201)
         assert (await unit.upload("b.pdf", "other", half + b"c")).status_code == 201

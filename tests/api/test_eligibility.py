@@ -1,13 +1,11 @@
 """The rules over HTTP: what they say of a case, to whom, and how a refusal is worded."""
 
-from dataclasses import replace
-
 import httpx
 import pytest
 
 from api.spoken import used_said, word_facts
+from bench.year.blanks import pack_of
 from suyton.domain.nomination.nomination import NominationStage
-from suyton.domain.procedure import Step
 from suyton.persistence.database import Database
 from suyton.wording import LANGUAGES, Language, Wording
 from tests.api.callers import MERIT, Json, code, program
@@ -20,11 +18,9 @@ RATING: Json = {"kind": "rating", "content": {"year": 2023, "level": "excellent"
 @pytest.fixture
 def case(without_engine: httpx.AsyncClient, sqlite_database: Database) -> str:
     """A unit's case in appraisal, judged by the pack of its year; where it is found."""
-    book = rule_packs().for_year(2023)
-    step = samples.at_stage(NominationStage.IN_APPRAISAL)
-    state = replace(step.state, award_id=MERIT, pack_id=book.pack_id, pack_sha256=book.pack_sha256)
-    sqlite_database.register.record_nomination(Step(state, step.entry))
-    return f"/nominations/{state.id}/eligibility"
+    pack = pack_of(rule_packs().for_year(2023))
+    case = samples.store(sqlite_database, NominationStage.IN_APPRAISAL, award_id=MERIT, **pack)
+    return f"/nominations/{case.id}/eligibility"
 
 
 async def test_the_unit_and_the_centre_read_every_rule_with_its_source(

@@ -7,8 +7,8 @@ import httpx
 from suyton.domain.round.bloc_round import round_id
 from suyton.domain.units.organisation import BlocYear
 from tests.api.callers import code, fresh_key, in_days, program
-from tests.fixtures.service import NO_SERVER, Service, application, settings_for
-from workflows.connection import connect
+from tests.fixtures.service import Service
+from tests.support.in_process import build_app, visit
 
 YEAR = 2021
 OPENING = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": in_days(5)}
@@ -35,13 +35,10 @@ async def test_a_refusal_is_given_even_while_the_engine_is_away(
 async def test_an_act_that_could_not_be_confirmed_is_done_once_when_sent_again(
     service: Service, caller: httpx.AsyncClient, tmp_path: Path
 ) -> None:
-    away = await connect(NO_SERVER, lazy=True)
-    app = application(settings_for(tmp_path), service.database, away)
+    app = await build_app(service.database, tmp_path)
     opening = {"bloc_id": "kinh-te", "year": 2024, "scores_due_at": in_days(5)}
     key = fresh_key()
-    async with httpx.AsyncClient(
-        transport=httpx.ASGITransport(app), base_url="http://away.test"
-    ) as client:
+    async with visit(app) as client:
         leader = await program(client, "so-tai-chinh")
         assert code(await leader.act("/rounds", opening, key=key)) == (503, "engine_away")
         back = await program(caller, "so-tai-chinh")
@@ -61,10 +58,8 @@ async def test_the_latest_act_is_answered_from_the_book_only_once_others_have_fo
     service.database.organisation.save_bloc_year(
         BlocYear("kinh-te", YEAR, units[0], units[1], units)
     )
-    away = await connect(NO_SERVER, lazy=True)
-    app = application(settings_for(tmp_path), service.database, away)
-    transport = httpx.ASGITransport(app)
-    async with httpx.AsyncClient(transport=transport, base_url="http://away.test") as client:
+    app = await build_app(service.database, tmp_path)
+    async with visit(app) as client:
         leader, back = await program(client, units[0]), await program(caller, units[0])
         opened = await back.act("/rounds", OPENING | {"bloc_id": "kinh-te", "year": YEAR})
         path = f"/rounds/{round_id('kinh-te', YEAR)}/scoring-extension"
@@ -75,7 +70,6 @@ async def test_the_latest_act_is_answered_from_the_book_only_once_others_have_fo
         again = await leader.act(path, more_time, key=key)
         assert code(again) == (503, "entered_untold")
         assert int(again.headers["retry-after"]) > 0
-        followed = await back.act(path, more_time | {"until": in_days(7)})
-        assert followed.status_code == 200, followed.text
+        await back.do(path, more_time | {"until": in_days(7)})
         again = await leader.act(path, more_time, key=key)
         assert (again.status_code, again.json()) == (200, done.json())

@@ -14,16 +14,11 @@ from suyton.persistence.database import Database
 from tests.api.callers import API, Json, Program, code, program
 from tests.fixtures.browser import served
 from tests.fixtures.province import settle
-from tests.fixtures.service import NO_SERVER, application, settings_for
 from tests.persistence import samples
-from workflows.connection import connect
+from tests.support.in_process import build_app
 
 UNITS = ("so-y-te", "so-tu-phap", "ban-dan-toc")
 """The one in the middle belongs to another bloc than the cases."""
-
-
-def propose(database: Database, unit_id: str) -> None:
-    database.register.record_nomination(samples.proposed(unit_id))
 
 
 async def followed(caller: Program, after: int = 0, **wanted: object) -> tuple[list[Json], int]:
@@ -42,7 +37,7 @@ async def test_a_follower_from_nothing_has_all_that_the_register_has(
     without_engine: httpx.AsyncClient, sqlite_database: Database
 ) -> None:
     for unit in UNITS:
-        propose(sqlite_database, unit)
+        samples.propose(sqlite_database, unit)
     auditor = await program(without_engine, "kiem-toan")
     events, reached = await followed(auditor, limit=2)
     placed = sqlite_database.order.after(0, 100)
@@ -58,7 +53,7 @@ async def test_what_is_out_of_sight_is_passed_over_like_in_the_history(
 ) -> None:
     monkeypatch.setattr(book_order, "AT_ONCE", 1)
     for unit in UNITS:
-        propose(sqlite_database, unit)
+        samples.propose(sqlite_database, unit)
     caller = await program(without_engine, UNITS[1])
     events, reached = await followed(caller)
     seen = {sealed["entry"]["chain"] for sealed in (await caller.ask("/history")).json()["items"]}
@@ -73,7 +68,7 @@ async def test_events_are_asked_for_by_type_and_by_case(
     without_engine: httpx.AsyncClient, sqlite_database: Database
 ) -> None:
     for unit in UNITS:
-        propose(sqlite_database, unit)
+        samples.propose(sqlite_database, unit)
     auditor = await program(without_engine, "kiem-toan")
     (*_, last), reached = await followed(auditor)
     assert await followed(auditor, case=last["case"]) == ([last], reached)
@@ -84,14 +79,14 @@ async def test_events_are_asked_for_by_type_and_by_case(
 async def test_a_register_that_was_put_back_tells_no_place_twice(
     without_engine: httpx.AsyncClient, sqlite_database: Database, told_of: str
 ) -> None:
-    propose(sqlite_database, UNITS[0])
+    samples.propose(sqlite_database, UNITS[0])
     auditor = await program(without_engine, "kiem-toan")
     events, kept = await followed(auditor)
     lost = kept + 5
     """Others heard of so many more, which the backup does not have."""
     for unit in UNITS[1:]:
         sqlite_database.order.go_on_after_restore(lost if told_of == "last" else None)
-        propose(sqlite_database, unit)
+        samples.propose(sqlite_database, unit)
         back = await auditor.ask("/events", after=lost)
         assert code(back) == (404, "unknown")
         assert back.json()["facts"]["reached"] == str(kept)
@@ -109,8 +104,7 @@ async def test_a_register_that_was_put_back_tells_no_place_twice(
 async def auditor(sqlite_database: Database, tmp_path: Path) -> AsyncIterator[Program]:
     """Of a service that really serves, since waiting and streams take turns with what runs beside."""
     settle(sqlite_database)
-    client = await connect(NO_SERVER, lazy=True)
-    app = application(settings_for(tmp_path), sqlite_database, client)
+    app = await build_app(sqlite_database, tmp_path)
     async with served(app) as address, httpx.AsyncClient(base_url=address, timeout=30) as caller:
         yield await program(caller, "kiem-toan")
 
@@ -129,7 +123,7 @@ async def test_many_wait_without_a_connection_and_hear_at_once(
     assert sqlite_database.connections < MOST_PAGES
     once_more = await auditor.ask("/events", after=before, wait=30)
     assert code(once_more) == (429, "too_many_requests")
-    propose(sqlite_database, UNITS[0])
+    samples.propose(sqlite_database, UNITS[0])
     heard = [answer.json() for answer in await asyncio.gather(*waiting)]
     assert {one["reached"] for one in heard} == {before + 1}
     assert all(len(one["items"]) == 1 for one in heard)
@@ -141,10 +135,10 @@ async def test_a_stream_that_broke_off_goes_on_where_it_was(
     auditor: Program, sqlite_database: Database
 ) -> None:
     before = sqlite_database.order.last()
-    propose(sqlite_database, UNITS[0])
+    samples.propose(sqlite_database, UNITS[0])
     *_, first = await streamed(auditor, before + 1)
-    propose(sqlite_database, UNITS[1])
-    propose(sqlite_database, UNITS[2])
+    samples.propose(sqlite_database, UNITS[1])
+    samples.propose(sqlite_database, UNITS[2])
     more = await streamed(auditor, 2, **{"Last-Event-ID": str(first["place"])})
     assert [event["place"] - before for event in (first, *more)] == [1, 2, 3]
     lost = await auditor.client.get(

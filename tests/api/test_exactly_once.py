@@ -18,6 +18,7 @@ from tests.api.callers import API, FLAG, Json, Program, code, fresh_key, in_days
 from tests.fixtures.browser import served
 from tests.fixtures.service import Service
 from tests.support.hall import Hall, open_hall
+from tests.support.in_process import visit
 
 VOTER = "so-y-te"
 
@@ -29,8 +30,7 @@ async def hall(database: Database, tmp_path: Path) -> Hall:
 
 @pytest.fixture
 async def client(hall: Hall) -> AsyncIterator[httpx.AsyncClient]:
-    transport = httpx.ASGITransport(hall.app)
-    async with httpx.AsyncClient(transport=transport, base_url="http://hall.test") as there:
+    async with visit(hall.app) as there:
         yield there
 
 
@@ -120,8 +120,7 @@ async def test_a_paper_cut_off_on_its_way_is_not_in_and_can_be_sent_again(hall: 
         sent.set()
         await _hang_up(site, request[:-20], after=sent)
         assert hall.casts() == []
-        again = await voter.act(f"{hall.address}/papers", paper(hall), key=key)
-        assert again.status_code == 200
+        await voter.do(f"{hall.address}/papers", paper(hall), key=key)
     assert hall.check_agreement() == 1
 
 

@@ -43,9 +43,8 @@ async def test_what_ended_in_a_year_is_packed_checked_and_taken(
     without_engine: httpx.AsyncClient, sqlite_database: Database, tmp_path: Path
 ) -> None:
     there = Registrar(sqlite_database, rule_packs().for_year(2025), ENDED)
-    ready = samples.at_stage(NominationStage.AWAITING_DECISION)
-    sqlite_database.register.record_nomination(ready)
-    decision = there.issued(there.decision("d-1", (ready.state,)))
+    ready = samples.store(sqlite_database, NominationStage.AWAITING_DECISION)
+    decision = there.issued(there.decision("d-1", (ready,)))
     case = sent_to_the_state(sqlite_database, "so-y-te")
     clerk = await program(without_engine, "van-thu")
     unit = await program(without_engine, "ban-dan-toc")

@@ -26,8 +26,7 @@ async def joined(client: httpx.AsyncClient, login: str, office: str, **wanted: s
     keeper = await program(client, "quan-tri")
     today = datetime.now(UTC).date().isoformat()
     person = {"login": login, "name": "Phần mềm quản lý cán bộ", "office": office}
-    admitted = await keeper.act("/people", person | {"begins_on": today})
-    assert admitted.status_code == 201, admitted.text
+    await keeper.do("/people", person | {"begins_on": today}, 201)
     link = (await keeper.ask(f"/people/{login}/link")).json()["address"]
     given = await client.post(
         f"{API}/tokens/of-programs", json={"link": link, "name": "máy chủ", **wanted}

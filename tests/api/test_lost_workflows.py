@@ -29,8 +29,7 @@ async def opened(service: Service, leader: Program, year: int) -> str:
         BlocYear("kinh-te", year, UNITS[0], UNITS[1], UNITS)
     )
     opening = {"bloc_id": "kinh-te", "year": year, "scores_due_at": in_days(5)}
-    answer = await leader.act("/rounds", opening)
-    assert answer.status_code == 201, answer.text
+    await leader.do("/rounds", opening, 201)
     return round_id("kinh-te", year)
 
 
@@ -40,8 +39,7 @@ async def test_an_act_on_a_case_whose_workflow_was_ended_by_mistake_is_done(
     leader = await program(caller, UNITS[0])
     name = await opened(service, leader, 2019)
     await service.client.get_workflow_handle(f"round:{name}").terminate("by mistake")
-    answer = await leader.act(f"/rounds/{name}/scoring-extension", MORE_TIME)
-    assert answer.status_code == 200, answer.text
+    await leader.do(f"/rounds/{name}/scoring-extension", MORE_TIME)
 
 
 async def test_many_who_meet_the_same_gap_start_one_workflow(
@@ -64,8 +62,7 @@ async def test_a_list_that_names_a_lost_case_is_told_to_come_back(
     name = await opened(service, await program(caller, UNITS[0]), 2017)
     unit = await program(caller, UNITS[2])
     wanted = {"round_id": name, "unit_id": UNITS[2], "award_id": FLAG, "summary": "x"}
-    proposed = await unit.act("/nominations", wanted | {"dossier": await unit.dossier()})
-    assert proposed.status_code == 201, proposed.text
+    await unit.do("/nominations", wanted | {"dossier": await unit.dossier()}, 201)
     nomination = f"{name}.{UNITS[2]}.{FLAG}"
     await service.client.get_workflow_handle(f"nomination:{nomination}").terminate("by mistake")
     secretary = await program(caller, "thu-ky")

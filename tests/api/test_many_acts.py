@@ -1,13 +1,8 @@
 """Many cases returned by one form, through the whole service: each has its own line in the book."""
 
-from collections.abc import AsyncIterator
-from datetime import datetime
-
 import httpx
-import pytest
 
-from suyton.domain.calendar import HANOI
-from tests.api.callers import MERIT, program
+from tests.api.callers import program
 from tests.e2e.page_reading import read_page
 from tests.e2e.signing_in import sign_in
 from tests.fixtures.service import Service
@@ -16,39 +11,22 @@ from tests.support.plain_papers import pdf
 UNITS = ("so-khoa-hoc", "bao-hiem")
 
 
-@pytest.fixture
-async def client(service: Service) -> AsyncIterator[httpx.AsyncClient]:
-    async with httpx.AsyncClient(base_url=service.base_url, timeout=30) as client:
-        yield client
-
-
-async def proposed(client: httpx.AsyncClient, unit_id: str, deed: str = "Chống bão") -> str:
+async def proposed(caller: httpx.AsyncClient, unit_id: str, deed: str = "Chống bão") -> str:
     """A case that lies before the standing body at once."""
-    unit = await program(client, unit_id)
-    proof = await unit.upload("xac-nhan.pdf", "achievement_confirmation", pdf())
-    proposal = {
-        "unit_id": unit_id,
-        "award_id": MERIT,
-        "year": datetime.now(HANOI).year,
-        "kind": "sudden",
-        "achievement": deed,
-        "dossier": [*await unit.dossier(), proof.json()],
-    }
-    answer = await unit.act("/nominations", proposal)
-    assert answer.status_code == 201, answer.text
-    return answer.headers["location"].rpartition("/")[2]
+    unit = await program(caller, unit_id)
+    return await unit.open_case("/nominations", await unit.sudden_proposal(unit_id, deed))
 
 
 async def test_many_are_returned_by_one_form_and_sending_it_twice_changes_nothing(
-    client: httpx.AsyncClient, service: Service
+    caller: httpx.AsyncClient, service: Service
 ) -> None:
-    cases = [await proposed(client, unit) for unit in UNITS]
-    await sign_in(client, "so-noi-vu")
+    cases = [await proposed(caller, unit) for unit in UNITS]
+    await sign_in(caller, "so-noi-vu")
     ticked = {"act": "return_for_supplement", "nomination_id": cases}
-    form = read_page((await client.get("/many", params=ticked)).text).form("return_for_supplement")
+    form = read_page((await caller.get("/many", params=ticked)).text).form("return_for_supplement")
     sent = {**form.fields, "reason": "Thiếu biên bản bình xét"}
-    results = {(await client.post("/many", data=sent)).headers["location"] for _ in range(2)}
-    assert "2 xong, 0 chưa được, 0 chưa làm" in (await client.get(results.pop())).text
+    results = {(await caller.post("/many", data=sent)).headers["location"] for _ in range(2)}
+    assert "2 xong, 0 chưa được, 0 chưa làm" in (await caller.get(results.pop())).text
     assert not results
     for case in cases:
         tags = [one.entry.tag for one in service.database.records.chain(f"nomination:{case}")]
@@ -56,26 +34,26 @@ async def test_many_are_returned_by_one_form_and_sending_it_twice_changes_nothin
 
 
 async def test_one_decision_of_a_unit_is_entered_once_for_all_whom_it_names(
-    client: httpx.AsyncClient, service: Service
+    caller: httpx.AsyncClient, service: Service
 ) -> None:
-    unit = await program(client, "so-khoa-hoc")
+    unit = await program(caller, "so-khoa-hoc")
     wanted = {"award_id": "advanced_worker", "subject_kind": "individual", "occupation": "worker"}
     cases = []
     for name in ("Lê Văn An", "Ma Thị Bình", "Vi Văn Cường"):
         proposal = {**wanted, "subject_name": name, "dossier": await unit.dossier()}
         answer = await unit.act("/nominations", proposal)
         cases.append(answer.headers["location"].rpartition("/")[2])
-    await sign_in(client, "so-khoa-hoc")
+    await sign_in(caller, "so-khoa-hoc")
     (together,) = [
         one
-        for one in read_page((await client.get("/tasks")).text).links
+        for one in read_page((await caller.get("/tasks")).text).links
         if one.startswith("/many?act=record_unit_decision")
     ]
-    form = read_page((await client.get(together)).text).form("record_unit_decision")
+    form = read_page((await caller.get(together)).text).form("record_unit_decision")
     assert set(cases) == set(form.fields["nomination_id"])
     named = {"nomination_id": cases[:2], "number": "12/QĐ-SKHCN", "decided_on": "2026-01-05"}
     paper = {"paper:award_decision": ("qd.pdf", pdf(), "application/pdf")}
-    done = await client.post("/many", data={**form.fields, **named}, files=paper)
+    done = await caller.post("/many", data={**form.fields, **named}, files=paper)
     assert done.status_code == 303
     records = service.database.records
     assert [records.nomination(one).decision_number for one in cases] == ["12/QĐ-SKHCN"] * 2 + [""]
@@ -84,66 +62,66 @@ async def test_one_decision_of_a_unit_is_entered_once_for_all_whom_it_names(
 
 
 async def test_what_is_unclear_in_many_takes_one_reason_asked_for_before(
-    client: httpx.AsyncClient, service: Service
+    caller: httpx.AsyncClient, service: Service
 ) -> None:
-    cases = [await proposed(client, unit, "Cứu rừng") for unit in UNITS]
-    await sign_in(client, "so-noi-vu")
+    cases = [await proposed(caller, unit, "Cứu rừng") for unit in UNITS]
+    await sign_in(caller, "so-noi-vu")
     ticked = {"act": "pass_appraisal", "nomination_id": cases}
-    page = read_page((await client.get("/many", params=ticked)).text)
+    page = read_page((await caller.get("/many", params=ticked)).text)
     assert "2 hồ sơ còn điều kiện chưa rõ: cần một lý do chung" in page.text
     form = page.form("pass_appraisal")
-    assert (await client.post("/many", data=form.untouched)).status_code == 422
+    assert (await caller.post("/many", data=form.untouched)).status_code == 422
     sent = {**form.untouched, "remark": "Đã đối chiếu bản giấy"}
-    assert (await client.post("/many", data=sent)).status_code == 303
+    assert (await caller.post("/many", data=sent)).status_code == 303
     stages = {service.database.records.nomination(one).stage for one in cases}
     assert "in_appraisal" not in stages
 
 
 async def test_papers_ticked_as_missing_are_what_the_unit_is_asked_to_bring(
-    client: httpx.AsyncClient, service: Service
+    caller: httpx.AsyncClient, service: Service
 ) -> None:
-    case = await proposed(client, "so-khoa-hoc", "Dập dịch")
+    case = await proposed(caller, "so-khoa-hoc", "Dập dịch")
     tax = "Xác nhận của Thuế tỉnh"
-    await sign_in(client, "so-noi-vu")
-    form = read_page((await client.get(f"/nominations/{case}")).text).form("return_for_supplement")
+    await sign_in(caller, "so-noi-vu")
+    form = read_page((await caller.get(f"/nominations/{case}")).text).form("return_for_supplement")
     ticked = {"to_bring": ["selection_minutes", tax], "reason.phrase": ""}
-    await client.post(form.action, data={**form.fields, **ticked})
+    await caller.post(form.action, data={**form.fields, **ticked})
     returned = service.database.records.nomination(case)
     assert returned.reason == f"Cần bổ sung hoặc làm lại: Biên bản bình xét, {tax}."
-    unit = await program(client, "so-khoa-hoc")
+    unit = await program(caller, "so-khoa-hoc")
     sent = {"dossier": [(await unit.upload("m.pdf", "selection_minutes", pdf("mới"))).json()]}
     answer = await unit.act(f"/nominations/{case}/resubmission", sent)
     assert answer.json()["facts"]["missing"] == tax
-    await sign_in(client, "so-khoa-hoc")
-    form = read_page((await client.get(f"/nominations/{case}")).text).form("resubmit")
+    await sign_in(caller, "so-khoa-hoc")
+    form = read_page((await caller.get(f"/nominations/{case}")).text).form("resubmit")
     files = {
         f"paper:{kind}": ("x.pdf", pdf(f"mới {kind}"), "application/pdf")
         for kind in returned.to_bring
     }
-    await client.post(form.action, data=form.fields, files=files)
+    await caller.post(form.action, data=form.fields, files=files)
     sent_again = service.database.records.nomination(case)
     assert (sent_again.stage, sent_again.to_bring) == ("in_appraisal", ())
     assert tax in {paper.kind for paper in sent_again.dossier}
 
 
 async def test_agencies_are_asked_by_one_letter_and_answer_by_one_on_many_cases(
-    client: httpx.AsyncClient, service: Service
+    caller: httpx.AsyncClient, service: Service
 ) -> None:
-    cases = [await proposed(client, unit, "Phòng dịch") for unit in UNITS]
-    await sign_in(client, "so-noi-vu")
+    cases = [await proposed(caller, unit, "Phòng dịch") for unit in UNITS]
+    await sign_in(caller, "so-noi-vu")
     records = service.database.records
 
     async def settle(act: str, **sent: object) -> None:
         ticked = {"act": act, "nomination_id": cases, "agency_id": "Công an tỉnh"}
-        form = read_page((await client.get("/many", params=ticked)).text).form(act)
-        assert (await client.post("/many", data={**form.fields, **sent})).status_code == 303
+        form = read_page((await caller.get("/many", params=ticked)).text).form(act)
+        assert (await caller.post("/many", data={**form.fields, **sent})).status_code == 303
 
     letter = {"letter": "12/SNV ngày 02/12", "question": "Có vi phạm không?", "question.phrase": ""}
     await settle("consult", agency_id="Công an tỉnh, Thanh tra tỉnh", answer_by="", **letter)
     for case in cases:
         asked = [one.agency_name for one in records.nomination(case).consultations]
         assert asked == ["Công an tỉnh", "Thanh tra tỉnh"]
-    page = read_page((await client.get("/tasks?only=asked")).text)
+    page = read_page((await caller.get("/tasks?only=asked")).text)
     assert "Công an tỉnh trả lời (2)" in page.text
     await settle("answer_consultation", agrees="yes", remark="Không có vi phạm")
     for case in cases:

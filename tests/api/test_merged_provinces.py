@@ -1,12 +1,12 @@
 """Two provinces become one: what the first had under way goes on at the centre of the other."""
 
-from dataclasses import replace
 from datetime import date, datetime, timedelta
 from pathlib import Path
 
 import pytest
 
 from api.sight import sight_of
+from bench.year.blanks import pack_of
 from suyton.data_file import DataFileFault
 from suyton.demo.province import BAC_KAN, load
 from suyton.domain.authority import Role
@@ -44,12 +44,8 @@ def provinces(sqlite_database: Database) -> Database:
 
 def appraised(database: Database, unit_id: str, province_id: str) -> Nomination:
     """A case that waits for its decision."""
-    pack = rule_packs().for_year(2024)
-    step = samples.at_stage(NominationStage.AWAITING_DECISION, unit_id)
-    state = replace(step.state, pack_id=pack.pack_id, pack_sha256=pack.pack_sha256)
-    step = replace(step, state=replace(state, province_id=province_id))
-    database.register.record_nomination(step)
-    return step.state
+    stage, pack = NominationStage.AWAITING_DECISION, pack_of(rule_packs().for_year(2024))
+    return samples.store(database, stage, unit_id, province_id=province_id, **pack)
 
 
 async def test_what_was_under_way_is_decided_by_the_province_that_carries_on(

@@ -14,7 +14,7 @@ from suyton.wording import Wording
 from tests.api.callers import Json, code, fresh_key, program
 from tests.fixtures.province import rule_packs, settle
 from tests.persistence import samples
-from tests.persistence.test_honouring import stored
+from tests.persistence.samples import store
 
 UNIT, UNIT_NAME = "ban-dan-toc", "Ban Dân tộc"
 
@@ -28,15 +28,15 @@ def test_a_person_is_found_however_their_name_is_typed(sqlite_database: Database
     id_, _ = meant("Vũ Thị Thuỷ")
     assert meant("Bà Vũ Thị Thủy")[0] == id_
     person = {"subject_id": id_, "subject_name": "Vũ Thị Thuỷ"}
-    stored(sqlite_database, NominationStage.IN_BLOC, subject_kind=SubjectKind.INDIVIDUAL, **person)
+    store(sqlite_database, NominationStage.IN_BLOC, subject_kind=SubjectKind.INDIVIDUAL, **person)
     assert meant("VŨ THỊ THỦY") == (id_, "Vũ Thị Thuỷ")
     assert meant("Vũ Thị Thúy")[0] != id_
 
 
 def test_nobody_is_told_to_withdraw_somebody_elses_nomination(sqlite_database: Database) -> None:
     lan = {"subject_id": "lan", "subject_name": "Nguyễn Thị Lan"}
-    person = stored(sqlite_database, NominationStage.IN_BLOC, **lan)
-    unit = stored(sqlite_database, NominationStage.IN_BLOC, id="n-2")
+    person = store(sqlite_database, NominationStage.IN_BLOC, **lan)
+    unit = store(sqlite_database, NominationStage.IN_BLOC, id="n-2")
     said = [
         Wording.load().say("vi", "error.already_proposed", **proposed_before(one).facts)
         for one in (person, unit)

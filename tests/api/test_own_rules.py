@@ -40,11 +40,6 @@ HELD = {
 """Of each role somebody who holds it."""
 
 
-@pytest.fixture
-async def keeper(without_engine: httpx.AsyncClient) -> Program:
-    return await program(without_engine, "quan-tri")
-
-
 async def test_a_rule_is_set_once_however_often_it_is_sent_and_taken_back(
     keeper: Program, sqlite_database: Database
 ) -> None:

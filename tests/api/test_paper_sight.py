@@ -63,8 +63,7 @@ async def test_once_a_record_names_it_a_file_is_for_those_who_read_the_record(
     without_engine: httpx.AsyncClient,
 ) -> None:
     unit, reference = await handed_in(without_engine)
-    declared = await unit.act(f"{UNIT}/facts", RATING | {"evidence": reference})
-    assert declared.status_code == 201, declared.text
+    await unit.do(f"{UNIT}/facts", RATING | {"evidence": reference}, 201)
     assert (await (await program(without_engine, "so-noi-vu")).ask(ADDRESS)).content == PROOF
     # The unit's bloc does not read its record.
     for login in ("so-y-te", "truong-khoi", "quan-tri"):

@@ -8,11 +8,8 @@ import docx
 import httpx
 
 from tests.api.callers import MERIT, program
-from tests.api.test_many_acts import client
 from tests.e2e.page_reading import read_page
 from tests.e2e.signing_in import sign_in
-
-__all__ = ["client"]
 
 WANTED = {"award_id": MERIT, "unit_id": "so-khoa-hoc", "kind": "sudden", "achievement": "Chở đò"}
 
@@ -22,22 +19,22 @@ def text_of(word: bytes) -> str:
 
 
 async def test_the_form_gives_the_letter_and_the_report_of_what_is_typed(
-    client: httpx.AsyncClient,
+    caller: httpx.AsyncClient,
 ) -> None:
-    await sign_in(client, "so-khoa-hoc")
+    await sign_in(caller, "so-khoa-hoc")
     asked = {name: WANTED[name] for name in ("award_id", "unit_id", "kind")}
-    page = (await client.get("/proposals", params=asked)).text
+    page = (await caller.get("/proposals", params=asked)).text
     form = read_page(page).form("propose")
     typed = {**form.fields, "achievement": "Chở đò", "summary": "Đưa 40 người qua lũ"}
     typed["subject_kind"] = "collective"
     (way,) = re.findall(r'formaction="(.+?report\.docx.+?)"', page)
-    given = await client.post(
+    given = await caller.post(
         unescape(way), data={**typed, "review": "keep"}, follow_redirects=True
     )
     assert "Đưa 40 người qua lũ" in text_of(given.content)
 
 
-async def test_a_program_gets_them_without_a_dossier(client: httpx.AsyncClient) -> None:
-    unit = await program(client, "so-khoa-hoc")
+async def test_a_program_gets_them_without_a_dossier(caller: httpx.AsyncClient) -> None:
+    unit = await program(caller, "so-khoa-hoc")
     letter = await unit.act("/nominations/drafts/submission_letter", WANTED)
     assert "kính đề nghị" in text_of(letter.content)

@@ -25,11 +25,6 @@ PASSWORD = "con mèo ngủ trên mái nhà"
 WHY = {"reason": "Chuyển công tác"}
 
 
-@pytest.fixture
-async def keeper(without_engine: httpx.AsyncClient) -> Program:
-    return await program(without_engine, "quan-tri")
-
-
 async def joins(client: httpx.AsyncClient, address: str, password: str = PASSWORD) -> int:
     """The status that whoever opens the link and chooses this password is answered."""
     path = address[address.index("/join/") :]
@@ -191,8 +186,7 @@ async def test_one_changes_ones_own_password_with_the_present_one(
     present = {"password": "suyton-demo", "new_password": "ban-dan-toc-2026"}
     assert code(await unit.act("/me/password", present)) == (422, "password_known")
     stolen = await program(without_engine, "ban-dan-toc")
-    changed = await unit.act("/me/password", {**present, "new_password": PASSWORD})
-    assert changed.status_code == 204, changed.text
+    await unit.do("/me/password", {**present, "new_password": PASSWORD}, 204)
     assert code(await stolen.ask("/me")) == (401, "not_signed_in")
     assert (await unit.ask("/me")).status_code == 200, "whoever changes it goes on"
     asked = {"login": "ban-dan-toc", "password": PASSWORD, "name": "t", "days": 1}
@@ -207,8 +201,7 @@ async def test_a_new_bloc_of_new_units_opens_its_first_year_without_a_file(
     communes = [f"Ủy ban nhân dân xã {name}" for name in ("Ba Bể", "Chợ Rã", "Nam Mẫu")]
     for name in communes:
         founded = {"name": name, "decision_number": "1654/NQ-UBTVQH15"}
-        answer = await office.act("/units", founded)
-        assert answer.status_code == 201, answer.text
+        await office.do("/units", founded, 201)
         assert code(await office.act("/units", founded)) == (409, "name_taken")
     bloc = {"name": "Khối thi đua các xã"}
     assert (await office.act("/blocs", bloc)).status_code == 201

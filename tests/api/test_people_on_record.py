@@ -1,45 +1,25 @@
 """A person put forward has a record of their own, which no other unit may put forward."""
 
-from collections.abc import AsyncIterator
 from datetime import datetime
 
 import httpx
-import pytest
 
 from suyton.domain.calendar import HANOI
-from tests.api.callers import MERIT, Json, Program, code, program
-from tests.fixtures.service import Service
-from tests.support.plain_papers import pdf
+from tests.api.callers import Json, Program, code, program
 
 YEAR = datetime.now(HANOI).year
 PERSON = "hoang-thi-b"
 
 
-@pytest.fixture
-async def client(service: Service) -> AsyncIterator[httpx.AsyncClient]:
-    async with httpx.AsyncClient(base_url=service.base_url, timeout=30) as client:
-        yield client
-
-
 async def proposal(unit: Program, unit_id: str) -> Json:
-    proof = await unit.upload("xac-nhan.pdf", "achievement_confirmation", pdf())
-    return {
-        "unit_id": unit_id,
-        "award_id": MERIT,
-        "year": YEAR,
-        "kind": "sudden",
-        "subject_kind": "individual",
-        "subject_id": PERSON,
-        "subject_name": "Hoàng Thị B",
-        "achievement": "Cứu người",
-        "dossier": [*await unit.dossier(), proof.json()],
-    }
+    person = {"subject_kind": "individual", "subject_id": PERSON, "subject_name": "Hoàng Thị B"}
+    return await unit.sudden_proposal(unit_id, "Cứu người") | person
 
 
 async def test_a_person_put_forward_has_a_record_that_their_unit_keeps(
-    client: httpx.AsyncClient,
+    caller: httpx.AsyncClient,
 ) -> None:
-    unit, other = await program(client, "bao-hiem"), await program(client, "cao-dang")
+    unit, other = await program(caller, "bao-hiem"), await program(caller, "cao-dang")
     assert code(await unit.ask(f"/subjects/{PERSON}")) == (404, "unknown")
     proposed = await unit.act("/nominations", await proposal(unit, "bao-hiem"))
     assert proposed.status_code == 201, proposed.text

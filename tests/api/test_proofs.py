@@ -69,9 +69,8 @@ async def visitor(without_engine: httpx.AsyncClient, sqlite_database: Database) 
     for role, scope in HELD.items():
         held = Appointment(role, scope, samples.LONG_AGO)
         sqlite_database.accounts.appoint(KEEPER["login"], held)
-    item = samples.at_stage(NominationStage.AWAITING_DECISION)
-    sqlite_database.register.record_nomination(item)
-    sqlite_database.register.record_decision(samples.drafted((item.state,)))
+    item = samples.store(sqlite_database, NominationStage.AWAITING_DECISION)
+    sqlite_database.register.record_decision(samples.drafted((item,)))
     opened = await without_engine.post(f"{API}/session", json=KEEPER)
     now = datetime.now(UTC)
     with sqlite_database.engine.begin() as connection:

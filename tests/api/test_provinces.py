@@ -13,8 +13,7 @@ from suyton.persistence.database import Database
 from suyton.persistence.signing import Series, give_number
 from suyton.persistence.transactions import Transactions
 from tests.api.callers import Json, Program, code, fresh_key, program
-from tests.fixtures.service import NO_SERVER, application, settings_for
-from workflows.connection import connect
+from tests.support.in_process import build_app, visit
 
 NEW = {
     "name": "Tỉnh Sơn Hà",
@@ -31,11 +30,6 @@ POSTS = {
 }
 
 
-@pytest.fixture
-async def keeper(without_engine: httpx.AsyncClient) -> Program:
-    return await program(without_engine, "quan-tri")
-
-
 async def test_whoever_has_the_first_link_begins_the_province_once(
     sqlite_database: Database, tmp_path: Path
 ) -> None:
@@ -45,9 +39,8 @@ async def test_whoever_has_the_first_link_begins_the_province_once(
     assert link is not None
     assert link == sqlite_database.accounts.first_link(now), "every process tells the same"
     sqlite_database.accounts.choose_password(link.code, "con mèo ngủ trên mái nhà", now)
-    app = application(settings_for(tmp_path), sqlite_database, await connect(NO_SERVER, lazy=True))
-    transport = httpx.ASGITransport(app)
-    async with httpx.AsyncClient(transport=transport, base_url="http://service.test") as client:
+    app = await build_app(sqlite_database, tmp_path)
+    async with visit(app) as client:
         first = await program(client, "quan-tri", "con mèo ngủ trên mái nhà")
         key = fresh_key()
         begun = await first.act("/provinces", NEW, key=key)

@@ -11,6 +11,7 @@ from suyton.persistence.database import Database
 from suyton.sealing import count_file
 from tests.api.callers import code, program
 from tests.support.hall import Hall, open_hall
+from tests.support.in_process import visit
 
 
 @pytest.fixture
@@ -20,7 +21,7 @@ async def hall(database: Database, tmp_path: Path) -> Hall:
 
 @pytest.fixture
 def client(hall: Hall) -> httpx.AsyncClient:
-    return httpx.AsyncClient(transport=httpx.ASGITransport(hall.app), base_url="http://hall.test")
+    return visit(hall.app)
 
 
 async def counted(hall: Hall, client: httpx.AsyncClient) -> None:

@@ -15,8 +15,7 @@ from api import openid
 from suyton.persistence.database import Database
 from suyton.process import free_port
 from tests.fixtures.province import settle
-from tests.fixtures.service import NO_SERVER, application, settings_for
-from workflows.connection import connect
+from tests.support.in_process import build_app, visit
 
 PUBLIC = "http://service.test"
 FILE = """
@@ -72,11 +71,8 @@ async def visitor(
     secret, file = tmp_path / "secret", tmp_path / "providers.toml"
     secret.write_text("a secret")
     file.write_text(FILE.format(issuer=issuer, secret=secret))
-    settings = settings_for(tmp_path, sign_in_providers=file, public_url=PUBLIC)
-    app = application(settings, sqlite_database, await connect(NO_SERVER, lazy=True))
-    async with httpx.AsyncClient(
-        transport=httpx.ASGITransport(app), base_url=PUBLIC, headers={"accept-language": "vi"}
-    ) as browser:
+    app = await build_app(sqlite_database, tmp_path, sign_in_providers=file, public_url=PUBLIC)
+    async with visit(app, PUBLIC, headers={"accept-language": "vi"}) as browser:
         yield browser
 
 

@@ -3,7 +3,6 @@
 from datetime import UTC, datetime, timedelta
 
 import httpx
-import pytest
 
 from suyton.domain.calendar import HANOI
 from tests.api.callers import Json, Program, code, program
@@ -23,11 +22,6 @@ MOVEMENT = {
 }
 
 
-@pytest.fixture
-async def keeper(without_engine: httpx.AsyncClient) -> Program:
-    return await program(without_engine, "quan-tri")
-
-
 async def offices(person: Program) -> list[Json]:
     found: list[Json] = (await person.ask("/me")).json()["appointments"]
     return found
@@ -39,8 +33,7 @@ async def test_a_substitute_acts_under_both_names_until_the_other_is_back(
     office = await program(without_engine, "so-noi-vu")
     other = await program(without_engine, "so-y-te")
     assert code(await other.act("/movements", MOVEMENT)) == (403, "not_authorised")
-    entered = await office.act("/people/so-noi-vu/absences", AWAY)
-    assert entered.status_code == 200, entered.text
+    await office.do("/people/so-noi-vu/absences", AWAY)
 
     launched = await other.act("/movements", MOVEMENT)
     assert launched.status_code == 201, launched.text

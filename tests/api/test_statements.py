@@ -4,7 +4,6 @@ from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
-import httpx
 import pytest
 
 from api.identity import SESSION_COOKIE
@@ -12,10 +11,9 @@ from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.procedure import CaseT, Step
 from suyton.persistence.database import Database
 from tests.fixtures.province import rule_packs, settle
-from tests.fixtures.service import NO_SERVER, application, settings_for
 from tests.persistence import samples
+from tests.support.in_process import build_app, visit
 from tests.support.statements import sent_to
-from workflows.connection import connect
 
 LISTS = {
     "so-noi-vu": (
@@ -66,13 +64,9 @@ async def test_a_list_of_thirty_takes_no_more_statements_than_one_of_one(
     settle(sqlite_database)
     now = datetime.now(UTC)
     secret, _ = sqlite_database.accounts.open_session(login, now, now + timedelta(hours=1))
-    app = application(settings_for(tmp_path), sqlite_database, await connect(NO_SERVER, lazy=True))
+    app = await build_app(sqlite_database, tmp_path)
     counts: dict[str, list[int]] = {}
-    async with httpx.AsyncClient(
-        transport=httpx.ASGITransport(app),
-        base_url="http://service.test",
-        cookies={SESSION_COOKIE: secret},
-    ) as caller:
+    async with visit(app, cookies={SESSION_COOKIE: secret}) as caller:
         for numbers in (range(FEW), range(FEW, MANY)):
             add_cases(sqlite_database, numbers)
             for path in LISTS[login]:

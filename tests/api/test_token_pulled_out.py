@@ -20,6 +20,7 @@ from tests.api.callers import Json, Program, code, fresh_key, program
 from tests.fixtures.offices import office_on
 from tests.fixtures.province import rule_packs, settle
 from tests.fixtures.service import settings_for
+from tests.support.in_process import visit
 from tests.support.not_run import needs_softhsm
 from tests.support.people import ADMINISTRATOR, LONG_AGO
 from tests.support.pki import Authority, lay_trust
@@ -77,8 +78,7 @@ async def counter(
             rulebooks=rule_packs(),
             client=office.client,
         )
-        transport = httpx.ASGITransport(app)
-        async with httpx.AsyncClient(transport=transport, base_url="http://token.test") as client:
+        async with visit(app) as client:
             yield Counter(client, sqlite_database, tokens, decision)
 
 
@@ -122,8 +122,7 @@ async def test_a_key_out_of_reach_signs_nothing_and_spends_no_number(
 ) -> None:
     signer, clerk = [await program(counter.client, login) for login in (SIGNER, "van-thu")]
     # The paper is drawn once, so that what is compared is signing alone.
-    prepared = await signer.act(f"/decisions/{counter.decision_id}/preparation", {})
-    assert prepared.status_code == 200, prepared.text
+    await signer.do(f"/decisions/{counter.decision_id}/preparation", {})
 
     key = fresh_key()
     await refused_twice(counter, signer, "signature", key)

@@ -11,7 +11,7 @@ from pypdf import PdfReader
 
 from suyton.domain.calendar import HANOI
 from tests.api.callers import MERIT, Json, Program, code, fresh_key, program
-from tests.e2e.page_reading import FormRead, PageRead, read_page
+from tests.e2e.page_reading import FormRead, PageRead, open_page
 from tests.e2e.signing_in import sign_in
 from tests.fixtures.service import running
 from tests.fixtures.temporal import running_dev_server
@@ -52,20 +52,20 @@ async def test_a_mixed_list_is_paid_by_the_wage_of_the_day_until_they_are_signed
         prepared = await done(signer, f"{draft}/preparation", {})
         assert prepared.status_code == 200, prepared.text
         id_ = draft.rpartition("/")[2]
-        form = (await look(browser, "/signing")).form("sign")
+        form = (await open_page(browser, "/signing")).form("sign")
         assert "39.870.000 đ" in read_words(form)
         noted = await browser.post(f"/signing/papers/{id_}/reading?act=sign", data=shown(form))
         assert noted.status_code == 303, noted.text
-        assert (await look(browser, "/signing")).form("sign").value("decision_id") == id_
+        assert (await open_page(browser, "/signing")).form("sign").value("decision_id") == id_
 
         await enter_wage(keeper, "2750000")
-        page = await look(browser, "/signing")
+        page = await open_page(browser, "/signing")
         assert "mức lương cơ sở đổi từ 2.530.000 thành 2.750.000 đồng" in read_words(page)
         assert page.form("sign").value("decision_id") == "", "it is read again"
         assert "43.330.000 đ" in read_words(page.form("sign"))
         refused = await done(signer, f"{draft}/signature", {"secret": SECRET})
         assert code(refused) == (409, "read_otherwise")
-        form = (await look(browser, "/signing")).form("sign")
+        form = (await open_page(browser, "/signing")).form("sign")
         noted = await browser.post(f"/signing/papers/{id_}/reading?act=sign", data=shown(form))
         assert noted.status_code == 303, noted.text
         signed = await done(signer, f"{draft}/signature", {"secret": SECRET})
@@ -93,10 +93,6 @@ async def done(person: Program, path: str, body: Json) -> httpx.Response:
     return answer
 
 
-async def look(browser: httpx.AsyncClient, address: str) -> PageRead:
-    return read_page((await browser.get(address)).text)
-
-
 def read_words(part: PageRead | FormRead) -> str:
     return " ".join(part.text.split())
 
@@ -114,8 +110,7 @@ async def enter_wage(keeper: Program, vnd: str) -> None:
         "source": "Nghị định về mức lương cơ sở",
         "is_checked": False,
     }
-    answer = await keeper.act("/provinces/bac-kan/rules", wage)
-    assert answer.status_code == 200, answer.text
+    await keeper.do("/provinces/bac-kan/rules", wage)
     await keeper.ask("/rules")  # pages ask for the rules now and then; this has them asked now
 
 

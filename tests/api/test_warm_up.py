@@ -7,12 +7,11 @@ from jinja2 import FileSystemLoader
 
 from api.app import warm_up
 from api.rendering import TEMPLATES, build_environment
-from tests.fixtures.service import NO_SERVER, application, settings_for
-from workflows.connection import connect
+from tests.support.in_process import build_app
 
 
 async def test_no_template_is_read_once_the_application_is_warm(sqlite_database, tmp_path):
-    app = application(settings_for(tmp_path), sqlite_database, await connect(NO_SERVER, lazy=True))
+    app = await build_app(sqlite_database, tmp_path)
     environment = build_environment().overlay()
     app.state.parts = replace(app.state.parts, environment=environment)
     environment.loader = FileSystemLoader(TEMPLATES)

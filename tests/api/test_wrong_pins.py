@@ -11,9 +11,8 @@ from api.acts.signing import WRONG_SECRETS, SigningActs
 from suyton.domain.errors import DomainError
 from suyton.persistence.database import Database
 from tests.fixtures.province import settle
-from tests.fixtures.service import NO_SERVER, application, settings_for
+from tests.support.in_process import build_app
 from tests.support.plain_papers import SECRET, bind_plain
-from workflows.connection import connect
 
 SEAL = "seal:bac-kan"
 
@@ -22,7 +21,7 @@ SEAL = "seal:bac-kan"
 async def signing(sqlite_database: Database, tmp_path: Path) -> SigningActs:
     settle(sqlite_database)
     bind_plain(sqlite_database)
-    app = application(settings_for(tmp_path), sqlite_database, await connect(NO_SERVER, lazy=True))
+    app = await build_app(sqlite_database, tmp_path)
     found: SigningActs = app.state.parts.acts.signing
     return found
 

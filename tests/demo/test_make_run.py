@@ -8,7 +8,6 @@ import json
 import os
 import shutil
 import signal
-import socket
 import subprocess
 import time
 from collections.abc import Iterator
@@ -18,6 +17,8 @@ from typing import Any
 from urllib.request import ProxyHandler, build_opener
 
 import pytest
+
+from suyton.process import free_port
 
 ROOT = Path(__file__).parents[2]
 MADE_HERE = shutil.ignore_patterns(
@@ -52,7 +53,7 @@ def test_make_run_installs_plays_and_stops_on_the_runtime_lock_alone(tmp_path: P
 @contextmanager
 def _running(product: Path, said: Path) -> Iterator[str]:
     """The address of the service once its demonstration has been played; stopped in the end."""
-    port = _free_port()
+    port = free_port()
     with said.open("wb") as told:
         service = subprocess.Popen(
             ("make", "--silent", "-C", str(product), "run", f"PORT={port}"),
@@ -133,10 +134,3 @@ def _plain_environment() -> dict[str, str]:
     """Nobody's settings, and not the interpreter of whoever calls."""
     left_out = ("SUYTON_", "VIRTUAL_ENV", "PYTHONPATH", "MAKE")
     return {name: value for name, value in os.environ.items() if not name.startswith(left_out)}
-
-
-def _free_port() -> int:
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        port: int = probe.getsockname()[1]
-    return port

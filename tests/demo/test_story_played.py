@@ -7,7 +7,6 @@ from dataclasses import dataclass, replace
 
 import pytest
 
-from bench.year.registers import QUICK_HASHER
 from suyton.client import Json
 from suyton.demo.council_story import STANDING_OFFICER
 from suyton.demo.player import Player
@@ -17,15 +16,10 @@ from suyton.demo.story import STORIES, play
 from suyton.demo.story_file import Story, read_story
 from suyton.demo.tour import Stopped, Tour
 from suyton.demo.verdict import differences
-from suyton.documents.configured import store_of
 from suyton.persistence.database import Database
-from suyton.sealing.configured import ballot_keys_of
-from tests.fixtures.browser import served
-from tests.fixtures.province import PASSWORD, settle
-from tests.fixtures.service import application, settings_for
+from tests.fixtures.province import PASSWORD
+from tests.fixtures.service import running
 from tests.fixtures.temporal import running_dev_server
-from tests.support.plain_papers import bind_plain, plain_paperwork
-from worker import build_worker
 
 pytestmark = pytest.mark.timeout(300)
 
@@ -42,20 +36,13 @@ class Played:
 @pytest.fixture(scope="module")
 async def played(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Played]:
     """A service of its own, in which 2023 has been played and 2024 left open."""
-    settings = settings_for(tmp_path_factory.mktemp("story"))
     lines: list[str] = []
-    async with running_dev_server() as temporal:
-        with Database.connect(
-            settings.database_url, hasher=QUICK_HASHER, ballot_keys=ballot_keys_of(settings)
-        ) as database:
-            settle(database)
-            bind_plain(database)
-            app = application(settings, database, temporal.client)
-            paperwork = plain_paperwork(store_of(settings))
-            worker = build_worker(temporal.client, database, paperwork)
-            async with worker, served(app) as base_url:
-                assert await asyncio.to_thread(_led_through, base_url, lines), "\n".join(lines)
-                yield Played(base_url, database, lines)
+    async with (
+        running_dev_server() as temporal,
+        running(temporal.client, tmp_path_factory.mktemp("story")) as service,
+    ):
+        assert await asyncio.to_thread(_led_through, service.base_url, lines), "\n".join(lines)
+        yield Played(service.base_url, service.database, lines)
 
 
 PAGES = {"product": "http://suyton.test", "api": "http://suyton.test/api", "temporal": "http://t"}

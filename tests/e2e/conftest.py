@@ -13,9 +13,9 @@ from api.background_tasks import ManyActsRunner
 from bench.year.registrar import Registrar
 from tests.e2e.filling import copied, filled
 from tests.e2e.told import Told
-from tests.fixtures.service import NO_SERVER, application, settings_for
+from tests.fixtures.browser import served
+from tests.support.in_process import build_app, visit
 from tests.support.paper_sources import drawn_papers
-from workflows.connection import connect
 
 
 @pytest.fixture(scope="session")
@@ -46,16 +46,19 @@ def there(kept_province: tuple[Path, Registrar], tmp_path: Path) -> Iterator[Reg
 @pytest.fixture(scope="module")
 async def app(populated: Registrar, tmp_path_factory: pytest.TempPathFactory) -> FastAPI:
     """The application over the filled province; its Temporal is away."""
-    settings = settings_for(tmp_path_factory.mktemp("store"))
-    client = await connect(NO_SERVER, lazy=True)
-    return application(settings, populated.database, client, drawn_papers())
+    return await build_app(populated.database, tmp_path_factory.mktemp("store"), drawn_papers())
+
+
+@pytest.fixture(scope="module")
+async def site(app: FastAPI) -> AsyncIterator[str]:
+    """Its address, for those who look at it with a browser."""
+    async with served(app) as address:
+        yield address
 
 
 @pytest.fixture
 async def visitor(app: FastAPI) -> AsyncIterator[httpx.AsyncClient]:
-    """A browser's worth of cookies, not signed in."""
-    transport = httpx.ASGITransport(app)
-    async with httpx.AsyncClient(transport=transport, base_url="http://pages.test") as client:
+    async with visit(app) as client:
         yield client
 
 
@@ -73,6 +76,5 @@ async def clerk(app: FastAPI, told: Told) -> AsyncIterator[httpx.AsyncClient]:
     parts = app.state.parts
     many_acts = ManyActsRunner(parts.database.personal)
     telling.state.parts = replace(parts, acts=told, many_acts=many_acts)
-    transport = httpx.ASGITransport(telling)
-    async with httpx.AsyncClient(transport=transport, base_url="http://pages.test") as client:
+    async with visit(telling) as client:
         yield client

@@ -8,8 +8,8 @@ from datetime import UTC, datetime, timedelta
 from playwright.async_api import Browser, FilePayload, Locator, Page
 
 from suyton.domain.calendar import HANOI
-from tests.e2e.signing_in import PASSWORD
 from tests.fixtures.browser import window
+from tests.fixtures.province import PASSWORD
 from tests.support import plain_papers
 
 PATIENCE_SECONDS = 40

@@ -3,6 +3,8 @@
 from dataclasses import dataclass, field
 from html.parser import HTMLParser
 
+import httpx
+
 VOID = {"input", "br", "col", "img", "link", "meta"}
 
 
@@ -38,6 +40,11 @@ class PageRead:
     text: str = ""
 
     @property
+    def words(self) -> str:
+        """Its text with one blank between any two words."""
+        return " ".join(self.text.split())
+
+    @property
     def acts(self) -> set[str]:
         """What can be done by the page's forms."""
         return {act for form in self.forms for act in form.fields.get("act", ())}
@@ -57,6 +64,18 @@ def read_page(html: str) -> PageRead:
     page = reader.page
     page.unlabelled = [name for name, known_by in reader.visible if not known_by & page.labelled]
     return page
+
+
+async def open_page(visitor: httpx.AsyncClient, address: str) -> PageRead:
+    """The page at this address, which must be there for this visitor."""
+    answer = await visitor.get(address)
+    assert answer.status_code == 200, address
+    return read_page(answer.text)
+
+
+async def csrf_of(visitor: httpx.AsyncClient) -> str:
+    forms = (await open_page(visitor, "/links")).forms
+    return next(form.value("csrf") for form in forms if "csrf" in form.fields)
 
 
 class _Reader(HTMLParser):

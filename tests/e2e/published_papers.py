@@ -3,13 +3,12 @@
 from dataclasses import dataclass, replace
 from io import BytesIO
 
+from bench.year.blanks import MERIT
 from bench.year.registrar import Registrar
 from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.nomination.nomination import NominationAct
 from suyton.ports import DocumentStore
-
-MERIT = "provincial_certificate_of_merit"
 
 
 @dataclass(frozen=True)

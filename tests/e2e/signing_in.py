@@ -1,8 +1,9 @@
 """Signing in as a person of the demonstration."""
 
 import httpx
+from playwright.async_api import Page
 
-PASSWORD = "suyton-demo"
+from tests.fixtures.province import PASSWORD
 
 
 async def sign_in(visitor: httpx.AsyncClient, login: str, back: str = "/tasks") -> httpx.Response:
@@ -12,3 +13,17 @@ async def sign_in(visitor: httpx.AsyncClient, login: str, back: str = "/tasks") 
     )
     assert answer.status_code == 303, answer.text
     return answer
+
+
+async def send_password(page: Page, login: str) -> None:
+    """Fill in the form in a window, whatever its language, and send it."""
+    await page.goto("/sign-in")
+    await page.locator("[name=login]").fill(login)
+    await page.locator("[name=password]").fill(PASSWORD)
+    await page.locator("[name=password]").press("Enter")
+
+
+async def enter(page: Page, login: str) -> None:
+    """The same, up to the person's tasks."""
+    await send_password(page, login)
+    await page.wait_for_url("**/tasks")

@@ -11,7 +11,7 @@ from api.pages import desk
 from bench.year.registrar import Registrar
 from suyton.domain.calendar import HANOI
 from suyton.domain.units.organisation import BlocYear
-from tests.e2e.page_reading import PageRead, read_page
+from tests.e2e.page_reading import open_page
 from tests.e2e.signing_in import sign_in
 
 ENDED = datetime.now(HANOI).year
@@ -41,12 +41,6 @@ def unopened(populated: Registrar) -> Iterator[None]:
     return
 
 
-async def read(visitor: httpx.AsyncClient, address: str) -> PageRead:
-    answer = await visitor.get(address)
-    assert answer.status_code == 200, address
-    return read_page(answer.text)
-
-
 def years_in(found: list[str]) -> list[int]:
     """The years that these addresses or texts name, each once."""
     named = re.findall(rf"\b({ENDED}|{RUNS})\b", " ".join(found))
@@ -56,10 +50,12 @@ def years_in(found: list[str]) -> list[int]:
 async def test_a_unit_is_offered_both_years(visitor: httpx.AsyncClient) -> None:
     await sign_in(visitor, MEMBERS[0])
     for address in ("/proposals", "/proposals/list", "/prospects"):
-        links = [one for one in (await read(visitor, address)).links if "year=" in one]
+        links = [one for one in (await open_page(visitor, address)).links if "year=" in one]
         assert years_in(links)[:2] == [ENDED, RUNS], address
-    assert f"năm {ENDED}" in (await read(visitor, "/prospects")).text
-    (form,) = (one for one in (await read(visitor, "/what-if")).forms if "award_id" in one.fields)
+    assert f"năm {ENDED}" in (await open_page(visitor, "/prospects")).text
+    (form,) = (
+        one for one in (await open_page(visitor, "/what-if")).forms if "award_id" in one.fields
+    )
     assert form.value("year") == str(ENDED)
 
 
@@ -67,14 +63,14 @@ async def test_whoever_leads_a_bloc_begins_the_year_that_ended_first(
     visitor: httpx.AsyncClient,
 ) -> None:
     await sign_in(visitor, MEMBERS[0])
-    text = (await read(visitor, "/tasks")).text
+    text = (await open_page(visitor, "/tasks")).text
     assert re.findall(r"(\d{4})\s+Chưa mở kỳ xét", text) == [str(ENDED), str(RUNS)]
     bloc = (await visitor.get("/blocs/kinh-te")).text
     assert re.findall(r'<option value="(\d{4})"', bloc)[:2] == [str(ENDED), str(RUNS)]
     await sign_in(visitor, "quan-tri")
-    assert str(ENDED) in (await read(visitor, "/tasks")).text
+    assert str(ENDED) in (await open_page(visitor, "/tasks")).text
 
 
 async def test_figures_are_those_of_the_year_that_ended(visitor: httpx.AsyncClient) -> None:
     await sign_in(visitor, "so-noi-vu")
-    assert f"/{ENDED}" in (await read(visitor, "/statistics/tables/0602")).text
+    assert f"/{ENDED}" in (await open_page(visitor, "/statistics/tables/0602")).text

@@ -7,17 +7,11 @@ from bench.year.registrar import Registrar
 from suyton.domain.audit import SealedEntry
 from suyton.domain.ballot.published import CAST_TAG, examine, receipt_of
 from suyton.sealing import count_file
-from tests.e2e.page_reading import read_page
+from tests.e2e.page_reading import open_page, read_page
 from tests.e2e.signing_in import sign_in
 
 BALLOT = "2023.vhxh.b1"
 COUNT = f"/ballots/{BALLOT}/count"
-
-
-async def shown(visitor: httpx.AsyncClient, address: str) -> str:
-    answer = await visitor.get(address)
-    assert answer.status_code == 200, address
-    return " ".join(read_page(answer.text).text.split())
 
 
 def casts(populated: Registrar, ballot_id: str) -> list[SealedEntry]:
@@ -29,7 +23,7 @@ async def test_the_bloc_reads_totals_arithmetic_both_lists_and_how_to_count_agai
     visitor: httpx.AsyncClient, populated: Registrar
 ) -> None:
     await sign_in(visitor, "ban-dan-toc")
-    page = await shown(visitor, COUNT)
+    page = (await open_page(visitor, COUNT)).words
     published = populated.database.box.published(BALLOT)
     voters = len(published.ballot.roll)
     assert f"{voters} đồng ý + 0 không đồng ý + 0 không có ý kiến + 0 không bỏ phiếu" in page
@@ -54,7 +48,10 @@ async def test_a_voter_finds_the_paper_of_their_receipt_and_no_other(
 ) -> None:
     await sign_in(visitor, "ban-dan-toc")
     paper = receipt_of(casts(populated, BALLOT)[0]).paper
-    assert f"Phiếu có mã {paper} nằm trong hòm." in await shown(visitor, f"{COUNT}?paper={paper}")
+    assert (
+        f"Phiếu có mã {paper} nằm trong hòm."
+        in (await open_page(visitor, f"{COUNT}?paper={paper}")).words
+    )
     missing = await visitor.get(COUNT, params={"paper": "<b>ab</b>"})
     assert "Không có phiếu nào mang mã &lt;b&gt;ab&lt;/b&gt; trong hòm." in missing.text
     assert "trong hòm." not in (await visitor.get(COUNT)).text.replace("nằm trong hòm khi", "")
@@ -94,7 +91,7 @@ async def test_each_sees_their_own_receipts_and_nobody_elses(
 @pytest.mark.parametrize("login", ["so-noi-vu", "kiem-toan", "quan-tri", "chu-tich"])
 async def test_who_has_cast_no_paper_has_no_receipt(visitor: httpx.AsyncClient, login: str) -> None:
     await sign_in(visitor, login)
-    assert "Chưa gửi phiếu nào." in await shown(visitor, "/receipts")
+    assert "Chưa gửi phiếu nào." in (await open_page(visitor, "/receipts")).words
     assert (await visitor.get("/api/v1/receipts")).json()["items"] == []
 
 

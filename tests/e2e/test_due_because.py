@@ -3,6 +3,7 @@
 import httpx
 
 from tests.e2e.signing_in import sign_in
+from tests.e2e.test_case_page import text
 from tests.fixtures.province import rule_packs
 
 BOOK = rule_packs().for_year(2023)
@@ -10,13 +11,6 @@ APPRAISAL = BOOK.appraisal_limit_working_days.citation.source
 SIGNING = BOOK.signing_limit_working_days.citation.source
 RETURNED = "2023.vhxh.so-y-te.provincial_certificate_of_merit"
 SET_BY_BODY = "do người mở việc đặt"
-
-
-async def text(visitor: httpx.AsyncClient, login: str, address: str) -> str:
-    await sign_in(visitor, login)
-    answer = await visitor.get(address)
-    assert answer.status_code == 200
-    return answer.text
 
 
 async def test_the_case_beside_the_queue_says_why_it_is_due(visitor: httpx.AsyncClient) -> None:

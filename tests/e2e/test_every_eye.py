@@ -3,17 +3,16 @@
 axe knows the rules of WCAG by which a machine can judge; what it finds is a fault.
 """
 
-from collections.abc import AsyncIterator, Mapping
+from collections.abc import Mapping
 from typing import Literal
 
 import pytest
 from axe_playwright_python.base import AXE_SCRIPT
-from fastapi import FastAPI
 from playwright.async_api import Browser, Page
 
 from bench.year.populated import MODEL
-from tests.e2e.signing_in import PASSWORD
-from tests.fixtures.browser import served, window
+from tests.e2e.signing_in import enter
+from tests.fixtures.browser import window
 from tests.support.not_run import needs_chromium
 
 pytestmark = needs_chromium
@@ -137,12 +136,6 @@ THEMES: Mapping[Literal["light", "dark"], Mapping[str, object]] = {
 VIOLATIONS = "only => axe.run({resultTypes: ['violations'], ...only}).then(seen => seen.violations)"
 
 
-@pytest.fixture(scope="module")
-async def site(app: FastAPI) -> AsyncIterator[str]:
-    async with served(app) as address:
-        yield address
-
-
 @pytest.mark.parametrize("login", PAGES)
 @pytest.mark.parametrize("language", LANGUAGES)
 async def test_pages_are_whole_for_every_eye(
@@ -158,15 +151,6 @@ async def test_pages_are_whole_for_every_eye(
             await page.goto(address)
             found += [f"{address}: {fault}" for fault in await look(page)]
     assert found == []
-
-
-async def enter(page: Page, login: str) -> None:
-    """Sign in, whatever the language."""
-    await page.goto("/sign-in")
-    await page.locator("[name=login]").fill(login)
-    await page.locator("[name=password]").fill(PASSWORD)
-    await page.locator("[name=password]").press("Enter")
-    await page.wait_for_url("**/tasks")
 
 
 async def faults(page: Page) -> list[str]:

@@ -21,9 +21,7 @@ from suyton.domain.rules.terms import CommendationKind, Station, SubjectKind
 from tests.api.callers import API, MERIT, code, fresh_key, program
 from tests.e2e.page_reading import read_page
 from tests.e2e.signing_in import sign_in
-from tests.fixtures.service import NO_SERVER, application, settings_for
-from tests.support.plain_papers import pdf
-from workflows.connection import connect
+from tests.support.in_process import build_app
 
 HERE = f"/exemplars/{MODEL}"
 PUBLIC = f"{API}/exemplars/published/{MODEL}"
@@ -33,7 +31,7 @@ MOVEMENT = "chuyen-doi-so-2026-2030"
 
 @pytest.fixture
 async def app(there, tmp_path):
-    return application(settings_for(tmp_path), there.database, await connect(NO_SERVER, lazy=True))
+    return await build_app(there.database, tmp_path)
 
 
 @pytest.fixture
@@ -55,10 +53,6 @@ async def done(who, path, body=None):
     answer = await who.act(path, body or {})
     assert answer.is_success, answer.text
     return answer.json()
-
-
-async def handed_in(who, kind):
-    return (await who.upload(f"{kind}.pdf", kind, pdf(kind))).json()
 
 
 async def publish(office, here=HERE):
@@ -132,9 +126,7 @@ async def test_an_honoured_person_is_asked_though_the_unit_names_nobody(there, o
     )
     await done(unit, f"{here}/method", METHOD | {"people": []})
     assert code(await publish(office, here)) == (409, "consent_missing")
-    await done(
-        unit, f"{here}/consents", {"person": PERSON, "paper": await handed_in(unit, "consent")}
-    )
+    await done(unit, f"{here}/consents", {"person": PERSON, "paper": await unit.hand_in("consent")})
     assert (await publish(office, here)).is_success
 
 
@@ -166,7 +158,7 @@ async def test_a_result_is_public_and_counts_once_it_is_confirmed(
             "carried_through"
         ]
 
-    result = {"reached": "6", "proof": await handed_in(taker, "uptake_proof")}
+    result = {"reached": "6", "proof": await taker.hand_in("uptake_proof")}
     assert code(await taker.act(f"{UPTAKE}/result", {"reached": "6"})) == (
         422,
         "dossier_incomplete",
@@ -191,7 +183,7 @@ async def test_a_confirmed_result_is_offered_at_the_next_self_score(visitor, the
     criteria = (Criterion("A", "Nhân rộng điển hình", "", Decimal(100)),)
     table = AdoptScoreTable(there.actor(LEADER), criteria, 1, Decimal(0), "Sửa")
     there.done(there.database.records.round(BY_TABLE), table)
-    proof = await handed_in(taker, "uptake_proof")
+    proof = await taker.hand_in("uptake_proof")
     await done(taker, f"{UPTAKE}/result", {"reached": "6", "proof": proof})
     await sign_in(visitor, AWAITED)
     sheet = f"/rounds/{BY_TABLE}/sheets/{AWAITED}"

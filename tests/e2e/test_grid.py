@@ -7,7 +7,7 @@ from fastapi import FastAPI
 from playwright.async_api import Browser, Page, expect
 
 from bench.year.populated import AWAITED, BY_TABLE
-from tests.e2e.test_every_eye import enter
+from tests.e2e.signing_in import enter
 from tests.fixtures.browser import served, window
 from tests.support.not_run import needs_chromium
 

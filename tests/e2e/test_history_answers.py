@@ -7,7 +7,7 @@ import pytest
 
 from api.pages.history import DEEDS
 from suyton.wording import Wording
-from tests.e2e.page_reading import read_page
+from tests.e2e.page_reading import open_page, read_page
 from tests.e2e.signing_in import sign_in
 
 
@@ -16,9 +16,7 @@ async def asked(visitor: httpx.AsyncClient, question: str) -> tuple[dict[str, li
     answer = await visitor.get("/history", params={"q": question})
     assert answer.status_code == 303
     where = answer.headers["location"]
-    page = await visitor.get(where)
-    assert page.status_code == 200
-    return parse_qs(urlsplit(where).query), read_page(page.text).text
+    return parse_qs(urlsplit(where).query), (await open_page(visitor, where)).text
 
 
 @pytest.mark.parametrize(

@@ -14,20 +14,12 @@ from openpyxl import load_workbook
 from bench.year.registrar import Registrar
 from suyton.domain.nomination.requests import Consult
 from suyton.domain.units.organisation import UnitName
-from tests.e2e.filling import filled
-from tests.e2e.page_reading import read_page
+from tests.e2e.page_reading import open_page, read_page
 from tests.e2e.signing_in import sign_in
-from tests.fixtures.service import NO_SERVER, application, settings_for
-from workflows.connection import connect
+from tests.support.in_process import build_app, visit
 
 FLAG_OF_UNIT = "2023.vhxh.ban-dan-toc.provincial_emulation_flag"
 WAITS_FOR_OFFICE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
-
-
-async def text_of(visitor: httpx.AsyncClient, address: str) -> str:
-    answer = await visitor.get(address)
-    assert answer.status_code == 200, address
-    return re.sub(r"\s+", " ", read_page(answer.text).text)
 
 
 @pytest.mark.parametrize(
@@ -47,21 +39,23 @@ async def test_each_role_comes_home_to_its_own_work(
     visitor: httpx.AsyncClient, login: str, said: str
 ) -> None:
     await sign_in(visitor, login)
-    assert said in await text_of(visitor, "/tasks")
+    assert said in (await open_page(visitor, "/tasks")).words
 
 
 async def test_a_unit_reads_why_its_dossier_came_back(visitor: httpx.AsyncClient) -> None:
     await sign_in(visitor, "so-y-te")
-    assert "Bị trả lại: Thiếu xác nhận thuế" in await text_of(visitor, "/tasks")
+    assert "Bị trả lại: Thiếu xác nhận thuế" in (await open_page(visitor, "/tasks")).words
 
 
 async def test_the_queue_is_narrowed_by_its_address_and_shows_the_case_that_it_names(
     visitor: httpx.AsyncClient,
 ) -> None:
     await sign_in(visitor, "so-noi-vu")
-    whole = await text_of(visitor, "/tasks")
+    whole = (await open_page(visitor, "/tasks")).words
     assert "Xác nhận thông tin" in whole
-    one = await text_of(visitor, f"/tasks?act=pass_appraisal&case=nomination:{WAITS_FOR_OFFICE}")
+    one = (
+        await open_page(visitor, f"/tasks?act=pass_appraisal&case=nomination:{WAITS_FOR_OFFICE}")
+    ).words
     beside = one[one.rindex("Đang chờ") :]
     assert "Sở Văn hóa" in one
     assert "1 giấy tờ" in beside
@@ -72,28 +66,26 @@ async def test_a_list_is_found_by_words_without_diacritics_and_sorted_both_ways(
     visitor: httpx.AsyncClient,
 ) -> None:
     await sign_in(visitor, "so-noi-vu")
-    assert "3 đề nghị" in await text_of(visitor, "/nominations?text=dan+toc")
-    rising = await text_of(visitor, "/nominations?order=name")
-    falling = await text_of(visitor, "/nominations?order=-name")
+    assert "3 đề nghị" in (await open_page(visitor, "/nominations?text=dan+toc")).words
+    rising = (await open_page(visitor, "/nominations?order=name")).words
+    falling = (await open_page(visitor, "/nominations?order=-name")).words
     names = ("Ban Dân tộc, Cờ thi đua", "Trường Cao đẳng")
     assert [name in rising for name in names] == [name in falling for name in names]
     assert rising.index("Ban Dân tộc") < rising.index("Trường Cao đẳng")
     assert falling.rindex("Ban Dân tộc") > falling.index("Trường Cao đẳng")
 
 
-async def test_a_renamed_units_cases_are_found_by_every_name(tmp_path: Path) -> None:
-    with filled(tmp_path) as there:
-        name = UnitName("Sở Sức khỏe", date(2024, 1, 1), "12/QĐ-UBND")
-        there.database.units.rename("so-y-te", name, there.actor("so-noi-vu"), "r-1", there.now)
-        own = application(
-            settings_for(tmp_path), there.database, await connect(NO_SERVER, lazy=True)
-        )
-        transport = httpx.ASGITransport(own)
-        async with httpx.AsyncClient(transport=transport, base_url="http://own.test") as visitor:
-            await sign_in(visitor, "so-noi-vu")
-            for text in ("so y te", "suc khoe"):
-                page = await visitor.get("/nominations", params={"text": text})
-                assert "/nominations/2023.vhxh.so-y-te.provincial_certificate_of_merit" in page.text
+async def test_a_renamed_units_cases_are_found_by_every_name(
+    there: Registrar, tmp_path: Path
+) -> None:
+    name = UnitName("Sở Sức khỏe", date(2024, 1, 1), "12/QĐ-UBND")
+    there.database.units.rename("so-y-te", name, there.actor("so-noi-vu"), "r-1", there.now)
+    own = await build_app(there.database, tmp_path)
+    async with visit(own) as visitor:
+        await sign_in(visitor, "so-noi-vu")
+        for text in ("so y te", "suc khoe"):
+            page = await visitor.get("/nominations", params={"text": text})
+            assert "/nominations/2023.vhxh.so-y-te.provincial_certificate_of_merit" in page.text
 
 
 async def test_choices_stand_in_the_order_of_the_alphabet(visitor: httpx.AsyncClient) -> None:
@@ -118,7 +110,7 @@ async def test_a_file_holds_exactly_what_the_list_shows(visitor: httpx.AsyncClie
 async def test_a_unit_finds_nothing_beyond_its_sight(visitor: httpx.AsyncClient) -> None:
     await sign_in(visitor, "so-cong-thuong")
     assert "Ban Dân tộc" not in (await visitor.get("/nominations.csv")).text
-    found = await text_of(visitor, "/search?q=ban+dan+toc")
+    found = (await open_page(visitor, "/search?q=ban+dan+toc")).words
     assert "Đề nghị 3" not in found
     assert "Đơn vị 1" in found
 
@@ -183,7 +175,7 @@ async def test_what_waits_for_an_agency_is_not_asked_of_the_office(
     asking = Consult(populated.actor("so-noi-vu"), "so-cong-thuong", "Có vi phạm không?", "Sở CT")
     populated.done(case, asking)
     await sign_in(visitor, "so-noi-vu")
-    page = await text_of(visitor, "/tasks?act=pass_appraisal")
+    page = (await open_page(visitor, "/tasks?act=pass_appraisal")).words
     assert "Chờ Sở Công Thương cho ý kiến" in page
     assert "Mở việc gấp nhất" not in page
     tasks = (await visitor.get("/api/v1/tasks")).json()["items"]

@@ -1,13 +1,10 @@
 """What only a real browser can tell: that pages fit a phone, and that nothing is fetched elsewhere."""
 
-from collections.abc import AsyncIterator
-
 import pytest
-from fastapi import FastAPI
-from playwright.async_api import Browser, Page, Request
+from playwright.async_api import Browser, Request
 
-from tests.e2e.signing_in import PASSWORD
-from tests.fixtures.browser import served, window
+from tests.e2e.signing_in import enter
+from tests.fixtures.browser import window
 from tests.support.not_run import needs_chromium
 
 pytestmark = needs_chromium
@@ -68,19 +65,6 @@ PAGES = (
     ("ban-dan-toc", "/rules/diff?a=2024-01&b=2025-07"),
     ("ban-dan-toc", "/what-if?award_id=provincial_emulation_flag&year=2024&judge=yes"),
 )
-
-
-@pytest.fixture(scope="module")
-async def site(app: FastAPI) -> AsyncIterator[str]:
-    async with served(app) as address:
-        yield address
-
-
-async def enter(page: Page, login: str) -> None:
-    await page.goto("/sign-in")
-    await page.get_by_label("Tên đăng nhập").fill(login)
-    await page.get_by_label("Mật khẩu").fill(PASSWORD)
-    await page.get_by_role("button", name="Đăng nhập").click()
 
 
 @pytest.mark.parametrize(("login", "address"), PAGES)

@@ -5,7 +5,7 @@ import pytest
 
 from api.pages.forms import LETTERS_KEPT
 from suyton.persistence.personal import MOST_LINKS
-from tests.e2e.page_reading import read_page
+from tests.e2e.page_reading import csrf_of, read_page
 from tests.e2e.signing_in import sign_in
 
 OWN = "2024.kinh-te.so-xay-dung.provincial_certificate_of_merit"
@@ -29,11 +29,6 @@ LONG = "a" * 60_000
 async def test_no_address_is_too_much(visitor: httpx.AsyncClient, address: str) -> None:
     await sign_in(visitor, "so-noi-vu")
     assert (await visitor.get(address)).status_code in {200, 404}
-
-
-async def csrf_of(visitor: httpx.AsyncClient) -> str:
-    forms = read_page((await visitor.get("/links")).text).forms
-    return next(one.value("csrf") for one in forms if "csrf" in one.fields)
 
 
 async def test_a_draft_is_no_store_for_anything(visitor: httpx.AsyncClient) -> None:

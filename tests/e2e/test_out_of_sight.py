@@ -15,6 +15,7 @@ from fastapi.routing import APIRoute
 from api import pages, routes
 from api.acts.table import DECISIONS, MOVEMENTS, NOMINATIONS, PEOPLE, ROUNDS, SITTINGS
 from api.app import PREFIX
+from bench.year.blanks import MERIT
 from bench.year.populated import MODEL
 from bench.year.registrar import MINUTES, Registrar
 from suyton.demo import province
@@ -24,8 +25,9 @@ from suyton.domain.nomination.nomination import NominationAct
 from suyton.domain.nomination.requests import CloseHold, OpenHold
 from suyton.domain.procedure import Change
 from suyton.domain.request import name_of
-from tests.e2e.page_reading import read_page
-from tests.e2e.signing_in import PASSWORD, sign_in
+from tests.e2e.page_reading import csrf_of, read_page
+from tests.e2e.signing_in import sign_in
+from tests.fixtures.province import PASSWORD
 
 STRANGER = "so-xay-dung"
 """Officer of a unit that shares its bloc with none of those below."""
@@ -90,7 +92,6 @@ ACTS = {
 }
 
 
-MERIT = "provincial_certificate_of_merit"
 DRAFT = {"award_id": MERIT, "title": "Quyết định", "signer_id": "chu-tich"}
 PROPOSAL = {"award_id": MERIT, "dossier": []}
 RATED = {"kind": "rating", "content": {"year": 2022, "level": "excellent"}}
@@ -311,11 +312,6 @@ async def test_what_is_on_a_units_record_is_not_told_to_its_bloc(
     assert await told("so-y-te") == set()
     assert await told("so-van-hoa") == {*OF_THE_RECORD}
     assert await told("so-noi-vu") == {*OF_THE_RECORD, NOTED}
-
-
-async def csrf_of(visitor: httpx.AsyncClient) -> str:
-    forms = read_page((await visitor.get("/links")).text).forms
-    return next(form.value("csrf") for form in forms if "csrf" in form.fields)
 
 
 async def test_the_history_names_no_case_out_of_sight(visitor: httpx.AsyncClient) -> None:

@@ -15,6 +15,7 @@ from suyton.settings import Settings
 from tests.e2e.page_reading import read_page
 from tests.e2e.signing_in import sign_in
 from tests.fixtures.province import rule_packs
+from tests.support.in_process import visit
 from tests.support.plain_papers import plain_paperwork
 
 API, NO_SERVER = "/api/v1", "127.0.0.1:1"
@@ -51,8 +52,7 @@ async def visitor_of_own(
         rulebooks=rule_packs(),
         client=await Client.connect(NO_SERVER, lazy=True),
     )
-    transport = httpx.ASGITransport(app)
-    async with httpx.AsyncClient(transport=transport, base_url="http://own.test") as visitor:
+    async with visit(app) as visitor:
         await sign_in(visitor, "so-noi-vu")
         yield visitor, own
 

@@ -1,12 +1,11 @@
 """A paper is filled in as its rules say, and one that asks too much comes back as it was filled in."""
 
-from collections.abc import Iterator
 from dataclasses import replace
 
 import httpx
 import pytest
-from fastapi import FastAPI
 
+from bench.year.blanks import FLAG, MERIT
 from bench.year.registrar import Registrar
 from suyton.domain.authority import PROCESS, Role
 from suyton.domain.ballot.ballot import (
@@ -25,31 +24,20 @@ from suyton.domain.rules.terms import PaperForm
 from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting import sitting
 from suyton.domain.sitting.state import SittingStage
-from tests.e2e.filling import filled
 from tests.e2e.forms_asked import SOON, SOON_UTC
 from tests.e2e.page_reading import FormRead, read_page
 from tests.e2e.signing_in import sign_in
 from tests.e2e.told import Told
-from tests.fixtures.service import NO_SERVER, application, settings_for
-from workflows.connection import connect
 
-FLAG, MERIT = "provincial_emulation_flag", "provincial_certificate_of_merit"
 UNITS = ("so-y-te", "ban-dan-toc", "so-nong-nghiep")
 PAGE = "/ballots/2024.kinh-te.forms"
 
 
 @pytest.fixture(scope="module")
-def populated(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Registrar]:
-    """A province of this file's own, with one ballot more: here papers are cast."""
-    with filled(tmp_path_factory.mktemp("forms")) as there:
-        there.database.box.open(_ballot(there), "open", there.now)
-        yield there
-
-
-@pytest.fixture(scope="module")
-async def app(populated: Registrar, tmp_path_factory: pytest.TempPathFactory) -> FastAPI:
-    settings = settings_for(tmp_path_factory.mktemp("store"))
-    return application(settings, populated.database, await connect(NO_SERVER, lazy=True))
+def populated(populated: Registrar) -> Registrar:
+    """With one ballot more: here papers are cast."""
+    populated.database.box.open(_ballot(populated), "open", populated.now)
+    return populated
 
 
 def _ballot(there: Registrar) -> Ballot:

@@ -10,9 +10,9 @@ from sqlalchemy import text
 
 from suyton.domain.authority import Role
 from suyton.persistence.database import Database
-from tests.e2e.signing_in import PASSWORD
+from tests.e2e.signing_in import send_password
 from tests.fixtures.browser import served, window
-from tests.fixtures.province import settle
+from tests.fixtures.province import PASSWORD, settle
 from tests.fixtures.service import NO_SERVER, application, settings_for
 from tests.support.not_run import needs_chromium
 from workflows.connection import connect
@@ -50,10 +50,7 @@ class Person:
     id: str
 
     async def sign_in(self, login: str = "quan-tri") -> None:
-        await self.page.goto("/sign-in")
-        await self.page.locator("[name=login]").fill(login)
-        await self.page.locator("[name=password]").fill(PASSWORD)
-        await self.page.locator("[name=password]").press("Enter")
+        await send_password(self.page, login)
 
     async def makes_a_key(self) -> None:
         await self.page.locator("main [name=name]").fill("Điện thoại")

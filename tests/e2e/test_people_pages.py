@@ -7,7 +7,8 @@ import httpx
 
 from suyton.domain.calendar import HANOI
 from tests.e2e.page_reading import read_page
-from tests.e2e.signing_in import PASSWORD, sign_in
+from tests.e2e.signing_in import sign_in
+from tests.fixtures.province import PASSWORD
 
 CHOSEN = "con mèo ngủ trên mái nhà"
 NEW = {

@@ -13,7 +13,7 @@ from suyton.domain.rules.terms import SubjectKind
 from tests.e2e.page_reading import FormRead, read_page
 from tests.e2e.signing_in import sign_in
 from tests.e2e.told import Told
-from tests.persistence.test_honouring import stored
+from tests.persistence.samples import store
 from tests.support.plain_papers import pdf
 
 UNIT = "ban-dan-toc"
@@ -176,7 +176,7 @@ async def test_a_namesake_is_told_apart_by_year_of_birth_or_department(
 ) -> None:
     lan = {"subject_id": "lan", "subject_name": "Lường Thị Lan"}
     person = {"subject_kind": SubjectKind.INDIVIDUAL, **lan}
-    stored(populated.database, NominationStage.IN_BLOC, UNIT, id="n-lan", **person)
+    store(populated.database, NominationStage.IN_BLOC, UNIT, id="n-lan", **person)
     form = await form_for(clerk, "provincial_emulation_fighter", "merit")
     typed = {"subject_name": "Lường Thị Lan", "occupation": "worker", "summary": "Giỏi"}
     looked = read_page((await send(clerk, form, {**typed, "review": "look"})).text)

@@ -9,13 +9,12 @@ from playwright.async_api import Browser
 from bench.year.registrar import Registrar
 from suyton.domain.documents import DraftPaper
 from tests.e2e.hands import hand
-from tests.e2e.page_reading import read_page
+from tests.e2e.page_reading import open_page
 from tests.e2e.signing_in import sign_in
 from tests.fixtures.browser import served
-from tests.fixtures.service import NO_SERVER, application, settings_for
+from tests.support.in_process import build_app
 from tests.support.not_run import needs_chromium
 from tests.support.paper_sources import drawn_papers
-from workflows.connection import connect
 
 PAGE = "/provinces/bac-kan"
 NAME = "Ban Thi đua - Khen thưởng"
@@ -28,9 +27,8 @@ async def site(
 ) -> AsyncIterator[str]:
     """The pages with decisions drawn as the register has them headed."""
     database = populated.database
-    settings = settings_for(tmp_path_factory.mktemp("store"))
-    client = await connect(NO_SERVER, lazy=True)
-    app = application(settings, database, client, drawn_papers(database.centres.heading))
+    papers = drawn_papers(database.centres.heading)
+    app = await build_app(database, tmp_path_factory.mktemp("store"), papers)
     async with served(app) as address:
         yield address
 
@@ -65,9 +63,7 @@ async def test_others_at_the_centre_read_what_stands_on_papers(site: str, login:
     async with httpx.AsyncClient(base_url=site) as visitor:
         await sign_in(visitor, login)
         for part in ("office", "templates", "numbers"):
-            answer = await visitor.get(f"{PAGE}/{part}")
-            assert answer.status_code == 200
-            acts = read_page(answer.text).acts
+            acts = (await open_page(visitor, f"{PAGE}/{part}")).acts
             assert ("continue_numbers" in acts) == ((login, part) == ("van-thu", "numbers"))
             assert not acts & {"enter_office", "use_template", "drop_template"}
 

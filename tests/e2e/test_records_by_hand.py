@@ -1,24 +1,13 @@
 """A fact by hand, in a real browser: declared by the unit, found among tasks, confirmed, counted."""
 
-from collections.abc import AsyncIterator
-
-import pytest
-from fastapi import FastAPI
 from playwright.async_api import Browser
 
 from tests.e2e.hands import hand
-from tests.fixtures.browser import served
 from tests.support.not_run import needs_chromium
 
 pytestmark = needs_chromium
 
 UNIT = "so-lao-dong"
-
-
-@pytest.fixture(scope="module")
-async def site(app: FastAPI) -> AsyncIterator[str]:
-    async with served(app) as address:
-        yield address
 
 
 async def test_a_unit_declares_a_rating_and_the_standing_body_confirms_it(

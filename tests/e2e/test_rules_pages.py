@@ -3,7 +3,7 @@
 import httpx
 import pytest
 
-from tests.e2e.page_reading import read_page
+from tests.e2e.page_reading import open_page
 from tests.e2e.signing_in import sign_in
 from tests.e2e.test_pages_render import check
 from tests.fixtures.province import rule_packs
@@ -25,9 +25,7 @@ async def test_every_award_of_every_pack_has_a_whole_page(
     visitor.cookies.set("language", language)
     await sign_in(visitor, "ban-dan-toc")
     for address in ADDRESSES:
-        answer = await visitor.get(address)
-        assert answer.status_code == 200, address
-        check(read_page(answer.text), address)
+        check((await open_page(visitor, address)), address)
 
 
 async def test_every_award_of_every_pack_answers_as_json(visitor: httpx.AsyncClient) -> None:

@@ -13,13 +13,11 @@ from api import pages
 from bench.year.registrar import Registrar
 from suyton.domain.nomination.nomination import NominationAct
 from tests.e2e.page_reading import read_page
-from tests.e2e.signing_in import sign_in
-from tests.e2e.test_in_the_browser import enter
+from tests.e2e.signing_in import enter, sign_in
 from tests.e2e.told import Told
 from tests.fixtures.browser import served, window
-from tests.fixtures.service import NO_SERVER, application, settings_for
+from tests.support.in_process import build_app, visit
 from tests.support.not_run import needs_chromium
-from workflows.connection import connect
 
 CASE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
 """It is being appraised."""
@@ -28,11 +26,9 @@ CASE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
 @pytest.fixture
 async def page(browser: Browser, there: Registrar, tmp_path: Path) -> AsyncIterator[Page]:
     """A window with script, in which the standing body has signed in."""
-    client = await connect(NO_SERVER, lazy=True)
-    app = application(settings_for(tmp_path), there.database, client)
+    app = await build_app(there.database, tmp_path)
     async with served(app) as site, window(browser, site, script=True) as opened:
         await enter(opened, "so-noi-vu")
-        await opened.wait_for_url("**/tasks")
         yield opened
 
 
@@ -100,12 +96,11 @@ async def test_nobody_is_told_of_a_case_out_of_sight(visitor: httpx.AsyncClient)
 async def test_without_script_the_form_says_first_what_happened_meanwhile(
     there: Registrar, tmp_path: Path, told: Told
 ) -> None:
-    app = application(settings_for(tmp_path), there.database, await connect(NO_SERVER, lazy=True))
+    app = await build_app(there.database, tmp_path)
     telling = FastAPI()
     telling.include_router(pages.router)
     telling.state.parts = replace(app.state.parts, acts=told)
-    transport = httpx.ASGITransport(telling)
-    async with httpx.AsyncClient(transport=transport, base_url="http://pages.test") as officer:
+    async with visit(telling) as officer:
         await sign_in(officer, "so-noi-vu")
         address = f"/nominations/{CASE}"
         page = read_page((await officer.get(address)).text)

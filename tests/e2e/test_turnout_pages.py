@@ -7,18 +7,12 @@ import httpx
 import pytest
 
 from suyton.domain.ballot.ballot import Choice
-from tests.e2e.page_reading import read_page
+from tests.e2e.page_reading import open_page, read_page
 from tests.e2e.signing_in import sign_in
 
 BLOC_BALLOT = "/ballots/2024.kinh-te.b1"
 COUNTED = {"tied", "concluded", "reported"}
 AWAITED = r"Đang chờ 3/4 đơn vị đến \d\d:\d\d (thứ \S+|Chủ Nhật) \d\d/\d\d/\d{4}\."
-
-
-async def shown(visitor: httpx.AsyncClient, address: str) -> str:
-    answer = await visitor.get(address)
-    assert answer.status_code == 200, address
-    return " ".join(read_page(answer.text).text.split())
 
 
 @pytest.mark.parametrize(
@@ -28,12 +22,14 @@ async def test_the_bloc_reads_how_many_units_are_awaited_and_until_when(
     visitor: httpx.AsyncClient, address: str
 ) -> None:
     await sign_in(visitor, "so-xay-dung")  # has voted; whoever has not is shown the paper
-    assert re.search(AWAITED, await shown(visitor, address))
+    assert re.search(AWAITED, (await open_page(visitor, address)).words)
 
 
 async def test_the_council_reads_how_many_members_are_awaited(visitor: httpx.AsyncClient) -> None:
     await sign_in(visitor, "thu-ky")
-    assert re.search(r"Đang chờ 13/13 thành viên đến ", await shown(visitor, "/sittings/s-1"))
+    assert re.search(
+        r"Đang chờ 13/13 thành viên đến ", (await open_page(visitor, "/sittings/s-1")).words
+    )
 
 
 async def test_the_live_page_loads_itself_anew_and_bears_no_paper(
@@ -64,10 +60,12 @@ async def test_what_a_written_opinion_says_is_not_shown_while_the_box_is_open(
     visitor: httpx.AsyncClient,
 ) -> None:
     await sign_in(visitor, "thu-ky")
-    page = await shown(visitor, "/sittings/s-1")
+    page = (await open_page(visitor, "/sittings/s-1")).words
     assert "nội dung được công bố khi kiểm phiếu" in page
     assert not [said for said in ("Đồng ý", "Nhất trí") if said in page]
-    voting, counted = [await shown(visitor, f"/history?chain=sitting:s-{nth}") for nth in (1, 2)]
+    voting, counted = [
+        (await open_page(visitor, f"/history?chain=sitting:s-{nth}")).words for nth in (1, 2)
+    ]
     vote = re.compile("(?<!sự )đồng ý", re.IGNORECASE)  # “sự đồng ý” is consent, among the filters
     assert not vote.search(voting)
     assert vote.search(counted)
@@ -108,4 +106,4 @@ async def test_a_sitting_voted_item_by_item_leads_to_the_count_of_each(
     await sign_in(visitor, "thu-ky")
     page = read_page((await visitor.get("/sittings/s-6")).text)
     (address,) = [link for link in page.links if re.fullmatch(r"/ballots/s-6.*/count", link)]
-    assert "Mọi điều đều khớp" in await shown(visitor, address)
+    assert "Mọi điều đều khớp" in (await open_page(visitor, address)).words

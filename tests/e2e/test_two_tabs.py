@@ -7,7 +7,7 @@ import pytest
 from playwright.async_api import Browser, Page
 
 from suyton.persistence.database import Database
-from tests.e2e.test_in_the_browser import enter
+from tests.e2e.signing_in import enter
 from tests.fixtures.browser import served, window
 from tests.support.hall import Hall, open_hall
 from tests.support.not_run import needs_chromium

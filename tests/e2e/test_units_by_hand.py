@@ -6,13 +6,12 @@ from pathlib import Path
 
 import pytest
 from playwright.async_api import Browser
-from temporalio.client import Client
 
 from bench.year.registrar import Registrar
 from suyton.domain.calendar import HANOI
 from tests.e2e.hands import hand
 from tests.fixtures.browser import served
-from tests.fixtures.service import NO_SERVER, application, settings_for
+from tests.support.in_process import build_app
 from tests.support.not_run import needs_chromium
 
 pytestmark = needs_chromium
@@ -23,8 +22,7 @@ ISSUED = "/decisions/d-0"
 
 @pytest.fixture
 async def site(there: Registrar, tmp_path: Path) -> AsyncIterator[str]:
-    client = await Client.connect(NO_SERVER, lazy=True)
-    async with served(application(settings_for(tmp_path), there.database, client)) as address:
+    async with served(await build_app(there.database, tmp_path)) as address:
         yield address
 
 

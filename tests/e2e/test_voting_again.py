@@ -1,11 +1,8 @@
 """Whoever leads a bloc reads why it votes again, on whom, and has the form for it."""
 
-from collections.abc import Iterator
 from dataclasses import replace
 
 import httpx
-import pytest
-from fastapi import FastAPI
 
 from bench.year.blanks import FLAG, MERIT
 from bench.year.registrar import Registrar
@@ -19,28 +16,12 @@ from suyton.domain.round import ballot as round_ballot
 from suyton.domain.round import bloc_round
 from suyton.domain.round import requests as of_round
 from suyton.domain.round.bloc_round import BlocRound, RoundStage
-from tests.e2e.filling import filled
 from tests.e2e.forms_asked import SOON, SOON_UTC
 from tests.e2e.page_reading import read_page
 from tests.e2e.signing_in import sign_in
 from tests.e2e.told import Told
-from tests.fixtures.service import NO_SERVER, application, settings_for
-from workflows.connection import connect
 
 REPORTED = "/rounds/2023.vhxh"
-
-
-@pytest.fixture(scope="module")
-def populated(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Registrar]:
-    """A province of this file's own, whose rounds go on."""
-    with filled(tmp_path_factory.mktemp("again")) as there:
-        yield there
-
-
-@pytest.fixture(scope="module")
-async def app(populated: Registrar, tmp_path_factory: pytest.TempPathFactory) -> FastAPI:
-    settings = settings_for(tmp_path_factory.mktemp("store"))
-    return application(settings, populated.database, await connect(NO_SERVER, lazy=True))
 
 
 def voided(there: Registrar, round_: BlocRound) -> BlocRound:

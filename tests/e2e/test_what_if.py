@@ -5,6 +5,7 @@ from typing import Any
 import httpx
 import pytest
 
+from bench.year.blanks import MERIT
 from bench.year.registrar import Registrar
 from suyton.domain.record.record import Answer
 from suyton.wording import Language, Wording
@@ -13,7 +14,6 @@ from tests.e2e.signing_in import sign_in
 from tests.e2e.test_pages_render import check
 from tests.fixtures.province import rule_packs
 
-MERIT = "provincial_certificate_of_merit"
 GROUND = "collective_two_years"
 CHOSEN = {"award_id": MERIT, "subject_kind": "collective", "kind": "merit", "year": "2024"}
 GOOD = {

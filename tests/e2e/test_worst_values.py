@@ -26,7 +26,7 @@ from api.files import FileSight
 from api.identity import Caller, signed_in
 from bench.year.registrar import Registrar
 from suyton.domain.audit import Entry, Receipt
-from suyton.domain.authority import PROCESS, Actor, Role
+from suyton.domain.authority import PROCESS, Role
 from suyton.domain.decision.decision import Decision
 from suyton.domain.nomination.incidents import (
     CancellationGround,
@@ -62,6 +62,7 @@ from tests.e2e.forms_asked import FORMS
 from tests.e2e.test_pages_act import opened, send
 from tests.fixtures.database import new_postgres_database
 from tests.support.not_run import needs_postgresql
+from tests.support.people import Anyone
 
 TEXTS = (
     "\0",
@@ -166,13 +167,6 @@ async def test_an_act_of_a_person_is_refused_or_done(
 
 
 # --- as programs send them -----------------------------------------------------------------------
-
-
-class Anyone(Actor):
-    """Somebody who may do and read everything."""
-
-    def holds(self, role: Role, scope_id: str, at: datetime) -> bool:
-        return True
 
 
 NOW = datetime.now(UTC)

@@ -18,11 +18,12 @@ from psycopg import sql
 from suyton.client import Suyton
 from suyton.persistence.database import Database
 from suyton.persistence.migrating import migrate
+from suyton.process import free_port
 from tests.fixtures.database import new_postgres_database
 from tests.fixtures.province import PASSWORD
 from tests.support.machine import running_machine
 from tests.support.not_run import needs_postgresql
-from tests.support.processes import answers, free_port, processes, suyton
+from tests.support.processes import answers, processes, suyton
 
 KEPT = Path(__file__).with_name("var-1.tar.xz")
 REVISION = "0027"

@@ -17,6 +17,7 @@ from bench.bare import Workload
 from bench.postgres_cluster import DURABLE, Cluster, running_cluster
 from bench.world import prepare, settings
 from bench.year.registers import QUICK_HASHER
+from suyton.process import free_port
 from tests.faults.lines import Line, Lines
 from tests.faults.plan import PROCESSES, SERVICE, Fault
 from tests.support import binaries
@@ -24,7 +25,6 @@ from tests.support.processes import (
     Processes,
     answers,
     copy_in_use,
-    free_port,
     processes,
     put_back,
     suyton,

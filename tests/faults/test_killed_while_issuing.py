@@ -14,9 +14,9 @@ from suyton.demo.council_story import KEY_PASSWORD
 from suyton.demo.site import Site, SiteUser
 from suyton.documents.store import FolderStore
 from suyton.persistence.database import Database
-from tests.fixtures.province import rule_packs
+from tests.fixtures.province import PASSWORD, rule_packs
 from tests.support.desk import keep_dossier
-from tests.support.machine import PASSWORD, Machine
+from tests.support.machine import Machine
 from tests.support.office import Office
 from workflows.addresses import TASK_QUEUE
 from workflows.connection import connect

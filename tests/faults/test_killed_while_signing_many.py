@@ -10,7 +10,8 @@ from suyton.client import Json
 from suyton.demo.council_story import KEY_PASSWORD, STANDING_OFFICER
 from suyton.demo.site import Site, SiteUser
 from suyton.domain.decision.signing import SILENCE, BatchStanding
-from tests.support.machine import PASSWORD, Machine
+from tests.fixtures.province import PASSWORD
+from tests.support.machine import Machine
 
 UNITS = ("so-y-te", "so-khoa-hoc", "so-van-hoa", "so-giao-duc")
 SIGNED = "signer:decision:signed"

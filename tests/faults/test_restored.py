@@ -10,7 +10,8 @@ from suyton.demo import bloc_story
 from suyton.demo.player import Player
 from suyton.demo.second_round import ECONOMY
 from suyton.demo.site import Site
-from tests.support.machine import PASSWORD, Machine
+from tests.fixtures.province import PASSWORD
+from tests.support.machine import Machine
 from tests.support.not_run import needs_postgresql
 
 ROUND = f"/rounds/{ECONOMY.id}"

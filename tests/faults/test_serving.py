@@ -13,14 +13,8 @@ import pytest
 
 from bench.process_tree import children_of, is_alive
 from suyton import temporal_server
-from suyton.process import CannotStart, check_port, hold_port, language_of_console
-from tests.support.processes import (
-    Processes,
-    answers,
-    free_port,
-    processes,
-    suyton,
-)
+from suyton.process import CannotStart, check_port, free_port, hold_port, language_of_console
+from tests.support.processes import Processes, answers, processes, suyton
 from workflows.connection import connect
 
 

@@ -13,8 +13,7 @@ from suyton.persistence.database import Database
 from suyton.process import CannotStart, check_port
 from tests.api.callers import in_days, program
 from tests.fixtures.browser import served
-from tests.fixtures.service import NO_SERVER, application, settings_for
-from workflows.connection import connect
+from tests.support.in_process import build_app
 
 log = logging.getLogger("suyton.test")
 
@@ -88,7 +87,7 @@ async def test_a_defect_is_found_by_the_number_that_its_answer_tells(
     # Other tests let the server log in its own way, which lasts; the service never does.
     monkeypatch.setattr(logging.getLogger("uvicorn"), "propagate", True)
     monkeypatch.setattr(logging.getLogger("uvicorn"), "handlers", [])
-    app = application(settings_for(tmp_path), sqlite_database, await connect(NO_SERVER, lazy=True))
+    app = await build_app(sqlite_database, tmp_path)
     app.add_api_route("/broken", lambda: check_port("máy của ông An", 1))
     async with served(app, log_config=None) as address, httpx.AsyncClient(timeout=30) as caller:
         start_logging("INFO")

@@ -1,11 +1,13 @@
 """One content for each paper that follows from a decision, for tests of how papers are drawn."""
 
+from dataclasses import replace
 from functools import partial
 
+from bench.year.blanks import blank_nomination
 from suyton.domain.audit import Entry
 from suyton.domain.ballot.ballot import LineResult
 from suyton.domain.documents import DocumentKind as Kind
-from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
 from suyton.domain.sitting.minutes import LineMinutes
 from suyton.domain.yearly_table import Sort
@@ -37,21 +39,10 @@ from tests.papers.samples import (
     said,
 )
 
-NOT_AWARDED = Nomination(
-    id="n-9",
-    round_id="r-1",
-    bloc_id="vhxh",
-    province_id="bac-kan",
-    standing_body_id="so-noi-vu",
-    unit_id="so-y-te",
+NOT_AWARDED = replace(
+    blank_nomination("2023.vhxh", "so-y-te", FLAG.award_id, AT, id="n-9", pack_id="2024-01"),
     unit_name="Sở Y tế",
-    award_id=FLAG.award_id,
-    year=2023,
-    pack_id="2024-01",
-    pack_sha256="0" * 64,
-    pack_reason="",
     stage=NominationStage.REFUSED,
-    stage_since=AT,
     reason="Số phiếu chưa đạt tỷ lệ theo quy định.",
 )
 COUNT = LineMinutes(

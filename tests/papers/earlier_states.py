@@ -4,9 +4,10 @@ from dataclasses import replace
 from datetime import UTC, date, datetime
 from decimal import Decimal
 
+from bench.year.blanks import FLAG, MERIT, blank_nomination, blank_round
 from suyton.domain.ballot.ballot import Candidate, Choice, LineResult, Tally, TallyLine
 from suyton.domain.documents import DocumentReference
-from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.record.record import (
     Attestation,
     Discipline,
@@ -17,7 +18,7 @@ from suyton.domain.record.record import (
     Share,
     SubjectRecord,
 )
-from suyton.domain.round.bloc_round import BlocRound, RoundStage
+from suyton.domain.round.bloc_round import RoundStage
 from suyton.domain.round.score_table import (
     Criterion,
     CriterionKind,
@@ -37,10 +38,9 @@ from suyton.domain.sitting.state import (
     StandIn,
     TieBreak,
 )
-from suyton.domain.units.organisation import Seat, Unit
+from suyton.domain.units.organisation import BlocYear, Seat, Unit
 
 AT = datetime(2023, 12, 27, 7, 30, tzinfo=UTC)
-FLAG, MERIT = "provincial_emulation_flag", "provincial_certificate_of_merit"
 UNIT = Unit("so-y-te", "Sở Y tế", "Sở Y tế")
 
 
@@ -91,22 +91,12 @@ def _scored(number: int, name: str) -> ScoreLine:
     )
 
 
-ROUND = BlocRound(
-    id="2023.vhxh",
-    bloc_id="vhxh",
+ROUND = replace(
+    blank_round(BlocYear("vhxh", 2023, "u-3", "u-4", ()), AT, pack_id="2017-10"),
     bloc_name="Khối thi đua Văn hóa - Xã hội",
-    province_id="bac-kan",
-    standing_body_id="so-noi-vu",
-    year=2023,
-    leader_unit_id="u-3",
-    deputy_unit_id="u-4",
     stage=RoundStage.COUNTED,
-    stage_since=AT,
     scores=tuple(_scored(number, name) for number, name in enumerate(_UNITS, 1)),
     scores_due_at=AT,
-    pack_id="2017-10",
-    pack_sha256="",
-    pack_reason="",
     ballot_id="2023.vhxh.b1",
     slate=(CULTURE, HEALTH),
     tally=Tally(
@@ -182,21 +172,10 @@ TIE_SETTLED = replace(
     tie_break=TieBreak("a-1", "Đỗ Quốc Khánh", "chair", "Thành tích nổi trội hơn", AT),
 )
 
-LETTER_OF_A_UNIT = Nomination(
-    id="n-2",
-    round_id="2023.vhxh",
-    bloc_id="vhxh",
-    province_id="bac-kan",
-    standing_body_id="so-noi-vu",
-    unit_id=UNIT.id,
+LETTER_OF_A_UNIT = replace(
+    blank_nomination("2023.vhxh", UNIT.id, FLAG, AT, id="n-2", pack_id="2017-10"),
     unit_name=UNIT.name,
-    award_id=FLAG,
-    year=2023,
-    pack_id="2017-10",
-    pack_sha256="",
-    pack_reason="",
     stage=NominationStage.IN_BLOC,
-    stage_since=AT,
     proposed_at=AT,
     dossier=(
         DocumentReference("", 0, "", kind="submission_letter"),

@@ -10,17 +10,8 @@ from bench.year.blanks import FLAG
 from bench.year.sheets import TABLE, lines, own
 from suyton.domain.errors import CheckedByAnother, CriterionUnexplained, ScoredByTable
 from suyton.domain.round.requests import AssignChecks, SubmitSelfScore, proposed_checks
-from suyton.domain.round.score_table import (
-    FinalSheet,
-    ScoreTable,
-    SheetKind,
-    SheetLine,
-)
-from suyton.domain.round.sheets import (
-    AdoptSheets,
-    CrossCheckSheet,
-    SubmitSelfSheet,
-)
+from suyton.domain.round.score_table import FinalSheet, ScoreTable, SheetKind, SheetLine
+from suyton.domain.round.sheets import AdoptSheets, CrossCheckSheet, SubmitSelfSheet
 from tests.support.acting import adopting
 from tests.support.desk import FIRST, SECOND
 from tests.support.office import Office

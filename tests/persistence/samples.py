@@ -3,7 +3,9 @@
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from decimal import Decimal
+from typing import Any
 
+from bench.year.blanks import FLAG, blank_decision, blank_nomination, blank_round, blank_sitting
 from suyton.domain.authority import PROCESS, Actor, Appointment, Assignment, Role
 from suyton.domain.ballot.ballot import (
     AwardBallotRule,
@@ -16,27 +18,28 @@ from suyton.domain.ballot.ballot import (
 )
 from suyton.domain.ballot.ties import SecondBallot
 from suyton.domain.decision import issue as decision_issue
-from suyton.domain.decision.decision import Decision, DecisionStage, Recipient
+from suyton.domain.decision.decision import Decision, Recipient
 from suyton.domain.decision.requests import Draft, DrawnPaper, Issue, Number, Prepare, Sign
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination.nomination import Nomination, NominationAct, NominationStage
 from suyton.domain.procedure import Act, CaseT, Step
 from suyton.domain.request import Request
-from suyton.domain.round.bloc_round import BlocRound, RoundStage
+from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.requests import ExtendScoring, OpenRound
 from suyton.domain.round.score_table import ScoreLine
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import Citation, PaperForm, Ratio
 from suyton.domain.sitting.requests import Convene
-from suyton.domain.sitting.state import Sitting, SittingStage
-from suyton.domain.units.organisation import Seat
+from suyton.domain.sitting.state import Sitting
+from suyton.domain.units.organisation import BlocYear, Council, Seat
+from suyton.persistence.database import Database
 from tests.support.acting import act_of
 from tests.unit.domain.cases import rulebook
 
 NOW = datetime(2023, 11, 2, 3, 4, 5, 678901, tzinfo=UTC)
 LONG_AGO = datetime(2020, 1, 1, tzinfo=UTC)
-FLAG = "provincial_emulation_flag"
+PACK = {"pack_id": "2022", "pack_sha256": "cd" * 32, "pack_reason": "Năm 2023"}
 PAPER = DocumentReference("ab" * 32, 1234, "application/pdf", "tờ trình.pdf", "submission_letter")
 
 
@@ -71,22 +74,10 @@ def done(case: CaseT, request: Request[CaseT], key: str, at: datetime = NOW) -> 
 
 
 def new_nomination(unit_id: str = "ban-dan-toc", year: int = 2023) -> Nomination:
-    return Nomination(
-        id=f"{year}.vhxh.{unit_id}.{FLAG}",
-        round_id=f"{year}.vhxh",
-        bloc_id="vhxh",
-        province_id="bac-kan",
-        standing_body_id="so-noi-vu",
-        unit_id=unit_id,
-        unit_name="Ban Dân tộc" if unit_id == "ban-dan-toc" else f"Đơn vị {unit_id}",
-        award_id=FLAG,
-        year=year,
-        pack_id="2022",
-        pack_sha256="cd" * 32,
-        pack_reason="Năm 2023",
-        stage=NominationStage.NEW,
-        stage_since=NOW,
-        summary="Dẫn đầu phong trào thi đua",
+    name = "Ban Dân tộc" if unit_id == "ban-dan-toc" else f"Đơn vị {unit_id}"
+    summary = "Dẫn đầu phong trào thi đua"
+    return blank_nomination(
+        f"{year}.vhxh", unit_id, FLAG, NOW, unit_name=name, summary=summary, **PACK
     )
 
 
@@ -101,28 +92,36 @@ def at_stage(stage: NominationStage, unit_id: str = "ban-dan-toc") -> Step[Nomin
     return replace(step, state=replace(step.state, stage=stage))
 
 
+def store(
+    database: Database, stage: NominationStage, unit_id: str = "ban-dan-toc", **changes: Any
+) -> Nomination:
+    """A case that stands in the register at a stage, and is otherwise as ``changes`` say."""
+    step = at_stage(stage, unit_id)
+    state = replace(step.state, **changes)
+    database.register.record_nomination(Step(state, replace(step.entry, chain=state.chain)))
+    return state
+
+
+def propose(database: Database, unit_id: str = "ban-dan-toc") -> Nomination:
+    """A case that stands in the register as it was proposed."""
+    return store(database, NominationStage.IN_BLOC, unit_id)
+
+
+def send_back(database: Database, case: Nomination) -> Nomination:
+    """The same once its bloc's leader has returned it."""
+    step = nomination.step(case, NominationAct.RETURN, act("back", LEADER, reason="Thiếu"))
+    database.register.record_nomination(step)
+    return step.state
+
+
 def candidate(nominated: Nomination) -> Candidate:
     return Candidate(nominated.id, nominated.unit_id, nominated.unit_name, nominated.award_id)
 
 
 def new_round(units: int = 3, year: int = 2023) -> BlocRound:
-    return BlocRound(
-        id=f"{year}.vhxh",
-        bloc_id="vhxh",
-        bloc_name="Khối Văn hóa - Xã hội",
-        province_id="bac-kan",
-        standing_body_id="so-noi-vu",
-        year=year,
-        leader_unit_id="u0",
-        deputy_unit_id="u1",
-        stage=RoundStage.NEW,
-        stage_since=NOW,
-        scores=tuple(ScoreLine(f"u{n}", f"Đơn vị {n}") for n in range(units)),
-        scores_due_at=later(days=10),
-        pack_id="2022",
-        pack_sha256="cd" * 32,
-        pack_reason="Năm 2023",
-    )
+    scores = tuple(ScoreLine(f"u{n}", f"Đơn vị {n}") for n in range(units))
+    led = BlocYear("vhxh", year, "u0", "u1", ())
+    return blank_round(led, NOW, bloc_name="Khối Văn hóa - Xã hội", scores=scores, **PACK)
 
 
 def opened_round(year: int = 2023) -> Step[BlocRound]:
@@ -139,20 +138,11 @@ def scored(round_: BlocRound, unit_id: str, score: str, key: str) -> Step[BlocRo
 
 
 def new_sitting(items: tuple[Nomination, ...], sitting_id: str = "s-1") -> Sitting:
-    return Sitting(
-        id=sitting_id,
-        council_id="hoi-dong-tdkt",
-        council_name="Hội đồng Thi đua - Khen thưởng",
-        province_id="bac-kan",
-        standing_body_id="so-noi-vu",
-        founding_decision="12/QĐ-UBND",
-        seats=tuple(Seat(f"uv-{n}", f"Ủy viên {n}", "member", n < 2) for n in range(5)),
-        agenda=tuple(candidate(item) for item in items),
-        stage=SittingStage.NEW,
-        stage_since=NOW,
-        meets_at=later(days=3),
-        pack_id="2022",
-    )
+    seats = tuple(Seat(f"uv-{n}", f"Ủy viên {n}", "member", n < 2) for n in range(5))
+    name = "Hội đồng Thi đua - Khen thưởng"
+    council = Council("hoi-dong-tdkt", name, "bac-kan", "12/QĐ-UBND", seats)
+    agenda, then = tuple(map(candidate, items)), later(days=3)
+    return blank_sitting(sitting_id, council, NOW, agenda=agenda, meets_at=then, pack_id="2022")
 
 
 def convened(items: tuple[Nomination, ...], sitting_id: str = "s-1") -> Step[Sitting]:
@@ -160,17 +150,13 @@ def convened(items: tuple[Nomination, ...], sitting_id: str = "s-1") -> Step[Sit
 
 
 def new_decision(items: tuple[Nomination, ...], decision_id: str = "d-1") -> Decision:
-    return Decision(
-        id=decision_id,
-        award_id=FLAG,
-        title="Quyết định tặng Cờ thi đua",
-        province_id="bac-kan",
-        standing_body_id="so-noi-vu",
+    return blank_decision(
+        decision_id,
+        FLAG,
+        "Quyết định tặng Cờ thi đua",
+        NOW,
         recipients=tuple(Recipient(item.id, item.unit_id, item.unit_name) for item in items),
-        signer_id=SIGNER.account_id,
         signer_name=SIGNER.name,
-        stage=DecisionStage.NEW,
-        stage_since=NOW,
         due_at=later(days=15),
     )
 

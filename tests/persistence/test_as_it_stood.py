@@ -187,10 +187,9 @@ def test_a_movement_is_told_as_of_a_day(database: Database) -> None:
 def test_what_is_dated_before_the_line_it_follows_counts_from_that_ones_day(
     database: Database,
 ) -> None:
-    step = samples.proposed()
-    database.register.record_nomination(step)
+    case = samples.propose(database)
     back = samples.act("back", LEADER, NOW - timedelta(days=3), "Thiếu")
-    database.register.record_nomination(nomination.step(step.state, Do.RETURN, back))
+    database.register.record_nomination(nomination.step(case, Do.RETURN, back))
     (there,) = database.records.lines(NominationFilter(on=_day(0))).items
     assert there.stage is Stage.RETURNED
     assert database.records.lines(NominationFilter(on=_day(-1))).items == ()

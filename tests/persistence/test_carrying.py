@@ -11,8 +11,8 @@ from suyton.domain.record.record import Honour, Initiative, MemberHonours
 from suyton.domain.rules.terms import SubjectKind
 from suyton.persistence.database import Database
 from tests.fixtures.province import settle
-from tests.persistence.samples import NOW, STANDING, officer
-from tests.persistence.test_honouring import UNIT, stored
+from tests.persistence.samples import NOW, STANDING, officer, store
+from tests.persistence.test_honouring import UNIT
 
 TITLE = "grassroots_emulation_fighter"
 NEXT = "so-y-te"
@@ -27,7 +27,7 @@ def database(sqlite_database: Database) -> Database:
 def person(database: Database, unit: str, id_: str, **more: Any) -> Nomination:
     named = {"subject_id": id_, "subject_name": "Vũ Thị Thuỷ", "id": f"n-{id_}", **more}
     kind = SubjectKind.INDIVIDUAL
-    return stored(database, NominationStage.IN_APPRAISAL, unit, subject_kind=kind, **named)
+    return store(database, NominationStage.IN_APPRAISAL, unit, subject_kind=kind, **named)
 
 
 def confirm(database: Database, subject_id: str, unit: str) -> None:
@@ -85,7 +85,7 @@ def test_the_record_is_there_before_the_new_unit_nominates(database: Database) -
 def test_one_collective_put_forward_by_two_bodies_is_seen(database: Database) -> None:
     def centre(unit: str, name: str, **more: Any) -> Nomination:
         named = {"subject_id": f"{unit}-tt", "subject_name": name, "id": f"n-{unit}", **more}
-        return stored(database, NominationStage.IN_APPRAISAL, unit, **named)
+        return store(database, NominationStage.IN_APPRAISAL, unit, **named)
 
     first = centre(UNIT, "Trung tâm Ứng dụng khoa học – công nghệ")
     second = centre(NEXT, "Trung tâm ứng dụng Khoa học - Công nghệ")

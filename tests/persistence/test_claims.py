@@ -25,12 +25,6 @@ from tests.persistence import samples
 from tests.persistence.samples import NOW, SIGNER, STANDING, act, done
 
 
-def _stored(database: Database, stage: NominationStage) -> Nomination:
-    step = samples.at_stage(stage)
-    database.register.record_nomination(step)
-    return step.state
-
-
 def _hears(database: Database, before: Nomination, what: NominationAct, key: str) -> Nomination:
     step = nomination.step(before, what, Act(key, PROCESS, NOW, reason="Theo danh sách"))
     database.register.record_nomination(step)
@@ -38,7 +32,7 @@ def _hears(database: Database, before: Nomination, what: NominationAct, key: str
 
 
 def test_an_agenda_lists_only_nominations_that_await_the_council(database: Database) -> None:
-    early = _stored(database, NominationStage.IN_APPRAISAL)
+    early = samples.store(database, NominationStage.IN_APPRAISAL)
     with pytest.raises(NominationNotReady):
         database.register.record_sitting(samples.convened((early,)))
     with pytest.raises(Unknown):
@@ -47,7 +41,7 @@ def test_an_agenda_lists_only_nominations_that_await_the_council(database: Datab
 
 
 def test_a_second_agenda_cannot_list_what_the_first_has(database: Database) -> None:
-    item = _stored(database, NominationStage.AWAITING_COUNCIL)
+    item = samples.store(database, NominationStage.AWAITING_COUNCIL)
     receipt = database.register.record_sitting(samples.convened((item,)))
     with pytest.raises(NominationNotReady):
         database.register.record_sitting(samples.convened((item,), "s-2"))
@@ -55,7 +49,7 @@ def test_a_second_agenda_cannot_list_what_the_first_has(database: Database) -> N
 
 
 def test_a_cancelled_sitting_frees_a_nomination_once_it_has_heard(database: Database) -> None:
-    item = _stored(database, NominationStage.AWAITING_COUNCIL)
+    item = samples.store(database, NominationStage.AWAITING_COUNCIL)
     step = samples.convened((item,))
     database.register.record_sitting(step)
     called_off = done(step.state, Cancel(STANDING, "Bận"), "cancel")
@@ -68,7 +62,7 @@ def test_a_cancelled_sitting_frees_a_nomination_once_it_has_heard(database: Data
 
 
 def test_a_sitting_that_ends_lets_go_of_what_has_heard_of_it(database: Database) -> None:
-    item = _stored(database, NominationStage.AWAITING_COUNCIL)
+    item = samples.store(database, NominationStage.AWAITING_COUNCIL)
     step = samples.convened((item,))
     database.register.record_sitting(step)
     listed = _hears(database, item, NominationAct.PLACE_ON_AGENDA, "w1")
@@ -83,7 +77,7 @@ def test_a_sitting_that_ends_lets_go_of_what_has_heard_of_it(database: Database)
 
 
 def test_a_draft_sent_back_frees_its_nominations(database: Database) -> None:
-    item = _stored(database, NominationStage.AWAITING_DECISION)
+    item = samples.store(database, NominationStage.AWAITING_DECISION)
     step = samples.drafted((item,))
     database.register.record_decision(step)
     with pytest.raises(NominationNotReady):
@@ -96,7 +90,7 @@ def test_a_draft_sent_back_frees_its_nominations(database: Database) -> None:
 
 
 def test_a_withdrawn_nomination_is_free_when_it_is_put_forward_again(database: Database) -> None:
-    item = _stored(database, NominationStage.AWAITING_COUNCIL)
+    item = samples.store(database, NominationStage.AWAITING_COUNCIL)
     database.register.record_sitting(samples.convened((item,)))
     unit = samples.officer(item.unit_id)
     gone = nomination.step(item, NominationAct.WITHDRAW, act("out", unit, reason="Xin rút"))
@@ -120,7 +114,7 @@ def _after(database: Database, case: Nomination, *requests: OnNomination) -> Nom
 
 
 def test_what_is_held_is_listed_only_once_its_matter_is_concluded(database: Database) -> None:
-    item = _stored(database, NominationStage.AWAITING_COUNCIL)
+    item = samples.store(database, NominationStage.AWAITING_COUNCIL)
     held = _after(database, item, OpenHold(STANDING, HoldCause.PRESS, "Báo nêu"))
     with pytest.raises(CaseHeld):
         database.register.record_sitting(samples.convened((held,)))
@@ -129,7 +123,7 @@ def test_what_is_held_is_listed_only_once_its_matter_is_concluded(database: Data
 
 def test_what_was_held_before_it_heard_of_a_draft_is_free_for_another(database: Database) -> None:
     """It declines the first draft, so that no word of that one will free it."""
-    item = _stored(database, NominationStage.AWAITING_DECISION)
+    item = samples.store(database, NominationStage.AWAITING_DECISION)
     database.register.record_decision(samples.drafted((item,)))
     free = _after(database, item, OpenHold(STANDING, HoldCause.PRESS, "Báo nêu"), NO_FAULT)
     database.register.record_decision(samples.drafted((free,), "d-2"))
@@ -138,7 +132,7 @@ def test_what_was_held_before_it_heard_of_a_draft_is_free_for_another(database: 
 def test_what_was_returned_before_it_heard_of_an_agenda_is_free_for_another(
     database: Database,
 ) -> None:
-    item = _stored(database, NominationStage.AWAITING_COUNCIL)
+    item = samples.store(database, NominationStage.AWAITING_COUNCIL)
     database.register.record_sitting(samples.convened((item,)))
     unit = samples.officer(item.unit_id)
     again = ReturnForSupplement(STANDING, "Thiếu báo cáo"), Resubmit(unit), PassAppraisal(STANDING)

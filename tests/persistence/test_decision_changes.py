@@ -20,10 +20,9 @@ from tests.persistence.signing_walk import to_be_numbered
 
 def _signed(database: Database, place: int, kind: DecisionKind) -> Step[Decision]:
     """A decision of this kind, signed, and the step that gives it its number."""
-    item = samples.at_stage(NominationStage.AWAITING_DECISION, f"unit-{place}")
-    database.register.record_nomination(item)
+    item = samples.store(database, NominationStage.AWAITING_DECISION, f"unit-{place}")
     name = f"d-{place}"
-    draft = replace(samples.new_decision((item.state,), name), kind=kind)
+    draft = replace(samples.new_decision((item,), name), kind=kind)
     laid = done(draft, Draft(STANDING), f"{name}:draft")
     return to_be_numbered(database, laid)
 

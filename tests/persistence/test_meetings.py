@@ -44,10 +44,7 @@ from tests.persistence.signing_walk import to_be_signed
 
 
 def _ready(database: Database, stage: NominationStage, *unit_ids: str) -> tuple[Nomination, ...]:
-    steps = [samples.at_stage(stage, unit_id) for unit_id in unit_ids]
-    for step in steps:
-        database.register.record_nomination(step)
-    return tuple(step.state for step in steps)
+    return tuple(samples.store(database, stage, unit_id) for unit_id in unit_ids)
 
 
 def test_a_sitting_is_stored_with_seats_agenda_and_opinions(database: Database) -> None:

@@ -8,21 +8,15 @@ import pytest
 from sqlalchemy import text
 from sqlalchemy.exc import DatabaseError
 
-from suyton.domain.nomination import nomination
-from suyton.domain.nomination.nomination import NominationAct
 from suyton.persistence.database import Database
 from tests.persistence import samples
 from tests.persistence.racing import race
-from tests.persistence.samples import LEADER, act
 
 UNITS = [f"u{n}" for n in range(6)]
 
 
 def _proposed_and_returned(database: Database, unit_id: str) -> None:
-    step = samples.proposed(unit_id)
-    database.register.record_nomination(step)
-    back = act("back", LEADER, reason="Thiếu")
-    database.register.record_nomination(nomination.step(step.state, NominationAct.RETURN, back))
+    samples.send_back(database, samples.propose(database, unit_id))
 
 
 def test_places_have_no_gap_whoever_writes_and_asks_at_once(database: Database) -> None:

@@ -6,9 +6,10 @@ from datetime import date
 
 import pytest
 
+from bench.year.blanks import MERIT, pack_of
 from suyton.__main__ import run
 from suyton.domain.errors import RulesMissing, StaleRevision
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.nomination import Nomination, NominationStage
 from suyton.domain.rules.own import OwnRules
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Ratio
@@ -25,11 +26,10 @@ from suyton.persistence.accounts import Account
 from suyton.persistence.database import Database
 from suyton.rules.keeping import KeptRulebooks, keep_rulebooks
 from tests.fixtures.province import rule_packs
-from tests.persistence.samples import NOW, proposed
+from tests.persistence.samples import NOW, store
 from tests.persistence.test_certificates import ADMINISTRATOR
 
 PROVINCE = Province("bac-kan", "Tỉnh Bắc Kạn", "so-noi-vu", "Sở Nội vụ", "hd")
-MERIT = "provincial_certificate_of_merit"
 QUORUM = SetRule(
     ADMINISTRATOR, "council_ballot.quorum", ("3/4",), "Quyết định 12/2026/QĐ-UBND", is_checked=True
 )
@@ -61,15 +61,8 @@ def quorum(book: Rulebook) -> Ratio:
 
 def opened(database: Database, books: KeptRulebooks, unit: str) -> Nomination:
     """A case that is opened now."""
-    book, step = books.in_force(PROVINCE.id).for_year(2025), proposed(unit)
-    case = replace(
-        step.state,
-        province_id=PROVINCE.id,
-        pack_id=book.pack_id,
-        pack_sha256=book.pack_sha256,
-    )
-    database.register.record_nomination(replace(step, state=case))
-    return case
+    book = books.in_force(PROVINCE.id).for_year(2025)
+    return store(database, NominationStage.IN_BLOC, unit, **pack_of(book))
 
 
 @pytest.fixture

@@ -7,11 +7,7 @@ import pytest
 
 from suyton.domain.ballot.ballot import Choice, Choices
 from suyton.domain.decision.decision import Decision
-from suyton.domain.errors import (
-    AlreadyVoted,
-    NominationNotReady,
-    StaleRevision,
-)
+from suyton.domain.errors import AlreadyVoted, NominationNotReady, StaleRevision
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination.nomination import NominationAct, NominationStage
 from suyton.domain.procedure import Step
@@ -34,18 +30,17 @@ def test_of_two_writers_at_one_revision_one_wins(database: Database) -> None:
 
 
 def test_of_two_writers_at_a_later_revision_one_wins(database: Database) -> None:
-    step = samples.proposed()
-    database.register.record_nomination(step)
+    case = samples.propose(database)
     returns = [
         nomination.step(
-            step.state, NominationAct.RETURN, act(f"back-{n}", samples.LEADER, reason="Thiếu")
+            case, NominationAct.RETURN, act(f"back-{n}", samples.LEADER, reason="Thiếu")
         )
         for n in range(6)
     ]
     done, faults = race([partial(database.register.record_nomination, one) for one in returns])
     assert len(done) == 1
     assert [type(fault) for fault in faults] == [StaleRevision] * 5
-    assert len(database.records.chain(step.state.chain)) == 2
+    assert len(database.records.chain(case.chain)) == 2
 
 
 def test_two_services_on_one_database_write_in_turn(database: Database, database_url: str) -> None:
@@ -113,9 +108,8 @@ def test_of_two_lists_that_take_up_one_nomination_one_wins(database: Database, n
     }[noun]
     items = []
     for unit_id in ("a", "b", "c"):
-        step = samples.at_stage(wanted, unit_id)
-        database.register.record_nomination(step)
-        items.append(step.state)
+        case = samples.store(database, wanted, unit_id)
+        items.append(case)
     # The two lists name them in opposite order, which is how two writers come to a deadlock.
     one, two = tuple(items), tuple(reversed(items))
     if noun == "sitting":
@@ -137,9 +131,8 @@ def test_of_two_lists_that_take_up_one_nomination_one_wins(database: Database, n
 
 
 def _signed(database: Database, place: int) -> Step[Decision]:
-    ready = samples.at_stage(NominationStage.AWAITING_DECISION, f"unit-{place}")
-    database.register.record_nomination(ready)
-    draft = samples.drafted((ready.state,), f"d-{place}")
+    ready = samples.store(database, NominationStage.AWAITING_DECISION, f"unit-{place}")
+    draft = samples.drafted((ready,), f"d-{place}")
     return to_be_numbered(database, draft)
 
 

@@ -49,10 +49,9 @@ def test_a_nomination_delivered_twice_is_recorded_once(database: Database) -> No
 
 
 def test_a_key_used_for_another_act_is_refused(database: Database) -> None:
-    step = samples.proposed()
-    database.register.record_nomination(step)
+    case = samples.propose(database)
     other = nomination.step(
-        step.state,
+        case,
         NominationAct.WITHDRAW,
         act("k1", samples.officer("ban-dan-toc"), reason="Xin rút"),
     )
@@ -61,21 +60,19 @@ def test_a_key_used_for_another_act_is_refused(database: Database) -> None:
 
 
 def test_a_step_that_does_not_follow_the_stored_state_is_refused(database: Database) -> None:
-    step = samples.proposed()
-    database.register.record_nomination(step)
+    case = samples.propose(database)
     with pytest.raises(StaleRevision):
         database.register.record_nomination(samples.proposed(key="k2"))
-    assert len(database.records.chain(step.state.chain)) == 1
+    assert len(database.records.chain(case.chain)) == 1
 
 
 def test_papers_that_leave_a_dossier_leave_the_table(database: Database) -> None:
-    step = samples.proposed()
-    database.register.record_nomination(step)
-    back = nomination.step(step.state, NominationAct.RETURN, act("k2", LEADER, reason="Thiếu"))
+    case = samples.propose(database)
+    back = nomination.step(case, NominationAct.RETURN, act("k2", LEADER, reason="Thiếu"))
     other_paper = replace(samples.PAPER, sha256="ef" * 32)
     after = replace(back, state=replace(back.state, dossier=(other_paper,)))
     database.register.record_nomination(after)
-    stored = database.register.nomination(step.state.id)
+    stored = database.register.nomination(case.id)
     assert stored == after.state
 
 
@@ -147,9 +144,8 @@ def test_nominations_are_given_in_the_order_asked(database: Database) -> None:
 
 
 def test_the_process_writes_beside_people(database: Database) -> None:
-    step = samples.proposed()
-    database.register.record_nomination(step)
-    slated = nomination.step(step.state, NominationAct.PLACE_ON_SLATE, Act("w1", PROCESS, NOW))
+    case = samples.propose(database)
+    slated = nomination.step(case, NominationAct.PLACE_ON_SLATE, Act("w1", PROCESS, NOW))
     receipt = database.register.record_nomination(slated)
     assert (receipt.sequence, receipt.stage) == (2, "in_ballot")
-    assert database.records.chain(step.state.chain)[1].entry.role == Role.PROCESS
+    assert database.records.chain(case.chain)[1].entry.role == Role.PROCESS

@@ -8,10 +8,11 @@ from shutil import copytree
 import pytest
 
 import suyton.rules
+from bench.year.blanks import pack_of
 from suyton.commands import production, serve
 from suyton.documents.store import FolderStore
 from suyton.domain.errors import RulesMissing
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.nomination import Nomination, NominationStage
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, Ratio
 from suyton.persistence.database import Database
@@ -19,7 +20,7 @@ from suyton.process import CannotStart
 from suyton.rules import RulePacks
 from suyton.rules.keeping import keep_rulebooks
 from tests.fixtures.province import rule_packs
-from tests.persistence.samples import FLAG, NOW, opened_round, proposed
+from tests.persistence.samples import FLAG, NOW, opened_round, store
 
 HEAD = "packs/2024-01/pack.toml"
 
@@ -37,15 +38,7 @@ def _write(home: Path, file: str, old: str, new: str) -> None:
 
 def _opened_under(database: Database, book: Rulebook) -> Nomination:
     """A stored case that this rulebook judges."""
-    step = proposed()
-    judged = replace(
-        step.state,
-        pack_id=book.pack_id,
-        pack_sha256=book.pack_sha256,
-        pack_reason=book.chosen_because,
-    )
-    database.register.record_nomination(replace(step, state=judged))
-    return judged
+    return store(database, NominationStage.IN_BLOC, **pack_of(book))
 
 
 def test_a_rulebook_comes_back_as_it_was_kept(database: Database) -> None:

@@ -94,12 +94,11 @@ def test_the_columns_that_are_asked_follow_from_the_state(row_kind: type[Any]) -
 
 
 def test_a_case_of_before_a_field_was_there_has_its_default(database: Database) -> None:
-    step = samples.proposed()
-    database.register.record_nomination(step)
+    case = samples.propose(database)
     with database.engine.begin() as connection:
         kept = connection.scalar(text("SELECT state FROM nominations"))
         state = json.loads(kept) if isinstance(kept, str) else kept
         for later_field in ("holds", "outcome", "route"):
             del state[later_field]
         connection.execute(text("UPDATE nominations SET state = :it"), {"it": json.dumps(state)})
-    assert database.records.nomination(step.state.id) == step.state
+    assert database.records.nomination(case.id) == case

@@ -17,8 +17,7 @@ def test_honours_are_counted_by_sort_and_year(database: Database) -> None:
         awarded = replace(step.state, stage=NominationStage.AWARDED)
         database.register.record_nomination(replace(step, state=awarded))
     database.register.record_nomination(samples.proposed("u3"))
-    asked_above = samples.at_stage(NominationStage.FORWARDED, "u4")
-    database.register.record_nomination(asked_above)
+    samples.store(database, NominationStage.FORWARDED, "u4")
     figures = database.records.figures(NominationFilter(year=2023), NOW)
     assert [(one.unit_id, one.bloc_id, one.cases) for one in figures.honoured] == [
         ("u1", "vhxh", 1),
@@ -51,10 +50,9 @@ def test_open_cases_are_counted_by_age_and_late_ones_by_month(database: Database
 
 
 def test_the_days_at_each_stage_come_from_the_book(database: Database) -> None:
-    step = samples.proposed()
-    database.register.record_nomination(step)
+    case = samples.propose(database)
     back = act("back", LEADER, later(days=4), "Thiếu")
-    returned = nomination.step(step.state, NominationAct.RETURN, back)
+    returned = nomination.step(case, NominationAct.RETURN, back)
     database.register.record_nomination(returned)
     last = act("again", samples.officer("ban-dan-toc"), later(days=5))
     again = nomination.step(returned.state, NominationAct.RESUBMIT, last)
@@ -75,9 +73,8 @@ def test_what_a_province_has_on_hand_is_told_in_numbers(database: Database) -> N
     awarded = replace(samples.proposed("u4").state, stage=NominationStage.AWARDED)
     database.register.record_nomination(replace(samples.proposed("u4"), state=awarded))
     database.register.record_round(samples.opened_round())
-    heard = samples.at_stage(NominationStage.AWAITING_COUNCIL, "u5")
-    database.register.record_nomination(heard)
-    database.register.record_sitting(samples.convened((heard.state,)))
+    heard = samples.store(database, NominationStage.AWAITING_COUNCIL, "u5")
+    database.register.record_sitting(samples.convened((heard,)))
     found = database.records.on_hand(later(days=6))
     assert found.cases == {
         ("nomination", "in_bloc"): 2,

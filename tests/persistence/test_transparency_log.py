@@ -23,9 +23,8 @@ DECISION = "decision:d-1"
 def logged(database: Database) -> Database:
     """A register with a signed decision in it."""
     database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", NOW)
-    named = samples.at_stage(NominationStage.AWAITING_DECISION)
-    database.register.record_nomination(named)
-    drafted = samples.drafted((named.state,))
+    named = samples.store(database, NominationStage.AWAITING_DECISION)
+    drafted = samples.drafted((named,))
     prepared = samples.prepared(drafted.state)
     for step in (drafted, prepared, samples.signed(prepared.state)):
         database.register.record_decision(step)

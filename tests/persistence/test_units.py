@@ -163,9 +163,8 @@ def test_tasks_of_a_year_reach_its_leaders_and_whoever_leads_every_year(
 
 def signed_on(database: Database, at: datetime, key: str = "sign") -> Decision:
     """A decision over the unit's case, drafted before whatever befell it and signed at ``at``."""
-    ready = samples.at_stage(NominationStage.AWAITING_DECISION)
-    database.register.record_nomination(ready)
-    draft = samples.drafted((ready.state,))
+    ready = samples.store(database, NominationStage.AWAITING_DECISION)
+    draft = samples.drafted((ready,))
     database.register.record_decision(draft)
     database.accounts.assign(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
     prepared = samples.prepared(draft.state, at, database.register.recipients_on(draft.state, at))
@@ -174,9 +173,8 @@ def signed_on(database: Database, at: datetime, key: str = "sign") -> Decision:
 
 
 def test_a_paper_that_says_a_name_of_before_is_not_signed(province: Database) -> None:
-    ready = samples.at_stage(NominationStage.AWAITING_DECISION)
-    province.register.record_nomination(ready)
-    draft = samples.drafted((ready.state,))
+    ready = samples.store(province, NominationStage.AWAITING_DECISION)
+    draft = samples.drafted((ready,))
     province.register.record_decision(draft)
     province.accounts.assign(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
     prepared = samples.prepared(

@@ -12,17 +12,16 @@ from tests.persistence.samples import LEADER, LONG_AGO, NOW, act, later, officer
 
 
 def test_tasks_come_and_go_with_the_state(database: Database) -> None:
-    step = samples.proposed()
-    database.register.record_nomination(step)
-    assert database.records.awaited(step.state.chain) == ()
+    case = samples.propose(database)
+    assert database.records.awaited(case.chain) == ()
     back = nomination.step(
-        step.state,
+        case,
         NominationAct.RETURN,
         act("k2", LEADER, reason="Thiếu báo cáo"),
         clock=Clock(later(days=5)),
     )
     database.register.record_nomination(back)
-    (task,) = database.records.awaited(step.state.chain)
+    (task,) = database.records.awaited(case.chain)
     assert (task.act, task.role, task.scope_id) == (
         "resubmit",
         Role.UNIT_OFFICER,
@@ -31,7 +30,7 @@ def test_tasks_come_and_go_with_the_state(database: Database) -> None:
     assert (task.since, task.until, task.title) == (NOW, later(days=5), "Ban Dân tộc")
     again = nomination.step(back.state, NominationAct.RESUBMIT, act("k3", officer("ban-dan-toc")))
     database.register.record_nomination(again)
-    assert database.records.awaited(step.state.chain) == ()
+    assert database.records.awaited(case.chain) == ()
 
 
 def test_who_has_waited_goes_on_waiting_since_then(database: Database) -> None:

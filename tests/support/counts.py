@@ -4,6 +4,7 @@ from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from hashlib import sha256
 
+from bench.year.blanks import FLAG
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import (
     AwardBallotRule,
@@ -19,7 +20,6 @@ from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import Citation, Ratio
 
 OPENED = datetime(2023, 11, 2, 1, 0, tzinfo=UTC)
-FLAG = "provincial_emulation_flag"
 HEALTH, CULTURE = "2023.vhxh.so-y-te.flag", "2023.vhxh.so-vhttdl.flag"
 RULE = BallotRule(Ratio(4, 5), Ratio(2, 3), True, 1, Citation("Điều 30 khoản 7", False))
 

@@ -15,12 +15,13 @@ from io import BytesIO
 from pathlib import Path
 
 from PIL import Image
-from playwright.async_api import Browser, Page, async_playwright
+from playwright.async_api import Browser, async_playwright
 
-from tests.e2e.signing_in import PASSWORD
+from suyton.process import free_port
+from tests.e2e.signing_in import enter
 from tests.fixtures.browser import QUIET
 from tests.support import binaries
-from tests.support.processes import STOP_SECONDS, Processes, free_port, suyton
+from tests.support.processes import STOP_SECONDS, Processes, suyton
 
 FOLDER = Path(__file__).parents[2] / "docs" / "pictures"
 LANGUAGES = {"en": "en-GB", "vi": "vi-VN"}
@@ -78,14 +79,6 @@ async def take(
     picture = await page.screenshot()
     await page.close()
     return picture
-
-
-async def enter(page: Page, login: str) -> None:
-    await page.goto("/sign-in")
-    await page.locator("[name=login]").fill(login)
-    await page.locator("[name=password]").fill(PASSWORD)
-    await page.locator("[name=password]").press("Enter")
-    await page.wait_for_url("**/tasks")
 
 
 def keep(file: Path, picture: bytes) -> None:

@@ -6,16 +6,15 @@ from pathlib import Path
 
 from fastapi import FastAPI
 
+from bench.year.blanks import MERIT
 from bench.year.registrar import Registrar
 from suyton.domain.audit import SealedEntry
 from suyton.domain.ballot.ballot import Ballot
 from suyton.domain.ballot.published import CAST_TAG
 from suyton.persistence.database import Database
 from tests.fixtures.province import rule_packs, settle
-from tests.fixtures.service import NO_SERVER, application, settings_for
-from workflows.connection import connect
+from tests.support.in_process import build_app
 
-MERIT = "provincial_certificate_of_merit"
 LEADER = "truong-khoi"
 CANDIDATES = ("ban-dan-toc", "so-y-te", "so-van-hoa")
 
@@ -62,6 +61,5 @@ async def open_hall(database: Database, folder: Path) -> Hall:
     settle(database)
     there = Registrar(database, rule_packs().for_year(2023), datetime.now(UTC))
     round_, _ = there.put_to_vote("vhxh", 2023, LEADER, [(unit, MERIT) for unit in CANDIDATES])
-    client = await connect(NO_SERVER, lazy=True)
-    app = application(settings_for(folder), database, client)
+    app = await build_app(database, folder)
     return Hall(app, database, database.records.ballot(round_.ballot_id).ballot)

@@ -9,16 +9,8 @@ from suyton.demo import province, signing
 from suyton.demo.province_file import read_province
 from suyton.persistence.database import Database
 from suyton.persistence.migrating import let_serve
-from tests.support.processes import (
-    Processes,
-    answers,
-    free_port,
-    processes,
-    suyton,
-    temporal_server,
-)
-
-PASSWORD = "suyton-demo"
+from suyton.process import free_port
+from tests.support.processes import Processes, answers, processes, suyton, temporal_server
 
 
 def service_address(owners: str) -> str:

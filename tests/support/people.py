@@ -7,6 +7,13 @@ from suyton.domain.authority import Actor, Appointment, Role
 LONG_AGO = datetime(2000, 1, 1, tzinfo=UTC)
 
 
+class Anyone(Actor):
+    """Somebody who may do and read everything."""
+
+    def holds(self, role: Role, scope_id: str, at: datetime) -> bool:
+        return True
+
+
 def person(account_id: str, *roles: tuple[Role, str]) -> Actor:
     """Someone who has held these roles at these scopes since long ago."""
     held = tuple(Appointment(role, scope_id, LONG_AGO) for role, scope_id in roles)

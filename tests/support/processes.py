@@ -3,7 +3,6 @@
 import contextlib
 import os
 import signal
-import socket
 import sqlite3
 import subprocess
 import sys
@@ -20,13 +19,6 @@ from suyton.temporal_server import find_program
 HOME = Path(__file__).parents[2]
 START_SECONDS = 90
 STOP_SECONDS = 15
-
-
-def free_port() -> int:
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        port: int = probe.getsockname()[1]
-        return port
 
 
 def suyton(*arguments: str) -> list[str]:

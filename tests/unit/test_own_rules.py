@@ -5,6 +5,7 @@ from datetime import date
 
 import pytest
 
+from bench.year.blanks import FLAG, MERIT
 from suyton.domain.calendar import is_working_day
 from suyton.domain.decision.issue import prize_of
 from suyton.domain.errors import (
@@ -37,7 +38,6 @@ PACKS = RulePacks.load(overlay="")
 TODAY = date(2026, 12, 24)
 LATEST = PACKS.editions()[-1]
 SOURCE = Citation("Quyết định 12/2026/QĐ-UBND Điều 5", confirmed=True)
-FLAG, MERIT = "provincial_emulation_flag", "provincial_certificate_of_merit"
 FIGHTER = "provincial_emulation_fighter"
 
 

@@ -8,6 +8,7 @@ from shutil import copytree
 import pytest
 
 import suyton.rules
+from bench.year.blanks import FLAG
 from suyton.domain.calendar import HANOI, is_working_day, working_days_after
 from suyton.domain.errors import RulesMissing
 from suyton.domain.rules.rulebook import CandidateRule, Rulebook
@@ -15,7 +16,6 @@ from suyton.domain.rules.terms import CommendationKind, Ratio
 from suyton.ports import Rulebooks
 from suyton.rules import RulePacks
 
-FLAG = "provincial_emulation_flag"
 CERTIFICATE = "provincial_certificate_of_merit"
 
 

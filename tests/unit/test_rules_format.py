@@ -23,6 +23,7 @@ from suyton.domain.rules.terms import (
     VotingForms,
 )
 from suyton.rules import DataFileFault, RulePacks
+from tests.unit.test_rules_strictness import refusal_after
 
 FLAG, CERTIFICATE = "provincial_emulation_flag", "provincial_certificate_of_merit"
 MERIT_OF_FLAG = f"[award.{FLAG}.route.merit]\nstations = "
@@ -33,16 +34,6 @@ FILLED = "packs/2026-10/pack.toml"
 @pytest.fixture
 def home(tmp_path: Path) -> Path:
     return copytree(Path(suyton.rules.__file__).parent, tmp_path / "rules")
-
-
-def _fault(home: Path, file: str, old: str, new: str) -> DataFileFault:
-    path = home / file
-    text = path.read_text("utf-8")
-    assert old in text
-    path.write_text(text.replace(old, new, 1), "utf-8")
-    with pytest.raises(DataFileFault) as refusal:
-        RulePacks.load(home)
-    return refusal.value
 
 
 @pytest.mark.parametrize(
@@ -61,7 +52,7 @@ def _fault(home: Path, file: str, old: str, new: str) -> DataFileFault:
 )
 def test_a_route_that_leads_nowhere_is_refused(home: Path, stations: str, problem: str) -> None:
     file = "packs/2024-01/collectives.toml"
-    refusal = _fault(home, file, MERIT_OF_FLAG + STATIONS, MERIT_OF_FLAG + stations)
+    refusal = refusal_after(home, file, MERIT_OF_FLAG + STATIONS, MERIT_OF_FLAG + stations)
     assert refusal.file == "2024-01/collectives.toml"
     assert refusal.key == f"award.{FLAG}.route.merit.stations"
     assert problem in str(refusal)
@@ -80,7 +71,7 @@ def test_a_route_that_an_overlay_breaks_names_the_overlay(home: Path) -> None:
 
 def test_a_ground_for_a_kind_without_a_route_is_refused(home: Path) -> None:
     file = "packs/2024-01/collectives.toml"
-    refusal = _fault(home, file, 'kinds = ["movement"]', 'kinds = ["external"]')
+    refusal = refusal_after(home, file, 'kinds = ["movement"]', 'kinds = ["external"]')
     assert refusal.key == f"award.{FLAG}.ground.movement_leader.kinds"
     assert refusal.allowed == "merit, movement"
 
@@ -88,7 +79,7 @@ def test_a_ground_for_a_kind_without_a_route_is_refused(home: Path) -> None:
 def test_a_condition_of_a_ground_that_is_not_there_is_refused(home: Path) -> None:
     old = f"[award.{FLAG}.ground.movement_leader.condition.leads_movement]"
     new = f"[award.{FLAG}.ground.nowhere.condition.leads_movement]"
-    refusal = _fault(home, "packs/2024-01/collectives.toml", old, new)
+    refusal = refusal_after(home, "packs/2024-01/collectives.toml", old, new)
     assert refusal.key == f"award.{FLAG}.ground.nowhere.name_vi"
 
 
@@ -113,7 +104,7 @@ def test_a_condition_of_a_ground_that_is_not_there_is_refused(home: Path) -> Non
 def test_a_wrong_term_in_any_file_of_a_pack_is_named(
     home: Path, file: str, old: str, new: str, key: str
 ) -> None:
-    refusal = _fault(home, f"packs/2024-01/{file}", old, new)
+    refusal = refusal_after(home, f"packs/2024-01/{file}", old, new)
     assert refusal.file == f"2024-01/{file}"
     assert refusal.key.endswith(key)
     assert refusal.allowed
@@ -156,7 +147,7 @@ def test_a_later_pack_may_leave_out_what_its_base_has(home: Path) -> None:
 
 
 def test_a_pack_cannot_leave_out_what_its_base_never_had(home: Path) -> None:
-    refusal = _fault(home, FILLED, "without = [", 'without = ["award.flag",')
+    refusal = refusal_after(home, FILLED, "without = [", 'without = ["award.flag",')
     assert refusal.key == "pack.without"
     assert "award.flag" in refusal.problem
 

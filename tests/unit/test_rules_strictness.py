@@ -18,7 +18,7 @@ def home(tmp_path: Path) -> Path:
     return copytree(Path(suyton.rules.__file__).parent, tmp_path / "rules")
 
 
-def _refusal(home: Path, file: str, old: str, new: str) -> DataFileFault:
+def refusal_after(home: Path, file: str, old: str, new: str) -> DataFileFault:
     path = home / file
     text = path.read_text("utf-8")
     assert old in text
@@ -60,7 +60,7 @@ def _refusal(home: Path, file: str, old: str, new: str) -> DataFileFault:
 def test_a_wrong_key_or_value_in_a_pack_is_named(
     home: Path, old: str, new: str, key: str, allowed: str
 ) -> None:
-    refusal = _refusal(home, PACK, old, new)
+    refusal = refusal_after(home, PACK, old, new)
     assert refusal.file == "2024-01/pack.toml"
     assert refusal.key.endswith(key)
     assert allowed in refusal.allowed
@@ -90,14 +90,14 @@ def _without_table(file: Path, path: str) -> None:
 
 
 def test_two_packs_that_begin_on_one_day_are_refused(home: Path) -> None:
-    refusal = _refusal(home, PACK, "valid_from = 2024-01-01", "valid_from = 2025-07-01")
+    refusal = refusal_after(home, PACK, "valid_from = 2024-01-01", "valid_from = 2025-07-01")
     assert refusal.file == "2025-07/pack.toml"
     assert refusal.key == "pack.valid_from"
     assert "2024-01" in refusal.problem
 
 
 def test_an_overlay_for_an_award_that_no_pack_has_is_refused(home: Path) -> None:
-    refusal = _refusal(home, OVERLAY, "[award.provincial_emulation_flag.", "[award.flag.")
+    refusal = refusal_after(home, OVERLAY, "[award.provincial_emulation_flag.", "[award.flag.")
     assert refusal.file == "overlays/bac-kan.toml"
     assert refusal.key == "award.flag.council_ballot.quorum"
     assert "provincial_emulation_flag" in refusal.allowed
@@ -106,7 +106,7 @@ def test_an_overlay_for_an_award_that_no_pack_has_is_refused(home: Path) -> None
 def test_an_overlay_may_not_make_an_award(home: Path) -> None:
     named = '[award.flag]\nname_vi = "Cờ"\nname_en = "Flag"\ncategory = "emulation_title"\n'
     created = '[award.flag.created_by]\ncitation = "không có"\nconfirmed = false\n\n[award'
-    refusal = _refusal(home, OVERLAY, "[award", named + created)
+    refusal = refusal_after(home, OVERLAY, "[award", named + created)
     assert refusal.key == "award.flag.name_vi"
 
 
@@ -153,7 +153,7 @@ def test_an_invented_quotation_is_not_taken_for_checked(home: Path) -> None:
         'citation = "Luật 06/2022/QH15 Điều 26 khoản 1"\nphrase = "mọi tập thể đều được tặng cờ"\n'
     )
     old = 'citation = "Theo mẫu 86/2025/QĐ-UBND tỉnh Bắc Ninh Điều 8 khoản 4; quy chế của Bắc Kạn chưa đọc"\nconfirmed = false'
-    refusal = _refusal(home, OVERLAY, old, f"{invented}confirmed = true")
+    refusal = refusal_after(home, OVERLAY, old, f"{invented}confirmed = true")
     assert refusal.key.endswith("phrase")
     assert "Điều 26 khoản 1" in refusal.problem
 
@@ -167,7 +167,7 @@ def test_an_overlay_that_is_not_there_is_refused(home: Path) -> None:
 def test_equal_totals_are_parted_by_a_group_only_where_it_is_named(home: Path) -> None:
     policy = '[policy.equal_scores]\nvalue = "group"\ncitation = "Quy chế"\nconfirmed = false\n\n'
     first = "[award.provincial_emulation_flag."
-    refusal = _refusal(home, OVERLAY, first, policy + first)
+    refusal = refusal_after(home, OVERLAY, first, policy + first)
     assert (refusal.file, refusal.key) == (
         "overlays/bac-kan.toml",
         "policy.equal_scores_group",
@@ -179,7 +179,7 @@ def test_equal_totals_are_parted_by_a_group_only_where_it_is_named(home: Path) -
 
 
 def test_a_file_that_is_not_toml_is_refused_by_name(home: Path) -> None:
-    refusal = _refusal(home, PACK, "[pack]", "[pack")
+    refusal = refusal_after(home, PACK, "[pack]", "[pack")
     assert refusal.file == "2024-01/pack.toml"
     assert "TOML" in refusal.allowed
 

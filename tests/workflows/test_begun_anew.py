@@ -30,11 +30,12 @@ from suyton.domain.nomination.nomination import Nomination, NominationStage
 from suyton.domain.round.requests import OpenBallot
 from suyton.persistence.database import Database
 from suyton.persistence.tables.cases import NominationRow
+from suyton.process import free_port
 from tests.fixtures.offices import office_on
 from tests.fixtures.temporal import running_dev_server
 from tests.support.desk import UNITS
 from tests.support.office import Office
-from tests.support.processes import copy_in_use, free_port, processes, put_back, temporal_server
+from tests.support.processes import copy_in_use, processes, put_back, temporal_server
 from tests.workflows.test_lists_and_withdrawal import withdraw
 from tests.workflows.test_time import told
 from workflows.connection import connect

@@ -6,11 +6,7 @@ from temporalio.contrib.pydantic import pydantic_data_converter
 
 from bench.year.sheets import PROOF, TABLE, lines, own
 from suyton.domain.round.score_table import Criterion, FinalSheet, ScoreTable, SheetLine
-from suyton.domain.round.sheets import (
-    AdoptSheets,
-    CrossCheckSheet,
-    SubmitSelfSheet,
-)
+from suyton.domain.round.sheets import AdoptSheets, CrossCheckSheet, SubmitSelfSheet
 from tests.fixtures.offices import office_on
 from tests.paths.score import fill
 from tests.support.acting import adopting

@@ -31,8 +31,7 @@ async def test_a_case_is_named_and_found(tmp_path: Path, is_prepared: bool) -> N
         ):
             leader = await program(caller, "pho-khoi")
             opening = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": in_days(30)}
-            done = await leader.act("/rounds", opening)
-            assert done.status_code == 201, done.text
+            await leader.do("/rounds", opening, 201)
             name = round_id("vhxh", 2024)
             case = server.client.get_workflow_handle(round_workflow_id(name))
             await is_named(case, is_found=is_prepared)

@@ -15,15 +15,7 @@ from temporalio.testing import WorkflowEnvironment
 
 from suyton import public_sender
 from suyton.domain.authority import Role
-from suyton.domain.nomination import nomination
-from suyton.domain.nomination.nomination import NominationAct
-from suyton.domain.subscription import (
-    ChangeKey,
-    OnSubscription,
-    SendAgain,
-    Subscribe,
-    Subscription,
-)
+from suyton.domain.subscription import ChangeKey, OnSubscription, SendAgain, Subscribe, Subscription
 from suyton.payloads.cipher import Secrets
 from suyton.payloads.keys import PayloadKeys
 from suyton.persistence import subscriptions
@@ -74,12 +66,7 @@ class Subscribed:
 
 def happens(database: Database, unit_id: str) -> str:
     """Two acts on one case, which is named."""
-    step = samples.proposed(unit_id)
-    database.register.record_nomination(step)
-    back = samples.act("back", samples.LEADER, reason="Thiếu")
-    returned = nomination.step(step.state, NominationAct.RETURN, back)
-    database.register.record_nomination(returned)
-    return step.state.chain
+    return samples.send_back(database, samples.propose(database, unit_id)).chain
 
 
 @pytest.fixture

@@ -73,7 +73,7 @@ def holder(task: Task) -> Actor:
 
 
 @dataclass
-class Province:
+class ProvinceAtWork:
     """The cases by their ids, and the lists that are or were over them."""
 
     cases: dict[str, Nomination]
@@ -91,7 +91,7 @@ class Province:
     words: tuple[tuple[str, BodyAct], ...] = ()
     acts: int = 0
 
-    def copy(self) -> "Province":
+    def copy(self) -> "ProvinceAtWork":
         """The same, to be played on by itself: all that it holds is frozen."""
         return replace(
             self,

@@ -6,7 +6,6 @@ and decisions have no routes; ``tests/e2e/test_worst_values.py`` sends them each
 
 import re
 from dataclasses import replace
-from datetime import datetime
 from functools import cache, partial
 from itertools import product
 from typing import Any
@@ -15,7 +14,7 @@ import pytest
 
 from api.acts import table
 from api.acts.operations import Operation, as_domain, body_of
-from suyton.domain.authority import PROCESS, Actor, Role
+from suyton.domain.authority import PROCESS, Role
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination.bodies import BodyAct, apply_body_act
 from suyton.domain.nomination.nomination import Nomination, NominationAct, NominationStage
@@ -23,16 +22,9 @@ from suyton.domain.nomination.requests import PassAppraisal, Propose
 from suyton.domain.request import Request, name_of
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.rules import RulePacks
+from tests.support.people import Anyone
 from tests.unit.domain import cases
 from tests.unit.domain.cases import act, done
-
-
-class Anyone(Actor):
-    """Somebody who may do everything."""
-
-    def holds(self, role: Role, scope_id: str, at: datetime) -> bool:
-        return True
-
 
 ANYONE = Anyone("x", "Người")
 ADDRESSED = {"hold_id": "h1", "consultation_id": "c1", "objection_id": "o1"}

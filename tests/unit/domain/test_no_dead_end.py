@@ -13,14 +13,7 @@ from suyton.domain.nomination import requests as on_case
 from suyton.domain.nomination.incidents import HoldConclusion
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import (
-    MERIT_ROUTE,
-    CommendationKind,
-    CutOff,
-    Route,
-    Silence,
-    Station,
-)
+from suyton.domain.rules.terms import MERIT_ROUTE, CommendationKind, CutOff, Route, Silence, Station
 from suyton.domain.sitting.requests import SetAsideItem
 from suyton.domain.sitting.state import Aside, SittingStage
 from tests.unit.domain.cases import (
@@ -33,7 +26,7 @@ from tests.unit.domain.cases import (
     rulebook,
     someone,
 )
-from tests.unit.domain.province_at_work import DOSSIER, SECRETARY, Province, request_for
+from tests.unit.domain.province_at_work import DOSSIER, SECRETARY, ProvinceAtWork, request_for
 
 ROUTES = (
     MERIT_ROUTE,
@@ -45,7 +38,7 @@ AT_WORK = (Role.STANDING_OFFICER, Role.BLOC_LEADER, Role.CHAIRMAN, Role.AGENCY_O
 TASKS_AT_MOST = 60
 
 
-def begun(route: tuple[Station, ...], *, late: bool, silence: Silence) -> Province:
+def begun(route: tuple[Station, ...], *, late: bool, silence: Silence) -> ProvinceAtWork:
     """Two units have proposed for one award by one route."""
     cut_off = CutOff(12, 1, 0, SOURCE) if late else None
     routes = (Route(CommendationKind.MERIT, route, SOURCE),)
@@ -64,13 +57,13 @@ def begun(route: tuple[Station, ...], *, late: bool, silence: Silence) -> Provin
         )
         for unit in (UNIT, OTHER_UNIT)
     ]
-    province = Province({one.id: one for one in cases}, rules)
+    province = ProvinceAtWork({one.id: one for one in cases}, rules)
     for one in cases:
         province.on(one.id, on_case.Propose(someone(Role.UNIT_OFFICER, one.unit_id), "", DOSSIER))
     return province
 
 
-def comes_to_an_end(province: Province) -> None:
+def comes_to_an_end(province: ProvinceAtWork) -> None:
     """Everyone does what they have a task for, until nothing is open."""
     province = province.copy()
     for _ in range(TASKS_AT_MOST):

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 
 from suyton.domain.authority import PROCESS, Role
 from suyton.domain.ballot import ties
-from suyton.domain.ballot.ballot import Choice, Choices, LineResult, Tally, TallyLine, count
+from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine, count
 from suyton.domain.errors import NotInTheChair, TieBreakWrong
 from suyton.domain.round import bloc_round as year
 from suyton.domain.round import requests as round_requests
@@ -32,26 +32,15 @@ from tests.unit.domain.cases import (
     sitting,
     someone,
 )
-
-ELECTORATE = 10
+from tests.unit.domain.tied_cases import ELECTORATE, papers, results
 
 
 def counted(votes: Sequence[int], quota: int, rule: TieRule) -> Tally:
     """What this many votes for each of a, b, c ... come to."""
     slate = tuple(candidate(f"u{place}", MERIT) for place in range(len(votes)))
-    papers: list[Choices] = [
-        {
-            item.nomination_id: Choice.YES if voter < yes else Choice.NO
-            for item, yes in zip(slate, votes, strict=True)
-        }
-        for voter in range(ELECTORATE)
-    ]
     rules = {MERIT: ballot_rule(threshold=Ratio(1, 2), quota=quota, tie=rule)}
-    return count(ballot(slate, electorate=ELECTORATE, rules=rules), papers)
-
-
-def results(tally: Tally) -> list[str]:
-    return [line.result.value for line in tally.lines]
+    box = ballot(slate, electorate=ELECTORATE, rules=rules)
+    return count(box, papers(box, ELECTORATE, votes))
 
 
 def id_of(place: int) -> str:

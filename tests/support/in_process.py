@@ -1,0 +1,25 @@
+"""The application in the test's own process, and whoever calls it there without a socket."""
+
+from pathlib import Path
+from typing import Any
+
+import httpx
+from fastapi import FastAPI
+
+from suyton.persistence.database import Database
+from suyton.ports import DecisionPapers
+from tests.fixtures.service import NO_SERVER, application, settings_for
+from workflows.connection import connect
+
+
+async def build_app(
+    database: Database, folder: Path, papers: DecisionPapers | None = None, **settings: Any
+) -> FastAPI:
+    """Over this register, with its Temporal away; ``papers`` draws real ones."""
+    client = await connect(NO_SERVER, lazy=True)
+    return application(settings_for(folder, **settings), database, client, papers)
+
+
+def visit(app: FastAPI, base_url: str = "http://service.test", **more: Any) -> httpx.AsyncClient:
+    """A browser's worth of cookies, not signed in."""
+    return httpx.AsyncClient(transport=httpx.ASGITransport(app), base_url=base_url, **more)
