@@ -9,8 +9,9 @@ from functools import partial
 from pathlib import Path
 
 from bench.bare import Workload
-from bench.load import CERTIFICATE, PASSWORD, unit_id
+from bench.load import PASSWORD, unit_id
 from bench.world import running
+from bench.year.blanks import MERIT
 from suyton.client import Json
 from suyton.demo.council_story import KEY_PASSWORD, RECORDS_CLERK, STANDING_OFFICER
 from suyton.demo.site import Site, SiteUser
@@ -65,7 +66,7 @@ def draft(officer: SiteUser, office: SiteUser, unit: str, signer: str) -> str:
     """A decision on one unit's sudden achievement, laid before its signer; gives back its id."""
     wanted = {
         "unit_id": unit,
-        "award_id": CERTIFICATE,
+        "award_id": MERIT,
         "kind": "sudden",
         "year": datetime.now(UTC).year,
         "achievement": f"Flood at {unit}",
@@ -79,7 +80,7 @@ def draft(officer: SiteUser, office: SiteUser, unit: str, signer: str) -> str:
         "/decisions",
         f"{unit}:draft",
         {
-            "award_id": CERTIFICATE,
+            "award_id": MERIT,
             "title": f"Bench {unit}",
             "nomination_ids": [nomination],
             "signer_id": signer,

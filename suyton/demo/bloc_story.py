@@ -1,10 +1,10 @@
 """The bloc's part of a story: proposals, scores, the ballot, the report upward."""
 
-from collections.abc import Sequence
-from datetime import UTC, datetime, timedelta
+from collections.abc import Callable, Sequence
+from datetime import timedelta
 
 from suyton.client import Json
-from suyton.demo.player import Player
+from suyton.demo.player import Player, from_now
 from suyton.demo.province import BAC_KAN
 from suyton.demo.province_file import read_province
 from suyton.demo.story_file import CandidateScript, RoundScript
@@ -18,6 +18,17 @@ BALLOT_TIME = timedelta(days=1)
 CHECK_REASON = "Chấm chéo theo minh chứng kèm theo."
 
 
+def play_year(
+    player: Player, script: RoundScript, score: Callable[[Player, RoundScript], None]
+) -> None:
+    """From its opening to its report; ``score`` is how the bloc comes by its scores."""
+    open_round(player, script)
+    propose_all(player, script)
+    score(player, script)
+    vote(player, script)
+    report(player, script)
+
+
 def open_round(player: Player, script: RoundScript) -> None:
     """The leader opens the year for scores."""
     player.act(
@@ -27,7 +38,7 @@ def open_round(player: Player, script: RoundScript) -> None:
         {
             "bloc_id": script.bloc_id,
             "year": script.year,
-            "scores_due_at": _from_now(SCORING_TIME),
+            "scores_due_at": from_now(SCORING_TIME),
         },
         f"Khối trưởng mở đợt bình xét năm {script.year}",
     )
@@ -113,7 +124,7 @@ def adopt(player: Player, script: RoundScript) -> None:
 def vote(player: Player, script: RoundScript) -> Json:
     """Every unit casts its paper; gives back the round once the count is in."""
     path = f"/rounds/{script.id}"
-    closes_at = {"closes_at": _from_now(BALLOT_TIME)}
+    closes_at = {"closes_at": from_now(BALLOT_TIME)}
     player.act(
         script.leader_login,
         f"{path}/ballot",
@@ -146,8 +157,8 @@ def report(player: Player, script: RoundScript) -> None:
         {"minutes": [minutes]},
         "Báo cáo kết quả suy tôn kèm biên bản lên cơ quan thường trực",
     )
-    for candidate in script.candidates:
-        path = f"/nominations/{nomination_id(script, candidate)}"
+    for nomination in nomination_ids(script):
+        path = f"/nominations/{nomination}"
         player.wait_past(script.leader_login, path, {"in_bloc", "in_ballot", "acclaimed"})
 
 
@@ -168,6 +179,11 @@ def paper_of(script: RoundScript, voter: int) -> dict[str, str]:
 def nomination_id(script: RoundScript, candidate: CandidateScript) -> str:
     """As the service names it: one unit, one award, one round."""
     return f"{script.id}.{candidate.unit_id}.{candidate.award_id}"
+
+
+def nomination_ids(script: RoundScript) -> list[str]:
+    """Of every candidate, in the order of the script."""
+    return [nomination_id(script, candidate) for candidate in script.candidates]
 
 
 def of_award(script: RoundScript, award_id: str, units: Sequence[str]) -> list[str]:
@@ -206,7 +222,3 @@ def _tell_deed(unit_id: str, year: int) -> str:
 
 def _award(award_id: str) -> str:
     return "Cờ thi đua" if award_id.endswith("flag") else "Bằng khen"
-
-
-def _from_now(time: timedelta) -> str:
-    return (datetime.now(UTC) + time).isoformat()

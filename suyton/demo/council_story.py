@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta
 
 from suyton.client import Json
-from suyton.demo.player import Player, instant
+from suyton.demo.player import Player, from_now, instant
 from suyton.demo.story_file import DecisionScript, SittingScript
 from suyton.domain.calendar import HANOI
 
@@ -41,7 +41,7 @@ def convene(
         player.wait_past(STANDING_OFFICER, f"/nominations/{nomination}", {"in_appraisal"})
     body = {
         "council_id": COUNCIL,
-        "meets_at": (datetime.now(UTC) + meets_in).isoformat(),
+        "meets_at": from_now(meets_in),
         "nomination_ids": list(nominations),
     }
     told = f"Triệu tập phiên họp Hội đồng về {len(nominations)} đề nghị"
@@ -55,11 +55,10 @@ def open_vote(
     player: Player, sitting: str, present: Sequence[str], voting_time: timedelta = VOTING_TIME
 ) -> None:
     """The secretary records who is there, which opens the vote."""
-    now = datetime.now(UTC)
     body = {
         "present": list(present),
-        "closes_at": (now + voting_time).isoformat(),
-        "postpone_to": (now + LATER).isoformat(),
+        "closes_at": from_now(voting_time),
+        "postpone_to": from_now(LATER),
     }
     told = f"Điểm danh {len(present)} thành viên có mặt, mở bỏ phiếu"
     player.act(SECRETARY, f"/sittings/{sitting}/presence", f"{sitting}:presence", body, told)
@@ -95,6 +94,20 @@ def vote(player: Player, sitting: str, script: SittingScript) -> Json:
             f"Còn {missing} ý kiến chưa gửi: chờ hết hạn {closes_at.astimezone(HANOI):%H:%M:%S}"
         )
     return player.wait_past(SECRETARY, path, {"voting"})
+
+
+def recommend_all(
+    player: Player,
+    step: str,
+    nominations: Sequence[str],
+    seats: tuple[str, ...],
+    voting_time: timedelta = VOTING_TIME,
+) -> None:
+    """A sitting to which every member comes, and is for every one of these."""
+    sitting = convene(player, step, nominations)
+    player.sign_in(seats)
+    open_vote(player, sitting, seats, voting_time)
+    vote(player, sitting, SittingScript(len(seats), seats, {}, (), {}))
 
 
 def choices_of(script: SittingScript, login: str, agenda: dict[str, str]) -> dict[str, str]:

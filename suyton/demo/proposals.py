@@ -1,16 +1,17 @@
 """The beginning of a province's year: blocs get their leaders and open rounds, units propose."""
 
 from collections.abc import Iterator
-from datetime import UTC, date, datetime, timedelta
+from datetime import date
 from itertools import chain
 from typing import Any
 
 from suyton.client import Json
+from suyton.demo.bloc_story import SCORING_TIME
 from suyton.demo.dossiers import Dossier, Fate, route
+from suyton.demo.player import from_now
 from suyton.demo.staff import Staff
 from suyton.domain.names import fold_for_search
 
-SCORING_TIME = timedelta(days=10)
 ORDER = "“Huân chương Lao động” hạng Ba"
 INITIATIVE = "initiative"
 
@@ -19,8 +20,7 @@ def open_round(staff: Staff, bloc_id: str) -> list[str]:
     """Have a bloc's round opened, by whoever leads it this year; gives back its members."""
     of_year = _year_of(staff, bloc_id)
     leader, members = staff.of_unit(of_year["leader_unit_id"]), of_year["member_unit_ids"]
-    due = (datetime.now(UTC) + SCORING_TIME).isoformat()
-    wanted = {"bloc_id": bloc_id, "year": staff.year, "scores_due_at": due}
+    wanted = {"bloc_id": bloc_id, "year": staff.year, "scores_due_at": from_now(SCORING_TIME)}
     staff.once(leader, "/rounds", bloc_id, wanted)
     ring = zip(members, [*members[1:], members[0]], strict=True)
     checks = [{"unit_id": unit, "by_unit_id": by} for unit, by in ring]

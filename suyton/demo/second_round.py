@@ -1,6 +1,5 @@
 """A second year, left open so that everyone who signs in finds something that waits for them."""
 
-from collections.abc import Callable
 from datetime import timedelta
 from decimal import Decimal
 
@@ -11,7 +10,7 @@ from suyton.demo.player import Echo, Overdue, Player, ended_by
 from suyton.demo.province import BAC_KAN
 from suyton.demo.province_file import ProvinceFile, read_province
 from suyton.demo.site import Site
-from suyton.demo.story_file import CandidateScript, DecisionScript, RoundScript, SittingScript
+from suyton.demo.story_file import CandidateScript, DecisionScript, RoundScript
 from suyton.wording import Wording
 
 YEAR = 2024
@@ -87,8 +86,8 @@ def leave_open(player: Player, province: ProvinceFile) -> None:
     player.step("next_scoring")
     _culture(player)
     player.step("next_blocs")
-    _to_the_province(player, ECONOMY, score_table_story.score_by_table)
-    _to_the_province(player, INTERNAL_AFFAIRS, bloc_story.score_by_totals)
+    bloc_story.play_year(player, ECONOMY, score_table_story.score_by_table)
+    bloc_story.play_year(player, INTERNAL_AFFAIRS, bloc_story.score_by_totals)
     player.step("next_province")
     _sittings_and_decisions(player, province)
 
@@ -114,29 +113,15 @@ def _culture(player: Player) -> None:
     )
 
 
-def _to_the_province(
-    player: Player, script: RoundScript, score: Callable[[Player, RoundScript], None]
-) -> None:
-    bloc_story.open_round(player, script)
-    bloc_story.propose_all(player, script)
-    score(player, script)
-    bloc_story.vote(player, script)
-    bloc_story.report(player, script)
-
-
 def _sittings_and_decisions(player: Player, province: ProvinceFile) -> None:
     """One sitting over, with its decisions before their signers; one voting; one to be opened."""
     seats = tuple(seat.account_id for seat in province.council.seats)
-    flag, _, agriculture, industry = _nominations(ECONOMY)
-    inspectorate, _, _ = _nominations(INTERNAL_AFFAIRS)
+    flag, _, agriculture, industry = bloc_story.nomination_ids(ECONOMY)
+    inspectorate, _, _ = bloc_story.nomination_ids(INTERNAL_AFFAIRS)
     for nomination in (flag, agriculture, industry, inspectorate):
         council_story.appraise(player, nomination)
 
-    done = council_story.convene(player, f"{YEAR}.a", [agriculture, inspectorate])
-    player.sign_in(seats)
-    council_story.open_vote(player, done, seats)
-    everyone = SittingScript(len(seats), seats, {}, (), {})
-    council_story.vote(player, done, everyone)
+    council_story.recommend_all(player, f"{YEAR}.a", [agriculture, inspectorate], seats)
     given = f"Tặng Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh năm {YEAR} cho Khối thi đua"
     for_vice = DecisionScript(CERTIFICATE, f"{given} Kinh tế", "pho-chu-tich")
     council_story.draft(player, f"{YEAR}.a1", for_vice, [agriculture])
@@ -146,7 +131,3 @@ def _sittings_and_decisions(player: Player, province: ProvinceFile) -> None:
     voting = council_story.convene(player, f"{YEAR}.b", [industry])
     council_story.open_vote(player, voting, seats[:12], FOR_WEEKS)
     council_story.convene(player, f"{YEAR}.c", [flag], IN_A_WEEK)
-
-
-def _nominations(script: RoundScript) -> list[str]:
-    return [bloc_story.nomination_id(script, candidate) for candidate in script.candidates]

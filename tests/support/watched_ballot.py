@@ -17,7 +17,8 @@ from suyton.demo.site import Site
 from suyton.demo.story_file import CandidateScript, RoundScript
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.ballot.published import CAST_TAG, PublishedCount, examine
-from tests.support.machine import PASSWORD, Machine
+from tests.fixtures.province import PASSWORD
+from tests.support.machine import Machine
 
 UNITS = (
     *("so-giao-duc", "so-khoa-hoc", "ban-dan-toc", "so-lao-dong", "so-van-hoa"),
@@ -93,8 +94,7 @@ def _take_to_the_ballot(player: Player) -> None:
     bloc_story.open_round(player, SCRIPT)
     for candidate in NOMINATED:
         bloc_story.propose(player, SCRIPT, candidate)
-    bloc_story.score_all(player, SCRIPT)
-    bloc_story.adopt(player, SCRIPT)
+    bloc_story.score_by_totals(player, SCRIPT)
     closes_at = {"closes_at": "2090-01-01T00:00:00Z"}
     player.act(SCRIPT.leader_login, f"{ROUND}/ballot", "ballot", closes_at, "")
 
