@@ -31,6 +31,10 @@ LOGINS = (
 IN_ENGLISH = ("ban-dan-toc", "truong-khoi", "so-noi-vu", "thu-ky", "pho-chu-tich")
 """Together they are led to every kind of page; the others meet the same in fewer."""
 WALKS = [*(("vi", login) for login in LOGINS), *(("en", login) for login in IN_ENGLISH)]
+READ_ALONE = re.compile(r"^/nominations/[^/?]+(?=/(?:history|eligibility|scores|votes)$|\?)")
+"""What a nomination tells beside its first page, which has all acts: it differs by sight alone."""
+EVERY_TAB = ("ban-dan-toc", "so-cong-thuong", "y-kien-bao-hiem", "so-noi-vu")
+"""One of each sight reads those of every case; the others read each once."""
 UNFILLED = re.compile(r"\{[a-z_]+\}")
 CODE = re.compile(r"(?<![\w./-])(?!whpk_)[a-z]+_[a-z_]+(?![\w./])")
 """A word of the program's own, where people should read one of theirs; a receiver's key is none."""
@@ -55,9 +59,10 @@ async def test_every_page_a_person_is_led_to_is_whole(
     waiting = list(STARTS)
     while waiting:
         address = waiting.pop()
-        if sort_of(address) in seen:
+        sort = sort_of(address, tells_cases_apart=language == "vi" and login in EVERY_TAB)
+        if sort in seen:
             continue
-        seen.add(sort_of(address))
+        seen.add(sort)
         answer = await visitor.get(address)
         if answer.status_code == 303:
             waiting.append(urldefrag(answer.headers["location"]).url)
@@ -91,8 +96,10 @@ def narrows_again(address: str, link: str) -> bool:
     return "?" in address and address.partition("?")[0] == link.partition("?")[0]
 
 
-def sort_of(address: str) -> str:
+def sort_of(address: str, *, tells_cases_apart: bool) -> str:
     """What a page asks, whatever the answer: a list by each of ten blocs is looked at once."""
+    if not tells_cases_apart:
+        address = READ_ALONE.sub("/nominations/*", address)
     return re.sub(r"=[^&]*", "", address)
 
 
