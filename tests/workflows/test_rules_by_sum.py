@@ -88,9 +88,8 @@ async def test_a_history_that_names_its_rules_replays_in_another_process(
 ) -> None:
     naming = naming_rules(DATA_CONVERTER, sqlite_database.rulebooks)
     async with office_on(speaking(dev_server, naming), sqlite_database) as office:
-        handle = office.client.get_workflow_handle(
-            f"nomination:{await office.bring_one('in_appraisal')}"
-        )
+        nomination = await office.bring_one("in_appraisal")
+        handle = office.client.get_workflow_handle(f"nomination:{nomination}")
         history = await handle.fetch_history()
     kept = b"".join(event.SerializeToString() for event in history.events)
     assert b"score_maximum" not in kept
@@ -111,6 +110,6 @@ async def test_a_case_that_began_with_its_rules_inside_goes_on(
     naming = speaking(dev_server, naming_rules(DATA_CONVERTER, sqlite_database.rulebooks))
     after = replace(before, client=naming.client)
     async with at_work(after):
-        receipt = await after.appraise(nomination)
+        await after.appraise(nomination)
         await close(after)
-    assert receipt.stage == NominationStage.AWAITING_COUNCIL
+    assert after.stage(nomination) == NominationStage.AWAITING_COUNCIL
