@@ -41,9 +41,9 @@ from suyton.domain.errors import (
     DocumentMissing,
     DocumentNotPrepared,
     FileTooLarge,
-    NoScoreTable,
 )
 from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.scores import table_of
 from suyton.persistence.database import Database
 from suyton.persistence.documents import HandedIn
 from suyton.persistence.lists import Sight
@@ -204,13 +204,9 @@ _VOCABULARIES = ("sheet_file.", "criterion_kind.")
 
 def sheet_to_fill(records: RegisterQueries, round_: BlocRound, unit_id: str) -> SheetToFill:
     """The unit's own sheet as it stands; raises NotAMember, NoScoreTable."""
-    line = round_.line(unit_id)
-    if round_.table is None:
-        raise NoScoreTable()
-    if line.self_sheet is None:
-        return SheetToFill(round_.id, unit_id, round_.table)
-    own = records.score_sheets(round_)[line.self_sheet.sha256]
-    return SheetToFill(round_.id, unit_id, round_.table, own.lines)
+    line, table = round_.line(unit_id), table_of(round_)
+    own = records.score_sheets(round_)[line.self_sheet.sha256].lines if line.self_sheet else ()
+    return SheetToFill(round_.id, unit_id, table, own)
 
 
 def download(sheet: SheetToFill, wording: Wording, language: Language) -> Response:

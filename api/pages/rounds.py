@@ -73,9 +73,9 @@ from suyton.domain.round.requests import (
     ReviewYear,
     SubmitSelfScore,
     TakeBackRoundAct,
-    may_check,
 )
 from suyton.domain.round.score_table import ScoreLine
+from suyton.domain.round.scores import may_check
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.sitting.minutes import minutes_of_round
 from suyton.domain.units.kinds import is_for

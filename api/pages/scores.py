@@ -29,12 +29,11 @@ from suyton.domain.round.score_table import (
     SheetLine,
     ranks,
 )
+from suyton.domain.round.scores import TOTAL
 from suyton.domain.round.sheets import AdoptSheets
 
 router = APIRouter(prefix="/rounds/{round_id}")
 
-TOTAL = ""
-"""The code of the one criterion where a unit gets one score in all."""
 PICK, POINTS, REASON = "pick:", "points:", "reason:"
 """What the conference says of a place: whose figure stands, or another, and why."""
 
@@ -95,6 +94,9 @@ class Grid:
     @property
     def cells(self) -> dict[str, ScoreCell]:
         return {cell.key: cell for row in self.rows for cell in row.cells}
+
+    def of_unit(self, line: ScoreLine) -> list[ScoreCell]:
+        return [row.cells[self.units.index(line)] for row in self.rows]
 
     @property
     def changed(self) -> list[ScoreCell]:

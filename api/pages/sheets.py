@@ -24,13 +24,12 @@ from suyton.domain.errors import (
     CriterionUnexplained,
     DomainError,
     EvidenceMissing,
-    NoScoreTable,
     SheetFileFaulty,
 )
 from suyton.domain.round import score_table
 from suyton.domain.round.bloc_round import BlocRound, RoundAct
-from suyton.domain.round.requests import may_check
 from suyton.domain.round.score_table import ZERO, ScoreLine, ScoreTable, SheetLine
+from suyton.domain.round.scores import may_check, table_of
 from suyton.domain.round.sheets import CrossCheckSheet, SubmitSelfSheet
 from suyton.spreadsheets import sheet_reading
 
@@ -91,13 +90,6 @@ class ReadFile:
 NOTHING_READ = ReadFile()
 
 
-def table_of(round_: BlocRound) -> ScoreTable:
-    """The table that holds; raises NoScoreTable."""
-    if round_.table is None:
-        raise NoScoreTable()
-    return round_.table
-
-
 @router.get("/sheets/{unit_id}")
 def show_sheet(round_id: str, unit_id: str, desk: SignedIn) -> Response:
     """One unit's sheet; whoever may fill or check it writes into it."""
@@ -115,7 +107,7 @@ def sheet_page(
     round_ = rounds.find_round_in_sight(desk, round_id)
     line, table = round_.line(unit_id), table_of(round_)
     own = rounds.own_units(desk, round_)
-    cells = [cell for cell in grid_of(desk, round_).cells.values() if cell.unit == line]
+    cells = grid_of(desk, round_).of_unit(line)
     unsent = typed_sheet(desk, refusal.form, round_, unit_id).lines if refusal else read.lines
     return desk.page(
         "round/sheet.html",

@@ -1,23 +1,234 @@
-"""The places that units take by the totals the conference adopted, and what parts equal totals.
+"""How a bloc scores: each unit itself, then another checks it, then the conference adopts.
 
-A province may say in its pack that equal totals do not share a place; the bloc's table has what
-is then looked at. Places are settled with the adoption and kept, so that whoever reads them
-later needs no rule.
+There is one way, on one of two scales: the bloc's table of criteria, or where it has none a sheet with
+one criterion, the total. All three scores of a unit are kept, and each difference between one and the
+next has its reason.
 """
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import datetime
 from decimal import Decimal
 
-from suyton.domain.round.score_table import ZERO, CriterionKind, ScoreLine, ScoreTable
+from suyton.domain import errors
+from suyton.domain.authority import Role
+from suyton.domain.procedure import Change
+from suyton.domain.round import score_table
+from suyton.domain.round.bloc_round import BlocRound, RoundAct, with_line
+from suyton.domain.round.score_table import (
+    ZERO,
+    CriterionKind,
+    FinalSheet,
+    KeptSheet,
+    ScoreLine,
+    ScoreSheet,
+    ScoreTable,
+    SheetKind,
+    SheetLine,
+)
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import EqualScores
+
+TOTAL = ""
+"""The code of the one criterion where a unit gets one score in all."""
+
+# --- the scales ----------------------------------------------------------------------------------
+
+
+@dataclass(frozen=True)
+class Marks:
+    """What a filled sheet comes to."""
+
+    total: Decimal
+    sheet: ScoreSheet | None = None
+    """For the register to keep; a total alone stands in the round's state."""
+    changes: Mapping[str, str] = field(default_factory=dict)
+    """What the book says of each criterion that has other points than before."""
+
+    @property
+    def kept(self) -> KeptSheet | None:
+        return self.sheet.kept if self.sheet else None
+
+
+@dataclass(frozen=True)
+class TotalScale:
+    maximum: int
+
+    def mark(self, kind: SheetKind, unit: ScoreLine, by_unit: str, filled: FinalSheet) -> Marks:
+        (score,) = (line.points for line in filled.lines)
+        if not score.is_finite() or not 0 <= score <= self.maximum:
+            raise errors.ScoreOutOfRange(
+                maximum=self.maximum, given=str(score), unit=unit.unit_name
+            )
+        if kind is not SheetKind.SELF:
+            before = unit.self_score if kind is SheetKind.CROSS else unit.latest
+            _check_explained(unit, before, score, filled.reason)
+        return Marks(score)
+
+
+@dataclass(frozen=True)
+class TableScale:
+    table: ScoreTable
+
+    def mark(self, kind: SheetKind, unit: ScoreLine, by_unit: str, filled: FinalSheet) -> Marks:
+        table, lines = self.table, filled.lines
+        before = {SheetKind.CROSS: unit.self_sheet, SheetKind.FINAL: unit.latest_sheet}.get(kind)
+        if kind is SheetKind.SELF:
+            for fault in score_table.evidence_faults(table, lines):
+                raise fault
+        if kind is SheetKind.FINAL and before:  # what the conference leaves out stands
+            named, stood = (
+                {line.code for line in lines},
+                zip(table.criteria, before.points, strict=True),
+            )
+            lines += tuple(
+                SheetLine(one.code, points) for one, points in stood if one.code not in named
+            )
+        lines = score_table.complete_sheet(table, lines)
+        sheet = ScoreSheet(kind, unit.unit_id, by_unit, table.version, lines)
+        total = score_table.total(table, sheet.kept.points)
+        if before:
+            told = score_table.changes(table, before.points, lines, unit.unit_name)
+            return Marks(total, sheet, {f"criterion:{code}": said for code, said in told.items()})
+        if kind is SheetKind.FINAL:
+            _check_explained(unit, None, total, filled.reason)
+        return Marks(total, sheet)
+
+
+Scale = TotalScale | TableScale
+
+
+def total_scale(round_: BlocRound, rulebook: Rulebook) -> TotalScale:
+    """Raises ScoredByTable where the bloc has adopted one."""
+    if round_.table is not None:
+        raise errors.ScoredByTable(version=round_.table.version)
+    return TotalScale(rulebook.score_maximum.value)
+
+
+def table_scale(round_: BlocRound, version: int) -> TableScale:
+    """Raises NoScoreTable, or OtherTable where the sheet was filled by another version."""
+    table = table_of(round_)
+    if table.version != version:
+        raise errors.OtherTable(given=version, version=table.version)
+    return TableScale(table)
+
+
+def table_of(round_: BlocRound) -> ScoreTable:
+    """The table that holds; raises NoScoreTable."""
+    if round_.table is None:
+        raise errors.NoScoreTable()
+    return round_.table
+
+
+def fill_total(unit_id: str, score: Decimal, reason: str = "") -> FinalSheet:
+    """One score in all, as a sheet."""
+    return FinalSheet(unit_id, (SheetLine(TOTAL, score),), reason)
+
+
+def _check_explained(unit: ScoreLine, before: Decimal | None, after: Decimal, reason: str) -> None:
+    if before != after and not reason.strip():
+        was = "–" if before is None else str(before)
+        raise errors.DifferenceUnexplained(unit=unit.unit_name, before=was, after=str(after))
+
+
+# --- the three scores ----------------------------------------------------------------------------
+
+
+@dataclass(frozen=True)
+class ScoredChange(Change[BlocRound]):
+    """A change that brings filled sheets."""
+
+    sheets: tuple[ScoreSheet, ...] = ()
+
+
+def score_self(round_: BlocRound, scale: Scale, filled: FinalSheet) -> ScoredChange:
+    """Other points than before void the cross-check, which was of those."""
+    line = round_.line(filled.unit_id)
+    marks = scale.mark(SheetKind.SELF, line, line.unit_id, filled)
+    if (line.self_score, line.self_sheet) != (marks.total, marks.kept):
+        line = replace(line.unscored, self_score=marks.total, self_sheet=marks.kept)
+    return _enter_marks(round_, line, marks)
+
+
+def cross_check(
+    round_: BlocRound, scale: Scale, filled: FinalSheet, by_unit: str, role: Role
+) -> ScoredChange:
+    """Leader and deputy are units: whoever leads checks in the name of that unit alone."""
+    round_.line(by_unit)
+    leads_as = {Role.BLOC_LEADER: round_.leader_unit_id, Role.BLOC_DEPUTY: round_.deputy_unit_id}
+    if leads_as.get(role, by_unit) != by_unit:
+        raise errors.NotAuthorised(
+            act=RoundAct.CROSS_CHECK_SCORE.value, roles=Role.UNIT_OFFICER.value
+        )
+    line = round_.line(filled.unit_id)
+    if by_unit == line.unit_id:
+        raise errors.OwnScore(unit=line.unit_name)
+    if not may_check(line, by_unit):
+        raise errors.CheckedByAnother(unit=line.unit_name, by=round_.line(line.checker).unit_name)
+    if line.self_score is None:
+        raise errors.ScoreMissing(units=line.unit_name)
+    marks = scale.mark(SheetKind.CROSS, line, by_unit, filled)
+    checked = replace(line, cross_score=marks.total, cross_sheet=marks.kept)
+    checked = replace(checked, cross_reason=filled.reason, cross_checked_by=by_unit)
+    return _enter_marks(round_, checked, marks, by_unit=by_unit)
+
+
+def may_check(line: ScoreLine, by_unit: str) -> bool:
+    """Whether this unit may check that one: another, and the one assigned where one is."""
+    return by_unit != line.unit_id and line.checker in ("", by_unit)
+
+
+def _enter_marks(round_: BlocRound, line: ScoreLine, marks: Marks, **more: str) -> ScoredChange:
+    facts = {"unit": line.unit_id, "score": str(marks.total), **more}
+    if marks.sheet is None:
+        return ScoredChange(with_line(round_, line), facts)
+    facts |= {"sheet_sha256": marks.sheet.sha256, **marks.changes}
+    return ScoredChange(with_line(round_, line), facts, (marks.sheet,))
+
+
+def adopt_finals(
+    round_: BlocRound, scale: Scale, finals: Sequence[FinalSheet], at: datetime, rulebook: Rulebook
+) -> ScoredChange:
+    """A unit that is not named is left unranked, but only once the time for scores is over."""
+    given = {round_.line(final.unit_id).unit_id: final for final in finals}
+    missing = [line.unit_name for line in round_.scores if line.unit_id not in given]
+    if missing and at < round_.scores_due_at:
+        raise errors.ScoreMissing(units=", ".join(missing))
+    facts: dict[str, str] = {}
+    sheets = []
+    for line in (line for line in round_.scores if line.unit_id in given):
+        unit, final = line.unit_id, given[line.unit_id]
+        marks = scale.mark(SheetKind.FINAL, line, "", final)
+        adopted = replace(
+            line, final_score=marks.total, final_sheet=marks.kept, final_reason=final.reason
+        )
+        round_, facts[unit] = with_line(round_, adopted), str(marks.total)
+        if marks.sheet:
+            sheets.append(marks.sheet)
+            said = {"sheet": marks.sheet.sha256, **marks.changes}
+            facts |= {f"{unit}:{name}": value for name, value in said.items()}
+        elif final.reason:
+            facts[f"{unit}:reason"] = final.reason
+    for unit, place in (
+        places(round_.scores, round_.table, rulebook) if round_.table else {}
+    ).items():
+        round_ = with_line(round_, replace(round_.line(unit), place=place))
+        facts[f"{unit}:place"] = str(place)
+    return ScoredChange(round_, facts, tuple(sheets))
+
+
+# --- the places ----------------------------------------------------------------------------------
 
 Standing = tuple[Decimal, Decimal]
 """A total, and what parts it from equal ones; higher is better."""
 
 
 def places(lines: Sequence[ScoreLine], table: ScoreTable, rulebook: Rulebook) -> dict[str, int]:
-    """The place of each unit with a final sheet, from 1; equals share one and the next is skipped."""
+    """The place of each unit with a final sheet, from 1; equals share one and the next is skipped.
+
+    A province may say in its pack that equal totals do not share a place; the bloc's table has what is
+    then looked at. Places are kept with the adoption, so that whoever reads them later needs no rule.
+    """
     standings = {
         line.unit_id: (line.final_score, _parting(line.final_sheet.points, table, rulebook))
         for line in lines

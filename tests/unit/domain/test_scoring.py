@@ -7,58 +7,62 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from suyton.domain.authority import Role
 from suyton.domain.errors import DifferenceUnexplained, ScoreOutOfRange
+from suyton.domain.round import scores
 from suyton.domain.round.score_table import (
-    FinalScore,
     ScoreLine,
-    adopt_score,
-    check_range,
-    enter_cross_check,
-    enter_self_score,
+    SheetKind,
     rank_lines,
     top_scorers,
 )
+from tests.unit.domain import cases
 from tests.unit.domain.cases import line
+
+SCALE = scores.TotalScale(100)
+
+
+def mark(kind: SheetKind, unit: ScoreLine, score: str, reason: str = "") -> Decimal:
+    return SCALE.mark(kind, unit, "b", scores.fill_total("a", Decimal(score), reason)).total
 
 
 @pytest.mark.parametrize("given_", ["-0.1", "100.01", "NaN", "Infinity", "-Infinity"])
 def test_a_score_outside_the_table_is_refused(given_: str) -> None:
     with pytest.raises(ScoreOutOfRange):
-        check_range(Decimal(given_), 100, "Ban Dân tộc")
+        mark(SheetKind.SELF, line("a"), given_)
 
 
 @pytest.mark.parametrize("given_", ["0", "97.5", "100", "100.00"])
-def test_a_score_within_the_table_is_taken(given_: str) -> None:
-    check_range(Decimal(given_), 100, "Ban Dân tộc")
+def test_a_score_within_the_table_is_taken_as_it_is_written(given_: str) -> None:
+    assert str(mark(SheetKind.SELF, line("a"), given_)) == given_
 
 
-def test_a_cross_check_that_agrees_needs_no_reason_and_one_that_differs_does() -> None:
-    own = line("a", self_score="98.5")
-    assert enter_cross_check(own, Decimal("98.50"), "b", "").cross_checked_by == "b"
+@pytest.mark.parametrize(("kind", "same"), [(SheetKind.CROSS, "98.50"), (SheetKind.FINAL, "97")])
+def test_a_score_that_agrees_needs_no_reason_and_one_that_differs_does(
+    kind: SheetKind, same: str
+) -> None:
+    checked = line("a", self_score="98.5", cross="97")
+    assert mark(kind, checked, same) == Decimal(same)
     with pytest.raises(DifferenceUnexplained):
-        enter_cross_check(own, Decimal("97.5"), "b", "  ")
-    checked = enter_cross_check(own, Decimal("97.5"), "b", "late report")
-    assert (checked.latest, checked.cross_reason) == (Decimal("97.5"), "late report")
+        mark(kind, checked, "96", "  ")
+    assert mark(kind, checked, "96", "late report") == 96
 
 
 def test_another_self_score_voids_the_check_of_the_old_one() -> None:
-    checked = enter_cross_check(line("a", self_score="95"), Decimal(95), "b", "")
-    assert enter_self_score(checked, Decimal("95.0")) == checked
-    anew = enter_self_score(checked, Decimal(99))
+    scored = cases.bloc_round(scores=(line("a", self_score="95"), line("b")))
+    late = scores.fill_total("a", Decimal(94), "late report")
+    checked = scores.cross_check(scored, SCALE, late, "b", Role.UNIT_OFFICER).state
+    assert (checked.line("a").latest, checked.line("a").cross_reason) == (94, "late report")
+    assert (
+        scores.score_self(checked, SCALE, scores.fill_total("a", Decimal("95.0"))).state == checked
+    )
+    anew = scores.score_self(checked, SCALE, scores.fill_total("a", Decimal(99))).state.line("a")
     assert (anew.self_score, anew.cross_score, anew.cross_checked_by) == (Decimal(99), None, "")
-
-
-def test_the_conference_explains_what_it_changes() -> None:
-    checked = line("a", self_score="98", cross="97")
-    assert adopt_score(checked, FinalScore("a", Decimal(97))).final_score == 97
-    with pytest.raises(DifferenceUnexplained):
-        adopt_score(checked, FinalScore("a", Decimal(98)))
-    assert adopt_score(checked, FinalScore("a", Decimal(98), "vote of the hall")).final_reason
 
 
 def test_a_unit_that_never_scored_itself_gets_a_score_only_with_a_reason() -> None:
     with pytest.raises(DifferenceUnexplained):
-        adopt_score(line("a"), FinalScore("a", Decimal(0)))
+        mark(SheetKind.FINAL, line("a"), "0")
 
 
 def test_units_that_share_the_highest_score_are_all_top_scorers() -> None:
@@ -68,7 +72,7 @@ def test_units_that_share_the_highest_score_are_all_top_scorers() -> None:
 
 
 tables = st.lists(st.decimals(0, 100, places=1), min_size=1, max_size=12).map(
-    lambda scores: [ScoreLine(f"u{n}", f"u{n}", final_score=s) for n, s in enumerate(scores)]
+    lambda totals: [ScoreLine(f"u{n}", f"u{n}", final_score=s) for n, s in enumerate(totals)]
 )
 
 
