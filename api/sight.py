@@ -194,6 +194,27 @@ def may_read_sitting(sight: Sight, sitting: Sitting) -> bool:
     return sight.has_all_of(sitting.province_id)
 
 
+def find_round(records: RegisterQueries, sight: Sight, round_id: str) -> BlocRound:
+    """Raises Unknown where it is not there or not within sight; so do the next two."""
+    found = records.round(round_id)
+    check_sight(may_read_round(sight, found), "round", round_id)
+    return found
+
+
+def find_sitting(records: RegisterQueries, sight: Sight, sitting_id: str) -> Sitting:
+    """The sitting, for whoever may read it."""
+    found = records.sitting(sitting_id)
+    check_sight(may_read_sitting(sight, found), "sitting", sitting_id)
+    return found
+
+
+def find_decision(records: RegisterQueries, sight: Sight, decision_id: str) -> Decision:
+    """The decision, for whoever may read it."""
+    found = records.decision(decision_id)
+    check_sight(may_read_decision(sight, found), "decision", decision_id)
+    return found
+
+
 def may_read_ballot(records: RegisterQueries, sight: Sight, owner: str) -> bool:
     """A bloc's ballot is its bloc's to read; the council's, the centre's. ``owner`` owns the ballot."""
     noun, _, subject = owner.partition(":")

@@ -1,13 +1,13 @@
 """Who works for the province, as its administrator keeps it; and one's own account."""
 
 from collections import Counter, defaultdict
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from functools import partial
 from typing import Any, TypeVar
 
-from fastapi import APIRouter, HTTPException
+from fastapi import APIRouter
 from pydantic import TypeAdapter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
@@ -32,11 +32,11 @@ from api.pages.forms import (
     Form,
     FormFault,
     Refusal,
-    case_of,
     sent_form,
 )
+from api.pages.list_files import read_pages
 from api.pages.people import from_elsewhere, let_in
-from api.pages.sent_forms import answer_form
+from api.pages.sent_forms import answer_form, answers_form
 from api.pages.words import in_alphabet
 from api.question import says
 from api.rendering import case_address
@@ -44,7 +44,6 @@ from api.schemas.fields import SEARCH_LETTERS
 from api.schemas.people import LinkShown
 from api.sight import check_sight, check_staffed, staffed_province
 from suyton.domain.alphabet import place_in_alphabet
-from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.errors import PasswordKnown, PasswordShort
 from suyton.domain.letters import ADDRESS, LetterTopic, MailWish, Rhythm
@@ -106,10 +105,6 @@ NARROWED: Mapping[str, Callable[[PersonLine], bool]] = {
 @router.get("")
 def list_people(desk: SignedIn) -> Response:
     """Everyone who works for the province, for whoever works at its centre."""
-    return _list(desk)
-
-
-def _list(desk: Desk, refusal: Refusal | None = None) -> Response:
     province_id = staffed_province(desk.names.provinces.values(), desk.actor, desk.now)
     found = desk.parts.database.people.every(province_id)
     people = sorted(found, key=lambda one: place_in_alphabet(one.name, is_person=True))
@@ -121,7 +116,6 @@ def _list(desk: Desk, refusal: Refusal | None = None) -> Response:
     links = desk.parts.database.accounts.links(waiting) if forms and only == "waiting" else {}
     return desk.page(
         "people/list.html",
-        refusal,
         people=[one for one in shown if says(f"{one.person.name} {one.person.login}", q)],
         counts={name: sum(map(meant, lines)) for name, meant in NARROWED.items()},
         only=only,
@@ -159,15 +153,12 @@ def _offices(desk: Desk, province_id: str) -> Options:
 
 
 @router.post("/acts/admit_person")
-async def admit_person(desk: SignedIn) -> Response:
+@answers_form(list_people)
+async def admit_person(desk: SignedIn, form: Form) -> AnyReceipt:
     """The administrator lets somebody new sign in."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        wanted = read_act(form, AdmitPerson, desk.actor)
-        wanted = await run_in_threadpool(_question_replacing, desk, form, wanted, wanted.login)
-        return await desk.parts.acts.admit_person(desk.actor, form.key, wanted)
-
-    return await answer_form(desk, doing, then=case_of, again=partial(_list, desk))
+    wanted = read_act(form, AdmitPerson, desk.actor)
+    wanted = await run_in_threadpool(_question_replacing, desk, form, wanted, wanted.login)
+    return await desk.parts.acts.admit_person(desk.actor, form.key, wanted)
 
 
 def _question_replacing(desk: Desk, form: Form, wanted: GivenT, account_id: str) -> GivenT:
@@ -191,10 +182,6 @@ def _question_replacing(desk: Desk, form: Form, wanted: GivenT, account_id: str)
 @router.get("/{account_id}")
 def show_person(account_id: str, desk: SignedIn) -> Response:
     """One person: their offices, the link that waits for them, and what was entered."""
-    return _person(desk, account_id)
-
-
-def _person(desk: Desk, account_id: str, refusal: Refusal | None = None) -> Response:
     person = desk.parts.database.people.person(account_id)
     check_staffed(desk.names.provinces.values(), desk.actor, person, desk.now)
     where = {Role.ADMINISTRATOR: person.province_id}
@@ -216,7 +203,6 @@ def _person(desk: Desk, account_id: str, refusal: Refusal | None = None) -> Resp
     link = desk.parts.database.accounts.link(person.id) if acts else None
     return desk.page(
         "people/page.html",
-        refusal,
         person=person,
         held=held,
         link=link and show_link(desk, link),
@@ -251,10 +237,6 @@ def _colleagues(desk: Desk, absent: Person) -> Options:
 @router.get("/{account_id}/leaving")
 def show_leaving(account_id: str, desk: SignedIn) -> Response:
     """Each office of somebody who leaves, what waits in it, and who may take it over."""
-    return _leaving(desk, account_id)
-
-
-def _leaving(desk: Desk, account_id: str, refusal: Refusal | None = None) -> Response:
     person = desk.parts.database.people.person(account_id)
     check_staffed(desk.names.provinces.values(), desk.actor, person, desk.now)
     where = {Role.ADMINISTRATOR: person.province_id}
@@ -271,7 +253,6 @@ def _leaving(desk: Desk, account_id: str, refusal: Refusal | None = None) -> Res
         tasks[kept].append(task)
     return desk.page(
         "people/leaving.html",
-        refusal,
         waiting=_waiting(desk, person),
         person=person,
         held=[(Office(one.role, one.scope_id), tasks[one]) for one in held],
@@ -282,9 +263,9 @@ def _leaving(desk: Desk, account_id: str, refusal: Refusal | None = None) -> Res
 @router.post("/{account_id}/acts/{name}")
 async def do_person_act(account_id: str, name: str, desk: SignedIn) -> Response:
     """One form of the person's page."""
-    case, again = f"account:{account_id}", partial(_person, desk, account_id)
+    case, again = f"account:{account_id}", partial(show_person, account_id, desk)
     if name == name_of(DismissPerson):
-        return await do_act(desk, case, REQUESTS, name, partial(_leaving, desk, account_id))
+        return await do_act(desk, case, REQUESTS, name, partial(show_leaving, account_id, desk))
     if name != name_of(Appoint):
         return await do_act(desk, case, REQUESTS, name, again)
 
@@ -304,17 +285,12 @@ own_router = APIRouter()
 @own_router.get("/account")
 def show_own_account(desk: SignedIn) -> Response:
     """My offices, my password, and where I am signed in."""
-    return _account(desk)
-
-
-def _account(desk: Desk, refusal: Refusal | None = None) -> Response:
     accounts, account_id = desk.parts.database.accounts, desk.actor.account_id
     person = desk.parts.database.people.person(account_id)
     own = [EndAbsence] if person.away(desk.now) else []
     offers: Offers = {EnterAbsence: Offer({"substitute": _colleagues(desk, person)})}
     return desk.page(
         "people/account.html",
-        refusal,
         held=[one for one in desk.actor.appointments if one.is_live(desk.now)],
         sessions=accounts.sessions(
             account_id,
@@ -343,6 +319,7 @@ def download_own_data(desk: SignedIn) -> Response:
 
 def _read_own_data(desk: Desk) -> dict[str, object]:
     database, account_id = desk.parts.database, desk.actor.account_id
+    own_acts = partial(database.records.history, HistoryFilter(account_id=account_id))
     return {
         "person": database.people.person(account_id),
         "sessions": database.accounts.sessions(account_id, own_secret(desk.request), desk.now),
@@ -354,18 +331,8 @@ def _read_own_data(desk: Desk) -> dict[str, object]:
         "letters": database.letters.written(account_id),
         "kept_pages": desk.beside.links,
         "drafts": desk.drafts,
-        "acts": list(_acts_of(desk)),
+        "acts": [one for page in read_pages(own_acts) for one in page],
     }
-
-
-def _acts_of(desk: Desk) -> Iterator[SealedEntry]:
-    """Read the person's own lines of the book, page by page."""
-    wanted, cursor = HistoryFilter(account_id=desk.actor.account_id), ""
-    while True:
-        page = desk.parts.records.history(wanted, cursor)
-        yield from page.items
-        if not (cursor := page.next_cursor):
-            return
 
 
 def _passes_on(person: Person, desk: Desk) -> bool:
@@ -375,82 +342,53 @@ def _passes_on(person: Person, desk: Desk) -> bool:
 @own_router.post("/account/acts/{name}")
 async def do_own_act(name: str, desk: SignedIn) -> Response:
     """Say that one is away, or back."""
-    kind = {name_of(one): one for one in (EnterAbsence, EndAbsence)}.get(name)
-    if kind is None:
-        raise HTTPException(404)
-
-    async def doing(form: Form) -> AnyReceipt:
-        request = read_act(form, kind, desk.actor)
-        return await desk.parts.acts.do(desk.actor.account_id, form.key, request)
-
-    return await answer_form(desk, doing, then="/account", again=partial(_account, desk))
+    case, again = f"account:{desk.actor.account_id}", partial(show_own_account, desk)
+    return await do_act(desk, case, (EnterAbsence, EndAbsence), name, again, then="/account")
 
 
 @own_router.post("/account/password")
-async def change_own_password(desk: SignedIn) -> Response:
+@answers_form(show_own_account, "/account?changed=yes")
+async def change_own_password(desk: SignedIn, form: Form) -> None:
     """Another password; every other session ends, and every token."""
-
-    async def doing(form: Form) -> None:
-        present, wanted = _read_password(form, "secret"), _typed_twice(form)
-        account = await run_in_threadpool(
-            desk.parts.database.accounts.account, desk.actor.account_id
-        )
-        try:
-            await change_password(desk.request, account, present, wanted, desk.now)
-        except SignInRefused:
-            raise FormFault("password_wrong", "secret") from None
-
-    return await answer_form(
-        desk, doing, then="/account?changed=yes", again=partial(_account, desk)
-    )
+    present, wanted = _read_password(form, "secret"), _typed_twice(form)
+    account = await run_in_threadpool(desk.parts.database.accounts.account, desk.actor.account_id)
+    try:
+        await change_password(desk.request, account, present, wanted, desk.now)
+    except SignInRefused:
+        raise FormFault("password_wrong", "secret") from None
 
 
 @own_router.post("/account/sessions")
-async def end_sessions(desk: SignedIn) -> Response:
+@answers_form(show_own_account, "/account")
+def end_sessions(desk: SignedIn, form: Form) -> None:
     """Sign out everywhere but here."""
-
-    async def doing(_: Form) -> None:
-        end = desk.parts.database.accounts.end_sessions
-        await run_in_threadpool(end, desk.actor.account_id, own_secret(desk.request))
-
-    return await answer_form(desk, doing, then="/account", again=partial(_account, desk))
+    desk.parts.database.accounts.end_sessions(desk.actor.account_id, own_secret(desk.request))
 
 
 @own_router.post("/account/mail")
-async def choose_mail(desk: SignedIn) -> Response:
+@answers_form(show_own_account, "/account")
+def choose_mail(desk: SignedIn, form: Form) -> None:
     """Where letters go, and what they tell when; nowhere, where the address is left empty."""
-
-    async def doing(form: Form) -> None:
-        address = form.text("address")
-        if address and not ADDRESS.fullmatch(address):
-            raise FormFault("address_unreadable", "address", given=address)
-        told = {one.value: form.one_of(one.value, Rhythm) for one in LetterTopic}
-        wish = MailWish(desk.actor.account_id, address, desk.language, desk.now, **told)
-        await run_in_threadpool(desk.parts.database.letters.choose, wish)
-
-    return await answer_form(desk, doing, then="/account", again=partial(_account, desk))
+    address = form.text("address")
+    if address and not ADDRESS.fullmatch(address):
+        raise FormFault("address_unreadable", "address", given=address)
+    told = {one.value: form.one_of(one.value, Rhythm) for one in LetterTopic}
+    wish = MailWish(desk.actor.account_id, address, desk.language, desk.now, **told)
+    desk.parts.database.letters.choose(wish)
 
 
 @own_router.post("/account/tokens/{token_id}/end")
-async def end_token(token_id: str, desk: SignedIn) -> Response:
+@answers_form(show_own_account, "/account")
+def end_token(token_id: str, desk: SignedIn, form: Form) -> None:
     """A program signs in no more."""
-
-    async def doing(_: Form) -> None:
-        end = desk.parts.database.accounts.revoke_token
-        await run_in_threadpool(end, desk.actor.account_id, token_id)
-
-    return await answer_form(desk, doing, then="/account", again=partial(_account, desk))
+    desk.parts.database.accounts.revoke_token(desk.actor.account_id, token_id)
 
 
 @own_router.get("/join/{code}")
 def show_join(code: str, desk: AnyDesk) -> Response:
     """Let whoever has the link choose the account's password."""
-    return _join(desk, code)
-
-
-def _join(desk: Desk, code: str, refusal: Refusal | None = None) -> Response:
     account = desk.parts.database.accounts.account_of_link(code, desk.now)
-    return desk.page("people/join.html", refusal, account=account, code=code)
+    return desk.page("people/join.html", account=account, code=code)
 
 
 @own_router.post("/join/{code}")
@@ -468,8 +406,8 @@ async def join_by_link(code: str, desk: AnyDesk) -> Response:
         wrong = FieldFault(desk.refused(error), "password")
     else:
         return await run_in_threadpool(let_in, desk, account, "/")
-    refusal = Refusal(wrong.sentence, form, 422, faults=(wrong,))
-    return await run_in_threadpool(_join, desk, code, refusal)
+    desk.refusal = Refusal(wrong.sentence, form, 422, faults=(wrong,))
+    return await run_in_threadpool(show_join, code, desk)
 
 
 def _read_password(form: Form, name: str) -> str:

@@ -4,7 +4,7 @@ A page says which acts it offers and what only the case knows, such as the open 
 from; the rest follows from the request class.
 """
 
-from collections.abc import Awaitable, Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import MISSING, dataclass, field, fields, replace
 from datetime import date, datetime
 from decimal import Decimal
@@ -23,11 +23,9 @@ from api.pages.forms import (
     AnyReceipt,
     Form,
     FormFault,
-    Refusal,
-    case_of,
     read_all,
 )
-from api.pages.sent_forms import answer_form, store_files
+from api.pages.sent_forms import ShowPage, answer_form, store_files
 from api.rendering import case_address
 from suyton.domain.authority import Actor, Role
 from suyton.domain.ballot.ballot import Choice
@@ -242,7 +240,7 @@ async def do_act(
     case: str,
     requests: Iterable[type[Request[Any]]],
     name: str,
-    again: Callable[[Refusal], Response],
+    again: ShowPage,
     completed: Callable[[Request[Any]], Request[Any]] = lambda request: request,
     then: str = "",
 ) -> Response:
@@ -298,21 +296,6 @@ async def do_each(
             if nth == len(requests) - 1 and not receipts:
                 raise
     return receipts[-1]
-
-
-async def begin_case(
-    desk: Desk,
-    kind: type[RequestT],
-    begin: Callable[[Actor, str, RequestT], Awaitable[AnyReceipt]],
-    again: Callable[[Refusal], Response],
-) -> Response:
-    """Do the act that begins a case as its form asks, and go on to that case."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        wanted = read_act(form, kind, desk.actor, await store_files(desk, form))
-        return await begin(desk.actor, form.key, wanted)
-
-    return await answer_form(desk, doing, then=case_of, again=again)
 
 
 def _outlook(desk: Desk, case: str, request: Request[Any]) -> Outlook:

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, replace
 from datetime import datetime
-from functools import partial
+from typing import Any
 
 from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
@@ -12,8 +12,8 @@ from starlette.responses import Response
 from api.pages.acts import Offer, choices_of
 from api.pages.candidates import find_profiles, outcomes
 from api.pages.desk import Desk, SignedIn
-from api.pages.forms import CHOICE_FIELD, AnyReceipt, Form, FormFault, FormFaults, Refusal
-from api.pages.sent_forms import answer_form
+from api.pages.forms import CHOICE_FIELD, AnyReceipt, Form, FormFault, FormFaults
+from api.pages.sent_forms import answers_form
 from api.pages.words import Options
 from api.sight import find_ballot_in_sight, receipts_for
 from suyton.domain.ballot import ties
@@ -102,18 +102,10 @@ router = APIRouter(prefix="/ballots")
 @router.get("/{ballot_id}")
 def show_ballot(ballot_id: str, desk: SignedIn) -> Response:
     """The paper of whoever has still to vote; for everyone else the turnout, later the count."""
-    return _ballot(desk, ballot_id)
-
-
-def _view(desk: Desk, ballot_id: str) -> BallotView:
-    return find_ballot_in_sight(desk.parts.records, desk.sight, ballot_id)
-
-
-def _ballot(desk: Desk, ballot_id: str, refusal: Refusal | None = None) -> Response:
     view = _view(desk, ballot_id)
     ballot, voter = view.ballot, _find_own_name(desk, view)
     gone = _find_gone(desk.parts.records, ballot.owner)
-    facts = {
+    facts: dict[str, Any] = {
         "view": view,
         "ballot": ballot,
         "secrecy": revealing(len(ballot.roll), [line.rule for line in ballot.rules]),
@@ -125,7 +117,6 @@ def _ballot(desk: Desk, ballot_id: str, refusal: Refusal | None = None) -> Respo
         own = own_lines(ballot.slate, ballot.rules, voter)
         return desk.page(
             "ballot/paper.html",
-            refusal,
             **facts,
             voter=voter,
             own=own,
@@ -136,13 +127,16 @@ def _ballot(desk: Desk, ballot_id: str, refusal: Refusal | None = None) -> Respo
     receipts = own_receipts(entries, desk.actor, desk.now)
     return desk.page(
         "ballot/page.html",
-        refusal,
         **facts,
         came=outcomes(view.tally),
         arithmetic=arithmetic(ballot, view.tally) if view.tally else None,
         entries=entries,
         receipts=receipts,
     )
+
+
+def _view(desk: Desk, ballot_id: str) -> BallotView:
+    return find_ballot_in_sight(desk.parts.records, desk.sight, ballot_id)
 
 
 def _number(records: RegisterQueries, ballot: Ballot) -> Mapping[str, int]:
@@ -200,27 +194,22 @@ def name_blanks(form: Form, asked: Iterable[PaperPart]) -> FormFaults:
 
 
 @router.post("/{ballot_id}/papers")
-async def cast_paper(ballot_id: str, desk: SignedIn) -> Response:
+@answers_form(show_ballot, "/ballots/{ballot_id}")
+async def cast_paper(ballot_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
     """Put the paper in; what it says is kept nowhere but in the box.
 
     The page shows the paper once more before it is sent, without asking here: what was chosen
     leaves the voter's browser once.
     """
-
-    async def doing(form: Form) -> AnyReceipt:
-        if form.text("unread"):
-            raise FormFault("paper_unread")
-        try:
-            return await desk.parts.acts.cast(
-                desk.actor, form.key, ballot_id, choices_of(form), rest_of(form)
-            )
-        except PaperIncomplete:
-            ballot = (await run_in_threadpool(_view, desk, ballot_id)).ballot
-            raise name_blanks(form, parts(ballot.slate, ballot.rules)) from None
-
-    return await answer_form(
-        desk, doing, then=f"/ballots/{ballot_id}", again=partial(_ballot, desk, ballot_id)
-    )
+    if form.text("unread"):
+        raise FormFault("paper_unread")
+    try:
+        return await desk.parts.acts.cast(
+            desk.actor, form.key, ballot_id, choices_of(form), rest_of(form)
+        )
+    except PaperIncomplete:
+        ballot = (await run_in_threadpool(_view, desk, ballot_id)).ballot
+        raise name_blanks(form, parts(ballot.slate, ballot.rules)) from None
 
 
 # --- the turnout ---------------------------------------------------------------------------------
@@ -232,12 +221,13 @@ REFRESH_SECONDS = 15
 def show_turnout(ballot_id: str, desk: SignedIn) -> Response:
     """Who is awaited now, for the whole room; once the box is closed the page stands still."""
     view = _view(desk, ballot_id)
-    response = desk.page(
-        "ballot/turnout.html", view=view, ballot=view.ballot, seconds=REFRESH_SECONDS
+    return desk.page(
+        "ballot/turnout.html",
+        view=view,
+        ballot=view.ballot,
+        seconds=REFRESH_SECONDS,
+        refresh=REFRESH_SECONDS if view.stage is BallotStage.OPEN else 0,
     )
-    if view.stage is BallotStage.OPEN:
-        response.headers["Refresh"] = str(REFRESH_SECONDS)
-    return response
 
 
 # --- the count -----------------------------------------------------------------------------------

@@ -8,8 +8,8 @@ from starlette.responses import Response
 from api.limits import takes_files
 from api.pages.acts import read_opening
 from api.pages.desk import AnyDay, Desk, SignedIn
-from api.pages.forms import AnyReceipt, Form, Refusal, case_of, year_of
-from api.pages.sent_forms import answer_form, store_files
+from api.pages.forms import AnyReceipt, Form, year_of
+from api.pages.sent_forms import answers_form, store_files
 from api.sight import may_read, may_read_round
 from suyton.domain.authority import Role, bloc_year_scope
 from suyton.domain.openings import YearWithPlan, YearWithScores
@@ -25,10 +25,6 @@ router = APIRouter(prefix="/blocs")
 @router.get("")
 def list_blocs(desk: AnyDay) -> Response:
     """Every bloc of the province, with its latest year where this person may read it."""
-    return _list(desk)
-
-
-def _list(desk: Desk, refusal: Refusal | None = None) -> Response:
     records = desk.records
     seen = records.rounds(visible_to=desk.sight).items
     latest = {one.bloc_id: one for one in reversed(seen)}
@@ -37,7 +33,6 @@ def _list(desk: Desk, refusal: Refusal | None = None) -> Response:
     )
     return desk.page(
         "bloc/list.html",
-        refusal,
         # Of a day that is past no more is known of a bloc than its rounds.
         blocs=[one for one in records.blocs() if not desk.on or one.id in latest],
         latest=latest,
@@ -47,35 +42,27 @@ def _list(desk: Desk, refusal: Refusal | None = None) -> Response:
 
 
 @router.post("")
-async def found_new_bloc(desk: SignedIn) -> Response:
+@answers_form(list_blocs)
+async def found_new_bloc(desk: SignedIn, form: Form) -> AnyReceipt:
     """The standing body enters a new bloc."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        return await desk.parts.acts.found_bloc(desk.actor, form.key, form.name("name"))
-
-    return await answer_form(desk, doing, then=case_of, again=partial(_list, desk))
+    return await desk.parts.acts.found_bloc(desk.actor, form.key, form.name("name"))
 
 
 @router.get("/{bloc_id}")
 def show_bloc(bloc_id: str, desk: SignedIn) -> Response:
     """One bloc: who leads it each year, who belongs to it, and its rounds."""
-    return _bloc(desk, bloc_id)
-
-
-def _bloc(desk: Desk, bloc_id: str, refusal: Refusal | None = None) -> Response:
     records = desk.parts.records
     bloc = records.bloc(bloc_id)
     rounds = {one.year: one for one in records.rounds(bloc_id=bloc_id).items}
     years = records.bloc_years(bloc_id)
     to_name = _years_to_name(desk, bloc, years, set(rounds))
-    asked = year_of(refusal.form.text("year") if refusal else desk.asked.get("year", ""))
+    asked = year_of(desk.given("year"))
     year = asked if asked in to_name else next(iter(to_name), 0)
     plan = plan_bloc_year(bloc.id, year, years, desk.names.histories, desk.today) if year else None
     members = rotation_order(plan) if plan else ()
     free = _free(desk, plan) if plan else ()
     return desk.page(
         "bloc/page.html",
-        refusal,
         bloc=bloc,
         plan=plan,
         to_name=to_name,
@@ -142,40 +129,31 @@ def _may_open(desk: Desk, bloc_id: str, year: int) -> bool:
 
 
 @router.post("/{bloc_id}/rounds")
-async def open_round(bloc_id: str, desk: SignedIn) -> Response:
+@answers_form(show_bloc)
+async def open_round(bloc_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
     """The leader opens a year with a deadline for scores."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        wanted = read_opening(form, YearWithScores, bloc_id=bloc_id)
-        return await desk.parts.acts.openings.open(desk.actor, form.key, wanted)
-
-    return await answer_form(desk, doing, then=case_of, again=partial(_bloc, desk, bloc_id))
+    wanted = read_opening(form, YearWithScores, bloc_id=bloc_id)
+    return await desk.parts.acts.openings.open(desk.actor, form.key, wanted)
 
 
 @router.post("/{bloc_id}/launches")
 @takes_files
-async def launch_year(bloc_id: str, desk: SignedIn) -> Response:
+@answers_form(show_bloc)
+async def launch_year(bloc_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
     """The bloc begins its year with a plan, for its units to register under."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        wanted = read_opening(form, YearWithPlan, await store_files(desk, form), bloc_id=bloc_id)
-        return await desk.parts.acts.openings.open(desk.actor, form.key, wanted)
-
-    return await answer_form(desk, doing, then=case_of, again=partial(_bloc, desk, bloc_id))
+    wanted = read_opening(form, YearWithPlan, await store_files(desk, form), bloc_id=bloc_id)
+    return await desk.parts.acts.openings.open(desk.actor, form.key, wanted)
 
 
 @router.post("/{bloc_id}/leaders")
-async def rotate_bloc_leaders(bloc_id: str, desk: SignedIn) -> Response:
+@answers_form(show_bloc)
+async def rotate_bloc_leaders(bloc_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
     """The standing body names who leads the bloc in a year."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        return await desk.parts.acts.rotate_bloc(
-            desk.actor,
-            form.key,
-            bloc_id,
-            form.whole("year"),
-            (form.text("leader_unit_id"), form.text("deputy_unit_id")),
-            form.many("member_unit_ids"),
-        )
-
-    return await answer_form(desk, doing, then=case_of, again=partial(_bloc, desk, bloc_id))
+    return await desk.parts.acts.rotate_bloc(
+        desk.actor,
+        form.key,
+        bloc_id,
+        form.whole("year"),
+        (form.text("leader_unit_id"), form.text("deputy_unit_id")),
+        form.many("member_unit_ids"),
+    )

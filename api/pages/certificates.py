@@ -1,17 +1,14 @@
 """Who signs with which certificate, kept by the province's administrator."""
 
 from collections.abc import Sequence
-from functools import partial
 
 from fastapi import APIRouter, HTTPException
-from starlette.concurrency import run_in_threadpool
-from starlette.datastructures import UploadFile
 from starlette.responses import Response
 
 from api.limits import takes_files
 from api.pages.desk import Desk, SignedIn
-from api.pages.forms import AnyReceipt, Form, FormFault, Refusal
-from api.pages.sent_forms import answer_form
+from api.pages.forms import AnyReceipt, Form
+from api.pages.sent_forms import answers_form
 from api.service_health import ENDS_SOON
 from suyton.domain.authority import Role
 from suyton.domain.decision.certificates import BoundCertificate, seal_of
@@ -25,10 +22,6 @@ FILE_BYTES = 100_000
 @router.get("")
 def list_certificates(desk: SignedIn) -> Response:
     """Every certificate, ended ones included, and who has none."""
-    return _show_certificates(desk)
-
-
-def _show_certificates(desk: Desk, refusal: Refusal | None = None) -> Response:
     province_id = next(iter(desk.actor.scopes(Role.ADMINISTRATOR, desk.now)), "")
     if not province_id:
         raise HTTPException(404)
@@ -36,7 +29,6 @@ def _show_certificates(desk: Desk, refusal: Refusal | None = None) -> Response:
     holders = holders_of(desk, province_id)
     return desk.page(
         "province/certificates.html",
-        refusal,
         certificates=sorted(bound, key=lambda one: (one.unbound_at is not None, one.bound_at)),
         holders=holders,
         without=[name for holder, name in holders.items() if not _signs_on(desk, holder, bound)],
@@ -71,32 +63,18 @@ def _signs_on(desk: Desk, holder: str, bound: Sequence[BoundCertificate]) -> boo
 
 @router.post("")
 @takes_files
-async def bind_certificate(desk: SignedIn) -> Response:
+@answers_form(list_certificates, "/certificates")
+async def bind_certificate(desk: SignedIn, form: Form) -> AnyReceipt:
     """A certificate signs for its holder from now on."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        sent = form.fields.get("certificate")
-        if not isinstance(sent, UploadFile) or not sent.filename:
-            raise FormFault("file_missing", "certificate")
-        content = await sent.read(FILE_BYTES)
-        return await desk.parts.acts.bind_certificate(
-            desk.actor, form.key, form.needed("holder"), content, sent.filename
-        )
-
-    return await answer_form(
-        desk, doing, then="/certificates", again=partial(_show_certificates, desk)
+    sent = form.needed_file("certificate")
+    content = await sent.read(FILE_BYTES)
+    return await desk.parts.acts.bind_certificate(
+        desk.actor, form.key, form.needed("holder"), content, sent.filename or ""
     )
 
 
 @router.post("/{fingerprint}/end")
-async def end_certificate(fingerprint: str, desk: SignedIn) -> Response:
+@answers_form(list_certificates, "/certificates")
+def end_certificate(fingerprint: str, desk: SignedIn, form: Form) -> AnyReceipt:
     """End a certificate's binding: it signs no more. What it has signed stays signed."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        return await run_in_threadpool(
-            desk.parts.acts.end_certificate, desk.actor, form.key, fingerprint, form.text("reason")
-        )
-
-    return await answer_form(
-        desk, doing, then="/certificates", again=partial(_show_certificates, desk)
-    )
+    return desk.parts.acts.end_certificate(desk.actor, form.key, fingerprint, form.text("reason"))

@@ -20,7 +20,7 @@ router = APIRouter(prefix="/rounds/{round_id}/criteria")
 @router.get("")
 def review_criteria(round_id: str, desk: SignedIn) -> Response:
     """What the scores say of each criterion; whoever adopts the next table keeps, changes or drops it."""
-    round_ = rounds.find_round_in_sight(desk, round_id)
+    round_ = desk.find_round(round_id)
     return desk.page(
         "round/criteria.html",
         round=round_,
@@ -43,7 +43,7 @@ async def begin_next_table(round_id: str, desk: SignedIn) -> Response:
 
 
 def _begin_next_table(desk: Desk, round_id: str, form: Form) -> Response:
-    round_ = rounds.find_round_in_sight(desk, round_id)
+    round_ = desk.find_round(round_id)
     following = _find_following(desk, round_)
     if following is None:
         return desk.go_on(f"/rounds/{round_id}/criteria")

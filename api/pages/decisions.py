@@ -1,6 +1,6 @@
 """Decisions: listed, drafted, read, signed, sent back, changed."""
 
-from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, time
 from functools import partial
@@ -43,7 +43,6 @@ from api.pages.forms import (
     AnyReceipt,
     ConfirmationNeeded,
     Form,
-    Refusal,
     case_of,
     check_capitals,
     secret_of,
@@ -51,11 +50,11 @@ from api.pages.forms import (
     year_of,
 )
 from api.pages.higher_decisions import asked_above, way_to_answer
-from api.pages.list_files import FileKind, as_file
-from api.pages.sent_forms import answer_form, store_files
+from api.pages.list_files import FileKind, as_file, read_pages
+from api.pages.sent_forms import answer_form, answers_form, store_files
 from api.pages.words import Options
 from api.question import says
-from api.sight import check_sight, may_read, may_read_decision
+from api.sight import may_read, may_read_decision
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import (
@@ -112,20 +111,13 @@ ALSO = "also"
 @router.get("/{decision_id}/corrections")
 def choose_corrected(decision_id: str, desk: SignedIn) -> Response:
     """Whom a correction is about, found by name or unit, and what was printed of them."""
-    return _correction(desk, decision_id)
-
-
-def _correction(desk: Desk, decision_id: str, refusal: Refusal | None = None) -> Response:
-    decision = desk.records.decision(decision_id)
-    check_sight(may_read_decision(desk.sight, decision), "decision", decision_id)
+    decision = desk.find_decision(decision_id)
     may_change = _may_change(desk, decision)
-    given = {*refusal.form.many("picked"), refusal.form.text(ALSO)} if refusal else set()
-    q = refusal.form.text("q") if refusal else ""
+    given, q = {*desk.sent.many("picked"), desk.sent.text(ALSO)}, desk.sent.text("q")
     now = as_it_stands(desk.parts.papers, decision) if may_change else decision
     found = [one for one in now.standing if says(f"{one.honoured_name} {one.unit_name}", q)]
     return desk.page(
         "decision/correction.html",
-        refusal,
         decision=decision,
         may_change=may_change,
         q=q,
@@ -137,28 +129,23 @@ def _correction(desk: Desk, decision_id: str, refusal: Refusal | None = None) ->
 
 
 @router.post("/{decision_id}/corrections")
-async def draft_correction(decision_id: str, desk: SignedIn) -> Response:
+@answers_form(choose_corrected)
+async def draft_correction(decision_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
     """Draft a correction of what was typed anew."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        if form.text(ALSO):
-            raise ConfirmationNeeded
-        names, more = await run_in_threadpool(_read_corrections, desk, form, decision_id)
-        known: dict[str, Any] = {"decision_id": decision_id, "names": names, "corrections": more}
-        return await _change(
-            desk, form, read_opening(form, Correction, title=read_subject(form), **known)
-        )
-
-    again = partial(_correction, desk, decision_id)
-    return await answer_form(desk, doing, then=case_of, again=again)
+    if form.text(ALSO):
+        raise ConfirmationNeeded
+    names, more = await run_in_threadpool(_read_corrections, desk, form, decision_id)
+    known: dict[str, Any] = {"decision_id": decision_id, "names": names, "corrections": more}
+    return await _change(
+        desk, form, read_opening(form, Correction, title=read_subject(form), **known)
+    )
 
 
 def _read_corrections(
     desk: Desk, form: Form, decision_id: str
 ) -> tuple[dict[str, str], dict[str, CorrectedDetails]]:
     """What was typed otherwise than it was printed: names, and the rest, by nomination."""
-    decision = desk.records.decision(decision_id)
-    check_sight(may_read_decision(desk.sight, decision), "decision", decision_id)
+    decision = desk.find_decision(decision_id)
     printed = {one.nomination_id: one for one in as_it_stands(desk.parts.papers, decision).standing}
     names: dict[str, str] = {}
     more: dict[str, CorrectedDetails] = {}
@@ -174,22 +161,6 @@ def _read_corrections(
     return names, more
 
 
-@router.post("/{decision_id}/cancellations")
-async def draft_cancellation(decision_id: str, desk: SignedIn) -> Response:
-    """Draft a cancellation for the names that were ticked."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        known: dict[str, Any] = {
-            "decision_id": decision_id,
-            "nomination_ids": form.many("nomination_id"),
-        }
-        return await _change(
-            desk, form, read_opening(form, Cancellation, title=read_subject(form), **known)
-        )
-
-    return await answer_form(desk, doing, then=case_of, again=again(desk, decision_id))
-
-
 async def _change(desk: Desk, form: Form, change: Correction | Cancellation) -> AnyReceipt:
     """Draft what changes an issued decision, once it was seen whom it takes what from."""
     if change.nomination_ids:
@@ -199,8 +170,7 @@ async def _change(desk: Desk, form: Form, change: Correction | Cancellation) -> 
 
 def _change_said(desk: Desk, change: Correction | Cancellation) -> list[tuple[str, str]]:
     """Say whose right ends and how much money comes back, or which name becomes which."""
-    decision = desk.records.decision(change.decision_id)
-    check_sight(may_read_decision(desk.sight, decision), "decision", change.decision_id)
+    decision = desk.find_decision(change.decision_id)
     concerned = [one for one in decision.standing if one.nomination_id in change.nomination_ids]
     said = [(desk.say("page.decision.refers_to"), decision.number)]
     if change.kind is DecisionKind.CANCEL:
@@ -232,37 +202,6 @@ def _change_said(desk: Desk, change: Correction | Cancellation) -> list[tuple[st
     ]
 
 
-@router.post("/{decision_id}/signature")
-@takes_files
-async def sign_decision(decision_id: str, desk: SignedIn) -> Response:
-    """The signer signs: here with a password or PIN, or with a file that was signed elsewhere."""
-    signing = desk.parts.acts.signing
-
-    async def doing(form: Form) -> AnyReceipt:
-        if files := await store_files(desk, form):
-            return await signing.signed_outside(desk.actor, form.key, decision_id, files[0])
-        return await signing.sign(desk.actor, form.key, decision_id, secret_of(form))
-
-    return await act_on(desk, decision_id, doing)
-
-
-@router.post("/{decision_id}/issue")
-@takes_files
-async def issue_decision(decision_id: str, desk: SignedIn) -> Response:
-    """The records clerk seals and issues it; the same two ways."""
-    signing = desk.parts.acts.signing
-
-    async def doing(form: Form) -> AnyReceipt:
-        publish = form.text("publish") == "yes"
-        if files := await store_files(desk, form):
-            return await signing.sealed_outside(
-                desk.actor, form.key, decision_id, files[0], publish
-            )
-        return await signing.issue(desk.actor, form.key, decision_id, secret_of(form), publish)
-
-    return await act_on(desk, decision_id, doing)
-
-
 @router.get("/{decision_id}/papers/{stage}")
 def show_stored_paper(decision_id: str, stage: PaperStage, desk: AnyDay, page: int = 0) -> Response:
     """The file itself, by the address that programs use; or the picture of one of its pages."""
@@ -287,18 +226,8 @@ _OF_THE_DRAFT = {DecisionAct.STRIKE_RECIPIENT, DecisionAct.SEND_BACK}
 
 def drafting(desk: Desk) -> tuple[Province, ...]:
     """The provinces whose standing body this person drafts for."""
-    return tuple(
-        province
-        for province in desk.names.provinces.values()
-        if not province.merged_into
-        and DecisionAct.DRAFT
-        in PROCEDURE.open_acts(
-            DecisionStage.NEW,
-            desk.acting_person,
-            {Role.STANDING_OFFICER: province.standing_body_id},
-            desk.now,
-        )
-    )
+    found = desk.list_provinces_for(PROCEDURE, DecisionAct.DRAFT, DecisionStage.NEW)
+    return tuple(one for one in found if not one.merged_into)
 
 
 @router.get("")
@@ -347,18 +276,13 @@ files_router = APIRouter()
 def export_decisions(kind: FileKind, desk: AnyDay) -> Response:
     """What the same filters show as a page, a row for each name, as a file."""
     columns = ("honoured", "unit", "award", "number", "dated", "stage", "signer", "prize")
-    rows = (row for one in _every(desk) for row in _rows(desk, one))
+    wanted = _make_filter(desk, _read_filters(desk))
+    pages = read_pages(lambda cursor: desk.records.decisions(cursor, 200, wanted))
+    every = (
+        one for page in pages for one in with_expected_prizes(desk.parts.papers, page, desk.moment)
+    )
+    rows = (row for one in every for row in _rows(desk, one))
     return as_file(desk, kind, f"quyet-dinh-{desk.on or desk.today:%Y-%m-%d}", columns, rows)
-
-
-def _every(desk: Desk) -> Iterator[Decision]:
-    wanted, cursor = _make_filter(desk, _read_filters(desk)), ""
-    while True:
-        page = desk.records.decisions(cursor, 200, wanted)
-        yield from with_expected_prizes(desk.parts.papers, page.items, desk.moment)
-        cursor = page.next_cursor
-        if not cursor:
-            return
 
 
 def _rows(desk: Desk, decision: Decision) -> Iterator[tuple[Value, ...]]:
@@ -385,7 +309,7 @@ LISTED = (
 YEARS_BACK = 4
 
 
-def looked_at(desk: Desk, decision: Decision) -> dict[str, object]:
+def looked_at(desk: Desk, decision: Decision) -> dict[str, Any]:
     """The paper as far as it has come, for the page to show; or what keeps it from being shown."""
     here = f"/decisions/{quote(decision.id)}/papers"
     there = [stage for stage, file in papers_of(decision).items() if file is not None]
@@ -433,20 +357,9 @@ def show_draft_form(
 ) -> Response:
     """What waits for a decision, award by award; then the form for one award, with these ticked, or
     filled in as a draft that was sent back."""
-    return _drafting(desk, award_id, nomination_id, sent_back=sent_back)
-
-
-def _drafting(
-    desk: Desk,
-    award_id: str,
-    chosen: tuple[str, ...] = (),
-    refusal: Refusal | None = None,
-    sent_back: str = "",
-) -> Response:
-    provinces = drafting(desk)
-    before = desk.records.decision(sent_back) if sent_back else None
+    provinces, chosen = drafting(desk), nomination_id
+    before = desk.find_decision(sent_back) if sent_back else None
     if before:
-        check_sight(may_read_decision(desk.sight, before), "decision", sent_back)
         award_id, chosen = before.award_id, tuple(one.nomination_id for one in before.standing)
     wanted = NominationFilter(
         stages=(NominationStage.AWAITING_DECISION,), is_free=True, visible_to=desk.sight
@@ -461,7 +374,6 @@ def _drafting(
     nominations = [one for one in lines if one.award_id == award_id]
     return desk.page(
         "decision/new.html",
-        refusal,
         sent_back=before,
         subject=before.title
         if before
@@ -541,7 +453,7 @@ async def draft_decision(desk: SignedIn) -> Response:
         wanted = read_opening(form, Granting, title=read_subject(form), **known)
         return await desk.parts.acts.openings.open(desk.actor, form.key, wanted)
 
-    again = partial(_drafting, desk, award_id, (), sent_back=sent_back)
+    again = partial(show_draft_form, desk, award_id, sent_back=sent_back)
     return await answer_form(desk, doing, then=case_of, again=again)
 
 
@@ -563,19 +475,15 @@ def show_decision_history(decision_id: str, desk: AnyDay) -> Response:
     return _decision(desk, decision_id, part="history")
 
 
-def _decision(
-    desk: Desk, decision_id: str, refusal: Refusal | None = None, part: str = "text"
-) -> Response:
+def _decision(desk: Desk, decision_id: str, part: str = "text") -> Response:
     records = desk.records
-    decision = records.decision(decision_id)
-    check_sight(may_read_decision(desk.sight, decision), "decision", decision_id)
+    decision = desk.find_decision(decision_id)
     (decision,) = with_expected_prizes(desk.parts.papers, (decision,), desk.moment)
     acts, may_change = _acts(desk, decision), _may_change(desk, decision)
     entries = records.chain(decision.chain)
     changes = [one for one in records.changes_of(decision.id) if may_read_decision(desk.sight, one)]
     return desk.page(
         f"decision/{part}.html",
-        refusal,
         decision=decision,
         steps=_steps(desk, decision, entries[0].entry.at),
         tabs=_tabs(desk, decision, len(entries)),
@@ -702,7 +610,7 @@ def _acts(desk: Desk, decision: Decision) -> list[DecisionAct]:
         barred |= _SIGNERS_OWN if chairman else {*_SIGNERS_OWN, *_OF_THE_DRAFT}
     if DecisionAct.HAND_IN in acts:
         barred.discard(DecisionAct.PREPARE)  # whoever hands it in prepares it too
-    return [do_decision_act for do_decision_act in acts if do_decision_act not in barred]
+    return [one for one in acts if one not in barred]
 
 
 def _forms(desk: Desk, decision: Decision, acts: list[DecisionAct]) -> list[ActForm]:
@@ -803,22 +711,45 @@ def _province(desk: Desk, decision: Decision) -> Province:
     return desk.records.province(decision.province_id)
 
 
-def again(desk: Desk, decision_id: str) -> Callable[[Refusal], Response]:
-    """The decision's page with the refused form on it."""
-    return partial(_decision, desk, decision_id)
-
-
-async def act_on(
-    desk: Desk, decision_id: str, doing: Callable[[Form], Awaitable[AnyReceipt]]
-) -> Response:
-    """Do one act on the decision, and show it again with what came of it."""
-    return await answer_form(
-        desk, doing, then=f"/decisions/{decision_id}", again=again(desk, decision_id)
-    )
-
-
 @router.post("/{decision_id}/acts/{name}")
 @takes_files_with(with_files(REQUESTS))
 async def do_decision_act(decision_id: str, name: str, desk: SignedIn) -> Response:
     """One form of the decision's page."""
-    return await do_act(desk, f"decision:{decision_id}", REQUESTS, name, again(desk, decision_id))
+    again = partial(show_decision, decision_id, desk)
+    return await do_act(desk, f"decision:{decision_id}", REQUESTS, name, again)
+
+
+@router.post("/{decision_id}/cancellations")
+@answers_form(show_decision)
+async def draft_cancellation(decision_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+    """Draft a cancellation for the names that were ticked."""
+    known: dict[str, Any] = {
+        "decision_id": decision_id,
+        "nomination_ids": form.many("nomination_id"),
+    }
+    return await _change(
+        desk, form, read_opening(form, Cancellation, title=read_subject(form), **known)
+    )
+
+
+@router.post("/{decision_id}/signature")
+@takes_files
+@answers_form(show_decision, "/decisions/{decision_id}")
+async def sign_decision(decision_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+    """The signer signs: here with a password or PIN, or with a file that was signed elsewhere."""
+    signing = desk.parts.acts.signing
+    if files := await store_files(desk, form):
+        return await signing.signed_outside(desk.actor, form.key, decision_id, files[0])
+    return await signing.sign(desk.actor, form.key, decision_id, secret_of(form))
+
+
+@router.post("/{decision_id}/issue")
+@takes_files
+@answers_form(show_decision, "/decisions/{decision_id}")
+async def issue_decision(decision_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+    """The records clerk seals and issues it; the same two ways."""
+    signing = desk.parts.acts.signing
+    publish = form.text("publish") == "yes"
+    if files := await store_files(desk, form):
+        return await signing.sealed_outside(desk.actor, form.key, decision_id, files[0], publish)
+    return await signing.issue(desk.actor, form.key, decision_id, secret_of(form), publish)

@@ -8,9 +8,10 @@ from collections import Counter
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import UTC, date, datetime
+from enum import StrEnum
 from functools import cached_property, partial
 from http import HTTPStatus
-from typing import Annotated
+from typing import Annotated, Any
 from urllib.parse import urlencode
 from uuid import uuid4
 
@@ -41,19 +42,26 @@ from api.passkeys import needs_proof
 from api.rendering import Names, case_address, case_at
 from api.sight import (
     check_sight,
-    may_read_decision,
+    find_decision,
+    find_round,
+    find_sitting,
     may_read_nomination,
     province_for,
     sight_of,
 )
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Actor, Role
+from suyton.domain.decision.decision import Decision
 from suyton.domain.documents import is_list
 from suyton.domain.errors import Unknown
 from suyton.domain.nomination.limits import ExplanationLine
 from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.procedure import Procedure
+from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.edition import Edition
+from suyton.domain.sitting.state import Sitting
 from suyton.domain.task import Task
+from suyton.domain.units.organisation import Province
 from suyton.persistence.form_drafts import FormDraft
 from suyton.persistence.lists import NominationFilter, Sight
 from suyton.persistence.personal import KeptLink, Sidebar
@@ -85,6 +93,8 @@ class Desk(Words):
     about: str = ""
     saved_at: datetime | None = None
     """When the form that is shown was kept, if it was."""
+    refusal: Refusal | None = None
+    """The form that was sent and did nothing yet; the page that is drawn shows it again."""
 
     @cached_property
     def sight(self) -> Sight:
@@ -138,6 +148,15 @@ class Desk(Words):
         """What this page's address asks: filters, order, ticks."""
         return self.request.query_params
 
+    @property
+    def sent(self) -> Form:
+        """The form that is shown again; an empty one where there is none."""
+        return self.refusal.form if self.refusal else Form(FormData())
+
+    def given(self, name: str) -> str:
+        """What the form that is shown again says under this name; without one, what the address does."""
+        return self.sent.text(name) if self.refusal else self.asked.get(name, "")
+
     def address_with(self, path: str = "", /, **changes: object) -> str:
         """Return the address of this list with something else asked of it, from its beginning. None
         or "" asks it no more.
@@ -158,6 +177,30 @@ class Desk(Words):
     def records(self) -> RegisterQueries:
         """What pages read: as it stands, or as it stood on the day that this one looks back to."""
         return self.parts.records.as_of(self.on)
+
+    def find_round(self, round_id: str) -> BlocRound:
+        return find_round(self.records, self.sight, round_id)
+
+    def find_sitting(self, sitting_id: str) -> Sitting:
+        return find_sitting(self.records, self.sight, sitting_id)
+
+    def find_decision(self, decision_id: str) -> Decision:
+        return find_decision(self.records, self.sight, decision_id)
+
+    def list_provinces_for(
+        self, procedure: Procedure[Any, Any], act: StrEnum, stage: StrEnum
+    ) -> tuple[Province, ...]:
+        """The provinces at whose centre this person may do an act that opens a case."""
+
+        def may_act(one: Province) -> bool:
+            where = {
+                Role.STANDING_OFFICER: one.standing_body_id,
+                Role.COUNCIL_SECRETARY: one.council_id,
+                Role.RECORDS_CLERK: one.id,
+            }
+            return act in procedure.open_acts(stage, self.acting_person, where, self.now)
+
+        return tuple(filter(may_act, self.names.provinces.values()))
 
     def first_known_day(self, chain: str) -> date | None:
         """Return the day from which on a round, sitting or decision can be looked back to."""
@@ -296,8 +339,7 @@ class Desk(Words):
                 award = self.term("award_short", nomination.named_award)
                 return f"{nomination.honoured_name}, {award}"
             if noun == "decision":
-                decision = records.decision(subject)
-                check_sight(may_read_decision(self.sight, decision), noun, subject)
+                decision = find_decision(records, self.sight, subject)
                 award = self.term("award_short", decision.award_id)
                 return f"{self.decision_name(decision)}, {award}"
             if noun == "exemplar":
@@ -348,13 +390,13 @@ class Desk(Words):
         more = (".jpeg", ".jpe", ".jfif") if "jpg" in kinds else ()
         return ",".join((*(f".{kind}" for kind in kinds), *more))
 
-    def page(self, template: str, refusal: Refusal | None = None, **facts: object) -> Response:
-        """The rendered page.
+    def page(self, template: str, *, refresh: int = 0, **facts: object) -> Response:
+        """The rendered page; with ``refresh`` it asks anew by itself after so many seconds.
 
         No browser keeps it (see SafeHeaders): going back asks for a new one, with a new key, so
         that a form filled in again is a new act and not taken for the old one.
         """
-        kept = self.request.cookies.get(RECEIPT_COOKIE, "")
+        kept, refusal = self.request.cookies.get(RECEIPT_COOKIE, ""), self.refusal
         if refusal is None and self.case and facts.get("forms"):
             refusal = self.begun()
         elif refusal is not None and refusal.review is not None and refusal.review.said:
@@ -380,6 +422,8 @@ class Desk(Words):
         response = HTMLResponse(body, 200 if refusal is None else refusal.status)
         if response.status_code == HTTPStatus.SERVICE_UNAVAILABLE:
             response.headers["Retry-After"] = str(RETRY_AFTER_SECONDS)
+        if refresh:
+            response.headers["Refresh"] = str(refresh)
         if kept and self.request.headers.get("sec-fetch-dest", "document") == "document":
             # Not where the script reads a part of the page anew: nobody would have seen it.
             response.delete_cookie(RECEIPT_COOKIE)

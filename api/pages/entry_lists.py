@@ -23,7 +23,6 @@ from api.pages.forms import (
     ConfirmationNeeded,
     Form,
     FormFault,
-    Refusal,
 )
 from api.pages.list_steps import Doubt, ListOutcome, ListStep, group_faults, tell_passed, tell_steps
 from api.pages.many_acts import REFRESH_SECONDS
@@ -100,15 +99,12 @@ def show_list_upload(what: str, desk: SignedIn) -> Response:
 def _page(
     desk: Desk,
     what: str,
-    refusal: Refusal | None = None,
     faults: Sequence[CellFault] = (),
     doubts: Sequence[Doubt] = (),
 ) -> Response:
     said = group_faults(desk, faults)
     back = _listing(desk, what).then
-    return desk.page(
-        "province/list.html", refusal, what=what, back=back, faults=said, doubts=doubts
-    )
+    return desk.page("province/list.html", what=what, back=back, faults=said, doubts=doubts)
 
 
 @router.post("/{what}")
@@ -150,7 +146,7 @@ async def enter_list(what: str, desk: SignedIn) -> Response:
         desk,
         doing,
         then=then,
-        again=lambda refusal: _page(desk, what, refusal, outcome.faults, outcome.doubts),
+        again=lambda: _page(desk, what, outcome.faults, outcome.doubts),
     )
 
 
@@ -196,10 +192,13 @@ def show_list_progress(what: str, many_id: str, desk: SignedIn) -> Response:
     if not (many.left or many.refused):
         return desk.go_on(many.back)
     under_way = many.is_under_way(desk.now)
-    response = desk.page("province/list_progress.html", what=what, many=many, under_way=under_way)
-    if under_way:
-        response.headers["Refresh"] = str(REFRESH_SECONDS)
-    return response
+    return desk.page(
+        "province/list_progress.html",
+        what=what,
+        many=many,
+        under_way=under_way,
+        refresh=REFRESH_SECONDS if under_way else 0,
+    )
 
 
 def _check_cells(filled: FilledList) -> Iterable[CellFault]:

@@ -13,14 +13,15 @@ from api.pages.acts import (
     FileField,
     Offer,
     Offers,
-    begin_case,
     build_form,
     build_forms,
     do_act,
+    read_act,
     with_files,
 )
 from api.pages.desk import Desk, SignedIn
-from api.pages.forms import Refusal, year_of
+from api.pages.forms import AnyReceipt, Form, year_of
+from api.pages.sent_forms import answers_form
 from api.sight import check_sight, may_read, seen_nomination
 from suyton.domain.authority import Role
 from suyton.domain.exemplar.exemplar import (
@@ -60,12 +61,9 @@ NEW_FILES = 3
 
 
 @router.get("/new")
-def list_exemplar_work(desk: SignedIn, nomination_id: str = "") -> Response:
+def list_exemplar_work(desk: SignedIn) -> Response:
     """One's own models, and who could be one; with a case, the form that makes it one."""
-    return _finding(desk, nomination_id)
-
-
-def _finding(desk: Desk, nomination_id: str, refusal: Refusal | None = None) -> Response:
+    nomination_id = desk.given("nomination_id")
     own, years = list_own_exemplars(desk.parts, desk.sight), desk.records.years(desk.sight)
     for one in own:
         if one.nomination_id == nomination_id and one.stage is not ExemplarStage.AWARD_LOST:
@@ -76,7 +74,6 @@ def _finding(desk: Desk, nomination_id: str, refusal: Refusal | None = None) -> 
     offer = Offer(defaults={"nomination_id": nomination_id}, hidden=["nomination_id"])
     return desk.page(
         "exemplar/work.html",
-        refusal,
         own=own,
         year=year,
         years=years,
@@ -88,13 +85,11 @@ def _finding(desk: Desk, nomination_id: str, refusal: Refusal | None = None) -> 
 
 
 @router.post("/new/acts/open_exemplar")
-async def open_exemplar(desk: SignedIn) -> Response:
+@answers_form(list_exemplar_work)
+async def open_exemplar(desk: SignedIn, form: Form) -> AnyReceipt:
     """The standing body makes a model of an honoured case."""
-
-    def again(refusal: Refusal) -> Response:
-        return _finding(desk, refusal.form.text("nomination_id"), refusal)
-
-    return await begin_case(desk, OpenExemplar, desk.parts.acts.open_exemplar, again)
+    wanted = read_act(form, OpenExemplar, desk.actor)
+    return await desk.parts.acts.open_exemplar(desk.actor, form.key, wanted)
 
 
 # --- writing and publishing it ---------------------------------------------------------------------
@@ -103,22 +98,18 @@ async def open_exemplar(desk: SignedIn) -> Response:
 @router.get("/{exemplar_id}/edit")
 def edit_exemplar(exemplar_id: str, desk: SignedIn) -> Response:
     """The model in the hands of its unit and the standing body."""
-    return _editing(desk, exemplar_id)
-
-
-def _editing(desk: Desk, exemplar_id: str, refusal: Refusal | None = None) -> Response:
     whole = desk.records.exemplar(exemplar_id)
     check_sight(may_read(desk.sight, whole.unit_id), "exemplar", exemplar_id)
     model = with_own_uptakes(whole, desk.sight)
     acts = PROCEDURE.open_acts(model.stage, desk.actor, scopes(model, model.unit_id), desk.now)
     writing = next((one for one in acts if one in {ExemplarAct.WRITE, ExemplarAct.CORRECT}), "")
+    refusal = desk.refusal
     papers = refusal.papers if refusal and refusal.form.act == writing else model.method.papers
     slots = (f"method_paper_{nth}" for nth in count(1))
     desk.place = f"/exemplars/{model.id}/edit"
     lines = desk.records.history(HistoryFilter(chain=model.chain, visible_to=desk.sight))
     return desk.page(
         "exemplar/edit.html",
-        refusal,
         model=model,
         seen=show_exemplar(whole, desk.names.unit),
         summary=desk.records.nomination(model.nomination_id).summary,
@@ -153,7 +144,7 @@ def _offer_to_makers(desk: Desk, model: Exemplar, acts: tuple[ExemplarAct, ...])
 @takes_files_with(with_files(OF_MAKERS))
 async def do_exemplar_act(exemplar_id: str, name: str, desk: SignedIn) -> Response:
     """One form of that page."""
-    again, desk.place = partial(_editing, desk, exemplar_id), f"/exemplars/{exemplar_id}/edit"
+    again, desk.place = partial(edit_exemplar, exemplar_id, desk), f"/exemplars/{exemplar_id}/edit"
     return await do_act(desk, f"exemplar:{exemplar_id}", OF_MAKERS, name, again, then=desk.place)
 
 
@@ -169,15 +160,11 @@ def list_takers(desk: Desk, model: Exemplar) -> list[str]:
 @router.get("/{exemplar_id}/uptake")
 def show_uptake(exemplar_id: str, desk: SignedIn) -> Response:
     """A unit takes the model up, and later says with what result."""
-    return _applying(desk, exemplar_id)
-
-
-def _applying(desk: Desk, exemplar_id: str, refusal: Refusal | None = None) -> Response:
     model = find_exemplar(desk.parts, exemplar_id)
     takers = list_takers(desk, model)
     if not takers:
         return desk.go_on(f"/exemplars/{exemplar_id}")
-    named = refusal.form.text("unit_id") if refusal else desk.asked.get("unit_id", "")
+    named = desk.given("unit_id")
     unit_id = named if named in takers else takers[0]
     uptake = model.uptakes.get(unit_id)
     schedule = model.method.schedule(uptake.begun_on if uptake else desk.today)
@@ -186,7 +173,6 @@ def _applying(desk: Desk, exemplar_id: str, refusal: Refusal | None = None) -> R
     desk.seen = 0  # what others do to it is not for this unit to follow
     return desk.page(
         "exemplar/uptake.html",
-        refusal,
         model=model,
         unit_id=unit_id,
         takers=takers,
@@ -218,5 +204,5 @@ def _offer_to_taker(desk: Desk, model: Exemplar, unit_id: str) -> list[ActForm]:
 @takes_files_with(with_files(OF_TAKERS))
 async def do_uptake_act(exemplar_id: str, name: str, desk: SignedIn) -> Response:
     """One form of that page."""
-    again, desk.place = partial(_applying, desk, exemplar_id), f"/exemplars/{exemplar_id}/uptake"
+    again, desk.place = partial(show_uptake, exemplar_id, desk), f"/exemplars/{exemplar_id}/uptake"
     return await do_act(desk, f"exemplar:{exemplar_id}", OF_TAKERS, name, again, then=desk.place)

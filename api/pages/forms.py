@@ -267,6 +267,18 @@ class Form:
             raise FormFault("number_unreadable", name, given=given)
         return int(found[1])
 
+    def file(self, name: str) -> UploadFile | None:
+        """The file that was chosen in a field, if one was."""
+        chosen = self.fields.get(name)
+        return chosen if isinstance(chosen, UploadFile) and chosen.filename else None
+
+    def needed_file(self, name: str) -> UploadFile:
+        """Raises FormFault where none was chosen."""
+        chosen = self.file(name)
+        if chosen is None:
+            raise FormFault("file_missing", name)
+        return chosen
+
     @property
     def uploads(self) -> tuple[tuple[str, UploadFile], ...]:
         """Files chosen by the person, each with the kind of paper it is."""

@@ -7,6 +7,8 @@ address, so that a question can be sent to a colleague or kept.
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from datetime import date, datetime, timedelta
+from functools import partial
+from itertools import islice
 from urllib.parse import urlencode
 
 from fastapi import APIRouter
@@ -16,7 +18,7 @@ from starlette.responses import RedirectResponse, Response
 from api.pages.called import CaseTitles
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import year_of
-from api.pages.list_files import ROWS_OF_A_FILE, FileKind, as_file
+from api.pages.list_files import ROWS_OF_A_FILE, FileKind, as_file, read_pages
 from api.question import Names, ParsedQuestion, understood
 from api.schemas.fields import SEARCH_LETTERS
 from suyton.domain.audit import SealedEntry, says_what_was_sealed, seal
@@ -125,12 +127,13 @@ def export_history(kind: FileKind, desk: SignedIn) -> Response:
 
 def _rows(desk: Desk, kind: FileKind) -> Iterator[tuple[Value, ...]]:
     """In a workbook moments are moments, so that they sort and filter."""
-    given, cursor = desk.asked, ""
-    wanted, oldest_first = _read_filter(desk, given), given.get("order") == "oldest"
-    for _ in range(0, ROWS_OF_A_FILE, ROWS_AT_ONCE):
-        found = desk.parts.records.history(wanted, cursor, ROWS_AT_ONCE, oldest_first=oldest_first)
-        called = CaseTitles(desk, desk.sight, {one.entry.chain for one in found.items})
-        for one in found.items:
+    wanted, oldest_first = _read_filter(desk, desk.asked), desk.asked.get("order") == "oldest"
+    read = partial(
+        desk.parts.records.history, wanted, limit=ROWS_AT_ONCE, oldest_first=oldest_first
+    )
+    for page in islice(read_pages(read), ROWS_OF_A_FILE // ROWS_AT_ONCE):
+        called = CaseTitles(desk, desk.sight, {one.entry.chain for one in page})
+        for one in page:
             entry, by = one.entry, one.caused_by or one.entry
             yield (
                 entry.at.astimezone(HANOI).replace(tzinfo=None, microsecond=0)
@@ -143,9 +146,6 @@ def _rows(desk: Desk, kind: FileKind) -> Iterator[tuple[Value, ...]]:
                 desk.parts.wording.retold(desk.language, entry.reason),
                 one.sequence,
             )
-        cursor = found.next_cursor
-        if not cursor:
-            return
 
 
 ROWS_AT_ONCE = 1000

@@ -1,7 +1,6 @@
 """Whoever has yet to sign in for the first time, each with a letter that can be copied, sent or printed."""
 
 from dataclasses import dataclass
-from functools import partial
 
 from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
@@ -9,8 +8,8 @@ from starlette.responses import Response
 
 from api.pages.accounts import show_link
 from api.pages.desk import Desk, Proved
-from api.pages.forms import AnyReceipt, Form, Refusal
-from api.pages.sent_forms import answer_form
+from api.pages.forms import AnyReceipt, Form
+from api.pages.sent_forms import answers_form
 from api.schemas.people import LinkShown
 from api.sight import check_sight
 from suyton.domain.authority import Role
@@ -47,15 +46,10 @@ class Invitation:
 @router.get("")
 def list_invitations(desk: Proved, of: str = "") -> Response:
     """Whose link still works and whose is over, with the letter to one of them."""
-    return _list(desk, of)
-
-
-def _list(desk: Desk, of: str = "", refusal: Refusal | None = None) -> Response:
     every = _invitations(desk)
     live = [one for one in every if one.works(desk)]
     return desk.page(
         "people/invitations.html",
-        refusal,
         live=live,
         over=[one for one in every if not one.works(desk)],
         chosen=next((one for one in live if one.person.id == of), next(iter(live), None)),
@@ -71,20 +65,15 @@ def show_letters(desk: Proved) -> Response:
 
 
 @router.post("/renewal")
-async def renew_invitations(desk: Proved) -> Response:
+@answers_form(list_invitations, "/people/invitations")
+async def renew_invitations(desk: Proved, form: Form) -> AnyReceipt | None:
     """Everybody whose link is over gets a new one."""
-
-    async def doing(form: Form) -> AnyReceipt | None:
-        receipt, why = None, desk.say("page.invitations.over_reason")
-        every = await run_in_threadpool(_invitations, desk)
-        for one in (one for one in every if not one.works(desk)):
-            key = f"{form.key}.{one.person.id}"
-            receipt = await desk.parts.acts.do(one.person.id, key, RenewAccess(desk.actor, why))
-        return receipt
-
-    return await answer_form(
-        desk, doing, then="/people/invitations", again=partial(_list, desk, "")
-    )
+    receipt, why = None, desk.say("page.invitations.over_reason")
+    every = await run_in_threadpool(_invitations, desk)
+    for one in (one for one in every if not one.works(desk)):
+        key = f"{form.key}.{one.person.id}"
+        receipt = await desk.parts.acts.do(one.person.id, key, RenewAccess(desk.actor, why))
+    return receipt
 
 
 def _invitations(desk: Desk) -> list[Invitation]:

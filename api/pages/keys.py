@@ -1,6 +1,5 @@
 """One's own passkeys, and the page on which one is shown before an act that binds the province."""
 
-from functools import partial
 from typing import Annotated
 from urllib.parse import quote
 
@@ -12,9 +11,9 @@ from api import passkeys
 from api.errors import ApiFault, SignInRefused
 from api.identity import admit_person, own_secret
 from api.pages.desk import Desk, ProofNeeded, SignedIn
-from api.pages.forms import Form, FormFault, Refusal, local_path, secret_of
+from api.pages.forms import Form, FormFault, local_path, secret_of
 from api.pages.people import key_page
-from api.pages.sent_forms import answer_form
+from api.pages.sent_forms import answers_form
 from suyton.persistence.accounts import Account
 
 router = APIRouter()
@@ -35,54 +34,40 @@ ChangingKeys = Annotated[Desk, Depends(_changing_keys)]
 
 
 @router.get("/prove")
-def show_key_proof(desk: SignedIn, next: str = "/") -> Response:  # noqa: A002 (the field's public name)
+def show_key_proof(desk: SignedIn) -> Response:
     """Show the key, or make one; then go on to where one wanted to go."""
     if not desk.parts.database.passkeys.has(desk.actor.account_id):
-        return RedirectResponse(f"/account/keys/new?next={quote(local_path(next))}", 303)
-    return _prove(desk, local_path(next))
+        return RedirectResponse(f"/account/keys/new?next={quote(_next(desk))}", 303)
+    return _ask_for_key(desk)
 
 
-def _prove(desk: Desk, where: str, refusal: Refusal | None = None) -> Response:
-    secret = own_secret(desk.request)
-    return key_page(desk, secret, _account(desk), where, refusal, to="/prove")
+def _next(desk: Desk) -> str:
+    return local_path(desk.given("next"))
+
+
+def _ask_for_key(desk: Desk) -> Response:
+    return key_page(desk, own_secret(desk.request), _account(desk), _next(desk), to="/prove")
 
 
 @router.post("/prove")
-async def prove_key(desk: SignedIn) -> Response:
+@answers_form(_ask_for_key, str)
+def prove_key(desk: SignedIn, form: Form) -> str:
     """The key was shown."""
-
-    async def doing(form: Form) -> str:
-        await run_in_threadpool(_prove_key, desk, form)
-        return local_path(form.text("next"))
-
-    return await answer_form(
-        desk,
-        doing,
-        then=lambda where: where,
-        again=lambda refusal: _prove(desk, local_path(refusal.form.text("next")), refusal),
-    )
-
-
-def _prove_key(desk: Desk, form: Form) -> None:
     secret, shown = own_secret(desk.request), form.text("credential")
     try:
         passkeys.prove(desk.parts, secret, _account(desk), shown, desk.now)
     except ApiFault:
         raise FormFault("key_refused") from None
+    return local_path(form.text("next"))
 
 
 @router.get("/account/keys/new")
 def show_new_key(desk: ChangingKeys) -> Response:
     """The device makes a key that only it has."""
-    return _new(desk)
-
-
-def _new(desk: Desk, refusal: Refusal | None = None) -> Response:
     asked = passkeys.registration_options(desk.parts, own_secret(desk.request), _account(desk))
-    wanted = refusal.form.text("next") if refusal else desk.asked.get("next", "")
+    wanted = desk.given("next")
     return desk.page(
         "people/new_key.html",
-        refusal,
         asked=asked,
         next=local_path(wanted) if wanted else "",
         is_needed=passkeys.lacks_key(desk.parts, desk.actor, desk.now),
@@ -92,21 +77,18 @@ def _new(desk: Desk, refusal: Refusal | None = None) -> Response:
 
 
 @router.post("/account/keys")
-async def add_key(desk: ChangingKeys) -> Response:
+@answers_form(show_new_key, str)
+async def add_key(desk: ChangingKeys, form: Form) -> str:
     """Add a key to the account. It is asked for from the next sign-in on. The first one is added by
     whoever knows the password, not by whoever finds the browser open."""
-
-    async def doing(form: Form) -> str:
-        if await run_in_threadpool(_is_first, desk):
-            account = await run_in_threadpool(_account, desk)
-            try:
-                await admit_person(desk.request, account.login, secret_of(form), desk.now)
-            except SignInRefused:
-                raise FormFault("password_wrong", "secret") from None
-        await run_in_threadpool(_add_key, desk, form)
-        return local_path(form.text("next") or "/account")
-
-    return await answer_form(desk, doing, then=lambda where: where, again=partial(_new, desk))
+    if await run_in_threadpool(_is_first, desk):
+        account = await run_in_threadpool(_account, desk)
+        try:
+            await admit_person(desk.request, account.login, secret_of(form), desk.now)
+        except SignInRefused:
+            raise FormFault("password_wrong", "secret") from None
+    await run_in_threadpool(_add_key, desk, form)
+    return local_path(form.text("next") or "/account")
 
 
 def _is_first(desk: Desk) -> bool:
@@ -124,13 +106,7 @@ def _add_key(desk: Desk, form: Form) -> None:
 
 
 @router.post("/account/keys/{key_id}/end")
-async def end_key(key_id: str, desk: ChangingKeys) -> Response:
+@answers_form(lambda: RedirectResponse("/account", 303), "/account")
+def end_key(key_id: str, desk: ChangingKeys, form: Form) -> None:
     """A lost device opens nothing."""
-
-    async def doing(_: Form) -> None:
-        drop = desk.parts.database.passkeys.drop
-        await run_in_threadpool(drop, desk.actor.account_id, key_id)
-
-    return await answer_form(
-        desk, doing, then="/account", again=lambda _: RedirectResponse("/account", 303)
-    )
+    desk.parts.database.passkeys.drop(desk.actor.account_id, key_id)

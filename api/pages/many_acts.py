@@ -24,8 +24,8 @@ from api.pages.acts import (
     spread,
 )
 from api.pages.desk import Desk, SignedIn
-from api.pages.forms import Form, FormFault, Refusal, local_path
-from api.pages.sent_forms import answer_form, store_files
+from api.pages.forms import Form, FormFault, local_path
+from api.pages.sent_forms import answers_form, store_files
 from api.sight import may_read_nomination
 from suyton.domain.errors import DomainError
 from suyton.domain.event import TO_UNDO
@@ -115,19 +115,16 @@ class ChosenCase:
     """Why the act cannot be done on it now."""
 
 
-def _review(
-    desk: Desk, act: str, ids: list[str], back: str, refusal: Refusal | None = None
-) -> Response:
+def _review(desk: Desk, act: str, ids: list[str], back: str) -> Response:
     """Only those on which the act can be done now can be sent; the others are named with the reason."""
     found = desk.parts.records.nominations_by_id(ids)
     cases = [found[one] for one in ids if one in found]
     chosen = [_look_at(desk, act, one) for one in cases if may_read_nomination(desk.sight, one)]
     fit = [one for one in chosen if not one.refusal]
     unclear = [one for one in fit if one.open]
-    answers = refusal.form.text("consultation_id") if refusal else desk.asked.get("agency_id", "")
+    answers = desk.given("consultation_id" if desk.refusal else "agency_id")
     return desk.page(
         "nomination/many.html",
-        refusal,
         act=act,
         asked=build_form(
             desk, REQUESTS[act], _offer(desk, act, answers, is_explained=bool(unclear))
@@ -209,46 +206,45 @@ def _group_cases(desk: Desk, fit: list[ChosenCase]) -> Mapping[str, list[ChosenC
     return groups
 
 
+def _review_again(desk: Desk) -> Response:
+    form = desk.sent
+    act = form.act if form.act in REQUESTS else "return_for_supplement"
+    return _review(
+        desk, act, list(form.many("nomination_id"))[:MOST], local_path(form.text("back"))
+    )
+
+
 @router.post("")
 @takes_files
-async def begin_many_acts(desk: SignedIn) -> Response:
+@answers_form(_review_again, lambda many: f"/many/{many.id}")
+async def begin_many_acts(desk: SignedIn, form: Form) -> ManyActs:
     """Do it to each of them, and go where the results are."""
-
-    async def doing(form: Form) -> ManyActs:
-        if form.act not in REQUESTS:
-            raise FormFault("choice_unknown", given=form.act)
-        ticked = tuple(dict.fromkeys(form.many("nomination_id")))
-        if len(ticked) > MOST:
-            raise FormFault("too_many_ticked", most=str(MOST))
-        seen = await run_in_threadpool(desk.parts.records.lines_by_id, ticked, desk.sight)
-        ids = tuple(one for one in ticked if one in seen)
-        if not ids:
-            raise FormFault("no_case_ticked")
-        many = ManyActs(
-            id=uuid5(NAMESPACE_URL, update_id(desk.actor.account_id, form.key)).hex,
-            account_id=desk.actor.account_id,
-            act=form.act,
-            case_ids=ids,
-            back=local_path(form.text("back")),
-            beat_at=datetime.now(UTC),
-        )
-        papers = await store_files(desk, form)
-        request = read_act(form, REQUESTS[form.act], desk.actor, papers)
-        if isinstance(request, PassAppraisal) and not request.remark:
-            await run_in_threadpool(_check_explained, desk, ids)
-        requests = spread(form, request)
-        await desk.parts.many_acts.begin(
-            many, lambda case_id, key: do_each(desk, case_id, key, requests)
-        )
-        return many
-
-    def again(refusal: Refusal) -> Response:
-        form = refusal.form
-        act = form.act if form.act in REQUESTS else "return_for_supplement"
-        ids = list(form.many("nomination_id"))[:MOST]
-        return _review(desk, act, ids, local_path(form.text("back")), refusal)
-
-    return await answer_form(desk, doing, then=lambda many: f"/many/{many.id}", again=again)
+    if form.act not in REQUESTS:
+        raise FormFault("choice_unknown", given=form.act)
+    ticked = tuple(dict.fromkeys(form.many("nomination_id")))
+    if len(ticked) > MOST:
+        raise FormFault("too_many_ticked", most=str(MOST))
+    seen = await run_in_threadpool(desk.parts.records.lines_by_id, ticked, desk.sight)
+    ids = tuple(one for one in ticked if one in seen)
+    if not ids:
+        raise FormFault("no_case_ticked")
+    many = ManyActs(
+        id=uuid5(NAMESPACE_URL, update_id(desk.actor.account_id, form.key)).hex,
+        account_id=desk.actor.account_id,
+        act=form.act,
+        case_ids=ids,
+        back=local_path(form.text("back")),
+        beat_at=datetime.now(UTC),
+    )
+    papers = await store_files(desk, form)
+    request = read_act(form, REQUESTS[form.act], desk.actor, papers)
+    if isinstance(request, PassAppraisal) and not request.remark:
+        await run_in_threadpool(_check_explained, desk, ids)
+    requests = spread(form, request)
+    await desk.parts.many_acts.begin(
+        many, lambda case_id, key: do_each(desk, case_id, key, requests)
+    )
+    return many
 
 
 @router.get("/{many_id}")
@@ -257,17 +253,15 @@ def show_many_acts(many_id: str, desk: SignedIn) -> Response:
     many = desk.parts.database.personal.find_many_acts(desk.actor.account_id, many_id)
     under_way = many.is_under_way(desk.now)
     again = () if under_way else (*many.refused, *many.left)
-    response = desk.page(
+    return desk.page(
         "nomination/many_done.html",
         many=many,
         under_way=under_way,
         cases=desk.parts.records.lines_by_id(many.case_ids, desk.sight),
         again=f"{many.back}&again={many.id}" if many.papers else _with(many.back, again),
         taking_back=_taking_back(many) if not under_way else "",
+        refresh=REFRESH_SECONDS if under_way else 0,
     )
-    if under_way:
-        response.headers["Refresh"] = str(REFRESH_SECONDS)
-    return response
 
 
 def _taking_back(many: ManyActs) -> str:

@@ -2,13 +2,14 @@
 
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
+from itertools import islice
 
 from fastapi import APIRouter
 from starlette.datastructures import QueryParams
 from starlette.responses import Response
 
 from api.pages.desk import Desk, SignedIn
-from api.pages.list_files import ROWS_OF_A_FILE, FileKind, as_file
+from api.pages.list_files import ROWS_OF_A_FILE, FileKind, as_file, read_pages
 from api.pages.nomination_filter import STATIONS, SortOrder, TableFigure, cell_of, order_of
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
@@ -106,22 +107,13 @@ MANY = ("pass_appraisal", "return_for_supplement", "consult", "convene", "draft"
 def export_nominations(kind: FileKind, desk: SignedIn) -> Response:
     """Exactly what the same address shows as a page."""
     asked = desk.cases(desk.asked)
-    every = _all(desk, asked, order_of(desk.asked, CaseOrder.NEWEST))
-    rows = (_row(desk, one) for one in every)
+    order = order_of(desk.asked, CaseOrder.NEWEST)
+    pages = read_pages(lambda cursor: _read_page(desk, asked, order, cursor, 1000))
+    rows = islice((_row(desk, one) for page in pages for one in page), ROWS_OF_A_FILE)
     return as_file(desk, kind, f"de-nghi-{asked.on or desk.today:%Y-%m-%d}", COLUMNS, rows)
 
 
 COLUMNS = ("honoured", "unit", "award", "year", "stage", "since", "until", "number")
-
-
-def _all(desk: Desk, asked: NominationFilter, order: SortOrder) -> Iterator[CaseLine]:
-    cursor, read = "", 0
-    while read < ROWS_OF_A_FILE:
-        page = _read_page(desk, asked, order, cursor, 1000)
-        yield from page.items
-        cursor, read = page.next_cursor, read + len(page.items)
-        if not cursor:
-            return
 
 
 def _row(desk: Desk, one: CaseLine) -> tuple[Value, ...]:

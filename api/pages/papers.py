@@ -1,10 +1,10 @@
 """Papers: fetched from a dossier, drawn on request, verified by anyone."""
 
 from dataclasses import replace
+from typing import Any
 
 from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
-from starlette.datastructures import UploadFile
 from starlette.responses import RedirectResponse, Response
 
 from api import case_papers
@@ -159,17 +159,17 @@ async def verify_by_file(desk: AnyDesk) -> Response:
     desk.parts.public_limits.checks.take(address_of(desk.request))
     desk.parts.checks.require_place()
     async with desk.request.form() as fields:
-        file = fields.get("file")
-        if not isinstance(file, UploadFile) or not file.filename:
-            refusal = Refusal(desk.say("page.verify.no_file"), Form(fields), 422)
-            return await run_in_threadpool(_page, desk, refusal)
+        file = Form(fields).file("file")
+        if file is None:
+            desk.refusal = Refusal(desk.say("page.verify.no_file"), Form(fields), 422)
+            return await run_in_threadpool(_page, desk)
         try:
             checked = await desk.parts.checks.check(file.file)
         except DomainError as error:
             facts = word_facts(desk.parts.wording, desk.language, error.facts)
             sentence = desk.say(f"error.{error.code}", **facts)
-            refusal = Refusal(sentence, Form(fields), status_of(error))
-            return await run_in_threadpool(_page, desk, refusal)
+            desk.refusal = Refusal(sentence, Form(fields), status_of(error))
+            return await run_in_threadpool(_page, desk)
         return await run_in_threadpool(_page, desk, checked=checked, name=file.filename)
 
 
@@ -191,13 +191,7 @@ def list_published(desk: AnyDesk, cursor: str = "") -> Response:
     return answer
 
 
-def _page(
-    desk: AnyDesk,
-    refusal: Refusal | None = None,
-    *,
-    checked: CheckedFile | None = None,
-    **told: object,
-) -> Response:
+def _page(desk: AnyDesk, *, checked: CheckedFile | None = None, **told: Any) -> Response:
     standing = told.pop("standing", None) or (checked.standing if checked else None)
     in_log = checked.stood if checked else None
     if isinstance(standing, PaperStanding) and in_log is None:
@@ -208,7 +202,6 @@ def _page(
     shown = {"typed": "", "unknown": False, "name": "", **told}
     answer = desk.page(
         "decision/verify.html",
-        refusal,
         checked=checked,
         standing=standing,
         in_log=in_log,

@@ -117,10 +117,8 @@ async def sign_in(desk: AnyDesk) -> Response:
             raise SignInRefused()
         account = await admit_person(desk.request, form.text("login"), password, desk.now)
     except SignInRefused:
-        refusal = Refusal(desk.say("fault.not_signed_in"), form, 401)
-        return await run_in_threadpool(
-            desk.page, "sign_in.html", refusal, next=where, unsent=unsent
-        )
+        desk.refusal = Refusal(desk.say("fault.not_signed_in"), form, 401)
+        return await run_in_threadpool(desk.page, "sign_in.html", next=where, unsent=unsent)
     return await run_in_threadpool(let_in, desk, account, where, unsent)
 
 
@@ -157,7 +155,6 @@ def key_page(
     secret: str,
     account: Account,
     where: str,
-    refusal: Refusal | None = None,
     *,
     unsent: InterruptedForm | None = None,
     to: str = "/sign-in/key",
@@ -166,7 +163,6 @@ def key_page(
     asked = passkeys.authentication_options(desk.parts, secret, account)
     return desk.page(
         "people/key.html",
-        refusal,
         asked=asked,
         next=where,
         unsent=unsent,
@@ -188,8 +184,8 @@ async def prove_by_key(desk: AnyDesk) -> Response:
     try:
         await run_in_threadpool(shown, desk.now)
     except ApiFault:
-        refusal = Refusal(desk.say("problem.key_refused"), form, 403)
-        page = partial(key_page, desk, secret, session.account, where, refusal, unsent=unsent)
+        desk.refusal = Refusal(desk.say("problem.key_refused"), form, 403)
+        page = partial(key_page, desk, secret, session.account, where, unsent=unsent)
         return await run_in_threadpool(page)
     return await run_in_threadpool(_onward, desk, session, where, unsent)
 

@@ -465,22 +465,18 @@ def show_proposal_upload(
     if offer is None:
         return RedirectResponse("/proposals", 303)
     desk.place = offer.address
-    begun = desk.begun()
+    desk.refusal = desk.begun()
     if again:
         papers = desk.parts.database.personal.find_many_acts(desk.actor.account_id, again).papers
-        begun = Refusal("", Form(FormData({"act": ACT})), 200, papers=papers)
-    return _page(desk, offer, begun)
+        desk.refusal = Refusal("", Form(FormData({"act": ACT})), 200, papers=papers)
+    return _page(desk, offer)
 
 
-def _page(
-    desk: Desk, offer: Offered, refusal: Refusal | None = None, read: ReadList | None = None
-) -> Response:
+def _page(desk: Desk, offer: Offered, read: ReadList | None = None) -> Response:
     if read is None:
-        form = refusal.form if refusal else Form(FormData())
-        read = read_list(desk, offer, form, refusal.papers if refusal else ())
+        read = read_list(desk, offer, desk.sent, desk.refusal.papers if desk.refusal else ())
     return desk.page(
         "nomination/proposal_list.html",
-        refusal,
         offer=offer,
         others=[one for one in list_offers(desk) if one.unit_id == offer.unit_id],
         read=read,
@@ -517,10 +513,7 @@ async def send_proposal_list(desk: SignedIn) -> Response:
         return await _begin_many(desk, offer, many_id, read, papers)
 
     return await answer_form(
-        desk,
-        doing,
-        then=lambda many: f"/many/{many.id}",
-        again=lambda refusal: _page(desk, offer, refusal, read),
+        desk, doing, then=lambda many: f"/many/{many.id}", again=lambda: _page(desk, offer, read)
     )
 
 

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from itertools import product
-from typing import Any, TypeVar
+from typing import Any
 from urllib.parse import urlencode
 
 from fastapi import APIRouter
@@ -28,11 +28,12 @@ from api.pages.forms import (
     FormFaults,
     Refusal,
     check_capitals,
+    find_choice,
     read_all,
     sent_form,
     year_of,
 )
-from api.pages.rounds import find_round_in_sight, may_propose
+from api.pages.rounds import may_propose
 from api.pages.sent_forms import answer_form, keep_draft, store_files
 from api.rendering import case_address
 from api.sight import check_sight, may_read
@@ -257,7 +258,7 @@ def show_bloc_proposal(
     round_id: str, desk: SignedIn, unit_id: str = "", award_id: str = ""
 ) -> Response:
     """What may be proposed in a bloc's round; with unit and award, the form."""
-    round_ = find_round_in_sight(desk, round_id)
+    round_ = desk.find_round(round_id)
     if not award_id or not _speaks_for(desk, unit_id) or not may_propose(round_, unit_id):
         here = [one for one in openings(desk) if one.round and one.round.id == round_id]
         if len(here) == 1 and not award_id:
@@ -281,23 +282,21 @@ def _open_form(
     """The form, new or as it was left."""
     wanted = wanted_of(desk, typed, round_, unit_id, award_id)
     _place_form(desk, round_, wanted)
-    if begun := desk.begun():
-        wanted = wanted_of(desk, begun.form, round_, unit_id, award_id)
-    return _form(desk, round_, wanted, begun)
+    desk.refusal = desk.begun()
+    if desk.refusal:
+        wanted = wanted_of(desk, desk.sent, round_, unit_id, award_id)
+    return _form(desk, round_, wanted)
 
 
 def _speaks_for(desk: Desk, unit_id: str) -> bool:
     return desk.actor.holds(Role.UNIT_OFFICER, unit_id, desk.now) and desk.names.is_active(unit_id)
 
 
-def _form(
-    desk: Desk, round_: BlocRound | None, wanted: Candidature, refusal: Refusal | None = None
-) -> Response:
+def _form(desk: Desk, round_: BlocRound | None, wanted: Candidature) -> Response:
     asked = _gather_requirements(desk, round_, wanted)
     cut_off = asked.rule.cut_off_for(wanted.kind)
     return desk.page(
         "nomination/proposal.html",
-        refusal,
         round=round_,
         asked=asked,
         drafts=papers_to_sign(round_, asked.wanted),
@@ -345,7 +344,7 @@ def download_paper_to_sign(
     """The letter or the report of a proposal as far as its form is filled in, to be signed and handed
     in with it."""
     check_sight(_speaks_for(desk, unit_id), "unit", unit_id)
-    round_ = find_round_in_sight(desk, round_id) if round_id else None
+    round_ = desk.find_round(round_id) if round_id else None
     typed = Form(FormData({"year": str(year or desk.year), "kind": kind}))
     _place_form(desk, round_, wanted_of(desk, typed, round_, unit_id, award_id))
     if begun := desk.begun():
@@ -356,9 +355,8 @@ def download_paper_to_sign(
         case = before_sending(desk.actor, wanted, typed.text("summary"))
     except DomainError as lacking:
         papers = begun.papers if begun else ()
-        return _form(
-            desk, round_, wanted, Refusal(desk.refused(lacking), typed, 422, papers=papers)
-        )
+        desk.refusal = Refusal(desk.refused(lacking), typed, 422, papers=papers)
+        return _form(desk, round_, wanted)
     return paper_before_sending(desk.parts.papers, case, paper, ending)
 
 
@@ -392,7 +390,7 @@ async def propose_outside(desk: SignedIn) -> Response:
 @takes_files
 async def propose_in_bloc(round_id: str, desk: SignedIn) -> Response:
     """Send a proposal to the bloc."""
-    return await _send_proposal(desk, await run_in_threadpool(find_round_in_sight, desk, round_id))
+    return await _send_proposal(desk, await run_in_threadpool(desk.find_round, round_id))
 
 
 async def _send_proposal(desk: Desk, round_: BlocRound | None) -> Response:
@@ -562,8 +560,8 @@ def wanted_of(
         Unknown: the unit's record, by which the form answers, is not within sight.
     """
     check_sight(may_read(desk.sight, unit_id), "unit", unit_id)
-    kind = _one_of(typed, "kind", CommendationKind.MERIT)
-    subject_kind = _one_of(typed, "subject_kind", SubjectKind.COLLECTIVE)
+    kind = find_choice(CommendationKind, typed.text("kind")) or CommendationKind.MERIT
+    subject_kind = find_choice(SubjectKind, typed.text("subject_kind")) or SubjectKind.COLLECTIVE
     name = typed.text("subject_name")
     if name and (mark := typed.text("namesake")):
         name = f"{name} ({mark})"
@@ -577,7 +575,7 @@ def wanted_of(
         subject_kind=subject_kind,
         subject_id=subject_id,
         subject_name=subject_name,
-        occupation=next((one for one in Occupation if one == typed.text("occupation")), None),
+        occupation=find_choice(Occupation, typed.text("occupation")),
         particulars=_particulars_of(typed, subject_kind, subject_name),
         ground_id=typed.text("ground_id"),
         achievement_name=typed.text("achievement"),
@@ -597,15 +595,8 @@ def _particulars_of(typed: Form, kind: SubjectKind, name: str) -> Particulars:
         return told
     return replace(
         told,
-        honorific=next((one for one in Honorific if one == typed.text("honorific")), None),
+        honorific=find_choice(Honorific, typed.text("honorific")),
         post=typed.text("post"),
         nationality=typed.text("nationality"),
         is_posthumous=typed.text("is_posthumous") == "yes",
     )
-
-
-TermT = TypeVar("TermT", CommendationKind, SubjectKind)
-
-
-def _one_of(typed: Form, name: str, usual: TermT) -> TermT:
-    return next((one for one in type(usual) if one == typed.text(name)), usual)

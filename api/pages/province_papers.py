@@ -82,25 +82,98 @@ class PapersPart(StrEnum):
 @router.get("/{province_id}/office")
 def show_office(province_id: str, desk: SignedIn) -> Response:
     """What stands at the head and the foot of papers, to be changed by its administrator."""
-    return _office(desk, province_id)
+    offices = desk.parts.papers.office_of
+    along = offices.along(province_id)
+    return show_part(
+        desk,
+        province_id,
+        PapersPart.OFFICE,
+        may_enter=EnterOffice.act in open_acts(desk, province_id),
+        groups=GROUPS,
+        shown_now=_find_own_office(desk, province_id),
+        along=along.said,
+        laws=[(one.text, _law(desk, one)) for one in along.bases if one.is_needed(desk.today)],
+        looks=_looks(desk, province_id, desk.refusal) if desk.refusal else {},
+    )
 
 
 @router.get("/{province_id}/templates")
 def list_templates(province_id: str, desk: SignedIn) -> Response:
     """Each paper with whose template it is made from, and how it looks."""
-    return _templates(desk, province_id)
+    sources = desk.parts.papers
+    own = sources.office_of.own(province_id).templates
+    acts = open_acts(desk, province_id)
+    drafts = desk.worded("draft", DraftPaper)
+    offers: Offers = {
+        UseTemplate: Offer({"draft": drafts}, papers=[FileField("draft_template", needed=True)]),
+        DropTemplate: Offer({"draft": [one for one in drafts if one[0] in own]}),
+    }
+    offered: list[type[OnCentre]] = [UseTemplate, *([DropTemplate] if own else [])]
+    return show_part(
+        desk,
+        province_id,
+        PapersPart.TEMPLATES,
+        own=own,
+        drafts=tuple(DraftPaper),
+        sampled=SAMPLED,
+        kinds=[one for one in DocumentKind if one not in SAMPLED],
+        is_own=sources.renderer.is_own,
+        forms=build_forms(desk, [one for one in offered if one.act in acts], offers),
+    )
 
 
 @router.get("/{province_id}/numbers")
 def list_number_series(province_id: str, desk: SignedIn) -> Response:
     """Each series of numbers with the next one."""
-    return _numbers(desk, province_id)
+    symbols = desk.parts.papers.office_of(province_id).symbols
+    given = desk.parts.database.centres.next_numbers(province_id, desk.register_year, symbols)
+    may = ContinueNumbers.act in open_acts(desk, province_id)
+    is_shared = desk.parts.papers.office_of.own(province_id).is_register_shared
+    offers: Offers = {
+        ContinueNumbers: Offer({"symbol": [(one, one) for one in symbols]}),
+        ShareRegister: Offer(defaults={"is_shared": is_shared}),
+    }
+    return show_part(
+        desk,
+        province_id,
+        PapersPart.NUMBERS,
+        numbers=given,
+        forms=build_forms(desk, [ContinueNumbers, ShareRegister], offers) if may else [],
+    )
 
 
 @router.get("/{province_id}/archive")
 def show_archive(province_id: str, desk: SignedIn) -> Response:
     """What of a year goes to the historical archive, and what it has taken."""
-    return _archive(desk, province_id)
+    check_archive(desk, province_id)
+    parts, asked = desk.parts, desk.given("year")
+    taken = parts.database.centres.handovers(province_id)
+    known = parts.records.years(parts.records.sight_of_centre(province_id))
+    years = range(known.start, desk.register_year) if known else range(0)
+    of_year = partial(awaiting, parts.database, parts.rulebooks, province_id, today=desk.today)
+    # What ended first is due first.
+    untouched = (one for one in years if one not in {of.year for of in taken} and of_year(one))
+    year = year_of(asked) or next(untouched, desk.register_year - 1)
+    dossiers = of_year(year)
+    may = dossiers and HandOver.act in open_acts(desk, province_id)
+    offer = Offer(defaults={"year": year}, hidden=["year"])
+    return show_part(
+        desk,
+        province_id,
+        PapersPart.ARCHIVE,
+        year=year,
+        years=years,
+        due=retention().archived_until(year),
+        source=retention().archived_by.source,
+        dossiers=dossiers,
+        taken=[one for one in taken if one.year == year],
+        former=[one for one in desk.names.provinces.values() if one.merged_into == province_id],
+        title_of=partial(title, desk.term),
+        since=since,
+        until=until,
+        lacks=partial(lacks, rulebooks=parts.rulebooks),
+        forms=[build_form(desk, HandOver, offer)] if may else [],
+    )
 
 
 @router.get("/{province_id}/archive/package")
@@ -139,7 +212,7 @@ def download_province_template(province_id: str, draft: DraftPaper, desk: Signed
 async def do_papers_act(province_id: str, part: PapersPart, name: str, desk: SignedIn) -> Response:
     """One form of one of these parts."""
     here = f"/provinces/{province_id}/{part}"
-    again = partial(_PAGES[part], desk, province_id)
+    again = partial(_PAGES[part], province_id, desk)
     if name == name_of(EnterOffice):
         return await answer_form(desk, partial(_enter, desk, province_id), then=here, again=again)
     asked = (UseTemplate, DropTemplate, ContinueNumbers, ShareRegister, HandOver)
@@ -147,23 +220,6 @@ async def do_papers_act(province_id: str, part: PapersPart, name: str, desk: Sig
 
 
 # --- what stands on all of them ------------------------------------------------------------------
-
-
-def _office(desk: Desk, province_id: str, refusal: Refusal | None = None) -> Response:
-    offices = desk.parts.papers.office_of
-    along = offices.along(province_id)
-    return show_part(
-        desk,
-        province_id,
-        PapersPart.OFFICE,
-        refusal,
-        may_enter=EnterOffice.act in open_acts(desk, province_id),
-        groups=GROUPS,
-        shown_now=_find_own_office(desk, province_id),
-        along=along.said,
-        laws=[(one.text, _law(desk, one)) for one in along.bases if one.is_needed(desk.today)],
-        looks=_looks(desk, province_id, refusal) if refusal else {},
-    )
 
 
 def _law(desk: Desk, basis: Basis) -> str:
@@ -220,91 +276,9 @@ def _looks(desk: Desk, province_id: str, refusal: Refusal) -> Mapping[DocumentKi
     return {kind: shown_at_once(pdf) for kind, pdf in drawn.items()}
 
 
-# --- templates and numbers -----------------------------------------------------------------------
-
-
-def _templates(desk: Desk, province_id: str, refusal: Refusal | None = None) -> Response:
-    sources = desk.parts.papers
-    own = sources.office_of.own(province_id).templates
-    acts = open_acts(desk, province_id)
-    drafts = desk.worded("draft", DraftPaper)
-    offers: Offers = {
-        UseTemplate: Offer({"draft": drafts}, papers=[FileField("draft_template", needed=True)]),
-        DropTemplate: Offer({"draft": [one for one in drafts if one[0] in own]}),
-    }
-    offered: list[type[OnCentre]] = [UseTemplate, *([DropTemplate] if own else [])]
-    return show_part(
-        desk,
-        province_id,
-        PapersPart.TEMPLATES,
-        refusal,
-        own=own,
-        drafts=tuple(DraftPaper),
-        sampled=SAMPLED,
-        kinds=[one for one in DocumentKind if one not in SAMPLED],
-        is_own=sources.renderer.is_own,
-        forms=build_forms(desk, [one for one in offered if one.act in acts], offers),
-    )
-
-
-def _numbers(desk: Desk, province_id: str, refusal: Refusal | None = None) -> Response:
-    symbols = desk.parts.papers.office_of(province_id).symbols
-    given = desk.parts.database.centres.next_numbers(province_id, desk.register_year, symbols)
-    may = ContinueNumbers.act in open_acts(desk, province_id)
-    is_shared = desk.parts.papers.office_of.own(province_id).is_register_shared
-    offers: Offers = {
-        ContinueNumbers: Offer({"symbol": [(one, one) for one in symbols]}),
-        ShareRegister: Offer(defaults={"is_shared": is_shared}),
-    }
-    return show_part(
-        desk,
-        province_id,
-        PapersPart.NUMBERS,
-        refusal,
-        numbers=given,
-        forms=build_forms(desk, [ContinueNumbers, ShareRegister], offers) if may else [],
-    )
-
-
-# --- the archive ---------------------------------------------------------------------------------
-
-
-def _archive(desk: Desk, province_id: str, refusal: Refusal | None = None) -> Response:
-    check_archive(desk, province_id)
-    parts, asked = desk.parts, refusal.form.text("year") if refusal else desk.asked.get("year", "")
-    taken = parts.database.centres.handovers(province_id)
-    known = parts.records.years(parts.records.sight_of_centre(province_id))
-    years = range(known.start, desk.register_year) if known else range(0)
-    of_year = partial(awaiting, parts.database, parts.rulebooks, province_id, today=desk.today)
-    # What ended first is due first.
-    untouched = (one for one in years if one not in {of.year for of in taken} and of_year(one))
-    year = year_of(asked) or next(untouched, desk.register_year - 1)
-    dossiers = of_year(year)
-    may = dossiers and HandOver.act in open_acts(desk, province_id)
-    offer = Offer(defaults={"year": year}, hidden=["year"])
-    return show_part(
-        desk,
-        province_id,
-        PapersPart.ARCHIVE,
-        refusal,
-        year=year,
-        years=years,
-        due=retention().archived_until(year),
-        source=retention().archived_by.source,
-        dossiers=dossiers,
-        taken=[one for one in taken if one.year == year],
-        former=[one for one in desk.names.provinces.values() if one.merged_into == province_id],
-        title_of=partial(title, desk.term),
-        since=since,
-        until=until,
-        lacks=partial(lacks, rulebooks=parts.rulebooks),
-        forms=[build_form(desk, HandOver, offer)] if may else [],
-    )
-
-
 _PAGES: Mapping[PapersPart, Callable[..., Response]] = {
-    PapersPart.OFFICE: _office,
-    PapersPart.TEMPLATES: _templates,
-    PapersPart.NUMBERS: _numbers,
-    PapersPart.ARCHIVE: _archive,
+    PapersPart.OFFICE: show_office,
+    PapersPart.TEMPLATES: list_templates,
+    PapersPart.NUMBERS: list_number_series,
+    PapersPart.ARCHIVE: show_archive,
 }

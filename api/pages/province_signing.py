@@ -5,7 +5,6 @@ from functools import partial
 from urllib.parse import quote
 
 from fastapi import APIRouter, HTTPException
-from starlette.datastructures import UploadFile
 from starlette.responses import Response
 
 from api.case_papers import picture_of_page, print_test
@@ -21,8 +20,8 @@ from api.pages.acts import (
     with_files,
 )
 from api.pages.certificates import holders_of
-from api.pages.desk import Desk, SignedIn
-from api.pages.forms import AnyReceipt, Form, FormFault, Refusal
+from api.pages.desk import SignedIn
+from api.pages.forms import AnyReceipt, Form
 from api.pages.provinces import check_own, open_acts, show_part
 from api.pages.sent_forms import answer_form
 from suyton.domain.request import name_of
@@ -38,10 +37,6 @@ router = APIRouter(prefix="/provinces")
 @router.get("/{province_id}/authorities")
 def list_authorities(province_id: str, desk: SignedIn) -> Response:
     """Whose certificates are trusted until when, and the files that were handed in for signing."""
-    return _authorities(desk, province_id)
-
-
-def _authorities(desk: Desk, province_id: str, refusal: Refusal | None = None) -> Response:
     check_own(desk, province_id)
     acts = open_acts(desk, province_id)
     files = desk.parts.papers.office_of.own(province_id).files
@@ -64,7 +59,6 @@ def _authorities(desk: Desk, province_id: str, refusal: Refusal | None = None) -
         desk,
         province_id,
         "authorities",
-        refusal,
         authorities=desk.parts.condition.authorities(),
         files=named,
         enters=EnterAuthority.act in acts,
@@ -77,17 +71,15 @@ def _authorities(desk: Desk, province_id: str, refusal: Refusal | None = None) -
 async def do_signing_act(province_id: str, name: str, desk: SignedIn) -> Response:
     """One form of this part."""
     here = f"/provinces/{quote(province_id)}/authorities"
-    again = partial(_authorities, desk, province_id)
+    again = partial(list_authorities, province_id, desk)
     if name != name_of(EnterAuthority):
         case = f"province:{province_id}"
         return await do_act(desk, case, (UsePicture, DropFile), name, again, then=here)
 
     async def doing(form: Form) -> AnyReceipt:
-        sent = form.fields.get("file")
-        if not isinstance(sent, UploadFile) or not sent.filename:
-            raise FormFault("file_missing", "file")
+        sent = form.needed_file("file")
         enter, content = desk.parts.acts.enter_authority, await sent.read()
-        return await enter(desk.actor, form.key, content, sent.filename)
+        return await enter(desk.actor, form.key, content, sent.filename or "")
 
     return await answer_form(desk, doing, then=here, again=again)
 
@@ -98,10 +90,6 @@ async def do_signing_act(province_id: str, name: str, desk: SignedIn) -> Respons
 @router.get("/{province_id}/print")
 def show_print(province_id: str, desk: SignedIn) -> Response:
     """How far texts are moved on the printed certificates of each award, with a page to test it."""
-    return _print(desk, province_id)
-
-
-def _print(desk: Desk, province_id: str, refusal: Refusal | None = None) -> Response:
     check_own(desk, province_id)
     office = desk.parts.papers.office_of(province_id)
     awards = {one.id: one for one in desk.parts.rulebooks.packs()[-1].awards}
@@ -110,7 +98,7 @@ def _print(desk: Desk, province_id: str, refusal: Refusal | None = None) -> Resp
         for id_, one in awards.items()
         if one.decided_by == "chairman" and id_ not in office.flags
     ]
-    asked = refusal.form.text("award_id") if refusal else desk.asked.get("award_id", "")
+    asked = desk.given("award_id")
     award_id = asked if asked in dict(printed) else printed[0][0]
     stock = office.stock_of(award_id)
     shift = {"shift_right": f"{stock.shift_right:g}", "shift_down": f"{stock.shift_down:g}"}
@@ -119,7 +107,6 @@ def _print(desk: Desk, province_id: str, refusal: Refusal | None = None) -> Resp
         desk,
         province_id,
         "print",
-        refusal,
         printed=printed,
         award_id=award_id,
         shifts=office.shifts,
@@ -151,5 +138,5 @@ async def do_print_act(province_id: str, name: str, desk: SignedIn) -> Response:
         shown += f"?award_id={quote(wanted.award_id)}"
         return await desk.parts.acts.do(province_id, form.key, wanted)
 
-    again = partial(_print, desk, province_id)
+    again = partial(show_print, province_id, desk)
     return await answer_form(desk, doing, then=lambda _: shown, again=again)

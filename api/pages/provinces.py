@@ -5,6 +5,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
+from typing import Any
 from urllib.parse import quote
 
 from fastapi import APIRouter
@@ -15,8 +16,8 @@ from api.pages.blocs import year_to_plan
 from api.pages.case import Tab
 from api.pages.certificates import holders_of
 from api.pages.desk import Desk, SignedIn
-from api.pages.forms import AnyReceipt, Form, Refusal
-from api.pages.sent_forms import answer_form
+from api.pages.forms import AnyReceipt, Form
+from api.pages.sent_forms import answers_form
 from api.pages.words import in_alphabet
 from api.sight import check_centre, check_sight, staffed_province
 from suyton.domain.authority import Role
@@ -50,20 +51,17 @@ SIGNED, ISSUED = "signer:decision:signed", "clerk:decision:issued"
 # --- its beginning -------------------------------------------------------------------------------
 
 
-def beginning(desk: Desk, refusal: Refusal | None = None) -> Response:
+def beginning(desk: Desk) -> Response:
     """The home of whoever was given the first link, until there is a province."""
-    return desk.page("province/begin.html", refusal, form=build_form(desk, FoundProvince))
+    return desk.page("province/begin.html", form=build_form(desk, FoundProvince))
 
 
 @router.post("/acts/found_province")
-async def found_first_province(desk: SignedIn) -> Response:
+@answers_form(beginning, "/tasks")
+async def found_first_province(desk: SignedIn, form: Form) -> AnyReceipt:
     """The register has its province, and whoever founded it keeps it."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        wanted = read_act(form, FoundProvince, desk.actor)
-        return await desk.parts.acts.found_province(desk.actor, form.key, wanted)
-
-    return await answer_form(desk, doing, then="/tasks", again=partial(beginning, desk))
+    wanted = read_act(form, FoundProvince, desk.actor)
+    return await desk.parts.acts.found_province(desk.actor, form.key, wanted)
 
 
 # --- what it still lacks -------------------------------------------------------------------------
@@ -283,53 +281,6 @@ def _few(desk: Desk, names: list[str]) -> str:
 @router.get("/{province_id}")
 def show_province(province_id: str, desk: SignedIn) -> Response:
     """The bodies at its centre, and who sits in its council."""
-    return _province(desk, province_id)
-
-
-def check_own(desk: Desk, province_id: str) -> None:
-    """Raises Unknown for whoever does not work at the centre of this province."""
-    check_centre(desk.names.provinces.values(), desk.actor, province_id, desk.now)
-
-
-def check_archive(desk: Desk, province_id: str) -> None:
-    """Raises Unknown for whoever may not read each dossier of this province, like its administrators.
-    Who carries on the work of one that was merged may."""
-    known = province_id in desk.names.provinces
-    check_sight(known and desk.sight.has_all_of(province_id), "province", province_id)
-
-
-def open_acts(desk: Desk, province_id: str) -> tuple[CentreAct, ...]:
-    """What this person may do to the province."""
-    return PROCEDURE.open_acts(CentreStage.STANDING, desk.actor, scopes(province_id), desk.now)
-
-
-def show_part(
-    desk: Desk, province_id: str, part: str, refusal: Refusal | None, **facts: object
-) -> Response:
-    """One part of the province's page, among those that this person may open; raises Unknown."""
-    whole, parts = f"/provinces/{quote(province_id)}", dict[str, str]()
-    with suppress(Unknown):
-        check_own(desk, province_id)
-        parts = {"council": whole}
-        parts |= {
-            one: f"{whole}/{one}"
-            for one in ("office", "templates", "print", "numbers", "authorities")
-        }
-    with suppress(Unknown):
-        check_archive(desk, province_id)
-        parts["archive"] = f"{whole}/archive"
-    check_sight(part in parts, "province", province_id)
-    return desk.page(
-        f"province/{part}.html",
-        refusal,
-        province=desk.names.provinces[province_id],
-        here=parts[part],
-        tabs=[Tab(address, desk.term("province_part", one)) for one, address in parts.items()],
-        **facts,
-    )
-
-
-def _province(desk: Desk, province_id: str, refusal: Refusal | None = None) -> Response:
     check_own(desk, province_id)
     province = desk.names.provinces[province_id]
     council = desk.parts.database.accounts.council(province.council_id, desk.now)
@@ -354,15 +305,54 @@ def _province(desk: Desk, province_id: str, refusal: Refusal | None = None) -> R
         desk,
         province_id,
         "council",
-        refusal,
         council=council,
         forms=build_forms(desk, offered, {SeatCouncil: offer, DemandKeys: keys}),
         entries=desk.parts.records.chain(f"province:{province_id}"),
     )
 
 
+def check_own(desk: Desk, province_id: str) -> None:
+    """Raises Unknown for whoever does not work at the centre of this province."""
+    check_centre(desk.names.provinces.values(), desk.actor, province_id, desk.now)
+
+
+def check_archive(desk: Desk, province_id: str) -> None:
+    """Raises Unknown for whoever may not read each dossier of this province, like its administrators.
+    Who carries on the work of one that was merged may."""
+    known = province_id in desk.names.provinces
+    check_sight(known and desk.sight.has_all_of(province_id), "province", province_id)
+
+
+def open_acts(desk: Desk, province_id: str) -> tuple[CentreAct, ...]:
+    """What this person may do to the province."""
+    return PROCEDURE.open_acts(CentreStage.STANDING, desk.actor, scopes(province_id), desk.now)
+
+
+def show_part(desk: Desk, province_id: str, part: str, **facts: Any) -> Response:
+    """One part of the province's page, among those that this person may open; raises Unknown."""
+    whole, parts = f"/provinces/{quote(province_id)}", dict[str, str]()
+    with suppress(Unknown):
+        check_own(desk, province_id)
+        parts = {"council": whole}
+        parts |= {
+            one: f"{whole}/{one}"
+            for one in ("office", "templates", "print", "numbers", "authorities")
+        }
+    with suppress(Unknown):
+        check_archive(desk, province_id)
+        parts["archive"] = f"{whole}/archive"
+    check_sight(part in parts, "province", province_id)
+    return desk.page(
+        f"province/{part}.html",
+        province=desk.names.provinces[province_id],
+        here=parts[part],
+        tabs=[Tab(address, desk.term("province_part", one)) for one, address in parts.items()],
+        **facts,
+    )
+
+
 @router.post("/{province_id}/acts/{name}")
 async def do_province_act(province_id: str, name: str, desk: SignedIn) -> Response:
     """One form of the province's page."""
-    again = partial(_province, desk, province_id)
+    again = partial(show_province, province_id, desk)
     return await do_act(desk, f"province:{province_id}", ACTS, name, again)

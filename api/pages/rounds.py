@@ -28,8 +28,6 @@ from api.pages.aims import MOST_CASES, aims_of, registering
 from api.pages.ballots import again_offer, before_the_vote, may_choose, tie_offer
 from api.pages.case import ProgressStep, StepStanding, Tab
 from api.pages.desk import AnyDay, Desk, SignedIn
-from api.pages.forms import Refusal
-from api.sight import check_sight, may_read_round
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Role, bloc_year_scope
 from suyton.domain.ballot import ties
@@ -123,38 +121,34 @@ def rulebook_of(desk: Desk, round_: BlocRound) -> Rulebook | None:
 @router.get("/{round_id}")
 def show_round(round_id: str, desk: AnyDay) -> Response:
     """Where the bloc's year is: its plan while units work toward it, then who stands on the paper."""
-    return _now(desk, round_id)
-
-
-def _now(desk: Desk, round_id: str, refusal: Refusal | None = None) -> Response:
-    round_ = find_round_in_sight(desk, round_id)
+    round_ = desk.find_round(round_id)
     if round_.stage is RoundStage.LAUNCHED:
-        return _plan(desk, round_, refusal)
-    return render_part(desk, round_, "round/slate.html", refusal)
+        return _plan(desk, round_)
+    return render_part(desk, round_, "round/slate.html")
 
 
 @router.get("/{round_id}/plan")
 def show_plan(round_id: str, desk: AnyDay) -> Response:
     """What the bloc set itself, what each unit registered, and what it has reached."""
-    round_ = find_round_in_sight(desk, round_id)
+    round_ = desk.find_round(round_id)
     if round_.plan is None:
         return desk.go_on(f"/rounds/{round_id}{desk.past_day_query}")
     return _plan(desk, round_)
 
 
-def _plan(desk: Desk, round_: BlocRound, refusal: Refusal | None = None) -> Response:
+def _plan(desk: Desk, round_: BlocRound) -> Response:
     units = tuple(line.unit_id for line in round_.scores)
     wanted = NominationFilter(year=round_.year, unit_ids=units, visible_to=desk.sight, on=desk.on)
     cases = desk.records.lines(wanted, limit=MOST_CASES).items
     own = (one for one in cases if one.honoured_name == one.unit_name)
     made = {line.unit_id: line.registration for line in round_.scores}
-    return render_part(desk, round_, "round/plan.html", refusal, aims=aims_of(made, own))
+    return render_part(desk, round_, "round/plan.html", aims=aims_of(made, own))
 
 
 @router.get("/{round_id}/ballots")
 def list_round_ballots(round_id: str, desk: AnyDay) -> Response:
     """Every ballot of the round, and what the latest came to."""
-    round_ = find_round_in_sight(desk, round_id)
+    round_ = desk.find_round(round_id)
     figures = minutes_of_round(round_)
     return render_part(desk, round_, "round/ballots.html", minutes=figures)
 
@@ -162,7 +156,7 @@ def list_round_ballots(round_id: str, desk: AnyDay) -> Response:
 @router.get("/{round_id}/papers")
 def list_round_papers(round_id: str, desk: AnyDay) -> Response:
     """The minutes, and what is drawn of the round."""
-    round_ = find_round_in_sight(desk, round_id)
+    round_ = desk.find_round(round_id)
     # These are drawn of what it is today.
     kinds = () if desk.on else round_papers(round_)
     return render_part(desk, round_, "round/papers.html", drawn_kinds=kinds)
@@ -171,14 +165,7 @@ def list_round_papers(round_id: str, desk: AnyDay) -> Response:
 @router.get("/{round_id}/history")
 def show_round_history(round_id: str, desk: AnyDay) -> Response:
     """What was done, by whom, on whose behalf."""
-    return render_part(desk, find_round_in_sight(desk, round_id), "round/history.html")
-
-
-def find_round_in_sight(desk: Desk, round_id: str) -> BlocRound:
-    """The round, if this person may read it."""
-    round_ = desk.records.round(round_id)
-    check_sight(may_read_round(desk.sight, round_), "round", round_id)
-    return round_
+    return render_part(desk, desk.find_round(round_id), "round/history.html")
 
 
 def head_of(desk: Desk, round_: BlocRound) -> dict[str, Any]:
@@ -195,9 +182,7 @@ def head_of(desk: Desk, round_: BlocRound) -> dict[str, Any]:
     }
 
 
-def render_part(
-    desk: Desk, round_: BlocRound, template: str, refusal: Refusal | None = None, **facts: Any
-) -> Response:
+def render_part(desk: Desk, round_: BlocRound, template: str, **facts: Any) -> Response:
     """One part of the round's page, with the acts beside it."""
     records, head, units = desk.records, head_of(desk, round_), own_units(desk, round_)
     wanted = NominationFilter(round_id=round_.id, on=desk.on)
@@ -214,7 +199,6 @@ def render_part(
     first = next((one for one in forms if one.name in mine), None)
     return desk.page(
         template,
-        refusal,
         **head,
         **facts,
         slate=slate_parts(desk, round_, nominations),
@@ -625,5 +609,5 @@ def _to_check(desk: Desk, round_: BlocRound, checking: Collection[str]) -> Optio
 @takes_files_with(with_files(OFFERED))
 async def do_round_act(round_id: str, name: str, desk: SignedIn) -> Response:
     """One form of the round's page."""
-    again = partial(_now, desk, round_id)
+    again = partial(show_round, round_id, desk)
     return await do_act(desk, f"round:{round_id}", OFFERED, name, again)

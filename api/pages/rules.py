@@ -12,7 +12,7 @@ from starlette.responses import Response
 
 from api.pages.acts import Offer, Options, build_form, read_act
 from api.pages.desk import Desk, SignedIn
-from api.pages.forms import AnyReceipt, ConfirmationNeeded, Form, Refusal, sent_form
+from api.pages.forms import AnyReceipt, ConfirmationNeeded, Form
 from api.pages.sent_forms import answer_form
 from api.schemas.answers import AwardShown
 from suyton.domain.authority import Role
@@ -51,15 +51,10 @@ LATEST = 5
 @router.get("")
 def list_packs(desk: SignedIn) -> Response:
     """Every pack: its dates, why it holds, how much of it was checked; and the province's own rules."""
-    return _show_list(desk)
-
-
-def _show_list(desk: Desk, refusal: Refusal | None = None) -> Response:
     own = desk.parts.database.rulebooks.own(desk.province_id)
     entries = desk.parts.records.chain(f"province:{desk.province_id}") if own.edition else ()
     return desk.page(
         "rules/list.html",
-        refusal,
         editions=desk.rules.editions(),
         today=desk.today,
         own=[(one, state_own(one)) for one in own.rules],
@@ -95,9 +90,7 @@ def show_pack_diff(desk: SignedIn, a: str = "", b: str = "") -> Response:
     read_edition = partial(desk.parts.rulebooks.read, desk.province_id)
     before, _ = read_edition(a or every[max(0, len(every) - 2)].id)
     after, _ = read_edition(b or every[-1].id)
-    earlier = (
-        one for one in (before, after) if one.id not in {show_pack.id for show_pack in every}
-    )
+    earlier = (one for one in (before, after) if one.id not in {it.id for it in every})
     return desk.page(
         "rules/diff.html",
         packs=[
@@ -141,23 +134,6 @@ def list_settable_rules(desk: SignedIn) -> Response:
 @router.get("/own/{rule}")
 def show_rule_form(rule: str, desk: SignedIn, award_id: str = "") -> Response:
     """The form of one rule, beside what holds now."""
-    return _setting(desk, rule, award_id)
-
-
-def _check_keeps(desk: Desk) -> None:
-    if not _keeps(desk):
-        raise HTTPException(404)
-
-
-@dataclass(frozen=True)
-class RuleToday:
-    """What holds today, alike for some awards, or for whatever is no matter of awards."""
-
-    stated: Stated | None
-    award_ids: tuple[str, ...]
-
-
-def _setting(desk: Desk, rule: str, award_id: str, refusal: Refusal | None = None) -> Response:
     _check_keeps(desk)
     known, today = settable(rule), _today(desk)
     by_path = _by_path(desk, today)
@@ -172,11 +148,10 @@ def _setting(desk: Desk, rule: str, award_id: str, refusal: Refusal | None = Non
     chosen = write_as_typed(known, now) if now and rule != WAGE else ()
     if known.shape is Shape.WAY:
         chosen = ("\n".join(chosen),)
-    if refusal:
-        chosen = tuple("\n".join(one.splitlines()) for one in refusal.form.many("value"))
+    if desk.refusal:
+        chosen = tuple("\n".join(one.splitlines()) for one in desk.sent.many("value"))
     return desk.page(
         "rules/setting.html",
-        refusal,
         known=known,
         award_id=award_id,
         held=list(_alike(said_of)),
@@ -184,6 +159,19 @@ def _setting(desk: Desk, rule: str, award_id: str, refusal: Refusal | None = Non
         chosen=chosen,
         form=build_form(desk, SetRule),
     )
+
+
+def _check_keeps(desk: Desk) -> None:
+    if not _keeps(desk):
+        raise HTTPException(404)
+
+
+@dataclass(frozen=True)
+class RuleToday:
+    """What holds today, alike for some awards, or for whatever is no matter of awards."""
+
+    stated: Stated | None
+    award_ids: tuple[str, ...]
 
 
 def _alike(said_of: Mapping[str, Stated | None]) -> Iterator[RuleToday]:
@@ -215,29 +203,27 @@ async def do_rule_act(name: str, desk: SignedIn) -> Response:
     kind = next((one for one in ON_RULES if name_of(one) == name), None)
     if kind is None:
         raise HTTPException(404)
-    sent = await sent_form(desk.request)
     province_id = await run_in_threadpool(lambda: desk.province_id)
-    found: tuple[Difference, ...] = ()
+    found: tuple[Difference, ...] | None = None
 
     async def doing(form: Form) -> AnyReceipt:
         nonlocal found
         request = read_act(form, kind, desk.actor)
         if form.text("review") == "first":
             before, after = await run_in_threadpool(desk.parts.acts.outlook, province_id, request)
+            said = await run_in_threadpool(_describe_change, desk, request)
             found = differences(before, after)
-            raise ConfirmationNeeded(
-                await run_in_threadpool(_describe_change, desk, request), "rules/change.html"
-            )
+            raise ConfirmationNeeded(said, "rules/change.html")
         return await desk.parts.acts.do(province_id, form.key, request)
 
-    def again(refusal: Refusal) -> Response:
-        if refusal.review and refusal.review.said:
+    def again() -> Response:
+        if found is not None:
             is_wage = any(one.path.startswith(WAGE) for one in found)
             follows = desk.say("page.own_rules.wage_follows") if is_wage else ""
-            return desk.page("rules/change.html", refusal, found=found, follows=follows)
+            return desk.page("rules/change.html", found=found, follows=follows)
         if kind is SetRule:
-            return _setting(desk, sent.text("rule"), sent.text("award_id"), refusal)
-        return _show_list(desk, refusal)
+            return show_rule_form(desk.given("rule"), desk, desk.given("award_id"))
+        return list_packs(desk)
 
     return await answer_form(desk, doing, then="/rules", again=again)
 

@@ -5,7 +5,6 @@ from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import astuple, replace
 from decimal import Decimal
-from functools import partial
 
 from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
@@ -17,7 +16,7 @@ from api.pages import rounds
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import PASTED, AnyReceipt, Form, FormFault, Refusal, count_of, score_of
 from api.pages.list_steps import tell_passed
-from api.pages.sent_forms import answer_form
+from api.pages.sent_forms import answers_form
 from api.sight import may_read_round
 from suyton.domain.round.bloc_round import BlocRound, RoundAct
 from suyton.domain.round.score_table import Criterion, CriterionKind, ScoreTable
@@ -130,22 +129,17 @@ def show_score_table(round_id: str, desk: SignedIn) -> Response:
 
 
 def render_table(
-    desk: Desk,
-    round_id: str,
-    refusal: Refusal | None = None,
-    rows: Sequence[TypedCriterion] = (),
-    passed: Sequence[PassedRow] = (),
+    desk: Desk, round_id: str, rows: Sequence[TypedCriterion] = (), passed: Sequence[PassedRow] = ()
 ) -> Response:
     """The table's page; its editor begins with ``rows``, else with the table of this year or the last."""
-    round_ = rounds.find_round_in_sight(desk, round_id)
+    round_ = desk.find_round(round_id)
     head = rounds.head_of(desk, round_)
     earlier = _of_an_earlier_year(desk, round_)
     begun = rows_of(round_.table or (earlier.table if earlier else None))
-    if refusal is not None and not rows:
-        begun = typed_rows(refusal.form)
+    if desk.refusal and not rows:
+        begun = typed_rows(desk.sent)
     return desk.page(
         "round/score_table.html",
-        refusal,
         **head,
         table=round_.table,
         rows=[*(rows or begun), TypedCriterion()],
@@ -205,31 +199,29 @@ def _change_rows(desk: Desk, round_id: str, form: Form) -> Response:
         read = read_rows(desk, form)
     except FormFault as fault:
         sentence = desk.say(f"fault.{fault.code}", **fault.facts)
-        return render_table(desk, round_id, Refusal(sentence, form, 422))
+        desk.refusal = Refusal(sentence, form, 422)
+        return render_table(desk, round_id)
     rows = move_row(read.rows, how, -1 if place is None else place)
     # What was pasted stands in rows now, and is not to be added again.
     others = [(name, value) for name, value in form.fields.multi_items() if name != PASTED]
-    return render_table(desk, round_id, Refusal("", Form(FormData(others)), 200), rows, read.passed)
+    desk.refusal = Refusal("", Form(FormData(others)), 200)
+    return render_table(desk, round_id, rows, read.passed)
 
 
 @router.post("")
-async def adopt_typed_table(round_id: str, desk: SignedIn) -> Response:
+@answers_form(render_table, "/rounds/{round_id}/score-table")
+async def adopt_typed_table(round_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
     """The bloc adopts its table, or another version of it."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        if form.text("paper:criteria_list"):  # this button sends its name alone
-            raise FormFault("table_unread")
-        kinds = _kinds(desk)
-        criteria = tuple(read_criterion(row, kinds) for row in read_rows(desk, form).rows)
-        check_codes(criteria)
-        bonus = score_of(form.text("bonus_maximum") or "0")
-        request = AdoptScoreTable(
-            desk.actor, criteria, form.whole("decimals"), bonus, form.text("reason")
-        )
-        return await desk.parts.acts.do(round_id, form.key, request)
-
-    here = f"/rounds/{round_id}/score-table"
-    return await answer_form(desk, doing, then=here, again=partial(render_table, desk, round_id))
+    if form.text("paper:criteria_list"):  # this button sends its name alone
+        raise FormFault("table_unread")
+    kinds = _kinds(desk)
+    criteria = tuple(read_criterion(row, kinds) for row in read_rows(desk, form).rows)
+    check_codes(criteria)
+    bonus = score_of(form.text("bonus_maximum") or "0")
+    request = AdoptScoreTable(
+        desk.actor, criteria, form.whole("decimals"), bonus, form.text("reason")
+    )
+    return await desk.parts.acts.do(round_id, form.key, request)
 
 
 def _kinds(desk: Desk) -> Kinds:

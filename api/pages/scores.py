@@ -6,7 +6,7 @@ Where the bloc has no table each unit has one total, and the grid one row.
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
-from functools import cached_property, partial
+from functools import cached_property
 from itertools import groupby
 
 from fastapi import APIRouter
@@ -16,7 +16,7 @@ from starlette.responses import Response
 from api.pages import rounds
 from api.pages.desk import AnyDay, Desk, SignedIn
 from api.pages.forms import AnyReceipt, Form, FormFault, Refusal, score_of
-from api.pages.sent_forms import answer_form
+from api.pages.sent_forms import answers_form
 from suyton.domain.round.bloc_round import BlocRound, RoundAct
 from suyton.domain.round.requests import AdoptScores, AssignChecks, proposed_checks
 from suyton.domain.round.score_table import (
@@ -150,33 +150,32 @@ def show_score_grid(round_id: str, desk: AnyDay, wall: str = "") -> Response:
     """All scores side by side; ``wall`` shows them to the whole room, and anew by itself."""
     if not wall:
         return _scores(desk, round_id)
-    round_ = rounds.find_round_in_sight(desk, round_id)
-    response = desk.page("round/wall.html", round=round_, grid=grid_of(desk, round_))
-    response.headers["Refresh"] = str(WALL_SECONDS)
-    return response
+    round_ = desk.find_round(round_id)
+    return desk.page(
+        "round/wall.html", round=round_, grid=grid_of(desk, round_), refresh=WALL_SECONDS
+    )
 
 
 WALL_SECONDS = 15
 
 
-def _scores(desk: Desk, round_id: str, refusal: Refusal | None = None) -> Response:
-    round_ = rounds.find_round_in_sight(desk, round_id)
+def _scores(desk: Desk, round_id: str) -> Response:
+    round_ = desk.find_round(round_id)
     grid, head = grid_of(desk, round_), rounds.head_of(desk, round_)
     may_adopt = RoundAct.ADOPT_SCORES in head["acts"]
     return desk.page(
         "round/scores.html",
-        refusal,
         **head,
         grid=grid,
         rulebook=rounds.rulebook_of(desk, round_),
         may_adopt=may_adopt,
-        places=_places(grid, refusal.form if refusal else None) if may_adopt else grid.changed,
+        places=_places(grid, desk.sent) if may_adopt else grid.changed,
     )
 
 
-def _places(grid: Grid, form: Form | None) -> list[ScoreCell]:
+def _places(grid: Grid, form: Form) -> list[ScoreCell]:
     """Where figures differ, and the places that the conference has taken up besides."""
-    asked = () if form is None else (*form.starting(PICK), form.text("more"))
+    asked = (*form.starting(PICK), form.text("more"))
     cells, listed = grid.cells, grid.changed
     return [
         *listed,
@@ -196,30 +195,25 @@ def redirect_to_scores(round_id: str, desk: SignedIn) -> Response:
 async def settle_another_place(round_id: str, desk: SignedIn) -> Response:
     """Another place for the conference to decide; what was typed so far stays."""
     async with desk.request.form() as fields:
-        asked = Refusal("", Form(fields), 200)
-        return await run_in_threadpool(_scores, desk, round_id, asked)
+        desk.refusal = Refusal("", Form(fields), 200)
+        return await run_in_threadpool(_scores, desk, round_id)
 
 
 @router.post("/adoption")
-async def adopt_scores(round_id: str, desk: SignedIn) -> Response:
+@answers_form(_scores, "/rounds/{round_id}")
+async def adopt_scores(round_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
     """The conference adopts what stands, with the changes it makes."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        round_ = await run_in_threadpool(rounds.find_round_in_sight, desk, round_id)
-        grid = await run_in_threadpool(grid_of, desk, round_)
-        changes, remark = list(_changes(form, grid)), form.text("remark")
-        request = (
-            AdoptSheets(
-                desk.actor, form.whole("table_version"), _sheets_adopted(round_, changes), remark
-            )
-            if round_.table
-            else AdoptScores(desk.actor, _totals_adopted(round_, changes), remark)
+    round_ = await run_in_threadpool(desk.find_round, round_id)
+    grid = await run_in_threadpool(grid_of, desk, round_)
+    changes, remark = list(_changes(form, grid)), form.text("remark")
+    request = (
+        AdoptSheets(
+            desk.actor, form.whole("table_version"), _sheets_adopted(round_, changes), remark
         )
-        return await desk.parts.acts.do(round_id, form.key, request)
-
-    return await answer_form(
-        desk, doing, then=f"/rounds/{round_id}", again=partial(_scores, desk, round_id)
+        if round_.table
+        else AdoptScores(desk.actor, _totals_adopted(round_, changes), remark)
     )
+    return await desk.parts.acts.do(round_id, form.key, request)
 
 
 def _changes(form: Form, grid: Grid) -> Iterator[tuple[str, SheetLine]]:
@@ -273,15 +267,10 @@ def _totals_adopted(round_: BlocRound, changes: Changes) -> tuple[FinalScore, ..
 @router.get("/checks")
 def show_checks(round_id: str, desk: SignedIn) -> Response:
     """Who checks whom; the leader begins from a proposal."""
-    return _checks(desk, round_id)
-
-
-def _checks(desk: Desk, round_id: str, refusal: Refusal | None = None) -> Response:
-    round_ = rounds.find_round_in_sight(desk, round_id)
+    round_ = desk.find_round(round_id)
     head = rounds.head_of(desk, round_)
     return desk.page(
         "round/checks.html",
-        refusal,
         **head,
         checks=proposed_checks(round_),
         assigning=RoundAct.ASSIGN_CHECKS in head["acts"],
@@ -289,13 +278,9 @@ def _checks(desk: Desk, round_id: str, refusal: Refusal | None = None) -> Respon
 
 
 @router.post("/checks")
-async def assign_checks(round_id: str, desk: SignedIn) -> Response:
+@answers_form(show_checks, "/rounds/{round_id}/checks")
+async def assign_checks(round_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
     """The leader says who checks whom; whoever is left to anyone is not assigned."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        chosen = form.starting("checker:")
-        given = tuple(Check(unit_id, by) for unit_id, by in chosen.items() if by)
-        return await desk.parts.acts.do(round_id, form.key, AssignChecks(desk.actor, given))
-
-    here = f"/rounds/{round_id}/checks"
-    return await answer_form(desk, doing, then=here, again=partial(_checks, desk, round_id))
+    chosen = form.starting("checker:")
+    given = tuple(Check(unit_id, by) for unit_id, by in chosen.items() if by)
+    return await desk.parts.acts.do(round_id, form.key, AssignChecks(desk.actor, given))

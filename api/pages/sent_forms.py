@@ -4,9 +4,12 @@
 the receipt, or shows the form again with what was typed and the sentence that stands in the way.
 """
 
+import inspect
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
-from typing import TypeVar
+from functools import partial
+from typing import Any, TypeVar
+from urllib.parse import quote
 
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
@@ -24,6 +27,7 @@ from api.pages.forms import (
     Form,
     FormFault,
     Refusal,
+    case_of,
     count_of,
     local_path,
     sent_form,
@@ -40,18 +44,56 @@ Done = TypeVar("Done")
 """What an act gives: a receipt, which the next page shows, or anything else that names it."""
 
 
+ShowPage = Callable[..., Response]
+
+
+def answers_form(
+    page: ShowPage, then: str | Callable[[Any], str] = case_of
+) -> Callable[[Callable[..., Any]], Any]:
+    """Make a route of a function that does what its ``form`` asks; see :func:`answer_form`.
+
+    ``page`` is the route that shows the form. It is given what it takes of this one's address, and so are
+    the braces of ``then``. A function that is not ``async`` runs in a thread.
+    """
+
+    def make_route(doing: Callable[..., Any]) -> Any:
+        takes, shown = inspect.signature(doing), inspect.signature(page).parameters
+        do = doing if inspect.iscoroutinefunction(doing) else partial(run_in_threadpool, doing)
+
+        async def answer(**given: Any) -> Response:
+            quoted = {name: quote(one) for name, one in given.items() if isinstance(one, str)}
+            return await answer_form(
+                given["desk"],
+                lambda form: do(form=form, **given),
+                then=then.format(**quoted) if isinstance(then, str) else then,
+                again=partial(page, **{name: given[name] for name in given if name in shown}),
+            )
+
+        # FastAPI reads from the signature what to take from the request.
+        asked = [one for one in takes.parameters.values() if one.name != "form"]
+        answer.__signature__ = inspect.Signature(asked, return_annotation=Response)  # type: ignore[attr-defined]
+        answer.__name__ = doing.__name__
+        return answer
+
+    return make_route
+
+
 async def answer_form(
     desk: Desk,
     doing: Callable[[Form], Awaitable[Done]],
     *,
     then: str | Callable[[Done], str],
-    again: Callable[[Refusal], Response],
+    again: ShowPage,
 ) -> Response:
     """Have ``doing`` do what the sent form asks, and go on to ``then``; where it is refused or to be
     looked at once more, show the form ``again``."""
     form = await sent_form(desk.request)
     try:
-        return await _answer(desk, form, doing, then, again)
+        answer = await _answer(desk, form, doing, then)
+        if isinstance(answer, Response):
+            return answer
+        desk.refusal = answer
+        return await run_in_threadpool(again)
     finally:
         await form.fields.close()
 
@@ -61,8 +103,7 @@ async def _answer(
     form: Form,
     doing: Callable[[Form], Awaitable[Done]],
     then: str | Callable[[Done], str],
-    again: Callable[[Refusal], Response],
-) -> Response:
+) -> Response | Refusal:
     try:
         form.check(desk.csrf)
         if form.text("review") == "keep":
@@ -77,14 +118,14 @@ async def _answer(
             raise ConfirmationNeeded
         done = await doing(form)
     except ConfirmationNeeded as review:
-        refusal = Refusal("", form, 200, form.text("key"), tuple(form.stored), review=review)
+        return Refusal("", form, 200, form.text("key"), tuple(form.stored), review=review)
     except FormFault as fault:
         note_refusal(desk.request, fault.code)
         faults = tuple(
             FieldFault(desk.say(f"fault.{one.code}", **one.facts), one.field)
             for one in fault.faults
         )
-        refusal = Refusal(faults[0].sentence, form, 422, papers=tuple(form.stored), faults=faults)
+        return Refusal(faults[0].sentence, form, 422, papers=tuple(form.stored), faults=faults)
     except KeyNeeded:
         with suppress(FormFault):  # what was typed waits where the form stands
             await run_in_threadpool(keep_draft, desk, form)
@@ -95,17 +136,13 @@ async def _answer(
         # The engine may have taken the act in although it did not answer in time.
         key = form.text("key") if status == 503 else ""
         sentence, faults = await run_in_threadpool(_say_refusal, desk, error, form)
-        refusal = Refusal(sentence, form, status, key, tuple(form.stored), faults)
-    else:
-        await run_in_threadpool(
-            desk.parts.database.form_drafts.forget, desk.actor.account_id, desk.place, form.act
-        )
-        receipt = done if isinstance(done, AnyReceipt) else None
-        onward = form.text("onward")
-        if onward:
-            return desk.go_on(local_path(onward), receipt)
-        return desk.go_on(then if isinstance(then, str) else then(done), receipt)
-    return await run_in_threadpool(again, refusal)
+        return Refusal(sentence, form, status, key, tuple(form.stored), faults)
+    forget = desk.parts.database.form_drafts.forget
+    await run_in_threadpool(forget, desk.actor.account_id, desk.place, form.act)
+    receipt = done if isinstance(done, AnyReceipt) else None
+    if onward := form.text("onward"):
+        return desk.go_on(local_path(onward), receipt)
+    return desk.go_on(then if isinstance(then, str) else then(done), receipt)
 
 
 async def store_files(desk: Desk, form: Form) -> tuple[DocumentReference, ...]:

@@ -1,13 +1,11 @@
 """One unit's sheet: filled by the unit, checked by another, on a page like a spreadsheet or as a file."""
 
-from collections.abc import Awaitable, Callable, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from decimal import Decimal
-from functools import partial
 
 from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
-from starlette.datastructures import UploadFile
 from starlette.responses import JSONResponse, Response
 
 from api import files
@@ -17,7 +15,7 @@ from api.pages import rounds
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import AnyReceipt, Form, FormFault, FormFaults, Refusal, score_of
 from api.pages.scores import POINTS, REASON, ScoreCell, grid_of
-from api.pages.sent_forms import answer_form, store_files
+from api.pages.sent_forms import answers_form, store_files
 from api.spoken import cells_said
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import (
@@ -39,7 +37,7 @@ files_router = APIRouter(prefix="/rounds/{round_id}/sheets/{unit_id}")
 @files_router.get("/file")
 def download_sheet(round_id: str, unit_id: str, desk: SignedIn) -> Response:
     """The unit's own sheet with its present figures, to be filled in a spreadsheet."""
-    round_ = rounds.find_round_in_sight(desk, round_id)
+    round_ = desk.find_round(round_id)
     sheet = files.sheet_to_fill(desk.parts.records, round_, unit_id)
     return files.download(sheet, desk.parts.wording, desk.language)
 
@@ -57,12 +55,8 @@ def _show_file(desk: Desk, round_id: str, unit_id: str, form: Form) -> Response:
     found = ReadFile()
     try:
         form.check(desk.csrf)
-        upload = form.fields.get("file")
-        if not isinstance(upload, UploadFile) or not upload.filename:
-            raise FormFault("file_missing")
-        sheet = files.sheet_to_fill(
-            desk.parts.records, rounds.find_round_in_sight(desk, round_id), unit_id
-        )
+        upload = form.needed_file("file")
+        sheet = files.sheet_to_fill(desk.parts.records, desk.find_round(round_id), unit_id)
         found = ReadFile(sheet_reading.read_sheet(upload.file, sheet))
     except FormFault as fault:
         refused = replace(refused, sentence=desk.say(f"fault.{fault.code}", **fault.facts))
@@ -71,7 +65,8 @@ def _show_file(desk: Desk, round_id: str, unit_id: str, form: Form) -> Response:
         found = ReadFile(faults=tuple(said))
         sentence = desk.say("page.sheet.file_refused", count=faulty.facts["count"])
         refused = replace(refused, sentence=sentence)
-    return sheet_page(desk, round_id, unit_id, refused if refused.sentence else None, found)
+    desk.refusal = refused if refused.sentence else None
+    return sheet_page(desk, round_id, unit_id, found)
 
 
 router = APIRouter(prefix="/rounds/{round_id}")
@@ -96,22 +91,15 @@ def show_sheet(round_id: str, unit_id: str, desk: SignedIn) -> Response:
     return sheet_page(desk, round_id, unit_id)
 
 
-def sheet_page(
-    desk: Desk,
-    round_id: str,
-    unit_id: str,
-    refusal: Refusal | None = None,
-    read: ReadFile = NOTHING_READ,
-) -> Response:
+def sheet_page(desk: Desk, round_id: str, unit_id: str, read: ReadFile = NOTHING_READ) -> Response:
     """The page of one unit's sheet; ``read`` fills the form from a file."""
-    round_ = rounds.find_round_in_sight(desk, round_id)
+    round_, refusal = desk.find_round(round_id), desk.refusal
     line, table = round_.line(unit_id), table_of(round_)
     own = rounds.own_units(desk, round_)
     cells = grid_of(desk, round_).of_unit(line)
     unsent = typed_sheet(desk, refusal.form, round_, unit_id).lines if refusal else read.lines
     return desk.page(
         "round/sheet.html",
-        refusal,
         round=round_,
         table=table,
         line=line,
@@ -266,7 +254,7 @@ def _add_up(table: ScoreTable, lines: Iterable[SheetLine]) -> Decimal:
 
 
 def _reckon_total(desk: Desk, round_id: str, unit_id: str, form: Form) -> Response:
-    round_ = rounds.find_round_in_sight(desk, round_id)
+    round_ = desk.find_round(round_id)
     table, typed = table_of(round_), typed_sheet(desk, form, round_, unit_id)
     faults = {
         one.field: desk.say(f"fault.{one.code}", **one.facts)
@@ -278,31 +266,25 @@ def _reckon_total(desk: Desk, round_id: str, unit_id: str, form: Form) -> Respon
 
 @router.post("/sheets/{unit_id}/self")
 @takes_files
-async def submit_self_sheet(round_id: str, unit_id: str, desk: SignedIn) -> Response:
+@answers_form(sheet_page, "/rounds/{round_id}/sheets/{unit_id}")
+async def submit_self_sheet(round_id: str, unit_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
     """A unit scores itself, criterion by criterion."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        papers = await store_files(desk, form)
-        typed = await run_in_threadpool(_read_typed_sheet, desk, round_id, unit_id, form, papers)
-        version, lines = form.whole("table_version"), typed.whole()
-        request = SubmitSelfSheet(desk.actor, unit_id, version, lines, form.text("remark"))
-        return await desk.parts.acts.do(round_id, form.key, request)
-
-    return await _act(desk, round_id, unit_id, doing)
+    papers = await store_files(desk, form)
+    typed = await run_in_threadpool(_read_typed_sheet, desk, round_id, unit_id, form, papers)
+    version, lines = form.whole("table_version"), typed.whole()
+    request = SubmitSelfSheet(desk.actor, unit_id, version, lines, form.text("remark"))
+    return await desk.parts.acts.do(round_id, form.key, request)
 
 
 @router.post("/sheets/{unit_id}/check")
-async def cross_check_sheet(round_id: str, unit_id: str, desk: SignedIn) -> Response:
+@answers_form(sheet_page, "/rounds/{round_id}/sheets/{unit_id}")
+async def cross_check_sheet(round_id: str, unit_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
     """Another unit checks it."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        typed = await run_in_threadpool(_read_typed_sheet, desk, round_id, unit_id, form)
-        version, lines = form.whole("table_version"), typed.whole()
-        by_unit_id, remark = form.text("by_unit_id"), form.text("remark")
-        request = CrossCheckSheet(desk.actor, unit_id, by_unit_id, version, lines, remark)
-        return await desk.parts.acts.do(round_id, form.key, request)
-
-    return await _act(desk, round_id, unit_id, doing)
+    typed = await run_in_threadpool(_read_typed_sheet, desk, round_id, unit_id, form)
+    version, lines = form.whole("table_version"), typed.whole()
+    by_unit_id, remark = form.text("by_unit_id"), form.text("remark")
+    request = CrossCheckSheet(desk.actor, unit_id, by_unit_id, version, lines, remark)
+    return await desk.parts.acts.do(round_id, form.key, request)
 
 
 def _read_typed_sheet(
@@ -312,22 +294,13 @@ def _read_typed_sheet(
     form: Form,
     papers: Iterable[DocumentReference] = (),
 ) -> TypedSheet:
-    return typed_sheet(desk, form, rounds.find_round_in_sight(desk, round_id), unit_id, papers)
-
-
-async def _act(
-    desk: Desk, round_id: str, unit_id: str, doing: Callable[[Form], Awaitable[AnyReceipt]]
-) -> Response:
-    here = f"/rounds/{round_id}/sheets/{unit_id}"
-    return await answer_form(
-        desk, doing, then=here, again=partial(sheet_page, desk, round_id, unit_id)
-    )
+    return typed_sheet(desk, form, desk.find_round(round_id), unit_id, papers)
 
 
 @router.get("/mine/{act}")
 def redirect_to_own_sheet(round_id: str, act: RoundAct, desk: SignedIn) -> Response:
     """To the sheet that this person is awaited to fill or to check; with one total to its form."""
-    round_ = rounds.find_round_in_sight(desk, round_id)
+    round_ = desk.find_round(round_id)
     own = rounds.own_units(desk, round_)
     awaited = {
         RoundAct.SUBMIT_SELF_SCORE: [

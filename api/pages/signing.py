@@ -20,8 +20,8 @@ from api.case_papers import with_expected_prizes
 from api.pages.acts import build_form, read_act
 from api.pages.decisions import looked_at, shares_register
 from api.pages.desk import Desk, Proved
-from api.pages.forms import AnyReceipt, Form, FormFault, Refusal, secret_of
-from api.pages.sent_forms import answer_form
+from api.pages.forms import AnyReceipt, Form, FormFault, secret_of
+from api.pages.sent_forms import answers_form
 from api.sight import check_sight, may_read_decision, own_batch
 from suyton.domain.authority import Assignment, Role
 from suyton.domain.decision.certificates import seal_of
@@ -83,10 +83,6 @@ class DecisionToSign:
 @router.get("")
 def show_signing_desk(desk: Proved, act: str = "", decision_id: str = "") -> Response:
     """The paper asked for, else the first that is unread, beside all that waits with it."""
-    return _desk(desk, act, decision_id)
-
-
-def _desk(desk: Desk, act: str, decision_id: str, refusal: Refusal | None = None) -> Response:
     waiting = Counter(task.act for task in desk.tasks if task.act in set(BatchAct))
     doing = BatchAct(act if act in waiting else next(iter(waiting), BatchAct.SIGN))
     laid = _list_papers(desk, doing)
@@ -94,7 +90,6 @@ def _desk(desk: Desk, act: str, decision_id: str, refusal: Refusal | None = None
     here = here or next((one for one in laid if not one.is_read), next(iter(laid), None))
     return desk.page(
         "signing/desk.html",
-        refusal,
         act=doing,
         waiting=waiting,
         laid=laid,
@@ -113,12 +108,8 @@ def _desk(desk: Desk, act: str, decision_id: str, refusal: Refusal | None = None
 @router.get("/all")
 def review_all(desk: Proved, act: BatchAct = BatchAct.SIGN) -> Response:
     """Everything that waits, the unread first, to be signed or issued on one confirmation."""
-    return _all(desk, act)
-
-
-def _all(desk: Desk, act: BatchAct, refusal: Refusal | None = None) -> Response:
     taken = [one for one in _list_papers(desk, act) if one.is_due]
-    return desk.page("signing/all.html", refusal, act=act, taken=taken)
+    return desk.page("signing/all.html", act=act, taken=taken)
 
 
 def _list_papers(desk: Desk, act: BatchAct) -> tuple[DecisionToSign, ...]:
@@ -157,38 +148,36 @@ def count_honoured(desk: Desk, decisions: Iterable[Decision]) -> str:
     )
 
 
+def _show_again(desk: Desk) -> Response:
+    form = desk.sent
+    if form.text("unread"):
+        return review_all(desk, form.one_of("act", BatchAct))
+    return show_signing_desk(desk, form.act, form.text("here"))
+
+
 @router.post("")
-async def begin_signing(desk: Proved) -> Response:
+@answers_form(_show_again, lambda batch: f"/signing/{batch.id}")
+async def begin_signing(desk: Proved, form: Form) -> SigningBatch:
     """Begin the batch, and go where its progress is shown. A wrong PIN begins none."""
-
-    async def doing(form: Form) -> SigningBatch:
-        act, here = form.one_of("act", BatchAct), form.text("here")
-        read_ids = [here] if form.text("which") == "this" else form.text("decision_id").split()
-        wanted = [*read_ids, *form.text("unread").split()]
-        if not wanted:
-            raise FormFault("nothing_ticked")
-        secret = secret_of(form)
-        if here in read_ids and form.text("words"):
-            await run_in_threadpool(_note_read, desk, form, here)
-        holder = await run_in_threadpool(_holder, desk, act, read_ids)
-        person = desk.actor.account_id
-        await desk.parts.acts.signing.check_ready(person, holder, secret, desk.now)
-        return await desk.parts.batch_signer.begin(
-            desk.actor,
-            form.key,
-            act,
-            wanted,
-            SecretStr(secret),
-            publish=form.text("publish") == "yes",
-        )
-
-    def again(refusal: Refusal) -> Response:
-        form = refusal.form
-        if form.text("unread"):
-            return _all(desk, form.one_of("act", BatchAct), refusal)
-        return _desk(desk, form.act, form.text("here"), refusal)
-
-    return await answer_form(desk, doing, then=lambda batch: f"/signing/{batch.id}", again=again)
+    act, here = form.one_of("act", BatchAct), form.text("here")
+    read_ids = [here] if form.text("which") == "this" else form.text("decision_id").split()
+    wanted = [*read_ids, *form.text("unread").split()]
+    if not wanted:
+        raise FormFault("nothing_ticked")
+    secret = secret_of(form)
+    if here in read_ids and form.text("words"):
+        await run_in_threadpool(_note_read, desk, form, here)
+    holder = await run_in_threadpool(_holder, desk, act, read_ids)
+    person = desk.actor.account_id
+    await desk.parts.acts.signing.check_ready(person, holder, secret, desk.now)
+    return await desk.parts.batch_signer.begin(
+        desk.actor,
+        form.key,
+        act,
+        wanted,
+        SecretStr(secret),
+        publish=form.text("publish") == "yes",
+    )
 
 
 def _note_read(desk: Desk, form: Form, decision_id: str) -> None:
@@ -215,15 +204,13 @@ def _holder(desk: Desk, act: BatchAct, read_ids: list[str]) -> str:
 
 
 @router.post("/papers/{decision_id}/reading")
-async def note_paper_read(decision_id: str, desk: Proved) -> Response:
+@answers_form(show_signing_desk, "/signing?act={act}")
+def note_paper_read(decision_id: str, desk: Proved, form: Form, act: str = "") -> None:
     """The person has read the paper, and goes on to the next that is unread."""
-    act = desk.asked.get("act", "")
+    _note_read(desk, form, decision_id)
 
-    async def doing(form: Form) -> None:
-        await run_in_threadpool(_note_read, desk, form, decision_id)
 
-    again = partial(_desk, desk, act, decision_id)
-    return await answer_form(desk, doing, then=f"/signing?act={quote(act)}", again=again)
+_show_to_sign = partial(show_signing_desk, act=BatchAct.SIGN)
 
 
 def _waits(desk: Desk, decision_id: str) -> bool:
@@ -232,52 +219,35 @@ def _waits(desk: Desk, decision_id: str) -> bool:
 
 
 @router.post("/papers/{decision_id}/leaving")
-async def leave_for_later(decision_id: str, desk: Proved) -> Response:
+@answers_form(_show_to_sign, "/signing?decision_id={decision_id}")
+def leave_for_later(decision_id: str, desk: Proved, form: Form) -> None:
     """Leave the paper for later, or take it up again."""
-
-    async def doing(form: Form) -> None:
-        check_sight(await run_in_threadpool(_waits, desk, decision_id), "decision", decision_id)
-        left, kept = form.is_yes("is_left"), desk.parts.database.read_papers
-        await run_in_threadpool(kept.leave, desk.actor.account_id, decision_id, left)
-
-    again = partial(_desk, desk, BatchAct.SIGN, decision_id)
-    return await answer_form(
-        desk, doing, then=f"/signing?decision_id={quote(decision_id)}", again=again
-    )
+    check_sight(_waits(desk, decision_id), "decision", decision_id)
+    left, kept = form.is_yes("is_left"), desk.parts.database.read_papers
+    kept.leave(desk.actor.account_id, decision_id, left)
 
 
 @router.post("/papers/{decision_id}/acts/send_back")
-async def send_paper_back(decision_id: str, desk: Proved) -> Response:
+@answers_form(_show_to_sign, "/signing")
+async def send_paper_back(decision_id: str, desk: Proved, form: Form) -> AnyReceipt:
     """Send the one being read back to whoever drafted it, and go on to the next."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        return await desk.parts.acts.do(decision_id, form.key, read_act(form, SendBack, desk.actor))
-
-    again = partial(_desk, desk, BatchAct.SIGN, decision_id)
-    return await answer_form(desk, doing, then="/signing", again=again)
+    return await desk.parts.acts.do(decision_id, form.key, read_act(form, SendBack, desk.actor))
 
 
 @router.get("/{batch_id}")
 def show_batch(batch_id: str, desk: Proved) -> Response:
     """How far a batch has come; the page asks anew by itself while it is under way."""
-    return _batch(desk, batch_id)
-
-
-def _batch(desk: Desk, batch_id: str, refusal: Refusal | None = None) -> Response:
     batch = own_batch(desk.parts.database.signing_batches, desk.actor, batch_id)
     standing = batch.standing(desk.now)
-    response = desk.page(
+    return desk.page(
         "signing/batch.html",
-        refusal,
         batch=batch,
         standing=standing,
         under_way=standing in UNDER_WAY,
         decisions=_readable(desk, [one.decision_id for one in batch.items]),
         left=sum(task.act == batch.act for task in desk.tasks),
+        refresh=REFRESH_SECONDS if standing in UNDER_WAY else 0,
     )
-    if standing in UNDER_WAY:
-        response.headers["Refresh"] = str(REFRESH_SECONDS)
-    return response
 
 
 def _readable(desk: Desk, ids: Iterable[str]) -> dict[str, Decision]:
@@ -287,15 +257,8 @@ def _readable(desk: Desk, ids: Iterable[str]) -> dict[str, Decision]:
 
 
 @router.post("/{batch_id}/stop")
-async def stop_signing(batch_id: str, desk: Proved) -> Response:
+@answers_form(show_batch, "/signing/{batch_id}")
+def stop_signing(batch_id: str, desk: Proved, form: Form) -> None:
     """Begin nothing further of it."""
-
-    async def doing(_: Form) -> None:
-        await run_in_threadpool(
-            own_batch, desk.parts.database.signing_batches, desk.actor, batch_id
-        )
-        await run_in_threadpool(desk.parts.database.signing_batches.ask_stop, batch_id)
-
-    return await answer_form(
-        desk, doing, then=f"/signing/{batch_id}", again=partial(_batch, desk, batch_id)
-    )
+    own_batch(desk.parts.database.signing_batches, desk.actor, batch_id)
+    desk.parts.database.signing_batches.ask_stop(batch_id)

@@ -1,17 +1,14 @@
 """Whoever signs tries it once on a page of no value, before a paper of the province waits for it."""
 
-from functools import partial
-
 from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
-from starlette.datastructures import UploadFile
 from starlette.responses import Response
 
 from api.case_papers import PDF, as_file
 from api.limits import takes_files
 from api.pages.desk import Desk, Proved
-from api.pages.forms import AnyReceipt, Form, Refusal, secret_of
-from api.pages.sent_forms import answer_form
+from api.pages.forms import AnyReceipt, Form, secret_of
+from api.pages.sent_forms import answers_form
 from api.sight import own_certificate, own_certificates
 from suyton.domain.decision.certificates import BoundCertificate
 
@@ -21,12 +18,8 @@ router = APIRouter(prefix="/signing/test")
 @router.get("")
 def show_own_certificates(desk: Proved) -> Response:
     """Each certificate that this person signs with, to be tried once before it is needed."""
-    return _test(desk)
-
-
-def _test(desk: Desk, refusal: Refusal | None = None) -> Response:
     own = own_certificates(desk.parts.database.certificates, desk.actor, desk.now)
-    return desk.page("signing/test.html", refusal, own=own)
+    return desk.page("signing/test.html", own=own)
 
 
 @router.get("/{fingerprint}/papers/test")
@@ -42,14 +35,10 @@ def _own(desk: Desk, fingerprint: str) -> BoundCertificate:
 
 @router.post("/{fingerprint}")
 @takes_files
-async def try_certificate(fingerprint: str, desk: Proved) -> Response:
+@answers_form(show_own_certificates, "/signing/test/test")
+async def try_certificate(fingerprint: str, desk: Proved, form: Form) -> AnyReceipt:
     """The page is signed here by a PIN, or comes back signed."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        acts, own = desk.parts.acts.signing, await run_in_threadpool(_own, desk, fingerprint)
-        sent = form.fields.get("signed")
-        if isinstance(sent, UploadFile) and sent.filename:
-            return await acts.tried_outside(desk.actor, form.key, own, await sent.read())
-        return await acts.try_signing(desk.actor, form.key, own, secret_of(form))
-
-    return await answer_form(desk, doing, then="/signing/test/test", again=partial(_test, desk))
+    acts, own = desk.parts.acts.signing, await run_in_threadpool(_own, desk, fingerprint)
+    if sent := form.file("signed"):
+        return await acts.tried_outside(desk.actor, form.key, own, await sent.read())
+    return await acts.try_signing(desk.actor, form.key, own, secret_of(form))

@@ -125,5 +125,5 @@ async def _follow(
 
 async def _show_refusal(desk: Desk, sentence: str, provider: Provider) -> Response:
     form = await sent_form(desk.request)
-    refusal = Refusal(desk.say(sentence, name=provider.name), form, 401)
-    return await run_in_threadpool(desk.page, "sign_in.html", refusal, next="/", unsent=None)
+    desk.refusal = Refusal(desk.say(sentence, name=provider.name), form, 401)
+    return await run_in_threadpool(desk.page, "sign_in.html", next="/", unsent=None)

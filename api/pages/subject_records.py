@@ -1,11 +1,10 @@
 """Records of units and people: what is declared, what counts, and what more would bring."""
 
-from collections.abc import Awaitable, Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, fields, replace
-from datetime import date
-from enum import StrEnum
+from datetime import date, datetime
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
@@ -16,12 +15,12 @@ from api.acts.openings import named_by
 from api.errors import status_of
 from api.limits import takes_files
 from api.pages.desk import Desk, SignedIn
-from api.pages.forms import AnyReceipt, Form, FormFault, Refusal, case_of, year_of
-from api.pages.sent_forms import answer_form, store_files
+from api.pages.forms import AnyReceipt, Form, FormFault, Refusal, find_choice, year_of
+from api.pages.sent_forms import answers_form, store_files
 from api.schemas.subject_records import fact_of
 from api.sight import note_reader, stored_file, stored_record
 from api.spoken import used_said
-from suyton.domain.authority import Role
+from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.errors import DomainError
 from suyton.domain.names import code_of
@@ -284,7 +283,6 @@ _READ: dict[str, Callable[[Both, str, dict[str, str]], Both]] = {
 what_if_router = APIRouter(prefix="/what-if")
 
 CALENDAR_YEARS = range(1900, 9001)
-TermT = TypeVar("TermT", bound=StrEnum)
 
 
 @dataclass(frozen=True)
@@ -301,19 +299,18 @@ class WhatIfTrial:
 def show_what_if(desk: SignedIn) -> Response:
     """The choice of award and subject, then the facts that its rules ask for, then the verdict."""
     given = {name: value.strip() for name, value in desk.request.query_params.items()}
-    tried, refusal = WhatIfTrial(), None
+    tried = WhatIfTrial()
     try:
         tried = _try_claim(desk, given)
     except FormFault as fault:
-        refusal = _refuse_trial(
+        desk.refusal = _refuse_trial(
             desk, desk.say(f"fault.{fault.code}", **_name_field(desk, fault)), 422
         )
         tried = _try_claim(desk, given, without_facts=True)
     except DomainError as error:
-        refusal = _refuse_trial(desk, desk.refused(error), status_of(error))
+        desk.refusal = _refuse_trial(desk, desk.refused(error), status_of(error))
     return desk.page(
         "record/what_if.html",
-        refusal,
         given=given,
         tried=tried,
         kinds=list(CommendationKind),
@@ -329,9 +326,10 @@ def show_what_if(desk: SignedIn) -> Response:
 def _try_claim(desk: Desk, given: dict[str, str], *, without_facts: bool = False) -> WhatIfTrial:
     if not given.get("award_id"):
         return WhatIfTrial()
-    kind = _chosen(given, "kind", CommendationKind.MERIT)
+    kind = find_choice(CommendationKind, given.get("kind")) or CommendationKind.MERIT
     stored = _find_record(desk, given.get("subject_id", ""))
-    subject = stored.kind if stored else _chosen(given, "subject_kind", SubjectKind.COLLECTIVE)
+    chosen = find_choice(SubjectKind, given.get("subject_kind")) or SubjectKind.COLLECTIVE
+    subject = stored.kind if stored else chosen
     rulebook = _rulebook(desk, given, kind, without_facts)
     rule = rulebook.award(given["award_id"])
     claim = Claim(
@@ -385,11 +383,6 @@ def _year(desk: Desk, given: dict[str, str], without_facts: bool) -> int:
     raise FormFault("year_unreadable", given=text)
 
 
-def _chosen(given: dict[str, str], name: str, usual: TermT) -> TermT:
-    """A choice from a list; what the list does not have is the usual one."""
-    return next((one for one in type(usual) if one == given.get(name)), usual)
-
-
 def _name_field(desk: Desk, fault: FormFault) -> dict[str, str]:
     """A fault's facts, with the field named as its label names it."""
     if "name" not in fault.facts:
@@ -409,10 +402,6 @@ router = APIRouter(prefix="/subjects")
 @router.get("/{subject_id}")
 def show_subject(subject_id: str, desk: SignedIn) -> Response:
     """Everything kept of one subject, the latest year first."""
-    return _record(desk, subject_id)
-
-
-def _record(desk: Desk, subject_id: str, refusal: Refusal | None = None) -> Response:
     records = desk.parts.database.subject_records
     file = stored_file(records, subject_id, desk.sight)
     subject = file.subject
@@ -420,7 +409,6 @@ def _record(desk: Desk, subject_id: str, refusal: Refusal | None = None) -> Resp
     waiting = [one for one in file.facts if one.standing is FactStanding.DECLARED]
     return desk.page(
         "record/page.html",
-        refusal,
         subject=subject,
         facts=[one for one in file.facts if one.standing is not FactStanding.DECLARED],
         waiting=waiting,
@@ -463,127 +451,64 @@ def _may_carry(desk: Desk, subject: Subject) -> bool:
 
 @router.post("/{subject_id}/facts")
 @takes_files
-async def declare_fact(subject_id: str, desk: SignedIn) -> Response:
+@answers_form(show_subject, "/subjects/{subject_id}")
+async def declare_fact(subject_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
     """The unit or the standing body declares a fact, with the paper that proves it."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        kind = form.one_of("fact_kind", FactKind)
-        of_unit = await run_in_threadpool(desk.parts.database.subject_records.subject, subject_id)
-        typed = content_typed(kind, form.starting("fact:"), of_unit.unit_id)
-        content = fact_of(kind, typed)
-        papers = await store_files(desk, form)
-        await run_in_threadpool(desk.parts.sight.check_named, desk.actor, papers)
-        done_as = _done_as(desk, form)
-        return await run_in_threadpool(
-            desk.parts.database.subject_records.declare,
-            subject_id,
-            named_by(done_as, "f"),
-            content,
-            papers[0] if papers else None,
-            desk.actor,
-            done_as,
-            desk.now,
-        )
-
-    return await _act(desk, subject_id, doing)
+    kind = form.one_of("fact_kind", FactKind)
+    of_unit = await run_in_threadpool(desk.parts.database.subject_records.subject, subject_id)
+    typed = content_typed(kind, form.starting("fact:"), of_unit.unit_id)
+    content = fact_of(kind, typed)
+    papers = await store_files(desk, form)
+    await run_in_threadpool(desk.parts.sight.check_named, desk.actor, papers)
+    actor, done_as, at = _done_by(desk, form)
+    fact = named_by(done_as, "f"), content, next(iter(papers), None)
+    declare = desk.parts.database.subject_records.declare
+    return await run_in_threadpool(declare, subject_id, *fact, actor, done_as, at)
 
 
 @router.post("/{subject_id}/facts/{fact_id}/confirm")
-async def confirm_fact(subject_id: str, fact_id: str, desk: SignedIn) -> Response:
+@answers_form(show_subject, "/subjects/{subject_id}")
+def confirm_fact(subject_id: str, fact_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
     """The standing body confirms a fact."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        return await run_in_threadpool(
-            desk.parts.database.subject_records.confirm,
-            subject_id,
-            fact_id,
-            desk.actor,
-            _done_as(desk, form),
-            desk.now,
-        )
-
-    return await _act(desk, subject_id, doing)
+    return desk.parts.database.subject_records.confirm(subject_id, fact_id, *_done_by(desk, form))
 
 
 @router.post("/{subject_id}/facts/{fact_id}/strike")
-async def strike_fact(subject_id: str, fact_id: str, desk: SignedIn) -> Response:
+@answers_form(show_subject, "/subjects/{subject_id}")
+def strike_fact(subject_id: str, fact_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
     """The standing body strikes a fact."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        return await run_in_threadpool(
-            desk.parts.database.subject_records.strike,
-            subject_id,
-            fact_id,
-            form.text("reason"),
-            desk.actor,
-            _done_as(desk, form),
-            desk.now,
-        )
-
-    return await _act(desk, subject_id, doing)
-
-
-@router.post("/{subject_id}/closed-years")
-async def close_year(subject_id: str, desk: SignedIn) -> Response:
-    """The standing body closes a year."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        return await run_in_threadpool(
-            desk.parts.database.subject_records.close_year,
-            subject_id,
-            form.whole("year"),
-            desk.actor,
-            _done_as(desk, form),
-            desk.now,
-        )
-
-    return await _act(desk, subject_id, doing)
-
-
-@router.post("/{subject_id}/unit")
-async def carry_record(subject_id: str, desk: SignedIn) -> Response:
-    """The standing body lets the record count at the unit to which the person went."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        return await run_in_threadpool(
-            desk.parts.database.subject_records.carry,
-            subject_id,
-            form.needed("unit_id"),
-            desk.actor,
-            _done_as(desk, form),
-            desk.now,
-        )
-
-    return await answer_form(desk, doing, then=case_of, again=partial(_record, desk, subject_id))
-
-
-@router.post("/{subject_id}/parting")
-async def part_records(subject_id: str, desk: SignedIn) -> Response:
-    """The standing body takes apart the records of two people."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        return await run_in_threadpool(
-            desk.parts.database.subject_records.part,
-            subject_id,
-            form.text("reason"),
-            desk.actor,
-            _done_as(desk, form),
-            desk.now,
-        )
-
-    return await _act(desk, subject_id, doing)
-
-
-async def _act(
-    desk: Desk, subject_id: str, doing: Callable[[Form], Awaitable[AnyReceipt]]
-) -> Response:
-    return await answer_form(
-        desk,
-        doing,
-        then=f"/subjects/{subject_id}",
-        again=partial(_record, desk, subject_id),
+    return desk.parts.database.subject_records.strike(
+        subject_id, fact_id, form.text("reason"), *_done_by(desk, form)
     )
 
 
-def _done_as(desk: Desk, form: Form) -> str:
-    return update_id(desk.actor.account_id, form.key)
+@router.post("/{subject_id}/closed-years")
+@answers_form(show_subject, "/subjects/{subject_id}")
+def close_year(subject_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+    """The standing body closes a year."""
+    return desk.parts.database.subject_records.close_year(
+        subject_id, form.whole("year"), *_done_by(desk, form)
+    )
+
+
+@router.post("/{subject_id}/unit")
+@answers_form(show_subject)
+def carry_record(subject_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+    """The standing body lets the record count at the unit to which the person went."""
+    return desk.parts.database.subject_records.carry(
+        subject_id, form.needed("unit_id"), *_done_by(desk, form)
+    )
+
+
+@router.post("/{subject_id}/parting")
+@answers_form(show_subject, "/subjects/{subject_id}")
+def part_records(subject_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+    """The standing body takes apart the records of two people."""
+    return desk.parts.database.subject_records.part(
+        subject_id, form.text("reason"), *_done_by(desk, form)
+    )
+
+
+def _done_by(desk: Desk, form: Form) -> tuple[Actor, str, datetime]:
+    """Who does it, under which key, and when."""
+    return desk.actor, update_id(desk.actor.account_id, form.key), desk.now

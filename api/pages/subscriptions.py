@@ -5,9 +5,10 @@ from functools import partial
 from fastapi import APIRouter, HTTPException
 from starlette.responses import Response
 
-from api.pages.acts import begin_case, build_form, build_forms, do_act
-from api.pages.desk import Desk, SignedIn
-from api.pages.forms import Refusal
+from api.pages.acts import build_form, build_forms, do_act, read_act
+from api.pages.desk import SignedIn
+from api.pages.forms import AnyReceipt, Form
+from api.pages.sent_forms import answers_form
 from api.sight import own_subscription
 from suyton.domain.authority import Role
 from suyton.domain.subscription import PROCEDURE, REQUESTS, Subscribe
@@ -19,35 +20,27 @@ router = APIRouter(prefix="/subscriptions")
 @router.get("")
 def list_subscriptions(desk: SignedIn) -> Response:
     """Every subscription, ended ones included."""
-    return _show_list(desk)
-
-
-def _show_list(desk: Desk, refusal: Refusal | None = None) -> Response:
     kept = desk.actor.scopes(Role.ADMINISTRATOR, desk.now)
     if not kept:
         raise HTTPException(404)
     return desk.page(
         "subscription/list.html",
-        refusal,
         subscriptions=desk.parts.database.subscriptions.of_provinces(kept),
         forms=[build_form(desk, Subscribe)],
     )
 
 
 @router.post("/acts/subscribe")
-async def begin_subscription(desk: SignedIn) -> Response:
+@answers_form(list_subscriptions)
+async def begin_subscription(desk: SignedIn, form: Form) -> AnyReceipt:
     """Another system is to be told what happens."""
-    begin, again = desk.parts.acts.subscribe, partial(_show_list, desk)
-    return await begin_case(desk, Subscribe, begin, again)
+    wanted = read_act(form, Subscribe, desk.actor)
+    return await desk.parts.acts.subscribe(desk.actor, form.key, wanted)
 
 
 @router.get("/{subscription_id}")
 def show_subscription(subscription_id: str, desk: SignedIn) -> Response:
     """Show what the subscription's receiver must know, and what has not arrived there."""
-    return _subscription(desk, subscription_id)
-
-
-def _subscription(desk: Desk, subscription_id: str, refusal: Refusal | None = None) -> Response:
     found = own_subscription(desk.parts.database, desk.actor, subscription_id, desk.now)
     where = {Role.ADMINISTRATOR: found.province_id}
     acts = PROCEDURE.open_acts(found.stage, desk.actor, where, desk.now)
@@ -56,7 +49,6 @@ def _subscription(desk: Desk, subscription_id: str, refusal: Refusal | None = No
     closing = desk.parts.closing
     return desk.page(
         "subscription/page.html",
-        refusal,
         subscription=found,
         keys=public_keys(found, desk.now),
         secrets=() if desk.actor.is_unproved else shared_secrets(receiver, closing, desk.now),
@@ -69,5 +61,5 @@ def _subscription(desk: Desk, subscription_id: str, refusal: Refusal | None = No
 @router.post("/{subscription_id}/acts/{name}")
 async def do_subscription_act(subscription_id: str, name: str, desk: SignedIn) -> Response:
     """One form of the subscription's page."""
-    again = partial(_subscription, desk, subscription_id)
+    again = partial(show_subscription, subscription_id, desk)
     return await do_act(desk, f"subscription:{subscription_id}", REQUESTS, name, again)

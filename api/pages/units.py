@@ -10,8 +10,8 @@ from starlette.responses import Response
 
 from api.limits import takes_files
 from api.pages.desk import AnyDay, Desk, SignedIn
-from api.pages.forms import AnyReceipt, Form, Refusal, case_of, read_all
-from api.pages.sent_forms import answer_form, store_files
+from api.pages.forms import AnyReceipt, Form, read_all
+from api.pages.sent_forms import answers_form, store_files
 from api.pages.words import Options
 from api.question import says
 from api.schemas.fields import SEARCH_LETTERS
@@ -41,10 +41,6 @@ assignments_router = APIRouter(prefix="/assignments")
 @assignments_router.get("")
 def list_assignments(desk: SignedIn) -> Response:
     """Every assignment, ended ones included."""
-    return _assignments(desk)
-
-
-def _assignments(desk: Desk, refusal: Refusal | None = None) -> Response:
     accounts = desk.parts.database.accounts
     chairing = desk.actor.scopes(Role.CHAIRMAN, desk.now)
     entering = _entering(desk)
@@ -58,7 +54,6 @@ def _assignments(desk: Desk, refusal: Refusal | None = None) -> Response:
     }
     return desk.page(
         "unit/assignments.html",
-        refusal,
         assignments=assignments,
         laid_before={
             one.signer_id: _laid_before(desk, one.signer_id)
@@ -73,18 +68,8 @@ def _assignments(desk: Desk, refusal: Refusal | None = None) -> Response:
 
 def _entering(desk: Desk) -> tuple[str, ...]:
     """The provinces whose Chairman's decisions on paper this person enters."""
-    new = assigning.AssignmentStage.NEW
-    return tuple(
-        province.id
-        for province in desk.names.provinces.values()
-        if assigning.AssignmentAct.ENTER
-        in assigning.PROCEDURE.open_acts(
-            new,
-            desk.acting_person,
-            {Role.RECORDS_CLERK: province.id, Role.STANDING_OFFICER: province.standing_body_id},
-            desk.now,
-        )
-    )
+    entering = assigning.PROCEDURE, assigning.AssignmentAct.ENTER, assigning.AssignmentStage.NEW
+    return tuple(one.id for one in desk.list_provinces_for(*entering))
 
 
 def _laid_before(desk: Desk, signer_id: str) -> list[str]:
@@ -108,47 +93,33 @@ def _vice_chairmen(desk: Desk, chairing: tuple[str, ...]) -> Options:
 
 @assignments_router.post("")
 @takes_files
-async def assign_signer(desk: SignedIn) -> Response:
+@answers_form(list_assignments, "/assignments")
+async def assign_signer(desk: SignedIn, form: Form) -> AnyReceipt:
     """The Chairman lets a vice-chairman sign for him, or his office enters that he has, on paper."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        province_id, _, signer_id = form.needed("signer").partition("/")
-        period = form.time("valid_from", alone=time.min), form.optional_time("valid_to")
-        paper = None
-        if "number" in form.fields:
-            scans = await store_files(desk, form)
-            said = read_all(
-                {
-                    "number": partial(form.needed, "number"),
-                    "decided_on": partial(form.day, "decided_on"),
-                }
-            )
-            paper = PaperAssignment(**said, scan=next(iter(scans), None))
-        assign = desk.parts.acts.assign
-        return await run_in_threadpool(
-            assign, desk.actor, form.key, province_id, signer_id, period, paper
+    province_id, _, signer_id = form.needed("signer").partition("/")
+    period = form.time("valid_from", alone=time.min), form.optional_time("valid_to")
+    paper = None
+    if "number" in form.fields:
+        scans = await store_files(desk, form)
+        said = read_all(
+            {
+                "number": partial(form.needed, "number"),
+                "decided_on": partial(form.day, "decided_on"),
+            }
         )
-
-    return await answer_form(desk, doing, then="/assignments", again=partial(_assignments, desk))
+        paper = PaperAssignment(**said, scan=next(iter(scans), None))
+    assign = desk.parts.acts.assign
+    return await run_in_threadpool(
+        assign, desk.actor, form.key, province_id, signer_id, period, paper
+    )
 
 
 @assignments_router.post("/{assignment_id}/revocation")
-async def revoke_assignment(assignment_id: str, desk: SignedIn) -> Response:
+@answers_form(list_assignments, "/assignments")
+def revoke_assignment(assignment_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
     """The Chairman ends an assignment now, or his office one that it has entered."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        return await run_in_threadpool(
-            desk.parts.database.accounts.revoke_assignment,
-            assignment_id,
-            Act(
-                update_id(desk.actor.account_id, form.key),
-                desk.actor,
-                desk.now,
-                form.text("reason"),
-            ),
-        )
-
-    return await answer_form(desk, doing, then="/assignments", again=partial(_assignments, desk))
+    act = Act(update_id(desk.actor.account_id, form.key), desk.actor, desk.now, form.text("reason"))
+    return desk.parts.database.accounts.revoke_assignment(assignment_id, act)
 
 
 router = APIRouter(prefix="/units")
@@ -170,10 +141,7 @@ class UnitLine:
 @router.get("")
 def list_units(desk: AnyDay, q: str = "") -> Response:
     """Every unit that is or was called so, under its name of today or of the day looked back to."""
-    return _list(desk, q[:SEARCH_LETTERS])
-
-
-def _list(desk: Desk, q: str = "", refusal: Refusal | None = None) -> Response:
+    q = q[:SEARCH_LETTERS]
     units, latest = desk.records.unit_histories().by_id.values(), (desk.on or date.max).year
     blocs = {
         unit_id: year
@@ -190,7 +158,6 @@ def _list(desk: Desk, q: str = "", refusal: Refusal | None = None) -> Response:
     founds = PROCEDURE.open_acts(UnitStage.NEW, desk.acting_person, where, desk.now)
     return desk.page(
         "unit/list.html",
-        refusal,
         units=called,
         asked=q,
         total=len(units),
@@ -213,39 +180,29 @@ def kinds_to_choose(desk: Desk) -> Options:
 
 
 @router.post("")
-async def found_new_unit(desk: SignedIn) -> Response:
+@answers_form(list_units)
+async def found_new_unit(desk: SignedIn, form: Form) -> AnyReceipt:
     """The standing body enters a new unit."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        return await desk.parts.acts.found_unit(
-            desk.actor,
-            form.key,
-            form.name("name"),
-            form.text("short_name"),
-            form.needed("decision_number"),
-            form.one_of("kind", UnitKind),
-        )
-
-    return await answer_form(
-        desk, doing, then=case_of, again=lambda refusal: _list(desk, "", refusal)
+    return await desk.parts.acts.found_unit(
+        desk.actor,
+        form.key,
+        form.name("name"),
+        form.text("short_name"),
+        form.needed("decision_number"),
+        form.one_of("kind", UnitKind),
     )
 
 
 @router.post("/kinds")
-async def classify_units(desk: SignedIn) -> Response:
+@answers_form(list_units, "/units")
+async def classify_units(desk: SignedIn, form: Form) -> AnyReceipt | None:
     """Whoever keeps the units confirms or corrects what their names propose."""
-
-    async def doing(form: Form) -> AnyReceipt | None:
-        receipt, classify = None, desk.parts.acts.classify_unit
-        for unit_id, kind in form.starting("kind:").items():
-            if kind in set(UnitKind):
-                key = f"{form.key}.{unit_id}"
-                receipt = await classify(desk.actor, key, unit_id, UnitKind(kind))
-        return receipt
-
-    return await answer_form(
-        desk, doing, then="/units", again=lambda refusal: _list(desk, "", refusal)
-    )
+    receipt, classify = None, desk.parts.acts.classify_unit
+    for unit_id, kind in form.starting("kind:").items():
+        if kind in set(UnitKind):
+            key = f"{form.key}.{unit_id}"
+            receipt = await classify(desk.actor, key, unit_id, UnitKind(kind))
+    return receipt
 
 
 def _line(desk: Desk, unit: UnitHistory, bloc: BlocYear | None) -> UnitLine:
@@ -258,17 +215,12 @@ def _line(desk: Desk, unit: UnitHistory, bloc: BlocYear | None) -> UnitLine:
 @router.get("/{unit_id}")
 def show_unit(unit_id: str, desk: SignedIn) -> Response:
     """One unit: its names, its end, whom it carries on, and what was entered about it."""
-    return _unit(desk, unit_id)
-
-
-def _unit(desk: Desk, unit_id: str, refusal: Refusal | None = None) -> Response:
     units = desk.names.histories
     unit = units.of(unit_id)
     province = desk.parts.records.province_of(unit_id)
     where = scopes(province.standing_body_id, province.id)
     return desk.page(
         "unit/page.html",
-        refusal,
         unit=unit,
         may_read=may_read(desk.sight, unit_id),
         blocs=[
@@ -293,66 +245,46 @@ def _unit(desk: Desk, unit_id: str, refusal: Refusal | None = None) -> Response:
 
 
 @router.post("/{unit_id}/kind")
-async def classify_unit(unit_id: str, desk: SignedIn) -> Response:
+@answers_form(show_unit, "/units/{unit_id}")
+async def classify_unit(unit_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
     """Whoever keeps the units says of what kind this one is."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        kind = form.one_of("kind", UnitKind)
-        return await desk.parts.acts.classify_unit(desk.actor, form.key, unit_id, kind)
-
-    return await answer_form(
-        desk, doing, then=f"/units/{unit_id}", again=partial(_unit, desk, unit_id)
-    )
+    kind = form.one_of("kind", UnitKind)
+    return await desk.parts.acts.classify_unit(desk.actor, form.key, unit_id, kind)
 
 
 @router.post("/{unit_id}/names")
-async def rename_unit(unit_id: str, desk: SignedIn) -> Response:
+@answers_form(show_unit, "/units/{unit_id}")
+async def rename_unit(unit_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
     """The standing body enters a new name."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        name = UnitName(
-            form.name("name"),
-            form.day("effective_on"),
-            form.text("decision_number"),
-            form.text("short_name"),
-        )
-        return await desk.parts.acts.rename_unit(desk.actor, form.key, unit_id, name)
-
-    return await answer_form(
-        desk, doing, then=f"/units/{unit_id}", again=partial(_unit, desk, unit_id)
+    name = UnitName(
+        form.name("name"),
+        form.day("effective_on"),
+        form.text("decision_number"),
+        form.text("short_name"),
     )
+    return await desk.parts.acts.rename_unit(desk.actor, form.key, unit_id, name)
 
 
 @router.post("/{unit_id}/spelling")
-async def respell_unit(unit_id: str, desk: SignedIn) -> Response:
+@answers_form(show_unit, "/units/{unit_id}")
+async def respell_unit(unit_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
     """A name that was typed wrongly is mended, without a decision."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        name, short_name = form.name("name"), form.text("short_name")
-        return await desk.parts.acts.respell_unit(desk.actor, form.key, unit_id, name, short_name)
-
-    return await answer_form(
-        desk, doing, then=f"/units/{unit_id}", again=partial(_unit, desk, unit_id)
-    )
+    name, short_name = form.name("name"), form.text("short_name")
+    return await desk.parts.acts.respell_unit(desk.actor, form.key, unit_id, name, short_name)
 
 
 @router.post("/{unit_id}/ending")
-async def end_unit(unit_id: str, desk: SignedIn) -> Response:
+@answers_form(show_unit, "/units/{unit_id}")
+async def end_unit(unit_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
     """The standing body enters a merger, or a dissolution: the form with no successor."""
-
-    async def doing(form: Form) -> AnyReceipt:
-        ending = UnitEnding(
-            form.day("effective_on"), form.text("decision_number"), form.text("successor_id")
-        )
-        said = [(desk.say("page.unit"), desk.names.unit(unit_id))]
-        if ending.successor_id:
-            successor = desk.names.unit(ending.successor_id)
-            said.append((desk.say("page.unit_page.successor"), successor))
-        said.append((desk.say("page.unit_page.effective_on"), desk.day(ending.ended_on)))
-        said.append((desk.say("page.unit_page.by_decision"), ending.decision_number))
-        form.check_reviewed(said)
-        return await desk.parts.acts.end_unit(desk.actor, form.key, unit_id, ending)
-
-    return await answer_form(
-        desk, doing, then=f"/units/{unit_id}", again=partial(_unit, desk, unit_id)
+    ending = UnitEnding(
+        form.day("effective_on"), form.text("decision_number"), form.text("successor_id")
     )
+    said = [(desk.say("page.unit"), desk.names.unit(unit_id))]
+    if ending.successor_id:
+        successor = desk.names.unit(ending.successor_id)
+        said.append((desk.say("page.unit_page.successor"), successor))
+    said.append((desk.say("page.unit_page.effective_on"), desk.day(ending.ended_on)))
+    said.append((desk.say("page.unit_page.by_decision"), ending.decision_number))
+    form.check_reviewed(said)
+    return await desk.parts.acts.end_unit(desk.actor, form.key, unit_id, ending)
