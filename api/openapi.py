@@ -7,6 +7,7 @@ from typing import Any
 
 from fastapi import FastAPI
 from fastapi.routing import APIRoute
+from pydantic import TypeAdapter
 
 from api.errors import FAULTS, REFUSALS
 from api.manual import GROUPS, group_of
@@ -40,14 +41,18 @@ PROBLEM = {
 KEY, KEY_LENGTH = "Idempotency-Key", 200
 KEY_SCHEMA = {"type": "string", "minLength": 1, "maxLength": KEY_LENGTH}
 
-EVERY_ACT = (
+IN_THE_REGISTER = (
     "idempotency_key_missing",
     "idempotency_key_reused",
     "not_authorised",
     "csrf_missing",
+    "unknown",
+)
+"""What any act may be answered with, also where no workflow stands between."""
+EVERY_ACT = (
+    *IN_THE_REGISTER,
     "token_reads_only",
     "key_needed",
-    "unknown",
     "wrong_stage",
     "unsettled",
     "stale_revision",
@@ -58,7 +63,11 @@ EVERY_ACT = (
 )
 """What any act on a case may be answered with."""
 
+WITH_A_FILE = ("request_refused", "request_too_large", "request_too_slow", "charset_refused")
+"""What may be wrong with any form that brings a file."""
+
 _wording = Wording.load()
+_ANYTHING: TypeAdapter[Any] = TypeAdapter(Any)
 
 
 def operation(
@@ -66,7 +75,7 @@ def operation(
 ) -> dict[str, Any]:
     """Describe an operation for its route's decorator: a summary, an example, problems by code.
 
-    ``public`` operations need no sign-in.
+    The example is a record of the domain, or what else the route returns. ``public`` operations need no sign-in.
     """
     every = {*codes, "request_invalid", "unrecordable", "register_away"} | (
         set() if public else {"not_signed_in", "token_narrow"}
@@ -74,6 +83,7 @@ def operation(
     told: dict[int | str, dict[str, Any]] = problems(*every)
     told[status] = {"description": summary}
     if example is not None:
+        example = _ANYTHING.dump_python(example, mode="json")
         told[status]["content"] = {"application/json": {"example": example}}
         _examples[summary, str(status)] = example
     if status == 201:
@@ -81,6 +91,16 @@ def operation(
             "Location": {"description": "Where it is now.", "schema": {"type": "string"}}
         }
     return {"summary": summary, "status_code": status, "responses": told}
+
+
+def listing(summary: str, item: Any, *codes: str, public: bool = False) -> dict[str, Any]:
+    """Describe an operation that answers with a page of such items."""
+    return operation(summary, {"items": [item], "next_cursor": ""}, *codes, public=public)
+
+
+def entering(summary: str, example: Any, *codes: str, status: int = 200) -> dict[str, Any]:
+    """Describe an act that goes straight into the register."""
+    return operation(summary, example, *IN_THE_REGISTER, *codes, status=status)
 
 
 def act(summary: str, example: Any, *codes: str, status: int = 200) -> dict[str, Any]:

@@ -2,11 +2,13 @@
 
 from collections.abc import AsyncIterator, Mapping
 from dataclasses import dataclass, field
+from datetime import datetime
 from typing import Annotated, Self, cast
 
 from fastapi import Depends, Request
 from jinja2 import Environment
 from starlette.concurrency import run_in_threadpool
+from starlette.datastructures import UploadFile
 from temporalio.client import Client
 
 from api.acts import Acts
@@ -22,7 +24,7 @@ from api.case_papers import PaperSources
 from api.chores import Chore
 from api.engine.forgotten import ForgottenActs
 from api.engine.repairs import Repairs
-from api.files import FileSight, PublicChecks
+from api.files import FileSight, PublicChecks, take_in
 from api.limits import ExportPlaces, PublicLimits, SignInLimits
 from api.live import BookWatcher, ChangeWatcher
 from api.portal_intake import PortalIntake
@@ -37,6 +39,7 @@ from suyton.documents.rendering import TypstRenderer
 from suyton.documents.signing.apart import ConfinedExaminer
 from suyton.documents.uploads.leafing import Leafing
 from suyton.documents.uploads.taking import Uploads
+from suyton.domain.documents import DocumentReference
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import Ground
 from suyton.payloads.cipher import Secrets
@@ -154,6 +157,13 @@ class Parts:
     @property
     def records(self) -> RegisterQueries:
         return self.database.records
+
+    async def take_in(
+        self, file: UploadFile, kind: str, account_id: str, at: datetime
+    ) -> DocumentReference:
+        """Store a file that somebody hands in; raises as :func:`api.files.take_in`."""
+        register = self.database.handed_in
+        return await run_in_threadpool(take_in, self.uploads, register, file, kind, account_id, at)
 
     def let_go(self) -> None:
         """Let go of everyone who only listens, so that the service can end."""

@@ -15,7 +15,6 @@ from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
 from api.errors import status_of
-from api.files import take_in
 from api.pages.desk import Desk, ProofNeeded
 from api.pages.forms import (
     LETTERS_KEPT,
@@ -150,15 +149,7 @@ async def store_files(desk: Desk, form: Form) -> tuple[DocumentReference, ...]:
     form.stored[:] = form.kept
     for kind, upload in form.uploads:
         try:
-            paper = await run_in_threadpool(
-                take_in,
-                desk.parts.uploads,
-                desk.parts.database.handed_in,
-                upload,
-                kind,
-                desk.actor.account_id,
-                desk.now,
-            )
+            paper = await desk.parts.take_in(upload, kind, desk.actor.account_id, desk.now)
         except DomainError as refusal:
             refusal.concerns = (f"{PAPER_FIELD}{kind}",)
             raise

@@ -8,7 +8,7 @@ from api.acts.operations import add_operations
 from api.acts.table import PEOPLE
 from api.errors import ApiFault
 from api.identity import SignedIn, change_password
-from api.openapi import operation
+from api.openapi import listing, operation
 from api.parts import TheParts
 from api.schemas import examples
 from api.schemas.answers import Listed
@@ -28,9 +28,7 @@ def province_staffed(caller: SignedIn, parts: TheParts) -> str:
 Staffed = Annotated[str, Depends(province_staffed)]
 
 
-@router.get(
-    "", **operation("Who works for the province", examples.example_page(examples.PERSON), "unknown")
-)
+@router.get("", **listing("Who works for the province", examples.PERSON, "unknown"))
 def people(province_id: Staffed, parts: TheParts) -> Listed[Person]:
     """All at once, by name, those who have left too. For those who work at the centre."""
     return Listed(items=list(parts.database.people.every(province_id)))

@@ -1,14 +1,16 @@
 """What questions share: pages of a list, and what the caller may read."""
 
+from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import date
-from typing import Annotated
+from typing import Annotated, Any
 
-from fastapi import Depends, Query
+from fastapi import Depends, Query, Request
 
 from api.identity import SignedIn
+from api.limits import address_of
 from api.parts import TheParts
-from api.sight import sight_of
+from api.sight import province_for, sight_of
 from suyton.domain.calendar import is_over
 from suyton.persistence.lists import Sight
 from suyton.persistence.register_queries import RegisterQueries
@@ -52,6 +54,25 @@ async def records_then(parts: TheParts, on: AsOf) -> RegisterQueries:
     return parts.records.as_of(on)
 
 
+def caller_province(caller: SignedIn, parts: TheParts) -> str:
+    """The province by whose rules the caller goes."""
+    return province_for(parts.records, caller.actor, caller.at)
+
+
+def count_question(request: Request, parts: TheParts) -> None:
+    """Count it against what one address may ask without signing in; raises ApiFault."""
+    parts.public_limits.questions.take(address_of(request))
+
+
+def for_anyone(
+    describe: Callable[..., dict[str, Any]], summary: str, example: Any, *codes: str
+) -> dict[str, Any]:
+    """Describe a question that needs no sign-in, and have it counted."""
+    described = describe(summary, example, *codes, "too_many_requests", public=True)
+    return described | {"dependencies": [Depends(count_question)]}
+
+
+CallerProvince = Annotated[str, Depends(caller_province)]
 TheRecords = Annotated[RegisterQueries, Depends(records_then)]
 WantedPage = Annotated[Wanted, Depends()]
 CallerSight = Annotated[Sight, Depends(caller_sight)]

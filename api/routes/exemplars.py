@@ -9,11 +9,11 @@ from api import exemplars as reading
 from api.acts.operations import add_operations
 from api.acts.table import EXEMPLARS
 from api.limits import address_of
-from api.openapi import operation
+from api.openapi import listing, operation
 from api.parts import TheParts
-from api.routes.asking import CallerSight
+from api.routes.asking import CallerSight, for_anyone
 from api.schemas.answers import Listed
-from api.schemas.examples import AT, EXEMPLAR, example_of, example_page
+from api.schemas.examples import AT, EXEMPLAR
 from api.schemas.fields import Year
 from api.sight import check_sight, may_read
 from suyton.domain.exemplar.exemplar import Exemplar, Uptake
@@ -27,35 +27,28 @@ _SUGGESTED = ExemplarSuggestion(
     EXEMPLAR.nomination_id, _SHOWN.unit_name, _SHOWN.award.award_id, Decimal("2.5"), ("bloc",), ()
 )
 _UPTAKE = Uptake(AT.date(), AT.date(), Decimal(12), Decimal(5), AT)
-_OF_ONE = ("unknown", "too_many_requests")
 
 
-@router.get(
-    "/published",
-    **operation("Published models", example_page(_SHOWN), "too_many_requests", public=True),
-)
+@router.get("/published", **for_anyone(listing, "Published models", _SHOWN))
 def list_published(
-    request: Request, parts: TheParts, wanted: Annotated[ExemplarFilter, Depends()]
+    parts: TheParts, wanted: Annotated[ExemplarFilter, Depends()]
 ) -> Listed[ShownExemplar]:
     """All at once, those that most units apply first. `q` is found without diacritics too."""
-    parts.public_limits.questions.take(address_of(request))
     return Listed(items=wanted.choose(reading.list_shown_exemplars(parts)))
 
 
 @router.get(
-    "/published/{exemplar_id}",
-    **operation("A published model", example_of(_SHOWN), *_OF_ONE, public=True),
+    "/published/{exemplar_id}", **for_anyone(operation, "A published model", _SHOWN, "unknown")
 )
-def get_published(exemplar_id: str, request: Request, parts: TheParts) -> ShownExemplar:
+def get_published(exemplar_id: str, parts: TheParts) -> ShownExemplar:
     """Whoever keeps a copy reads it again at each event on the model, and drops it on a 404."""
-    parts.public_limits.questions.take(address_of(request))
     return show_exemplar(reading.find_exemplar(parts, exemplar_id), reading.name_units(parts))
 
 
 @router.get(
     "/published/{exemplar_id}/papers/{sha256}",
     response_class=Response,
-    **operation("A file of a published model", None, *_OF_ONE, public=True),
+    **operation("A file of a published model", None, "unknown", "too_many_requests", public=True),
 )
 def download(exemplar_id: str, sha256: str, request: Request, parts: TheParts) -> Response:
     """A picture comes as a small JPEG, without what its camera noted."""
@@ -63,19 +56,19 @@ def download(exemplar_id: str, sha256: str, request: Request, parts: TheParts) -
     return reading.send_method_file(parts, reading.find_exemplar(parts, exemplar_id), sha256)
 
 
-@router.get("/suggestions", **operation("Cases that could be models", example_page(_SUGGESTED)))
+@router.get("/suggestions", **listing("Cases that could be models", _SUGGESTED))
 def suggestions(year: Year, sight: CallerSight, parts: TheParts) -> Listed[ExemplarSuggestion]:
     """For the province's centre: who leads a bloc by score, or was praised by several bodies."""
     return Listed(items=parts.database.exemplars.suggestions(year, sight))
 
 
-@router.get("", **operation("The models of the units that I may read", example_page(EXEMPLAR)))
+@router.get("", **listing("The models of the units that I may read", EXEMPLAR))
 def exemplars(sight: CallerSight, parts: TheParts) -> Listed[Exemplar]:
     """All at once and at whatever stage, the last moved first."""
     return Listed(items=reading.list_own_exemplars(parts, sight))
 
 
-@router.get("/{exemplar_id}", **operation("A model", example_of(EXEMPLAR), "unknown"))
+@router.get("/{exemplar_id}", **operation("A model", EXEMPLAR, "unknown"))
 def exemplar(exemplar_id: str, sight: CallerSight, parts: TheParts) -> Exemplar:
     """For its unit and the centre, with who has consented."""
     model = parts.records.exemplar(exemplar_id)
@@ -85,7 +78,7 @@ def exemplar(exemplar_id: str, sight: CallerSight, parts: TheParts) -> Exemplar:
 
 @router.get(
     "/{exemplar_id}/uptakes/{unit_id}",
-    **operation("How a unit applies a model", example_of(_UPTAKE), "unknown"),
+    **operation("How a unit applies a model", _UPTAKE, "unknown"),
 )
 def uptake(exemplar_id: str, unit_id: str, sight: CallerSight, parts: TheParts) -> Uptake:
     """For that unit and the centre. Once confirmed, its `proof` serves as evidence on a score sheet."""

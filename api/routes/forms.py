@@ -6,13 +6,11 @@ from fastapi import APIRouter, Request, Response
 from fastapi.exceptions import RequestValidationError
 from fastapi.routing import APIRoute
 from pydantic import BaseModel, ValidationError
-from starlette.concurrency import run_in_threadpool
 from starlette.datastructures import FormData, Headers, UploadFile
 from starlette.responses import PlainTextResponse
 from starlette.routing import Match
 from starlette.types import Scope
 
-from api.files import take_in
 from api.identity import Key, SignedIn
 from api.limits import takes_files
 from api.parts import TheParts
@@ -72,15 +70,7 @@ async def propose_with_papers(
     async with request.form(max_files=MOST_FILES) as sent:
         wanted = read_form(Proposal, sent)
         papers = [
-            await run_in_threadpool(
-                take_in,
-                parts.uploads,
-                parts.database.handed_in,
-                file,
-                kind,
-                caller.account.id,
-                caller.at,
-            )
+            await parts.take_in(file, kind, caller.account.id, caller.at)
             for kind, file in sent.multi_items()
             if isinstance(file, UploadFile)
         ]

@@ -5,7 +5,7 @@ from fastapi import APIRouter
 from api.acts.operations import add_operations
 from api.acts.table import MOVEMENTS
 from api.identity import SignedIn
-from api.openapi import operation
+from api.openapi import listing
 from api.parts import TheParts
 from api.routes.asking import AsOf
 from api.schemas import examples
@@ -15,7 +15,7 @@ from suyton.domain.movement.movement import Movement
 router = APIRouter(prefix="/movements", tags=["movements"])
 
 
-@router.get("", **operation("The movements", examples.example_page(examples.MOVEMENT)))
+@router.get("", **listing("The movements", examples.MOVEMENT))
 def movements(caller: SignedIn, parts: TheParts, on: AsOf = None) -> Listed[Movement]:
     """All at once, the latest to end first."""
     return Listed(items=list(parts.database.movements.every(on)))

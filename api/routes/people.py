@@ -9,7 +9,7 @@ from starlette.concurrency import run_in_threadpool
 
 from api.explaining import DeadlineSources
 from api.identity import SignedIn, admit_person, finish_session, start_session
-from api.openapi import operation
+from api.openapi import listing, operation
 from api.parts import Parts, TheParts, parts_of
 from api.recent_acts import RecentAct, find_recent_acts
 from api.routes.asking import CallerSight, WantedPage
@@ -32,10 +32,9 @@ from suyton.ports import Notice
 
 router = APIRouter(tags=["sign-in"])
 
-_ACCOUNT = examples.example_of(examples.ACCOUNT)
-_TOKEN = {"token": "st_…", **examples.example_of(examples.TOKEN)}
-_SESSION = {"account": _ACCOUNT, "csrf": "b7c1…", "expires_at": "2023-12-27T19:30:00Z"}
-_ME = {"account": _ACCOUNT, "appointments": [examples.example_of(examples.APPOINTMENT)]}
+_TOKEN = TokenIssued.of("st_…", examples.TOKEN)
+_SESSION = {"account": examples.ACCOUNT, "csrf": "b7c1…", "expires_at": "2023-12-27T19:30:00Z"}
+_ME = {"account": examples.ACCOUNT, "appointments": [examples.APPOINTMENT]}
 
 
 async def _by_password(request: Request, wanted: SignIn | ProgramSignIn, now: datetime) -> Account:
@@ -136,15 +135,14 @@ def join_program(wanted: ProgramJoining, response: Response, parts: TheParts) ->
     return _issue_token(parts, response, account, wanted, now)
 
 
-@router.get("/tokens", **operation("My tokens", examples.example_page(examples.TOKEN)))
+@router.get("/tokens", **listing("My tokens", examples.TOKEN))
 def tokens(caller: SignedIn, parts: TheParts) -> Listed[TokenInfo]:
     """Every token of the caller, never the secret itself."""
     return Listed(items=list(parts.database.accounts.tokens(caller.account.id)))
 
 
 @router.delete(
-    "/tokens/{token_id}",
-    **operation("End a token", None, "unknown", "csrf_missing", status=204),
+    "/tokens/{token_id}", **operation("End a token", None, "unknown", "csrf_missing", status=204)
 )
 def revoke_token(token_id: str, caller: SignedIn, parts: TheParts) -> None:
     """It admits nobody from now on."""
@@ -154,7 +152,7 @@ def revoke_token(token_id: str, caller: SignedIn, parts: TheParts) -> None:
 work_router = APIRouter(tags=["work"])
 
 
-@work_router.get("/tasks", **operation("My tasks", examples.example_page(examples.TASK)))
+@work_router.get("/tasks", **listing("My tasks", examples.TASK))
 def tasks(caller: SignedIn, parts: TheParts) -> Listed[TaskShown]:
     """In every capacity that the caller holds now, soonest due first, each with its clause; last those
     that wait for an opinion themselves."""
@@ -164,15 +162,14 @@ def tasks(caller: SignedIn, parts: TheParts) -> Listed[TaskShown]:
 
 
 @work_router.get(
-    "/recent-acts",
-    **operation("My recent acts", [examples.example_of(RecentAct(examples.ENTRY, "take_back"))]),
+    "/recent-acts", **operation("My recent acts", [RecentAct(examples.ENTRY, "take_back")])
 )
 def recent_acts(caller: SignedIn, parts: TheParts) -> tuple[RecentAct, ...]:
     """Of the last seven days, newest first. `undone_by` names the act that would undo it now."""
     return tuple(find_recent_acts(parts.database, caller.account.id, caller.at))
 
 
-@work_router.get("/notices", **operation("My notices", examples.example_page(examples.NOTICE)))
+@work_router.get("/notices", **listing("My notices", examples.NOTICE))
 def notices(caller: SignedIn, parts: TheParts, page: WantedPage) -> Listed[Notice]:
     """Newest first. `code` names a sentence, `facts` fill it."""
     found = parts.records.notices(caller.actor, caller.at, page.cursor, page.limit)
@@ -208,9 +205,7 @@ def read_filter(
     )
 
 
-@work_router.get(
-    "/history", **operation("Search the audit log", examples.example_page(examples.ENTRY))
-)
+@work_router.get("/history", **listing("Search the audit log", examples.ENTRY))
 def history(
     wanted: Annotated[HistoryFilter, Depends(read_filter)], parts: TheParts, page: WantedPage
 ) -> Listed[SealedEntry]:

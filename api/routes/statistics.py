@@ -5,13 +5,11 @@ from datetime import UTC, datetime
 from fastapi import APIRouter
 
 from api.exemplars import count_exemplars
-from api.identity import SignedIn
 from api.openapi import operation
 from api.parts import TheParts
-from api.routes.asking import AsOf, CallerSight
+from api.routes.asking import AsOf, CallerProvince, CallerSight
 from api.schemas import examples
 from api.schemas.fields import Year
-from api.sight import province_for
 from suyton.domain.calendar import end_of
 from suyton.domain.exemplar.exemplar import ExemplarCounts
 from suyton.domain.nomination.nomination import NominationStage
@@ -23,7 +21,7 @@ from suyton.persistence.statistics import Figures, Timeliness
 router = APIRouter(prefix="/statistics", tags=["statistics"])
 
 
-@router.get("", **operation("Figures of what I may read", examples.example_of(examples.FIGURES)))
+@router.get("", **operation("Figures of what I may read", examples.FIGURES))
 def statistics(
     sight: CallerSight,
     parts: TheParts,
@@ -47,19 +45,21 @@ _APPRAISED = StageTime(NominationStage.IN_APPRAISAL, 4, (20,), 12, 1)
 _TIMED = Timeliness(2026, (KindTime(CommendationKind.SUDDEN, 12, 9, 41, (_APPRAISED,)),), ())
 
 
-@router.get("/timeliness", **operation("From deed to award", examples.example_of(_TIMED)))
+@router.get("/timeliness", **operation("From deed to award", _TIMED))
 def timeliness(year: Year, sight: CallerSight, parts: TheParts) -> Timeliness:
     """The year's latest 100 awards of each type against the limits of their rules, and the open
     cases that lie longest."""
     return parts.records.timeliness(year, sight, parts.rulebooks.of)
 
 
-_COUNTED = examples.example_of(ExemplarCounts(2026, 6, 19, 11))
+_COUNTED = ExemplarCounts(2026, 6, 19, 11)
 
 
 @router.get(
     "/exemplars", name="exemplar_counts", **operation("Exemplary models of a year", _COUNTED)
 )
-def count_models(year: Year, caller: SignedIn, parts: TheParts, on: AsOf = None) -> ExemplarCounts:
+def count_models(
+    year: Year, province_id: CallerProvince, parts: TheParts, on: AsOf = None
+) -> ExemplarCounts:
     """How many the caller's province published, and how often units took one up and carried it through."""
-    return count_exemplars(parts, province_for(parts.records, caller.actor, caller.at), year, on)
+    return count_exemplars(parts, province_id, year, on)

@@ -6,7 +6,7 @@ from api.acts.operations import add_operations
 from api.acts.table import SUBSCRIPTIONS
 from api.errors import ApiFault
 from api.identity import SignedIn
-from api.openapi import operation
+from api.openapi import listing, operation
 from api.parts import TheParts
 from api.routes.asking import WantedPage
 from api.schemas import examples
@@ -20,9 +20,7 @@ from suyton.webhooks import shared_secrets
 router = APIRouter(prefix="/subscriptions", tags=["events"])
 
 
-@router.get(
-    "", **operation("The subscriptions", examples.example_page(examples.SUBSCRIPTION_SHOWN))
-)
+@router.get("", **listing("The subscriptions", examples.SUBSCRIPTION_SHOWN))
 def subscriptions(caller: SignedIn, parts: TheParts) -> Listed[SubscriptionShown]:
     """Of the provinces that the caller administers, ended ones included."""
     kept = caller.actor.scopes(Role.ADMINISTRATOR, caller.at)
@@ -32,9 +30,7 @@ def subscriptions(caller: SignedIn, parts: TheParts) -> Listed[SubscriptionShown
 
 @router.get(
     "/{subscription_id}",
-    **operation(
-        "A subscription with its keys", examples.example_of(examples.SUBSCRIPTION_SHOWN), "unknown"
-    ),
+    **operation("A subscription with its keys", examples.SUBSCRIPTION_SHOWN, "unknown"),
 )
 def subscription(subscription_id: str, caller: SignedIn, parts: TheParts) -> SubscriptionShown:
     """The receiver needs its id and the keys to know that a message is ours; neither is secret."""
@@ -44,9 +40,9 @@ def subscription(subscription_id: str, caller: SignedIn, parts: TheParts) -> Sub
 
 @router.get(
     "/{subscription_id}/secrets",
-    **operation(
+    **listing(
         "The secrets that a receiver may share with the service",
-        examples.example_page("whsec_C2FVsBQIhrscChlQIMV+b5sSYspob7oD"),
+        "whsec_C2FVsBQIhrscChlQIMV+b5sSYspob7oD",
         "unknown",
         "token_reads_only",
         "key_needed",
@@ -64,8 +60,7 @@ def secrets(subscription_id: str, caller: SignedIn, parts: TheParts) -> Listed[s
 
 
 @router.get(
-    "/{subscription_id}/unsent",
-    **operation("What has not arrived", examples.example_page(examples.UNSENT), "unknown"),
+    "/{subscription_id}/unsent", **listing("What has not arrived", examples.UNSENT, "unknown")
 )
 def unsent(
     subscription_id: str,

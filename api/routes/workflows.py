@@ -86,7 +86,7 @@ def _add(noun: str, may_read_it: Callable[[Sight, Any], bool]) -> None:
 
     documented = operation(
         f"How the workflow of a {noun} runs",
-        examples.example_of(_EXAMPLE),
+        _EXAMPLE,
         "unknown",
         "engine_away",
     )

@@ -8,18 +8,12 @@ from typing import Annotated, Generic, TypeVar
 from pydantic import BaseModel, Field, SecretStr
 
 from api.explaining import DeadlineSources
-from api.schemas.fields import Day, Id, Line, Name, RequestBody, Text, example
+from api.schemas.fields import Day, Id, Line, Name, RequestBody, Text, copy_fields, example
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import AwardBallotRule, BallotStage, Candidate, Tally, Turnout
 from suyton.domain.ballot.published import Arithmetic, Revealing, arithmetic, revealing
 from suyton.domain.decision.issue import prize_of
-from suyton.domain.decision.signing import (
-    BatchAct,
-    BatchItem,
-    BatchStanding,
-    ItemStanding,
-    SigningBatch,
-)
+from suyton.domain.decision.signing import BatchAct, BatchStanding, ItemStanding, SigningBatch
 from suyton.domain.errors import PrizeUncertain
 from suyton.domain.rules.edition import Edition, Stated
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
@@ -117,22 +111,14 @@ class BallotShown:
     @classmethod
     def of(cls, view: BallotView) -> "BallotShown":
         ballot = view.ballot
-        return cls(
-            ballot.id,
-            ballot.owner,
-            ballot.title,
-            view.stage,
-            ballot.slate,
-            ballot.rules,
-            ballot.voter_role,
-            ballot.electorate,
-            ballot.opens_at,
-            ballot.closes_at,
-            ballot.secret,
-            view.turnout,
-            view.tally,
-            arithmetic(ballot, view.tally) if view.tally else None,
-            revealing(len(ballot.roll), [line.rule for line in ballot.rules]),
+        return copy_fields(
+            cls,
+            ballot,
+            stage=view.stage,
+            turnout=view.turnout,
+            tally=view.tally,
+            arithmetic=arithmetic(ballot, view.tally) if view.tally else None,
+            revealing=revealing(len(ballot.roll), [line.rule for line in ballot.rules]),
         )
 
 
@@ -198,18 +184,7 @@ class EditionShown:
 
     @classmethod
     def of(cls, edition: Edition) -> "EditionShown":
-        return cls(
-            edition.id,
-            edition.title,
-            edition.valid_from,
-            edition.valid_to,
-            edition.because,
-            edition.sha256,
-            edition.based_on,
-            edition.award_ids,
-            len(edition.provisions),
-            edition.unconfirmed,
-        )
+        return copy_fields(cls, edition, provisions=len(edition.provisions))
 
 
 @dataclass(frozen=True)
@@ -274,10 +249,6 @@ class ItemShown:
     error: str
     facts: Mapping[str, str]
 
-    @classmethod
-    def of(cls, item: BatchItem) -> "ItemShown":
-        return cls(item.decision_id, item.standing, item.error, item.facts)
-
 
 @dataclass(frozen=True)
 class BatchShown:
@@ -293,15 +264,8 @@ class BatchShown:
 
     @classmethod
     def of(cls, batch: SigningBatch, at: datetime) -> "BatchShown":
-        return cls(
-            batch.id,
-            batch.act,
-            batch.publish,
-            batch.standing(at),
-            batch.begun_at,
-            batch.ended_at,
-            tuple(map(ItemShown.of, batch.items)),
-        )
+        items = tuple(copy_fields(ItemShown, one) for one in batch.items)
+        return copy_fields(cls, batch, standing=batch.standing(at), items=items)
 
 
 class NewName(RequestBody):
@@ -426,17 +390,9 @@ class UnitShown:
 
     @classmethod
     def of(cls, units: UnitHistories, unit_id: str, today: date) -> "UnitShown":
-        unit = units.of(unit_id)
-        return cls(
-            unit_id,
-            unit.name_on(today),
-            unit.short_name_on(today),
-            unit.is_active_on(today),
-            unit.founding_name,
-            unit.names,
-            unit.ending,
-            units.successor_on(unit_id, today),
-            unit.kind,
+        now = vars(UnitNow.of(units, unit_id, today))
+        return copy_fields(
+            cls, units.of(unit_id), **now, carried_on_by=units.successor_on(unit_id, today)
         )
 
 
@@ -458,5 +414,4 @@ class SubscriptionShown:
     @classmethod
     def of(cls, one: Subscription, at: datetime) -> "SubscriptionShown":
         """As it is now."""
-        keys = public_keys(one, at)
-        return cls(one.id, one.name, one.address, one.stage, one.stage_since, keys, one.types)
+        return copy_fields(cls, one, keys=public_keys(one, at))

@@ -5,7 +5,7 @@ from typing import Annotated
 
 from pydantic import BaseModel, Field
 
-from api.schemas.fields import Line, Name, RequestBody, Slug, example
+from api.schemas.fields import Line, Name, RequestBody, Slug, copy_fields, example
 from suyton.domain.authority import Appointment
 from suyton.persistence.accounts import Account, Link, TokenInfo
 
@@ -75,15 +75,7 @@ class TokenIssued(BaseModel):
     @classmethod
     def of(cls, secret: str, known: TokenInfo) -> "TokenIssued":
         """The token with what is known of it."""
-        return cls(
-            token=secret,
-            id=known.id,
-            name=known.name,
-            created_at=known.created_at,
-            expires_at=known.expires_at,
-            reads_only=known.reads_only,
-            only=known.only,
-        )
+        return copy_fields(cls, known, token=secret)
 
 
 class Me(BaseModel):

@@ -190,6 +190,10 @@ class Signature(RequestBody):
 
     model_config = example("document", "secret", document=PAPER)
 
+    @property
+    def opened_by(self) -> str:
+        return self.secret.get_secret_value() if self.secret else ""
+
     @model_validator(mode="after")
     def _one_way(self) -> Self:
         if (self.secret is None) == (self.document is None):

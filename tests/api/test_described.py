@@ -7,7 +7,6 @@ import jsonschema
 import pytest
 
 from api.errors import FAULTS, REFUSALS
-from api.schemas.examples import HEARD
 from suyton.domain.event import TYPES
 from suyton.persistence.database import Database
 from tests.api.callers import API
@@ -146,6 +145,7 @@ def test_every_problem_is_documented_somewhere(described: Json) -> None:
 def test_every_event_is_described_and_the_example_is_one(described: Json) -> None:
     kinds = {kind for of_noun in TYPES.values() for kind in of_noun}
     assert described["webhooks"].keys() == kinds
-    (event,) = HEARD["items"]
+    heard = success(described["paths"][f"{API}/events"]["get"])
+    (event,) = heard["content"]["application/json"]["example"]["items"]
     body = described["webhooks"][event["type"]]["post"]["requestBody"]["content"]
     jsonschema.validate(event, body["application/json"]["schema"])
