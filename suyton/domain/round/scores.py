@@ -18,7 +18,6 @@ from suyton.domain.round.bloc_round import BlocRound, RoundAct, with_line
 from suyton.domain.round.score_table import (
     ZERO,
     CriterionKind,
-    FinalSheet,
     KeptSheet,
     ScoreLine,
     ScoreSheet,
@@ -33,6 +32,15 @@ TOTAL = ""
 """The code of the one criterion where a unit gets one score in all."""
 
 # --- the scales ----------------------------------------------------------------------------------
+
+
+@dataclass(frozen=True)
+class FilledSheet:
+    """What somebody gives one unit; ``reason`` is said of all of it."""
+
+    unit_id: str
+    lines: tuple[SheetLine, ...]
+    reason: str = ""
 
 
 @dataclass(frozen=True)
@@ -54,7 +62,7 @@ class Marks:
 class TotalScale:
     maximum: int
 
-    def mark(self, kind: SheetKind, unit: ScoreLine, by_unit: str, filled: FinalSheet) -> Marks:
+    def mark(self, kind: SheetKind, unit: ScoreLine, by_unit: str, filled: FilledSheet) -> Marks:
         (score,) = (line.points for line in filled.lines)
         if not score.is_finite() or not 0 <= score <= self.maximum:
             raise errors.ScoreOutOfRange(
@@ -70,7 +78,7 @@ class TotalScale:
 class TableScale:
     table: ScoreTable
 
-    def mark(self, kind: SheetKind, unit: ScoreLine, by_unit: str, filled: FinalSheet) -> Marks:
+    def mark(self, kind: SheetKind, unit: ScoreLine, by_unit: str, filled: FilledSheet) -> Marks:
         table, lines = self.table, filled.lines
         before = {SheetKind.CROSS: unit.self_sheet, SheetKind.FINAL: unit.latest_sheet}.get(kind)
         if kind is SheetKind.SELF:
@@ -120,9 +128,9 @@ def table_of(round_: BlocRound) -> ScoreTable:
     return round_.table
 
 
-def fill_total(unit_id: str, score: Decimal, reason: str = "") -> FinalSheet:
+def fill_total(unit_id: str, score: Decimal, reason: str = "") -> FilledSheet:
     """One score in all, as a sheet."""
-    return FinalSheet(unit_id, (SheetLine(TOTAL, score),), reason)
+    return FilledSheet(unit_id, (SheetLine(TOTAL, score),), reason)
 
 
 def _check_explained(unit: ScoreLine, before: Decimal | None, after: Decimal, reason: str) -> None:
@@ -141,7 +149,7 @@ class ScoredChange(Change[BlocRound]):
     sheets: tuple[ScoreSheet, ...] = ()
 
 
-def score_self(round_: BlocRound, scale: Scale, filled: FinalSheet) -> ScoredChange:
+def score_self(round_: BlocRound, scale: Scale, filled: FilledSheet) -> ScoredChange:
     """Other points than before void the cross-check, which was of those."""
     line = round_.line(filled.unit_id)
     marks = scale.mark(SheetKind.SELF, line, line.unit_id, filled)
@@ -151,7 +159,7 @@ def score_self(round_: BlocRound, scale: Scale, filled: FinalSheet) -> ScoredCha
 
 
 def cross_check(
-    round_: BlocRound, scale: Scale, filled: FinalSheet, by_unit: str, role: Role
+    round_: BlocRound, scale: Scale, filled: FilledSheet, by_unit: str, role: Role
 ) -> ScoredChange:
     """Leader and deputy are units: whoever leads checks in the name of that unit alone."""
     round_.line(by_unit)
@@ -187,7 +195,7 @@ def _enter_marks(round_: BlocRound, line: ScoreLine, marks: Marks, **more: str) 
 
 
 def adopt_finals(
-    round_: BlocRound, scale: Scale, finals: Sequence[FinalSheet], at: datetime, rulebook: Rulebook
+    round_: BlocRound, scale: Scale, finals: Sequence[FilledSheet], at: datetime, rulebook: Rulebook
 ) -> ScoredChange:
     """A unit that is not named is left unranked, but only once the time for scores is over."""
     given = {round_.line(final.unit_id).unit_id: final for final in finals}
