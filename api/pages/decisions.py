@@ -57,6 +57,7 @@ from api.question import says
 from api.sight import may_read, may_read_decision
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
+from suyton.domain.decision import requests as of_decision
 from suyton.domain.decision.decision import (
     AS_PRINTED,
     PROCEDURE,
@@ -68,23 +69,6 @@ from suyton.domain.decision.decision import (
     scopes,
 )
 from suyton.domain.decision.issue import PaperStage, papers_of
-from suyton.domain.decision.requests import (
-    PAPER_ORIGINAL,
-    REQUESTS,
-    CorrectEntry,
-    Draft,
-    HandInSigned,
-    Issue,
-    IssueOnPaper,
-    Number,
-    Prepare,
-    Reassign,
-    Renumber,
-    SendBack,
-    Sign,
-    StrikeRecipient,
-    WordMerit,
-)
 from suyton.domain.errors import DomainError, NamesAwaited
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.openings import Cancellation, Correction, Granting
@@ -618,35 +602,42 @@ def _forms(desk: Desk, decision: Decision, acts: list[DecisionAct]) -> list[ActF
     names, signers = _standing(decision), _signers_of(desk, decision)
     is_shared = shares_register(desk, decision.province_id)
     offers: Offers = {
-        StrikeRecipient: Offer({"nomination_id": names}, is_grave=True),
-        WordMerit: Offer(
+        of_decision.StrikeRecipient: Offer({"nomination_id": names}, is_grave=True),
+        of_decision.WordMerit: Offer(
             {"nomination_ids": names} if len(names) > 1 else {},
             {"merit": decision.recipients[0].merit},
             hidden=("nomination_ids",),
         ),
-        Reassign: Offer({"signer_id": signers.ready}, barred={"signer_id": signers.barred}),
-        SendBack: Offer(is_grave=True),
-        Renumber: Offer(is_grave=True),
-        IssueOnPaper: _offer_on_paper(desk, decision),
-        CorrectEntry: _offer_on_paper(desk, decision),
-        HandInSigned: Offer(
+        of_decision.Reassign: Offer(
+            {"signer_id": signers.ready}, barred={"signer_id": signers.barred}
+        ),
+        of_decision.SendBack: Offer(is_grave=True),
+        of_decision.Renumber: Offer(is_grave=True),
+        of_decision.IssueOnPaper: _offer_on_paper(desk, decision),
+        of_decision.CorrectEntry: _offer_on_paper(desk, decision),
+        of_decision.HandInSigned: Offer(
             lead=[desk.say("page.decision_paper.signed_hint")],
             papers=[FileField("signed_paper", needed=True)],
         ),
-        Prepare: Offer(lead=[desk.say("page.decision_paper.prepare_lead")]),
-        Number: Offer(
+        of_decision.Prepare: Offer(lead=[desk.say("page.decision_paper.prepare_lead")]),
+        of_decision.Number: Offer(
             lead=[] if is_shared else [_number_lead(desk, decision)],
             required={"number": is_shared},
             is_grave=True,
             hidden=() if decision.kind is DecisionKind.GRANT else ("golden_number",),
         ),
     }
-    elsewhere = {Draft, Sign, Issue, *([StrikeRecipient] if len(names) < 2 else [])}
+    elsewhere = {
+        of_decision.Draft,
+        of_decision.Sign,
+        of_decision.Issue,
+        *([of_decision.StrikeRecipient] if len(names) < 2 else []),
+    }
     if not decision.kind.takes_from_lists:
-        elsewhere.add(WordMerit)
+        elsewhere.add(of_decision.WordMerit)
     if decision.paper is None:
-        elsewhere.add(HandInSigned)
-    offered = [one for one in REQUESTS if one.act in acts and one not in elsewhere]
+        elsewhere.add(of_decision.HandInSigned)
+    offered = [one for one in of_decision.REQUESTS if one.act in acts and one not in elsewhere]
     return build_forms(desk, offered, offers)
 
 
@@ -664,7 +655,7 @@ def _offer_on_paper(desk: Desk, decision: Decision) -> Offer:
         {"signer_id": [*signers.items()]},
         {"signer_id": decision.signer_id, "number": number, "signed_on": day.isoformat()}
         | {"publish": "no" if is_letter else "yes"},
-        papers=[FileField(PAPER_ORIGINAL, needed=not is_entered)],
+        papers=[FileField(of_decision.PAPER_ORIGINAL, needed=not is_entered)],
         lead=[] if is_entered else [desk.say("page.decision_paper.by_hand_lead")],
         required={"signer_id": True},
         is_grave=True,
@@ -712,11 +703,11 @@ def _province(desk: Desk, decision: Decision) -> Province:
 
 
 @router.post("/{decision_id}/acts/{name}")
-@takes_files_with(with_files(REQUESTS))
+@takes_files_with(with_files(of_decision.REQUESTS))
 async def do_decision_act(decision_id: str, name: str, desk: SignedIn) -> Response:
     """One form of the decision's page."""
     again = partial(show_decision, decision_id, desk)
-    return await do_act(desk, f"decision:{decision_id}", REQUESTS, name, again)
+    return await do_act(desk, f"decision:{decision_id}", of_decision.REQUESTS, name, again)
 
 
 @router.post("/{decision_id}/cancellations")

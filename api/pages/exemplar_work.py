@@ -24,6 +24,7 @@ from api.pages.forms import AnyReceipt, Form, year_of
 from api.pages.sent_forms import answers_form
 from api.sight import check_sight, may_read, seen_nomination
 from suyton.domain.authority import Role
+from suyton.domain.exemplar import requests as of_exemplar
 from suyton.domain.exemplar.exemplar import (
     PROCEDURE,
     Exemplar,
@@ -31,28 +32,13 @@ from suyton.domain.exemplar.exemplar import (
     ExemplarStage,
     UptakeStanding,
 )
-from suyton.domain.exemplar.requests import (
-    REQUESTS,
-    ConfirmUptake,
-    CorrectExemplar,
-    ForgetExemplar,
-    GiveUpExemplar,
-    OpenExemplar,
-    PublishExemplar,
-    RecordConsent,
-    ReportUptake,
-    TakeUpExemplar,
-    WithdrawConsent,
-    WriteExemplar,
-    scopes,
-)
 from suyton.domain.exemplar.showing import show_exemplar
 from suyton.persistence.register_queries import HistoryFilter
 
 router = APIRouter(prefix="/exemplars")
 
-OF_TAKERS = (ReportUptake, TakeUpExemplar, GiveUpExemplar)
-OF_MAKERS = tuple(one for one in REQUESTS if one not in OF_TAKERS)
+OF_TAKERS = (of_exemplar.ReportUptake, of_exemplar.TakeUpExemplar, of_exemplar.GiveUpExemplar)
+OF_MAKERS = tuple(one for one in of_exemplar.REQUESTS if one not in OF_TAKERS)
 NEW_FILES = 3
 """So many can be added each time that a model is written."""
 
@@ -80,7 +66,7 @@ def list_exemplar_work(desk: SignedIn) -> Response:
         suggestions=desk.parts.database.exemplars.suggestions(year, desk.sight),
         may_open=may_open,
         case=case,
-        opening=build_form(desk, OpenExemplar, offer) if case and may_open else None,
+        opening=build_form(desk, of_exemplar.OpenExemplar, offer) if case and may_open else None,
     )
 
 
@@ -88,7 +74,7 @@ def list_exemplar_work(desk: SignedIn) -> Response:
 @answers_form(list_exemplar_work)
 async def open_exemplar(desk: SignedIn, form: Form) -> AnyReceipt:
     """The standing body makes a model of an honoured case."""
-    wanted = read_act(form, OpenExemplar, desk.actor)
+    wanted = read_act(form, of_exemplar.OpenExemplar, desk.actor)
     return await desk.parts.acts.open_exemplar(desk.actor, form.key, wanted)
 
 
@@ -101,7 +87,9 @@ def edit_exemplar(exemplar_id: str, desk: SignedIn) -> Response:
     whole = desk.records.exemplar(exemplar_id)
     check_sight(may_read(desk.sight, whole.unit_id), "exemplar", exemplar_id)
     model = with_own_uptakes(whole, desk.sight)
-    acts = PROCEDURE.open_acts(model.stage, desk.actor, scopes(model, model.unit_id), desk.now)
+    acts = PROCEDURE.open_acts(
+        model.stage, desk.actor, of_exemplar.scopes(model, model.unit_id), desk.now
+    )
     writing = next((one for one in acts if one in {ExemplarAct.WRITE, ExemplarAct.CORRECT}), "")
     refusal = desk.refusal
     papers = refusal.papers if refusal and refusal.form.act == writing else model.method.papers
@@ -128,13 +116,21 @@ def _offer_to_makers(desk: Desk, model: Exemplar, acts: tuple[ExemplarAct, ...])
     consenting = [(one.name, one.name) for one in model.people if one.consents]
     lacking = [(name, name) for name in model.without_consent]
     offers: Offers = {
-        PublishExemplar: Offer(defaults={"revision": model.revision}, hidden=["revision"]),
-        RecordConsent: Offer({"person": lacking}, papers=[FileField("consent", needed=True)]),
-        WithdrawConsent: Offer({"person": consenting}),
-        ConfirmUptake: Offer({"unit_id": desk.names.to_choose(told)}),
-        ForgetExemplar: Offer(is_grave=True),
+        of_exemplar.PublishExemplar: Offer(
+            defaults={"revision": model.revision}, hidden=["revision"]
+        ),
+        of_exemplar.RecordConsent: Offer(
+            {"person": lacking}, papers=[FileField("consent", needed=True)]
+        ),
+        of_exemplar.WithdrawConsent: Offer({"person": consenting}),
+        of_exemplar.ConfirmUptake: Offer({"unit_id": desk.names.to_choose(told)}),
+        of_exemplar.ForgetExemplar: Offer(is_grave=True),
     }
-    without = {WriteExemplar, CorrectExemplar, *([PublishExemplar] if lacking else [])}
+    without = {
+        of_exemplar.WriteExemplar,
+        of_exemplar.CorrectExemplar,
+        *([of_exemplar.PublishExemplar] if lacking else []),
+    }
     return build_forms(
         desk, [one for one in OF_MAKERS if one.act in acts and one not in without], offers
     )
@@ -188,7 +184,7 @@ def _offer_to_taker(desk: Desk, model: Exemplar, unit_id: str) -> list[ActForm]:
     offer, uptake = partial(Offer, hidden=["unit_id"]), model.uptakes.get(unit_id)
     if uptake is None:
         first = {"unit_id": unit_id, "until": model.method.schedule(desk.today)[-1]}
-        return [build_form(desk, TakeUpExemplar, offer(defaults=first))]
+        return [build_form(desk, of_exemplar.TakeUpExemplar, offer(defaults=first))]
     if uptake.standing is UptakeStanding.CONFIRMED:
         return []
     figures = {name: desk.number(getattr(uptake, name)) for name in ("before", "aim", "reached")}
@@ -196,7 +192,7 @@ def _offer_to_taker(desk: Desk, model: Exemplar, unit_id: str) -> list[ActForm]:
     proof = FileField("uptake_proof", needed=True, have=uptake.proof.name if uptake.proof else "")
     offers: Offers = dict.fromkeys(OF_TAKERS, offer(defaults=said))
     return build_forms(
-        desk, OF_TAKERS, {**offers, ReportUptake: offer(defaults=said, papers=[proof])}
+        desk, OF_TAKERS, {**offers, of_exemplar.ReportUptake: offer(defaults=said, papers=[proof])}
     )
 
 

@@ -30,18 +30,9 @@ from api.sight import may_read_nomination
 from suyton.domain.errors import DomainError
 from suyton.domain.event import TO_UNDO
 from suyton.domain.many import ManyActs
+from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.appraisal import decisive_findings
 from suyton.domain.nomination.nomination import PROCEDURE, Nomination
-from suyton.domain.nomination.requests import (
-    AnswerConsultation,
-    Consult,
-    PassAppraisal,
-    RecordHigherDecision,
-    RecordUnitDecision,
-    ReturnForSupplement,
-    TakeBack,
-    open_requests,
-)
 from suyton.domain.record.record import Answer
 from suyton.domain.request import Request
 from workflows.addresses import update_id
@@ -53,13 +44,13 @@ MOST = 500
 REFRESH_SECONDS = 2
 
 REQUESTS: Mapping[str, type[Request[Any]]] = {
-    "pass_appraisal": PassAppraisal,
-    "return_for_supplement": ReturnForSupplement,
-    "consult": Consult,
-    "answer_consultation": AnswerConsultation,
-    "record_unit_decision": RecordUnitDecision,
-    "record_higher_decision": RecordHigherDecision,
-    "take_back": TakeBack,
+    "pass_appraisal": of_nomination.PassAppraisal,
+    "return_for_supplement": of_nomination.ReturnForSupplement,
+    "consult": of_nomination.Consult,
+    "answer_consultation": of_nomination.AnswerConsultation,
+    "record_unit_decision": of_nomination.RecordUnitDecision,
+    "record_higher_decision": of_nomination.RecordHigherDecision,
+    "take_back": of_nomination.TakeBack,
 }
 PAPERS = {
     "answer_consultation": FileField("agency_answer"),
@@ -173,15 +164,15 @@ _REASONS = {
 
 def _look_at(desk: Desk, act: str, case: Nomination) -> ChosenCase:
     """Try the act in thought, so that nothing is sent in vain."""
-    if REQUESTS[act] not in open_requests(case, desk.actor, desk.now):
+    if REQUESTS[act] not in of_nomination.open_requests(case, desk.actor, desk.now):
         return ChosenCase(case, refusal=desk.term("stage.office", case.stage))
-    if act != PassAppraisal.act:
+    if act != of_nomination.PassAppraisal.act:
         return ChosenCase(case)
     known = desk.parts.database.subject_records
     try:
         rulebook = desk.parts.rulebooks.of(case)
         judgement = judged_now(known, case, rulebook, desk.now, desk.sight)
-        wanted = PassAppraisal(desk.actor, remark="–", judgement=judgement)
+        wanted = of_nomination.PassAppraisal(desk.actor, remark="–", judgement=judgement)
         wanted.on(case, wanted.to_act("", desk.now), rulebook)
     except DomainError as refusal:
         return ChosenCase(case, refusal=desk.refused(refusal))
@@ -193,7 +184,7 @@ def _look_at(desk: Desk, act: str, case: Nomination) -> ChosenCase:
 def _check_explained(desk: Desk, ids: tuple[str, ...]) -> None:
     """Raises FormFault where a case is among them that passes only with a reason."""
     found = desk.parts.records.nominations_by_id(ids).values()
-    if any(_look_at(desk, PassAppraisal.act, one).open for one in found):
+    if any(_look_at(desk, of_nomination.PassAppraisal.act, one).open for one in found):
         raise FormFault("missing", "remark")
 
 
@@ -238,7 +229,7 @@ async def begin_many_acts(desk: SignedIn, form: Form) -> ManyActs:
     )
     papers = await store_files(desk, form)
     request = read_act(form, REQUESTS[form.act], desk.actor, papers)
-    if isinstance(request, PassAppraisal) and not request.remark:
+    if isinstance(request, of_nomination.PassAppraisal) and not request.remark:
         await run_in_threadpool(_check_explained, desk, ids)
     requests = spread(form, request)
     await desk.parts.many_acts.begin(
@@ -269,7 +260,7 @@ def _taking_back(many: ManyActs) -> str:
     tags = {row.tag for row in PROCEDURE.transitions if row.act == many.act}
     if not many.done or not tags & TO_UNDO.keys():
         return ""
-    return f"/many?{urlencode({'act': TakeBack.act.value, 'of': many.id, 'back': many.back})}"
+    return f"/many?{urlencode({'act': of_nomination.TakeBack.act.value, 'of': many.id, 'back': many.back})}"
 
 
 def _with(back: str, ids: tuple[str, ...]) -> str:

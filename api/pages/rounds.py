@@ -41,6 +41,7 @@ from suyton.domain.nomination.explanation import vote_rules
 from suyton.domain.nomination.limits import ExplanationLine
 from suyton.domain.nomination.nomination import Nomination, NominationAct, NominationStage
 from suyton.domain.procedure import may_take_back
+from suyton.domain.round import requests as of_round
 from suyton.domain.round import score_table
 from suyton.domain.round.ballot import Hindrance, foreseen, hindrance
 from suyton.domain.round.bloc_round import (
@@ -52,26 +53,6 @@ from suyton.domain.round.bloc_round import (
     scopes,
 )
 from suyton.domain.round.plan import to_aim_at
-from suyton.domain.round.requests import (
-    REQUESTS,
-    AdoptScores,
-    AssignChecks,
-    BreakTie,
-    CrossCheckScore,
-    DisputeCheck,
-    ExtendBallot,
-    ExtendScoring,
-    HoldSecondBallot,
-    LaunchYear,
-    OnRound,
-    OpenBallot,
-    OpenRound,
-    Register,
-    ReportRound,
-    ReviewYear,
-    SubmitSelfScore,
-    TakeBackRoundAct,
-)
 from suyton.domain.round.score_table import ScoreLine
 from suyton.domain.round.scores import may_check
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
@@ -82,7 +63,10 @@ from suyton.persistence.lists import NominationFilter
 router = APIRouter(prefix="/rounds")
 
 OFFERED = tuple(
-    one for one in REQUESTS if one not in {LaunchYear, OpenRound, AdoptScores, AssignChecks}
+    one
+    for one in of_round.REQUESTS
+    if one
+    not in {of_round.LaunchYear, of_round.OpenRound, of_round.AdoptScores, of_round.AssignChecks}
 )
 """What is asked for on the round's page; the others have pages of their own."""
 
@@ -513,19 +497,19 @@ def _forms(
     }.get(round_.stage)
     written = {one: f"/rounds/{round_.id}/papers/{one}" for one in round_papers(round_)}
     offers: Offers = {
-        Register: _to_register(desk, round_, registering),
-        ReviewYear: Offer(papers=[FileField("minutes")]),
-        SubmitSelfScore: in_the_name_of(desk.names.to_choose(scoring), "unit_id"),
-        CrossCheckScore: _checks(desk, round_, checking),
-        DisputeCheck: _to_dispute(desk, round_, scoring),
-        ExtendScoring: Offer(defaults={"until": round_.scores_due_at}),
-        OpenBallot: Offer(
+        of_round.Register: _to_register(desk, round_, registering),
+        of_round.ReviewYear: Offer(papers=[FileField("minutes")]),
+        of_round.SubmitSelfScore: in_the_name_of(desk.names.to_choose(scoring), "unit_id"),
+        of_round.CrossCheckScore: _checks(desk, round_, checking),
+        of_round.DisputeCheck: _to_dispute(desk, round_, scoring),
+        of_round.ExtendScoring: Offer(defaults={"until": round_.scores_due_at}),
+        of_round.OpenBallot: Offer(
             defaults={"place": met.place, "tellers": "\n".join(met.tellers)},
             lead=[*_why_again(desk, round_, afresh)],
             reveals=True,
         ),
-        ExtendBallot: Offer(defaults={"until": round_.ballot_closes_at}),
-        ReportRound: Offer(
+        of_round.ExtendBallot: Offer(defaults={"until": round_.ballot_closes_at}),
+        of_round.ReportRound: Offer(
             required={"remark": unsettled is not None},
             papers=[
                 FileField(
@@ -537,18 +521,18 @@ def _forms(
             ],
             lead=[say(unsettled)] if unsettled else [],
         ),
-        BreakTie: tie_offer(desk, tied),
-        HoldSecondBallot: again_offer(desk, tied, round_.second),
+        of_round.BreakTie: tie_offer(desk, tied),
+        of_round.HoldSecondBallot: again_offer(desk, tied, round_.second),
     }
-    without: set[type[OnRound]] = set()
+    without: set[type[of_round.OnRound]] = set()
     if not may_take_back(round_, desk.acting_person, desk.now):
-        without.add(TakeBackRoundAct)
+        without.add(of_round.TakeBackRoundAct)
     if round_.table is not None:
-        without |= {SubmitSelfScore, CrossCheckScore}
+        without |= {of_round.SubmitSelfScore, of_round.CrossCheckScore}
     if not may_choose(round_.tally, desk.records):
-        without.add(BreakTie)
+        without.add(of_round.BreakTie)
     if not again:
-        without.add(HoldSecondBallot)
+        without.add(of_round.HoldSecondBallot)
     by_units = {RoundAct.REGISTER, RoundAct.SUBMIT_SELF_SCORE, RoundAct.CROSS_CHECK_SCORE}
     open_now = {*by_units, RoundAct.DISPUTE_CHECK, *acts}
     offered = [one for one in OFFERED if one.act in open_now and one not in without]

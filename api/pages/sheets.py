@@ -17,13 +17,8 @@ from api.pages.forms import AnyReceipt, Form, FormFault, FormFaults, Refusal, sc
 from api.pages.scores import POINTS, REASON, ScoreCell, grid_of
 from api.pages.sent_forms import answers_form, store_files
 from api.spoken import cells_said
+from suyton.domain import errors
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import (
-    CriterionUnexplained,
-    DomainError,
-    EvidenceMissing,
-    SheetFileFaulty,
-)
 from suyton.domain.round import score_table
 from suyton.domain.round.bloc_round import BlocRound, RoundAct
 from suyton.domain.round.score_table import ZERO, ScoreLine, ScoreTable, SheetLine
@@ -60,7 +55,7 @@ def _show_file(desk: Desk, round_id: str, unit_id: str, form: Form) -> Response:
         found = ReadFile(sheet_reading.read_sheet(upload.file, sheet))
     except FormFault as fault:
         refused = replace(refused, sentence=desk.say(f"fault.{fault.code}", **fault.facts))
-    except SheetFileFaulty as faulty:
+    except errors.SheetFileFaulty as faulty:
         said = cells_said(desk.parts.wording, desk.language, faulty.facts["cells"])
         found = ReadFile(faults=tuple(said))
         sentence = desk.say("page.sheet.file_refused", count=faulty.facts["count"])
@@ -215,7 +210,7 @@ def _by_criterion(
 
 def _against(
     table: ScoreTable, lines: Sequence[SheetLine], form: Form, unit: ScoreLine
-) -> Iterator[DomainError]:
+) -> Iterator[errors.DomainError]:
     """Everything that the table says against these lines; nothing where it is another table's."""
     if form.text("table_version") != str(table.version):
         return
@@ -230,11 +225,11 @@ def _against(
         )
 
 
-def _beside(desk: Desk, error: DomainError) -> FormFault:
+def _beside(desk: Desk, error: errors.DomainError) -> FormFault:
     """A refusal as it stands beside its criterion."""
-    where: dict[type[DomainError], str] = {
-        EvidenceMissing: f"paper:{EVIDENCE}",
-        CriterionUnexplained: REASON,
+    where: dict[type[errors.DomainError], str] = {
+        errors.EvidenceMissing: f"paper:{EVIDENCE}",
+        errors.CriterionUnexplained: REASON,
     }
     criterion = error.facts["criterion"]
     field = where.get(type(error), POINTS) + criterion

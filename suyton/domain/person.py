@@ -14,17 +14,10 @@ from datetime import date, datetime, time, timedelta
 from enum import StrEnum
 from typing import Any, ClassVar
 
+from suyton.domain import errors
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.calendar import HANOI, check_future
-from suyton.domain.errors import (
-    LoginUnfit,
-    NothingToPassOn,
-    OfficeHeld,
-    OfficeNotHeld,
-    OwnAccount,
-    PeriodReversed,
-)
 from suyton.domain.procedure import Act, Change, Permit, Procedure, Scopes, row
 from suyton.domain.request import Reason, Remark, Request
 from suyton.domain.rules.rulebook import Rulebook
@@ -206,7 +199,7 @@ class OnPerson(Request[Person]):
     def permit(self, case: Person, at: datetime) -> Permit[Any, Any]:
         permission = super().permit(case, at)
         if self.actor.account_id == case.id and not self.by_oneself:
-            raise OwnAccount()
+            raise errors.OwnAccount()
         return permission
 
 
@@ -225,7 +218,7 @@ class AdmitPerson(OnPerson):
 
     def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         if not LOGIN.fullmatch(self.login):
-            raise LoginUnfit(login=self.login)
+            raise errors.LoginUnfit(login=self.login)
         change = _add_office(case, self.office, (self.begins_on, self.ends_on), act.at)
         return replace(change, facts={"login": case.login, "name": case.name, **change.facts})
 
@@ -280,7 +273,7 @@ class Relieve(OnPerson):
     def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         office = office_of(self.office)
         if not any(office.is_of(one) for one in case.held(act.at)):
-            raise OfficeNotHeld(name=case.name)
+            raise errors.OfficeNotHeld(name=case.name)
         ends, told = _end_after(self.last_day, act.at)
         return Change(_end_offices(case, ends, office), {"office": self.office, **told})
 
@@ -309,7 +302,7 @@ class DismissPerson(OnPerson):
     def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         held = {str(Office(one.role, one.scope_id)) for one in case.held(act.at)}
         if any(one.office not in held for one in self.successors):
-            raise OfficeNotHeld(name=case.name)
+            raise errors.OfficeNotHeld(name=case.name)
         ends, told = _end_after(self.last_day, act.at)
         after = replace(_end_offices(case, ends), closes_at=ends if ends > act.at else None)
         return Change(after, told)
@@ -352,7 +345,7 @@ class EnterAbsence(OnPerson):
     def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         if self.ends_on < self.begins_on:
             first, last = self.begins_on.isoformat(), self.ends_on.isoformat()
-            raise PeriodReversed(first=first, last=last)
+            raise errors.PeriodReversed(first=first, last=last)
         begins, ends = max(midnight(self.begins_on), act.at), midnight(self.ends_on + _DAY)
         check_future(ends, begins)
         passed = tuple(
@@ -365,7 +358,7 @@ class EnterAbsence(OnPerson):
             if first < last
         )
         if not passed:
-            raise NothingToPassOn(name=case.name)
+            raise errors.NothingToPassOn(name=case.name)
         before = _end_stand_ins(case.stand_ins, act.at)
         facts = {
             "substitute": self.substitute,
@@ -404,7 +397,7 @@ def office_of(written: str) -> Office:
     """The office that ``str(office)`` wrote; raises OfficeNotHeld for anything else."""
     role, _, scope_id = written.partition("/")
     if role not in set(Role) or not scope_id:
-        raise OfficeNotHeld(name=written)
+        raise errors.OfficeNotHeld(name=written)
     return Office(Role(role), scope_id)
 
 
@@ -434,14 +427,14 @@ def _add_office(
 ) -> Change[Person]:
     first, last = days
     if last is not None and last < first:
-        raise PeriodReversed(first=first.isoformat(), last=last.isoformat())
+        raise errors.PeriodReversed(first=first.isoformat(), last=last.isoformat())
     # Nobody held yesterday what they are given today: the book would tell otherwise.
     office, begins = office_of(written), max(midnight(first), at)
     ends = None if last is None else midnight(last + _DAY)
     if ends is not None:
         check_future(ends, begins)
     if any(office.is_of(one) and _overlap(one, begins, ends) for one in case.offices):
-        raise OfficeHeld(name=case.name)
+        raise errors.OfficeHeld(name=case.name)
     given = Appointment(office.role, office.scope_id, begins, ends)
     facts = {"office": written, "begins_on": first.isoformat()}
     facts |= {} if last is None else {"ends_on": last.isoformat()}

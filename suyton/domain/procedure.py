@@ -11,16 +11,10 @@ from datetime import datetime
 from enum import StrEnum
 from typing import Any, ClassVar, Generic, Protocol, TypeVar
 
+from suyton.domain import errors
 from suyton.domain.audit import ASKED, IN_PLACE_OF, Entry
 from suyton.domain.authority import PROCESS, Actor, Capacity, Role
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import (
-    ActedOnSince,
-    KeyNeeded,
-    NotAuthorised,
-    ReasonMissing,
-    WrongStage,
-)
 
 ActT = TypeVar("ActT", bound=StrEnum)
 StageT = TypeVar("StageT", bound=StrEnum)
@@ -175,20 +169,20 @@ class Procedure(Generic[ActT, StageT]):
         ]
         if not held:
             roles = sorted({role.value for row in rows for role in row.roles})
-            raise NotAuthorised(act=act.value, roles=", ".join(roles))
+            raise errors.NotAuthorised(act=act.value, roles=", ".join(roles))
         self.check_proved(actor)
         for row, capacity in held:
             if stage in row.at:
                 if row.needs_reason and not reason.strip():
-                    raise ReasonMissing(act=act.value)
+                    raise errors.ReasonMissing(act=act.value)
                 return Permit(row, capacity)
         allowed = sorted({stage_at.value for row, _ in held for stage_at in row.at})
-        raise WrongStage(stage=stage.value, act=act.value, allowed=", ".join(allowed))
+        raise errors.WrongStage(stage=stage.value, act=act.value, allowed=", ".join(allowed))
 
     def check_proved(self, actor: Actor) -> None:
         """Raises KeyNeeded where the acts bind and the actor has not shown their passkey."""
         if self.binds and actor.is_unproved:
-            raise KeyNeeded()
+            raise errors.KeyNeeded()
 
     def open_acts(
         self, stage: StageT, actor: Actor, scopes: Scopes, at: datetime
@@ -301,9 +295,9 @@ def step_back(
         ActedOnSince: somebody else acted last, or somebody has while ``before`` was looked up.
     """
     if case.last_act is None or not may_take_back(case, act.actor, act.at):
-        raise ActedOnSince()
+        raise errors.ActedOnSince()
     if before is not None and before.revision != case.revision - 1:
-        raise ActedOnSince()
+        raise errors.ActedOnSince()
     before = before or case
     entry = make_entry(
         permission,

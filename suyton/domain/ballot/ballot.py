@@ -8,15 +8,8 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from enum import StrEnum
 
+from suyton.domain import errors
 from suyton.domain.authority import Actor, Role
-from suyton.domain.errors import (
-    NotAMark,
-    NotOnRoll,
-    OwnLine,
-    PaperForeign,
-    PaperIncomplete,
-    TooManyMarks,
-)
 from suyton.domain.rules.rulebook import AwardRule, BallotRule, Rulebook
 from suyton.domain.rules.terms import PaperForm, Recusal, TieRule
 
@@ -167,7 +160,7 @@ def voter_of(ballot: Ballot, actor: Actor, at: datetime) -> Voter:
                 return voter
         elif serves and voter.id == actor.account_id:
             return voter
-    raise NotOnRoll(ballot=ballot.id)
+    raise errors.NotOnRoll(ballot=ballot.id)
 
 
 class LineResult(StrEnum):
@@ -448,23 +441,25 @@ def complete_paper(
     """
     foreign = sorted(set(said) - {candidate.nomination_id for candidate in slate})
     if foreign:
-        raise PaperForeign(names=", ".join(foreign))
+        raise errors.PaperForeign(names=", ".join(foreign))
     answered = [one.unit_name for one in slate if one.nomination_id in {*own} & {*said}]
     if answered:
-        raise OwnLine(names=", ".join(answered))
+        raise errors.OwnLine(names=", ".join(answered))
     slate = [one for one in slate if one.nomination_id not in own]
     whole: dict[str, Choice] = dict(said)
     awards = parts(slate, rules)
     blank = [one for part in awards for one in part.candidates if part.is_blank(one, said)]
     if blank and rest is None:
-        raise PaperIncomplete(missing=", ".join(one.unit_name for one in blank))
+        raise errors.PaperIncomplete(missing=", ".join(one.unit_name for one in blank))
     whole |= {one.nomination_id: rest for one in blank if rest is not None}
     for part in awards:
         if part.rule.form is PaperForm.CHOOSE:
             whole |= _chosen(part, said)
         supported = sum(whole[one.nomination_id] is Choice.YES for one in part.candidates)
         if part.most is not None and supported > part.most:
-            raise TooManyMarks(award=part.award_id, most=str(part.most), marked=str(supported))
+            raise errors.TooManyMarks(
+                award=part.award_id, most=str(part.most), marked=str(supported)
+            )
     return {candidate.nomination_id: whole[candidate.nomination_id] for candidate in slate}
 
 
@@ -474,5 +469,5 @@ def _chosen(part: PaperPart, said: Choices) -> dict[str, Choice]:
         one.unit_name for one in part.candidates if marks[one.nomination_id] is Choice.ABSTAIN
     ]
     if unclear:
-        raise NotAMark(names=", ".join(unclear))
+        raise errors.NotAMark(names=", ".join(unclear))
     return marks

@@ -10,6 +10,7 @@ from dataclasses import dataclass, field, replace
 from datetime import date
 from typing import Annotated
 
+from suyton.domain import errors
 from suyton.domain.authority import Assignment, Role
 from suyton.domain.calendar import HANOI, end_of
 from suyton.domain.decision import decision as drafting
@@ -35,18 +36,6 @@ from suyton.domain.decision.issue import (
     with_wage,
 )
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import (
-    DayAhead,
-    DocumentNotPrepared,
-    DossierIncomplete,
-    LastRecipient,
-    MeritTooLong,
-    NoCandidates,
-    NotAGrant,
-    NotARecipient,
-    NotOnPaper,
-    SameSigner,
-)
 from suyton.domain.nomination.limits import exchange_due, issue_due, signing_due
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import Act, Change, Scopes, Step, make_step
@@ -94,7 +83,7 @@ class Draft(OnDecision):
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if not case.recipients:
-            raise NoCandidates()
+            raise errors.NoCandidates()
         check_may_sign(case.signer_role, case.award_id, rulebook)
         if self.named is not None:
             check_named(case, self.named)
@@ -121,9 +110,11 @@ class StrikeRecipient(OnDecision):
         check_before(case, act.actor, self.permit(case, act.at).capacity.role)
         named = {one.nomination_id: one for one in case.standing}
         if self.nomination_id not in named:
-            raise NotARecipient(number=case.number or case.title, nomination=self.nomination_id)
+            raise errors.NotARecipient(
+                number=case.number or case.title, nomination=self.nomination_id
+            )
         if len(named) == 1:
-            raise LastRecipient(recipient=named[self.nomination_id].honoured_name)
+            raise errors.LastRecipient(recipient=named[self.nomination_id].honoured_name)
         recipients = tuple(
             replace(one, struck=self.reason, struck_by_signer=True)
             if one.nomination_id == self.nomination_id
@@ -146,14 +137,14 @@ class WordMerit(OnDecision):
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if not case.kind.takes_from_lists:
-            raise NotAGrant()
+            raise errors.NotAGrant()
         merit = " ".join(self.merit.split())
         if len(merit) > LETTERS_OF_A_MERIT:
-            raise MeritTooLong(letters=len(merit), most=LETTERS_OF_A_MERIT)
+            raise errors.MeritTooLong(letters=len(merit), most=LETTERS_OF_A_MERIT)
         named = {one.nomination_id for one in case.standing}
         whose = set(self.nomination_ids) or named
         for nomination_id in whose - named:
-            raise NotARecipient(number=case.number or case.title, nomination=nomination_id)
+            raise errors.NotARecipient(number=case.number or case.title, nomination=nomination_id)
         recipients = tuple(
             replace(one, merit=merit) if one.nomination_id in whose else one
             for one in case.recipients
@@ -177,7 +168,7 @@ class Reassign(OnDecision):
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if self.signer_id == case.signer_id:
-            raise SameSigner(signer=self.signer_name)
+            raise errors.SameSigner(signer=self.signer_name)
         check_may_sign(self.signer_role, case.award_id, rulebook)
         after = replace(
             case,
@@ -248,7 +239,7 @@ class Prepare(OnDecision):
         draft, recipients, paper = self.drawn.draft, self.drawn.recipients, self.drawn.paper
         if case.revision != draft.revision:
             # Another act came while it was drawn; what was drawn is no longer the draft.
-            raise DocumentNotPrepared(title=case.title)
+            raise errors.DocumentNotPrepared(title=case.title)
         renamed = {
             now.nomination_id: now.unit_name
             for drafted, now in zip(draft.recipients, recipients, strict=True)
@@ -280,7 +271,7 @@ class Sign(OnDecision):
             return make_step(case, case, permission, act, {})
         after = signing_capacity(case, self.assignment, act)
         if case.paper is None or self.document is None or after.capacity != case.capacity:
-            raise DocumentNotPrepared(title=case.title)
+            raise errors.DocumentNotPrepared(title=case.title)
         due_at = issue_due(act.at, rulebook)
         after = replace(after, signed_at=act.at, signed_paper=self.document, due_at=due_at)
         facts = {"capacity": after.capacity, "assignment": after.assignment_id}
@@ -356,7 +347,7 @@ class Issue(OnDecision):
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if case.numbered_paper is None or self.document is None:
-            raise DocumentNotPrepared(title=case.title)
+            raise errors.DocumentNotPrepared(title=case.title)
         is_letter = case.kind is DecisionKind.FORWARD
         published_at = act.at if self.publish and not is_letter else None
         after = replace(
@@ -404,7 +395,7 @@ class OnPaper(OnDecision):
     def enter(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         """Enter what the paper says of itself, if whoever signed it had the right to on that day."""
         if self.signed_on > act.at.astimezone(HANOI).date():
-            raise DayAhead(day=f"{self.signed_on:%d/%m/%Y}")
+            raise errors.DayAhead(day=f"{self.signed_on:%d/%m/%Y}")
         signer = self.signer or Signer(case.signer_id, case.signer_name, case.signer_role)
         check_may_sign(signer.role, case.award_id, rulebook)
         after = replace(
@@ -416,7 +407,7 @@ class OnPaper(OnDecision):
             issued_paper=self.scan or case.issued_paper,
         )
         if after.issued_paper is None:
-            raise DossierIncomplete(missing=PAPER_ORIGINAL)
+            raise errors.DossierIncomplete(missing=PAPER_ORIGINAL)
         facts = {
             "dated_on": self.signed_on.isoformat(),
             "signer": signer.name,
@@ -444,7 +435,7 @@ class IssueOnPaper(OnPaper):
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if self.drawn is not None:
             if case.revision != self.drawn.draft.revision:
-                raise DocumentNotPrepared(title=case.title)
+                raise errors.DocumentNotPrepared(title=case.title)
             named = name_recipients(self.drawn.draft, self.drawn.recipients)
             case = replace(named, paper=self.drawn.paper)
         entered = self.enter(case, act, rulebook)
@@ -474,7 +465,7 @@ class CorrectEntry(OnPaper):
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if not case.is_on_paper:
-            raise NotOnPaper(number=case.number)
+            raise errors.NotOnPaper(number=case.number)
         entered = self.enter(case, act, rulebook)
         after = replace(entered.state, numbers_before=(*case.numbers_before, case.number))
         return Change(after, {**entered.facts, "number_before": case.number})

@@ -11,36 +11,23 @@ from datetime import datetime, timedelta
 from enum import StrEnum
 from hashlib import sha256
 
+from suyton.domain import errors
 from suyton.domain.decision.decision import AS_PRINTED, Decision
-from suyton.domain.errors import (
-    CertificateExpired,
-    CertificateRevoked,
-    CertificateUntrusted,
-    DomainError,
-    EngineAway,
-    KeyMissing,
-    KeyResting,
-    ReadOtherwise,
-    TimeStampAbsent,
-    TokenAbsent,
-    WrongCertificate,
-    WrongSecret,
-)
 
 SILENCE = timedelta(seconds=60)
 """A running batch that gave no sign of life for longer has lost its process."""
 
 FATAL = (
-    WrongSecret,
-    KeyResting,
-    TokenAbsent,
-    KeyMissing,
-    CertificateExpired,
-    CertificateRevoked,
-    CertificateUntrusted,
-    WrongCertificate,
-    TimeStampAbsent,
-    EngineAway,
+    errors.WrongSecret,
+    errors.KeyResting,
+    errors.TokenAbsent,
+    errors.KeyMissing,
+    errors.CertificateExpired,
+    errors.CertificateRevoked,
+    errors.CertificateUntrusted,
+    errors.WrongCertificate,
+    errors.TimeStampAbsent,
+    errors.EngineAway,
 )
 """Refusals that any further decision would meet too, so they end the batch. A token locks itself
 after a few wrong PINs, so a wrong one must not be tried twice."""
@@ -161,7 +148,7 @@ def mark_done(batch: SigningBatch, decision_id: str, at: datetime) -> SigningBat
 
 
 def mark_failed(
-    batch: SigningBatch, decision_id: str, error: DomainError, at: datetime
+    batch: SigningBatch, decision_id: str, error: errors.DomainError, at: datetime
 ) -> SigningBatch:
     """Note in the batch that this decision was refused. A refusal that every other one would meet
     too ends the whole batch."""
@@ -246,7 +233,7 @@ class OpenedPaper:
         Between the two a unit may have been renamed, a wage raised, a template changed.
         """
         if self.sha256 and prepared.paper and self.sha256 != prepared.paper.sha256:
-            raise ReadOtherwise(title=prepared.title)
+            raise errors.ReadOtherwise(title=prepared.title)
 
 
 def sum_of_words(decision: Decision) -> str:

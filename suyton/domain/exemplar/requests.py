@@ -4,20 +4,9 @@ from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from datetime import date, datetime
 
+from suyton.domain import errors
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI, end_of
-from suyton.domain.errors import (
-    ConsentMissing,
-    DayPassed,
-    DossierIncomplete,
-    ExemplarChanged,
-    MethodIncomplete,
-    OwnExemplar,
-    ReasonMissing,
-    Unknown,
-    UptakeConfirmed,
-    UptakeUnreported,
-)
 from suyton.domain.exemplar.exemplar import (
     PROCEDURE,
     Exemplar,
@@ -87,7 +76,7 @@ class WriteExemplar(OnExemplar):
 
     def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
         if not (self.gains and self.steps) or sum(one.days for one in self.steps) > DAYS_AT_MOST:
-            raise MethodIncomplete(days=DAYS_AT_MOST)
+            raise errors.MethodIncomplete(days=DAYS_AT_MOST)
         after = replace(
             case,
             title=self.title,
@@ -122,7 +111,7 @@ class CorrectExemplar(WriteExemplar):
 
 def _check_consent(case: Exemplar) -> None:
     if case.without_consent:
-        raise ConsentMissing(names="; ".join(case.without_consent))
+        raise errors.ConsentMissing(names="; ".join(case.without_consent))
 
 
 @dataclass(frozen=True)
@@ -135,7 +124,7 @@ class RecordConsent(OnExemplar):
 
     def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
         if self.paper is None:
-            raise DossierIncomplete(missing="consent")
+            raise errors.DossierIncomplete(missing="consent")
         return _set_consent(case, self.person, consents=True)
 
 
@@ -153,7 +142,7 @@ class WithdrawConsent(OnExemplar):
 def _set_consent(case: Exemplar, name: str, *, consents: bool) -> Change[Exemplar]:
     meant = next((one for one in case.people if is_same(one.name, name)), None)
     if meant is None:
-        raise Unknown(noun="shown_person", id=name)
+        raise errors.Unknown(noun="shown_person", id=name)
     people = (replace(one, consents=consents) if one is meant else one for one in case.people)
     return Change(replace(case, people=tuple(people)), {"person": meant.name})
 
@@ -168,7 +157,7 @@ class PublishExemplar(OnExemplar):
     def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
         _check_consent(case)
         if self.revision != case.revision:
-            raise ExemplarChanged()
+            raise errors.ExemplarChanged()
         return Change(replace(case, published_on=case.published_on or _day_of(act.at)))
 
 
@@ -212,7 +201,7 @@ class OnUptake(OnExemplar):
 
     def check_unconfirmed(self, case: Exemplar) -> None:
         if self.unit_id in case.units_that(UptakeStanding.CONFIRMED):
-            raise UptakeConfirmed()
+            raise errors.UptakeConfirmed()
 
     def keep(self, case: Exemplar, uptake: Uptake | None, **facts: str) -> Change[Exemplar]:
         """The model with this uptake of the unit, or without any."""
@@ -232,10 +221,10 @@ class TakeUpExemplar(OnUptake):
 
     def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
         if self.unit_id == case.unit_id:
-            raise OwnExemplar()
+            raise errors.OwnExemplar()
         self.check_unconfirmed(case)
         if self.until < _day_of(act.at):
-            raise DayPassed(day=self.until.isoformat())
+            raise errors.DayPassed(day=self.until.isoformat())
         earlier = case.uptakes.get(self.unit_id)
         begun_on = earlier.begun_on if earlier else _day_of(act.at)
         remind_at = reminder_at(end_of(self.until), rulebook) or act.at
@@ -269,7 +258,7 @@ class ReportUptake(OnUptake):
         uptake = replace(case.uptake(self.unit_id), standing=UptakeStanding.REPORTED)
         self.check_unconfirmed(case)
         if not (proof := self.proof or uptake.proof):
-            raise DossierIncomplete(missing="uptake_proof")
+            raise errors.DossierIncomplete(missing="uptake_proof")
         told = replace(uptake, reached=self.reached, remark=self.remark, proof=proof)
         return self.keep(case, told, reached=str(self.reached))
 
@@ -285,13 +274,13 @@ class ConfirmUptake(OnUptake):
     def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
         uptake = case.uptake(self.unit_id)
         if uptake.reached is None:
-            raise UptakeUnreported()
+            raise errors.UptakeUnreported()
         if self.is_confirmed:
             day = uptake.confirmed_on or _day_of(act.at)
             after = replace(uptake, standing=UptakeStanding.CONFIRMED, confirmed_on=day)
             return self.keep(case, after, reached=str(uptake.reached))
         if not self.reason.strip():
-            raise ReasonMissing(act=self.act.value)
+            raise errors.ReasonMissing(act=self.act.value)
         after = replace(uptake, standing=UptakeStanding.APPLYING, confirmed_on=None)
         return self.keep(case, replace(after, remark=self.reason))
 

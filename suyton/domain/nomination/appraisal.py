@@ -9,15 +9,8 @@ from collections.abc import Container, Iterable, Iterator
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
 
+from suyton.domain import errors
 from suyton.domain.calendar import HANOI
-from suyton.domain.errors import (
-    AchievementRewarded,
-    DomainError,
-    EligibilityUnproven,
-    InitiativeUsed,
-    NotEligible,
-    PassUnexplained,
-)
 from suyton.domain.nomination.incidents import Outcome, RefusalGround
 from suyton.domain.nomination.nomination import CLOSED, Nomination, NominationStage
 from suyton.domain.procedure import Step
@@ -100,14 +93,14 @@ def check_passes(verdict: Verdict, rulebook: Rulebook, why: str) -> None:
     """
     if verdict.answer is Answer.NOT_ELIGIBLE:
         failing = decisive_findings(verdict, Answer.NOT_ELIGIBLE)
-        raise NotEligible(findings=findings_to_json(failing))
+        raise errors.NotEligible(findings=findings_to_json(failing))
     if verdict.answer is Answer.CANNOT_TELL:
         left = decisive_findings(verdict, Answer.CANNOT_TELL)
         open_ = findings_to_json(left)
         if rulebook.unproven is Unproven.REFUSE:
-            raise EligibilityUnproven(findings=open_)
+            raise errors.EligibilityUnproven(findings=open_)
         if not why:
-            raise PassUnexplained(findings=open_, open=str(len(left)))
+            raise errors.PassUnexplained(findings=open_, open=str(len(left)))
 
 
 def decisive_findings(verdict: Verdict, answer: Answer) -> tuple[Finding, ...]:
@@ -301,9 +294,9 @@ def starts_using(before: NominationStage | None, after: NominationStage) -> bool
     return after in USING and before not in USING
 
 
-def already_used_error(use: Use, nomination: str, decision: str) -> DomainError:
+def already_used_error(use: Use, nomination: str, decision: str) -> errors.DomainError:
     """The refusal for what another case has, with the decision that rewarded it if there is one."""
     by = decision or "–"
     if use.what == "initiative":
-        return InitiativeUsed(initiative=use.name, nomination=nomination, decision=by)
-    return AchievementRewarded(achievement=use.name, nomination=nomination, decision=by)
+        return errors.InitiativeUsed(initiative=use.name, nomination=nomination, decision=by)
+    return errors.AchievementRewarded(achievement=use.name, nomination=nomination, decision=by)

@@ -9,25 +9,9 @@ from dataclasses import dataclass, replace
 from datetime import date, datetime, time
 from typing import Annotated
 
+from suyton.domain import errors
 from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI, end_of, working_days_after
-from suyton.domain.errors import (
-    AlreadyConsulted,
-    AlreadyProposed,
-    ConsultationOpen,
-    DayAhead,
-    DeadlineInPast,
-    DossierIncomplete,
-    KeptForGood,
-    LateUnwaived,
-    NotAuthorised,
-    NothingChanged,
-    ReasonMissing,
-    RecoveryTooMuch,
-    StillKept,
-    Unknown,
-    WrongStage,
-)
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.appraisal import Judgement
 from suyton.domain.nomination.bodies import answer_consultation, register_arrival
@@ -139,14 +123,14 @@ class Propose(OnNomination):
     def step(self, case: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:
         try:
             return super().step(case, act, rulebook)
-        except WrongStage as refusal:
+        except errors.WrongStage as refusal:
             raise proposed_before(case) from refusal
 
 
-def proposed_before(case: Nomination) -> AlreadyProposed:
+def proposed_before(case: Nomination) -> errors.AlreadyProposed:
     """The refusal for a nomination that is there, unless it is of somebody else of that name."""
     whom = "another" if case.subject_id else "ended" if case.is_closed else "itself"
-    return AlreadyProposed(
+    return errors.AlreadyProposed(
         unit=case.unit_name, name=case.honoured_name, nomination=case.id, whom=whom
     )
 
@@ -189,10 +173,10 @@ class Resubmit(OnNomination):
         known = {(paper.kind, paper.sha256) for paper in case.dossier}
         brought = {one.kind for one in self.dossier if (one.kind, one.sha256) not in known}
         if lacking := [one for one in case.to_bring if one not in brought]:
-            raise DossierIncomplete(missing=", ".join(lacking))
+            raise errors.DossierIncomplete(missing=", ".join(lacking))
         is_written_alike = self.summary.split() in ([], case.summary.split())
         if not brought and is_written_alike and self._told(case) == case.particulars:
-            raise NothingChanged()
+            raise errors.NothingChanged()
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         told = self._told(case)
@@ -238,10 +222,10 @@ class PassAppraisal(OnNomination):
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         late = case.lateness
         if late is not None and not late.waived_by:
-            raise LateUnwaived(last_day=late.last_day.astimezone(HANOI).date().isoformat())
+            raise errors.LateUnwaived(last_day=late.last_day.astimezone(HANOI).date().isoformat())
         waiting = [one.agency_name for one in case.open_consultations]
         if waiting:
-            raise ConsultationOpen(agencies=", ".join(waiting))
+            raise errors.ConsultationOpen(agencies=", ".join(waiting))
         if case.publication is not None:
             case.publication.check_over(act.at)
         if self.judgement is None:
@@ -306,7 +290,7 @@ class CloseHold(OnNomination):
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         found = next((one for one in case.open_holds if one.id == self.hold_id), None)
         if found is None:
-            raise Unknown(noun="hold", id=self.hold_id)
+            raise errors.Unknown(noun="hold", id=self.hold_id)
         closed = replace(
             found, closed_at=act.at, conclusion=self.conclusion, closing_reason=self.reason
         )
@@ -338,14 +322,14 @@ class Consult(OnNomination):
     def check_new(self, case: Nomination, at: datetime) -> None:
         """The day by which an answer is asked for is to come; raises DeadlineInPast."""
         if self.answer_by is not None and end_of(self.answer_by) <= at:
-            raise DeadlineInPast(given=end_of(self.answer_by).isoformat())
+            raise errors.DeadlineInPast(given=end_of(self.answer_by).isoformat())
 
     def tells(self, case: Nomination) -> tuple[Role, str] | None:
         return None if self.letter else self.told
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if any(one.agency_id == self.agency_id for one in case.open_consultations):
-            raise AlreadyConsulted(agency=self.agency_name)
+            raise errors.AlreadyConsulted(agency=self.agency_name)
         asked = Consultation(
             id=f"c{len(case.consultations) + 1}",
             agency_id=self.agency_id,
@@ -388,7 +372,7 @@ class AnswerConsultation(OnNomination):
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         asked = self._asked(case)
         if not (asked.letter or act.actor.holds(AGENCY, asked.agency_id, act.at)):
-            raise NotAuthorised(act=self.act.value, roles=AGENCY.value)
+            raise errors.NotAuthorised(act=self.act.value, roles=AGENCY.value)
         answer = AgencyAnswer.POSITIVE if self.agrees else AgencyAnswer.NEGATIVE
         change = answer_consultation(case, asked.id, answer, act)
         if self.agrees:
@@ -407,7 +391,7 @@ class AnswerConsultation(OnNomination):
         for asked in reversed(case.consultations):
             if self.consultation_id in (asked.id, asked.agency_id):
                 return asked
-        raise Unknown(noun="consultation", id=self.consultation_id)
+        raise errors.Unknown(noun="consultation", id=self.consultation_id)
 
 
 @dataclass(frozen=True)
@@ -435,7 +419,7 @@ class InviteObjections(OnNomination):
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if case.publication is None or case.publication.until is not None:
-            raise Unknown(noun="publication", id=case.id)
+            raise errors.Unknown(noun="publication", id=case.id)
         until = working_days_after(act.at, case.publication.working_days, rulebook)
         published = replace(case.publication, until=until)
         return Change(replace(case, publication=published), {"until": until.isoformat()})
@@ -459,7 +443,7 @@ class RecordObjection(OnNomination):
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         there = case.publication
         if there is None or there.until is None:
-            raise Unknown(noun="publication", id=case.id)
+            raise errors.Unknown(noun="publication", id=case.id)
         objection = Objection(f"o{len(there.objections) + 1}", self.text, act.at)
         noted = replace(there, objections=(*there.objections, objection))
         return Change(replace(case, publication=noted), {"objection": objection.id})
@@ -482,7 +466,7 @@ class AnswerObjection(OnNomination):
         asked = there.open_objections if there else ()
         found = next((one for one in asked if one.id == self.objection_id), None)
         if there is None or found is None:
-            raise Unknown(noun="objection", id=self.objection_id)
+            raise errors.Unknown(noun="objection", id=self.objection_id)
         said = replace(found, answer=self.answer, answered_at=act.at)
         every = tuple(said if one is found else one for one in there.objections)
         after = replace(case, publication=replace(there, objections=every))
@@ -503,10 +487,10 @@ class WaiveLateness(OnNomination):
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         late = case.lateness
         if late is None or late.waived_by:
-            raise Unknown(noun="lateness", id=case.id)
+            raise errors.Unknown(noun="lateness", id=case.id)
         role = rulebook.lateness_waived_by
         if not act.actor.holds(role, scopes(case)[role], act.at):
-            raise NotAuthorised(act=self.act.value, roles=role.value)
+            raise errors.NotAuthorised(act=self.act.value, roles=role.value)
         waived = replace(late, waived_by=act.actor.name, reason=self.reason)
         return Change(replace(case, lateness=waived), {"last_day": late.last_day.isoformat()})
 
@@ -537,7 +521,7 @@ class RecordUnitDecision(OnNomination):
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if not self.number.strip():
-            raise ReasonMissing(act=self.act.value)
+            raise errors.ReasonMissing(act=self.act.value)
         after = replace(
             case, decision_number=self.number, decided_at=_begin_of_day(self.decided_on)
         )
@@ -575,15 +559,15 @@ class RecordHigherDecision(OnNomination):
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if not self.number.strip():
-            raise ReasonMissing(act=self.act.value)
+            raise errors.ReasonMissing(act=self.act.value)
         if not case.is_decided_above:
-            raise WrongStage(
+            raise errors.WrongStage(
                 stage=NominationStage.AWARDED,
                 act=self.act.value,
                 allowed=NominationStage.FORWARDED.value,
             )
         if self.decided_on > act.at.astimezone(HANOI).date():
-            raise DayAhead(day=f"{self.decided_on:%d/%m/%Y}")
+            raise errors.DayAhead(day=f"{self.decided_on:%d/%m/%Y}")
         after = replace(
             case, decision_number=self.number, decided_at=_begin_of_day(self.decided_on)
         )
@@ -600,7 +584,7 @@ class Complain(OnNomination):
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if case.open_complaint is not None:
-            raise Unknown(noun="answer", id=case.id)
+            raise errors.Unknown(noun="answer", id=case.id)
         due_at, answerer = complaint_due(act.at, rulebook), answerer_of(case)
         complaint = Complaint(self.reason, act.at, due_at, answerer=answerer)
         return Change(replace(case, complaint=complaint), {"outcome": complaint.outcome.value})
@@ -630,7 +614,7 @@ class AnswerComplaint(OnNomination):
     def check_new(self, case: Nomination, at: datetime) -> None:
         """Only whoever made the decision may answer; raises NotAuthorised."""
         if not may_answer(case, self.actor, at):
-            raise NotAuthorised(act=self.act.value, roles=_answerer(case).value)
+            raise errors.NotAuthorised(act=self.act.value, roles=_answerer(case).value)
 
     def leads_to(self, case: Nomination) -> NominationStage | None:
         if not (self.upheld and self.goes_on):
@@ -642,7 +626,7 @@ class AnswerComplaint(OnNomination):
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         complaint = case.open_complaint
         if complaint is None:
-            raise Unknown(noun="complaint", id=case.id)
+            raise errors.Unknown(noun="complaint", id=case.id)
         said = replace(complaint, upheld=self.upheld, answer=self.reason, answered_at=act.at)
         after = replace(case, complaint=said)
         if case.stage in UNDER_WAY:
@@ -713,10 +697,10 @@ class RecordRecovery(OnNomination):
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if case.recovery is None:
-            raise Unknown(noun="recovery", id=case.id)
+            raise errors.Unknown(noun="recovery", id=case.id)
         left = case.recovery.money_left_vnd
         if left is not None and self.money_returned_vnd > left:
-            raise RecoveryTooMuch(due=str(left))
+            raise errors.RecoveryTooMuch(due=str(left))
         recovery = replace(self._after(case.recovery), recorded_at=act.at)
         returned = "yes" if self.artefact_returned else "no"
         facts = {"artefact": returned, "money": str(self.money_returned_vnd)}
@@ -753,10 +737,10 @@ class DestroyDossier(OnNomination):
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if self.keep_until is None:
-            raise KeptForGood()
+            raise errors.KeptForGood()
         until = max(self.keep_until, case.kept_until or self.keep_until)
         if act.at.astimezone(HANOI).date() <= until:
-            raise StillKept(until=f"{until:%d/%m/%Y}")
+            raise errors.StillKept(until=f"{until:%d/%m/%Y}")
         return Change(without_people(case, act.at))
 
 

@@ -9,32 +9,12 @@ from dataclasses import dataclass, replace
 from datetime import date, datetime, timedelta
 from typing import Annotated, Self
 
+from suyton.domain import errors
 from suyton.domain.ballot import ties
 from suyton.domain.ballot.ballot import Choice, complete_paper, meeting_facts, meeting_of
 from suyton.domain.calendar import HANOI, check_extension, check_future
 from suyton.domain.decision import decision
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import (
-    AlreadyVoted,
-    BallotClosed,
-    ItemCounted,
-    ItemOpen,
-    ListVotedOn,
-    MixedRules,
-    NewTimeMissing,
-    NoCandidates,
-    NoSeats,
-    NotAbsent,
-    NotASeat,
-    NotByItem,
-    QuorumLost,
-    ScanMissing,
-    SittingNotYet,
-    StandInHasSeat,
-    StandInIncomplete,
-    StandInsNotAllowed,
-    TextMissing,
-)
 from suyton.domain.nomination.incidents import HoldCause
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import Act, Change, Scopes, Step, make_step, step_back
@@ -83,9 +63,9 @@ class Convene(OnSitting):
 
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         if not case.voting:
-            raise NoSeats(body=case.body.value)
+            raise errors.NoSeats(body=case.body.value)
         if not case.agenda:
-            raise NoCandidates()
+            raise errors.NoCandidates()
         check_future(case.meets_at, act.at)
         if self.nominations is not None:
             decision.check_for_sitting(self.nominations, case.body)
@@ -114,13 +94,13 @@ class AddItems(OnSitting):
 
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         if not sitting_items.takes_items(case):
-            raise ListVotedOn()
+            raise errors.ListVotedOn()
         if not self.nomination_ids:
-            raise NoCandidates()
+            raise errors.NoCandidates()
         added = self.nominations or ()
         decision.check_for_sitting(added, case.body)
         if {one.pack_id for one in added} - {case.pack_id}:
-            raise MixedRules(
+            raise errors.MixedRules(
                 packs=", ".join(sorted({case.pack_id, *(one.pack_id for one in added)}))
             )
         for one in added:
@@ -211,16 +191,16 @@ class RecordStandIn(OnSitting):
 
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         if rulebook.stand_ins is not StandIns.ALLOWED:
-            raise StandInsNotAllowed(pack=rulebook.pack_id)
+            raise errors.StandInsNotAllowed(pack=rulebook.pack_id)
         member = case.seat_of(self.member_id)
         if member is None or not member.votes:
-            raise NotASeat(names=self.member_id)
+            raise errors.NotASeat(names=self.member_id)
         others = tuple(one for one in case.stand_ins if one.member_id != self.member_id)
         taken = {seat.account_id for seat in case.seats} | {one.account_id for one in others}
         if self.account_id in taken:
-            raise StandInHasSeat(name=self.name, member=member.name)
+            raise errors.StandInHasSeat(name=self.name, member=member.name)
         if not self.number.strip() or self.paper is None:
-            raise StandInIncomplete()
+            raise errors.StandInIncomplete()
         sent = StandIn(
             self.member_id, self.account_id, self.name, self.number, self.dated_on, self.paper
         )
@@ -270,7 +250,7 @@ class RecordPresence(OnSitting):
     def check_new(self, case: Sitting, at: datetime) -> None:
         """Raises SittingNotYet."""
         if not day_has_come(case, at):
-            raise SittingNotYet(meets_at=case.meets_at.isoformat())
+            raise errors.SittingNotYet(meets_at=case.meets_at.isoformat())
 
     def step(self, case: Sitting, act: Act, rulebook: Rulebook) -> Step[Sitting]:
         permission = self.permit(case, act.at)
@@ -278,12 +258,12 @@ class RecordPresence(OnSitting):
         after = sitting_people.record_arrivals(case, present)
         there = len(after.roll)
         if not case.agenda:
-            raise NoCandidates()
+            raise errors.NoCandidates()
         needed = quorum_needed(case, rulebook)
         facts = {"present": str(there), "quorum": str(needed), "members": str(case.members)}
         if there < needed:
             if self.postpone_to is None:
-                raise NewTimeMissing(present=there, quorum=needed)
+                raise errors.NewTimeMissing(present=there, quorum=needed)
             permission = permit(case, SittingAct.MISS_QUORUM, act)
             late = _put_off(case, self.postpone_to, act)
             return make_step(case, late.state, permission, act, facts | dict(late.facts))
@@ -320,15 +300,15 @@ class CorrectPresence(OnSitting):
 
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         if case.closes_at is not None and act.at >= case.closes_at:
-            raise BallotClosed()
+            raise errors.BallotClosed()
         after = sitting_people.record_arrivals(case, tuple(dict.fromkeys(self.present)))
         there, needed = len(after.roll), quorum_needed(case, rulebook)
         if there < needed:
-            raise QuorumLost(present=there, quorum=needed)
+            raise errors.QuorumLost(present=there, quorum=needed)
         answered = {one.account_id for one in case.opinions}
         for seat in case.absent:
             if seat.account_id in answered and seat not in after.absent:
-                raise AlreadyVoted(voter=seat.name)
+                raise errors.AlreadyVoted(voter=seat.name)
         came = (one.name for one in after.roll if one not in case.roll)
         left = (one.name for one in case.roll if one not in after.roll)
         facts = {"present": str(there), "came": ", ".join(came), "left": ", ".join(left)}
@@ -356,7 +336,7 @@ class GiveOpinion(OnSitting):
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         seat = case.seat_of(act.actor.account_id)
         if seat is None or not seat.votes:
-            raise NotASeat(names=act.actor.name)
+            raise errors.NotASeat(names=act.actor.name)
         return Change(_with_opinion(case, seat, self, act, rulebook))
 
 
@@ -387,9 +367,9 @@ class RecordOpinion(OnSitting):
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         seat = case.seat_of(self.member_id)
         if seat is None or not seat.votes:
-            raise NotASeat(names=self.member_id)
+            raise errors.NotASeat(names=self.member_id)
         if self.paper is None:
-            raise ScanMissing(member=seat.name)
+            raise errors.ScanMissing(member=seat.name)
         after = _with_opinion(case, seat, self, act, rulebook, self.paper)
         return Change(after, {"member": seat.name})
 
@@ -404,11 +384,11 @@ def _with_opinion(
 ) -> Sitting:
     """The sitting with an absent member's answer; each is asked once."""
     if seat not in case.absent:
-        raise NotAbsent()
+        raise errors.NotAbsent()
     if any(opinion.account_id == seat.account_id for opinion in case.opinions):
-        raise AlreadyVoted(voter=seat.name)
+        raise errors.AlreadyVoted(voter=seat.name)
     if case.closes_at is not None and act.at >= case.closes_at:
-        raise BallotClosed()
+        raise errors.BallotClosed()
     slate, rules = asked_in_writing(case, rulebook)
     choices = complete_paper(slate, rules, asked.choices, rest=asked.rest)
     opinion = Opinion(seat.account_id, seat.name, choices, act.at, asked.remark, paper)
@@ -432,9 +412,9 @@ class RecordDiffering(OnSitting):
         names = {voter.id: voter.name for voter in case.roll}
         names |= {seat.account_id: seat.name for seat in case.voting}
         if who not in names:
-            raise NotASeat(names=act.actor.name)
+            raise errors.NotASeat(names=act.actor.name)
         if not self.text.strip():
-            raise TextMissing()
+            raise errors.TextMissing()
         if self.nomination_id:
             sitting_items.item_of(case, self.nomination_id)
         said = DifferingOpinion(who, names[who], self.text.strip(), act.at, self.nomination_id)
@@ -479,7 +459,7 @@ class SetAsideItem(OnSitting):
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         item = sitting_items.item_of(case, self.nomination_id)
         if self.counting or item not in sitting_items.may_be_set_aside(case):
-            raise ItemCounted(name=item.unit_name)
+            raise errors.ItemCounted(name=item.unit_name)
         held = (self.cause or HoldCause.INSPECTION) if self.way is Aside.HELD else None
         votes = (vote for vote in case.item_votes if vote.nomination_id != self.nomination_id)
         after = replace(
@@ -500,15 +480,17 @@ class OpenItem(OnSitting):
 
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         if case.vote_by is not VoteBy.ITEM_BY_ITEM:
-            raise NotByItem()
+            raise errors.NotByItem()
         if case.closes_at is not None and act.at >= case.closes_at:
-            raise BallotClosed()
+            raise errors.BallotClosed()
         item = sitting_items.item_of(case, self.nomination_id)
         under_way = sitting_items.open_vote(case)
         if under_way is not None:
-            raise ItemOpen(name=sitting_items.item_of(case, under_way.nomination_id).unit_name)
+            raise errors.ItemOpen(
+                name=sitting_items.item_of(case, under_way.nomination_id).unit_name
+            )
         if sitting_items.vote_on(case, self.nomination_id) is not None:
-            raise ItemCounted(name=item.unit_name)
+            raise errors.ItemCounted(name=item.unit_name)
         number = case.items_opened + 1
         vote = ItemVote(self.nomination_id, f"{case.id}.i{number}", act.at)
         after = replace(

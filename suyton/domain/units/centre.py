@@ -13,21 +13,11 @@ from decimal import Decimal
 from enum import StrEnum
 from typing import Annotated
 
+from suyton.domain import errors
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import format_number
 from suyton.domain.documents import MEDIA_TYPES, DraftPaper
-from suyton.domain.errors import (
-    DayAhead,
-    DossierIncomplete,
-    FileKindRefused,
-    NotACouncilMember,
-    NothingToHandOver,
-    OfficeUnknown,
-    PrintTooFar,
-    RevocationsOlder,
-    Unknown,
-)
 from suyton.domain.names import code_of
 from suyton.domain.procedure import Act, Change, Procedure, Scopes, row
 from suyton.domain.request import File, LookedUp, Reason, Remark, Request
@@ -218,7 +208,7 @@ class SeatCouncil(OnCentre):
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         members = {seat.account_id for seat in case.council.seats}
         if not {self.chair, *self.vice_chairs, *self.committee} <= members:
-            raise NotACouncilMember()
+            raise errors.NotACouncilMember()
         seats = sorted(map(self._seated, case.council.seats), key=_by_post)
         council = replace(
             case.council, founding_decision=self.founding_decision, seats=tuple(seats)
@@ -272,7 +262,7 @@ class UseTemplate(OnCentre):
 
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         if self.template is None:
-            raise DossierIncomplete(missing="draft_template")
+            raise errors.DossierIncomplete(missing="draft_template")
         before = case.papers or OwnPapers()
         templates = {**before.templates, self.draft.value: self.template}
         papers = replace(before, templates=templates)
@@ -333,7 +323,7 @@ class DemandKeys(OnCentre):
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         roles = tuple(one for one in KEYED if one in self.keyed_roles)
         if unknown := set(self.keyed_roles) - set(roles):
-            raise OfficeUnknown(office=", ".join(sorted(unknown)))
+            raise errors.OfficeUnknown(office=", ".join(sorted(unknown)))
         province = replace(case.province, keyed_roles=roles)
         return Change(replace(case, province=province), {"keyed_roles": ", ".join(roles)})
 
@@ -352,12 +342,12 @@ class EnterAuthority(OnCentre):
 
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         if self.file is None:
-            raise DossierIncomplete(missing="authority")
+            raise errors.DossierIncomplete(missing="authority")
         before = case.papers or OwnPapers()
         of_same = f"{self.place.partition('.')[0]}."
         earlier = {one for one in before.files if one.startswith(of_same)}
         if any(one > self.place for one in earlier):
-            raise RevocationsOlder(issuer=self.issuer)
+            raise errors.RevocationsOlder(issuer=self.issuer)
         kept = {place: one for place, one in before.files.items() if place not in earlier}
         papers = replace(before, files={**kept, self.place: self.file})
         facts = {"issuer": self.issuer, "valid_to": self.valid_to}
@@ -377,12 +367,12 @@ class UsePicture(OnCentre):
 
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         if self.picture is None:
-            raise DossierIncomplete(missing="signature_picture")
+            raise errors.DossierIncomplete(missing="signature_picture")
         if self.picture.media_type != "image/png":
             found = next(
                 (one for one, of in MEDIA_TYPES.items() if of == self.picture.media_type), ""
             )
-            raise FileKindRefused(name=self.picture.name, found=found, allowed="png")
+            raise errors.FileKindRefused(name=self.picture.name, found=found, allowed="png")
         before = case.papers or OwnPapers()
         files = {**before.files, place_of_picture(self.holder): self.picture}
         return Change(replace(case, papers=replace(before, files=files)), {"holder": self.holder})
@@ -399,7 +389,7 @@ class DropFile(OnCentre):
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         before = case.papers or OwnPapers()
         if self.place not in before.files:
-            raise Unknown(noun="document", id=self.place)
+            raise errors.Unknown(noun="document", id=self.place)
         kept = {place: one for place, one in before.files.items() if place != self.place}
         name = before.files[self.place].name or self.place
         return Change(replace(case, papers=replace(before, files=kept)), {"file": name})
@@ -417,7 +407,7 @@ class ShiftPrint(OnCentre):
 
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         if max(abs(self.shift_right), abs(self.shift_down)) > FARTHEST_MM:
-            raise PrintTooFar(most=FARTHEST_MM)
+            raise errors.PrintTooFar(most=FARTHEST_MM)
         if self.award_id:
             rulebook.award(self.award_id)
         before = case.papers or OwnPapers()
@@ -449,12 +439,12 @@ class HandOver(OnCentre):
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         codes = {one.partition(":")[2]: one for one in self.awaiting}
         if unknown := [one for one in self.not_taken if one not in codes]:
-            raise Unknown(noun="dossier", id=unknown[0])
+            raise errors.Unknown(noun="dossier", id=unknown[0])
         taken = tuple(chain for code, chain in codes.items() if code not in self.not_taken)
         if not taken:
-            raise NothingToHandOver(year=self.year)
+            raise errors.NothingToHandOver(year=self.year)
         if self.received_on > act.at.astimezone(HANOI).date():
-            raise DayAhead(day=f"{self.received_on:%d/%m/%Y}")
+            raise errors.DayAhead(day=f"{self.received_on:%d/%m/%Y}")
         facts = {
             "archived_year": str(self.year),
             "receipt": self.receipt,
