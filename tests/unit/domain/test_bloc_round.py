@@ -5,40 +5,16 @@ from decimal import Decimal
 
 import pytest
 
+from suyton.domain import errors
 from suyton.domain.authority import PROCESS, Actor, Role
 from suyton.domain.ballot.ballot import Tally
-from suyton.domain.errors import (
-    CheckedByAnother,
-    DeadlineInPast,
-    DeadlineNotLater,
-    DifferenceUnexplained,
-    NoCandidates,
-    NotAMember,
-    NotAuthorised,
-    OwnScore,
-    ReasonMissing,
-    ScoreMissing,
-    ScoreOutOfRange,
-    WrongStage,
-)
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.procedure import Step
 from suyton.domain.round import ballot as round_ballot
 from suyton.domain.round import bloc_round as year
+from suyton.domain.round import requests as of_round
 from suyton.domain.round.ballot import Hindrance
 from suyton.domain.round.bloc_round import BlocRound, RoundStage, check_may_propose
-from suyton.domain.round.requests import (
-    AdoptScores,
-    AssignChecks,
-    CrossCheckScore,
-    ExtendBallot,
-    ExtendScoring,
-    OpenBallot,
-    OpenRound,
-    ReportRound,
-    SubmitSelfScore,
-    proposed_checks,
-)
 from suyton.domain.round.score_table import Check, FinalScore
 from tests.unit.domain.cases import (
     DAY,
@@ -66,38 +42,38 @@ SCORING = bloc_round(RoundStage.SCORING)
 
 
 def test_opening_a_year_needs_a_deadline_ahead() -> None:
-    opened = done(bloc_round(), OpenRound(LEADER))
+    opened = done(bloc_round(), of_round.OpenRound(LEADER))
     assert (opened.state.stage, opened.state.revision) == (RoundStage.SCORING, 1)
     assert opened.entry.facts == {"scores_due_at": (NOW + 5 * DAY).isoformat()}
-    with pytest.raises(DeadlineInPast):
-        done(replace(bloc_round(), scores_due_at=NOW), OpenRound(LEADER))
+    with pytest.raises(errors.DeadlineInPast):
+        done(replace(bloc_round(), scores_due_at=NOW), of_round.OpenRound(LEADER))
 
 
 def self_score(case: BlocRound, score: str, actor: Actor = OFFICER, unit: str = UNIT) -> BlocRound:
-    return done(case, SubmitSelfScore(actor, unit, Decimal(score))).state
+    return done(case, of_round.SubmitSelfScore(actor, unit, Decimal(score))).state
 
 
 def test_a_unit_scores_itself_and_nobody_else() -> None:
     assert self_score(SCORING, "98.5").line(UNIT).self_score == Decimal("98.5")
-    with pytest.raises(NotAuthorised):
+    with pytest.raises(errors.NotAuthorised):
         self_score(SCORING, "98.5", OTHER_OFFICER)
-    with pytest.raises(NotAuthorised):
+    with pytest.raises(errors.NotAuthorised):
         self_score(SCORING, "98.5", LEADER)
-    with pytest.raises(ScoreOutOfRange):
+    with pytest.raises(errors.ScoreOutOfRange):
         self_score(SCORING, "100.5")
-    with pytest.raises(NotAMember):
+    with pytest.raises(errors.NotAMember):
         self_score(SCORING, "98", someone(Role.UNIT_OFFICER, "elsewhere"), "elsewhere")
 
 
 def check(
     case: BlocRound, score: str, by: str, actor: Actor, reason: str = "", unit: str = UNIT
 ) -> Step[BlocRound]:
-    return done(case, CrossCheckScore(actor, unit, by, Decimal(score), reason))
+    return done(case, of_round.CrossCheckScore(actor, unit, by, Decimal(score), reason))
 
 
 def test_another_unit_checks_a_score_and_explains_a_difference() -> None:
     scored = self_score(SCORING, "98.5")
-    with pytest.raises(DifferenceUnexplained):
+    with pytest.raises(errors.DifferenceUnexplained):
         check(scored, "97.5", OTHER_UNIT, OTHER_OFFICER)
     step = check(scored, "97.5", OTHER_UNIT, OTHER_OFFICER, "late report")
     assert step.state.line(UNIT).latest == Decimal("97.5")
@@ -107,10 +83,10 @@ def test_another_unit_checks_a_score_and_explains_a_difference() -> None:
 
 def test_nobody_checks_their_own_score() -> None:
     scored = self_score(SCORING, "98.5")
-    with pytest.raises(OwnScore):
+    with pytest.raises(errors.OwnScore):
         check(scored, "98.5", UNIT, OFFICER)
     leader_scored = self_score(SCORING, "96", someone(Role.UNIT_OFFICER, LEADER_UNIT), LEADER_UNIT)
-    with pytest.raises(OwnScore):
+    with pytest.raises(errors.OwnScore):
         check(leader_scored, "96", LEADER_UNIT, LEADER, unit=LEADER_UNIT)
 
 
@@ -125,25 +101,25 @@ def test_whoever_leads_checks_in_the_name_of_the_leading_unit_alone(
     scored = self_score(SCORING, "98.5")
     assert check(scored, "98.5", own, actor).state.line(UNIT).cross_checked_by == own
     for borrowed in (foreign, OTHER_UNIT):
-        with pytest.raises(NotAuthorised):
+        with pytest.raises(errors.NotAuthorised):
             check(scored, "98.5", borrowed, actor)
 
 
 def test_a_checker_speaks_for_a_member_unit_of_their_own() -> None:
     scored = self_score(SCORING, "98.5")
-    with pytest.raises(NotAuthorised):
+    with pytest.raises(errors.NotAuthorised):
         check(scored, "98.5", OTHER_UNIT, someone(Role.UNIT_OFFICER, DEPUTY_UNIT))
-    with pytest.raises(NotAMember):
+    with pytest.raises(errors.NotAMember):
         check(scored, "98.5", "elsewhere", someone(Role.UNIT_OFFICER, "elsewhere"))
 
 
 def assigned(*pairs: tuple[str, str], to: BlocRound = SCORING) -> BlocRound:
-    return done(to, AssignChecks(LEADER, tuple(Check(*pair) for pair in pairs))).state
+    return done(to, of_round.AssignChecks(LEADER, tuple(Check(*pair) for pair in pairs))).state
 
 
 def test_the_unit_that_the_leader_assigns_checks_and_no_other() -> None:
     case = self_score(assigned((UNIT, OTHER_UNIT)), "98.5")
-    with pytest.raises(CheckedByAnother) as refusal:
+    with pytest.raises(errors.CheckedByAnother) as refusal:
         check(case, "98.5", LEADER_UNIT, LEADER)
     assert refusal.value.facts == {"unit": f"Unit {UNIT}", "by": f"Unit {OTHER_UNIT}"}
     assert check(case, "98.5", OTHER_UNIT, OTHER_OFFICER).state.line(UNIT).latest == Decimal("98.5")
@@ -152,19 +128,19 @@ def test_the_unit_that_the_leader_assigns_checks_and_no_other() -> None:
 
 
 def test_nobody_is_assigned_to_check_themselves_or_from_outside() -> None:
-    with pytest.raises(OwnScore):
+    with pytest.raises(errors.OwnScore):
         assigned((UNIT, UNIT))
     for pair in ((UNIT, "elsewhere"), ("elsewhere", UNIT)):
-        with pytest.raises(NotAMember):
+        with pytest.raises(errors.NotAMember):
             assigned(pair)
 
 
 def test_at_first_each_unit_is_proposed_to_check_the_next() -> None:
-    first = proposed_checks(SCORING)
+    first = of_round.proposed_checks(SCORING)
     assert [one.by_unit_id for one in first] == list(UNITS)
     assert {one.unit_id for one in first} == set(UNITS)
     assert all(one.unit_id != one.by_unit_id for one in first)
-    stands = proposed_checks(assigned((UNIT, OTHER_UNIT)))
+    stands = of_round.proposed_checks(assigned((UNIT, OTHER_UNIT)))
     assert [one for one in stands if one.by_unit_id] == [Check(UNIT, OTHER_UNIT)]
 
 
@@ -181,7 +157,7 @@ def test_an_assigned_unit_is_awaited_once_there_is_something_to_check() -> None:
 
 
 def test_there_is_nothing_to_check_before_a_unit_has_scored_itself() -> None:
-    with pytest.raises(ScoreMissing):
+    with pytest.raises(errors.ScoreMissing):
         check(SCORING, "90", OTHER_UNIT, OTHER_OFFICER, "they forgot")
 
 
@@ -193,8 +169,8 @@ def finals(*scores: str) -> tuple[FinalScore, ...]:
 
 
 def test_adoption_waits_for_every_unit_until_the_deadline() -> None:
-    adopt = AdoptScores(LEADER, finals("95", "94", "97"))
-    with pytest.raises(ScoreMissing) as missing:
+    adopt = of_round.AdoptScores(LEADER, finals("95", "94", "97"))
+    with pytest.raises(errors.ScoreMissing) as missing:
         done(SCORING, adopt)
     assert missing.value.facts == {"units": f"Unit {OTHER_UNIT}"}
     adopted = done(SCORING, adopt, at=SCORING.scores_due_at)
@@ -203,7 +179,7 @@ def test_adoption_waits_for_every_unit_until_the_deadline() -> None:
 
 
 def test_the_book_keeps_each_adopted_score_and_the_reason_of_a_change() -> None:
-    step = done(SCORING, AdoptScores(LEADER, finals("95", "94", "97", "93")))
+    step = done(SCORING, of_round.AdoptScores(LEADER, finals("95", "94", "97", "93")))
     assert step.entry.facts[UNIT] == "97"
     assert step.entry.facts[f"{UNIT}:reason"] == "as the hall agreed"
 
@@ -230,18 +206,18 @@ def test_who_would_not_stand_is_known_with_the_reason_before_the_ballot_opens() 
 
 def test_a_ballot_needs_someone_to_vote_on_and_time_to_vote() -> None:
     adopted = bloc_round(RoundStage.ADOPTED)
-    with pytest.raises(NoCandidates):
-        done(adopted, OpenBallot(LEADER, NOW + DAY, nominations=()))
-    with pytest.raises(DeadlineInPast):
-        done(adopted, OpenBallot(LEADER, NOW, nominations=proposed()))
-    opened = done(adopted, OpenBallot(LEADER, NOW + DAY, nominations=proposed())).state
+    with pytest.raises(errors.NoCandidates):
+        done(adopted, of_round.OpenBallot(LEADER, NOW + DAY, nominations=()))
+    with pytest.raises(errors.DeadlineInPast):
+        done(adopted, of_round.OpenBallot(LEADER, NOW, nominations=proposed()))
+    opened = done(adopted, of_round.OpenBallot(LEADER, NOW + DAY, nominations=proposed())).state
     assert (opened.stage, opened.ballot_id) == (RoundStage.BALLOTING, "2023.vhxh.b1")
 
 
-Extend = type[ExtendScoring] | type[ExtendBallot]
+Extend = type[of_round.ExtendScoring] | type[of_round.ExtendBallot]
 extensions = pytest.mark.parametrize(
     ("stage", "extend"),
-    [(RoundStage.SCORING, ExtendScoring), (RoundStage.BALLOTING, ExtendBallot)],
+    [(RoundStage.SCORING, of_round.ExtendScoring), (RoundStage.BALLOTING, of_round.ExtendBallot)],
 )
 
 
@@ -254,10 +230,10 @@ def test_an_extension_ends_later_than_before_and_in_the_future(
     assert done(case, extend(LEADER, due + DAY, "snow")).entry.facts == {
         "until": (due + DAY).isoformat()
     }
-    with pytest.raises(DeadlineNotLater):
+    with pytest.raises(errors.DeadlineNotLater):
         done(case, extend(LEADER, due, "snow"))
     overdue = replace(case, scores_due_at=NOW - 2 * DAY, ballot_closes_at=NOW - 2 * DAY)
-    with pytest.raises(DeadlineInPast):
+    with pytest.raises(errors.DeadlineInPast):
         done(overdue, extend(LEADER, NOW - DAY, "snow"))
 
 
@@ -275,7 +251,7 @@ def test_with_the_quorum_missed_the_bloc_may_vote_again_in_a_new_ballot() -> Non
     missed = Tally("2023.vhxh.b1", 4, 2, 3, False, ())
     back = year.enter_count(case, missed, act(PROCESS, "2 of 3 papers needed")).state
     assert back.stage is RoundStage.ADOPTED
-    again = done(back, OpenBallot(LEADER, NOW + DAY, nominations=proposed())).state
+    again = done(back, of_round.OpenBallot(LEADER, NOW + DAY, nominations=proposed())).state
     assert (again.ballot_id, again.tally) == ("2023.vhxh.b2", None)
 
 
@@ -284,15 +260,17 @@ def test_the_count_closes_the_vote_and_the_leader_reports_with_the_minutes() -> 
     counted = year.enter_count(case, Tally("2023.vhxh.b1", 4, 4, 3, True, ()), act(PROCESS)).state
     assert counted.stage is RoundStage.COUNTED
     minutes = (paper("selection_minutes"),)
-    reported = done(counted, ReportRound(LEADER, minutes))
+    reported = done(counted, of_round.ReportRound(LEADER, minutes))
     assert (reported.state.is_closed, reported.state.minutes) == (True, minutes)
     assert reported.entry.attachments == minutes
 
 
 def test_a_bloc_that_puts_nobody_forward_says_why() -> None:
-    with pytest.raises(ReasonMissing):
-        done(bloc_round(RoundStage.ADOPTED), ReportRound(LEADER))
-    step = done(bloc_round(RoundStage.ADOPTED), ReportRound(LEADER, remark="nobody proposed"))
+    with pytest.raises(errors.ReasonMissing):
+        done(bloc_round(RoundStage.ADOPTED), of_round.ReportRound(LEADER))
+    step = done(
+        bloc_round(RoundStage.ADOPTED), of_round.ReportRound(LEADER, remark="nobody proposed")
+    )
     assert step.state.stage is RoundStage.REPORTED
     assert step.entry.tag == "bloc:round:reported_without_ballot"
 
@@ -301,10 +279,10 @@ def test_a_bloc_that_puts_nobody_forward_says_why() -> None:
 def test_a_bloc_takes_nominations_until_its_ballot_opens(stage: RoundStage) -> None:
     if stage in {RoundStage.SCORING, RoundStage.ADOPTED}:
         check_may_propose(bloc_round(stage), UNIT)
-        with pytest.raises(NotAMember):
+        with pytest.raises(errors.NotAMember):
             check_may_propose(bloc_round(stage), "elsewhere")
     else:
-        with pytest.raises(WrongStage):
+        with pytest.raises(errors.WrongStage):
             check_may_propose(bloc_round(stage), UNIT)
 
 

@@ -5,18 +5,7 @@ from datetime import date
 
 import pytest
 
-from suyton.domain.errors import (
-    AchievementNameless,
-    AchievementUnknown,
-    GroundForOthers,
-    GroundUnknown,
-    NoAchievementYet,
-    NoRoundNeeded,
-    RoundNeeded,
-    SubjectNameless,
-    SubjectNotAllowed,
-    UnitsAlone,
-)
+from suyton.domain import errors
 from suyton.domain.nomination.nomination import (
     Achievement,
     Candidature,
@@ -43,15 +32,15 @@ PERSON = Candidature(
 def test_a_ground_for_people_honours_a_person_and_no_collective() -> None:
     assert route_of(PERSON, MERIT)
     collective = replace(PERSON, subject_kind=SubjectKind.COLLECTIVE)
-    with pytest.raises(GroundForOthers) as refusal:
+    with pytest.raises(errors.GroundForOthers) as refusal:
         route_of(collective, MERIT)
     assert refusal.value.facts["subjects"] == "individual"
 
 
 def test_a_ground_for_the_year_does_not_serve_a_sudden_achievement() -> None:
-    with pytest.raises(GroundForOthers):
+    with pytest.raises(errors.GroundForOthers):
         route_of(replace(PERSON, kind=CommendationKind.SUDDEN), MERIT)
-    with pytest.raises(GroundUnknown):
+    with pytest.raises(errors.GroundUnknown):
         route_of(replace(PERSON, ground_id="because"), MERIT)
 
 
@@ -59,9 +48,9 @@ def test_a_ground_for_the_year_does_not_serve_a_sudden_achievement() -> None:
 def test_a_record_without_a_name_is_not_taken_for_the_units_own(kind: SubjectKind) -> None:
     """Else the round would list the unit where a person was meant."""
     typed = Candidature("so-y-te", MERIT.id, 2024, subject_kind=kind, subject_id="nguyen-van-a")
-    with pytest.raises(SubjectNameless):
+    with pytest.raises(errors.SubjectNameless):
         route_of(typed, MERIT)
-    with pytest.raises(SubjectNameless):
+    with pytest.raises(errors.SubjectNameless):
         route_of(replace(PERSON, subject_name=""), MERIT)
 
 
@@ -73,23 +62,23 @@ HOUSEHOLD = replace(PART, subject_kind=SubjectKind.HOUSEHOLD)
 def test_a_bloc_ranks_its_units_and_nobody_within_them(within: Candidature) -> None:
     """A person's year of merit never has to win a ballot against whole departments."""
     assert route_of(within, MERIT)[0] is Station.APPRAISAL
-    with pytest.raises(NoRoundNeeded):
+    with pytest.raises(errors.NoRoundNeeded):
         route_of(replace(within, round_id="2024.vhxh"), MERIT)
     unit = Candidature("so-y-te", MERIT.id, 2024, round_id="2024.vhxh")
     assert route_of(unit, MERIT)[0] is Station.BLOC
-    with pytest.raises(RoundNeeded):
+    with pytest.raises(errors.RoundNeeded):
         route_of(replace(unit, round_id=""), MERIT)
 
 
 def test_what_leads_a_bloc_is_a_unit() -> None:
     flag = PACKS.for_year(2024).award("provincial_emulation_flag")
-    with pytest.raises(UnitsAlone):
+    with pytest.raises(errors.UnitsAlone):
         route_of(replace(PART, award_id=flag.id), flag)
 
 
 def test_nobody_is_put_forward_for_whom_the_award_has_no_ground() -> None:
     """A household could be sent in as one abroad, and no appraisal could ever have passed it."""
-    with pytest.raises(SubjectNotAllowed) as refusal:
+    with pytest.raises(errors.SubjectNotAllowed) as refusal:
         route_of(replace(HOUSEHOLD, kind=CommendationKind.EXTERNAL), MERIT)
     assert "household" not in refusal.value.facts["allowed"]
 
@@ -105,17 +94,17 @@ def test_an_achievement_is_called_as_it_was_before() -> None:
         assert (wanted.achievement_id, wanted.achievement_name) == ("lu-2024", "Chống lũ tháng 9")
     new = with_achievement(replace(PERSON, achievement_name="Cứu người"), known)
     assert (new.achievement_id, new.achievement_name) == ("cuu-nguoi", "Cứu người")
-    with pytest.raises(AchievementUnknown) as refusal:
+    with pytest.raises(errors.AchievementUnknown) as refusal:
         with_achievement(replace(PERSON, achievement_id="lu-2025"), known)
     assert refusal.value.facts["known"] == "Chống lũ tháng 9; bao-so-3"
-    with pytest.raises(NoAchievementYet):
+    with pytest.raises(errors.NoAchievementYet):
         with_achievement(replace(PERSON, achievement_id="lu-2025"), ())
 
 
 def test_a_sudden_achievement_has_a_name() -> None:
     """What has none could be rewarded again and again."""
     sudden = replace(PERSON, kind=CommendationKind.SUDDEN, ground_id="person_sudden")
-    with pytest.raises(AchievementNameless):
+    with pytest.raises(errors.AchievementNameless):
         route_of(sudden, MERIT)
     assert route_of(replace(sudden, achievement_id="cuu-nguoi"), MERIT)
 

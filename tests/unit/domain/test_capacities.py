@@ -5,15 +5,8 @@ from datetime import UTC, date, datetime, timedelta
 
 import pytest
 
+from suyton.domain import errors
 from suyton.domain.authority import Actor, Appointment, Role
-from suyton.domain.errors import (
-    LeadersAlike,
-    MemberElsewhere,
-    NotAMember,
-    NotAuthorised,
-    UnitMerged,
-    WrongStage,
-)
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.nomination.requests import ReturnForSupplement
 from suyton.domain.round.bloc_round import RoundStage
@@ -83,10 +76,10 @@ def test_last_years_leader_leads_last_years_round_to_its_end_and_no_other() -> N
     last, this = cases.bloc_round(RoundStage.SCORING), cases.bloc_round(RoundStage.NEW)
     this = replace(this, year=2024)
     AdoptScores(leader_of("a"), ()).permit(last, after_new_year)
-    with pytest.raises(NotAuthorised):
+    with pytest.raises(errors.NotAuthorised):
         OpenRound(leader_of("a")).permit(this, after_new_year)
     OpenRound(leader_of("b")).permit(this, after_new_year)
-    with pytest.raises(NotAuthorised):
+    with pytest.raises(errors.NotAuthorised):
         OpenRound(leader_of("d")).permit(this, after_new_year)
 
 
@@ -94,7 +87,7 @@ def test_a_dossier_is_returned_by_the_leaders_of_its_own_year() -> None:
     case = cases.nomination(NominationStage.IN_BLOC)
     for unit_id in ("a", "b"):
         ReturnForSupplement(leader_of(unit_id), "why").permit(case, NOW)
-    with pytest.raises(NotAuthorised):
+    with pytest.raises(errors.NotAuthorised):
         ReturnForSupplement(leader_of("c"), "why").permit(case, NOW)
 
 
@@ -133,14 +126,14 @@ def test_leader_and_deputy_are_two_active_members_named_before_the_round() -> No
         "deputy": "a",
         "member_units": "a, b, c",
     }
-    with pytest.raises(LeadersAlike):
+    with pytest.raises(errors.LeadersAlike):
         rotate_leaders(wanted("c", "c"), histories(), stage, WHERE, STANDING)
-    with pytest.raises(NotAMember):
+    with pytest.raises(errors.NotAMember):
         rotate_leaders(wanted("c", "d"), histories(), stage, WHERE, STANDING)
-    with pytest.raises(MemberElsewhere):
+    with pytest.raises(errors.MemberElsewhere):
         rotate_leaders(wanted("c", "a"), histories(), stage, WHERE, STANDING, elsewhere=["b"])
     merged = histories(ended("c", date(2023, 12, 1), "a"))
-    with pytest.raises(UnitMerged):
+    with pytest.raises(errors.UnitMerged):
         rotate_leaders(wanted("c", "a"), merged, stage, WHERE, STANDING)
-    with pytest.raises(WrongStage):
+    with pytest.raises(errors.WrongStage):
         rotate_leaders(wanted("c", "a"), histories(), BlocYearStage.BEGUN, WHERE, STANDING)

@@ -6,6 +6,7 @@ import pytest
 
 from suyton.domain.authority import PROCESS, Role
 from suyton.domain.errors import NotAuthorised, WrongStage
+from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.bodies import BodyAct, apply_body_act
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion, RefusalGround
 from suyton.domain.nomination.nomination import (
@@ -13,16 +14,6 @@ from suyton.domain.nomination.nomination import (
     NominationAct,
     NominationStage,
     awaited_tasks,
-)
-from suyton.domain.nomination.requests import (
-    AnswerComplaint,
-    CloseHold,
-    Complain,
-    OpenHold,
-    PassAppraisal,
-    Refuse,
-    Resubmit,
-    open_requests,
 )
 from tests.unit.domain.cases import NOW, act, done, nomination, paper, rulebook, someone
 
@@ -53,18 +44,18 @@ def ended(stage: NominationStage) -> Nomination:
 def test_whoever_decided_answers_and_an_upheld_complaint_leads_somewhere(
     stage: NominationStage, decider: object, back_at: NominationStage, task: str
 ) -> None:
-    made = done(ended(stage), Complain(UNIT, "we have enough")).state
+    made = done(ended(stage), of_nomination.Complain(UNIT, "we have enough")).state
     assert (made.outcome, made.reason) == ("as it ended", "and why")
     answering = {
         who
         for who in (OFFICE, SECRETARY, CHAIRMAN)
-        if AnswerComplaint in open_requests(made, who, NOW)
+        if of_nomination.AnswerComplaint in of_nomination.open_requests(made, who, NOW)
     }
     assert answering == {decider}
     (asked,) = awaited_tasks(made)
     assert (asked.act, asked.role) == ("answer_complaint", asked.role)
     for who in (OFFICE, SECRETARY, CHAIRMAN):
-        answer = AnswerComplaint(who, True, "you are right")
+        answer = of_nomination.AnswerComplaint(who, True, "you are right")
         if who is not decider:
             with pytest.raises(NotAuthorised):
                 answer.check_new(made, NOW)
@@ -73,25 +64,27 @@ def test_whoever_decided_answers_and_an_upheld_complaint_leads_somewhere(
         after = done(made, answer).state
         assert after.stage is back_at
         assert [one.act for one in awaited_tasks(after)] == [task]
-        rejected = done(made, AnswerComplaint(who, False, "no")).state
+        rejected = done(made, of_nomination.AnswerComplaint(who, False, "no")).state
         assert (rejected.stage, awaited_tasks(rejected)) == (stage, ())
         assert (rejected.outcome, rejected.reason) == ("as it ended", "and why")
 
 
 def test_a_case_taken_up_again_is_judged_anew_in_its_time() -> None:
-    held = done(nomination(S.IN_APPRAISAL), OpenHold(OFFICE, HoldCause.PRESS, "why")).state
-    found = done(held, CloseHold(OFFICE, "h1", HoldConclusion.FAULT, "a fault")).state
-    refused = done(found, Refuse(OFFICE, "a fault", RefusalGround.VIOLATION)).state
-    made = done(refused, Complain(UNIT, "it was somebody else")).state
-    again = done(made, AnswerComplaint(OFFICE, True, "it was")).state
+    held = done(
+        nomination(S.IN_APPRAISAL), of_nomination.OpenHold(OFFICE, HoldCause.PRESS, "why")
+    ).state
+    found = done(held, of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.FAULT, "a fault")).state
+    refused = done(found, of_nomination.Refuse(OFFICE, "a fault", RefusalGround.VIOLATION)).state
+    made = done(refused, of_nomination.Complain(UNIT, "it was somebody else")).state
+    again = done(made, of_nomination.AnswerComplaint(OFFICE, True, "it was")).state
     assert (again.outcome, again.reason, again.is_held) == ("complaint_upheld", "it was", False)
     assert again.due_at is not None
-    assert done(again, PassAppraisal(OFFICE)).state.stage is S.AWAITING_COUNCIL
+    assert done(again, of_nomination.PassAppraisal(OFFICE)).state.stage is S.AWAITING_COUNCIL
 
 
 def test_an_award_rightly_complained_of_waits_for_a_decision_that_changes_it() -> None:
-    made = done(ended(S.AWARDED), Complain(UNIT, "the name is wrong")).state
-    upheld = done(made, AnswerComplaint(CHAIRMAN, True, "it is")).state
+    made = done(ended(S.AWARDED), of_nomination.Complain(UNIT, "the name is wrong")).state
+    upheld = done(made, of_nomination.AnswerComplaint(CHAIRMAN, True, "it is")).state
     facts = {"name": "Ban Dân tộc tỉnh"}
     said = BodyAct(NominationAct.CORRECT, "decision:d-2", "k1", facts=facts, decision_number="2")
     corrected = apply_body_act(upheld, said, act(PROCESS, "a slip"), rulebook()).state
@@ -99,11 +92,13 @@ def test_an_award_rightly_complained_of_waits_for_a_decision_that_changes_it() -
 
 
 def test_a_dossier_refused_for_its_papers_may_come_again_and_no_other() -> None:
-    case, again = nomination(S.IN_APPRAISAL), Resubmit(UNIT, "", (paper("copy"),))
-    refused = done(case, Refuse(OFFICE, "a paper is missing", RefusalGround.DOSSIER)).state
-    assert Resubmit in open_requests(refused, UNIT, NOW)
+    case, again = nomination(S.IN_APPRAISAL), of_nomination.Resubmit(UNIT, "", (paper("copy"),))
+    refused = done(
+        case, of_nomination.Refuse(OFFICE, "a paper is missing", RefusalGround.DOSSIER)
+    ).state
+    assert of_nomination.Resubmit in of_nomination.open_requests(refused, UNIT, NOW)
     assert done(refused, again).state.stage is S.IN_APPRAISAL
-    other = done(case, Refuse(OFFICE, "too little", RefusalGround.STANDARDS)).state
-    assert Resubmit not in open_requests(other, UNIT, NOW)
+    other = done(case, of_nomination.Refuse(OFFICE, "too little", RefusalGround.STANDARDS)).state
+    assert of_nomination.Resubmit not in of_nomination.open_requests(other, UNIT, NOW)
     with pytest.raises(WrongStage):
         done(other, again)

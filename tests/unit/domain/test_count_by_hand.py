@@ -7,6 +7,7 @@ from fractions import Fraction
 from hypothesis import assume, given
 from hypothesis import strategies as st
 
+from suyton.domain import errors
 from suyton.domain.ballot import ties
 from suyton.domain.ballot.ballot import (
     Ballot,
@@ -20,20 +21,13 @@ from suyton.domain.ballot.ballot import (
     own_lines,
 )
 from suyton.domain.ballot.published import PublishedPaper, examine, publish_count, recount
-from suyton.domain.errors import (
-    NoSecondBallot,
-    NotAMark,
-    OwnLine,
-    PaperIncomplete,
-    TooManyMarks,
-)
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import PaperForm, Ratio, Recusal, TieRule
 from tests.unit.domain.by_hand import HandRule, fault_of, results_of
 from tests.unit.domain.cases import FLAG, MERIT, ballot, ballot_rule, candidate
 
 SHARES = [Ratio(0, 1), Ratio(1, 2), Ratio(1, 2, more_than=True), Ratio(2, 3), Ratio(4, 5)]
-REFUSED = (OwnLine, NotAMark, PaperIncomplete, TooManyMarks)
+REFUSED = (errors.OwnLine, errors.NotAMark, errors.PaperIncomplete, errors.TooManyMarks)
 
 
 @dataclass(frozen=True)
@@ -239,7 +233,7 @@ def test_second_ballots_come_out_as_by_hand_until_no_more_are_left(
     for held in range(allowed):
         try:
             second = ties.next_second_ballot(tally, box.slate, rules_first, second)
-        except NoSecondBallot:
+        except errors.NoSecondBallot:
             break
         again = replace(box, id=f"b{second.number + 1}", slate=second.slate, rules=second.rules)
         places = box.rules[0].rule.quota or 0

@@ -7,35 +7,16 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from suyton.domain import errors
 from suyton.domain.authority import PROCESS, Actor, Assignment, Role
 from suyton.domain.calendar import HANOI
+from suyton.domain.decision import requests as of_decision
 from suyton.domain.decision.decision import (
     Decision,
     DecisionKind,
     DecisionStage,
     awaited_tasks,
     strike_nomination,
-)
-from suyton.domain.decision.requests import (
-    Draft,
-    DrawnPaper,
-    Issue,
-    Number,
-    Prepare,
-    Reassign,
-    Renumber,
-    SendBack,
-    Sign,
-    StrikeRecipient,
-)
-from suyton.domain.errors import (
-    AlreadySigned,
-    DocumentNotPrepared,
-    NoCandidates,
-    NoLiveAssignment,
-    NotAuthorised,
-    NotTheSigner,
-    WrongStage,
 )
 from suyton.rules import RulePacks
 from tests.unit.domain.cases import DAY, NOW, PROVINCE, act, assignment, decision, done, someone
@@ -55,14 +36,14 @@ BEFORE_VICE = decision(DecisionStage.IN_SIGNING)
 BEFORE_CHAIRMAN = decision(DecisionStage.IN_SIGNING, signer=Role.CHAIRMAN)
 PREPARED = prepared(BEFORE_VICE, VICE, assignment()).state
 SIGNED = signed(PREPARED, VICE, assignment()).state
-UNFILLED = replace(done(SIGNED, Number(CLERK)).state, number="05/QĐ-UBND")
+UNFILLED = replace(done(SIGNED, of_decision.Number(CLERK)).state, number="05/QĐ-UBND")
 NUMBERED = replace(numbered(SIGNED, CLERK), number="05/QĐ-UBND")
 
 
 def test_a_draft_names_someone() -> None:
-    assert done(decision(), Draft(OFFICE)).state.stage is DecisionStage.IN_SIGNING
-    with pytest.raises(NoCandidates):
-        done(replace(decision(), recipients=()), Draft(OFFICE))
+    assert done(decision(), of_decision.Draft(OFFICE)).state.stage is DecisionStage.IN_SIGNING
+    with pytest.raises(errors.NoCandidates):
+        done(replace(decision(), recipients=()), of_decision.Draft(OFFICE))
 
 
 def test_a_vice_chairman_signs_on_behalf_of_the_chairman_who_assigned_him() -> None:
@@ -93,15 +74,15 @@ DEAD: dict[str, Assignment | None] = {
 
 @pytest.mark.parametrize("kind", DEAD)
 def test_a_vice_chairman_without_a_live_assignment_of_his_own_signs_nothing(kind: str) -> None:
-    with pytest.raises(NoLiveAssignment):
+    with pytest.raises(errors.NoLiveAssignment):
         signed(PREPARED, VICE, DEAD[kind])
-    with pytest.raises(NoLiveAssignment):
+    with pytest.raises(errors.NoLiveAssignment):
         prepared(BEFORE_VICE, VICE, DEAD[kind])
 
 
 def test_an_assignment_lends_nothing_to_someone_who_is_no_vice_chairman() -> None:
     lent = assignment(signer_id=OFFICE.account_id)
-    with pytest.raises(NotAuthorised):
+    with pytest.raises(errors.NotAuthorised):
         signed(replace(PREPARED, signer_id=OFFICE.account_id), OFFICE, lent)
 
 
@@ -115,25 +96,25 @@ def test_an_assignment_lends_nothing_to_someone_who_is_no_vice_chairman() -> Non
     ids=["out of office", "not yet in office", "of another province"],
 )
 def test_an_assignment_does_not_replace_the_office(actor: Actor) -> None:
-    with pytest.raises(NotAuthorised):
+    with pytest.raises(errors.NotAuthorised):
         signed(PREPARED, actor, assignment())
-    with pytest.raises(NotAuthorised):
+    with pytest.raises(errors.NotAuthorised):
         prepared(BEFORE_VICE, actor, assignment())
 
 
 def test_only_the_one_before_whom_it_lies_signs_a_draft() -> None:
     other = someone(Role.VICE_CHAIRMAN, account_id="another")
     for actor, lent in ((other, assignment(signer_id="another")), (CHAIRMAN, None)):
-        with pytest.raises(NotTheSigner):
+        with pytest.raises(errors.NotTheSigner):
             prepared(BEFORE_VICE, actor, lent)
-        with pytest.raises(NotTheSigner):
+        with pytest.raises(errors.NotTheSigner):
             signed(PREPARED, actor, lent)
-    with pytest.raises(NotTheSigner):
-        done(BEFORE_VICE, SendBack(other, "not mine"))
+    with pytest.raises(errors.NotTheSigner):
+        done(BEFORE_VICE, of_decision.SendBack(other, "not mine"))
 
 
 def test_the_chairman_may_send_back_any_draft_so_that_none_is_stuck() -> None:
-    back = done(BEFORE_VICE, SendBack(CHAIRMAN, "the vice-chairman has left")).state
+    back = done(BEFORE_VICE, of_decision.SendBack(CHAIRMAN, "the vice-chairman has left")).state
     assert (back.stage, back.reason) == (DecisionStage.SENT_BACK, "the vice-chairman has left")
     assert back.is_closed
 
@@ -144,14 +125,14 @@ def test_a_withdrawn_recipient_is_struck_and_the_last_one_ends_the_draft() -> No
     assert one_left.stage is DecisionStage.IN_SIGNING
     nobody = strike_nomination(one_left, "n2", act(PROCESS, "withdrawn too")).state
     assert (nobody.stage, nobody.reason) == (DecisionStage.LAPSED, "withdrawn too")
-    with pytest.raises(WrongStage):
+    with pytest.raises(errors.WrongStage):
         signed(nobody, VICE, assignment())
 
 
 @pytest.mark.parametrize("stage", ["signed", "numbered", "issued"])
 def test_nobody_is_struck_from_a_signed_decision(stage: str) -> None:
     after = replace(PREPARED, stage=DecisionStage(stage))
-    with pytest.raises(AlreadySigned):
+    with pytest.raises(errors.AlreadySigned):
         strike_nomination(after, "n1", act(PROCESS, "too late"))
 
 
@@ -167,35 +148,35 @@ def test_the_book_names_whoever_is_printed_under_another_name() -> None:
 
 
 def test_what_was_never_drawn_is_not_signed() -> None:
-    with pytest.raises(DocumentNotPrepared):
+    with pytest.raises(errors.DocumentNotPrepared):
         signed(BEFORE_VICE, VICE, assignment())
-    with pytest.raises(DocumentNotPrepared):
+    with pytest.raises(errors.DocumentNotPrepared):
         signed(PREPARED, VICE, assignment(), None)
 
 
 def test_a_paper_drawn_for_one_capacity_is_not_signed_in_another() -> None:
     by_himself = replace(PREPARED, capacity="chairman", assignment_id="")
-    with pytest.raises(DocumentNotPrepared):
+    with pytest.raises(errors.DocumentNotPrepared):
         signed(by_himself, VICE, assignment())
 
 
 def test_a_changed_draft_drops_the_paper_that_was_drawn_of_it() -> None:
     assert PREPARED.paper == PREPARED_FILE
     left = strike_nomination(PREPARED, "n1", act(PROCESS, "withdrawn by the unit")).state
-    by_signer = done(PREPARED, StrikeRecipient(VICE, "n1", "why")).state
-    to_him = Reassign(OFFICE, CHAIRMAN.account_id, "why", "The Chairman", Role.CHAIRMAN)
+    by_signer = done(PREPARED, of_decision.StrikeRecipient(VICE, "n1", "why")).state
+    to_him = of_decision.Reassign(OFFICE, CHAIRMAN.account_id, "why", "The Chairman", Role.CHAIRMAN)
     assert (left.paper, by_signer.paper, done(PREPARED, to_him).state.paper) == (None, None, None)
 
 
 def test_a_paper_drawn_while_the_draft_was_changed_is_not_taken_for_it() -> None:
-    changed = done(BEFORE_VICE, StrikeRecipient(VICE, "n1", "why")).state
-    late = DrawnPaper(BEFORE_VICE, BEFORE_VICE.recipients, PREPARED_FILE)
-    with pytest.raises(DocumentNotPrepared):
-        done(changed, Prepare(VICE, late))
+    changed = done(BEFORE_VICE, of_decision.StrikeRecipient(VICE, "n1", "why")).state
+    late = of_decision.DrawnPaper(BEFORE_VICE, BEFORE_VICE.recipients, PREPARED_FILE)
+    with pytest.raises(errors.DocumentNotPrepared):
+        done(changed, of_decision.Prepare(VICE, late))
 
 
 def test_a_paper_goes_from_the_draft_to_the_office_that_issues_it() -> None:
-    step = done(NUMBERED, Issue(CLERK, SEALED_FILE, publish=True))
+    step = done(NUMBERED, of_decision.Issue(CLERK, SEALED_FILE, publish=True))
     issued = step.state
     assert (issued.stage, issued.is_closed) == (DecisionStage.ISSUED, True)
     files = (issued.paper, issued.signed_paper, issued.numbered_paper, issued.issued_paper)
@@ -208,37 +189,37 @@ def test_a_paper_goes_from_the_draft_to_the_office_that_issues_it() -> None:
 
 def test_a_letter_to_those_who_decide_is_never_published() -> None:
     letter = replace(NUMBERED, kind=DecisionKind.FORWARD)
-    after = done(letter, Issue(CLERK, SEALED_FILE, publish=True)).state
+    after = done(letter, of_decision.Issue(CLERK, SEALED_FILE, publish=True)).state
     assert after.published_at is None
     assert not replace(letter, published_at=NOW).is_public, "nor one of before"
 
 
 def test_what_is_not_to_be_published_is_not() -> None:
-    step = done(NUMBERED, Issue(CLERK, SEALED_FILE))
+    step = done(NUMBERED, of_decision.Issue(CLERK, SEALED_FILE))
     assert step.state.published_at is None
     assert "published" not in step.entry.facts
 
 
 def test_nothing_is_issued_without_its_number_on_it_nor_without_its_seal() -> None:
-    with pytest.raises(DocumentNotPrepared):
-        done(UNFILLED, Issue(CLERK, SEALED_FILE))
-    with pytest.raises(DocumentNotPrepared):
-        done(NUMBERED, Issue(CLERK))
+    with pytest.raises(errors.DocumentNotPrepared):
+        done(UNFILLED, of_decision.Issue(CLERK, SEALED_FILE))
+    with pytest.raises(errors.DocumentNotPrepared):
+        done(NUMBERED, of_decision.Issue(CLERK))
 
 
 def test_a_signed_decision_can_be_sent_back_until_it_is_numbered() -> None:
-    back = done(SIGNED, SendBack(VICE, "a slip in a name")).state
+    back = done(SIGNED, of_decision.SendBack(VICE, "a slip in a name")).state
     assert (back.stage, back.number) == (DecisionStage.SENT_BACK, "")
-    with pytest.raises(WrongStage):
-        done(NUMBERED, SendBack(VICE, "too late"))
+    with pytest.raises(errors.WrongStage):
+        done(NUMBERED, of_decision.SendBack(VICE, "too late"))
 
 
 @given(st.sampled_from([role for role in Role if role not in {Role.RECORDS_CLERK, Role.PROCESS}]))
 def test_nobody_but_the_clerk_numbers_and_issues(role: Role) -> None:
-    with pytest.raises(NotAuthorised):
-        done(SIGNED, Number(someone(role)))
-    with pytest.raises(NotAuthorised):
-        done(NUMBERED, Issue(someone(role), SEALED_FILE))
+    with pytest.raises(errors.NotAuthorised):
+        done(SIGNED, of_decision.Number(someone(role)))
+    with pytest.raises(errors.NotAuthorised):
+        done(NUMBERED, of_decision.Issue(someone(role), SEALED_FILE))
 
 
 # --- who is awaited ------------------------------------------------------------------------------
@@ -254,7 +235,9 @@ def test_the_clerk_is_awaited_once_it_is_signed_and_until_it_is_issued(state: De
 def test_what_is_signed_before_new_year_is_issued_on_the_next_working_day() -> None:
     book, last_friday = RulePacks.load().for_year(2023), datetime(2023, 12, 29, 9, tzinfo=UTC)
     lasting = replace(assignment(), valid_to=None)
-    after = done(PREPARED, Sign(VICE, SIGNED_FILE, lasting, True), book, last_friday).state
+    after = done(
+        PREPARED, of_decision.Sign(VICE, SIGNED_FILE, lasting, True), book, last_friday
+    ).state
     (task,) = awaited_tasks(after)
     assert task.until == datetime(2024, 1, 2, 17, tzinfo=HANOI)
 
@@ -268,9 +251,11 @@ def test_the_signer_is_awaited_in_the_office_in_which_they_sign(case: Decision) 
 
 def test_a_mistyped_number_is_put_right_until_the_seal() -> None:
     typed = replace(UNFILLED, number="3100/QĐ-UBND", numbered_paper=NUMBERED_FILE)
-    step = done(typed, Renumber(CLERK, 3128, "Gõ nhầm"))
+    step = done(typed, of_decision.Renumber(CLERK, 3128, "Gõ nhầm"))
     assert (step.state.stage, step.state.number) == (typed.stage, "3128/QĐ-UBND")
     assert step.state.numbered_paper is None, "the paper says the new number only when filled anew"
     assert step.entry.facts["number_before"] == "3100/QĐ-UBND"
-    with pytest.raises(WrongStage):
-        done(replace(typed, stage=DecisionStage.ISSUED), Renumber(CLERK, 3128, "Gõ nhầm"))
+    with pytest.raises(errors.WrongStage):
+        done(
+            replace(typed, stage=DecisionStage.ISSUED), of_decision.Renumber(CLERK, 3128, "Gõ nhầm")
+        )

@@ -4,36 +4,27 @@ from dataclasses import fields, replace
 from datetime import date
 
 from suyton.domain.authority import Role
+from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.disclosure import Past, ReadBy, disclosures, leave_out
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
 from suyton.domain.nomination.nomination import Nomination, NominationStage, without_people
 from suyton.domain.nomination.outline import outline_of
 from suyton.domain.nomination.past import without_what_came_since
-from suyton.domain.nomination.requests import (
-    AnswerConsultation,
-    CloseHold,
-    Consult,
-    KeepDossier,
-    OpenHold,
-    Refuse,
-    Resubmit,
-    ReturnForSupplement,
-)
 from suyton.persistence.tables.cases import StoodRow
 from tests.unit.domain.cases import AGENCY, DAY, NOW, done, nomination, paper, someone
 
 OFFICE, UNIT = someone(Role.STANDING_OFFICER), someone(Role.UNIT_OFFICER)
 SAID = disclosures(Nomination)
 LIFE = (
-    Consult(OFFICE, AGENCY, "Any case?", "Công an tỉnh"),
-    ReturnForSupplement(OFFICE, "a copy is missing"),
-    AnswerConsultation(someone(Role.AGENCY_OFFICER), "c1", True, "no opinion"),
-    Resubmit(UNIT, "", (paper("copy"),), "here it is"),
-    OpenHold(OFFICE, HoldCause.PRESS, "in the papers", "who said it"),
-    CloseHold(OFFICE, "h1", HoldConclusion.NO_FAULT, "nothing found"),
-    Refuse(OFFICE, "not enough"),
-    KeepDossier(OFFICE, date(2040, 1, 1), "a court asks for it"),
-    KeepDossier(OFFICE, date(2050, 1, 1), "it still does"),
+    of_nomination.Consult(OFFICE, AGENCY, "Any case?", "Công an tỉnh"),
+    of_nomination.ReturnForSupplement(OFFICE, "a copy is missing"),
+    of_nomination.AnswerConsultation(someone(Role.AGENCY_OFFICER), "c1", True, "no opinion"),
+    of_nomination.Resubmit(UNIT, "", (paper("copy"),), "here it is"),
+    of_nomination.OpenHold(OFFICE, HoldCause.PRESS, "in the papers", "who said it"),
+    of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.NO_FAULT, "nothing found"),
+    of_nomination.Refuse(OFFICE, "not enough"),
+    of_nomination.KeepDossier(OFFICE, date(2040, 1, 1), "a court asks for it"),
+    of_nomination.KeepDossier(OFFICE, date(2050, 1, 1), "it still does"),
 )
 
 

@@ -3,31 +3,21 @@
 import pytest
 
 from suyton.domain.authority import PROCESS, Role
+from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.bodies import note_silence
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
 from suyton.domain.nomination.nomination import Nomination, NominationStage
-from suyton.domain.nomination.requests import (
-    AnswerConsultation,
-    CloseConsultation,
-    CloseHold,
-    Consult,
-    OnNomination,
-    OpenHold,
-    PassAppraisal,
-    Resubmit,
-    ReturnForSupplement,
-)
 from tests.unit.domain.cases import AGENCY, act, done, nomination, rulebook, someone
 
 OFFICE, UNIT = someone(Role.STANDING_OFFICER), someone(Role.UNIT_OFFICER)
 AGENT = someone(Role.AGENCY_OFFICER)
-CONSULT = Consult(OFFICE, AGENCY, "Any case?", "Công an tỉnh")
-RETURN = ReturnForSupplement(OFFICE, "a copy is missing")
-HOLD = OpenHold(OFFICE, HoldCause.INSPECTION, "an inspection")
-CLEAR = CloseHold(OFFICE, "h1", HoldConclusion.NO_FAULT, "nothing found")
+CONSULT = of_nomination.Consult(OFFICE, AGENCY, "Any case?", "Công an tỉnh")
+RETURN = of_nomination.ReturnForSupplement(OFFICE, "a copy is missing")
+HOLD = of_nomination.OpenHold(OFFICE, HoldCause.INSPECTION, "an inspection")
+CLEAR = of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.NO_FAULT, "nothing found")
 
 
-def played(*requests: OnNomination) -> Nomination:
+def played(*requests: of_nomination.OnNomination) -> Nomination:
     case = nomination(NominationStage.IN_APPRAISAL)
     for request in requests:
         case = done(case, request).state
@@ -41,15 +31,15 @@ def result(case: Nomination) -> tuple[str, str]:
 @pytest.mark.parametrize(
     "since",
     [
-        (AnswerConsultation(AGENT, "c1", True, "no opinion"),),
-        (AnswerConsultation(AGENT, "c1", False, "a debt"),),
-        (CloseConsultation(OFFICE, "c1", "they never answer"),),
+        (of_nomination.AnswerConsultation(AGENT, "c1", True, "no opinion"),),
+        (of_nomination.AnswerConsultation(AGENT, "c1", False, "a debt"),),
+        (of_nomination.CloseConsultation(OFFICE, "c1", "they never answer"),),
         (HOLD,),
         (HOLD, CLEAR),
     ],
 )
 def test_a_unit_reads_why_its_dossier_came_back_whatever_happens_meanwhile(
-    since: tuple[OnNomination, ...],
+    since: tuple[of_nomination.OnNomination, ...],
 ) -> None:
     assert result(played(CONSULT, RETURN, *since)) == ("returned", "a copy is missing")
 
@@ -60,8 +50,8 @@ def test_an_agencys_time_that_runs_out_is_no_reason_of_a_return() -> None:
 
 
 def test_an_act_without_a_result_leaves_the_last_one_with_its_reason() -> None:
-    resubmitted = played(RETURN, Resubmit(UNIT, "", (), "here it is"), CONSULT)
+    resubmitted = played(RETURN, of_nomination.Resubmit(UNIT, "", (), "here it is"), CONSULT)
     assert result(resubmitted) == ("supplemented", "here it is")
-    passed = played(HOLD, CLEAR, PassAppraisal(OFFICE, "the papers agree"))
+    passed = played(HOLD, CLEAR, of_nomination.PassAppraisal(OFFICE, "the papers agree"))
     assert passed.stage is NominationStage.AWAITING_COUNCIL
     assert result(passed) == ("hold_cleared", "nothing found")

@@ -6,22 +6,8 @@ from decimal import Decimal
 
 import pytest
 
+from suyton.domain import errors
 from suyton.domain.authority import Actor, Role
-from suyton.domain.errors import (
-    CriterionMissing,
-    CriterionUnexplained,
-    DifferenceUnexplained,
-    EvidenceMissing,
-    NoScoreTable,
-    NotAMember,
-    NotAuthorised,
-    OtherTable,
-    OwnScore,
-    ReasonMissing,
-    ScoredByTable,
-    ScoreMissing,
-    TableSumWrong,
-)
 from suyton.domain.round.bloc_round import BlocRound, RoundStage
 from suyton.domain.round.requests import AdoptScores, CrossCheckScore, SubmitSelfScore
 from suyton.domain.round.score_table import FinalScore, FinalSheet, SheetKind
@@ -85,13 +71,13 @@ def test_the_bloc_adopts_its_table_for_the_year_once_and_again() -> None:
 
 def test_a_table_that_misses_the_packs_maximum_is_not_adopted() -> None:
     short = replace(TABLE, criteria=TABLE.criteria[1:])
-    with pytest.raises(TableSumWrong):
+    with pytest.raises(errors.TableSumWrong):
         done(BARE, adopting(LEADER, short))
 
 
 def test_another_table_voids_the_scores_given_so_far_and_says_why() -> None:
     scored = self_scored().state
-    with pytest.raises(ReasonMissing):
+    with pytest.raises(errors.ReasonMissing):
         done(scored, adopting(LEADER, TABLE, "  "))
     again = done(scored, adopting(LEADER, TABLE, "Bỏ một tiêu chí"))
     assert [line.latest for line in again.state.scores] == [None] * 4
@@ -100,19 +86,19 @@ def test_another_table_voids_the_scores_given_so_far_and_says_why() -> None:
 
 
 def test_one_score_in_all_is_refused_once_there_is_a_table() -> None:
-    with pytest.raises(ScoredByTable):
+    with pytest.raises(errors.ScoredByTable):
         done(WITH_TABLE, SubmitSelfScore(OFFICER, UNIT, Decimal(98)))
     scored = self_scored().state
-    with pytest.raises(ScoredByTable):
+    with pytest.raises(errors.ScoredByTable):
         done(scored, CrossCheckScore(OTHER, UNIT, OTHER_UNIT, Decimal(98)))
-    with pytest.raises(ScoredByTable):
+    with pytest.raises(errors.ScoredByTable):
         done(scored, AdoptScores(LEADER, (FinalScore(UNIT, Decimal(98), "x"),)))
 
 
 def test_a_sheet_is_refused_where_the_bloc_has_no_table_or_another() -> None:
-    with pytest.raises(NoScoreTable):
+    with pytest.raises(errors.NoScoreTable):
         self_scored(BARE)
-    with pytest.raises(OtherTable) as other:
+    with pytest.raises(errors.OtherTable) as other:
         filled(WITH_TABLE, SubmitSelfSheet(OFFICER, UNIT, 2, sheet()))
     assert other.value.facts == {"given": "2", "version": "1"}
 
@@ -125,17 +111,17 @@ def test_a_unit_fills_its_own_sheet_and_the_total_is_computed() -> None:
     assert line.self_sheet == kept.kept
     assert (kept.kind, kept.by_unit_id, kept.table_version) == (SheetKind.SELF, UNIT, 1)
     assert step.entry.facts == {"unit": UNIT, "score": "98.5", "sheet_sha256": kept.sha256}
-    with pytest.raises(NotAuthorised):
+    with pytest.raises(errors.NotAuthorised):
         filled(WITH_TABLE, SubmitSelfSheet(OTHER, UNIT, 1, sheet()))
-    with pytest.raises(NotAuthorised):
+    with pytest.raises(errors.NotAuthorised):
         filled(WITH_TABLE, SubmitSelfSheet(LEADER, UNIT, 1, sheet()))
 
 
 def test_a_self_sheet_needs_every_criterion_and_its_evidence() -> None:
-    with pytest.raises(CriterionMissing):
+    with pytest.raises(errors.CriterionMissing):
         self_scored(points={"I.1": "60", "I.2": "20"})
     bare = tuple(replace(line, evidence=()) for line in sheet())
-    with pytest.raises(EvidenceMissing):
+    with pytest.raises(errors.EvidenceMissing):
         filled(WITH_TABLE, SubmitSelfSheet(OFFICER, UNIT, 1, bare))
 
 
@@ -148,7 +134,7 @@ def test_another_self_sheet_voids_the_check_of_the_old_one() -> None:
 
 def test_a_checker_says_why_beside_each_criterion_that_changes() -> None:
     scored = self_scored().state
-    with pytest.raises(CriterionUnexplained) as bare:
+    with pytest.raises(errors.CriterionUnexplained) as bare:
         checked(scored, LOWER, {})
     assert bare.value.facts["criterion"] == "I.1"
     step = checked(scored, LOWER, WHY)
@@ -165,12 +151,12 @@ def test_a_checker_says_why_beside_each_criterion_that_changes() -> None:
 
 
 def test_nobody_checks_their_own_sheet_nor_one_that_is_not_there() -> None:
-    with pytest.raises(ScoreMissing):
+    with pytest.raises(errors.ScoreMissing):
         checked(WITH_TABLE, FULL, {})
     scored = self_scored().state
-    with pytest.raises(OwnScore):
+    with pytest.raises(errors.OwnScore):
         filled(scored, CrossCheckSheet(OFFICER, UNIT, UNIT, 1, sheet()))
-    with pytest.raises(NotAuthorised):
+    with pytest.raises(errors.NotAuthorised):
         filled(scored, CrossCheckSheet(OFFICER, UNIT, OTHER_UNIT, 1, sheet()))
 
 
@@ -182,7 +168,7 @@ def test_nobody_checks_their_own_sheet_nor_one_that_is_not_there() -> None:
 def test_whoever_leads_checks_in_the_name_of_the_leading_unit_alone(
     actor: Actor, foreign: str
 ) -> None:
-    with pytest.raises(NotAuthorised):
+    with pytest.raises(errors.NotAuthorised):
         filled(self_scored().state, CrossCheckSheet(actor, UNIT, foreign, 1, sheet()))
 
 
@@ -193,7 +179,7 @@ def adopted(round_: BlocRound, *finals: FinalSheet, at: datetime = NOW + 6 * DAY
 
 def test_the_conference_keeps_three_sheets_and_says_why_it_changes_points() -> None:
     seen = checked(self_scored().state, LOWER, WHY).state
-    with pytest.raises(CriterionUnexplained):
+    with pytest.raises(errors.CriterionUnexplained):
         adopted(seen, FinalSheet(UNIT, sheet({"I.1": "59"})))
     final = FinalSheet(UNIT, sheet({"I.1": "59"}, {"I.1": "Đã bổ sung minh chứng"}))
     step = adopted(seen, final)
@@ -225,9 +211,9 @@ def test_sheets_are_adopted_as_they_stand_where_the_conference_changes_nothing()
 
 def test_units_without_a_sheet_are_waited_for_until_the_deadline() -> None:
     scored = self_scored().state
-    with pytest.raises(ScoreMissing):
+    with pytest.raises(errors.ScoreMissing):
         adopted(scored, FinalSheet(UNIT), at=NOW)
-    with pytest.raises(NotAMember):
+    with pytest.raises(errors.NotAMember):
         adopted(scored, FinalSheet("elsewhere"))
     left = adopted(scored, FinalSheet(UNIT)).state
     assert left.line(OTHER_UNIT).final_score is None
@@ -235,10 +221,10 @@ def test_units_without_a_sheet_are_waited_for_until_the_deadline() -> None:
 
 def test_a_unit_that_never_filled_a_sheet_gets_one_only_whole_and_with_a_reason() -> None:
     whole = FinalSheet(OTHER_UNIT, sheet(LOWER))
-    with pytest.raises(DifferenceUnexplained):
+    with pytest.raises(errors.DifferenceUnexplained):
         adopted(WITH_TABLE, whole)
     part = FinalSheet(OTHER_UNIT, sheet({"I.1": "5"}), "Khối chấm thay")
-    with pytest.raises(CriterionMissing):
+    with pytest.raises(errors.CriterionMissing):
         adopted(WITH_TABLE, part)
     explained = replace(whole, reason="Khối chấm thay")
     line = adopted(WITH_TABLE, explained).state.line(OTHER_UNIT)

@@ -5,18 +5,11 @@ from dataclasses import replace
 
 import pytest
 
+from suyton.domain import errors
 from suyton.domain.authority import PROCESS, Role
 from suyton.domain.ballot import ties
 from suyton.domain.ballot.ballot import Tally, count
 from suyton.domain.ballot.ties import SecondBallot
-from suyton.domain.errors import (
-    DeadlineInPast,
-    NoSecondBallot,
-    NotAuthorised,
-    SecondBallotDue,
-    TieBreakWrong,
-    WrongStage,
-)
 from suyton.domain.nomination import incidents
 from suyton.domain.procedure import Step
 from suyton.domain.round import bloc_round as year
@@ -126,7 +119,7 @@ def test_a_third_ballot_is_held_only_where_two_second_ones_are_allowed() -> None
     second = call(first(rule), rule)
     third = call(again(second, (6, 6)), rule, second)
     assert (third.number, third.rules[0].rule.second_ballots) == (2, 0)
-    with pytest.raises(NoSecondBallot):
+    with pytest.raises(errors.NoSecondBallot):
         call(again(third, (6, 6)), rule, third)
 
 
@@ -139,11 +132,11 @@ def test_whoever_withdrew_is_left_off_and_has_lost_the_tie() -> None:
 
 
 def test_there_is_no_second_ballot_where_all_who_are_left_may_go_in() -> None:
-    with pytest.raises(NoSecondBallot):
+    with pytest.raises(errors.NoSecondBallot):
         call(first(rule_of(1)), rule_of(1), gone=[C])
-    with pytest.raises(NoSecondBallot):
+    with pytest.raises(errors.NoSecondBallot):
         call(first(rule_of(1)), rule_of(1), gone=[A])
-    with pytest.raises(NoSecondBallot):
+    with pytest.raises(errors.NoSecondBallot):
         call(first(rule_of(0)), rule_of(0))
 
 
@@ -186,14 +179,14 @@ def test_the_leader_is_awaited_for_the_second_ballot_and_then_holds_it() -> None
 
 def test_nobody_but_the_leader_holds_it_and_not_into_the_past() -> None:
     for role in (Role.BLOC_DEPUTY, Role.UNIT_OFFICER):
-        with pytest.raises(NotAuthorised):
+        with pytest.raises(errors.NotAuthorised):
             done(tied_round(), HoldSecondBallot(someone(role), NOW + DAY), BOOK)
-    with pytest.raises(DeadlineInPast):
+    with pytest.raises(errors.DeadlineInPast):
         done(tied_round(), HoldSecondBallot(LEADER, NOW), BOOK)
 
 
 def test_the_leader_chooses_only_once_the_second_ballot_was_held() -> None:
-    with pytest.raises(SecondBallotDue) as due:
+    with pytest.raises(errors.SecondBallotDue) as due:
         done(tied_round(), BreakTie(LEADER, (B,), "better"), BOOK)
     assert due.value.facts == {"names": "Unit b, Unit c"}
     held = hold(tied_round())
@@ -205,7 +198,7 @@ def test_the_leader_chooses_only_once_the_second_ballot_was_held() -> None:
     still = year.enter_count(held, counted, act(PROCESS)).state
     assert still.stage is RoundStage.TIED
     assert [task.act for task in year.awaited_tasks(still)] == ["break_tie"]
-    with pytest.raises(TieBreakWrong):
+    with pytest.raises(errors.TieBreakWrong):
         done(still, BreakTie(LEADER, (B, C), "better"), BOOK)
     broken = done(still, BreakTie(LEADER, (B,), "better"), BOOK).state
     assert broken.tally
@@ -258,7 +251,7 @@ def test_a_second_ballot_that_cannot_be_opened_is_held_again_too() -> None:
 
 def test_only_after_one_that_came_to_nothing_may_the_bloc_report_without_another() -> None:
     report = ReportRound(LEADER, remark="half of the units are away")
-    with pytest.raises(WrongStage):
+    with pytest.raises(errors.WrongStage):
         done(tied_round(), report, BOOK)
     void = voted(hold(tied_round()), 4, (4, 0)).state
     reported = done(void, report, BOOK).state

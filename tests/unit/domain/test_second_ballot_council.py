@@ -4,22 +4,12 @@ from dataclasses import replace
 
 import pytest
 
+from suyton.domain import errors
 from suyton.domain.authority import PROCESS, Actor, Role
 from suyton.domain.ballot.ballot import Choice, count
-from suyton.domain.errors import (
-    ItemCounted,
-    NotInTheChair,
-    PaperForeign,
-    SecondBallotDue,
-)
 from suyton.domain.sitting import outcomes
+from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting import sitting as council
-from suyton.domain.sitting.requests import (
-    BreakTie,
-    GiveOpinion,
-    HoldSecondBallot,
-    SetAsideItem,
-)
 from suyton.domain.sitting.state import Aside, Sitting, SittingStage
 from tests.unit.domain.cases import (
     DAY,
@@ -48,12 +38,12 @@ def tied_sitting() -> Sitting:
     first_seat, *others = voting.seats
     voting = replace(voting, seats=(replace(first_seat, post="chair"), *others))
     whole = {one.nomination_id: Choice.YES for one in SLATE}
-    voting = done(voting, GiveOpinion(ABSENT, whole), COUNCIL_BOOK).state
+    voting = done(voting, of_sitting.GiveOpinion(ABSENT, whole), COUNCIL_BOOK).state
     return council.conclude_sitting(voting, first(rule_of(1)), act(PROCESS)).state
 
 
 def hold_at(meeting: Sitting, actor: Actor = CHAIR) -> Sitting:
-    return done(meeting, HoldSecondBallot(actor, NOW + DAY), COUNCIL_BOOK).state
+    return done(meeting, of_sitting.HoldSecondBallot(actor, NOW + DAY), COUNCIL_BOOK).state
 
 
 def test_only_whoever_chairs_has_those_tied_voted_on_again() -> None:
@@ -61,10 +51,10 @@ def test_only_whoever_chairs_has_those_tied_voted_on_again() -> None:
     assert [(task.act, task.account_id) for task in council.awaited_tasks(tied)] == [
         ("hold_second_ballot", "uy-vien-01")
     ]
-    with pytest.raises(NotInTheChair):
+    with pytest.raises(errors.NotInTheChair):
         hold_at(tied, member(2))
-    with pytest.raises(SecondBallotDue):
-        done(tied, BreakTie(CHAIR, (B,), "better"), COUNCIL_BOOK)
+    with pytest.raises(errors.SecondBallotDue):
+        done(tied, of_sitting.BreakTie(CHAIR, (B,), "better"), COUNCIL_BOOK)
     held = hold_at(tied)
     assert (held.stage, held.ballot_id) == (SittingStage.VOTING, f"{tied.id}.again1")
 
@@ -73,17 +63,20 @@ def test_the_absent_are_asked_again_on_those_tied_alone() -> None:
     held = hold_at(tied_sitting())
     assert (len(held.first_opinions), held.opinions) == (1, ())
     assert "uy-vien-13" in [task.account_id for task in council.awaited_tasks(held)]
-    with pytest.raises(PaperForeign):
-        done(held, GiveOpinion(ABSENT, {A: Choice.YES}), COUNCIL_BOOK)
+    with pytest.raises(errors.PaperForeign):
+        done(held, of_sitting.GiveOpinion(ABSENT, {A: Choice.YES}), COUNCIL_BOOK)
     answer = {B: Choice.YES, C: Choice.NO}
-    answered = done(held, GiveOpinion(ABSENT, answer), COUNCIL_BOOK).state
+    answered = done(held, of_sitting.GiveOpinion(ABSENT, answer), COUNCIL_BOOK).state
     assert [opinion.choices for opinion in answered.opinions] == [answer]
 
 
 def test_no_item_is_set_aside_once_those_tied_are_voted_on_again() -> None:
     held = hold_at(tied_sitting())
-    with pytest.raises(ItemCounted):
-        done(held, SetAsideItem(someone(Role.COUNCIL_SECRETARY), A, Aside.PUT_OFF, "later"))
+    with pytest.raises(errors.ItemCounted):
+        done(
+            held,
+            of_sitting.SetAsideItem(someone(Role.COUNCIL_SECRETARY), A, Aside.PUT_OFF, "later"),
+        )
 
 
 def test_the_second_ballot_concludes_the_sitting_with_the_rest_as_counted_before() -> None:
@@ -102,7 +95,9 @@ def test_the_second_ballot_concludes_the_sitting_with_the_rest_as_counted_before
 
 @pytest.mark.parametrize("is_opened", [True, False])
 def test_a_second_ballot_that_comes_to_nothing_is_held_again(is_opened: bool) -> None:
-    held = done(hold_at(tied_sitting()), GiveOpinion(ABSENT, {B: Choice.YES, C: Choice.NO}))
+    held = done(
+        hold_at(tied_sitting()), of_sitting.GiveOpinion(ABSENT, {B: Choice.YES, C: Choice.NO})
+    )
     assert held.state.second
     box = ballot(held.state.second.slate, electorate=ELECTORATE)
     missed = count(replace(box, id=held.state.ballot_id), ())

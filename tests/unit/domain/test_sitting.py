@@ -4,41 +4,15 @@ from dataclasses import replace
 
 import pytest
 
+from suyton.domain import errors
 from suyton.domain.authority import PROCESS, Role
 from suyton.domain.ballot.ballot import Choice, Tally, count
-from suyton.domain.errors import (
-    AlreadyVoted,
-    BallotClosed,
-    DeadlineInPast,
-    DeadlineNotLater,
-    ListVotedOn,
-    NewTimeMissing,
-    NoCandidates,
-    NotAbsent,
-    NotASeat,
-    NotAuthorised,
-    PaperForeign,
-    PaperIncomplete,
-    QuorumLost,
-    SittingNotYet,
-    WrongStage,
-)
 from suyton.domain.nomination.nomination import Nomination, NominationStage
 from suyton.domain.procedure import Step
 from suyton.domain.rules.terms import Ratio, Station
 from suyton.domain.sitting import ballot as sitting_ballot
+from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting import sitting as council
-from suyton.domain.sitting.requests import (
-    AddItems,
-    Cancel,
-    Convene,
-    CorrectPresence,
-    ExtendSitting,
-    GiveOpinion,
-    Postpone,
-    RecordPresence,
-    SetAsideItem,
-)
 from suyton.domain.sitting.state import Aside, Sitting, SittingStage
 from tests.unit.domain.cases import (
     COUNCIL,
@@ -71,8 +45,8 @@ EVERY_YES = {item.nomination_id: Choice.YES for item in VOTING.agenda}
 
 
 def test_a_sitting_is_opened_on_its_day_and_not_before() -> None:
-    request, meets_at = RecordPresence(SECRETARY, (), NOW), CONVENED.meets_at
-    with pytest.raises(SittingNotYet):
+    request, meets_at = of_sitting.RecordPresence(SECRETARY, (), NOW), CONVENED.meets_at
+    with pytest.raises(errors.SittingNotYet):
         request.check_new(CONVENED, meets_at - DAY)
     request.check_new(CONVENED, meets_at - 3 * HOUR)
     after_midnight = replace(CONVENED, meets_at=meets_at.replace(hour=17))
@@ -84,16 +58,18 @@ def names(*numbers: int) -> tuple[str, ...]:
 
 
 def presence(case: Sitting, present: tuple[str, ...]) -> Step[Sitting]:
-    return done(case, RecordPresence(SECRETARY, present, NOW + 2 * DAY, NOW + 7 * DAY), RULES)
+    return done(
+        case, of_sitting.RecordPresence(SECRETARY, present, NOW + 2 * DAY, NOW + 7 * DAY), RULES
+    )
 
 
 def test_a_sitting_is_convened_over_a_list_at_a_time_to_come() -> None:
-    entry = done(sitting(), Convene(SECRETARY)).entry
+    entry = done(sitting(), of_sitting.Convene(SECRETARY)).entry
     assert (entry.facts["members"], entry.facts["founding_decision"]) == ("15", "1/QĐ")
-    with pytest.raises(NoCandidates):
-        done(replace(sitting(), agenda=()), Convene(SECRETARY))
-    with pytest.raises(DeadlineInPast):
-        done(replace(sitting(), meets_at=NOW), Convene(SECRETARY))
+    with pytest.raises(errors.NoCandidates):
+        done(replace(sitting(), agenda=()), of_sitting.Convene(SECRETARY))
+    with pytest.raises(errors.DeadlineInPast):
+        done(replace(sitting(), meets_at=NOW), of_sitting.Convene(SECRETARY))
 
 
 def test_with_the_quorum_the_vote_opens_for_those_present() -> None:
@@ -127,80 +103,86 @@ def test_a_member_written_down_twice_is_there_once() -> None:
 
 def test_only_a_sitting_without_its_quorum_asks_when_it_meets_again() -> None:
     def recorded(*came: int) -> Step[Sitting]:
-        return done(CONVENED, RecordPresence(SECRETARY, names(*came), NOW + DAY), RULES)
+        return done(CONVENED, of_sitting.RecordPresence(SECRETARY, names(*came), NOW + DAY), RULES)
 
     assert recorded(*range(1, 13)).state.stage is SittingStage.VOTING
-    with pytest.raises(NewTimeMissing) as refusal:
+    with pytest.raises(errors.NewTimeMissing) as refusal:
         recorded(1, 2, 3)
     assert refusal.value.facts["present"] == "3"
 
 
 def test_someone_without_a_seat_cannot_be_present() -> None:
-    with pytest.raises(NotASeat) as refusal:
+    with pytest.raises(errors.NotASeat) as refusal:
         presence(CONVENED, (*names(*range(1, 13)), "a-guest"))
     assert refusal.value.facts == {"names": "a-guest"}
 
 
 def test_a_stranger_is_refused_before_the_list_of_members_is_looked_at() -> None:
-    with pytest.raises(NotAuthorised):
-        done(CONVENED, RecordPresence(member(1), ("a-guest",), NOW + DAY, NOW + DAY), RULES)
+    with pytest.raises(errors.NotAuthorised):
+        done(
+            CONVENED,
+            of_sitting.RecordPresence(member(1), ("a-guest",), NOW + DAY, NOW + DAY),
+            RULES,
+        )
 
 
 def test_a_sitting_whose_items_were_all_withdrawn_can_only_be_called_off() -> None:
     empty = CONVENED
     for item in CONVENED.agenda:
         empty = council.take_off_agenda(empty, item.nomination_id, act(PROCESS, "withdrawn")).state
-    with pytest.raises(NoCandidates):
+    with pytest.raises(errors.NoCandidates):
         presence(empty, names(*range(1, 16)))
-    assert done(empty, Cancel(SECRETARY, "nothing left")).state.is_closed
+    assert done(empty, of_sitting.Cancel(SECRETARY, "nothing left")).state.is_closed
 
 
 def opine(case: Sitting, number: int, choices: dict[str, Choice]) -> Sitting:
-    return done(case, GiveOpinion(member(number), choices, "in writing"), RULES).state
+    return done(case, of_sitting.GiveOpinion(member(number), choices, "in writing"), RULES).state
 
 
 def test_an_absent_member_answers_in_writing_once() -> None:
     after = opine(VOTING, 13, EVERY_YES)
     assert [opinion.account_id for opinion in after.opinions] == ["uy-vien-13"]
     assert [task.account_id for task in council.awaited_tasks(after)] == list(names(14, 15))
-    with pytest.raises(AlreadyVoted):
+    with pytest.raises(errors.AlreadyVoted):
         opine(after, 13, EVERY_YES)
 
 
 def test_a_member_who_is_present_votes_by_paper_instead() -> None:
-    with pytest.raises(NotAbsent):
+    with pytest.raises(errors.NotAbsent):
         opine(VOTING, 1, EVERY_YES)
 
 
 def test_a_member_of_the_council_without_a_seat_at_this_sitting_has_no_opinion() -> None:
-    with pytest.raises(NotASeat):
+    with pytest.raises(errors.NotASeat):
         opine(VOTING, 16, EVERY_YES)
 
 
 def test_a_seat_does_not_outlive_the_appointment() -> None:
     left = someone(Role.COUNCIL_MEMBER, COUNCIL, account_id="uy-vien-13", until=NOW)
-    with pytest.raises(NotAuthorised):
-        done(VOTING, GiveOpinion(left, EVERY_YES), RULES)
+    with pytest.raises(errors.NotAuthorised):
+        done(VOTING, of_sitting.GiveOpinion(left, EVERY_YES), RULES)
 
 
 def test_an_opinion_answers_for_the_whole_agenda_and_nothing_else() -> None:
     first, _ = VOTING.agenda
-    with pytest.raises(PaperIncomplete):
+    with pytest.raises(errors.PaperIncomplete):
         opine(VOTING, 13, {first.nomination_id: Choice.YES})
-    with pytest.raises(PaperForeign):
+    with pytest.raises(errors.PaperForeign):
         opine(VOTING, 13, EVERY_YES | {"x": Choice.NO})
 
 
 def test_an_opinion_at_the_closing_is_too_late() -> None:
-    with pytest.raises(BallotClosed):
-        done(VOTING, GiveOpinion(member(13), EVERY_YES), RULES, at=NOW + 2 * DAY)
+    with pytest.raises(errors.BallotClosed):
+        done(VOTING, of_sitting.GiveOpinion(member(13), EVERY_YES), RULES, at=NOW + 2 * DAY)
 
 
 def test_the_vote_is_kept_open_longer_but_never_shortened() -> None:
-    later = done(VOTING, ExtendSitting(SECRETARY, NOW + 3 * DAY, "the post is slow")).state
+    later = done(
+        VOTING, of_sitting.ExtendSitting(SECRETARY, NOW + 3 * DAY, "the post is slow")
+    ).state
     assert later.closes_at == NOW + 3 * DAY
-    with pytest.raises(DeadlineNotLater):
-        done(VOTING, ExtendSitting(SECRETARY, NOW + 2 * DAY, "shorter"))
+    with pytest.raises(errors.DeadlineNotLater):
+        done(VOTING, of_sitting.ExtendSitting(SECRETARY, NOW + 2 * DAY, "shorter"))
 
 
 def test_the_count_enters_papers_and_opinions_on_the_whole_membership() -> None:
@@ -219,16 +201,16 @@ def test_the_count_enters_papers_and_opinions_on_the_whole_membership() -> None:
 
 
 def test_what_an_opinion_says_stands_in_no_entry_before_the_count() -> None:
-    given = done(VOTING, GiveOpinion(member(13), EVERY_YES, "in writing"), RULES)
+    given = done(VOTING, of_sitting.GiveOpinion(member(13), EVERY_YES, "in writing"), RULES)
     assert given.entry.facts == {}
     assert given.entry.reason == ""
 
 
 def test_a_sitting_in_its_vote_cannot_be_called_off_or_moved() -> None:
-    with pytest.raises(WrongStage):
-        done(VOTING, Cancel(SECRETARY, "changed our minds"))
-    with pytest.raises(WrongStage):
-        done(VOTING, Postpone(SECRETARY, NOW + 9 * DAY, "later"))
+    with pytest.raises(errors.WrongStage):
+        done(VOTING, of_sitting.Cancel(SECRETARY, "changed our minds"))
+    with pytest.raises(errors.WrongStage):
+        done(VOTING, of_sitting.Postpone(SECRETARY, NOW + 9 * DAY, "later"))
 
 
 def test_the_secretary_is_awaited_at_the_sitting() -> None:
@@ -261,26 +243,30 @@ def waiting(name: str) -> Nomination:
 
 
 def test_what_is_added_comes_last_and_no_number_changes() -> None:
-    convened = done(sitting(), Convene(SECRETARY)).state
+    convened = done(sitting(), of_sitting.Convene(SECRETARY)).state
     first, second = (item.nomination_id for item in convened.agenda)
-    aside = done(convened, SetAsideItem(SECRETARY, first, Aside.PUT_OFF, "Nhầm")).state
-    added = done(aside, AddItems(SECRETARY, ("late",), (waiting("late"),)), RULES).state
+    aside = done(convened, of_sitting.SetAsideItem(SECRETARY, first, Aside.PUT_OFF, "Nhầm")).state
+    added = done(aside, of_sitting.AddItems(SECRETARY, ("late",), (waiting("late"),)), RULES).state
     assert [added.numbers[item.nomination_id] for item in added.agenda] == [2, 3]
-    back = done(added, AddItems(SECRETARY, (first,), (waiting(first),)), RULES).state
+    back = done(added, of_sitting.AddItems(SECRETARY, (first,), (waiting(first),)), RULES).state
     assert [item.nomination_id for item in back.agenda] == [first, second, "late"]
     assert (list(back.numbers.values()), back.set_aside) == ([1, 2, 3], ())
-    with pytest.raises(ListVotedOn):
-        done(presence(back, names(*range(1, 13))).state, AddItems(SECRETARY, ("later",)), RULES)
+    with pytest.raises(errors.ListVotedOn):
+        done(
+            presence(back, names(*range(1, 13))).state,
+            of_sitting.AddItems(SECRETARY, ("later",)),
+            RULES,
+        )
 
 
 def test_who_came_late_votes_and_who_answered_stays_away() -> None:
     there = names(*range(1, 13))
     voting = presence(CONVENED, there).state
-    late = done(voting, CorrectPresence(SECRETARY, (*there, "uy-vien-13")), RULES)
+    late = done(voting, of_sitting.CorrectPresence(SECRETARY, (*there, "uy-vien-13")), RULES)
     assert [seat.account_id for seat in late.state.absent] == ["uy-vien-14", "uy-vien-15"]
     assert late.entry.facts["came"] == "Member 13"
-    with pytest.raises(QuorumLost):
-        done(voting, CorrectPresence(SECRETARY, there[1:]), RULES)
-    answered = done(voting, GiveOpinion(member(13), EVERY_YES), RULES).state
-    with pytest.raises(AlreadyVoted):
-        done(answered, CorrectPresence(SECRETARY, (*there, "uy-vien-13")), RULES)
+    with pytest.raises(errors.QuorumLost):
+        done(voting, of_sitting.CorrectPresence(SECRETARY, there[1:]), RULES)
+    answered = done(voting, of_sitting.GiveOpinion(member(13), EVERY_YES), RULES).state
+    with pytest.raises(errors.AlreadyVoted):
+        done(answered, of_sitting.CorrectPresence(SECRETARY, (*there, "uy-vien-13")), RULES)

@@ -4,17 +4,9 @@ from dataclasses import replace
 
 import pytest
 
+from suyton.domain import errors
 from suyton.domain.authority import PROCESS, Role
 from suyton.domain.ballot.ballot import AwardBallotRule, LineResult, Tally, TallyLine
-from suyton.domain.errors import (
-    BallotClosed,
-    ItemCounted,
-    ItemOpen,
-    ItemUnknown,
-    NoCandidates,
-    NotByItem,
-    VotingFormFixed,
-)
 from suyton.domain.nomination.incidents import HoldCause
 from suyton.domain.rules.terms import VoteBy, VotingForms
 from suyton.domain.sitting import items as sitting_items
@@ -59,7 +51,7 @@ def test_one_item_leaves_the_list_with_a_reason_and_the_others_stay(stage: Sitti
     assert [item.nomination_id for item in after.agenda] == [SECOND]
     (gone,) = after.set_aside
     assert (gone.item.nomination_id, gone.way, gone.reason) == (FIRST, Aside.PUT_OFF, "unclear")
-    with pytest.raises(ItemUnknown):
+    with pytest.raises(errors.ItemUnknown):
         aside(after, FIRST)
 
 
@@ -73,9 +65,9 @@ def test_an_item_that_is_held_names_the_matter() -> None:
 
 
 def test_what_is_being_counted_can_no_longer_be_set_aside() -> None:
-    with pytest.raises(ItemCounted):
+    with pytest.raises(errors.ItemCounted):
         done(VOTING, SetAsideItem(SECRETARY, FIRST, Aside.PUT_OFF, "late", counting=True))
-    with pytest.raises(ItemCounted):
+    with pytest.raises(errors.ItemCounted):
         aside(ended(opened(BY_ITEM, FIRST)), FIRST)
 
 
@@ -84,7 +76,7 @@ def test_a_sitting_whose_items_were_all_set_aside_before_its_vote_concludes_with
     assert not sitting_items.is_emptied(case)
     empty = aside(aside(case, FIRST), SECOND)
     assert sitting_items.is_emptied(empty)
-    with pytest.raises(NoCandidates):
+    with pytest.raises(errors.NoCandidates):
         done(empty, RecordPresence(SECRETARY, VOTING.present, NOW + DAY, NOW + DAY))
     step = sitting_items.concluded_empty(empty, act(PROCESS))
     assert (step.state.stage, step.entry.facts) == (SittingStage.CONCLUDED, {"set_aside": "2"})
@@ -97,11 +89,11 @@ def test_a_list_all_of_which_was_withdrawn_is_not_taken_for_one_put_off() -> Non
 def test_each_item_has_a_ballot_of_its_own_and_one_is_open_at_a_time() -> None:
     case = opened(BY_ITEM, FIRST)
     assert case.ballot_id == "s-1.i1"
-    with pytest.raises(ItemOpen):
+    with pytest.raises(errors.ItemOpen):
         opened(case, SECOND)
     case = ended(case)
     assert sitting_items.open_vote(case) is None
-    with pytest.raises(ItemCounted):
+    with pytest.raises(errors.ItemCounted):
         opened(case, FIRST)
     case = opened(case, SECOND)
     assert case.ballot_id == "s-1.i2"
@@ -115,13 +107,13 @@ def test_an_item_put_off_in_its_vote_gives_its_ballots_number_to_no_other() -> N
 
 
 def test_only_a_sitting_that_votes_by_item_opens_one_and_only_in_time() -> None:
-    with pytest.raises(NotByItem):
+    with pytest.raises(errors.NotByItem):
         opened(VOTING, FIRST)
-    with pytest.raises(ItemUnknown):
+    with pytest.raises(errors.ItemUnknown):
         opened(BY_ITEM, "not-listed")
-    with pytest.raises(BallotClosed):
+    with pytest.raises(errors.BallotClosed):
         done(BY_ITEM, OpenItem(SECRETARY, FIRST), at=NOW + 2 * DAY)
-    with pytest.raises(ItemUnknown):
+    with pytest.raises(errors.ItemUnknown):
         done(BY_ITEM, CloseItem(SECRETARY, "s-1.i1"))
 
 
@@ -145,7 +137,7 @@ def test_a_pack_may_fix_how_a_council_votes() -> None:
     assert sitting_items.voting_form(free, VoteBy.ITEM_BY_ITEM) is VoteBy.ITEM_BY_ITEM
     fixed = replace(free, voting_form=VotingForms.ITEM_BY_ITEM)
     assert sitting_items.voting_form(fixed, None) is VoteBy.ITEM_BY_ITEM
-    with pytest.raises(VotingFormFixed):
+    with pytest.raises(errors.VotingFormFixed):
         sitting_items.voting_form(fixed, VoteBy.ONE_PAPER)
 
 

@@ -5,27 +5,12 @@ from datetime import date
 
 import pytest
 
+from suyton.domain import errors
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Choice
-from suyton.domain.errors import (
-    ItemUnknown,
-    MemberCame,
-    NotAbsent,
-    NotASeat,
-    StandInHasSeat,
-    StandInIncomplete,
-    StandInNotAppointed,
-    StandInsNotAllowed,
-    TextMissing,
-)
 from suyton.domain.rules.terms import StandIns
 from suyton.domain.sitting import people as sitting_people
-from suyton.domain.sitting.requests import (
-    GiveOpinion,
-    RecordDiffering,
-    RecordPresence,
-    RecordStandIn,
-)
+from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting.state import Guest, Sitting, SittingStage
 from suyton.domain.units.organisation import Council, Seat
 from tests.unit.domain.cases import (
@@ -43,7 +28,7 @@ from tests.unit.domain.cases import (
 SECRETARY = someone(Role.COUNCIL_SECRETARY)
 ALLOWED = replace(rulebook(), stand_ins=StandIns.ALLOWED)
 CONVENED = sitting(SittingStage.CONVENED)
-SENT = RecordStandIn(
+SENT = of_sitting.RecordStandIn(
     SECRETARY,
     "uy-vien-15",
     "pho-15",
@@ -54,12 +39,12 @@ SENT = RecordStandIn(
 )
 
 
-def record(case: Sitting, sent: RecordStandIn = SENT) -> Sitting:
+def record(case: Sitting, sent: of_sitting.RecordStandIn = SENT) -> Sitting:
     return done(case, sent, ALLOWED).state
 
 
 def attend(case: Sitting, *came: str, guests: tuple[Guest, ...] = ()) -> Sitting:
-    there = RecordPresence(SECRETARY, came, NOW + 2 * DAY, NOW + 7 * DAY, guests)
+    there = of_sitting.RecordPresence(SECRETARY, came, NOW + 2 * DAY, NOW + 7 * DAY, guests)
     return done(case, there, ALLOWED).state
 
 
@@ -73,8 +58,8 @@ def test_a_stand_in_votes_in_the_members_place_who_then_writes_nothing() -> None
     assert (opened.members, len(opened.present)) == (15, 12)
     assert [seat.account_id for seat in opened.absent] == ["uy-vien-13", "uy-vien-14"]
     choices = {item.nomination_id: Choice.YES for item in opened.agenda}
-    with pytest.raises(NotAbsent):
-        done(opened, GiveOpinion(member(15), choices), ALLOWED)
+    with pytest.raises(errors.NotAbsent):
+        done(opened, of_sitting.GiveOpinion(member(15), choices), ALLOWED)
 
 
 def test_a_stand_in_who_does_not_come_leaves_the_member_to_write() -> None:
@@ -90,24 +75,24 @@ def test_a_stand_in_counts_for_the_quorum() -> None:
 
 
 def test_nobody_may_be_sent_unless_the_pack_allows_it() -> None:
-    with pytest.raises(StandInsNotAllowed):
+    with pytest.raises(errors.StandInsNotAllowed):
         done(CONVENED, SENT, rulebook())
 
 
 @pytest.mark.parametrize("changed", [{"number": " "}, {"paper": None}])
 def test_a_stand_in_needs_the_written_appointment(changed: dict[str, object]) -> None:
-    with pytest.raises(StandInIncomplete):
+    with pytest.raises(errors.StandInIncomplete):
         record(CONVENED, replace(SENT, **changed))  # type: ignore[arg-type]
 
 
 def test_one_person_has_one_vote() -> None:
-    with pytest.raises(StandInHasSeat):
+    with pytest.raises(errors.StandInHasSeat):
         record(CONVENED, replace(SENT, account_id="uy-vien-01"))
-    with pytest.raises(StandInHasSeat):
+    with pytest.raises(errors.StandInHasSeat):
         record(record(CONVENED), replace(SENT, member_id="uy-vien-14"))
-    with pytest.raises(MemberCame):
+    with pytest.raises(errors.MemberCame):
         attend(record(CONVENED), *members(15), "pho-15")
-    with pytest.raises(NotASeat):
+    with pytest.raises(errors.NotASeat):
         record(CONVENED, replace(SENT, member_id="nobody"))
 
 
@@ -119,7 +104,7 @@ def test_another_appointment_for_the_same_member_takes_the_first_ones_place() ->
 def test_whoever_is_sent_needs_an_appointment_to_act_on_the_council() -> None:
     sitting_people.check_appointed(CONVENED, member(16), NOW)
     for who in (someone(Role.UNIT_OFFICER), someone(Role.COUNCIL_MEMBER, f"not-{COUNCIL}")):
-        with pytest.raises(StandInNotAppointed):
+        with pytest.raises(errors.StandInNotAppointed):
             sitting_people.check_appointed(CONVENED, who, NOW)
 
 
@@ -128,7 +113,7 @@ def test_the_appointment_and_who_came_stand_in_the_book() -> None:
     assert step.entry.facts["number"] == "12/GUQ"
     assert step.entry.attachments == (SENT.paper,)
     came, until = (*members(12), "pho-15"), NOW + 2 * DAY
-    there = RecordPresence(SECRETARY, came, until, NOW + 7 * DAY, (Guest("The press"),))
+    there = of_sitting.RecordPresence(SECRETARY, came, until, NOW + 7 * DAY, (Guest("The press"),))
     opened = done(step.state, there, ALLOWED)
     assert opened.entry.facts["stand_ins"] == "Deputy 15 (Member 15)"
     assert opened.entry.facts["guests"] == "The press"
@@ -141,8 +126,8 @@ def test_guests_and_a_secretary_without_a_vote_are_never_in_n_nor_on_the_roll() 
     assert (opened.members, len(opened.roll), len(opened.absent)) == (15, 12, 3)
     choices = {item.nomination_id: Choice.YES for item in opened.agenda}
     who = someone(Role.COUNCIL_MEMBER, account_id="thu-ky")
-    with pytest.raises(NotASeat):
-        done(opened, GiveOpinion(who, choices), ALLOWED)
+    with pytest.raises(errors.NotASeat):
+        done(opened, of_sitting.GiveOpinion(who, choices), ALLOWED)
     alone = attend(case, *members(9), "thu-ky")
     assert alone.times_postponed == 1, "the secretary does not help the quorum"
 
@@ -167,16 +152,16 @@ def test_a_member_may_have_a_differing_opinion_on_record_but_a_stranger_may_not(
 
     def differ(number: int | str, text: str, on: str = "") -> Sitting:
         who = someone(Role.COUNCIL_MEMBER, account_id=f"uy-vien-{number}")
-        return done(opened, RecordDiffering(who, text, on)).state
+        return done(opened, of_sitting.RecordDiffering(who, text, on)).state
 
     (said,) = differ("01", " Not yet. ", item).differing
     assert (said.name, said.text, said.nomination_id) == ("Member 1", "Not yet.", item)
     assert differ("13", "From afar").differing[0].name == "Member 13"
     deputy = someone(Role.COUNCIL_MEMBER, account_id="pho-15")
-    assert done(opened, RecordDiffering(deputy, "I differ")).state.differing
-    with pytest.raises(TextMissing):
+    assert done(opened, of_sitting.RecordDiffering(deputy, "I differ")).state.differing
+    with pytest.raises(errors.TextMissing):
         differ("01", "  ")
-    with pytest.raises(ItemUnknown):
+    with pytest.raises(errors.ItemUnknown):
         differ("01", "No", "not-listed")
-    with pytest.raises(NotASeat):
+    with pytest.raises(errors.NotASeat):
         differ("99", "No")

@@ -6,18 +6,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from suyton.domain import errors
 from suyton.domain.authority import Role
-from suyton.domain.errors import (
-    ChangeIncomplete,
-    ChangeTooEarly,
-    DomainError,
-    MergerCycle,
-    NotAuthorised,
-    UnitDissolved,
-    UnitMerged,
-    Unknown,
-    WrongStage,
-)
 from suyton.domain.units import changes as unit_changes
 from suyton.domain.units.organisation import UnitEnding, UnitHistories, UnitHistory, UnitName
 from tests.unit.domain.cases import BODY, act, someone
@@ -75,7 +65,7 @@ def test_a_merged_unit_is_printed_as_the_one_that_carries_on_and_keeps_its_own_n
     assert known.printed_on("ban-dan-toc", MERGED_ON) == "Sở Dân tộc Thái Nguyên"
     assert known.of("ban-dan-toc").name_on(MERGED_ON) == "Ban Dân tộc"
     known.check_active("ban-dan-toc", before)
-    with pytest.raises(UnitMerged) as refusal:
+    with pytest.raises(errors.UnitMerged) as refusal:
         known.check_active("ban-dan-toc", MERGED_ON)
     assert refusal.value.facts["successor"] == "Sở Dân tộc Thái Nguyên"
 
@@ -86,7 +76,7 @@ def test_a_dissolved_unit_has_no_successor_and_keeps_its_last_name() -> None:
     known = after(TWO, step.state)
     assert known.successor_on("ban-dan-toc", MERGED_ON) == ""
     assert known.printed_on("ban-dan-toc", MERGED_ON) == "Ban Dân tộc"
-    with pytest.raises(UnitDissolved):
+    with pytest.raises(errors.UnitDissolved):
         known.check_active("ban-dan-toc", MERGED_ON)
 
 
@@ -100,24 +90,24 @@ def test_a_chain_of_mergers_is_followed_as_far_as_the_day() -> None:
 
 def test_mergers_make_no_ring() -> None:
     known = units(*(UnitHistory(letter, letter) for letter in "abc"))
-    with pytest.raises(MergerCycle):
+    with pytest.raises(errors.MergerCycle):
         merge(known, "a", "a", MERGED_ON)
     known = merge(known, "a", "b", date(2026, 1, 1))
     known = merge(known, "b", "c", date(2027, 1, 1))
-    with pytest.raises(MergerCycle):
+    with pytest.raises(errors.MergerCycle):
         merge(known, "c", "a", date(2025, 1, 1))
 
 
 def test_nothing_merges_into_what_has_ended_by_then() -> None:
     known = merge(units(*(UnitHistory(one, one) for one in "abc")), "b", "c", date(2024, 1, 1))
-    with pytest.raises(UnitMerged):
+    with pytest.raises(errors.UnitMerged):
         merge(known, "a", "b", date(2024, 1, 1))
     assert merge(known, "a", "b", date(2023, 12, 31)).successor_on("a", MERGED_ON) == "c"
 
 
 def test_a_unit_does_not_end_before_another_joined_it() -> None:
     known = merge(units(*(UnitHistory(one, one) for one in "abc")), "a", "b", date(2024, 1, 1))
-    with pytest.raises(ChangeTooEarly):
+    with pytest.raises(errors.ChangeTooEarly):
         merge(known, "b", "c", date(2024, 1, 1))
 
 
@@ -126,30 +116,30 @@ def test_changes_come_one_after_another_and_none_after_the_end() -> None:
         TWO, unit_changes.rename_unit(TWO, "ban-dan-toc", NEW_NAME, BODY, act(STANDING)).state
     )
     for day in (RENAMED_ON, RENAMED_ON - timedelta(days=1)):
-        with pytest.raises(ChangeTooEarly):
+        with pytest.raises(errors.ChangeTooEarly):
             unit_changes.rename_unit(
                 known, "ban-dan-toc", UnitName("X", day, "1/QĐ"), BODY, act(STANDING)
             )
     known = merge(known, "ban-dan-toc", "thai-nguyen", MERGED_ON)
     for change in (unit_changes.merge_unit, unit_changes.dissolve_unit):
-        with pytest.raises(WrongStage):
+        with pytest.raises(errors.WrongStage):
             change(known, "ban-dan-toc", INTO, BODY, act(STANDING))
 
 
 def test_a_change_without_its_decision_or_of_an_unknown_unit_is_refused() -> None:
-    with pytest.raises(ChangeIncomplete):
+    with pytest.raises(errors.ChangeIncomplete):
         unit_changes.rename_unit(
             TWO, "ban-dan-toc", UnitName("X", MERGED_ON, " "), BODY, act(STANDING)
         )
-    with pytest.raises(ChangeIncomplete):
+    with pytest.raises(errors.ChangeIncomplete):
         unit_changes.dissolve_unit(
             TWO, "ban-dan-toc", UnitEnding(MERGED_ON, ""), BODY, act(STANDING)
         )
-    with pytest.raises(Unknown):
+    with pytest.raises(errors.Unknown):
         unit_changes.rename_unit(TWO, "nobody", NEW_NAME, BODY, act(STANDING))
-    with pytest.raises(Unknown):
+    with pytest.raises(errors.Unknown):
         merge(TWO, "ban-dan-toc", "nobody", MERGED_ON)
-    with pytest.raises(NotAuthorised):
+    with pytest.raises(errors.NotAuthorised):
         unit_changes.rename_unit(TWO, "nobody", NEW_NAME, BODY, act(someone(Role.CHAIRMAN)))
 
 
@@ -169,7 +159,7 @@ def done(known: UnitHistories, wanted: tuple[str, str, str, date]) -> UnitHistor
         else:
             ending = UnitEnding(day, "1/QĐ")
             step = unit_changes.dissolve_unit(known, unit_id, ending, BODY, act(STANDING))
-    except DomainError:
+    except errors.DomainError:
         return known
     return after(known, step.state)
 
