@@ -44,7 +44,7 @@ class FilledSheet:
 
 
 @dataclass(frozen=True)
-class Marks:
+class SheetScore:
     """What a filled sheet comes to."""
 
     total: Decimal
@@ -62,7 +62,9 @@ class Marks:
 class TotalScale:
     maximum: int
 
-    def mark(self, kind: SheetKind, unit: ScoreLine, by_unit: str, filled: FilledSheet) -> Marks:
+    def reckon(
+        self, kind: SheetKind, unit: ScoreLine, by_unit: str, filled: FilledSheet
+    ) -> SheetScore:
         (score,) = (line.points for line in filled.lines)
         if not score.is_finite() or not 0 <= score <= self.maximum:
             raise errors.ScoreOutOfRange(
@@ -71,14 +73,16 @@ class TotalScale:
         if kind is not SheetKind.SELF:
             before = unit.self_score if kind is SheetKind.CROSS else unit.latest
             _check_explained(unit, before, score, filled.reason)
-        return Marks(score)
+        return SheetScore(score)
 
 
 @dataclass(frozen=True)
 class TableScale:
     table: ScoreTable
 
-    def mark(self, kind: SheetKind, unit: ScoreLine, by_unit: str, filled: FilledSheet) -> Marks:
+    def reckon(
+        self, kind: SheetKind, unit: ScoreLine, by_unit: str, filled: FilledSheet
+    ) -> SheetScore:
         table, lines = self.table, filled.lines
         before = {SheetKind.CROSS: unit.self_sheet, SheetKind.FINAL: unit.latest_sheet}.get(kind)
         if kind is SheetKind.SELF:
@@ -97,10 +101,12 @@ class TableScale:
         total = score_table.total(table, sheet.kept.points)
         if before:
             told = score_table.changes(table, before.points, lines, unit.unit_name)
-            return Marks(total, sheet, {f"criterion:{code}": said for code, said in told.items()})
+            return SheetScore(
+                total, sheet, {f"criterion:{code}": said for code, said in told.items()}
+            )
         if kind is SheetKind.FINAL:
             _check_explained(unit, None, total, filled.reason)
-        return Marks(total, sheet)
+        return SheetScore(total, sheet)
 
 
 Scale = TotalScale | TableScale
@@ -152,10 +158,10 @@ class ScoredChange(Change[BlocRound]):
 def score_self(round_: BlocRound, scale: Scale, filled: FilledSheet) -> ScoredChange:
     """Other points than before void the cross-check, which was of those."""
     line = round_.line(filled.unit_id)
-    marks = scale.mark(SheetKind.SELF, line, line.unit_id, filled)
-    if (line.self_score, line.self_sheet) != (marks.total, marks.kept):
-        line = replace(line.unscored, self_score=marks.total, self_sheet=marks.kept)
-    return _enter_marks(round_, line, marks)
+    scored = scale.reckon(SheetKind.SELF, line, line.unit_id, filled)
+    if (line.self_score, line.self_sheet) != (scored.total, scored.kept):
+        line = replace(line.unscored, self_score=scored.total, self_sheet=scored.kept)
+    return _enter_score(round_, line, scored)
 
 
 def cross_check(
@@ -175,10 +181,10 @@ def cross_check(
         raise errors.CheckedByAnother(unit=line.unit_name, by=round_.line(line.checker).unit_name)
     if line.self_score is None:
         raise errors.ScoreMissing(units=line.unit_name)
-    marks = scale.mark(SheetKind.CROSS, line, by_unit, filled)
-    checked = replace(line, cross_score=marks.total, cross_sheet=marks.kept)
+    scored = scale.reckon(SheetKind.CROSS, line, by_unit, filled)
+    checked = replace(line, cross_score=scored.total, cross_sheet=scored.kept)
     checked = replace(checked, cross_reason=filled.reason, cross_checked_by=by_unit)
-    return _enter_marks(round_, checked, marks, by_unit=by_unit)
+    return _enter_score(round_, checked, scored, by_unit=by_unit)
 
 
 def may_check(line: ScoreLine, by_unit: str) -> bool:
@@ -186,12 +192,14 @@ def may_check(line: ScoreLine, by_unit: str) -> bool:
     return by_unit != line.unit_id and line.checker in ("", by_unit)
 
 
-def _enter_marks(round_: BlocRound, line: ScoreLine, marks: Marks, **more: str) -> ScoredChange:
-    facts = {"unit": line.unit_id, "score": str(marks.total), **more}
-    if marks.sheet is None:
+def _enter_score(
+    round_: BlocRound, line: ScoreLine, scored: SheetScore, **more: str
+) -> ScoredChange:
+    facts = {"unit": line.unit_id, "score": str(scored.total), **more}
+    if scored.sheet is None:
         return ScoredChange(with_line(round_, line), facts)
-    facts |= {"sheet_sha256": marks.sheet.sha256, **marks.changes}
-    return ScoredChange(with_line(round_, line), facts, (marks.sheet,))
+    facts |= {"sheet_sha256": scored.sheet.sha256, **scored.changes}
+    return ScoredChange(with_line(round_, line), facts, (scored.sheet,))
 
 
 def adopt_finals(
@@ -206,14 +214,14 @@ def adopt_finals(
     sheets = []
     for line in (line for line in round_.scores if line.unit_id in given):
         unit, final = line.unit_id, given[line.unit_id]
-        marks = scale.mark(SheetKind.FINAL, line, "", final)
+        scored = scale.reckon(SheetKind.FINAL, line, "", final)
         adopted = replace(
-            line, final_score=marks.total, final_sheet=marks.kept, final_reason=final.reason
+            line, final_score=scored.total, final_sheet=scored.kept, final_reason=final.reason
         )
-        round_, facts[unit] = with_line(round_, adopted), str(marks.total)
-        if marks.sheet:
-            sheets.append(marks.sheet)
-            said = {"sheet": marks.sheet.sha256, **marks.changes}
+        round_, facts[unit] = with_line(round_, adopted), str(scored.total)
+        if scored.sheet:
+            sheets.append(scored.sheet)
+            said = {"sheet": scored.sheet.sha256, **scored.changes}
             facts |= {f"{unit}:{name}": value for name, value in said.items()}
         elif final.reason:
             facts[f"{unit}:reason"] = final.reason

@@ -22,19 +22,19 @@ from tests.unit.domain.cases import line
 SCALE = scores.TotalScale(100)
 
 
-def mark(kind: SheetKind, unit: ScoreLine, score: str, reason: str = "") -> Decimal:
-    return SCALE.mark(kind, unit, "b", scores.fill_total("a", Decimal(score), reason)).total
+def reckon(kind: SheetKind, unit: ScoreLine, score: str, reason: str = "") -> Decimal:
+    return SCALE.reckon(kind, unit, "b", scores.fill_total("a", Decimal(score), reason)).total
 
 
 @pytest.mark.parametrize("given_", ["-0.1", "100.01", "NaN", "Infinity", "-Infinity"])
 def test_a_score_outside_the_table_is_refused(given_: str) -> None:
     with pytest.raises(ScoreOutOfRange):
-        mark(SheetKind.SELF, line("a"), given_)
+        reckon(SheetKind.SELF, line("a"), given_)
 
 
 @pytest.mark.parametrize("given_", ["0", "97.5", "100", "100.00"])
 def test_a_score_within_the_table_is_taken_as_it_is_written(given_: str) -> None:
-    assert str(mark(SheetKind.SELF, line("a"), given_)) == given_
+    assert str(reckon(SheetKind.SELF, line("a"), given_)) == given_
 
 
 @pytest.mark.parametrize(("kind", "same"), [(SheetKind.CROSS, "98.50"), (SheetKind.FINAL, "97")])
@@ -42,10 +42,10 @@ def test_a_score_that_agrees_needs_no_reason_and_one_that_differs_does(
     kind: SheetKind, same: str
 ) -> None:
     checked = line("a", self_score="98.5", cross="97")
-    assert mark(kind, checked, same) == Decimal(same)
+    assert reckon(kind, checked, same) == Decimal(same)
     with pytest.raises(DifferenceUnexplained):
-        mark(kind, checked, "96", "  ")
-    assert mark(kind, checked, "96", "late report") == 96
+        reckon(kind, checked, "96", "  ")
+    assert reckon(kind, checked, "96", "late report") == 96
 
 
 def test_another_self_score_voids_the_check_of_the_old_one() -> None:
@@ -62,7 +62,7 @@ def test_another_self_score_voids_the_check_of_the_old_one() -> None:
 
 def test_a_unit_that_never_scored_itself_gets_a_score_only_with_a_reason() -> None:
     with pytest.raises(DifferenceUnexplained):
-        mark(SheetKind.FINAL, line("a"), "0")
+        reckon(SheetKind.FINAL, line("a"), "0")
 
 
 def test_units_that_share_the_highest_score_are_all_top_scorers() -> None:
