@@ -15,6 +15,7 @@ from suyton.domain.round.score_table import SheetLine
 from tests.e2e.page_reading import read_page
 from tests.e2e.signing_in import sign_in
 from tests.e2e.told import Told
+from tests.persistence import samples
 
 
 async def test_three_sheets_stand_side_by_side_with_reasons_and_evidence(
@@ -28,6 +29,17 @@ async def test_three_sheets_stand_side_by_side_with_reasons_and_evidence(
     entry = (await visitor.get(f"/rounds/{ROUND}/history")).text
     assert "tiêu chí I.1" in entry
     assert "58 → 57.5: Một chỉ tiêu chậm" in entry.replace("58.0", "58")
+
+
+async def test_a_nomination_shows_its_units_points_by_criterion(visitor, populated):
+    proposed = samples.proposed(CHECKED)
+    case = replace(proposed.state, round_id=ROUND, bloc_id="noi-chinh")
+    rules = populated.database.records.round(ROUND)
+    case = replace(case, pack_id=rules.pack_id, pack_sha256=rules.pack_sha256)
+    populated.database.register.record_nomination(replace(proposed, state=case))
+    await sign_in(visitor, CHECKED)
+    text = read_page((await visitor.get(f"/nominations/{case.id}/scores")).text).text
+    assert "Một chỉ tiêu chậm 60 58 57,5" in " ".join(text.split())
 
 
 async def test_the_round_says_for_whom_the_first_place_decides_and_how_equals_are_placed(
