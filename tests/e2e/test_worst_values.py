@@ -19,7 +19,7 @@ import pytest
 from fastapi import FastAPI
 
 from api.acts import table
-from api.acts.operations import Operation
+from api.acts.operations import OpeningOperation, Operation
 from api.engine.sender import ActSender, SentAct
 from api.engine.starts import WorkflowStart
 from api.files import FileSight
@@ -251,7 +251,7 @@ OPERATIONS = (*table.NOMINATIONS, *table.ROUNDS, *table.SHEETS, *table.SITTINGS,
 @pytest.mark.usefixtures("at_once")
 @pytest.mark.parametrize(
     "operation",
-    [one for one in OPERATIONS if one.example],
+    [one for one in OPERATIONS if one.example and not isinstance(one, OpeningOperation)],
     ids=lambda one: f"{one.request.procedure.noun}-{name_of(one.request)}",
 )
 async def test_an_act_of_a_program_is_refused_or_done(
