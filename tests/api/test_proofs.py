@@ -11,7 +11,7 @@ import webauthn
 from sqlalchemy import text
 
 from api.acts import table
-from api.acts.operations import Operation
+from api.acts.operations import OpeningOperation, Operation
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.request import name_of
@@ -127,7 +127,8 @@ def asks_for_key(answer: httpx.Response) -> bool:
 async def test_an_act_asks_for_the_key_on_its_page_as_it_does_by_the_api(
     visitor: Visitor, noun: str
 ) -> None:
-    acts = [one for one in EVERY if one.request.procedure.noun == noun]
+    on_cases = (one for one in EVERY if not isinstance(one, OpeningOperation))
+    acts = [one for one in on_cases if one.request.procedure.noun == noun]
     binds = acts[0].request.procedure.binds
     for ago, asked, some in ((31, binds, acts), (1, False, acts[:1])):
         visitor.showed_it(timedelta(minutes=ago))
