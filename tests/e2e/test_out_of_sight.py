@@ -13,6 +13,7 @@ from fastapi import FastAPI
 from fastapi.routing import APIRoute
 
 from api import pages, routes
+from api.acts.operations import OpeningOperation
 from api.acts.table import DECISIONS, MOVEMENTS, NOMINATIONS, PEOPLE, ROUNDS, SITTINGS
 from api.app import PREFIX
 from bench.year.blanks import MERIT
@@ -80,7 +81,7 @@ OWN = {"batch_id", "many_id", "link_id", "token_id", "key_id", "assignment_id", 
 SECRETS = (CASE, "2024.vhxh.ban-dan-toc", "Thiếu xác nhận thuế")
 """Cases that are not decided, and why one was sent back."""
 ACTS = {
-    noun: name_of(operations[0].request)
+    noun: name_of(next(one for one in operations if not isinstance(one, OpeningOperation)).request)
     for noun, operations in {
         "nominations": NOMINATIONS,
         "rounds": ROUNDS,
