@@ -67,16 +67,15 @@ PAGES = (
 )
 
 
-@pytest.mark.parametrize(("login", "address"), PAGES)
-async def test_a_page_can_be_read_on_a_phone(
-    browser: Browser, site: str, login: str, address: str
-) -> None:
+@pytest.mark.parametrize("login", dict(PAGES))
+async def test_pages_can_be_read_on_a_phone(browser: Browser, site: str, login: str) -> None:
     """No sideways scrolling, and every text stands out from its ground."""
     async with window(browser, site, width=PHONE, height=740) as page:
         await enter(page, login)
-        await page.goto(address)
-        assert await page.evaluate("document.documentElement.scrollWidth") <= PHONE
-        assert await page.evaluate(FAINT_TEXTS) == []
+        for address in (address for reader, address in PAGES if reader == login):
+            await page.goto(address)
+            assert await page.evaluate("document.documentElement.scrollWidth") <= PHONE, address
+            assert await page.evaluate(FAINT_TEXTS) == [], address
 
 
 async def test_pages_fetch_nothing_from_elsewhere(browser: Browser, site: str) -> None:
