@@ -17,7 +17,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime
 from decimal import Decimal
-from functools import cached_property
+from functools import cache, cached_property
 from importlib.resources import files
 from typing import Any
 
@@ -44,10 +44,11 @@ class Wording:
     sentences: Mapping[Language, Terms]
     _speakers: dict[Language, "_Speaker"] = field(default_factory=dict, compare=False, repr=False)
 
-    @classmethod
-    def load(cls) -> "Wording":
-        """Read the sentences that come with the package."""
-        return cls({language: dict(read_sentences(language)) for language in LANGUAGES})
+    @staticmethod
+    @cache
+    def load() -> "Wording":
+        """The sentences that come with the package, read once."""
+        return Wording({language: dict(read_sentences(language)) for language in LANGUAGES})
 
     def with_terms(self, terms: Mapping[Language, Terms]) -> "Wording":
         """Return the wording with further terms, such as award names from the rule packs."""

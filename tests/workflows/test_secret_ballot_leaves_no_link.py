@@ -238,7 +238,9 @@ def check_silent(lines: list[bytes], telling: set[bytes]) -> None:
     assert len(lines) > 500  # there was something to look at
     said = (line.replace(WHAT_MAY_BE_SAID, b"") for line in lines)
     assert [line[:300] for line in said if dumps.A_CHOICE.search(line)] == []
-    assert [line[:300] for line in lines if any(form in line for form in telling)] == []
+    whole = b"".join(set(lines))
+    found = [form for form in telling if form in whole]
+    assert [line[:300] for line in lines if any(form in line for form in found)] == []
 
 
 CHOICES: Choices = {"2023.a": Choice.YES, "2023.b": Choice.ABSTAIN, "2023.c": Choice.NO}
