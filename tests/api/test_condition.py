@@ -23,6 +23,7 @@ from tests.fixtures.service import NO_SERVER, application, running, settings_for
 from tests.fixtures.temporal import running_dev_server
 from tests.support.in_process import visit
 from tests.support.pki import Authority, lay_trust
+from tests.support.waiting import until
 from workflows.connection import connect
 
 NOW = datetime.now(UTC)
@@ -50,6 +51,7 @@ async def test_a_whole_service_has_no_troubles_and_a_worker_is_missed(
         settings = replace(settings_for(tmp_path), temporal_address=address)
         assert not await is_at_work(settings)
         async with running(server.client, tmp_path) as service:
+            await until(lambda: is_at_work(settings))  # once it has asked for its first task
             answer = await readiness(settings, service.database, address)
             assert answer.json() == {
                 "status": "ok",
@@ -57,7 +59,6 @@ async def test_a_whole_service_has_no_troubles_and_a_worker_is_missed(
                 "engine": "ok",
                 "troubles": [],
             }
-            assert await is_at_work(settings)
     async with running_dev_server() as server:
         address = server.client.service_client.config.target_host
         with Database.connect(settings.database_url) as database:
