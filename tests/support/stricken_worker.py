@@ -90,4 +90,4 @@ if __name__ == "__main__":
         strike_once_written(ACTS[point], blow)
     else:
         strike_after(point, blow)
-    worker.end(worker.work(os.environ))
+    worker.main()
