@@ -302,7 +302,6 @@ async def _api(settings: Settings, keys: PayloadKeys | None) -> int:
         )
         monitor.follow(app)
         gc.freeze()  # what the start has built stays: nobody need look for garbage in it
-        warm_up(app)
         config = uvicorn.Config(
             app,
             settings.api_host,
@@ -311,7 +310,7 @@ async def _api(settings: Settings, keys: PayloadKeys | None) -> int:
             access_log=False,  # the application writes a line of its own for each request
             forwarded_allow_ips=settings.trusted_proxies,
         )
-        await ProductionServer(config, app.state.parts.let_go).serve()
+        await asyncio.gather(ProductionServer(config, app.state.parts.let_go).serve(), warm_up(app))
     return 0
 
 

@@ -140,8 +140,9 @@ async def _serve(wish: ServeOptions, instance: Instance) -> int:
             uvicorn.Config(app, wish.host, wish.port, log_config=None, access_log=False)
         )
         await server.begin()
-        warm_up(app)
         closing.push_async_callback(server.end)
+        warming = asyncio.create_task(warm_up(app))
+        closing.callback(warming.cancel)
         mending = asyncio.create_task(_mend(app.state.parts.repairs))
         closing.callback(mending.cancel)
         # Whoever only listens for changes would keep the server from ending.

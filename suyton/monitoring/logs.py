@@ -65,6 +65,7 @@ def start_logging(
     handler.setFormatter(FORMATS[form]())
     handler.addFilter(SaidOnce())
     logging.basicConfig(level=level, handlers=[handler], force=True)
+    logging.captureWarnings(True)
     # Each look at the schema, as for every question about health, would write that it begins.
     logging.getLogger("alembic.runtime.migration").addFilter(
         lambda record: str(record.msg).startswith("Running")

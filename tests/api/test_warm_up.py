@@ -15,7 +15,7 @@ async def test_no_template_is_read_once_the_application_is_warm(sqlite_database,
     environment = build_environment().overlay()
     app.state.parts = replace(app.state.parts, environment=environment)
     environment.loader = FileSystemLoader(TEMPLATES)
-    warm_up(app).join()
+    await warm_up(app)
     environment.loader.searchpath.clear()
     async with httpx.AsyncClient(transport=httpx.ASGITransport(app)) as visitor:
         assert (await visitor.get("http://pages.test/sign-in")).status_code == 200

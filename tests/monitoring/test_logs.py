@@ -2,6 +2,8 @@
 
 import json
 import logging
+import re
+import warnings
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -31,6 +33,14 @@ def test_a_line_names_its_event_and_gives_its_data(written: Path) -> None:
     log.info("word.ignored", extra={"chain": "round:2023.x"})
     line = written.read_text("utf-8").strip()
     assert line.endswith("INFO suyton.test word.ignored chain=round:2023.x")
+
+
+@pytest.mark.filterwarnings("always")
+def test_a_warning_of_a_library_is_a_line_like_any_other(tmp_path):
+    start_logging("INFO", tmp_path / "suyton.log")
+    warnings.warn("this will\ngo away", stacklevel=1)
+    [line] = (tmp_path / "suyton.log").read_text("utf-8").splitlines()
+    assert re.search("WARNING py.warnings .* UserWarning: this will go away", line)
 
 
 def test_less_than_the_level_is_not_written(written: Path) -> None:
