@@ -30,7 +30,6 @@ from suyton.domain.rules.terms import (
     VotingForms,
     YearPlan,
 )
-from suyton.rules.fingerprint import fingerprint
 from suyton.rules.pack import AwardName, Pack
 from suyton.rules.provision import Provision
 from suyton.rules.tables import BALLOT_KEYS, CALENDAR_LIMITS, CORE_LIMITS
@@ -39,7 +38,7 @@ from suyton.rules.working_calendar import WorkingCalendar
 TermT = TypeVar("TermT")
 
 
-def rulebook_of(pack: Pack, calendar: WorkingCalendar, chosen_because: str) -> Rulebook:
+def rulebook_of(pack: Pack, calendar: WorkingCalendar, sha256: str) -> Rulebook:
     """The rulebook of a pack that :mod:`suyton.rules.checks` found whole."""
     limits = {
         name: replace(found.limit, is_calendar=name in CALENDAR_LIMITS)
@@ -48,8 +47,8 @@ def rulebook_of(pack: Pack, calendar: WorkingCalendar, chosen_because: str) -> R
     policy = {name: str(found.value) for name, found in _under(pack, "policy.")}
     return Rulebook(
         pack_id=pack.edition,
-        pack_sha256=fingerprint(pack),
-        chosen_because=chosen_because,
+        pack_sha256=sha256,
+        chosen_because=pack.because,
         awards=tuple(_award_rule(pack, award) for award in pack.awards),
         **{name: limits.pop(name) for name in CORE_LIMITS},
         days_off=calendar.days_off,

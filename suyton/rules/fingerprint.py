@@ -32,7 +32,12 @@ OF_THE_OFFICE = {LAST_YEAR_UNTIL, "limit.issue_limit_working_days"}
 
 def fingerprint(pack: Pack) -> str:
     """SHA-256 (hex) of :func:`text_of`."""
-    return sha256(text_of(pack).encode()).hexdigest()
+    return sum_of(text_of(pack))
+
+
+def sum_of(text: str) -> str:
+    """The same of a text that is at hand."""
+    return sha256(text.encode()).hexdigest()
 
 
 def text_of(pack: Pack) -> str:

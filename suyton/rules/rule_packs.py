@@ -43,11 +43,14 @@ class RulePacks:
         self._state = state
         self._against = against
         self.calendar = calendar
-        self._books = {pack.id: rulebook_of(pack, calendar, pack.because) for pack in packs}
         ends = (*(pack.valid_from for pack in packs[1:]), None)
         self._editions = tuple(
             replace(edition(pack), valid_to=end) for pack, end in zip(packs, ends, strict=True)
         )
+        self._books = {
+            pack.id: rulebook_of(pack, calendar, laid_open.sha256)
+            for pack, laid_open in zip(packs, self._editions, strict=True)
+        }
 
     @classmethod
     def load(cls, directory: Path | None = None, overlay: str = "bac-kan") -> "RulePacks":
@@ -56,6 +59,11 @@ class RulePacks:
         Raises:
             DataFileFault: the first thing that is wrong, with file, key and what is allowed.
         """
+        is_ours = directory is None and Path(overlay).suffix != ".toml"
+        return _load_ours(overlay) if is_ours else cls._read(directory, overlay)
+
+    @classmethod
+    def _read(cls, directory: Path | None, overlay: str) -> "RulePacks":
         home = directory or HOME
         state = packs = _read_packs(home) if directory else _that_come_along()
         days = home / "calendar"
@@ -215,6 +223,12 @@ def _read_packs(home: Path) -> tuple[Pack, ...]:
 def _that_come_along() -> tuple[Pack, ...]:
     """Read this version's packs, once in a process, however often they are laid under others."""
     return _read_packs(HOME)
+
+
+@cache
+def _load_ours(overlay: str) -> RulePacks:
+    """What comes along does not change while a process runs."""
+    return RulePacks._read(None, overlay)
 
 
 def _after(year: int) -> date:

@@ -18,7 +18,7 @@ from suyton.domain.rules.terms import (
     Prize,
     Route,
 )
-from suyton.rules.fingerprint import fingerprint, text_of
+from suyton.rules.fingerprint import sum_of, text_of
 from suyton.rules.pack import Pack
 from suyton.rules.provision import Provision
 from suyton.rules.tables import CALENDAR_LIMITS
@@ -30,20 +30,20 @@ CLASSES = ("first", "second", "third")
 
 def edition(pack: Pack) -> Edition:
     """A pack laid open."""
-    its_own = own(pack)
+    its_own, text = own(pack), text_of(pack)
     return Edition(
         id=pack.edition,
         title=pack.title,
         valid_from=pack.valid_from,
         because=pack.because,
-        sha256=fingerprint(pack),
+        sha256=sum_of(text),
         based_on=pack.based_on,
         award_ids=tuple(award.id for award in pack.awards),
         provisions=tuple(
             state_provision(path, found, its_own=path in its_own)
             for path, found in pack.provisions.items()
         ),
-        text=text_of(pack),
+        text=text,
     )
 
 
