@@ -8,9 +8,7 @@ from collections.abc import Callable
 import uvloop
 from hypothesis import settings
 
-# Thousands of collected tests are no garbage; to look through them again and again takes longer
-# than many of them.
-gc.set_threshold(50_000)
+gc.set_threshold(50_000)  # as the command ``suyton`` has it
 
 # A worker gives a workflow two seconds of wall clock before it calls it deadlocked. Beside a
 # database, a browser and two Temporal servers on two cores that is a measure of the machine, and
@@ -31,6 +29,7 @@ pytest_plugins = [
     "tests.fixtures.service",
     "tests.fixtures.tokens",
     "tests.fixtures.logs",
+    "tests.fixtures.made_once",
     "tests.fixtures.way_out",
     "tests.fixtures.side_by_side",
 ]

@@ -1,18 +1,15 @@
 """The pages over a filled register, without Temporal: reading needs none."""
 
 from collections.abc import AsyncIterator, Iterator
-from dataclasses import replace
 from pathlib import Path
 
 import httpx
 import pytest
 from fastapi import FastAPI
 
-from api import pages
-from api.background_tasks import ManyActsRunner
 from bench.year.registrar import Registrar
 from tests.e2e.filling import copied, filled
-from tests.e2e.told import Told
+from tests.e2e.told import Told, telling
 from tests.fixtures.browser import served
 from tests.support.in_process import build_app, visit
 from tests.support.paper_sources import drawn_papers
@@ -69,12 +66,6 @@ def told() -> Told:
 
 @pytest.fixture
 async def clerk(app: FastAPI, told: Told) -> AsyncIterator[httpx.AsyncClient]:
-    """A browser before the same pages, but for their acts, which go no further than ``told``."""
-    telling = FastAPI()
-    telling.include_router(pages.router)
-    pages.install(telling)
-    parts = app.state.parts
-    many_acts = ManyActsRunner(parts.database.personal)
-    telling.state.parts = replace(parts, acts=told, many_acts=many_acts)
-    async with visit(telling) as client:
+    """A browser before the same pages, whose acts are noted and not done."""
+    async with visit(telling(app, told)) as client:
         yield client

@@ -62,6 +62,7 @@ def read_page(html: str) -> PageRead:
     reader.close()
     assert not reader.open_tags, f"left open: {reader.open_tags}"
     page = reader.page
+    page.text = "".join(reader.texts)
     page.unlabelled = [name for name, known_by in reader.visible if not known_by & page.labelled]
     return page
 
@@ -83,8 +84,12 @@ class _Reader(HTMLParser):
         super().__init__()
         self.page = PageRead()
         self.open_tags: list[str] = []
+        self.texts: list[str] = []
         self.sent: list[str] = []  # the values of the field read last
         self.visible: list[tuple[str, set[str]]] = []
+
+    def updatepos(self, _start: int, end: int) -> int:
+        return end  # nobody asks in which line something stands
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
         given = {name: value or "" for name, value in attrs}
@@ -133,6 +138,6 @@ class _Reader(HTMLParser):
             self.page.title += data
         if "h1" in self.open_tags:
             self.page.headings[-1] += data
-        self.page.text += data
+        self.texts.append(data)
         if "form" in self.open_tags:
             self.page.forms[-1].text += data

@@ -1,20 +1,17 @@
 """What script adds for whoever has it: keys, and word of what changed while a page was open."""
 
 from collections.abc import AsyncIterator
-from dataclasses import replace
 from pathlib import Path
 
 import httpx
 import pytest
-from fastapi import FastAPI
 from playwright.async_api import Browser, Page, expect
 
-from api import pages
 from bench.year.registrar import Registrar
 from suyton.domain.nomination.nomination import NominationAct
 from tests.e2e.page_reading import read_page
 from tests.e2e.signing_in import enter, sign_in
-from tests.e2e.told import Told
+from tests.e2e.told import Told, telling
 from tests.fixtures.browser import served, window
 from tests.support.in_process import build_app, visit
 from tests.support.not_run import needs_chromium
@@ -97,10 +94,7 @@ async def test_without_script_the_form_says_first_what_happened_meanwhile(
     there: Registrar, tmp_path: Path, told: Told
 ) -> None:
     app = await build_app(there.database, tmp_path)
-    telling = FastAPI()
-    telling.include_router(pages.router)
-    telling.state.parts = replace(app.state.parts, acts=told)
-    async with visit(telling) as officer:
+    async with visit(telling(app, told)) as officer:
         await sign_in(officer, "so-noi-vu")
         address = f"/nominations/{CASE}"
         page = read_page((await officer.get(address)).text)

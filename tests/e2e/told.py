@@ -1,9 +1,14 @@
 """Acts that note what a form asks of them."""
 
 from collections.abc import Awaitable, Callable
+from dataclasses import replace
 from datetime import UTC, datetime
 from typing import Any, Self
 
+from fastapi import FastAPI
+
+from api import pages
+from api.background_tasks import ManyActsRunner
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.errors import DomainError
@@ -45,3 +50,12 @@ class Told:
         if self.refusal is not None:
             raise self.refusal
         return Receipt("round:2024.vhxh", 9, key, "bloc:round:opened", AT, "x", "ab" * 32)
+
+
+def telling(app: FastAPI, told: Told) -> FastAPI:
+    """The pages of an application, but for their acts, which go no further than ``told``."""
+    other, parts = FastAPI(), app.state.parts
+    other.router.routes.extend(pages.router.routes)  # included, each would be built anew
+    pages.install(other)
+    other.state.parts = replace(parts, acts=told, many_acts=ManyActsRunner(parts.database.personal))
+    return other

@@ -127,12 +127,11 @@ def put_back(backup: Path, database: Path) -> None:
 def answers(url: str, *, wanted: Mapping[str, str] | None = None) -> None:
     """Wait until a service answers 200, with these words in its JSON."""
     give_up_at = time.monotonic() + START_SECONDS
-    while time.monotonic() < give_up_at:
-        with contextlib.suppress(httpx.HTTPError):
-            answer = httpx.get(url, timeout=5)
-            if answer.status_code == httpx.codes.OK and (
-                not wanted or wanted.items() <= answer.json().items()
-            ):
-                return
-        time.sleep(0.1)
+    with httpx.Client(timeout=5) as http:
+        while time.monotonic() < give_up_at:
+            with contextlib.suppress(httpx.HTTPError):
+                answer = http.get(url)
+                if answer.is_success and (not wanted or wanted.items() <= answer.json().items()):
+                    return
+            time.sleep(0.1)
     raise AssertionError(f"{url} did not answer within {START_SECONDS} s")
