@@ -57,7 +57,8 @@ class RequestMetrics:
 
     def _note(self, scope: Scope, status: int, seconds: float) -> None:
         """Count a request, and log it."""
-        found = getattr(scope.get("route"), "path", "")
+        # The few routes that are included do not know the prefix under which they are.
+        found = getattr(scope.get("route"), "path", "").removeprefix(self._prefix)
         route = found and self._prefix * scope["path"].startswith(f"{self._prefix}/") + found
         method = scope["method"] if scope["method"] in METHODS else "other"
         REQUESTS.labels(method, route or "other", status).observe(seconds)

@@ -1,33 +1,43 @@
-"""Finds a request's route among those that begin with its first word, and not among all."""
+"""Routers whose routes are whole as they are declared.
 
-from collections.abc import Iterable, Iterator
-from itertools import groupby
+FastAPI builds a route a second time when its router is included, at its first request. These bear
+their whole address and what they depend on, so the application takes them as they are.
+"""
+
+from functools import cached_property
+from typing import Any
 
 from fastapi import APIRouter
-from starlette.routing import BaseRoute, Match
+from fastapi.routing import APIRoute
+from starlette.routing import Match
 from starlette.types import Scope
 
+from api.openapi import operation_id
+from api.parts import IN_ONE_MOMENT
 
-class RouteGroup(APIRouter):
-    """Routes whose addresses have one beginning. FastAPI would try each of them on every request."""
+PREFIX = "/api/v1"
 
-    def __init__(self, beginning: str, routes: Iterable[BaseRoute]) -> None:
-        super().__init__()
-        self.routes.extend(routes)
-        self._beginning = beginning
+
+class QuickRoute(APIRoute):
+    """Hundreds are tried for each request: it looks for the fixed beginning of its address first."""
+
+    @cached_property
+    def _beginning(self) -> str:
+        return self.path.partition("{")[0]
 
     def matches(self, scope: Scope) -> tuple[Match, Scope]:
-        path = scope["path"].removeprefix(scope.get("root_path", ""))
-        return super().matches(scope) if path.startswith(self._beginning) else (Match.NONE, {})
+        return super().matches(scope) if self._beginning in scope["path"] else (Match.NONE, {})
 
 
-def group_routes(router: APIRouter, prefix: str = "") -> Iterator[RouteGroup]:
-    """The routes of a router in their order, to be included under ``prefix``."""
-    for word, routes in groupby(router.routes, _first_word):
-        yield RouteGroup(f"{prefix}/{word}", routes)
+def page_router(prefix: str = "") -> APIRouter:
+    """A router of pages."""
+    return _make_router(prefix, include_in_schema=False)
 
 
-def _first_word(route: BaseRoute) -> str:
-    """As far as it is the same in every address of the route."""
-    path: str = getattr(route, "path", "/")
-    return path.split("/")[1].partition("{")[0]
+def json_router(prefix: str = "", **options: Any) -> APIRouter:
+    """A router of operations for programs; ``options`` are those of an ``APIRouter``."""
+    return _make_router(PREFIX + prefix, generate_unique_id_function=operation_id, **options)
+
+
+def _make_router(prefix: str, route_class: type[APIRoute] = QuickRoute, **more: Any) -> APIRouter:
+    return APIRouter(prefix=prefix, route_class=route_class, dependencies=[IN_ONE_MOMENT], **more)

@@ -114,7 +114,7 @@ def _route(operation: Operation, noun: str, prefix: str) -> Callable[..., Any]:
             return await acts.do(given[f"{noun}_id"], key, asked)
         receipt = await operation.by(acts, actor, key, asked)
         where = operation.location.format(quote(receipt.chain.partition(":")[2]))
-        given["response"].headers["Location"] = f"/api/v1{prefix}{where}"
+        given["response"].headers["Location"] = f"{prefix}{where}"
         return receipt
 
     # FastAPI reads from the signature what to take from path, body and headers.

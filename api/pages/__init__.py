@@ -1,7 +1,5 @@
 """The pages: the same nouns and acts as the JSON API, for people with a browser."""
 
-from fastapi import APIRouter
-
 from api.pages import (
     accounts,
     ballots,
@@ -51,8 +49,7 @@ from api.pages import (
     yearly_tables,
 )
 
-router = APIRouter()
-for part in (
+ROUTERS = (
     people.router,
     single_sign_on.router,
     accounts.own_router,
@@ -106,10 +103,11 @@ for part in (
     subject_records.router,
     units.router,
     ballots.receipts_router,
-):
-    # Included one by one, each would be searched again at every level of a request's way.
-    router.routes.extend(part.routes)
+)
+"""In the order in which they are tried."""
+
+ROUTES = [route for router in ROUTERS for route in router.routes]
 
 install = people.install
 
-__all__ = ["install", "router"]
+__all__ = ["ROUTES", "install"]

@@ -7,7 +7,6 @@ from datetime import datetime, timedelta
 from functools import partial
 from typing import Any, TypeVar
 
-from fastapi import APIRouter
 from pydantic import TypeAdapter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
@@ -40,6 +39,7 @@ from api.pages.sent_forms import answer_form, answers_form
 from api.pages.words import in_alphabet
 from api.question import says
 from api.rendering import case_address
+from api.routing import page_router
 from api.schemas.fields import SEARCH_LETTERS
 from api.schemas.people import LinkShown
 from api.sight import check_sight, check_staffed, staffed_province
@@ -70,7 +70,7 @@ from suyton.domain.request import name_of
 from suyton.persistence.accounts import Link
 from suyton.persistence.register_queries import HistoryFilter
 
-router = APIRouter(prefix="/people")
+router = page_router("/people")
 
 SOON = timedelta(days=30)
 """So long before it ends an office is told of."""
@@ -279,7 +279,7 @@ async def do_person_act(account_id: str, name: str, desk: SignedIn) -> Response:
 
 # --- one's own -----------------------------------------------------------------------------------
 
-own_router = APIRouter()
+own_router = page_router()
 
 
 @own_router.get("/account")

@@ -5,7 +5,6 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any
 
-from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
@@ -15,6 +14,7 @@ from api.pages.desk import Desk, SignedIn
 from api.pages.forms import CHOICE_FIELD, AnyReceipt, Form, FormFault, FormFaults
 from api.pages.sent_forms import answers_form
 from api.pages.words import Options
+from api.routing import page_router
 from api.sight import find_ballot_in_sight, receipts_for
 from suyton.domain.ballot import ties
 from suyton.domain.ballot.ballot import (
@@ -96,7 +96,7 @@ def again_offer(desk: Desk, tied: Iterable[TallyLine], second: SecondBallot | No
     return Offer(lead=[*why, desk.say("page.ballot.again_lead"), names], reveals=True)
 
 
-router = APIRouter(prefix="/ballots")
+router = page_router("/ballots")
 
 
 @router.get("/{ballot_id}")
@@ -270,7 +270,7 @@ def _count(desk: Desk, published: PublishedCount, paper: str) -> Response:
     )
 
 
-receipts_router = APIRouter()
+receipts_router = page_router()
 
 
 @receipts_router.get("/receipts")

@@ -2,7 +2,6 @@
 
 from functools import partial
 
-from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.limits import takes_files
@@ -10,6 +9,7 @@ from api.pages.acts import read_opening
 from api.pages.desk import AnyDay, Desk, SignedIn
 from api.pages.forms import AnyReceipt, Form, year_of
 from api.pages.sent_forms import answers_form, store_files
+from api.routing import page_router
 from api.sight import may_read, may_read_round
 from suyton.domain.authority import Role, bloc_year_scope
 from suyton.domain.openings import YearWithPlan, YearWithScores
@@ -19,7 +19,7 @@ from suyton.domain.units.blocs import BlocYearStage, plan_bloc_year, rotation_or
 from suyton.domain.units.changes import own_scopes, scopes
 from suyton.domain.units.organisation import Bloc, BlocYear
 
-router = APIRouter(prefix="/blocs")
+router = page_router("/blocs")
 
 
 @router.get("")

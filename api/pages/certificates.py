@@ -2,18 +2,19 @@
 
 from collections.abc import Sequence
 
-from fastapi import APIRouter, HTTPException
+from fastapi import HTTPException
 from starlette.responses import Response
 
 from api.limits import takes_files
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import AnyReceipt, Form
 from api.pages.sent_forms import answers_form
+from api.routing import page_router
 from api.service_health import ENDS_SOON
 from suyton.domain.authority import Role
 from suyton.domain.decision.certificates import BoundCertificate, seal_of
 
-router = APIRouter(prefix="/certificates")
+router = page_router("/certificates")
 
 FILE_BYTES = 100_000
 """Some authorities send a certificate with those above it."""

@@ -2,19 +2,19 @@
 
 from dataclasses import replace
 
-from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
 from api.pages import rounds, score_tables
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import Form, sent_form
+from api.routing import page_router
 from suyton.domain.round import bloc_round
 from suyton.domain.round.bloc_round import BlocRound, RoundAct
 from suyton.domain.round.criteria_review import CriterionAdvice, weigh_criteria
 from suyton.spreadsheets.criteria_lists import TypedCriterion
 
-router = APIRouter(prefix="/rounds/{round_id}/criteria")
+router = page_router("/rounds/{round_id}/criteria")
 
 
 @router.get("")

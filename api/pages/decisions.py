@@ -7,7 +7,7 @@ from functools import partial
 from typing import Annotated, Any
 from urllib.parse import quote
 
-from fastapi import APIRouter, Query
+from fastapi import Query
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
 
@@ -54,6 +54,7 @@ from api.pages.list_files import FileKind, as_file, read_pages
 from api.pages.sent_forms import answer_form, answers_form, store_files
 from api.pages.words import Options
 from api.question import says
+from api.routing import page_router
 from api.sight import may_read, may_read_decision
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
@@ -85,7 +86,7 @@ from suyton.persistence.register_queries import DecisionFilter
 from suyton.spreadsheets.sheet_writing import Value
 from workflows.options import PLACED_SOON
 
-router = APIRouter(prefix="/decisions")
+router = page_router("/decisions")
 NAME_FIELD = "name:"
 """A field of a correction is named by what it corrects, and by the nomination."""
 ALSO = "also"
@@ -253,7 +254,7 @@ def _make_filter(desk: Desk, asked: Mapping[str, str]) -> DecisionFilter:
     )
 
 
-files_router = APIRouter()
+files_router = page_router()
 
 
 @files_router.get("/decisions.{kind}")

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from uuid import NAMESPACE_URL, uuid5
 
-from fastapi import APIRouter, HTTPException
+from fastapi import HTTPException
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
@@ -30,6 +30,7 @@ from api.pages.people_lists import ask_for_people, list_empty_offices, plan_peop
 from api.pages.proposal_lists import check_text
 from api.pages.sent_forms import answer_form, store_files
 from api.pages.unit_lists import ask_for_units, list_known_units, plan_units
+from api.routing import page_router
 from suyton.domain import person
 from suyton.domain.authority import Role
 from suyton.domain.documents import DocumentReference
@@ -42,7 +43,7 @@ from suyton.spreadsheets.workbook import FileUnusable
 from suyton.wording import LANGUAGES
 from workflows.addresses import update_id
 
-router = APIRouter(prefix="/lists")
+router = page_router("/lists")
 
 WHILE_ONE_WAITS = 100
 """A list with more that is new is entered in the background."""

@@ -3,17 +3,18 @@
 from collections.abc import AsyncIterator, Mapping
 from typing import Annotated
 
-from fastapi import APIRouter, Depends, Query
+from fastapi import Depends, Query
 from fastapi.sse import EventSourceResponse, ServerSentEvent
 from starlette.concurrency import run_in_threadpool
 
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import count_of
 from api.pages.news import news_of
+from api.routing import page_router
 from api.sight import check_sight, may_read_case
 from suyton.domain.authority import Role
 
-router = APIRouter()
+router = page_router()
 
 MOST_CASES = 20
 """As many one page may follow."""

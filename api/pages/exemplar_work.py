@@ -3,7 +3,6 @@
 from functools import partial
 from itertools import count, islice
 
-from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.exemplars import find_exemplar, list_own_exemplars, with_own_uptakes
@@ -22,6 +21,7 @@ from api.pages.acts import (
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import AnyReceipt, Form, year_of
 from api.pages.sent_forms import answers_form
+from api.routing import page_router
 from api.sight import check_sight, may_read, seen_nomination
 from suyton.domain.authority import Role
 from suyton.domain.exemplar import requests as of_exemplar
@@ -35,7 +35,7 @@ from suyton.domain.exemplar.exemplar import (
 from suyton.domain.exemplar.showing import show_exemplar
 from suyton.persistence.register_queries import HistoryFilter
 
-router = APIRouter(prefix="/exemplars")
+router = page_router("/exemplars")
 
 OF_TAKERS = (of_exemplar.ReportUptake, of_exemplar.TakeUpExemplar, of_exemplar.GiveUpExemplar)
 OF_MAKERS = tuple(one for one in of_exemplar.REQUESTS if one not in OF_TAKERS)

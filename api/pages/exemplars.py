@@ -3,7 +3,6 @@
 from collections import Counter
 from dataclasses import replace
 
-from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.exemplars import find_exemplar, list_shown_exemplars, send_method_file
@@ -13,10 +12,11 @@ from api.pages.exemplar_work import list_takers
 from api.pages.forms import year_of
 from api.pages.list_files import FileKind, as_file
 from api.pages.words import in_alphabet
+from api.routing import page_router
 from api.sight import may_read
 from suyton.domain.exemplar.showing import ExemplarFilter, show_exemplar
 
-router = APIRouter(prefix="/exemplars")
+router = page_router("/exemplars")
 
 
 def _read_filter(desk: Desk) -> ExemplarFilter:

@@ -11,7 +11,6 @@ from functools import partial
 from itertools import islice
 from urllib.parse import urlencode
 
-from fastapi import APIRouter
 from starlette.datastructures import QueryParams
 from starlette.responses import RedirectResponse, Response
 
@@ -20,6 +19,7 @@ from api.pages.desk import Desk, SignedIn
 from api.pages.forms import year_of
 from api.pages.list_files import ROWS_OF_A_FILE, FileKind, as_file, read_pages
 from api.question import Names, ParsedQuestion, understood
+from api.routing import page_router
 from api.schemas.fields import SEARCH_LETTERS
 from suyton.domain.audit import SealedEntry, says_what_was_sealed, seal
 from suyton.domain.calendar import HANOI
@@ -27,7 +27,7 @@ from suyton.domain.short_forms import ALSO_CALLED
 from suyton.persistence.register_queries import HistoryFilter
 from suyton.spreadsheets.sheet_writing import Value
 
-router = APIRouter()
+router = page_router()
 
 _SIGNED = ("signer:decision:signed", "office:decision:signed", "clerk:decision:issued_on_paper")
 DEEDS: Mapping[str, tuple[str, ...]] = {

@@ -6,7 +6,6 @@ from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from urllib.parse import urlencode
 
-from fastapi import APIRouter
 from starlette.datastructures import QueryParams
 from starlette.responses import Response
 
@@ -22,6 +21,7 @@ from api.pages.nomination_list import ROWS, acts_for
 from api.pages.provinces import beginning, set_up
 from api.pages.rounds import may_propose, own_units
 from api.pages.sittings import convening
+from api.routing import page_router
 from api.sight import check_sight, may_read, may_read_nomination
 from suyton.domain.alphabet import place_in_alphabet
 from suyton.domain.authority import BLOC_ROLES, Role, bloc_of
@@ -37,7 +37,7 @@ from suyton.persistence.register_queries import DecisionFilter
 from suyton.persistence.todos import Todo, TodoSort
 from suyton.spreadsheets.sheet_writing import Value
 
-router = APIRouter()
+router = page_router()
 
 
 def todos(desk: Desk) -> tuple[Todo, ...]:

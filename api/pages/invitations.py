@@ -2,7 +2,6 @@
 
 from dataclasses import dataclass
 
-from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
@@ -10,12 +9,13 @@ from api.pages.accounts import show_link
 from api.pages.desk import Desk, Proved
 from api.pages.forms import AnyReceipt, Form
 from api.pages.sent_forms import answers_form
+from api.routing import page_router
 from api.schemas.people import LinkShown
 from api.sight import check_sight
 from suyton.domain.authority import Role
 from suyton.domain.person import Person, PersonStage, RenewAccess
 
-router = APIRouter(prefix="/people/invitations")
+router = page_router("/people/invitations")
 
 
 @dataclass(frozen=True)

@@ -3,7 +3,7 @@
 from typing import Annotated
 from urllib.parse import quote
 
-from fastapi import APIRouter, Depends
+from fastapi import Depends
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
 
@@ -14,9 +14,10 @@ from api.pages.desk import Desk, ProofNeeded, SignedIn
 from api.pages.forms import Form, FormFault, local_path, secret_of
 from api.pages.people import key_page
 from api.pages.sent_forms import answers_form
+from api.routing import page_router
 from suyton.persistence.accounts import Account
 
-router = APIRouter()
+router = page_router()
 
 
 def _account(desk: Desk) -> Account:

@@ -3,14 +3,15 @@
 import re
 from collections import Counter
 
-from fastapi import APIRouter, HTTPException
+from fastapi import HTTPException
 from markupsafe import Markup, escape
 from starlette.responses import Response
 
 from api.manual import GROUPS, DescribedOperation, group_of, operations, place_of
 from api.pages.desk import AnyDesk, Desk
+from api.routing import page_router
 
-router = APIRouter(prefix="/api/v1/docs")
+router = page_router("/api/v1/docs")
 
 
 @router.get("")

@@ -7,7 +7,6 @@ from typing import Any
 from urllib.parse import urlencode
 from uuid import NAMESPACE_URL, uuid5
 
-from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
 
@@ -26,6 +25,7 @@ from api.pages.acts import (
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import Form, FormFault, local_path
 from api.pages.sent_forms import answers_form, store_files
+from api.routing import page_router
 from api.sight import may_read_nomination
 from suyton.domain.errors import DomainError
 from suyton.domain.event import TO_UNDO
@@ -37,7 +37,7 @@ from suyton.domain.record.record import Answer
 from suyton.domain.request import Request
 from workflows.addresses import update_id
 
-router = APIRouter(prefix="/many")
+router = page_router("/many")
 
 MOST = 500
 """More than a unit honours by one decision."""

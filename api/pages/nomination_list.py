@@ -4,13 +4,13 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 from itertools import islice
 
-from fastapi import APIRouter
 from starlette.datastructures import QueryParams
 from starlette.responses import Response
 
 from api.pages.desk import Desk, SignedIn
 from api.pages.list_files import ROWS_OF_A_FILE, FileKind, as_file, read_pages
 from api.pages.nomination_filter import STATIONS, SortOrder, TableFigure, cell_of, order_of
+from api.routing import page_router
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.nomination import NominationStage
@@ -22,7 +22,7 @@ from suyton.spreadsheets.sheet_writing import Value
 ROWS = 100
 
 
-router = APIRouter()
+router = page_router()
 
 
 @router.get("/nominations")

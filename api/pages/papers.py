@@ -3,7 +3,6 @@
 from dataclasses import replace
 from typing import Any
 
-from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
 
@@ -21,6 +20,7 @@ from api.files import CheckedFile, find_log_entry, standing_by_code, stream_file
 from api.limits import address_of, takes_files
 from api.pages.desk import AnyDay, AnyDesk, SignedIn
 from api.pages.forms import Form, Refusal
+from api.routing import page_router
 from api.sight import check_sight
 from api.spoken import word_facts
 from suyton.domain.decision.issue import (
@@ -33,7 +33,7 @@ from suyton.domain.decision.issue import (
 from suyton.domain.documents import DraftPaper, name_to_give
 from suyton.domain.errors import DomainError
 
-handed_in_router = APIRouter(prefix="/papers")
+handed_in_router = page_router("/papers")
 
 
 @handed_in_router.get("/{sha256}")
@@ -48,7 +48,7 @@ def download_file(sha256: str, desk: SignedIn, name: str = "", page: int = 0) ->
     return stream_file(content, name_to_give(name or sha256))
 
 
-router = APIRouter()
+router = page_router()
 
 
 @router.get("/drafts/fields")

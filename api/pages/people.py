@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from urllib.parse import quote
 
-from fastapi import APIRouter, FastAPI, HTTPException, Request
+from fastapi import FastAPI, HTTPException, Request
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import FileResponse, RedirectResponse, Response
 
@@ -23,10 +23,11 @@ from api.limits import BYTES_PER_MB, WITHOUT_FILES_MB
 from api.pages.desk import AnyDesk, Desk, ProofNeeded, SignInNeeded
 from api.pages.forms import OWN_FIELDS, FormFault, Refusal, count_of, local_path, sent_form
 from api.rendering import STATIC, static_version
+from api.routing import page_router
 from suyton.persistence.accounts import Account, SignInSession
 from suyton.wording import LANGUAGES
 
-router = APIRouter()
+router = page_router()
 
 YEAR_SECONDS = 365 * 24 * 3600
 ANEW = frozenset({"csrf", "review"})

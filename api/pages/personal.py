@@ -1,14 +1,14 @@
 """What a person has to themselves: the pages they keep, and what the process told them."""
 
-from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.pages.desk import SignedIn
 from api.pages.forms import LETTERS_OF_A_PLACE, Form, FormFault, local_path
 from api.pages.sent_forms import answers_form
+from api.routing import page_router
 from suyton.persistence.personal import MOST_LINKS
 
-router = APIRouter()
+router = page_router()
 
 LETTERS_OF_A_NAME = 80
 

@@ -12,7 +12,6 @@ from itertools import chain
 from urllib.parse import urlencode
 from uuid import NAMESPACE_URL, uuid5
 
-from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.datastructures import FormData
 from starlette.responses import RedirectResponse, Response
@@ -26,6 +25,7 @@ from api.pages.desk import Desk, SignedIn
 from api.pages.forms import ConfirmationNeeded, Form, FormFault, Refusal, sent_form
 from api.pages.list_steps import group_faults, tell_passed
 from api.pages.sent_forms import answer_form, store_files
+from api.routing import page_router
 from api.schemas.fields import LETTERS_OF_A_LINE, LETTERS_OF_A_TEXT, UNPRINTABLE
 from api.spoken import finding_said, word_facts
 from suyton.domain.audit import Receipt
@@ -55,7 +55,7 @@ from suyton.spreadsheets.workbook import FileUnusable
 from suyton.wording import LANGUAGES, Language
 from workflows.addresses import update_id
 
-router = APIRouter(prefix="/proposals/list")
+router = page_router("/proposals/list")
 
 ACT = "propose"
 LIST = "proposal_list"

@@ -7,7 +7,6 @@ from itertools import product
 from typing import Any
 from urllib.parse import urlencode
 
-from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.datastructures import FormData
 from starlette.responses import RedirectResponse, Response
@@ -36,6 +35,7 @@ from api.pages.forms import (
 from api.pages.rounds import may_propose
 from api.pages.sent_forms import answer_form, keep_draft, store_files
 from api.rendering import case_address
+from api.routing import page_router
 from api.sight import check_sight, may_read
 from suyton.domain.authority import Role
 from suyton.domain.decision.issue import prize_of
@@ -72,7 +72,7 @@ from suyton.domain.rules.terms import (
 from suyton.domain.units.kinds import is_for
 from suyton.domain.units.organisation import Province
 
-router = APIRouter()
+router = page_router()
 
 Drafts = Sequence[tuple[str, str]]
 """Addresses of what the service writes, each with its name."""

@@ -4,12 +4,12 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from urllib.parse import urlencode
 
-from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.pages.desk import Desk, SignedIn
 from api.pages.proposals import OpenAwards, openings
 from api.pages.words import in_alphabet
+from api.routing import page_router
 from api.sight import looked_through
 from api.spoken import change_said, used_said
 from suyton.domain.record.prospects import Prospect, prospects
@@ -17,7 +17,7 @@ from suyton.domain.record.record import SubjectRecord
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import CommendationKind, Station
 
-router = APIRouter()
+router = page_router()
 
 
 @dataclass(frozen=True)

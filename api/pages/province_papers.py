@@ -6,7 +6,6 @@ from dataclasses import replace
 from enum import StrEnum
 from functools import partial
 
-from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
@@ -36,6 +35,7 @@ from api.pages.desk import Desk, SignedIn
 from api.pages.forms import AnyReceipt, Form, Refusal, year_of
 from api.pages.provinces import check_archive, check_own, open_acts, show_part
 from api.pages.sent_forms import answer_form
+from api.routing import page_router
 from api.schemas.fields import Year
 from suyton.domain.documents import DocumentKind, DraftPaper
 from suyton.domain.request import name_of
@@ -54,7 +54,7 @@ from suyton.papers.draft_samples import SAMPLED
 from suyton.papers.office import Basis
 from suyton.rules.retention import retention
 
-router = APIRouter(prefix="/provinces")
+router = page_router("/provinces")
 
 GROUPS = {
     "standing": (

@@ -4,7 +4,7 @@ texts land on certificates that are printed already."""
 from functools import partial
 from urllib.parse import quote
 
-from fastapi import APIRouter, HTTPException
+from fastapi import HTTPException
 from starlette.responses import Response
 
 from api.case_papers import picture_of_page, print_test
@@ -24,11 +24,12 @@ from api.pages.desk import SignedIn
 from api.pages.forms import AnyReceipt, Form
 from api.pages.provinces import check_own, open_acts, show_part
 from api.pages.sent_forms import answer_form
+from api.routing import page_router
 from suyton.domain.request import name_of
 from suyton.domain.units.centre import DropFile, EnterAuthority, OnCentre, ShiftPrint, UsePicture
 from suyton.domain.units.own_papers import PrintShift, place_of_picture
 
-router = APIRouter(prefix="/provinces")
+router = page_router("/provinces")
 
 
 # --- whom and by what ----------------------------------------------------------------------------

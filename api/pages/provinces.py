@@ -8,7 +8,6 @@ from functools import partial
 from typing import Any
 from urllib.parse import quote
 
-from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.pages.acts import Offer, build_form, build_forms, do_act, read_act
@@ -19,6 +18,7 @@ from api.pages.desk import Desk, SignedIn
 from api.pages.forms import AnyReceipt, Form
 from api.pages.sent_forms import answers_form
 from api.pages.words import in_alphabet
+from api.routing import page_router
 from api.sight import check_centre, check_sight, staffed_province
 from suyton.domain.authority import Role
 from suyton.domain.decision.certificates import BoundCertificate
@@ -41,7 +41,7 @@ from suyton.domain.units.organisation import Province
 from suyton.domain.units.own_papers import OwnOffice
 from suyton.persistence.register_queries import HistoryFilter
 
-router = APIRouter(prefix="/provinces")
+router = page_router("/provinces")
 
 ACTS = (SeatCouncil, DemandKeys)
 SIGNED, ISSUED = "signer:decision:signed", "clerk:decision:issued"

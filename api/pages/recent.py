@@ -4,15 +4,15 @@ from dataclasses import dataclass
 from datetime import date
 from itertools import groupby
 
-from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.pages.called import CaseTitles
 from api.pages.desk import SignedIn
 from api.recent_acts import RecentAct, find_recent_acts
+from api.routing import page_router
 from suyton.domain.calendar import HANOI
 
-router = APIRouter()
+router = page_router()
 
 
 @dataclass(frozen=True)

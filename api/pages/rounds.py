@@ -8,7 +8,6 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
-from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.case_papers import RoundPaper, round_papers
@@ -28,6 +27,7 @@ from api.pages.aims import MOST_CASES, aims_of, registering
 from api.pages.ballots import again_offer, before_the_vote, may_choose, tie_offer
 from api.pages.case import ProgressStep, StepStanding, Tab
 from api.pages.desk import AnyDay, Desk, SignedIn
+from api.routing import page_router
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Role, bloc_year_scope
 from suyton.domain.ballot import ties
@@ -60,7 +60,7 @@ from suyton.domain.sitting.minutes import minutes_of_round
 from suyton.domain.units.kinds import is_for
 from suyton.persistence.lists import NominationFilter
 
-router = APIRouter(prefix="/rounds")
+router = page_router("/rounds")
 
 OFFERED = tuple(
     one

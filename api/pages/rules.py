@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from functools import partial
 from itertools import groupby
 
-from fastapi import APIRouter, HTTPException
+from fastapi import HTTPException
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
@@ -14,6 +14,7 @@ from api.pages.acts import Offer, Options, build_form, read_act
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import AnyReceipt, ConfirmationNeeded, Form
 from api.pages.sent_forms import answer_form
+from api.routing import page_router
 from api.schemas.answers import AwardShown
 from suyton.domain.authority import Role
 from suyton.domain.calendar import is_working_day
@@ -42,7 +43,7 @@ from suyton.rules.own import (
     write_as_typed,
 )
 
-router = APIRouter(prefix="/rules")
+router = page_router("/rules")
 
 LATEST = 5
 """Changes of the province's own rules that the first page tells of."""

@@ -6,7 +6,6 @@ from contextlib import suppress
 from dataclasses import astuple, replace
 from decimal import Decimal
 
-from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.datastructures import FormData
 from starlette.responses import JSONResponse, Response
@@ -17,6 +16,7 @@ from api.pages.desk import Desk, SignedIn
 from api.pages.forms import PASTED, AnyReceipt, Form, FormFault, Refusal, count_of, score_of
 from api.pages.list_steps import tell_passed
 from api.pages.sent_forms import answers_form
+from api.routing import page_router
 from api.sight import may_read_round
 from suyton.domain.round.bloc_round import BlocRound, RoundAct
 from suyton.domain.round.score_table import Criterion, CriterionKind, ScoreTable
@@ -119,7 +119,7 @@ def move_row(rows: Sequence[TypedCriterion], how: str, place: int) -> list[Typed
     return rows
 
 
-router = APIRouter(prefix="/rounds/{round_id}/score-table")
+router = page_router("/rounds/{round_id}/score-table")
 
 
 @router.get("")

@@ -9,7 +9,6 @@ from decimal import Decimal
 from functools import cached_property
 from itertools import groupby
 
-from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
@@ -17,6 +16,7 @@ from api.pages import rounds
 from api.pages.desk import AnyDay, Desk, SignedIn
 from api.pages.forms import AnyReceipt, Form, FormFault, Refusal, score_of
 from api.pages.sent_forms import answers_form
+from api.routing import page_router
 from suyton.domain.round.bloc_round import BlocRound, RoundAct
 from suyton.domain.round.requests import AdoptScores, AssignChecks, proposed_checks
 from suyton.domain.round.score_table import (
@@ -32,7 +32,7 @@ from suyton.domain.round.score_table import (
 from suyton.domain.round.scores import TOTAL
 from suyton.domain.round.sheets import AdoptSheets
 
-router = APIRouter(prefix="/rounds/{round_id}")
+router = page_router("/rounds/{round_id}")
 
 PICK, POINTS, REASON = "pick:", "points:", "reason:"
 """What the conference says of a place: whose figure stands, or another, and why."""

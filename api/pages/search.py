@@ -2,17 +2,17 @@
 
 from collections.abc import Mapping
 
-from fastapi import APIRouter
 from starlette.responses import RedirectResponse, Response
 
 from api.pages.desk import SignedIn
 from api.pages.history import answered_at, asked_by
 from api.question import cut_number, year_in
 from api.rendering import case_address
+from api.routing import page_router
 from api.schemas.fields import SEARCH_LETTERS
 from suyton.persistence.search import Found
 
-router = APIRouter()
+router = page_router()
 
 MOST = 60
 GROUPS = ("unit", "bloc", "account", "nomination", "decision", "round", "sitting")

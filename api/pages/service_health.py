@@ -1,13 +1,14 @@
 """The state of the service, for those who keep it and those who look over its book."""
 
-from fastapi import APIRouter, HTTPException
+from fastapi import HTTPException
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
 from api.pages.desk import SignedIn
+from api.routing import page_router
 from api.sight import may_see_service_state
 
-router = APIRouter()
+router = page_router()
 
 NIGHTS = 14
 

@@ -4,7 +4,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from decimal import Decimal
 
-from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import JSONResponse, Response
 
@@ -16,6 +15,7 @@ from api.pages.desk import Desk, SignedIn
 from api.pages.forms import AnyReceipt, Form, FormFault, FormFaults, Refusal, score_of
 from api.pages.scores import POINTS, REASON, ScoreCell, grid_of
 from api.pages.sent_forms import answers_form, store_files
+from api.routing import page_router
 from api.spoken import cells_said
 from suyton.domain import errors
 from suyton.domain.documents import DocumentReference
@@ -26,7 +26,7 @@ from suyton.domain.round.scores import may_check, table_of
 from suyton.domain.round.sheets import CrossCheckSheet, SubmitSelfSheet
 from suyton.spreadsheets import sheet_reading
 
-files_router = APIRouter(prefix="/rounds/{round_id}/sheets/{unit_id}")
+files_router = page_router("/rounds/{round_id}/sheets/{unit_id}")
 
 
 @files_router.get("/file")
@@ -64,7 +64,7 @@ def _show_file(desk: Desk, round_id: str, unit_id: str, form: Form) -> Response:
     return sheet_page(desk, round_id, unit_id, found)
 
 
-router = APIRouter(prefix="/rounds/{round_id}")
+router = page_router("/rounds/{round_id}")
 
 EVIDENCE = "evidence:"
 

@@ -11,7 +11,6 @@ from dataclasses import dataclass
 from functools import cache, partial
 from urllib.parse import quote
 
-from fastapi import APIRouter
 from pydantic import SecretStr
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
@@ -22,6 +21,7 @@ from api.pages.decisions import looked_at, shares_register
 from api.pages.desk import Desk, Proved
 from api.pages.forms import AnyReceipt, Form, FormFault, secret_of
 from api.pages.sent_forms import answers_form
+from api.routing import page_router
 from api.sight import check_sight, may_read_decision, own_batch
 from suyton.domain.authority import Assignment, Role
 from suyton.domain.decision.certificates import seal_of
@@ -36,7 +36,7 @@ from suyton.domain.decision.signing import (
 )
 from suyton.domain.task import Task
 
-router = APIRouter(prefix="/signing")
+router = page_router("/signing")
 
 REFRESH_SECONDS = 2
 LISTED_AT_ONCE = 500

@@ -1,6 +1,5 @@
 """Whoever signs tries it once on a page of no value, before a paper of the province waits for it."""
 
-from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
@@ -9,10 +8,11 @@ from api.limits import takes_files
 from api.pages.desk import Desk, Proved
 from api.pages.forms import AnyReceipt, Form, secret_of
 from api.pages.sent_forms import answers_form
+from api.routing import page_router
 from api.sight import own_certificate, own_certificates
 from suyton.domain.decision.certificates import BoundCertificate
 
-router = APIRouter(prefix="/signing/test")
+router = page_router("/signing/test")
 
 
 @router.get("")

@@ -5,7 +5,7 @@ from hmac import compare_digest
 from typing import Any
 from uuid import uuid4
 
-from fastapi import APIRouter, HTTPException
+from fastapi import HTTPException
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
 
@@ -14,11 +14,12 @@ from api.pages.desk import AnyDesk, Desk
 from api.pages.forms import Refusal, local_path, sent_form
 from api.pages.people import let_in
 from api.providers import Attempt, Provider
+from api.routing import page_router
 from suyton.domain.authority import PROCESS
 from suyton.domain.person import Appoint, Relieve
 from suyton.persistence.accounts import Account
 
-router = APIRouter(prefix="/sign-in")
+router = page_router("/sign-in")
 
 ATTEMPT_COOKIE = "suyton_attempt"
 ATTEMPT_SECONDS = 600

@@ -10,7 +10,6 @@ from dataclasses import dataclass, replace
 from decimal import Decimal
 from functools import partial
 
-from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.exemplars import count_exemplars
@@ -19,12 +18,13 @@ from api.pages.forms import year_of
 from api.pages.list_files import FileKind, as_file
 from api.pages.nomination_filter import STATIONS_HERE
 from api.pages.yearly_tables import province_of
+from api.routing import page_router
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
 from suyton.persistence.lists import NominationFilter
 from suyton.persistence.statistics import Figures, Honoured, OpenCases, Pace
 from suyton.spreadsheets.sheet_writing import Value
 
-router = APIRouter()
+router = page_router()
 
 SHADES = ("won", "flag", "solid", "pale")
 """For the awards given most often; the last is for all others together where there are more."""

@@ -6,7 +6,6 @@ from datetime import date, datetime
 from functools import partial
 from typing import Any
 
-from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.datastructures import FormData
 from starlette.responses import Response
@@ -17,6 +16,7 @@ from api.limits import takes_files
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import AnyReceipt, Form, FormFault, Refusal, find_choice, year_of
 from api.pages.sent_forms import answers_form, store_files
+from api.routing import page_router
 from api.schemas.subject_records import fact_of
 from api.sight import note_reader, stored_file, stored_record
 from api.spoken import used_said
@@ -280,7 +280,7 @@ _READ: dict[str, Callable[[Both, str, dict[str, str]], Both]] = {
     "discipline": _discipline,
 }
 
-what_if_router = APIRouter(prefix="/what-if")
+what_if_router = page_router("/what-if")
 
 CALENDAR_YEARS = range(1900, 9001)
 
@@ -396,7 +396,7 @@ def _refuse_trial(desk: Desk, sentence: str, status: int) -> Refusal:
     return Refusal(sentence, Form(FormData(dict(desk.request.query_params))), status)
 
 
-router = APIRouter(prefix="/subjects")
+router = page_router("/subjects")
 
 
 @router.get("/{subject_id}")

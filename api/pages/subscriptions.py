@@ -2,19 +2,20 @@
 
 from functools import partial
 
-from fastapi import APIRouter, HTTPException
+from fastapi import HTTPException
 from starlette.responses import Response
 
 from api.pages.acts import build_form, build_forms, do_act, read_act
 from api.pages.desk import SignedIn
 from api.pages.forms import AnyReceipt, Form
 from api.pages.sent_forms import answers_form
+from api.routing import page_router
 from api.sight import own_subscription
 from suyton.domain.authority import Role
 from suyton.domain.subscription import PROCEDURE, REQUESTS, Subscribe
 from suyton.webhooks import public_keys, shared_secrets
 
-router = APIRouter(prefix="/subscriptions")
+router = page_router("/subscriptions")
 
 
 @router.get("")

@@ -4,7 +4,6 @@ from dataclasses import dataclass
 from datetime import date, time
 from functools import partial
 
-from fastapi import APIRouter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
@@ -14,6 +13,7 @@ from api.pages.forms import AnyReceipt, Form, read_all
 from api.pages.sent_forms import answers_form, store_files
 from api.pages.words import Options
 from api.question import says
+from api.routing import page_router
 from api.schemas.fields import SEARCH_LETTERS
 from api.sight import may_read
 from suyton.domain.alphabet import place_in_alphabet
@@ -35,7 +35,7 @@ from suyton.domain.units.organisation import BlocYear, UnitEnding, UnitHistory, 
 from suyton.persistence.lists import NominationFilter
 from workflows.addresses import update_id
 
-assignments_router = APIRouter(prefix="/assignments")
+assignments_router = page_router("/assignments")
 
 
 @assignments_router.get("")
@@ -122,7 +122,7 @@ def revoke_assignment(assignment_id: str, desk: SignedIn, form: Form) -> AnyRece
     return desk.parts.database.accounts.revoke_assignment(assignment_id, act)
 
 
-router = APIRouter(prefix="/units")
+router = page_router("/units")
 
 
 @dataclass(frozen=True)

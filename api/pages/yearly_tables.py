@@ -4,7 +4,6 @@ from collections import Counter
 from dataclasses import dataclass
 from datetime import datetime, time
 
-from fastapi import APIRouter
 from starlette.responses import Response
 
 from api.case_papers import as_file
@@ -12,6 +11,7 @@ from api.files import MEDIA_TYPE
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import year_of
 from api.pages.nomination_filter import TableFigure
+from api.routing import page_router
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import Unknown
@@ -25,7 +25,7 @@ from suyton.persistence.statistics import HONOURED
 from suyton.rules.yearly_tables import yearly_tables
 from suyton.spreadsheets.list_writing import workbook
 
-router = APIRouter(prefix="/statistics/tables")
+router = page_router("/statistics/tables")
 
 DECEMBER = 12
 """It belongs to the next year's tables."""

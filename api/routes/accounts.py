@@ -2,7 +2,7 @@
 
 from typing import Annotated
 
-from fastapi import APIRouter, Depends, Request
+from fastapi import Depends, Request
 
 from api.acts.operations import add_operations
 from api.acts.table import PEOPLE
@@ -10,6 +10,7 @@ from api.errors import ApiFault
 from api.identity import SignedIn, change_password
 from api.openapi import listing, operation
 from api.parts import TheParts
+from api.routing import json_router
 from api.schemas import examples
 from api.schemas.answers import Listed
 from api.schemas.people import LinkShown, PasswordChange
@@ -17,7 +18,7 @@ from api.sight import check_keeps, staffed_province
 from suyton.domain.person import PROCEDURE, Person
 from suyton.persistence.register_queries import require_found
 
-router = APIRouter(prefix="/people", tags=["people"])
+router = json_router("/people", tags=["people"])
 
 
 def province_staffed(caller: SignedIn, parts: TheParts) -> str:
@@ -60,7 +61,7 @@ def link(account_id: str, caller: SignedIn, parts: TheParts) -> LinkShown:
 
 add_operations(router, "account", PEOPLE)
 
-own_router = APIRouter(tags=["sign-in"])
+own_router = json_router(tags=["sign-in"])
 
 
 @own_router.post(

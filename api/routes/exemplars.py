@@ -3,7 +3,7 @@
 from decimal import Decimal
 from typing import Annotated
 
-from fastapi import APIRouter, Depends, Request, Response
+from fastapi import Depends, Request, Response
 
 from api import exemplars as reading
 from api.acts.operations import add_operations
@@ -12,6 +12,7 @@ from api.limits import address_of
 from api.openapi import listing, operation
 from api.parts import TheParts
 from api.routes.asking import CallerSight, for_anyone
+from api.routing import json_router
 from api.schemas.answers import Listed
 from api.schemas.examples import AT, EXEMPLAR
 from api.schemas.fields import Year
@@ -20,7 +21,7 @@ from suyton.domain.exemplar.exemplar import Exemplar, Uptake
 from suyton.domain.exemplar.showing import ExemplarFilter, ShownExemplar, show_exemplar
 from suyton.domain.exemplar.suggestions import ExemplarSuggestion
 
-router = APIRouter(prefix="/exemplars", tags=["exemplars"])
+router = json_router("/exemplars", tags=["exemplars"])
 
 _SHOWN = show_exemplar(EXEMPLAR, lambda _: EXEMPLAR.award.honoured_name)
 _SUGGESTED = ExemplarSuggestion(

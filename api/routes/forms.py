@@ -2,9 +2,8 @@
 
 from typing import TypeVar
 
-from fastapi import APIRouter, Request, Response
+from fastapi import Request, Response
 from fastapi.exceptions import RequestValidationError
-from fastapi.routing import APIRoute
 from pydantic import BaseModel, ValidationError
 from starlette.datastructures import FormData, Headers, UploadFile
 from starlette.responses import PlainTextResponse
@@ -16,6 +15,7 @@ from api.limits import takes_files
 from api.parts import TheParts
 from api.routes.nominations import propose
 from api.routes.people import issue_token
+from api.routing import QuickRoute, json_router
 from api.schemas.people import ProgramSignIn
 from api.schemas.request_bodies import Proposal
 from suyton.domain.audit import Receipt
@@ -26,16 +26,16 @@ MOST_FILES = 100
 ModelT = TypeVar("ModelT", bound=BaseModel)
 
 
-class FormRoute(APIRoute):
+class FormRoute(QuickRoute):
     """Takes a form alone, and leaves all else to the route of JSON at the same address."""
 
     def matches(self, scope: Scope) -> tuple[Match, Scope]:
         found, named = super().matches(scope)
-        sent = Headers(scope=scope).get("content-type", "")
+        sent = "" if found is Match.NONE else Headers(scope=scope).get("content-type", "")
         return (found if sent.startswith(FORMS) else Match.NONE), named
 
 
-router = APIRouter(route_class=FormRoute, include_in_schema=False)
+router = json_router(route_class=FormRoute, include_in_schema=False)
 
 
 def read_form(model: type[ModelT], sent: FormData) -> ModelT:

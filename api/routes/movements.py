@@ -1,18 +1,17 @@
 """The province's thematic movements over the JSON API."""
 
-from fastapi import APIRouter
-
 from api.acts.operations import add_operations
 from api.acts.table import MOVEMENTS
 from api.identity import SignedIn
 from api.openapi import listing
 from api.parts import TheParts
 from api.routes.asking import AsOf
+from api.routing import json_router
 from api.schemas import examples
 from api.schemas.answers import Listed
 from suyton.domain.movement.movement import Movement
 
-router = APIRouter(prefix="/movements", tags=["movements"])
+router = json_router("/movements", tags=["movements"])
 
 
 @router.get("", **listing("The movements", examples.MOVEMENT))

@@ -3,7 +3,7 @@
 from datetime import UTC, datetime, timedelta
 from typing import Annotated
 
-from fastapi import APIRouter, Depends, Request, Response
+from fastapi import Depends, Request, Response
 from pydantic import AwareDatetime
 from starlette.concurrency import run_in_threadpool
 
@@ -13,6 +13,7 @@ from api.openapi import listing, operation
 from api.parts import Parts, TheParts, parts_of
 from api.recent_acts import RecentAct, find_recent_acts
 from api.routes.asking import CallerSight, WantedPage
+from api.routing import json_router
 from api.schemas import examples
 from api.schemas.answers import Listed, TaskShown
 from api.schemas.people import (
@@ -30,7 +31,7 @@ from suyton.persistence.accounts import Account, TokenInfo
 from suyton.persistence.register_queries import HistoryFilter
 from suyton.ports import Notice
 
-router = APIRouter(tags=["sign-in"])
+router = json_router(tags=["sign-in"])
 
 _TOKEN = TokenIssued.of("st_…", examples.TOKEN)
 _SESSION = {"account": examples.ACCOUNT, "csrf": "b7c1…", "expires_at": "2023-12-27T19:30:00Z"}
@@ -149,7 +150,7 @@ def revoke_token(token_id: str, caller: SignedIn, parts: TheParts) -> None:
     parts.database.accounts.revoke_token(caller.account.id, token_id)
 
 
-work_router = APIRouter(tags=["work"])
+work_router = json_router(tags=["work"])
 
 
 @work_router.get("/tasks", **listing("My tasks", examples.TASK))

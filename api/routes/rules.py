@@ -1,17 +1,16 @@
 """The rules: every pack, every provision with its source, and how two packs differ."""
 
-from fastapi import APIRouter
-
 from api.identity import SignedIn
 from api.openapi import listing, operation
 from api.parts import TheParts
 from api.routes.asking import CallerProvince
+from api.routing import json_router
 from api.schemas import examples
 from api.schemas.answers import AwardShown, EditionShown, Listed
 from suyton.domain.calendar import HANOI
 from suyton.domain.rules.edition import Difference, Edition, differences
 
-router = APIRouter(prefix="/rules", tags=["rules"])
+router = json_router("/rules", tags=["rules"])
 
 
 @router.get("", **listing("The rule packs", examples.SHORT))

@@ -2,12 +2,11 @@
 
 from datetime import UTC, datetime
 
-from fastapi import APIRouter
-
 from api.exemplars import count_exemplars
 from api.openapi import operation
 from api.parts import TheParts
 from api.routes.asking import AsOf, CallerProvince, CallerSight
+from api.routing import json_router
 from api.schemas import examples
 from api.schemas.fields import Year
 from suyton.domain.calendar import end_of
@@ -18,7 +17,7 @@ from suyton.domain.rules.terms import CommendationKind
 from suyton.persistence.lists import NominationFilter
 from suyton.persistence.statistics import Figures, Timeliness
 
-router = APIRouter(prefix="/statistics", tags=["statistics"])
+router = json_router("/statistics", tags=["statistics"])
 
 
 @router.get("", **operation("Figures of what I may read", examples.FIGURES))

@@ -1,7 +1,5 @@
 """Who is told what happens, over the JSON API: for a province's administrators."""
 
-from fastapi import APIRouter
-
 from api.acts.operations import add_operations
 from api.acts.table import SUBSCRIPTIONS
 from api.errors import ApiFault
@@ -9,6 +7,7 @@ from api.identity import SignedIn
 from api.openapi import listing, operation
 from api.parts import TheParts
 from api.routes.asking import WantedPage
+from api.routing import json_router
 from api.schemas import examples
 from api.schemas.answers import Listed, SubscriptionShown
 from api.sight import own_subscription
@@ -17,7 +16,7 @@ from suyton.domain.subscription import PROCEDURE
 from suyton.persistence.subscriptions import Unsent
 from suyton.webhooks import shared_secrets
 
-router = APIRouter(prefix="/subscriptions", tags=["events"])
+router = json_router("/subscriptions", tags=["events"])
 
 
 @router.get("", **listing("The subscriptions", examples.SUBSCRIPTION_SHOWN))

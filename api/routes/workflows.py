@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Annotated, Any
 
-from fastapi import APIRouter, Path
+from fastapi import Path
 from starlette.concurrency import run_in_threadpool
 from temporalio.client import Client, WorkflowExecutionStatus
 
@@ -13,6 +13,7 @@ from api.engine.absences import NotRunning, absences
 from api.openapi import operation
 from api.parts import TheParts
 from api.routes.asking import CallerSight
+from api.routing import json_router
 from api.schemas import examples
 from api.sight import check_sight, may_read, may_read_decision, may_read_round, may_read_sitting
 from suyton.domain.audit import Receipt
@@ -22,7 +23,7 @@ from suyton.persistence.lists import Sight
 from workflows.connection import RPC_LIMIT
 from workflows.messages import CaseStatus
 
-router = APIRouter()
+router = json_router()
 
 
 @dataclass(frozen=True)

@@ -15,7 +15,7 @@ from fastapi.routing import APIRoute
 from api import pages, routes
 from api.acts.operations import OpeningOperation
 from api.acts.table import DECISIONS, MOVEMENTS, NOMINATIONS, PEOPLE, ROUNDS, SITTINGS
-from api.app import PREFIX
+from api.routing import PREFIX
 from bench.year.blanks import MERIT
 from bench.year.populated import MODEL
 from bench.year.registrar import MINUTES, Registrar
@@ -98,20 +98,13 @@ PROPOSAL = {"award_id": MERIT, "dossier": []}
 RATED = {"kind": "rating", "content": {"year": 2022, "level": "excellent"}}
 
 
-def every_route(method: str) -> Iterator[tuple[str, APIRoute]]:
-    """All that the application answers to, with what stands before its path. Who listens for events
-    is not answered soon."""
-    for prefix, router in (("", pages.router), (PREFIX, routes.router)):
-        for one in router.routes:
-            if (
-                isinstance(one, APIRoute)
-                and method in (one.methods or ())
-                and one.path != "/events"
-            ):
-                yield prefix, one
+def every_route(method: str) -> list[APIRoute]:
+    """All that the application answers to. Who listens for events is not answered soon."""
+    every = (*pages.ROUTES, *routes.ROUTES)
+    return [one for one in every if method in one.methods and one.path != "/events"]
 
 
-def address(prefix: str, route: APIRoute, named: Mapping[str, str]) -> str | None:
+def address(route: APIRoute, named: Mapping[str, str]) -> str | None:
     """The route's address where it asks for these; None for what belongs to one person alone. A new
     kind of thing in an address must be said above."""
     path, query = route.dependant.path_params, route.dependant.query_params
@@ -124,19 +117,19 @@ def address(prefix: str, route: APIRoute, named: Mapping[str, str]) -> str | Non
         if isinstance(kind, type) and issubclass(kind, StrEnum):
             given[one.alias] = next(iter(kind)).value
         elif one.alias == "name":
-            given["name"] = ACTS.get(route.path.split("/")[1], "site.css")
+            given["name"] = ACTS.get(route.path.removeprefix(PREFIX).split("/")[1], "site.css")
         else:
             given[one.alias] = {**KNOWN, **named}[one.alias]
     asks = "&".join(f"{one.alias}={given[one.alias]}" for one in asked)
-    return f"{prefix}{route.path}".format(**given) + (f"?{asks}" if asks else "")
+    return route.path.format(**given) + (f"?{asks}" if asks else "")
 
 
-def pairs(method: str) -> Iterator[tuple[str, APIRoute, str, str]]:
+def pairs(method: str) -> Iterator[tuple[APIRoute, str, str]]:
     """Every route with the address of something out of sight, and the same of what is not there."""
-    for prefix, route in every_route(method):
-        there, missing = (address(prefix, route, named) for named in (THERE, MISSING))
+    for route in every_route(method):
+        there, missing = (address(route, named) for named in (THERE, MISSING))
         if there and missing:
-            yield prefix, route, there, missing
+            yield route, there, missing
 
 
 def answered(answer: httpx.Response, asked: str) -> tuple[int, str]:
@@ -164,7 +157,7 @@ async def test_no_address_shows_what_is_out_of_sight(
 ) -> None:
     await sign_in(visitor, login)
     told = []
-    for _, _, one, none in pairs("GET"):
+    for _, one, none in pairs("GET"):
         there = answered(await visitor.get(one), one)
         if one != none and there != answered(await visitor.get(none), none):
             told.append(f"{one} answers otherwise than {none}")
@@ -182,10 +175,10 @@ async def test_no_act_tells_whether_there_is_what_is_out_of_sight(
     headers = {"X-CSRF-Token": csrf, "Idempotency-Key": "k"}
     typed = {"csrf": csrf, "key": "k", "act": "x"}
     told = []
-    for prefix, route, one, none in pairs("POST"):
+    for route, one, none in pairs("POST"):
         if one == none:
             continue
-        sent = {"json": example(app, prefix + route.path)} if prefix else {"data": typed}
+        sent = {"json": example(app, route.path)} if one.startswith(PREFIX) else {"data": typed}
         there, missing = [
             answered(await visitor.post(where, headers=headers, **sent), where)
             for where in (one, none)
@@ -287,7 +280,7 @@ async def test_what_is_on_a_units_record_is_not_told_to_its_bloc(
     opening = OpenHold(body, HoldCause.DISCIPLINE, "Xem xét kỷ luật", NOTED)
     case = populated.done(case, opening)
     named = {"nomination_id": HELD, "round_id": "2023.vhxh", "unit_id": "so-van-hoa"}
-    asked = [address(*one, THERE | named) for one in every_route("GET")]
+    asked = [address(one, THERE | named) for one in every_route("GET")]
     asked += [
         f"{one}?{which}"
         for one in ("/history", "/history.csv", f"{PREFIX}/history", f"{PREFIX}/nominations")

@@ -16,14 +16,13 @@ from typing import Any
 
 import httpx
 import pytest
-from fastapi import FastAPI
 
 from api.acts import table
 from api.acts.operations import OpeningOperation, Operation
 from api.engine.sender import ActSender, SentAct
 from api.engine.starts import WorkflowStart
 from api.files import FileSight
-from api.identity import Caller, signed_in
+from api.identity import Caller
 from bench.year.registrar import Registrar
 from suyton.domain.audit import Entry, Receipt
 from suyton.domain.authority import PROCESS, Role
@@ -256,7 +255,6 @@ OPERATIONS = (*table.NOMINATIONS, *table.ROUNDS, *table.SHEETS, *table.SITTINGS,
 )
 async def test_an_act_of_a_program_is_refused_or_done(
     operation: Operation,
-    app: FastAPI,
     visitor: httpx.AsyncClient,
     populated: Registrar,
     monkeypatch: pytest.MonkeyPatch,
@@ -267,7 +265,7 @@ async def test_an_act_of_a_program_is_refused_or_done(
         """The problem's code; empty where the act was done."""
         who = somebody(case, request)
         caller = Caller(Account(who, who, who), Anyone(who, "Người"), NOW)
-        monkeypatch.setitem(app.dependency_overrides, signed_in, lambda: caller)
+        monkeypatch.setattr("api.identity._caller", lambda *_: caller)
         path = operation.path.format_map(
             {"hold_id": "h1", "consultation_id": "c1", "objection_id": "o1", **fitting(case)}
         )

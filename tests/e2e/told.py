@@ -55,7 +55,7 @@ class Told:
 def telling(app: FastAPI, told: Told) -> FastAPI:
     """The pages of an application, but for their acts, which go no further than ``told``."""
     other, parts = FastAPI(), app.state.parts
-    other.router.routes.extend(pages.router.routes)  # included, each would be built anew
+    other.router.routes.extend(pages.ROUTES)
     pages.install(other)
     other.state.parts = replace(parts, acts=told, many_acts=ManyActsRunner(parts.database.personal))
     return other
