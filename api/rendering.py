@@ -2,14 +2,17 @@
 
 import json
 from collections.abc import Callable, Iterable
+from contextlib import suppress
 from dataclasses import asdict, dataclass
 from datetime import date, datetime
 from functools import cache, cached_property
 from hashlib import sha256
+from importlib.metadata import version
 from pathlib import Path
 from urllib.parse import quote, unquote, urlencode
 
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
+from jinja2.bccache import Bucket, FileSystemBytecodeCache
 
 from api.explaining import DeadlineSources
 from suyton.domain.authority import BLOC_ROLES, Role
@@ -25,6 +28,20 @@ TEMPLATES = Path(__file__).parent / "templates"
 STATIC = Path(__file__).parent / "static"
 
 
+class CompiledTemplates(FileSystemBytecodeCache):
+    """Kept beside Python's own compiled files, where those can be written: compiling them all
+    takes seconds. They hold for one version of Jinja and of this file."""
+
+    def __init__(self) -> None:
+        here = Path(__file__)
+        made_by = sha256(version("jinja2").encode() + here.read_bytes()).hexdigest()[:12]
+        super().__init__(str(here.with_name("__pycache__")), f"%s.{made_by}.jinja")
+
+    def dump_bytecode(self, bucket: Bucket) -> None:
+        with suppress(OSError):
+            super().dump_bytecode(bucket)
+
+
 @cache
 def build_environment() -> Environment:
     """One environment for the process; templates are compiled once."""
@@ -35,6 +52,7 @@ def build_environment() -> Environment:
         trim_blocks=True,
         lstrip_blocks=True,
         auto_reload=False,
+        bytecode_cache=CompiledTemplates(),
     )
     filters: dict[str, Callable[..., str]] = {
         "field_time": field_time,

@@ -3,10 +3,10 @@
 from dataclasses import replace
 
 import httpx
-from jinja2 import FileSystemLoader
+from jinja2 import DictLoader, Environment, FileSystemLoader
 
 from api.app import warm_up
-from api.rendering import TEMPLATES, build_environment
+from api.rendering import TEMPLATES, CompiledTemplates, build_environment
 from tests.support.in_process import build_app
 
 
@@ -19,3 +19,15 @@ async def test_no_template_is_read_once_the_application_is_warm(sqlite_database,
     environment.loader.searchpath.clear()
     async with httpx.AsyncClient(transport=httpx.ASGITransport(app)) as visitor:
         assert (await visitor.get("http://pages.test/sign-in")).status_code == 200
+
+
+def test_a_template_is_compiled_anew_when_it_changed_or_nothing_can_be_kept(tmp_path):
+    def render(source, folder):
+        kept = CompiledTemplates()
+        kept.directory = folder
+        environment = Environment(loader=DictLoader({"page": source}), bytecode_cache=kept)
+        return environment.get_template("page").render()
+
+    assert [render(said, tmp_path) for said in ("một", "một", "hai")] == ["một", "một", "hai"]
+    assert len(list(tmp_path.iterdir())) == 1
+    assert render("ba", tmp_path / "nowhere") == "ba"
