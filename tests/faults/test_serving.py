@@ -28,21 +28,34 @@ def serve(home: Path, port: int) -> tuple[str, ...]:
     return ("serve", "--var", str(home), "--port", str(port), "--no-story")
 
 
-def test_it_serves_survives_a_killed_engine_and_stops_without_leaving_a_child(
-    service: Processes, tmp_path: Path
-) -> None:
-    port = free_port()
-    process = service.start("serve", suyton(*serve(tmp_path / "var", port)))
-    ready = f"http://127.0.0.1:{port}/health/ready"
-    answers(ready, wanted={"engine": "ok"})
-    second = service.run(*serve(tmp_path / "var", free_port()))
+def start_serving(service, name, home, port, *more):
+    process = service.start(name, suyton(*serve(home, port), "--lang", "en", *more))
+    answers(f"http://127.0.0.1:{port}/health/ready", wanted={"engine": "ok"})
+    return process
+
+
+def temporals_page_is_encrypted(service, name, home):
+    page = said(service, name, r"Temporal +(http://\S+)")
+    assert httpx.get(page, timeout=20, follow_redirects=True).is_success
+    is_encrypted = (home / "payload.keys").exists()
+    assert ("(encrypted" in service.log(name)) is is_encrypted
+    return is_encrypted
+
+
+def test_the_demonstration_survives_a_killed_engine_and_stops_without_leaving_a_child(
+    service, tmp_path
+):
+    home, port = tmp_path / "var", free_port()
+    process = start_serving(service, "serve", home, port)
+    assert not temporals_page_is_encrypted(service, "serve", home)
+    second = service.run(*serve(home, free_port()))
     assert second.returncode == 1
     assert f"Another Suy Tôn (process {process.pid}) is already running" in second.stderr
 
     [engine] = children_of(process.pid)
     os.kill(engine, signal.SIGKILL)
     time.sleep(0.5)
-    answers(ready, wanted={"engine": "ok"})
+    answers(f"http://127.0.0.1:{port}/health/ready", wanted={"engine": "ok"})
 
     [engine] = children_of(process.pid)
     os.kill(process.pid, signal.SIGINT)
@@ -51,22 +64,6 @@ def test_it_serves_survives_a_killed_engine_and_stops_without_leaving_a_child(
     log = service.log("serve")
     assert "Traceback" not in log
     assert "Stopping." in log
-
-
-def test_temporals_page_stands_beside_it_and_reads_the_demonstration(
-    service: Processes, tmp_path: Path
-) -> None:
-    """A province's own cases are encrypted; its auditors open them there."""
-    for name, more, is_encrypted in (("demo", (), False), ("own", ("--empty",), True)):
-        home, port = tmp_path / name, free_port()
-        process = service.start(name, suyton(*serve(home, port), "--lang", "en", *more))
-        answers(f"http://127.0.0.1:{port}/health/ready", wanted={"engine": "ok"})
-        page = said(service, name, r"Temporal +(http://\S+)")
-        assert httpx.get(page, timeout=20, follow_redirects=True).is_success
-        assert ("(encrypted" in service.log(name)) is is_encrypted
-        assert (home / "payload.keys").exists() is is_encrypted
-        os.kill(process.pid, signal.SIGINT)
-        assert process.wait(20) == 0
 
 
 def said(service: Processes, name: str, wanted: str) -> str:
@@ -78,20 +75,19 @@ def said(service: Processes, name: str, wanted: str) -> str:
     return found[1]
 
 
-def test_what_a_killed_service_left_running_is_ended_by_the_next(
-    service: Processes, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_what_a_killed_service_of_a_province_left_running_is_ended_by_the_next(
+    service, tmp_path, monkeypatch
+):
     """Two servers would write one database. A narrow terminal hides none of them."""
     monkeypatch.setenv("COLUMNS", "80")
-    port = free_port()
-    for name in ("killed", "next"):
-        process = service.start(name, suyton(*serve(tmp_path / "var", port)))
-        answers(f"http://127.0.0.1:{port}/health/ready", wanted={"engine": "ok"})
-        if name == "killed":
-            [left] = children_of(process.pid)
-            os.kill(process.pid, signal.SIGKILL)
-            process.wait(20)
-            assert is_alive(left)
+    home, port = tmp_path / "var", free_port()
+    killed = start_serving(service, "killed", home, port, "--empty")
+    assert temporals_page_is_encrypted(service, "killed", home)
+    [left] = children_of(killed.pid)
+    os.kill(killed.pid, signal.SIGKILL)
+    killed.wait(20)
+    assert is_alive(left)
+    process = start_serving(service, "next", home, port)
     assert not is_alive(left)
     os.kill(process.pid, signal.SIGINT)
     assert process.wait(20) == 0
