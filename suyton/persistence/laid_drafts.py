@@ -26,14 +26,7 @@ _ACTS = (DecisionAct.SIGN.value, DecisionAct.REASSIGN.value)
 
 
 class LaidDrafts(Queries):
-    """Who can sign, and what becomes of the drafts of those who cannot."""
-
-    def signer_standing(
-        self, account_id: str, role: Role, province_id: str, at: datetime
-    ) -> SignerStanding:
-        """Whether this person can sign in this office now."""
-        with self._transactions.read() as session:
-            return _standing(session, at, account_id, role, province_id)
+    """What becomes of the drafts of those who cannot sign."""
 
     def hand_back(self, at: datetime) -> None:
         """Have the standing body lay before another what its signer cannot sign, and tell it so once;
