@@ -10,7 +10,6 @@ from suyton.domain.ballot.ballot import BallotStage, Choice, Choices
 from suyton.domain.errors import BallotKeyMissing, PaperUnreadable, WrongStage
 from suyton.persistence.database import Database
 from suyton.ports import OpenedBox
-from suyton.sealing.key_folder import FolderKeys
 from suyton.sealing.sealed_box import seal
 from tests.persistence import samples
 from tests.persistence.samples import NOW, officer
@@ -43,12 +42,12 @@ def counts(database: Database) -> int:
 @pytest.mark.parametrize("step", ["papers", "record_count", "drop_key"])
 @pytest.mark.parametrize("done", [False, True], ids=["before", "after"])
 def test_a_count_cut_off_is_taken_up(
-    closed: Database,
-    ballot_keys: FolderKeys,
-    monkeypatch: pytest.MonkeyPatch,
-    step: str,
-    done: bool,
-) -> None:
+    closed,
+    ballot_keys,
+    monkeypatch,
+    step,
+    done,
+):
     true = getattr(closed.box, step)
 
     def killed(*given: object) -> None:
@@ -68,8 +67,8 @@ def test_a_count_cut_off_is_taken_up(
 
 
 def test_a_second_delivery_that_finds_key_and_papers_gone_says_what_the_first_counted(
-    closed: Database, monkeypatch: pytest.MonkeyPatch
-) -> None:
+    closed, monkeypatch
+):
     """A worker that was slow, not dead, ends the count between two steps of the other's."""
     first = BallotActivities(closed.box)
     told = closed.box.tally(BALLOT.id)
@@ -86,14 +85,14 @@ def test_a_second_delivery_that_finds_key_and_papers_gone_says_what_the_first_co
     assert counts(closed) == 1
 
 
-def test_without_its_key_nothing_is_counted(closed: Database, ballot_keys: FolderKeys) -> None:
+def test_without_its_key_nothing_is_counted(closed, ballot_keys):
     ballot_keys.file_of(BALLOT.id).unlink()
     with pytest.raises(BallotKeyMissing):
         closed.box.papers(BALLOT.id)
     assert closed.records.ballot(BALLOT.id).stage is BallotStage.CLOSED
 
 
-def test_with_another_key_nothing_is_counted(closed: Database, ballot_keys: FolderKeys) -> None:
+def test_with_another_key_nothing_is_counted(closed, ballot_keys):
     ballot_keys.destroy(BALLOT.id)
     ballot_keys.make(BALLOT.id)
     with pytest.raises(PaperUnreadable) as fault:
@@ -101,9 +100,7 @@ def test_with_another_key_nothing_is_counted(closed: Database, ballot_keys: Fold
     assert fault.value.facts["papers"] == "3"
 
 
-def test_a_sealed_text_that_is_no_paper_stops_the_count(
-    closed: Database, ballot_keys: FolderKeys, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_a_sealed_text_that_is_no_paper_stops_the_count(closed, ballot_keys, monkeypatch):
     public = ballot_keys.make(BALLOT.id)
     monkeypatch.setattr(
         "suyton.persistence.ballot_box.papers_in",
@@ -113,17 +110,13 @@ def test_a_sealed_text_that_is_no_paper_stops_the_count(
         closed.box.papers(BALLOT.id)
 
 
-def test_the_key_of_a_ballot_that_is_not_counted_is_kept(
-    closed: Database, ballot_keys: FolderKeys
-) -> None:
+def test_the_key_of_a_ballot_that_is_not_counted_is_kept(closed, ballot_keys):
     with pytest.raises(WrongStage):
         closed.box.drop_key(BALLOT.id)
     assert ballot_keys.file_of(BALLOT.id).exists()
 
 
-def test_a_void_ballot_leaves_neither_papers_nor_key_and_is_not_counted(
-    closed: Database, ballot_keys: FolderKeys
-) -> None:
+def test_a_void_ballot_leaves_neither_papers_nor_key_and_is_not_counted(closed, ballot_keys):
     for _ in range(2):
         assert closed.box.void(BALLOT.id, "void", NOW) is None
     assert closed.records.ballot(BALLOT.id).stage is BallotStage.VOID
@@ -133,7 +126,7 @@ def test_a_void_ballot_leaves_neither_papers_nor_key_and_is_not_counted(
             ask(BALLOT.id)
 
 
-def test_a_ballot_that_was_counted_after_all_keeps_its_count(closed: Database) -> None:
+def test_a_ballot_that_was_counted_after_all_keeps_its_count(closed):
     """A delivery that the process gave up on may end just before it does away with the box."""
     acts = BallotActivities(closed.box)
     tally = acts.count_box(WANTED)
@@ -141,7 +134,7 @@ def test_a_ballot_that_was_counted_after_all_keeps_its_count(closed: Database) -
     assert closed.box.published(BALLOT.id).tally == tally
 
 
-def test_what_a_paper_said_of_someone_who_withdrew_is_not_published(closed: Database) -> None:
+def test_what_a_paper_said_of_someone_who_withdrew_is_not_published(closed):
     left = replace(BALLOT, slate=BALLOT.slate[:1])
     BallotActivities(closed.box).count_box(replace(WANTED, ballot=left))
     published = closed.box.published(BALLOT.id)

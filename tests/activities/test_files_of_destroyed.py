@@ -3,7 +3,6 @@
 import io
 from dataclasses import replace
 from datetime import date
-from pathlib import Path
 
 import pytest
 
@@ -53,7 +52,7 @@ def destroy(database: Database, case: Nomination) -> None:
     database.register.record_nomination(done(case, asked, "destroy"))
 
 
-def test_a_file_that_stays_keeps_no_other(database: Database) -> None:
+def test_a_file_that_stays_keeps_no_other(database):
     store = Stubborn()
     first, *others = store.keep("1", "2", "3")
     case = refused(database, "so-y-te", first, *others)
@@ -70,7 +69,7 @@ def test_a_file_that_stays_keeps_no_other(database: Database) -> None:
     assert not store.has(first.sha256)
 
 
-def test_a_file_of_several_dossiers_goes_with_the_last(database: Database) -> None:
+def test_a_file_of_several_dossiers_goes_with_the_last(database):
     (shared,) = Stubborn().keep("Tờ trình chung")
     first, last = (refused(database, unit, shared) for unit in ("so-y-te", "ban-dan-toc"))
     destroy(database, first)
@@ -81,9 +80,7 @@ def test_a_file_of_several_dossiers_goes_with_the_last(database: Database) -> No
     assert database.register.documents_of(last.chain) == (), "it was handed in anew"
 
 
-async def test_every_night_what_came_back_goes_and_what_stays_is_named(
-    database: Database, tmp_path: Path
-) -> None:
+async def test_every_night_what_came_back_goes_and_what_stays_is_named(database, tmp_path):
     """A restore puts back every file that the backups have."""
     store = Stubborn()
     first, last = store.keep("1", "2")

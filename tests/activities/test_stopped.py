@@ -9,7 +9,7 @@ from temporalio import activity
 import activities
 
 
-def test_no_activity_is_torn_out_of_its_transaction() -> None:
+def test_no_activity_is_torn_out_of_its_transaction():
     torn = []
     for module in pkgutil.iter_modules(activities.__path__, "activities."):
         for _, kind in inspect.getmembers(importlib.import_module(module.name), inspect.isclass):

@@ -3,8 +3,6 @@
 from datetime import datetime
 from unicodedata import normalize
 
-import httpx
-
 from suyton.domain.calendar import HANOI
 from tests.api.callers import MERIT, Program, code, program
 from tests.support.plain_papers import pdf
@@ -21,8 +19,8 @@ async def proposed(unit: Program, deed: str) -> str:
 
 
 async def test_only_an_agency_with_somebody_to_answer_is_consulted(
-    caller: httpx.AsyncClient,
-) -> None:
+    caller,
+):
     where = await proposed(await program(caller, UNIT), "Chữa cháy")
     body = await program(caller, "so-noi-vu")
     asked = {"question": "Đã nộp đủ chưa?"}
@@ -32,8 +30,8 @@ async def test_only_an_agency_with_somebody_to_answer_is_consulted(
 
 
 async def test_a_matter_under_way_on_record_stops_an_appraisal_until_it_is_struck(
-    caller: httpx.AsyncClient,
-) -> None:
+    caller,
+):
     unit, body = await program(caller, UNIT), await program(caller, "so-noi-vu")
     where = await proposed(unit, "Cứu hộ trong lũ")
     matter = {"kind": "hold", "content": {"cause": "inspection", "since": TODAY.isoformat()}}
@@ -53,7 +51,7 @@ async def test_a_matter_under_way_on_record_stops_an_appraisal_until_it_is_struc
     await body.do(f"{where}/appraisal", {"remark": "Đã xem bản giấy"})
 
 
-async def test_one_deed_typed_otherwise_is_the_same_deed(caller: httpx.AsyncClient) -> None:
+async def test_one_deed_typed_otherwise_is_the_same_deed(caller):
     unit = await program(caller, UNIT)
     proof = await unit.upload("xac-nhan.pdf", "achievement_confirmation", pdf())
     proposal = {

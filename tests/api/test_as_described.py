@@ -5,7 +5,6 @@ from collections.abc import AsyncIterator
 from contextlib import closing
 from dataclasses import dataclass, replace
 from importlib import import_module
-from pathlib import Path
 
 import httpx
 import jsonschema
@@ -182,9 +181,7 @@ async def operations(caller: Program, played: Service) -> list[Operation]:
     return sorted(found, key=lambda one: one.method != "get")
 
 
-async def test_what_it_calls_required_is_required(
-    caller: Program, operations: list[Operation]
-) -> None:
+async def test_what_it_calls_required_is_required(caller, operations):
     for one in operations:
         for name in {*one.needed, *one.body.get("required", ())}:
             body = {field: value for field, value in one.example.items() if field != name}
@@ -196,9 +193,7 @@ async def test_what_it_calls_required_is_required(
             one.check(answer)
 
 
-async def test_what_it_calls_optional_is_optional(
-    caller: Program, operations: list[Operation]
-) -> None:
+async def test_what_it_calls_optional_is_optional(caller, operations):
     for one in operations:
         either = one.body.get("anyOf", [{}])[0]  # of which one is needed
         needed = {*one.body.get("required", ()), *either.get("required", ())} & one.example.keys()
@@ -210,9 +205,7 @@ async def test_what_it_calls_optional_is_optional(
         assert code not in LACKS, f"{one.name}: {answer.text}"
 
 
-async def test_it_says_what_any_list_and_any_body_may_be_refused_for(
-    caller: Program, operations: list[Operation]
-) -> None:
+async def test_it_says_what_any_list_and_any_body_may_be_refused_for(caller, operations):
     long = {"Content-Type": "application/json"}
     for one in operations:
         if "cursor" in {asked["name"] for asked in one.told.get("parameters", ())}:
@@ -224,7 +217,7 @@ async def test_it_says_what_any_list_and_any_body_may_be_refused_for(
     session.check(sent)
 
 
-async def test_it_answers_as_it_says(caller: Program, operations: list[Operation]) -> None:
+async def test_it_answers_as_it_says(caller, operations):
     keeper = await program(caller.client, "quan-tri")
     done = set()
     for one in operations:
@@ -239,9 +232,7 @@ async def test_it_answers_as_it_says(caller: Program, operations: list[Operation
     assert len(done - reading) > 15, "else no receipt was looked at"
 
 
-async def test_a_client_that_is_generated_from_it_reads_the_answers(
-    caller: Program, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_a_client_that_is_generated_from_it_reads_the_answers(caller, tmp_path, monkeypatch):
     answer = await caller.client.get(f"{API}/openapi.json")
     openapi_spec_validator.validate(answer.json())
     (document := tmp_path / "openapi.json").write_bytes(answer.content)

@@ -2,20 +2,17 @@
 
 from datetime import UTC, datetime
 
-import httpx
-
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.units.organisation import Province
 from suyton.persistence.accounts import Account
-from suyton.persistence.database import Database
 from tests.api.callers import API, code, fresh_key, in_days, program
 
 WANTED = {"signer_id": "pho-chu-tich", "valid_from": in_days(-1), "valid_to": in_days(30)}
 
 
 async def test_only_the_chairman_gives_and_ends_an_assignment_each_once(
-    without_engine: httpx.AsyncClient, sqlite_database: Database
-) -> None:
+    without_engine, sqlite_database
+):
     for login in ("pho-chu-tich", "so-noi-vu", "quan-tri", "ban-dan-toc"):
         person = await program(without_engine, login)
         assert code(await person.act("/assignments", WANTED)) == (403, "not_authorised"), login
@@ -46,8 +43,8 @@ async def test_only_the_chairman_gives_and_ends_an_assignment_each_once(
 
 
 async def test_programs_of_before_end_one_without_a_reason(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     chairman = await program(without_engine, "chu-tich")
     given = await chairman.act("/assignments", WANTED)
     address = f"{API}/assignments/{given.json()['chain'].removeprefix('assignment:')}"
@@ -58,8 +55,8 @@ async def test_programs_of_before_end_one_without_a_reason(
 
 
 async def test_the_office_enters_what_the_chairman_has_signed_on_paper(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     paper = {"number": "15/QĐ-UBND", "decided_on": in_days(-40)[:10]}
     past = {"valid_from": in_days(-40), "valid_to": in_days(-10)}
     wanted = WANTED | past | {"paper": paper}

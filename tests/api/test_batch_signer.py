@@ -4,7 +4,6 @@ import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
-from pathlib import Path
 from typing import cast
 
 import pytest
@@ -91,9 +90,7 @@ def standings(batch: SigningBatch) -> list[ItemStanding]:
     return [one.standing for one in batch.items]
 
 
-async def test_all_are_done_in_order_each_under_a_key_of_its_own(
-    signer: BatchSigner, desk: Desk, sqlite_database: Database
-) -> None:
+async def test_all_are_done_in_order_each_under_a_key_of_its_own(signer, desk, sqlite_database):
     batch = await ended(sqlite_database, await begun(signer))
     assert batch.standing(datetime.now(UTC)) is BatchStanding.FINISHED
     assert desk.calls == [
@@ -101,16 +98,12 @@ async def test_all_are_done_in_order_each_under_a_key_of_its_own(
     ]
 
 
-async def test_issuing_says_whether_to_publish(
-    signer: BatchSigner, desk: Desk, sqlite_database: Database
-) -> None:
+async def test_issuing_says_whether_to_publish(signer, desk, sqlite_database):
     await ended(sqlite_database, await begun(signer, BatchAct.ISSUE))
     assert desk.calls[0][1].endswith(":d-1:False")
 
 
-async def test_one_that_is_refused_says_why_and_the_others_are_done(
-    signer: BatchSigner, desk: Desk, sqlite_database: Database
-) -> None:
+async def test_one_that_is_refused_says_why_and_the_others_are_done(signer, desk, sqlite_database):
     async def second_refused(decision_id: str) -> None:
         if decision_id == "d-2":
             raise WrongStage(act="sign", stage="lapsed")
@@ -122,9 +115,7 @@ async def test_one_that_is_refused_says_why_and_the_others_are_done(
     assert batch.items[1].facts == {"act": "sign", "stage": "lapsed"}
 
 
-async def test_a_wrong_secret_is_tried_once(
-    signer: BatchSigner, desk: Desk, sqlite_database: Database
-) -> None:
+async def test_a_wrong_secret_is_tried_once(signer, desk, sqlite_database):
     async def wrong(_: str) -> None:
         raise WrongSecret(holder="chu-tich")
 
@@ -136,8 +127,8 @@ async def test_a_wrong_secret_is_tried_once(
 
 
 async def test_a_stop_lets_the_one_in_hand_be_finished_and_begins_no_other(
-    signer: BatchSigner, desk: Desk, sqlite_database: Database
-) -> None:
+    signer, desk, sqlite_database
+):
     in_hand, asked = asyncio.Event(), asyncio.Event()
 
     async def slow(_: str) -> None:
@@ -156,8 +147,8 @@ async def test_a_stop_lets_the_one_in_hand_be_finished_and_begins_no_other(
 
 
 async def test_a_closing_service_finishes_the_one_in_hand_and_no_other(
-    signer: BatchSigner, desk: Desk, sqlite_database: Database
-) -> None:
+    signer, desk, sqlite_database
+):
     in_hand, go_on = asyncio.Event(), asyncio.Event()
 
     async def slow(_: str) -> None:
@@ -174,9 +165,7 @@ async def test_a_closing_service_finishes_the_one_in_hand_and_no_other(
     assert (await ended(sqlite_database, batch)).done == ("d-1",)
 
 
-async def test_while_the_engine_is_away_the_same_act_is_sent_again(
-    signer: BatchSigner, desk: Desk, sqlite_database: Database
-) -> None:
+async def test_while_the_engine_is_away_the_same_act_is_sent_again(signer, desk, sqlite_database):
     async def away_twice(_: str) -> None:
         if len(desk.calls) < 3:
             raise EngineAway()
@@ -188,9 +177,7 @@ async def test_while_the_engine_is_away_the_same_act_is_sent_again(
     assert batch.done == LIST
 
 
-async def test_an_engine_that_stays_away_ends_the_batch(
-    signer: BatchSigner, desk: Desk, sqlite_database: Database
-) -> None:
+async def test_an_engine_that_stays_away_ends_the_batch(signer, desk, sqlite_database):
     async def away(_: str) -> None:
         raise EngineAway()
 
@@ -201,8 +188,8 @@ async def test_an_engine_that_stays_away_ends_the_batch(
 
 
 async def test_a_defect_ends_the_batch_and_its_message_is_not_logged(
-    signer: BatchSigner, desk: Desk, sqlite_database: Database, monkeypatch: pytest.MonkeyPatch
-) -> None:
+    signer, desk, sqlite_database, monkeypatch
+):
     logged: list[str] = []
     monkeypatch.setattr(
         background_tasks.batches_log, "error", lambda text, *given: logged.append(text % given)
@@ -217,9 +204,7 @@ async def test_a_defect_ends_the_batch_and_its_message_is_not_logged(
     assert logged == [f"batch.ended {batch.id} RuntimeError"]
 
 
-async def test_sent_twice_it_runs_once(
-    signer: BatchSigner, desk: Desk, sqlite_database: Database
-) -> None:
+async def test_sent_twice_it_runs_once(signer, desk, sqlite_database):
     first, again = await asyncio.gather(begun(signer), begun(signer))
     assert first.id == again.id
     await ended(sqlite_database, first)
@@ -228,7 +213,7 @@ async def test_sent_twice_it_runs_once(
     assert desk.tried == list(LIST)
 
 
-async def test_the_secret_is_kept_nowhere(signer: BatchSigner, sqlite_database: Database) -> None:
+async def test_the_secret_is_kept_nowhere(signer, sqlite_database):
     await ended(sqlite_database, await begun(signer))
     kept = rows(sqlite_database.engine)
     assert kept["signing_batch_items"]
@@ -236,8 +221,8 @@ async def test_the_secret_is_kept_nowhere(signer: BatchSigner, sqlite_database: 
 
 
 async def test_a_long_decision_still_gives_signs_of_life(
-    signer: BatchSigner, desk: Desk, sqlite_database: Database, monkeypatch: pytest.MonkeyPatch
-) -> None:
+    signer, desk, sqlite_database, monkeypatch
+):
     monkeypatch.setattr(background_tasks, "BEAT_SECONDS", 0.01)
     go_on = asyncio.Event()
 
@@ -252,9 +237,7 @@ async def test_a_long_decision_still_gives_signs_of_life(
     await ended(sqlite_database, batch)
 
 
-async def test_what_the_signer_holds_is_asked_anew_for_each_decision(
-    signer: BatchSigner, desk: Desk, sqlite_database: Database
-) -> None:
+async def test_what_the_signer_holds_is_asked_anew_for_each_decision(signer, desk, sqlite_database):
     given = Appointment(Role.AUDITOR, "bac-kan", datetime(2020, 1, 1, tzinfo=UTC))
 
     async def appointed_meanwhile(_: str) -> None:
@@ -265,9 +248,7 @@ async def test_what_the_signer_holds_is_asked_anew_for_each_decision(
     assert [given in actor.appointments for actor in desk.actors] == [False, True, True]
 
 
-async def test_a_service_that_stops_lets_go_of_its_batches(
-    sqlite_database: Database, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_a_service_that_stops_lets_go_of_its_batches(sqlite_database, tmp_path, monkeypatch):
     closed: list[BatchSigner] = []
 
     async def close(signer: BatchSigner) -> None:

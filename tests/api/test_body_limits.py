@@ -67,7 +67,7 @@ def send_without_end(address: str, path: str, *headers: str) -> tuple[str, int]:
     return answer.decode("utf-8", "replace"), sent
 
 
-async def test_a_file_without_end_is_answered_and_cut_off(address: str, tmp_path: Path) -> None:
+async def test_a_file_without_end_is_answered_and_cut_off(address, tmp_path):
     async with httpx.AsyncClient(base_url=address, timeout=60) as client:
         token = (await program(client, "ban-dan-toc")).headers["Authorization"]
     answer, sent = await asyncio.to_thread(
@@ -82,9 +82,7 @@ async def test_a_file_without_end_is_answered_and_cut_off(address: str, tmp_path
 
 
 @pytest.mark.parametrize(("path", "status"), [(f"{API}/documents", "401"), ("/assignments", "303")])
-async def test_a_stranger_is_refused_before_their_file_is_read(
-    address: str, path: str, status: str
-) -> None:
+async def test_a_stranger_is_refused_before_their_file_is_read(address, path, status):
     answer, sent = await asyncio.to_thread(send_without_end, address, path)
     assert f" {status} " in answer
     assert "connection: close" in answer
@@ -92,9 +90,7 @@ async def test_a_stranger_is_refused_before_their_file_is_read(
 
 
 @pytest.mark.parametrize("path", [f"{API}/verify", "/verify"])
-async def test_whoever_has_asked_too_often_is_refused_before_their_file_is_read(
-    address: str, path: str
-) -> None:
+async def test_whoever_has_asked_too_often_is_refused_before_their_file_is_read(address, path):
     for _ in range(2):
         answer, sent = await asyncio.to_thread(send_without_end, address, path)
         assert " 413 " in answer
@@ -130,7 +126,7 @@ async def answer_to_a_part(address: str, path: str, kind: str, *pieces: bytes) -
     return answer.decode()
 
 
-async def test_bodies_that_do_not_come_on_are_told_so_and_cut_off(address: str) -> None:
+async def test_bodies_that_do_not_come_on_are_told_so_and_cut_off(address):
     """300 of them were all still open after 75 seconds."""
     begun = [answer_to_a_part(address, *one, b"--b") for one in UNFINISHED for _ in "ab"]
     async with asyncio.timeout(60):
@@ -140,9 +136,7 @@ async def test_bodies_that_do_not_come_on_are_told_so_and_cut_off(address: str) 
             assert "Hãy kiểm tra đường truyền rồi gửi lại" in answer
 
 
-async def test_whoever_gives_up_while_sending_is_no_fault_of_ours(
-    address: str, caplog: pytest.LogCaptureFixture
-) -> None:
+async def test_whoever_gives_up_while_sending_is_no_fault_of_ours(address, caplog):
     place = urlsplit(address)
     for path, kind in UNFINISHED:
         _, writer = await asyncio.open_connection(place.hostname, place.port)
@@ -154,7 +148,7 @@ async def test_whoever_gives_up_while_sending_is_no_fault_of_ours(
     assert not [one for one in caplog.records if one.levelname == "ERROR"]
 
 
-async def test_a_trickle_keeps_no_connection_and_a_slow_line_is_heard_out(address: str) -> None:
+async def test_a_trickle_keeps_no_connection_and_a_slow_line_is_heard_out(address):
     trickle = [b"x"] * 5
     assert (await answer_to_a_part(address, *UNFINISHED[0], *trickle)).startswith("HTTP/1.1 408 ")
     slow = [b"x" * 20_000] * 5
@@ -164,7 +158,7 @@ async def test_a_trickle_keeps_no_connection_and_a_slow_line_is_heard_out(addres
     assert answer.startswith("HTTP/1.1 422 ")
 
 
-async def test_whoever_sends_a_little_too_much_reads_the_answer(address: str) -> None:
+async def test_whoever_sends_a_little_too_much_reads_the_answer(address):
     longer = b"%PDF-" + b"x" * ((UPLOAD_LIMIT_MB + 1) * BYTES_PER_MB)
     async with httpx.AsyncClient(base_url=address, timeout=60) as client:
         unit = await program(client, "ban-dan-toc")
@@ -185,9 +179,7 @@ async def test_whoever_sends_a_little_too_much_reads_the_answer(address: str) ->
         (f"{API}/nominations", False, 1, "request_too_large"),
     ],
 )
-def test_each_request_has_the_limit_of_what_it_may_carry(
-    path: str, with_files: bool, megabytes: int, code: str
-) -> None:
+def test_each_request_has_the_limit_of_what_it_may_carry(path, with_files, megabytes, code):
     allowed = allowance(path, with_files, 50)
     assert (allowed.limit_mb, allowed.code) == (megabytes, code)
 
@@ -203,9 +195,7 @@ def a_form(letters: int, headers: str = "") -> bytes:
 @pytest.mark.parametrize(
     "charset", ["punycode", "unicode_escape", "idna", "undefined", "latin-1", '"PunyCode"']
 )
-async def test_a_form_in_another_encoding_is_refused_before_it_is_read(
-    without_engine: httpx.AsyncClient, charset: str
-) -> None:
+async def test_a_form_in_another_encoding_is_refused_before_it_is_read(without_engine, charset):
     """Read as punycode, these letters stopped the whole service for 38 seconds."""
     for language, words in {"vi": "bảng mã UTF-8", "en": "in UTF-8 only"}.items():
         answer = await without_engine.post(
@@ -231,9 +221,7 @@ async def test_a_form_in_another_encoding_is_refused_before_it_is_read(
     ],
     ids=["too long", "with a file", "a long header", "many headers", "many fields"],
 )
-async def test_a_form_without_files_stays_small(
-    without_engine: httpx.AsyncClient, status: int, body: bytes
-) -> None:
+async def test_a_form_without_files_stays_small(without_engine, status, body):
     kind = {"Content-Type": "multipart/form-data; boundary=b; charset=UTF-8"}
     answer = await without_engine.post("/sign-in", content=body, headers=kind)
     assert answer.status_code == status

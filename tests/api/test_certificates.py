@@ -3,11 +3,9 @@
 from datetime import UTC, datetime
 from pathlib import Path
 
-import httpx
 from cryptography.hazmat.primitives.serialization import Encoding
 
 from suyton.demo import province
-from suyton.persistence.database import Database
 from tests.api.callers import code, fresh_key, program
 from tests.support.pki import Authority, Issued
 
@@ -17,8 +15,8 @@ def _pem(issued: Issued) -> str:
 
 
 async def test_nobody_is_given_a_key_by_the_administrator_of_another_province(
-    without_engine: httpx.AsyncClient, sqlite_database: Database
-) -> None:
+    without_engine, sqlite_database
+):
     province.load(sqlite_database, path=Path("tests/e2e/cao_bang.toml"))
     issued = Authority.root("CA thử nghiệm").issue("Khóa của người khác")
     keeper = await program(without_engine, "quan-tri")
@@ -29,8 +27,8 @@ async def test_nobody_is_given_a_key_by_the_administrator_of_another_province(
 
 
 async def test_only_the_administrator_binds_and_ends_a_certificate_each_once(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     issued = Authority.root("CA thử nghiệm").issue("Người ký mới")
     wanted = {"holder": "pho-chu-tich", "certificate": _pem(issued)}
     ending = f"/certificates/{issued.fingerprint}/end"

@@ -4,7 +4,6 @@ from datetime import UTC, datetime
 from io import BytesIO
 from zipfile import ZipFile
 
-import httpx
 import pytest
 
 from bench.year.registers import LOG_KEYS
@@ -79,27 +78,25 @@ CLOSED = [
 @pytest.mark.timeout(300)
 @pytest.mark.parametrize(("login", "path", "body", "expected"), CLOSED)
 async def test_a_closed_case_refuses_by_role_first_and_by_stage_then(
-    played: Service,
-    caller: httpx.AsyncClient,
-    login: str,
-    path: str,
-    body: dict[str, object],
-    expected: str,
-) -> None:
+    played,
+    caller,
+    login,
+    path,
+    body,
+    expected,
+):
     person = await program(caller, login)
     answer = await person.act(path.format(**await ids(played)), body)
     assert code(answer) == (403 if expected == "not_authorised" else 409, expected)
 
 
-async def test_a_bloc_has_one_round_a_year(played: Service, caller: httpx.AsyncClient) -> None:
+async def test_a_bloc_has_one_round_a_year(played, caller):
     leader = await program(caller, "truong-khoi")
     again = {"bloc_id": "vhxh", "year": 2023, "scores_due_at": in_days(1)}
     assert code(await leader.act("/rounds", again)) == (409, "round_exists")
 
 
-async def test_lists_take_only_cases_that_are_ready(
-    played: Service, caller: httpx.AsyncClient
-) -> None:
+async def test_lists_take_only_cases_that_are_ready(played, caller):
     secretary = await program(caller, "thu-ky")
     sitting = {"council_id": "hoi-dong-tdkt", "meets_at": in_days(1), "nomination_ids": []}
     assert code(await secretary.act("/sittings", sitting)) == (422, "no_candidates")
@@ -113,9 +110,7 @@ async def test_lists_take_only_cases_that_are_ready(
     assert code(await unit.act("/decisions", draft)) == (403, "not_authorised")
 
 
-async def test_a_body_is_only_convened_over_what_its_route_gives_it(
-    played: Service, caller: httpx.AsyncClient
-) -> None:
+async def test_a_body_is_only_convened_over_what_its_route_gives_it(played, caller):
     there = Registrar(played.database, rule_packs().for_year(2023), datetime.now(UTC))
     records = played.database.records
     proposed = records.nominations(NominationFilter(round_id="2023.vhxh"), limit=200).items
@@ -140,9 +135,7 @@ async def test_a_body_is_only_convened_over_what_its_route_gives_it(
     assert code(await secretary.act("/sittings", nobody)) == (422, "request_invalid")
 
 
-async def test_a_counted_ballot_shows_its_arithmetic_and_takes_no_paper(
-    played: Service, caller: httpx.AsyncClient
-) -> None:
+async def test_a_counted_ballot_shows_its_arithmetic_and_takes_no_paper(played, caller):
     unit = await program(caller, "ban-dan-toc")
     ballot = (await unit.ask("/ballots/2023.vhxh.b1")).json()
     assert (ballot["stage"], ballot["secret"]) == ("counted", True)
@@ -155,9 +148,7 @@ async def test_a_counted_ballot_shows_its_arithmetic_and_takes_no_paper(
     assert code(await stranger.ask("/ballots/2023.vhxh.b1")) == (404, "unknown")
 
 
-async def test_sittings_and_drafts_are_the_centres_own(
-    played: Service, caller: httpx.AsyncClient
-) -> None:
+async def test_sittings_and_drafts_are_the_centres_own(played, caller):
     known = await ids(played)
     unit = await program(caller, "ban-dan-toc")
     assert (await unit.ask("/sittings")).json()["items"] == []
@@ -166,9 +157,7 @@ async def test_sittings_and_drafts_are_the_centres_own(
     assert (issued.status_code, issued.json()["stage"]) == (200, "issued")
 
 
-async def test_an_inspector_takes_a_case_along_and_needs_the_service_no_more(
-    played: Service, caller: httpx.AsyncClient
-) -> None:
+async def test_an_inspector_takes_a_case_along_and_needs_the_service_no_more(played, caller):
     decision = (await ids(played))["decision"]
     auditor, unit = await program(caller, "kiem-toan"), await program(caller, "ban-dan-toc")
     for case, judged in ((f"/nominations/{NOMINATION}", 1), (f"/decisions/{decision}", 0)):

@@ -55,8 +55,8 @@ def said(payload: Json) -> Any:
 
 
 async def test_an_auditor_reads_what_is_encrypted_and_what_has_lost_its_key_stays_closed(
-    site: httpx.AsyncClient, keys: PayloadKeys, tmp_path: Path
-) -> None:
+    site, keys, tmp_path
+):
     (own,) = (await closed(keys))["payloads"]
     (foreign,) = (await closed(keys_in(tmp_path, "lost.keys")))["payloads"]
     headers = (await program(site, "kiem-toan")).headers
@@ -66,9 +66,7 @@ async def test_an_auditor_reads_what_is_encrypted_and_what_has_lost_its_key_stay
     assert (said(opened), still_closed) == (SECRET, foreign)
 
 
-async def test_how_members_voted_in_writing_is_not_said(
-    site: httpx.AsyncClient, keys: PayloadKeys
-) -> None:
+async def test_how_members_voted_in_writing_is_not_said(site, keys):
     sitting = {"id": "s-1", "opinions": [{"choices": {"n-1": "no"}, "remark": SECRET}]}
     opinion = {"request": {"choices": {"n-1": "no"}, "remark": SECRET}, "key": "k"}
     headers = (await program(site, "kiem-toan")).headers
@@ -81,7 +79,7 @@ async def test_how_members_voted_in_writing_is_not_said(
         assert not {"no", SECRET} & set(re.findall(r'"([^"]*)"', json.dumps(said(opened))))
 
 
-async def test_nobody_else_reads_it(site: httpx.AsyncClient, keys: PayloadKeys) -> None:
+async def test_nobody_else_reads_it(site, keys):
     asked = await closed(keys)
     assert code(await site.post("/codec/decode", json=asked)) == (401, "not_signed_in")
     for login in ("ban-dan-toc", "so-noi-vu", "quan-tri"):
@@ -90,9 +88,7 @@ async def test_nobody_else_reads_it(site: httpx.AsyncClient, keys: PayloadKeys) 
         assert code(answer) == (404, "not_found")
 
 
-async def test_a_browser_lets_only_temporals_page_ask_and_only_this(
-    site: httpx.AsyncClient, keys: PayloadKeys
-) -> None:
+async def test_a_browser_lets_only_temporals_page_ask_and_only_this(site, keys):
     wanted = {"login": "kiem-toan", "password": PASSWORD}
     assert (await site.post("/api/v1/session", json=wanted)).status_code == 201
     asking = {
@@ -112,7 +108,7 @@ async def test_a_browser_lets_only_temporals_page_ask_and_only_this(
     assert answer.headers["access-control-allow-credentials"] == "true"
 
 
-async def test_what_is_no_payload_is_refused(site: httpx.AsyncClient) -> None:
+async def test_what_is_no_payload_is_refused(site):
     headers = (await program(site, "kiem-toan")).headers
     for body in (b"", b"[1]", b'{"payloads": "x"}', b"\xff"):
         answer = await site.post("/codec/decode", content=body, headers=headers)

@@ -5,11 +5,9 @@ import socket
 import time
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
-from pathlib import Path
 from types import SimpleNamespace
 
 import httpx
-import pytest
 from sqlalchemy import event, text
 
 from api import service_health
@@ -41,9 +39,7 @@ def troubles(answer: httpx.Response) -> dict[str, str]:
     return {one["code"]: one["said"] for one in answer.json()["troubles"]}
 
 
-async def test_a_whole_service_has_no_troubles_and_a_worker_is_missed(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_a_whole_service_has_no_troubles_and_a_worker_is_missed(tmp_path, monkeypatch):
     # Its certificates are plain ones, of no authority.
     monkeypatch.setattr(service_health, "is_by_known_authority", lambda *_: True)
     async with running_dev_server() as server:
@@ -67,9 +63,7 @@ async def test_a_whole_service_has_no_troubles_and_a_worker_is_missed(
     assert "everything else waits" in found["worker_away"]
 
 
-async def test_a_silent_engine_keeps_nobody_from_asking(
-    sqlite_database: Database, tmp_path: Path
-) -> None:
+async def test_a_silent_engine_keeps_nobody_from_asking(sqlite_database, tmp_path):
     with socket.create_server(("127.0.0.1", 0)) as silent:
         address = f"127.0.0.1:{silent.getsockname()[1]}"
         began = time.monotonic()
@@ -79,8 +73,8 @@ async def test_a_silent_engine_keeps_nobody_from_asking(
 
 
 async def test_workers_that_are_given_no_work_are_no_workers(
-    sqlite_database: Database, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+    sqlite_database, tmp_path, monkeypatch
+):
     async def upgraded_too_early(*_: object, **__: object) -> dict[str, bool]:
         return {"7@new": False}
 
@@ -90,8 +84,8 @@ async def test_workers_that_are_given_no_work_are_no_workers(
 
 
 async def test_each_trouble_is_named_while_questions_are_still_answered(
-    sqlite_database: Database, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+    sqlite_database, tmp_path, monkeypatch
+):
     settle(sqlite_database)
     authority = Authority.root("Cơ quan chứng thực")
     trust = lay_trust(tmp_path / "trust", authority)
@@ -125,7 +119,7 @@ async def test_each_trouble_is_named_while_questions_are_still_answered(
     assert set(troubles(again)) == wanted - {"revocations_ended"}
 
 
-async def test_a_process_without_its_register_serves_nobody(tmp_path: Path) -> None:
+async def test_a_process_without_its_register_serves_nobody(tmp_path):
     with Database.connect(f"sqlite:///{tmp_path}/blank.sqlite") as blank:
         answer = await readiness(settings_for(tmp_path), blank, NO_SERVER)
     assert (answer.status_code, answer.json()["register"]) == (503, "away")
@@ -133,8 +127,8 @@ async def test_a_process_without_its_register_serves_nobody(tmp_path: Path) -> N
 
 
 async def test_dossiers_that_wait_for_the_public_service_portal_are_told_of(
-    sqlite_database: Database, tmp_path: Path
-) -> None:
+    sqlite_database, tmp_path
+):
     untold = PortalBacklogItem("nomination:x", 7, "DongBoHoSoMC: error_code 99", NOW)
     sqlite_database.untold.keep(untold)
     client = await connect(NO_SERVER, lazy=True)
@@ -146,9 +140,7 @@ async def test_dossiers_that_wait_for_the_public_service_portal_are_told_of(
     assert named == ("nomination:x: DongBoHoSoMC: error_code 99", "H03-5: unknown, noun: unit")
 
 
-async def test_asking_often_costs_the_register_nothing(
-    sqlite_database: Database, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_asking_often_costs_the_register_nothing(sqlite_database, tmp_path, monkeypatch):
     monkeypatch.setattr(service_health, "KEPT_SECONDS", 600)
     asked: list[str] = []
     event.listen(

@@ -5,12 +5,8 @@ from datetime import datetime
 from functools import partial
 from typing import Any
 
-import httpx
-import pytest
-
 from suyton.domain.calendar import HANOI
 from tests.api.callers import Program, code, fresh_key, in_days, program
-from tests.fixtures.service import Service
 from tests.support.plain_papers import SECRET, pdf
 
 STRANGERS = ("ban-dan-toc", "truong-khoi", "quan-tri", "uy-vien-01")
@@ -22,9 +18,7 @@ async def issued(office: Program) -> dict[str, Any]:
     return next(one for one in items if one["stage"] == "issued" and one["kind"] == "grant")
 
 
-async def test_only_the_standing_body_drafts_a_change_and_only_of_what_was_granted(
-    played: Service, caller: httpx.AsyncClient
-) -> None:
+async def test_only_the_standing_body_drafts_a_change_and_only_of_what_was_granted(played, caller):
     office = await program(caller, "so-noi-vu")
     decision = await issued(office)
     named = decision["recipients"][0]["nomination_id"]
@@ -46,9 +40,7 @@ async def test_only_the_standing_body_drafts_a_change_and_only_of_what_was_grant
     assert code(await office.act(f"{here}/cancellations", nobody)) == (403, "no_live_assignment")
 
 
-async def test_a_correction_is_a_draft_that_may_change_hands_and_be_sent_back(
-    played: Service, caller: httpx.AsyncClient
-) -> None:
+async def test_a_correction_is_a_draft_that_may_change_hands_and_be_sent_back(played, caller):
     office = await program(caller, "so-noi-vu")
     decision = await issued(office)
     named = decision["recipients"][0]["nomination_id"]
@@ -86,8 +78,8 @@ async def test_a_correction_is_a_draft_that_may_change_hands_and_be_sent_back(
 
 
 async def test_what_is_signed_or_issued_while_it_is_sent_again_does_not_stand_in_its_own_way(
-    played: Service, caller: httpx.AsyncClient, monkeypatch: pytest.MonkeyPatch
-) -> None:
+    played, caller, monkeypatch
+):
     office = await program(caller, "so-noi-vu")
     decision = await issued(office)
     wanted = {
@@ -118,9 +110,7 @@ def _asked(early: Iterator[bool], before: object, ask: Callable[..., object], *o
     return before if next(early, False) else ask(*of)
 
 
-async def test_a_correction_that_was_signed_by_hand_is_issued_with_its_scan(
-    played: Service, caller: httpx.AsyncClient
-) -> None:
+async def test_a_correction_that_was_signed_by_hand_is_issued_with_its_scan(played, caller):
     office, clerk = await program(caller, "so-noi-vu"), await program(caller, "van-thu")
     decision = await issued(office)
     wanted = {

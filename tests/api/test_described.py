@@ -70,7 +70,7 @@ def success(operation: Json) -> Json:
     return answer if status != "204" else {}
 
 
-def test_every_operation_has_a_summary_an_example_and_its_problems(described: Json) -> None:
+def test_every_operation_has_a_summary_an_example_and_its_problems(described):
     found = dict(operations(described))
     assert len(found) > 50
     for one in ("summary", "operationId"):
@@ -96,7 +96,7 @@ def test_every_operation_has_a_summary_an_example_and_its_problems(described: Js
         assert set(problems) <= {*REFUSALS, *FAULTS}, name
 
 
-def test_every_act_on_a_case_takes_a_key(described: Json) -> None:
+def test_every_act_on_a_case_takes_a_key(described):
     # ``/what-if``, ``/verify`` and drafts are questions with a body: they write nothing that could be
     # written twice; a password that was changed is no longer the present one. An event has its id.
     without_key = {"/session", "/tokens", "/documents", "/what-if", "/verify", "/me/password"}
@@ -110,7 +110,7 @@ def test_every_act_on_a_case_takes_a_key(described: Json) -> None:
         assert "Idempotency-Key" in needed, name
 
 
-def test_every_example_fits_its_own_schema(described: Json) -> None:
+def test_every_example_fits_its_own_schema(described):
     for name, operation in operations(described):
         content = success(operation).get("content", {}).get("application/json")
         if content is None or "example" not in content:
@@ -120,7 +120,7 @@ def test_every_example_fits_its_own_schema(described: Json) -> None:
         assert [fault.message for fault in validator.iter_errors(content["example"])] == [], name
 
 
-def test_every_problem_is_documented_somewhere(described: Json) -> None:
+def test_every_problem_is_documented_somewhere(described):
     text = str(described)
     everywhere = {"internal_error", "not_found", "method_not_allowed"}
     at_the_count = {"ballot_key_missing", "paper_unreadable"}  # met by the process, not by a caller
@@ -142,7 +142,7 @@ def test_every_problem_is_documented_somewhere(described: Json) -> None:
     assert undocumented == set()
 
 
-def test_every_event_is_described_and_the_example_is_one(described: Json) -> None:
+def test_every_event_is_described_and_the_example_is_one(described):
     kinds = {kind for of_noun in TYPES.values() for kind in of_noun}
     assert described["webhooks"].keys() == kinds
     heard = success(described["paths"][f"{API}/events"]["get"])

@@ -21,8 +21,8 @@ MEGABYTE = 1024 * 1024
 
 
 async def test_a_document_comes_back_as_it_was_sent_and_never_as_a_page(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     unit = await program(without_engine, "ban-dan-toc")
     content = "Báo cáo thành tích".encode()
     stored = await unit.upload("../../Báo cáo.TXT", "achievement_report", content)
@@ -40,8 +40,8 @@ async def test_a_document_comes_back_as_it_was_sent_and_never_as_a_page(
 
 
 async def test_a_page_under_the_name_of_a_paper_is_refused_for_what_it_is(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     unit = await program(without_engine, "ban-dan-toc")
     content = b"<html><script>alert(1)</script>"
     refused = await unit.upload("bao-cao.pdf", "achievement_report", content)
@@ -54,7 +54,7 @@ async def test_a_page_under_the_name_of_a_paper_is_refused_for_what_it_is(
     assert code(misnamed) == (422, "file_misnamed")
 
 
-async def test_a_document_over_the_limit_is_refused(without_engine: httpx.AsyncClient) -> None:
+async def test_a_document_over_the_limit_is_refused(without_engine):
     unit = await program(without_engine, "ban-dan-toc")
     fits = await unit.upload("a.pdf", "other", pdf(size=UPLOAD_LIMIT_MB * MEGABYTE))
     assert fits.status_code == 201
@@ -64,8 +64,8 @@ async def test_a_document_over_the_limit_is_refused(without_engine: httpx.AsyncC
 
 
 async def test_a_body_far_over_the_limit_is_cut_off_while_it_arrives(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     # No file, so that the store's own limit is not what answers; and no word of its length.
     async def body() -> AsyncIterator[bytes]:
         for _ in range(UPLOAD_LIMIT_MB * 6):
@@ -77,8 +77,8 @@ async def test_a_body_far_over_the_limit_is_cut_off_while_it_arrives(
 
 
 async def test_documents_are_for_those_who_have_signed_in(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     address = f"{API}/documents/{'0' * 64}"
     assert code(await without_engine.get(address)) == (401, "not_signed_in")
     unit = await program(without_engine, "ban-dan-toc")
@@ -98,9 +98,7 @@ async def set_to(
         yield client
 
 
-async def test_while_the_virus_scanner_is_away_nothing_is_taken_in(
-    sqlite_database: Database, tmp_path: Path
-) -> None:
+async def test_while_the_virus_scanner_is_away_nothing_is_taken_in(sqlite_database, tmp_path):
     async with set_to(sqlite_database, tmp_path, clamav_address=NO_SERVER) as client:
         unit = await program(client, "ban-dan-toc")
         answer = await unit.upload("a.pdf", "other", pdf())
@@ -109,9 +107,7 @@ async def test_while_the_virus_scanner_is_away_nothing_is_taken_in(
     assert not (tmp_path / "documents").exists()
 
 
-async def test_an_account_hands_in_so_much_until_cases_use_it(
-    sqlite_database: Database, tmp_path: Path
-) -> None:
+async def test_an_account_hands_in_so_much_until_cases_use_it(sqlite_database, tmp_path):
     half = pdf(size=MEGABYTE // 2)
     async with set_to(sqlite_database, tmp_path, upload_unused_mb=1) as client:
         unit, other = await program(client, "ban-dan-toc"), await program(client, "so-y-te")

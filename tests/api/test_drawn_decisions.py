@@ -105,21 +105,19 @@ def pictures_said(answer: Response) -> str:
         (replace(CODED, kind=DecisionKind.CORRECT), {"certificate", "certificate_overprint"}),
     ],
 )
-def test_only_an_issued_grant_has_papers_by_what_it_grants(
-    decision: Decision, papers: set[str]
-) -> None:
+def test_only_an_issued_grant_has_papers_by_what_it_grants(decision, papers):
     assert {one.value for one in decision_papers(sources_of(), decision)} == papers
 
 
 @pytest.mark.parametrize("kind", [DecisionPaper.CERTIFICATE, DecisionPaper.MONEY_TABLE])
-def test_a_paper_bears_the_number_and_the_day_of_the_decision(kind: DecisionPaper) -> None:
+def test_a_paper_bears_the_number_and_the_day_of_the_decision(kind):
     text = told(case_papers.decision_paper(sources_of(), CODED.id, kind, CLERK))
     assert CODED.number in text
     assert "ngày 08 tháng 01 năm 2024" in text
     assert "Bà Nguyễn Thị Phượng Huyền" in text
 
 
-def test_a_certificate_says_where_it_can_be_verified() -> None:
+def test_a_certificate_says_where_it_can_be_verified():
     kind = DecisionPaper.CERTIFICATE
     coded = case_papers.decision_paper(sources_of(), "d", kind, CLERK)
     assert "https://thidua.example.vn/verify/7K3M9QXT2ABC" in pictures_said(coded)
@@ -127,7 +125,7 @@ def test_a_certificate_says_where_it_can_be_verified() -> None:
     assert "verify" not in pictures_said(case_papers.decision_paper(uncoded, "d", kind, CLERK))
 
 
-def test_a_draft_is_out_of_sight_of_those_outside_the_centre() -> None:
+def test_a_draft_is_out_of_sight_of_those_outside_the_centre():
     sources = sources_of(replace(CODED, stage=DecisionStage.IN_SIGNING))
     with pytest.raises(Unknown):
         case_papers.decision_paper(
@@ -135,7 +133,7 @@ def test_a_draft_is_out_of_sight_of_those_outside_the_centre() -> None:
         )
 
 
-def test_only_who_prints_them_is_offered_certificates_and_gets_them() -> None:
+def test_only_who_prints_them_is_offered_certificates_and_gets_them():
     assert set(papers_for(sources_of(), CODED, CLERK)) == set(decision_papers(sources_of(), CODED))
     assert papers_for(sources_of(), CODED, OTHER) == (DecisionPaper.MONEY_TABLE,)
     for kind in (DecisionPaper.CERTIFICATE, DecisionPaper.CERTIFICATE_OVERPRINT):
@@ -155,9 +153,7 @@ def issued_merit(played: Service) -> Decision:
 
 
 @pytest.mark.parametrize("kind", ["certificate", "certificate_overprint"])
-async def test_only_who_prints_them_gets_certificates_over_http(
-    played: Service, caller: httpx.AsyncClient, kind: str
-) -> None:
+async def test_only_who_prints_them_gets_certificates_over_http(played, caller, kind):
     merit = issued_merit(played)
     address = f"/decisions/{merit.id}/drawn/{kind}"
     for login in ("so-noi-vu", "van-thu", merit.signer_id):
@@ -168,9 +164,7 @@ async def test_only_who_prints_them_gets_certificates_over_http(
         assert code(answer) == (403, "not_authorised"), login
 
 
-async def test_a_certificate_says_for_what_its_recipient_is_honoured(
-    played: Service, caller: httpx.AsyncClient
-) -> None:
+async def test_a_certificate_says_for_what_its_recipient_is_honoured(played, caller):
     merit = issued_merit(played)
     answer = await (await program(caller, "van-thu")).ask(
         f"/decisions/{merit.id}/drawn/certificate"
@@ -182,7 +176,7 @@ async def test_a_certificate_says_for_what_its_recipient_is_honoured(
     assert last.merit in " ".join(page.extract_text().split())
 
 
-async def test_a_page_leads_to_certificates_only_for_who_prints_them(played: Service) -> None:
+async def test_a_page_leads_to_certificates_only_for_who_prints_them(played):
     merit = issued_merit(played)
     page = f"/decisions/{merit.id}"
     for login, offered in (("van-thu", True), ("kiem-toan", False)):
@@ -193,7 +187,7 @@ async def test_a_page_leads_to_certificates_only_for_who_prints_them(played: Ser
 
 
 @pytest.mark.parametrize("stage", NominationStage)
-def test_a_notice_tells_how_the_nomination_ended(stage: NominationStage) -> None:
+def test_a_notice_tells_how_the_nomination_ended(stage):
     found = notices(EVERYTHING, replace(AWARDED, stage=stage))
     if stage is NominationStage.AWARDED:
         assert found == (NoticePaper.NOTICE_OF_AWARD,)
@@ -204,14 +198,14 @@ def test_a_notice_tells_how_the_nomination_ended(stage: NominationStage) -> None
         assert found == ()
 
 
-def test_a_notice_of_award_names_decision_and_recipient() -> None:
+def test_a_notice_of_award_names_decision_and_recipient():
     answer = case_papers.notice_of(sources_of(), "n-2", NoticePaper.NOTICE_OF_AWARD, SEES)
     text = told(answer)
     assert CODED.number in text
     assert "bà Nguyễn Thị Phượng Huyền" in text
 
 
-def test_no_notice_of_award_for_a_name_that_was_struck() -> None:
+def test_no_notice_of_award_for_a_name_that_was_struck():
     sources = sources_of(nomination=replace(AWARDED, id="n-3"))
     with pytest.raises(NotDrawn):
         case_papers.notice_of(sources, "n-3", NoticePaper.NOTICE_OF_AWARD, SEES)
@@ -225,16 +219,14 @@ def test_no_notice_of_award_for_a_name_that_was_struck() -> None:
         (NominationStage.REFUSED, ""),
     ],
 )
-def test_a_notice_of_non_award_shows_the_count_that_ended_the_case(
-    stage: NominationStage, count: str
-) -> None:
+def test_a_notice_of_non_award_shows_the_count_that_ended_the_case(stage, count):
     case = replace(AWARDED, stage=stage, sitting_id="s-1", round_id="2023.vhxh")
     sources = sources_of(nomination=case)
     text = told(case_papers.notice_of(sources, "n-2", NoticePaper.NOTICE_OF_NON_AWARD, SEES))
     assert (count in text) if count else ("Số phiếu đồng ý" not in text)
 
 
-def test_a_letter_bears_the_name_that_the_unit_had_when_it_proposed() -> None:
+def test_a_letter_bears_the_name_that_the_unit_had_when_it_proposed():
     renamed = Unit("so-y-te", "Sở Y tế và Dân số", "Sở YT&DS")
     sources = sources_of(unit=lambda _: renamed)
     kind = NominationPaper.SUBMISSION_LETTER
@@ -245,7 +237,7 @@ def test_a_letter_bears_the_name_that_the_unit_had_when_it_proposed() -> None:
 
 
 @pytest.mark.parametrize("draft", [GRANT, FORWARD, CORRECT, CANCEL], ids=lambda one: one.kind)
-def test_a_draft_is_read_as_a_paper_before_it_is_signed(draft: Decision) -> None:
+def test_a_draft_is_read_as_a_paper_before_it_is_signed(draft):
     sources = sources_of(draft)
     assert papers_for(sources, draft, OTHER) == (DecisionPaper.DRAFT, DecisionPaper.PRINTED_DRAFT)
     drawn = case_papers.decision_paper(sources, draft.id, DecisionPaper.DRAFT, OTHER)
@@ -259,7 +251,7 @@ def test_a_draft_is_read_as_a_paper_before_it_is_signed(draft: Decision) -> None
         case_papers.decision_paper(sources, draft.id, DecisionPaper.DRAFT, outside)
 
 
-def test_there_is_no_draft_to_read_once_it_is_signed() -> None:
+def test_there_is_no_draft_to_read_once_it_is_signed():
     signed = replace(CODED, stage=DecisionStage.SIGNED)
     assert papers_for(sources_of(signed), signed, CLERK) == ()
     with pytest.raises(NotDrawn):

@@ -7,7 +7,7 @@ from api.spoken import used_said, word_facts
 from bench.year.blanks import pack_of
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.persistence.database import Database
-from suyton.wording import LANGUAGES, Language, Wording
+from suyton.wording import LANGUAGES, Wording
 from tests.api.callers import MERIT, Json, code, program
 from tests.fixtures.province import rule_packs
 from tests.persistence import samples
@@ -23,9 +23,7 @@ def case(without_engine: httpx.AsyncClient, sqlite_database: Database) -> str:
     return f"/nominations/{case.id}/eligibility"
 
 
-async def test_the_unit_and_the_centre_read_every_rule_with_its_source(
-    without_engine: httpx.AsyncClient, case: str
-) -> None:
+async def test_the_unit_and_the_centre_read_every_rule_with_its_source(without_engine, case):
     for login in ("ban-dan-toc", "so-noi-vu", "kiem-toan"):
         reader = await program(without_engine, login)
         shown = (await reader.ask(case)).json()
@@ -34,9 +32,7 @@ async def test_the_unit_and_the_centre_read_every_rule_with_its_source(
         assert all(one["source"] and one["sentence"] for one in shown["findings"])
 
 
-async def test_a_confirmed_fact_is_used_and_a_declared_one_is_not(
-    without_engine: httpx.AsyncClient, case: str
-) -> None:
+async def test_a_confirmed_fact_is_used_and_a_declared_one_is_not(without_engine, case):
     unit = await program(without_engine, "ban-dan-toc")
     body = await program(without_engine, "so-noi-vu")
     rated = "rating 2023: excellent"
@@ -54,9 +50,7 @@ async def test_a_confirmed_fact_is_used_and_a_declared_one_is_not(
     assert rated in await used()
 
 
-async def test_the_record_of_a_unit_is_not_told_to_its_bloc(
-    without_engine: httpx.AsyncClient, case: str
-) -> None:
+async def test_the_record_of_a_unit_is_not_told_to_its_bloc(without_engine, case):
     for login in ("truong-khoi", "so-van-hoa", "quan-tri"):
         stranger = await program(without_engine, login)
         assert code(await stranger.ask(case)) == (404, "unknown"), login
@@ -69,7 +63,7 @@ FINDINGS = (
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
-def test_a_refusal_says_in_one_breath_what_fails(language: Language) -> None:
+def test_a_refusal_says_in_one_breath_what_fails(language):
     wording = Wording.load()
     said = wording.say(
         language, "error.not_eligible", **word_facts(wording, language, {"findings": FINDINGS})
@@ -89,13 +83,11 @@ SAID = {
 
 
 @pytest.mark.parametrize("used", SAID)
-def test_a_fact_that_a_rule_looked_at_is_said_in_the_readers_words(used: str) -> None:
+def test_a_fact_that_a_rule_looked_at_is_said_in_the_readers_words(used):
     assert SAID[used] in used_said(Wording.load(), "vi", used)
 
 
-async def test_a_unit_is_not_told_that_somebody_has_denounced_it(
-    without_engine: httpx.AsyncClient, case: str
-) -> None:
+async def test_a_unit_is_not_told_that_somebody_has_denounced_it(without_engine, case):
     record = "/subjects/ban-dan-toc"
     body = await program(without_engine, "so-noi-vu")
     matter = {"kind": "hold", "content": {"cause": "complaint", "since": "2023-05-01"}}

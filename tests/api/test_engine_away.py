@@ -1,13 +1,8 @@
 """Temporal away: questions are answered, papers are taken, acts wait and keep their key."""
 
-from pathlib import Path
-
-import httpx
-
 from suyton.domain.round.bloc_round import round_id
 from suyton.domain.units.organisation import BlocYear
 from tests.api.callers import code, fresh_key, in_days, program
-from tests.fixtures.service import Service
 from tests.support.in_process import build_app, visit
 
 YEAR = 2021
@@ -15,8 +10,8 @@ OPENING = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": in_days(5)}
 
 
 async def test_questions_are_answered_and_acts_are_told_to_come_back(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     leader = await program(without_engine, "pho-khoi")
     for path in ("/me", "/units", "/blocs/vhxh", "/nominations", "/rounds", "/tasks", "/history"):
         assert (await leader.ask(path)).status_code == 200, path
@@ -26,15 +21,15 @@ async def test_questions_are_answered_and_acts_are_told_to_come_back(
 
 
 async def test_a_refusal_is_given_even_while_the_engine_is_away(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     stranger = await program(without_engine, "ban-dan-toc")
     assert code(await stranger.act("/rounds", OPENING)) == (403, "not_authorised")
 
 
 async def test_an_act_that_could_not_be_confirmed_is_done_once_when_sent_again(
-    service: Service, caller: httpx.AsyncClient, tmp_path: Path
-) -> None:
+    service, caller, tmp_path
+):
     app = await build_app(service.database, tmp_path)
     opening = {"bloc_id": "kinh-te", "year": 2024, "scores_due_at": in_days(5)}
     key = fresh_key()
@@ -51,8 +46,8 @@ async def test_an_act_that_could_not_be_confirmed_is_done_once_when_sent_again(
 
 
 async def test_the_latest_act_is_answered_from_the_book_only_once_others_have_followed_it(
-    service: Service, caller: httpx.AsyncClient, tmp_path: Path
-) -> None:
+    service, caller, tmp_path
+):
     # A year of this test's own, of people on whose desks no other test looks for its own work.
     units = ("so-tai-chinh", "so-cong-thuong", "so-xay-dung")
     service.database.organisation.save_bloc_year(

@@ -34,8 +34,8 @@ async def followed(caller: Program, after: int = 0, **wanted: object) -> tuple[l
 
 
 async def test_a_follower_from_nothing_has_all_that_the_register_has(
-    without_engine: httpx.AsyncClient, sqlite_database: Database
-) -> None:
+    without_engine, sqlite_database
+):
     for unit in UNITS:
         samples.propose(sqlite_database, unit)
     auditor = await program(without_engine, "kiem-toan")
@@ -49,8 +49,8 @@ async def test_a_follower_from_nothing_has_all_that_the_register_has(
 
 
 async def test_what_is_out_of_sight_is_passed_over_like_in_the_history(
-    without_engine: httpx.AsyncClient, sqlite_database: Database, monkeypatch: pytest.MonkeyPatch
-) -> None:
+    without_engine, sqlite_database, monkeypatch
+):
     monkeypatch.setattr(book_order, "AT_ONCE", 1)
     for unit in UNITS:
         samples.propose(sqlite_database, unit)
@@ -64,9 +64,7 @@ async def test_what_is_out_of_sight_is_passed_over_like_in_the_history(
     assert code(await caller.ask(f"/events/{reached}")) == (404, "unknown")
 
 
-async def test_events_are_asked_for_by_type_and_by_case(
-    without_engine: httpx.AsyncClient, sqlite_database: Database
-) -> None:
+async def test_events_are_asked_for_by_type_and_by_case(without_engine, sqlite_database):
     for unit in UNITS:
         samples.propose(sqlite_database, unit)
     auditor = await program(without_engine, "kiem-toan")
@@ -77,8 +75,8 @@ async def test_events_are_asked_for_by_type_and_by_case(
 
 @pytest.mark.parametrize("told_of", ["last", "nobody"])
 async def test_a_register_that_was_put_back_tells_no_place_twice(
-    without_engine: httpx.AsyncClient, sqlite_database: Database, told_of: str
-) -> None:
+    without_engine, sqlite_database, told_of
+):
     samples.propose(sqlite_database, UNITS[0])
     auditor = await program(without_engine, "kiem-toan")
     events, kept = await followed(auditor)
@@ -109,9 +107,7 @@ async def auditor(sqlite_database: Database, tmp_path: Path) -> AsyncIterator[Pr
         yield await program(caller, "kiem-toan")
 
 
-async def test_many_wait_without_a_connection_and_hear_at_once(
-    auditor: Program, sqlite_database: Database
-) -> None:
+async def test_many_wait_without_a_connection_and_hear_at_once(auditor, sqlite_database):
     before = sqlite_database.order.last()
     waiting = [
         asyncio.create_task(auditor.ask("/events", after=before, wait=30))
@@ -131,9 +127,7 @@ async def test_many_wait_without_a_connection_and_hear_at_once(
     assert nothing.json() == {"items": [], "reached": before + 1}
 
 
-async def test_a_stream_that_broke_off_goes_on_where_it_was(
-    auditor: Program, sqlite_database: Database
-) -> None:
+async def test_a_stream_that_broke_off_goes_on_where_it_was(auditor, sqlite_database):
     before = sqlite_database.order.last()
     samples.propose(sqlite_database, UNITS[0])
     *_, first = await streamed(auditor, before + 1)

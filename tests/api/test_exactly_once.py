@@ -16,7 +16,6 @@ from suyton.domain.units.organisation import BlocYear
 from suyton.persistence.database import Database
 from tests.api.callers import API, FLAG, Json, Program, code, fresh_key, in_days, program
 from tests.fixtures.browser import served
-from tests.fixtures.service import Service
 from tests.support.hall import Hall, open_hall
 from tests.support.in_process import visit
 
@@ -45,7 +44,7 @@ async def own(voter: Program, hall: Hall) -> list[Json]:
     return items
 
 
-async def test_a_paper_sent_again_is_the_same_paper(hall: Hall, client: httpx.AsyncClient) -> None:
+async def test_a_paper_sent_again_is_the_same_paper(hall, client):
     voter, key = await program(client, VOTER), fresh_key()
     where = f"{hall.address}/papers"
     first = await voter.act(where, paper(hall), key=key)
@@ -58,9 +57,7 @@ async def test_a_paper_sent_again_is_the_same_paper(hall: Hall, client: httpx.As
     assert set(opened.choices.values()) == {Choice.YES}
 
 
-async def test_a_paper_sent_many_times_at_once_is_one_paper(
-    hall: Hall, client: httpx.AsyncClient
-) -> None:
+async def test_a_paper_sent_many_times_at_once_is_one_paper(hall, client):
     voter, key = await program(client, VOTER), fresh_key()
     sending = (voter.act(f"{hall.address}/papers", paper(hall), key=key) for _ in range(8))
     answers = await asyncio.gather(*sending)
@@ -69,9 +66,7 @@ async def test_a_paper_sent_many_times_at_once_is_one_paper(
     assert hall.check_agreement() == 1
 
 
-async def test_of_two_tabs_the_second_is_refused_and_finds_the_receipt_of_the_first(
-    hall: Hall, client: httpx.AsyncClient
-) -> None:
+async def test_of_two_tabs_the_second_is_refused_and_finds_the_receipt_of_the_first(hall, client):
     voter = await program(client, VOTER)
     sending = (voter.act(f"{hall.address}/papers", paper(hall)) for _ in range(6))
     answers = await asyncio.gather(*sending)
@@ -82,8 +77,8 @@ async def test_of_two_tabs_the_second_is_refused_and_finds_the_receipt_of_the_fi
 
 
 async def test_a_paper_whose_answer_was_lost_is_in_and_sending_it_again_gives_its_receipt(
-    hall: Hall, monkeypatch: pytest.MonkeyPatch
-) -> None:
+    hall, monkeypatch
+):
     committed, hung_up = asyncio.Event(), asyncio.Event()
     acts: Acts = hall.app.state.parts.acts
     cast = acts.cast
@@ -112,7 +107,7 @@ async def test_a_paper_whose_answer_was_lost_is_in_and_sending_it_again_gives_it
     assert hall.check_agreement() == 1
 
 
-async def test_a_paper_cut_off_on_its_way_is_not_in_and_can_be_sent_again(hall: Hall) -> None:
+async def test_a_paper_cut_off_on_its_way_is_not_in_and_can_be_sent_again(hall):
     async with served(hall.app) as site, httpx.AsyncClient(base_url=site, timeout=30) as line:
         voter, key = await program(line, VOTER), fresh_key()
         request = _request(voter, f"{API}{hall.address}/papers", paper(hall), key)
@@ -124,9 +119,7 @@ async def test_a_paper_cut_off_on_its_way_is_not_in_and_can_be_sent_again(hall: 
     assert hall.check_agreement() == 1
 
 
-async def test_racing_with_the_closing_each_paper_is_in_or_refused_and_never_both(
-    hall: Hall, client: httpx.AsyncClient
-) -> None:
+async def test_racing_with_the_closing_each_paper_is_in_or_refused_and_never_both(hall, client):
     voters = [await program(client, voter) for voter in hall.voters]
 
     one_is_in = asyncio.Event()
@@ -151,9 +144,7 @@ async def test_racing_with_the_closing_each_paper_is_in_or_refused_and_never_bot
     assert sorted(one["paper"] for one in held) == sorted(one["paper"] for one in taken)
 
 
-async def test_who_may_not_vote_gets_neither_a_paper_in_nor_a_receipt(
-    hall: Hall, client: httpx.AsyncClient
-) -> None:
+async def test_who_may_not_vote_gets_neither_a_paper_in_nor_a_receipt(hall, client):
     for told, logins in {
         (403, "not_on_roll"): ("so-noi-vu", "chu-tich", "kiem-toan"),
         (404, "unknown"): ("quan-tri", "so-cong-thuong"),
@@ -167,8 +158,8 @@ async def test_who_may_not_vote_gets_neither_a_paper_in_nor_a_receipt(
 
 
 async def test_an_opening_that_is_written_while_it_is_sent_again_does_not_stand_in_its_own_way(
-    service: Service, caller: httpx.AsyncClient
-) -> None:
+    service, caller
+):
     units = ("so-tai-chinh", "so-cong-thuong", "so-xay-dung")
     year = BlocYear("noi-chinh", 2022, units[0], units[1], units)
     service.database.organisation.save_bloc_year(year)

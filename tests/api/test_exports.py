@@ -12,7 +12,7 @@ from tests.api.callers import API, code, program
 from tests.fixtures.province import PASSWORD
 
 
-async def test_an_export_too_many_is_told_to_come_back(without_engine: httpx.AsyncClient) -> None:
+async def test_an_export_too_many_is_told_to_come_back(without_engine):
     transport = without_engine._transport
     assert isinstance(transport, httpx.ASGITransport)
     parts: Parts = cast(FastAPI, transport.app).state.parts
@@ -29,8 +29,8 @@ async def test_an_export_too_many_is_told_to_come_back(without_engine: httpx.Asy
 
 
 async def test_a_year_of_the_archive_is_one_that_there_can_be(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     auditor = await program(without_engine, "kiem-toan")
     for path in ("/provinces/bac-kan/archive", "/provinces/bac-kan/archive/package"):
         for year in (0, -1):

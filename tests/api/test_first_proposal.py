@@ -6,9 +6,8 @@ import httpx
 import pytest
 
 from suyton.domain.calendar import HANOI
-from tests.api.callers import API, KINDS, MERIT, Json, code, fresh_key, program
+from tests.api.callers import API, KINDS, MERIT, code, fresh_key, program
 from tests.fixtures.province import PASSWORD
-from tests.fixtures.service import Service
 from tests.support.plain_papers import pdf
 
 ENGLISH = {"Accept-Language": "en"}
@@ -18,8 +17,8 @@ SIGN_IN = {"login": "so-y-te", "password": PASSWORD}
 
 
 async def test_the_way_to_a_token_is_told_by_those_who_ask_for_one(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     stranger = await without_engine.post(f"{API}/nominations", headers=ENGLISH)
     assert code(stranger) == (401, "not_signed_in")
     assert "POST /api/v1/tokens" in stranger.json()["detail"]
@@ -52,23 +51,21 @@ async def test_the_way_to_a_token_is_told_by_those_who_ask_for_one(
         ({"award_id": LABOUR, "is_posthumous": True}, "particular_unfit", "Posthumous award"),
     ],
 )
-async def test_each_refusal_names_what_lacks(
-    without_engine: httpx.AsyncClient, sent: Json, refused: str, told: str
-) -> None:
+async def test_each_refusal_names_what_lacks(without_engine, sent, refused, told):
     unit = await program(without_engine, "so-y-te")
     answer = await unit.act("/nominations", sent)
     assert code(answer)[1] == refused
     assert told in answer.text  # the sentence says names, the facts beside it the codes to send
 
 
-async def test_who_speaks_for_no_unit_is_asked_for_which(without_engine: httpx.AsyncClient) -> None:
+async def test_who_speaks_for_no_unit_is_asked_for_which(without_engine):
     office = await program(without_engine, "so-noi-vu")
     answer = await office.act("/nominations", {"award_id": LABOUR})
     assert code(answer) == (422, "unit_needed")
     assert answer.json()["concerns"] == ["unit_id"]
 
 
-async def test_an_award_and_its_papers_are_enough(service: Service) -> None:
+async def test_an_award_and_its_papers_are_enough(service):
     """As one form; sent again, in whichever form, it is the same act."""
     async with httpx.AsyncClient(base_url=service.base_url, timeout=30) as client:
         unit = await program(client, "so-giao-duc")
@@ -90,7 +87,7 @@ async def test_an_award_and_its_papers_are_enough(service: Service) -> None:
         assert {one["kind"] for one in case["dossier"]} == set(KINDS)
 
 
-async def test_a_person_is_put_forward_by_name(service: Service) -> None:
+async def test_a_person_is_put_forward_by_name(service):
     async with httpx.AsyncClient(base_url=service.base_url, timeout=30) as client:
         unit = await program(client, "so-giao-duc")
         printed = {"honorific": "mr", "post": "Bác sĩ", "address": "Bệnh viện tỉnh"}

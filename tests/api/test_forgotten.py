@@ -75,7 +75,7 @@ def watch(book: Book, engine: Engine) -> ForgottenActs:
     return ForgottenActs(cast(RegisterQueries, book), cast(Client, engine), engine.bring_back)
 
 
-async def test_only_a_persons_latest_act_that_its_running_case_does_not_know_is_told() -> None:
+async def test_only_a_persons_latest_act_that_its_running_case_does_not_know_is_told():
     book = Book(
         [
             act("decision:known", "k1"),
@@ -92,7 +92,7 @@ async def test_only_a_persons_latest_act_that_its_running_case_does_not_know_is_
     assert engine.told == ["decision:forgotten k2"]
 
 
-async def test_what_was_not_looked_at_while_temporal_was_away_is_looked_at_later() -> None:
+async def test_what_was_not_looked_at_while_temporal_was_away_is_looked_at_later():
     book, engine = Book([act("sitting:s", "k")]), Engine(away=True)
     looking = watch(book, engine)
     with pytest.raises(RPCError):

@@ -3,11 +3,9 @@
 from dataclasses import replace
 from datetime import UTC, datetime
 from io import BytesIO
-from pathlib import Path
 from zipfile import ZipFile
 
 import bagit
-import httpx
 from openpyxl import load_workbook
 
 from bench.year.registers import LOG_KEYS
@@ -40,8 +38,8 @@ def sent_to_the_state(database: Database, unit_id: str) -> Nomination:
 
 
 async def test_what_ended_in_a_year_is_packed_checked_and_taken(
-    without_engine: httpx.AsyncClient, sqlite_database: Database, tmp_path: Path
-) -> None:
+    without_engine, sqlite_database, tmp_path
+):
     there = Registrar(sqlite_database, rule_packs().for_year(2025), ENDED)
     ready = samples.store(sqlite_database, NominationStage.AWAITING_DECISION)
     decision = there.issued(there.decision("d-1", (ready,)))

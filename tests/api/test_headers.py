@@ -31,8 +31,8 @@ async def over_https(sqlite_database: Database, tmp_path: Path) -> AsyncIterator
 
 
 async def test_nothing_but_styles_and_scripts_is_kept_by_a_browser_or_a_proxy(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     unit = await program(without_engine, "ban-dan-toc")
     paper = await unit.upload("a.pdf", "other", pdf())
     answers = [await unit.ask(path) for path in ("/me", "/tasks", "/nominations", "/history")]
@@ -47,8 +47,8 @@ async def test_nothing_but_styles_and_scripts_is_kept_by_a_browser_or_a_proxy(
 
 
 async def test_over_https_the_session_is_kept_under_a_name_no_other_host_can_set(
-    over_https: httpx.AsyncClient,
-) -> None:
+    over_https,
+):
     opened = await over_https.post("/sign-in", data=CHAIRMAN)
     assert "max-age=" in opened.headers["strict-transport-security"]
     for cookie in opened.headers.get_list("set-cookie"):
@@ -61,13 +61,11 @@ async def test_over_https_the_session_is_kept_under_a_name_no_other_host_can_set
     assert (await over_https.get(f"{API}/me")).status_code == 401
 
 
-async def test_without_https_nobody_is_told_to_use_it(without_engine: httpx.AsyncClient) -> None:
+async def test_without_https_nobody_is_told_to_use_it(without_engine):
     assert "strict-transport-security" not in (await without_engine.get("/sign-in")).headers
 
 
-async def test_an_answer_to_a_defect_is_as_guarded_as_any(
-    over_https: httpx.AsyncClient, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_an_answer_to_a_defect_is_as_guarded_as_any(over_https, monkeypatch):
     def broken(*_: object) -> None:
         raise ZeroDivisionError
 
@@ -86,9 +84,7 @@ async def test_an_answer_to_a_defect_is_as_guarded_as_any(
     ("asked", "led_to"),
     [("/tasks/?year=2024", "/tasks?year=2024"), (f"{API}/me/", f"{API}/me"), ("//evil.test/", "/")],
 )
-async def test_the_host_that_a_request_names_decides_no_redirect(
-    without_engine: httpx.AsyncClient, asked: str, led_to: str
-) -> None:
+async def test_the_host_that_a_request_names_decides_no_redirect(without_engine, asked, led_to):
     request = httpx.Request("GET", f"http://service.test{asked}", headers={"Host": "evil.test"})
     answer = await without_engine.send(request)
     assert answer.is_redirect
@@ -96,15 +92,13 @@ async def test_the_host_that_a_request_names_decides_no_redirect(
 
 
 @pytest.mark.parametrize("path", ["/health/live", f"{API}/openapi.json", "/sign-in", "/nowhere"])
-async def test_head_is_answered_as_get_is_without_the_body(
-    without_engine: httpx.AsyncClient, path: str
-) -> None:
+async def test_head_is_answered_as_get_is_without_the_body(without_engine, path):
     asked, head = await without_engine.get(path), await without_engine.head(path)
     assert (head.status_code, head.content) == (asked.status_code, b"")
     assert head.headers["content-length"] == asked.headers["content-length"]
 
 
-async def test_the_head_of_a_stream_is_not_kept_open(without_engine: httpx.AsyncClient) -> None:
+async def test_the_head_of_a_stream_is_not_kept_open(without_engine):
     unit = await program(without_engine, "ban-dan-toc")
     async with asyncio.timeout(5):
         head = await without_engine.head(f"{API}/events/stream", headers=unit.headers)
@@ -120,9 +114,7 @@ async def test_the_head_of_a_stream_is_not_kept_open(without_engine: httpx.Async
         ("/health/live", "GET, HEAD"),
     ],
 )
-async def test_another_method_is_told_which_the_address_takes(
-    without_engine: httpx.AsyncClient, path: str, taken: str
-) -> None:
+async def test_another_method_is_told_which_the_address_takes(without_engine, path, taken):
     refused = await without_engine.put(path)
     assert (refused.status_code, refused.headers["allow"]) == (405, taken)
 
@@ -131,8 +123,6 @@ async def test_another_method_is_told_which_the_address_takes(
     ("form", "page"),
     [("/nominations/x/acts/pass_appraisal", "/nominations/x"), ("/sign-out", "/")],
 )
-async def test_the_address_of_a_form_leads_to_its_page(
-    without_engine: httpx.AsyncClient, form: str, page: str
-) -> None:
+async def test_the_address_of_a_form_leads_to_its_page(without_engine, form, page):
     opened = await without_engine.get(form)
     assert (opened.status_code, opened.headers["location"]) == (303, page)

@@ -55,9 +55,7 @@ async def tell(told_by: Program, type_: str, id_: str, data: Json, **more: str) 
     return await told_by.client.post(f"{API}/inbox", json=event | more, headers=told_by.headers)
 
 
-async def test_a_rating_is_told_once_and_keeps_where_it_came_from(
-    client: httpx.AsyncClient, staff: Program
-) -> None:
+async def test_a_rating_is_told_once_and_keeps_where_it_came_from(client, staff):
     rating = {"subject_id": UNIT, **RATING}
     more = {"time": "2025-01-10T08:00:00Z", "datacontenttype": "application/json"}
     first = await tell(staff, "unit:fact:declared", "2024-1", rating, **more)
@@ -89,29 +87,23 @@ async def test_a_rating_is_told_once_and_keeps_where_it_came_from(
         ),
     ],
 )
-async def test_what_refuses_the_act_refuses_the_event(
-    staff: Program, type_: str, data: Json, refused: tuple[int, str]
-) -> None:
+async def test_what_refuses_the_act_refuses_the_event(staff, type_, data, refused):
     assert code(await tell(staff, type_, fresh_key(), data)) == refused
 
 
-async def test_a_token_for_the_inbox_opens_nothing_else(staff: Program) -> None:
+async def test_a_token_for_the_inbox_opens_nothing_else(staff):
     assert code(await staff.ask("/nominations")) == (403, "token_narrow")
     assert code(await staff.act(f"/subjects/{UNIT}/facts", RATING)) == (403, "token_narrow")
 
 
-async def test_nobody_signs_in_where_a_program_has_its_account(
-    client: httpx.AsyncClient, staff: Program
-) -> None:
+async def test_nobody_signs_in_where_a_program_has_its_account(client, staff):
     wanted = {"login": "phan-mem-can-bo", "password": "program"}
     assert code(await client.post(f"{API}/session", json=wanted)) == (401, "sign_in_refused")
     keeper = await program(client, "quan-tri")
     assert code(await keeper.ask("/people/phan-mem-can-bo/link")) == (404, "unknown")
 
 
-async def test_a_system_opens_and_closes_a_hold_and_strikes_what_it_told(
-    client: httpx.AsyncClient, office: Program
-) -> None:
+async def test_a_system_opens_and_closes_a_hold_and_strikes_what_it_told(client, office):
     unit = await program(client, UNIT)
     proof = await unit.upload("xac-nhan.pdf", "achievement_confirmation", pdf())
     proposal = {

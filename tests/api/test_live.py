@@ -40,7 +40,7 @@ async def first(words: AsyncIterator[LiveUpdate]) -> LiveUpdate:
     return await anext(words)
 
 
-async def test_many_listeners_share_one_question_and_hear_only_what_is_theirs() -> None:
+async def test_many_listeners_share_one_question_and_hear_only_what_is_theirs():
     register = Register()
     changes = ChangeWatcher(cast(ChangeQueries, register))
     people = [Actor(f"a-{number}", "Minh") for number in range(2, 52)]
@@ -60,7 +60,7 @@ async def test_many_listeners_share_one_question_and_hear_only_what_is_theirs() 
     running.cancel()
 
 
-async def test_a_task_whose_number_was_given_early_and_came_late_is_told_once() -> None:
+async def test_a_task_whose_number_was_given_early_and_came_late_is_told_once():
     register = Register()
     changes = ChangeWatcher(cast(ChangeQueries, register))
     told: list[Task] = []
@@ -85,7 +85,7 @@ async def test_a_task_whose_number_was_given_early_and_came_late_is_told_once() 
     assert told == [tasks[1], tasks[0]]
 
 
-async def test_whoever_opens_ever_more_pages_is_told_on_the_newest() -> None:
+async def test_whoever_opens_ever_more_pages_is_told_on_the_newest():
     changes = ChangeWatcher(cast(ChangeQueries, Register()))
     readers = [changes.heard(OFFICER, {}) for _ in range(live.MOST_PAGES + 2)]
     waiting = []

@@ -3,7 +3,6 @@
 import asyncio
 from datetime import UTC, datetime
 
-import httpx
 import pytest
 from temporalio.api.common.v1 import WorkflowExecution
 from temporalio.api.enums.v1 import EventType, ResetReapplyType
@@ -33,18 +32,14 @@ async def opened(service: Service, leader: Program, year: int) -> str:
     return round_id("kinh-te", year)
 
 
-async def test_an_act_on_a_case_whose_workflow_was_ended_by_mistake_is_done(
-    service: Service, caller: httpx.AsyncClient
-) -> None:
+async def test_an_act_on_a_case_whose_workflow_was_ended_by_mistake_is_done(service, caller):
     leader = await program(caller, UNITS[0])
     name = await opened(service, leader, 2019)
     await service.client.get_workflow_handle(f"round:{name}").terminate("by mistake")
     await leader.do(f"/rounds/{name}/scoring-extension", MORE_TIME)
 
 
-async def test_many_who_meet_the_same_gap_start_one_workflow(
-    service: Service, caller: httpx.AsyncClient
-) -> None:
+async def test_many_who_meet_the_same_gap_start_one_workflow(service, caller):
     leader = await program(caller, UNITS[0])
     name = await opened(service, leader, 2018)
     await service.client.get_workflow_handle(f"round:{name}").terminate("by mistake")
@@ -56,9 +51,7 @@ async def test_many_who_meet_the_same_gap_start_one_workflow(
     assert len(service.database.records.chain(f"round:{name}")) == 2
 
 
-async def test_a_list_that_names_a_lost_case_is_told_to_come_back(
-    service: Service, caller: httpx.AsyncClient
-) -> None:
+async def test_a_list_that_names_a_lost_case_is_told_to_come_back(service, caller):
     name = await opened(service, await program(caller, UNITS[0]), 2017)
     unit = await program(caller, UNITS[2])
     wanted = {"round_id": name, "unit_id": UNITS[2], "award_id": FLAG, "summary": "x"}
@@ -78,8 +71,8 @@ async def test_a_list_that_names_a_lost_case_is_told_to_come_back(
 
 
 async def test_a_case_that_the_engine_has_put_back_does_not_deny_what_it_has_forgotten(
-    service: Service, caller: httpx.AsyncClient
-) -> None:
+    service, caller
+):
     leader = await program(caller, UNITS[0])
     path = f"/rounds/{await opened(service, leader, 2020)}"
     for unit in UNITS:
@@ -92,9 +85,7 @@ async def test_a_case_that_the_engine_has_put_back_does_not_deny_what_it_has_for
     assert adopted.status_code == 200, adopted.text
 
 
-async def test_a_refusal_by_a_state_that_the_case_has_left_is_none(
-    service: Service, caller: httpx.AsyncClient
-) -> None:
+async def test_a_refusal_by_a_state_that_the_case_has_left_is_none(service, caller):
     """A case that the engine put back refuses by what it remembers, and has caught up when we look."""
     name = await opened(service, await program(caller, UNITS[0]), 2022)
     records = service.database.records

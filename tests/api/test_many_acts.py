@@ -5,7 +5,6 @@ import httpx
 from tests.api.callers import program
 from tests.e2e.page_reading import read_page
 from tests.e2e.signing_in import sign_in
-from tests.fixtures.service import Service
 from tests.support.plain_papers import pdf
 
 UNITS = ("so-khoa-hoc", "bao-hiem")
@@ -17,9 +16,7 @@ async def proposed(caller: httpx.AsyncClient, unit_id: str, deed: str = "Chống
     return await unit.open_case("/nominations", await unit.sudden_proposal(unit_id, deed))
 
 
-async def test_many_are_returned_by_one_form_and_sending_it_twice_changes_nothing(
-    caller: httpx.AsyncClient, service: Service
-) -> None:
+async def test_many_are_returned_by_one_form_and_sending_it_twice_changes_nothing(caller, service):
     cases = [await proposed(caller, unit) for unit in UNITS]
     await sign_in(caller, "so-noi-vu")
     ticked = {"act": "return_for_supplement", "nomination_id": cases}
@@ -33,9 +30,7 @@ async def test_many_are_returned_by_one_form_and_sending_it_twice_changes_nothin
         assert tags.count("standing:nomination:returned") == 1
 
 
-async def test_one_decision_of_a_unit_is_entered_once_for_all_whom_it_names(
-    caller: httpx.AsyncClient, service: Service
-) -> None:
+async def test_one_decision_of_a_unit_is_entered_once_for_all_whom_it_names(caller, service):
     unit = await program(caller, "so-khoa-hoc")
     wanted = {"award_id": "advanced_worker", "subject_kind": "individual", "occupation": "worker"}
     cases = []
@@ -61,9 +56,7 @@ async def test_one_decision_of_a_unit_is_entered_once_for_all_whom_it_names(
     assert [one.kind for one in last.attachments] == ["award_decision"]
 
 
-async def test_what_is_unclear_in_many_takes_one_reason_asked_for_before(
-    caller: httpx.AsyncClient, service: Service
-) -> None:
+async def test_what_is_unclear_in_many_takes_one_reason_asked_for_before(caller, service):
     cases = [await proposed(caller, unit, "Cứu rừng") for unit in UNITS]
     await sign_in(caller, "so-noi-vu")
     ticked = {"act": "pass_appraisal", "nomination_id": cases}
@@ -77,9 +70,7 @@ async def test_what_is_unclear_in_many_takes_one_reason_asked_for_before(
     assert "in_appraisal" not in stages
 
 
-async def test_papers_ticked_as_missing_are_what_the_unit_is_asked_to_bring(
-    caller: httpx.AsyncClient, service: Service
-) -> None:
+async def test_papers_ticked_as_missing_are_what_the_unit_is_asked_to_bring(caller, service):
     case = await proposed(caller, "so-khoa-hoc", "Dập dịch")
     tax = "Xác nhận của Thuế tỉnh"
     await sign_in(caller, "so-noi-vu")
@@ -104,9 +95,7 @@ async def test_papers_ticked_as_missing_are_what_the_unit_is_asked_to_bring(
     assert tax in {paper.kind for paper in sent_again.dossier}
 
 
-async def test_agencies_are_asked_by_one_letter_and_answer_by_one_on_many_cases(
-    caller: httpx.AsyncClient, service: Service
-) -> None:
+async def test_agencies_are_asked_by_one_letter_and_answer_by_one_on_many_cases(caller, service):
     cases = [await proposed(caller, unit, "Phòng dịch") for unit in UNITS]
     await sign_in(caller, "so-noi-vu")
     records = service.database.records

@@ -48,9 +48,7 @@ def appraised(database: Database, unit_id: str, province_id: str) -> Nomination:
     return samples.store(database, stage, unit_id, province_id=province_id, **pack)
 
 
-async def test_what_was_under_way_is_decided_by_the_province_that_carries_on(
-    provinces: Database, tmp_path: Path
-) -> None:
+async def test_what_was_under_way_is_decided_by_the_province_that_carries_on(provinces, tmp_path):
     cases = [
         appraised(provinces, "so-y-te", "bac-kan").id,
         appraised(provinces, "cb-y-te", "cao-bang").id,
@@ -67,9 +65,7 @@ async def test_what_was_under_way_is_decided_by_the_province_that_carries_on(
     assert len(engine.case.decision.recipients) == 2
 
 
-async def test_units_and_blocs_go_on_under_the_other_centre(
-    provinces: Database, tmp_path: Path
-) -> None:
+async def test_units_and_blocs_go_on_under_the_other_centre(provinces, tmp_path):
     merge(provinces, tmp_path)
     assert provinces.records.province_of("so-y-te").id == "cao-bang"
     engine, openings = caught(provinces)
@@ -81,9 +77,7 @@ async def test_units_and_blocs_go_on_under_the_other_centre(
     )
 
 
-def test_who_works_at_the_centre_works_for_the_merged_province_too(
-    provinces: Database, tmp_path: Path
-) -> None:
+def test_who_works_at_the_centre_works_for_the_merged_province_too(provinces, tmp_path):
     merge(provinces, tmp_path)
     office = provinces.accounts.actor(EVERYTHING_THERE)
     assert office.holds(Role.STANDING_OFFICER, "so-noi-vu", AFTER)
@@ -93,9 +87,7 @@ def test_who_works_at_the_centre_works_for_the_merged_province_too(
     assert not former.holds(Role.STANDING_OFFICER, "cb-noi-vu", AFTER)
 
 
-def test_a_province_is_merged_once_nothing_is_left_to_sign(
-    provinces: Database, tmp_path: Path
-) -> None:
+def test_a_province_is_merged_once_nothing_is_left_to_sign(provinces, tmp_path):
     with pytest.raises(DataFileFault, match="Allowed: cao-bang"):
         merge(provinces, tmp_path, into="thai-nguyen")
     with pytest.raises(DataFileFault, match="lies ahead"):

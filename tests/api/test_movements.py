@@ -1,8 +1,5 @@
 """A thematic movement from its launch to its review, as programs see it."""
 
-import httpx
-
-from suyton.persistence.database import Database
 from tests.api.callers import MERIT, code, fresh_key, program
 
 LAUNCH = {
@@ -16,8 +13,8 @@ AIMS = {"unit_id": "ban-dan-toc", "award_ids": [MERIT], "targets": "100% há»“ sÆ
 
 
 async def test_the_standing_body_launches_a_movement_and_units_join_it(
-    without_engine: httpx.AsyncClient, sqlite_database: Database
-) -> None:
+    without_engine, sqlite_database
+):
     unit = await program(without_engine, "ban-dan-toc")
     assert code(await unit.act("/movements", LAUNCH)) == (403, "not_authorised")
     office = await program(without_engine, "so-noi-vu")
@@ -44,9 +41,7 @@ async def test_the_standing_body_launches_a_movement_and_units_join_it(
     assert list(sqlite_database.records.broken_links()) == []
 
 
-async def test_a_unit_is_put_forward_for_a_movement_by_its_name(
-    without_engine: httpx.AsyncClient, sqlite_database: Database
-) -> None:
+async def test_a_unit_is_put_forward_for_a_movement_by_its_name(without_engine, sqlite_database):
     office = await program(without_engine, "so-noi-vu")
     await office.act("/movements", LAUNCH)
     (deed,) = sqlite_database.records.achievements_of("ban-dan-toc")

@@ -33,9 +33,7 @@ async def proposal(unit: Program, unit_id: str, award: str = MERIT) -> Json:
     }
 
 
-async def test_a_proposal_sent_twice_is_one_act_with_one_receipt(
-    client: httpx.AsyncClient, service: Service
-) -> None:
+async def test_a_proposal_sent_twice_is_one_act_with_one_receipt(client, service):
     unit = await program(client, "so-y-te")
     body, key = await proposal(unit, "so-y-te", FLAG), fresh_key()
     first = await unit.act("/nominations", body, key=key)
@@ -62,9 +60,7 @@ async def test_a_proposal_sent_twice_is_one_act_with_one_receipt(
         ({"ground_id": "none"}, "ground_unknown", ("Thành tích",)),
     ],
 )
-async def test_a_refusal_names_what_there_is_in_words(
-    client: httpx.AsyncClient, given: dict[str, str], refusal: str, words: tuple[str, ...]
-) -> None:
+async def test_a_refusal_names_what_there_is_in_words(client, given, refusal, words):
     unit = await program(client, "so-y-te")
     wanted = await proposal(unit, "so-y-te", "provincial_certificate_of_merit") | given
     answer = await unit.act("/nominations", wanted, language="vi")
@@ -77,8 +73,8 @@ async def test_a_refusal_names_what_there_is_in_words(
 
 
 async def test_a_key_used_for_another_act_on_the_case_is_refused(
-    client: httpx.AsyncClient,
-) -> None:
+    client,
+):
     unit = await program(client, "ban-dan-toc")
     key = fresh_key()
     body = await proposal(unit, "ban-dan-toc")
@@ -90,8 +86,8 @@ async def test_a_key_used_for_another_act_on_the_case_is_refused(
 
 
 async def test_a_key_used_again_with_other_content_is_refused_and_nothing_is_dropped_in_silence(
-    client: httpx.AsyncClient,
-) -> None:
+    client,
+):
     unit, key, withdrawing = await program(client, "so-thong-tin"), fresh_key(), fresh_key()
     body = await proposal(unit, "so-thong-tin")
     first = await unit.act("/nominations", body, key=key)
@@ -106,7 +102,7 @@ async def test_a_key_used_again_with_other_content_is_refused_and_nothing_is_dro
     assert (await unit.act("/nominations", body, key=key)).json() == first.json()
 
 
-async def test_an_act_without_a_key_is_not_done(client: httpx.AsyncClient) -> None:
+async def test_an_act_without_a_key_is_not_done(client):
     unit = await program(client, "so-van-hoa")
     body = await proposal(unit, "so-van-hoa")
     answer = await client.post("/api/v1/nominations", json=body, headers=unit.headers)
@@ -116,8 +112,8 @@ async def test_an_act_without_a_key_is_not_done(client: httpx.AsyncClient) -> No
 
 
 async def test_a_withdrawn_nomination_says_so_and_may_be_proposed_again(
-    client: httpx.AsyncClient,
-) -> None:
+    client,
+):
     unit = await program(client, "so-lao-dong")
     body, key = await proposal(unit, "so-lao-dong"), fresh_key()
     first = await unit.act("/nominations", body, key=key)
@@ -151,22 +147,20 @@ async def test_a_withdrawn_nomination_says_so_and_may_be_proposed_again(
         ("kiem-toan", {}, (403, "not_authorised")),
     ],
 )
-async def test_a_proposal_that_may_not_be_made_is_refused_by_name(
-    client: httpx.AsyncClient, login: str, changed: Json, expected: tuple[int, str]
-) -> None:
+async def test_a_proposal_that_may_not_be_made_is_refused_by_name(client, login, changed, expected):
     unit = await program(client, login)
     body = await proposal(unit, "so-van-hoa") | changed
     assert code(await unit.act("/nominations", body)) == expected
 
 
-async def test_a_paper_that_was_never_handed_in_is_refused(client: httpx.AsyncClient) -> None:
+async def test_a_paper_that_was_never_handed_in_is_refused(client):
     unit = await program(client, "so-van-hoa")
     body = await proposal(unit, "so-van-hoa")
     body["dossier"][0]["sha256"] = "0" * 64
     assert code(await unit.act("/nominations", body)) == (422, "document_missing")
 
 
-async def test_only_those_who_are_in_sight_of_a_case_read_it(client: httpx.AsyncClient) -> None:
+async def test_only_those_who_are_in_sight_of_a_case_read_it(client):
     unit = await program(client, "so-khoa-hoc")
     body = await proposal(unit, "so-khoa-hoc")
     assert (await unit.act("/nominations", body)).status_code == 201
@@ -184,7 +178,7 @@ async def test_only_those_who_are_in_sight_of_a_case_read_it(client: httpx.Async
     assert (await unit.ask("/history", chain=chain)).json()["items"] != []
 
 
-async def test_a_list_is_given_in_pages_that_miss_nothing(client: httpx.AsyncClient) -> None:
+async def test_a_list_is_given_in_pages_that_miss_nothing(client):
     reader = await program(client, "kiem-toan")
     whole = (await reader.ask("/history")).json()["items"]
     assert len(whole) > 3
@@ -200,7 +194,7 @@ async def test_a_list_is_given_in_pages_that_miss_nothing(client: httpx.AsyncCli
     assert code(await reader.ask("/history", limit=0)) == (422, "request_invalid")
 
 
-async def test_scores_are_refused_by_name(client: httpx.AsyncClient) -> None:
+async def test_scores_are_refused_by_name(client):
     unit = await program(client, "ban-dan-toc")
     address = f"/rounds/{ROUND}/self-scores"
     for body, expected in (
@@ -216,7 +210,7 @@ async def test_scores_are_refused_by_name(client: httpx.AsyncClient) -> None:
     assert {"96.5"} == {one["self_score"] for one in lines if one["unit_id"] == "ban-dan-toc"}
 
 
-async def test_outside_a_bloc_the_year_must_have_begun(client: httpx.AsyncClient) -> None:
+async def test_outside_a_bloc_the_year_must_have_begun(client):
     unit = await program(client, "so-y-te")
     body = await proposal(unit, "so-y-te", "excellent_labour_collective")
     del body["round_id"]
@@ -224,7 +218,7 @@ async def test_outside_a_bloc_the_year_must_have_begun(client: httpx.AsyncClient
     assert code(ahead) == (422, "year_ahead")
 
 
-async def test_the_workflow_of_a_case_tells_where_it_stands(client: httpx.AsyncClient) -> None:
+async def test_the_workflow_of_a_case_tells_where_it_stands(client):
     unit, stranger = await program(client, "bao-hiem"), await program(client, "so-tai-chinh")
     sent = await unit.act("/nominations", await proposal(unit, "bao-hiem"))
     where = f"{sent.headers['location'].removeprefix(API)}/workflow"

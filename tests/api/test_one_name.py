@@ -9,7 +9,6 @@ from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.nomination.requests import proposed_before
 from suyton.domain.round.bloc_round import RoundStage
 from suyton.domain.rules.terms import SubjectKind
-from suyton.persistence.database import Database
 from suyton.wording import Wording
 from tests.api.callers import Json, code, fresh_key, program
 from tests.fixtures.province import rule_packs, settle
@@ -19,7 +18,7 @@ from tests.persistence.samples import store
 UNIT, UNIT_NAME = "ban-dan-toc", "Ban Dân tộc"
 
 
-def test_a_person_is_found_however_their_name_is_typed(sqlite_database: Database) -> None:
+def test_a_person_is_found_however_their_name_is_typed(sqlite_database):
     settle(sqlite_database)
 
     def meant(typed: str) -> tuple[str, str]:
@@ -33,7 +32,7 @@ def test_a_person_is_found_however_their_name_is_typed(sqlite_database: Database
     assert meant("Vũ Thị Thúy")[0] != id_
 
 
-def test_nobody_is_told_to_withdraw_somebody_elses_nomination(sqlite_database: Database) -> None:
+def test_nobody_is_told_to_withdraw_somebody_elses_nomination(sqlite_database):
     lan = {"subject_id": "lan", "subject_name": "Nguyễn Thị Lan"}
     person = store(sqlite_database, NominationStage.IN_BLOC, **lan)
     unit = store(sqlite_database, NominationStage.IN_BLOC, id="n-2")
@@ -46,8 +45,8 @@ def test_nobody_is_told_to_withdraw_somebody_elses_nomination(sqlite_database: D
 
 
 async def test_units_and_blocs_are_known_by_either_spelling_and_never_taken_for_another(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     office = await program(without_engine, "so-noi-vu")
 
     async def found(name: str, where: str = "/units", **said: str) -> httpx.Response:
@@ -69,8 +68,8 @@ async def test_units_and_blocs_are_known_by_either_spelling_and_never_taken_for_
 
 
 async def test_a_unit_has_a_kind_that_whoever_keeps_units_says(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     office, unit = (
         await program(without_engine, "so-noi-vu"),
         await program(without_engine, "so-y-te"),
@@ -85,7 +84,7 @@ async def test_a_unit_has_a_kind_that_whoever_keeps_units_says(
     assert code(await unit.act("/nominations", title)) == (422, "dossier_incomplete")
 
 
-async def test_two_units_at_work_have_two_abbreviations(without_engine: httpx.AsyncClient) -> None:
+async def test_two_units_at_work_have_two_abbreviations(without_engine):
     office = await program(without_engine, "so-noi-vu")
     school = {"name": "Trường Chuyên", "short_name": "sở y tế", "decision_number": "1"}
     refused = await office.act("/units", school)
@@ -96,9 +95,7 @@ async def test_two_units_at_work_have_two_abbreviations(without_engine: httpx.As
     assert (await office.act("/units", {**school, "short_name": "THPT C"})).status_code == 201
 
 
-async def test_a_unit_aims_at_what_its_kind_is_given(
-    without_engine: httpx.AsyncClient, sqlite_database: Database
-) -> None:
+async def test_a_unit_aims_at_what_its_kind_is_given(without_engine, sqlite_database):
     step = samples.opened_round(2023)
     rules, line = rule_packs().for_year(2023), replace(step.state.scores[0], unit_id="ban-dan-toc")
     kept_by = {"pack_id": rules.pack_id, "pack_sha256": rules.pack_sha256}

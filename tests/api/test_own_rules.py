@@ -2,14 +2,12 @@
 
 from datetime import UTC, datetime
 
-import httpx
 import pytest
 
 from suyton.demo import province
 from suyton.demo.province_file import read_province
 from suyton.domain.authority import Role
-from suyton.persistence.database import Database
-from tests.api.callers import Json, Program, code, fresh_key, program
+from tests.api.callers import Json, code, fresh_key, program
 from tests.api.test_merged_provinces import CAO_BANG
 
 HERE = "/provinces/bac-kan"
@@ -40,9 +38,7 @@ HELD = {
 """Of each role somebody who holds it."""
 
 
-async def test_a_rule_is_set_once_however_often_it_is_sent_and_taken_back(
-    keeper: Program, sqlite_database: Database
-) -> None:
+async def test_a_rule_is_set_once_however_often_it_is_sent_and_taken_back(keeper, sqlite_database):
     plain = [one["id"] for one in (await keeper.ask("/rules")).json()["items"]]
     key = fresh_key()
     receipt = await keeper.act(f"{HERE}/rules", QUORUM, key=key)
@@ -63,8 +59,8 @@ async def test_a_rule_is_set_once_however_often_it_is_sent_and_taken_back(
 
 
 async def test_less_than_the_law_is_refused_with_the_clause_in_either_language(
-    keeper: Program,
-) -> None:
+    keeper,
+):
     below = QUORUM | {"value": ["1/2"]}
     for language, words in (("vi", "không được thấp hơn"), ("en", "not for less")):
         answer = await keeper.act(f"{HERE}/rules", below, language=language)
@@ -76,8 +72,8 @@ async def test_less_than_the_law_is_refused_with_the_clause_in_either_language(
 
 @pytest.mark.parametrize("role", sorted({*HELD} - {Role.ADMINISTRATOR}))
 async def test_no_other_role_sets_rules_and_each_may_read_them(
-    without_engine: httpx.AsyncClient, sqlite_database: Database, role: Role
-) -> None:
+    without_engine, sqlite_database, role
+):
     someone = await program(without_engine, HELD[role])
     for path, body in ACTS.items():
         assert code(await someone.act(HERE + path, body)) == (403, "not_authorised"), path
@@ -86,8 +82,8 @@ async def test_no_other_role_sets_rules_and_each_may_read_them(
 
 
 async def test_a_neighbours_administrator_sets_rules_for_the_neighbour_alone(
-    without_engine: httpx.AsyncClient, sqlite_database: Database
-) -> None:
+    without_engine, sqlite_database
+):
     province.load(sqlite_database, path=CAO_BANG)
     neighbour = await program(without_engine, "cb-moi-viec")
     assert code(await neighbour.act(f"{HERE}/rules", QUORUM)) == (403, "not_authorised")

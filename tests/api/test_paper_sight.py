@@ -12,7 +12,6 @@ from suyton.domain.authority import Actor, Role
 from suyton.domain.nomination.incidents import Consultation
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.record.record import Rating, RatingLevel
-from suyton.persistence.database import Database
 from tests.api.callers import Json, Program, code, program
 from tests.e2e.page_reading import read_page
 from tests.e2e.signing_in import sign_in
@@ -49,8 +48,8 @@ async def handed_in(client: httpx.AsyncClient) -> tuple[Program, Json]:
 
 
 async def test_until_a_case_names_it_a_file_is_for_its_sender_and_auditors(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     unit, _ = await handed_in(without_engine)
     assert (await unit.ask(ADDRESS)).content == PROOF
     assert (await (await program(without_engine, "kiem-toan")).ask(ADDRESS)).content == PROOF
@@ -60,8 +59,8 @@ async def test_until_a_case_names_it_a_file_is_for_its_sender_and_auditors(
 
 
 async def test_once_a_record_names_it_a_file_is_for_those_who_read_the_record(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     unit, reference = await handed_in(without_engine)
     await unit.do(f"{UNIT}/facts", RATING | {"evidence": reference}, 201)
     assert (await (await program(without_engine, "so-noi-vu")).ask(ADDRESS)).content == PROOF
@@ -72,8 +71,8 @@ async def test_once_a_record_names_it_a_file_is_for_those_who_read_the_record(
 
 
 async def test_naming_anothers_file_is_no_way_to_read_it(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     _, reference = await handed_in(without_engine)
     thief = await program(without_engine, "so-y-te")
     named = await thief.act("/subjects/so-y-te/facts", RATING | {"evidence": reference})
@@ -82,8 +81,8 @@ async def test_naming_anothers_file_is_no_way_to_read_it(
 
 
 async def test_naming_anothers_file_in_a_hidden_field_is_no_way_either(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     _, reference = await handed_in(without_engine)
     await sign_in(without_engine, "so-y-te")
     page = read_page((await without_engine.get("/subjects/so-y-te")).text)
@@ -98,8 +97,8 @@ async def test_naming_anothers_file_in_a_hidden_field_is_no_way_either(
 
 
 async def test_a_page_gives_a_file_to_nobody_else_either(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     await handed_in(without_engine)
     address = ADDRESS.replace("/documents/", "/papers/")
     await sign_in(without_engine, "ban-dan-toc")
@@ -128,9 +127,7 @@ async def test_a_page_gives_a_file_to_nobody_else_either(
     ],
     ids=lambda given: given.account_id if isinstance(given, Actor) else None,
 )
-def test_a_dossier_is_for_those_who_read_the_nomination(
-    sqlite_database: Database, reader: Actor, may: bool
-) -> None:
+def test_a_dossier_is_for_those_who_read_the_nomination(sqlite_database, reader, may):
     settle(sqlite_database)
     step = proposed()
     asked = Consultation("c-1", "bao-hiem", "Bảo hiểm xã hội", "Có nợ không?", NOW, later(days=5))
@@ -142,8 +139,8 @@ def test_a_dossier_is_for_those_who_read_the_nomination(
 
 
 def test_the_paper_of_a_decision_is_for_everyone_with_an_account_once_it_is_issued(
-    sqlite_database: Database,
-) -> None:
+    sqlite_database,
+):
     settle(sqlite_database)
     register, unit = sqlite_database.register, officer("so-tai-chinh")
     sight = FileSight(HeldFiles(), sqlite_database)
@@ -172,8 +169,8 @@ def test_the_paper_of_a_decision_is_for_everyone_with_an_account_once_it_is_issu
     ids=lambda given: given.account_id if isinstance(given, Actor) else None,
 )
 def test_evidence_on_a_record_is_for_its_unit_whoever_of_it_handed_it_in(
-    sqlite_database: Database, reader: Actor, may: bool
-) -> None:
+    sqlite_database, reader, may
+):
     settle(sqlite_database)
     colleague = someone("dong-nghiep", (Role.UNIT_OFFICER, "ban-dan-toc"))
     rating = Rating(2022, RatingLevel.EXCELLENT)

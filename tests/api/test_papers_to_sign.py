@@ -5,7 +5,6 @@ import re
 from html import unescape
 
 import docx
-import httpx
 
 from tests.api.callers import MERIT, program
 from tests.e2e.page_reading import read_page
@@ -19,8 +18,8 @@ def text_of(word: bytes) -> str:
 
 
 async def test_the_form_gives_the_letter_and_the_report_of_what_is_typed(
-    caller: httpx.AsyncClient,
-) -> None:
+    caller,
+):
     await sign_in(caller, "so-khoa-hoc")
     asked = {name: WANTED[name] for name in ("award_id", "unit_id", "kind")}
     page = (await caller.get("/proposals", params=asked)).text
@@ -34,7 +33,7 @@ async def test_the_form_gives_the_letter_and_the_report_of_what_is_typed(
     assert "Đưa 40 người qua lũ" in text_of(given.content)
 
 
-async def test_a_program_gets_them_without_a_dossier(caller: httpx.AsyncClient) -> None:
+async def test_a_program_gets_them_without_a_dossier(caller):
     unit = await program(caller, "so-khoa-hoc")
     letter = await unit.act("/nominations/drafts/submission_letter", WANTED)
     assert "kính đề nghị" in text_of(letter.content)

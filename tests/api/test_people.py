@@ -1,7 +1,6 @@
 """Who may sign in, and in which offices: kept by the administrator, each act in the book."""
 
 from datetime import UTC, datetime, timedelta
-from pathlib import Path
 
 import httpx
 import pytest
@@ -11,7 +10,6 @@ from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.names import code_of
 from suyton.domain.person import midnight
-from suyton.persistence.database import Database
 from tests.api.callers import API, Json, Program, code, fresh_key, program
 
 LAN = {
@@ -44,8 +42,8 @@ async def link(keeper: Program) -> Json:
 
 
 async def test_somebody_new_chooses_a_password_and_acts_in_the_office_given(
-    without_engine: httpx.AsyncClient, keeper: Program, sqlite_database: Database
-) -> None:
+    without_engine, keeper, sqlite_database
+):
     key = fresh_key()
     admitted = await keeper.act("/people", LAN, key=key)
     assert admitted.status_code == 201, admitted.text
@@ -68,9 +66,7 @@ async def test_somebody_new_chooses_a_password_and_acts_in_the_office_given(
     assert list(sqlite_database.records.broken_links()) == []
 
 
-async def test_a_renewed_password_ends_the_old_one_and_every_session(
-    without_engine: httpx.AsyncClient, keeper: Program
-) -> None:
+async def test_a_renewed_password_ends_the_old_one_and_every_session(without_engine, keeper):
     await keeper.act("/people", LAN)
     await joins(without_engine, (await link(keeper))["address"])
     without_engine.cookies.clear()
@@ -81,9 +77,7 @@ async def test_a_renewed_password_ends_the_old_one_and_every_session(
     assert await joins(without_engine, (await link(keeper))["address"], PASSWORD + " mới") == 303
 
 
-async def test_offices_are_given_and_end_and_who_has_left_does_nothing(
-    without_engine: httpx.AsyncClient, keeper: Program
-) -> None:
+async def test_offices_are_given_and_end_and_who_has_left_does_nothing(without_engine, keeper):
     await keeper.act("/people", LAN)
     clerk = {"office": "records_clerk/bac-kan", "begins_on": "2026-01-01"}
     assert (await keeper.act(f"{HERE}/offices", clerk)).status_code == 200
@@ -108,9 +102,7 @@ async def test_offices_are_given_and_end_and_who_has_left_does_nothing(
     assert not lan["has_password"]
 
 
-async def test_whoever_leaves_on_a_day_hands_each_office_over_to_somebody(
-    keeper: Program, sqlite_database: Database
-) -> None:
+async def test_whoever_leaves_on_a_day_hands_each_office_over_to_somebody(keeper, sqlite_database):
     """The book says it on both accounts; a mistake is taken back before and after that day."""
     await keeper.act("/people", LAN)
     now = datetime.now(UTC)
@@ -139,9 +131,7 @@ async def test_whoever_leaves_on_a_day_hands_each_office_over_to_somebody(
     assert sqlite_database.people.person(LAN["login"]).closes_at is None
 
 
-async def test_a_new_chairman_takes_the_place_of_the_one_before(
-    keeper: Program, sqlite_database: Database
-) -> None:
+async def test_a_new_chairman_takes_the_place_of_the_one_before(keeper, sqlite_database):
     today = datetime.now(HANOI).date()
     chairs = {**LAN, "office": "chairman/bac-kan", "begins_on": f"{today}", "replaces": "chu-tich"}
     assert (await keeper.act("/people", chairs)).status_code == 201
@@ -149,13 +139,13 @@ async def test_a_new_chairman_takes_the_place_of_the_one_before(
     assert [account.id for account, _ in held] == [LAN["login"]]
 
 
-async def test_an_auditor_stands_in_for_nobody(keeper: Program) -> None:
+async def test_an_auditor_stands_in_for_nobody(keeper):
     away = {"begins_on": "2026-01-01", "ends_on": "2099-01-01", **WHY}
     auditor = await keeper.act("/people/van-thu/absences", {**away, "substitute": "kiem-toan"})
     assert code(auditor) == (422, "substitute_unfit")
 
 
-async def test_nobody_keeps_their_own_account(keeper: Program) -> None:
+async def test_nobody_keeps_their_own_account(keeper):
     office = {"office": "chairman/bac-kan", "begins_on": "2026-01-01"}
     assert code(await keeper.act("/people/quan-tri/offices", office)) == (403, "own_account")
     assert code(await keeper.act("/people/quan-tri/dismissal", WHY)) == (403, "own_account")
@@ -165,9 +155,7 @@ READERS = ("so-noi-vu", "thu-ky", "uy-vien-01", "chu-tich", "pho-chu-tich", "van
 
 
 @pytest.mark.parametrize("login", ["ban-dan-toc", "truong-khoi", "y-kien-bao-hiem", *READERS])
-async def test_only_an_administrator_keeps_accounts(
-    without_engine: httpx.AsyncClient, keeper: Program, login: str
-) -> None:
+async def test_only_an_administrator_keeps_accounts(without_engine, keeper, login):
     """At the centre it is no secret who holds what; the link is."""
     await keeper.act("/people", LAN)
     other = await program(without_engine, login)
@@ -178,8 +166,8 @@ async def test_only_an_administrator_keeps_accounts(
 
 
 async def test_one_changes_ones_own_password_with_the_present_one(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     unit = await program(without_engine, "ban-dan-toc")
     wrong = {"password": "không phải", "new_password": PASSWORD}
     assert code(await unit.act("/me/password", wrong)) == (401, "sign_in_refused")
@@ -194,8 +182,8 @@ async def test_one_changes_ones_own_password_with_the_present_one(
 
 
 async def test_a_new_bloc_of_new_units_opens_its_first_year_without_a_file(
-    without_engine: httpx.AsyncClient, keeper: Program, sqlite_database: Database
-) -> None:
+    without_engine, keeper, sqlite_database
+):
     """Units, bloc, members, leaders and the leader's officer are all entered through the API."""
     office = await program(without_engine, "so-noi-vu")
     communes = [f"Ủy ban nhân dân xã {name}" for name in ("Ba Bể", "Chợ Rã", "Nam Mẫu")]
@@ -222,11 +210,11 @@ async def test_a_new_bloc_of_new_units_opens_its_first_year_without_a_file(
 
 
 async def test_the_only_administrator_who_lost_everything_gets_in_by_a_command(
-    without_engine: httpx.AsyncClient,
-    sqlite_url: str,
-    tmp_path: Path,
-    capsys: pytest.CaptureFixture[str],
-) -> None:
+    without_engine,
+    sqlite_url,
+    tmp_path,
+    capsys,
+):
     asked = {"SUYTON_DATABASE_URL": sqlite_url, "SUYTON_STORE_DIR": str(tmp_path)}
     assert renew_access(asked, tmp_path, "nobody", "Mất điện thoại") == 2
     assert renew_access(asked, tmp_path, "quan-tri", "Mất điện thoại") == 0
@@ -234,9 +222,7 @@ async def test_the_only_administrator_who_lost_everything_gets_in_by_a_command(
     await joins(without_engine, f"/join/{code_}")
 
 
-async def test_a_name_that_nobody_can_read_is_refused(
-    without_engine: httpx.AsyncClient, keeper: Program
-) -> None:
+async def test_a_name_that_nobody_can_read_is_refused(without_engine, keeper):
     office = await program(without_engine, "so-noi-vu")
     for name in (" ", "\u2028", "\u200b\ufeff", "\u202e"):
         answers = [

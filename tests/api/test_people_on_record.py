@@ -2,8 +2,6 @@
 
 from datetime import datetime
 
-import httpx
-
 from suyton.domain.calendar import HANOI
 from tests.api.callers import Json, Program, code, program
 
@@ -17,8 +15,8 @@ async def proposal(unit: Program, unit_id: str) -> Json:
 
 
 async def test_a_person_put_forward_has_a_record_that_their_unit_keeps(
-    caller: httpx.AsyncClient,
-) -> None:
+    caller,
+):
     unit, other = await program(caller, "bao-hiem"), await program(caller, "cao-dang")
     assert code(await unit.ask(f"/subjects/{PERSON}")) == (404, "unknown")
     proposed = await unit.act("/nominations", await proposal(unit, "bao-hiem"))

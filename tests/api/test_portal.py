@@ -73,8 +73,8 @@ async def told(portal: PublicServicePortal, place: int = 0) -> int:
 
 
 async def test_the_portal_hears_of_each_move_of_its_own_dossiers_and_of_ours(
-    service: Service, client: httpx.AsyncClient, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+    service, client, tmp_path, monkeypatch
+):
     unit, office = await program(client, UNIT), await program(client, STANDING)
     filed = {
         "specversion": "1.0",
@@ -122,8 +122,8 @@ async def test_the_portal_hears_of_each_move_of_its_own_dossiers_and_of_ours(
 
 
 async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(
-    service: Service, client: httpx.AsyncClient, tmp_path: Path
-) -> None:
+    service, client, tmp_path
+):
     small, parts, office = SmallPortal(), service.app.state.parts, await program(client, STANDING)
     # In no bloc, so that none takes its proposals, whatever other tests have begun.
     service.database.organisation.save_unit(
@@ -170,7 +170,7 @@ async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(
     assert steps == ["4", "5", "4"]
 
 
-def test_a_fault_in_the_file_is_told_with_its_key(tmp_path: Path) -> None:
+def test_a_fault_in_the_file_is_told_with_its_key(tmp_path):
     access(tmp_path, "https://lgsp.example.vn")
     file = tmp_path / "portal.toml"
     file.write_text(file.read_text("utf-8").replace("since = 2020-01-01", "since = 2020"), "utf-8")

@@ -124,9 +124,7 @@ def asks_for_key(answer: httpx.Response) -> bool:
 
 
 @pytest.mark.parametrize("noun", PLACES)
-async def test_an_act_asks_for_the_key_on_its_page_as_it_does_by_the_api(
-    visitor: Visitor, noun: str
-) -> None:
+async def test_an_act_asks_for_the_key_on_its_page_as_it_does_by_the_api(visitor, noun):
     on_cases = (one for one in EVERY if not isinstance(one, OpeningOperation))
     acts = [one for one in on_cases if one.request.procedure.noun == noun]
     binds = acts[0].request.procedure.binds
@@ -140,8 +138,8 @@ async def test_an_act_asks_for_the_key_on_its_page_as_it_does_by_the_api(
 
 
 async def test_a_link_to_choose_a_password_is_shown_to_who_may_act_alone(
-    visitor: Visitor,
-) -> None:
+    visitor,
+):
     visitor.showed_it(timedelta(0))
     assert (await visitor.act("/people", NEW)).status_code == 201
     address = f"{API}/people/{NEW['login']}/link"
@@ -156,7 +154,7 @@ async def test_a_link_to_choose_a_password_is_shown_to_who_may_act_alone(
         assert "/prove?next=" in shown
 
 
-async def test_a_token_that_only_reads_gets_no_link(without_engine: httpx.AsyncClient) -> None:
+async def test_a_token_that_only_reads_gets_no_link(without_engine):
     asked = KEEPER | {"name": "bảng", "reads_only": True}
     answer = await without_engine.post(f"{API}/tokens", json=asked)
     reader = Program(without_engine, answer.json()["token"])
@@ -168,8 +166,8 @@ async def test_a_token_that_only_reads_gets_no_link(without_engine: httpx.AsyncC
 
 
 async def test_the_first_key_asks_for_the_password_and_ends_what_it_alone_had_opened(
-    without_engine: httpx.AsyncClient, sqlite_database: Database, monkeypatch: pytest.MonkeyPatch
-) -> None:
+    without_engine, sqlite_database, monkeypatch
+):
     before = await program(without_engine, KEEPER["login"])
     opened = await without_engine.post(f"{API}/session", json=KEEPER)
     made = SimpleNamespace(credential_id=b"1", credential_public_key=b"", sign_count=0)

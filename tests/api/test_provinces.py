@@ -2,17 +2,14 @@
 
 from datetime import UTC, datetime
 from io import BytesIO
-from pathlib import Path
 
-import httpx
 import pytest
 from docx import Document
 
 from suyton.domain.calendar import HANOI
-from suyton.persistence.database import Database
 from suyton.persistence.signing import Series, give_number
 from suyton.persistence.transactions import Transactions
-from tests.api.callers import Json, Program, code, fresh_key, program
+from tests.api.callers import Json, code, fresh_key, program
 from tests.support.in_process import build_app, visit
 
 NEW = {
@@ -30,9 +27,7 @@ POSTS = {
 }
 
 
-async def test_whoever_has_the_first_link_begins_the_province_once(
-    sqlite_database: Database, tmp_path: Path
-) -> None:
+async def test_whoever_has_the_first_link_begins_the_province_once(sqlite_database, tmp_path):
     sqlite_database.migrate()
     now = datetime.now(UTC)
     link = sqlite_database.accounts.first_link(now)
@@ -53,11 +48,11 @@ async def test_whoever_has_the_first_link_begins_the_province_once(
     assert list(sqlite_database.records.broken_links()) == []
 
 
-async def test_nobody_begins_a_second_province(keeper: Program) -> None:
+async def test_nobody_begins_a_second_province(keeper):
     assert code(await keeper.act("/provinces", NEW)) == (403, "not_authorised")
 
 
-async def test_posts_go_to_members_and_are_lost_with_the_seat(keeper: Program) -> None:
+async def test_posts_go_to_members_and_are_lost_with_the_seat(keeper):
     assert code(await keeper.act(COUNCIL, POSTS | {"chair": "van-thu"})) == (
         422,
         "not_a_council_member",
@@ -88,9 +83,7 @@ ACTS: dict[str, Json] = {
 }
 
 
-async def test_an_administrator_says_what_stands_on_papers(
-    keeper: Program, sqlite_database: Database
-) -> None:
+async def test_an_administrator_says_what_stands_on_papers(keeper, sqlite_database):
     before = (await keeper.ask(OFFICE)).json()
     assert (before["today"]["standing_name"], before["own"]["standing_name"]) == ("Sở Nội vụ", "")
     key = fresh_key()
@@ -109,9 +102,7 @@ async def test_an_administrator_says_what_stands_on_papers(
     assert list(sqlite_database.records.broken_links()) == []
 
 
-async def test_a_series_goes_on_from_the_register_on_paper(
-    keeper: Program, sqlite_database: Database
-) -> None:
+async def test_a_series_goes_on_from_the_register_on_paper(keeper, sqlite_database):
     assert (await keeper.ask(NUMBERS)).json()["QĐ-UBND"] == 1
     assert code(await keeper.act(NUMBERS, CONTINUED | {"reason": ""})) == (422, "reason_missing")
     assert code(await keeper.act(NUMBERS, CONTINUED | {"symbol": "QĐ-CT"})) == (404, "unknown")
@@ -129,9 +120,7 @@ async def test_a_series_goes_on_from_the_register_on_paper(
 @pytest.mark.parametrize(
     "login", ["so-noi-vu", "thu-ky", "chu-tich", "pho-chu-tich", "kiem-toan", "so-y-te", "van-thu"]
 )
-async def test_nobody_else_changes_papers_and_the_clerk_only_their_numbers(
-    without_engine: httpx.AsyncClient, login: str
-) -> None:
+async def test_nobody_else_changes_papers_and_the_clerk_only_their_numbers(without_engine, login):
     other = await program(without_engine, login)
     for path, body in ACTS.items():
         answer = await other.act(path, body)
@@ -141,7 +130,7 @@ async def test_nobody_else_changes_papers_and_the_clerk_only_their_numbers(
             assert code(answer) == (403, "not_authorised"), path
 
 
-async def test_drafts_are_made_from_the_provinces_own_template(keeper: Program) -> None:
+async def test_drafts_are_made_from_the_provinces_own_template(keeper):
     made = BytesIO()
     document = Document()
     document.add_paragraph("Mẫu của tỉnh: {{ summary }}")

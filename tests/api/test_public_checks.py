@@ -4,9 +4,6 @@ import asyncio
 import threading
 from pathlib import Path
 
-import httpx
-import pytest
-
 from suyton.documents.confined import AT_ONCE
 from suyton.documents.signing.apart import ConfinedExaminer
 from suyton.domain.decision.signing import Examination
@@ -17,8 +14,8 @@ FILE = {"file": ("a.pdf", b"%PDF-1.7", "application/pdf")}
 
 
 async def test_of_fifty_files_at_once_few_are_examined_and_the_others_told_to_come_back(
-    without_engine: httpx.AsyncClient, monkeypatch: pytest.MonkeyPatch
-) -> None:
+    without_engine, monkeypatch
+):
     over, examined = threading.Event(), threading.Semaphore(0)
 
     def slowly(_: ConfinedExaminer, file: Path) -> Examination:

@@ -41,9 +41,7 @@ async def counted(hall: Hall, client: httpx.AsyncClient) -> None:
     box.record_count(published, "count", hall.ballot.closes_at)
 
 
-async def test_the_file_is_named_by_its_sum_which_stands_in_the_book_too(
-    hall: Hall, client: httpx.AsyncClient
-) -> None:
+async def test_the_file_is_named_by_its_sum_which_stands_in_the_book_too(hall, client):
     await counted(hall, client)
     reader = await program(client, hall.voters[5])
     answer = await reader.ask(f"{hall.address}/count")
@@ -59,9 +57,7 @@ async def test_the_file_is_named_by_its_sum_which_stands_in_the_book_too(
     assert (again.status_code, again.content, again.headers["etag"]) == (304, b"", etag)
 
 
-async def test_every_receipt_stands_in_the_published_list_and_every_sum_is_a_receipt(
-    hall: Hall, client: httpx.AsyncClient
-) -> None:
+async def test_every_receipt_stands_in_the_published_list_and_every_sum_is_a_receipt(hall, client):
     await counted(hall, client)
     held = []
     for voter in hall.voters:
@@ -72,9 +68,7 @@ async def test_every_receipt_stands_in_the_published_list_and_every_sum_is_a_rec
     assert len(sealed) == 3
 
 
-async def test_before_the_count_there_is_nothing_to_read(
-    hall: Hall, client: httpx.AsyncClient
-) -> None:
+async def test_before_the_count_there_is_nothing_to_read(hall, client):
     voter = await program(client, hall.voters[0])
     assert code(await voter.ask(f"{hall.address}/count")) == (409, "wrong_stage")
     hall.close()
@@ -82,9 +76,7 @@ async def test_before_the_count_there_is_nothing_to_read(
 
 
 @pytest.mark.parametrize("login", ["so-cong-thuong", "quan-tri"])
-async def test_a_stranger_learns_not_even_that_there_is_such_a_ballot(
-    hall: Hall, client: httpx.AsyncClient, login: str
-) -> None:
+async def test_a_stranger_learns_not_even_that_there_is_such_a_ballot(hall, client, login):
     await counted(hall, client)
     stranger = await program(client, login)
     assert code(await stranger.ask(f"{hall.address}/count")) == (404, "unknown")

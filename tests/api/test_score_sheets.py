@@ -55,8 +55,8 @@ async def proof_of(unit: Program) -> Json:
 
 
 async def test_a_year_is_scored_by_the_table_from_adoption_to_the_conference(
-    client: httpx.AsyncClient,
-) -> None:
+    client,
+):
     leader, unit, other = [await program(client, one) for one in (LEADER, UNIT, OTHER)]
     proof = await proof_of(unit)
     await the_table_is_adopted(leader, unit, proof)
@@ -187,7 +187,7 @@ async def three_sheets_are_shown(unit: Program, proof: Json) -> None:
 
 
 async def test_the_sheets_of_another_bloc_are_as_if_they_did_not_exist(
-    client: httpx.AsyncClient,
-) -> None:
+    client,
+):
     stranger = await program(client, "so-y-te")
     assert code(await stranger.ask(f"{ROUND}/sheets")) == (404, "unknown")

@@ -16,8 +16,8 @@ ASSIGNMENT = {"signer_id": "pho-chu-tich", "valid_from": in_days(-1)}
 
 
 async def test_a_session_reads_by_its_cookie_and_acts_only_with_its_csrf_token(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     wanted = {"login": "chu-tich", "password": PASSWORD}
     opened = await without_engine.post(f"{API}/session", json=wanted)
     assert opened.status_code == 201
@@ -40,8 +40,8 @@ async def test_a_session_reads_by_its_cookie_and_acts_only_with_its_csrf_token(
 
 
 async def test_signing_out_ends_the_session_in_the_records_too(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     opened = await without_engine.post(f"{API}/session", json=UNIT)
     cookie = without_engine.cookies["suyton_session"]
     headers = {"X-CSRF-Token": opened.json()["csrf"]}
@@ -51,14 +51,14 @@ async def test_signing_out_ends_the_session_in_the_records_too(
 
 
 @pytest.mark.parametrize("login", ["BAN-DAN-TOC", " Ban-Dan-Toc "])
-async def test_a_login_opens_in_capitals_too(without_engine: httpx.AsyncClient, login: str) -> None:
+async def test_a_login_opens_in_capitals_too(without_engine, login):
     opened = await without_engine.post(f"{API}/session", json=UNIT | {"login": login})
     assert opened.status_code == 201
 
 
 async def test_a_wrong_login_and_a_wrong_password_are_answered_alike(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     address = f"{API}/session"
     wrong = await without_engine.post(address, json=UNIT | {"password": "no"})
     nobody = await without_engine.post(address, json=UNIT | {"login": "nobody"})
@@ -67,8 +67,8 @@ async def test_a_wrong_login_and_a_wrong_password_are_answered_alike(
 
 
 async def test_a_token_admits_a_program_until_it_is_given_back(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     unit = await program(without_engine, "ban-dan-toc")
     known = (await unit.ask("/tokens")).json()["items"]
     assert [one["name"] for one in known] == ["test"]
@@ -79,7 +79,7 @@ async def test_a_token_admits_a_program_until_it_is_given_back(
     assert code(await unit.ask("/me")) == (401, "not_signed_in")
 
 
-async def test_nobody_gives_back_another_persons_token(without_engine: httpx.AsyncClient) -> None:
+async def test_nobody_gives_back_another_persons_token(without_engine):
     unit = await program(without_engine, "ban-dan-toc")
     other = await program(without_engine, "so-y-te")
     token_id = (await unit.ask("/tokens")).json()["items"][0]["id"]
@@ -109,8 +109,8 @@ async def guessed(browser: httpx.AsyncClient, times: int = 1) -> Counter[int]:
 
 
 async def test_after_some_wrong_passwords_even_the_right_one_must_wait(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     assert await guessed(without_engine, HEARD) == {401: HEARD}
     answer = await without_engine.post(f"{API}/session", json=UNIT)
     assert code(answer) == (429, "too_many_attempts")
@@ -122,20 +122,20 @@ async def test_after_some_wrong_passwords_even_the_right_one_must_wait(
 
 
 async def test_guesses_at_the_same_instant_are_no_more_than_one_after_another(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     assert await guessed(without_engine, 60) == {401: HEARD, 429: 60 - HEARD}
 
 
-async def test_right_passwords_are_not_counted(without_engine: httpx.AsyncClient) -> None:
+async def test_right_passwords_are_not_counted(without_engine):
     wanted = UNIT | {"name": "test", "days": 1}
     tries = (without_engine.post(f"{API}/tokens", json=wanted) for _ in range(3 * HEARD))
     assert {answer.status_code for answer in await asyncio.gather(*tries)} == {201}
 
 
 async def test_whoever_waits_for_a_password_to_be_checked_holds_up_nobody(
-    without_engine: httpx.AsyncClient, monkeypatch: pytest.MonkeyPatch
-) -> None:
+    without_engine, monkeypatch
+):
     """Forty at once took every thread of the service, and 2.4 GB."""
     over, checked = threading.Event(), []
 
@@ -157,23 +157,23 @@ async def test_whoever_waits_for_a_password_to_be_checked_holds_up_nobody(
         await asyncio.gather(*tries)
 
 
-async def test_guessing_here_locks_nobody_out_elsewhere(without_engine: httpx.AsyncClient) -> None:
+async def test_guessing_here_locks_nobody_out_elsewhere(without_engine):
     await guessed(without_engine, HEARD)
     elsewhere = someone_at("198.51.100.7", without_engine)
     assert (await elsewhere.post("/sign-in", data=UNIT)).status_code == 303
 
 
 async def test_the_addresses_of_one_ipv6_line_guess_as_one(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     neighbours = [someone_at(f"2001:db8::{one:x}", without_engine) for one in range(HEARD + 1)]
     heard = [await guessed(one) for one in neighbours]
     assert heard == [{401: 1}] * HEARD + [{429: 1}]
 
 
 async def test_guesses_from_everywhere_are_stopped_and_a_known_browser_is_let_in(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     own = someone_at("203.0.113.1", without_engine)
     assert (await own.post("/sign-in", data=UNIT)).status_code == 303
     many = [someone_at(f"198.51.100.{one}", without_engine) for one in range(12)]
@@ -189,8 +189,8 @@ async def test_guesses_from_everywhere_are_stopped_and_a_known_browser_is_let_in
 
 
 async def test_a_browser_is_known_for_its_own_account_alone(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     assert (await without_engine.post("/sign-in", data=UNIT)).status_code == 303
     chairman = {"login": "chu-tich", "password": "no"}
     for one in range(5):
@@ -201,16 +201,16 @@ async def test_a_browser_is_known_for_its_own_account_alone(
 
 
 async def test_one_address_does_not_try_everybodys_password(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     names = [{"login": f"nobody-{one}", "password": "no"} for one in range(41)]
     answers = [await without_engine.post(f"{API}/session", json=one) for one in names]
     assert [one.status_code for one in answers] == [401] * 40 + [429]
 
 
 async def test_another_site_cannot_use_up_a_browsers_guesses(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     sent = {"sec-fetch-site": "cross-site"}
     for _ in range(HEARD + 1):
         answer = await without_engine.post("/sign-in", data=WRONG, headers=sent)
@@ -219,8 +219,8 @@ async def test_another_site_cannot_use_up_a_browsers_guesses(
 
 
 async def test_a_refused_sign_in_is_logged_with_its_account_and_without_what_was_typed(
-    without_engine: httpx.AsyncClient, caplog: pytest.LogCaptureFixture
-) -> None:
+    without_engine, caplog
+):
     caplog.set_level("INFO")
     await guessed(without_engine)
     await without_engine.post("/sign-in", data={"login": "my-password", "password": "no"})
@@ -230,7 +230,7 @@ async def test_a_refused_sign_in_is_logged_with_its_account_and_without_what_was
     assert "my-password" not in caplog.text
 
 
-async def test_a_token_that_only_reads_does_no_act(without_engine: httpx.AsyncClient) -> None:
+async def test_a_token_that_only_reads_does_no_act(without_engine):
     wanted = {"login": "van-thu", "password": PASSWORD, "name": "màn hình", "reads_only": True}
     answer = await without_engine.post(f"{API}/tokens", json=wanted)
     reader = Program(without_engine, answer.json()["token"])
@@ -241,8 +241,8 @@ async def test_a_token_that_only_reads_does_no_act(without_engine: httpx.AsyncCl
 
 
 async def test_a_token_that_only_reads_asks_what_would_be(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     """The question is posted, being long, and changes nothing."""
     wanted = {"login": "so-y-te", "password": PASSWORD, "name": "t", "reads_only": True}
     answer = await without_engine.post(f"{API}/tokens", json=wanted)

@@ -74,9 +74,7 @@ async def decision(person: Program, decision_id: str) -> Json:
     return found
 
 
-async def test_a_list_is_signed_and_issued_and_each_refusal_is_its_own(
-    played: Service, caller: httpx.AsyncClient
-) -> None:
+async def test_a_list_is_signed_and_issued_and_each_refusal_is_its_own(played, caller):
     chairman, clerk = await program(caller, "chu-tich"), await program(caller, "van-thu")
     first, other, last = await drafted(caller, "chu-tich", "pho-chu-tich", "chu-tich")
     batch = await run(chairman, batch_of([first, other, "d-none", last]))
@@ -97,8 +95,8 @@ async def test_a_list_is_signed_and_issued_and_each_refusal_is_its_own(
 
 
 async def test_a_confirmation_sent_twice_is_one_batch_and_its_key_means_nothing_else(
-    played: Service, caller: httpx.AsyncClient
-) -> None:
+    played, caller
+):
     chairman, key = await program(caller, "chu-tich"), fresh_key()
     (draft,) = await drafted(caller, "chu-tich")
     answers = [await chairman.act("/signing-batches", batch_of([draft]), key=key) for _ in range(2)]
@@ -108,9 +106,7 @@ async def test_a_confirmation_sent_twice_is_one_batch_and_its_key_means_nothing_
     assert code(other) == (409, "idempotency_key_reused")
 
 
-async def test_a_batch_is_seen_and_stopped_by_whoever_began_it_alone(
-    played: Service, caller: httpx.AsyncClient
-) -> None:
+async def test_a_batch_is_seen_and_stopped_by_whoever_began_it_alone(played, caller):
     chairman = await program(caller, "chu-tich")
     begun = (await chairman.act("/signing-batches", batch_of(["d-none"]))).json()
     for login in ("pho-chu-tich", "van-thu", "kiem-toan", "ban-dan-toc"):
@@ -124,9 +120,7 @@ async def test_a_batch_is_seen_and_stopped_by_whoever_began_it_alone(
 
 
 @pytest.mark.parametrize("act", ["sign", "issue"])
-async def test_a_batch_gives_nobody_an_authority_they_lack(
-    played: Service, caller: httpx.AsyncClient, act: str
-) -> None:
+async def test_a_batch_gives_nobody_an_authority_they_lack(played, caller, act):
     (draft,) = await drafted(caller, "chu-tich")
     for login in ("ban-dan-toc", "truong-khoi", "so-noi-vu", "kiem-toan", "uy-vien-01"):
         batch = await run(await program(caller, login), batch_of([draft], act))
@@ -135,9 +129,7 @@ async def test_a_batch_gives_nobody_an_authority_they_lack(
     assert (await decision(await program(caller, "chu-tich"), draft))["stage"] == "in_signing"
 
 
-async def test_a_wrong_secret_signs_nothing_and_is_not_tried_again(
-    played: Service, caller: httpx.AsyncClient
-) -> None:
+async def test_a_wrong_secret_signs_nothing_and_is_not_tried_again(played, caller):
     chairman = await program(caller, "chu-tich")
     drafts = await drafted(caller, "chu-tich", "chu-tich")
     batch = await run(chairman, batch_of(drafts, secret="0000"))
@@ -146,9 +138,7 @@ async def test_a_wrong_secret_signs_nothing_and_is_not_tried_again(
     assert (await decision(chairman, drafts[0]))["stage"] == "in_signing"
 
 
-async def test_what_is_sent_is_looked_at_before_a_batch_begins(
-    played: Service, caller: httpx.AsyncClient
-) -> None:
+async def test_what_is_sent_is_looked_at_before_a_batch_begins(played, caller):
     chairman = await program(caller, "chu-tich")
     for wrong in (batch_of([]), batch_of(["d-1"], "strike"), {"act": "sign"}):
         assert code(await chairman.act("/signing-batches", wrong)) == (422, "request_invalid")

@@ -91,8 +91,8 @@ async def there(visitor: httpx.AsyncClient, subject: str, through: str = "so", *
 
 
 async def test_the_provinces_own_people_sign_in_and_hold_what_their_directory_says(
-    visitor: httpx.AsyncClient, issuer: str, sqlite_database: Database
-) -> None:
+    visitor, issuer, sqlite_database
+):
     known(issuer, "u1", preferred_username="so-y-te", groups=["van-thu"])
     answer = await visitor.get(await there(visitor, "u1", next="/decisions"))
     assert answer.headers["location"] == "/decisions", answer.text
@@ -126,9 +126,7 @@ def short_tokens(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.usefixtures("short_tokens")
-async def test_what_the_token_leaves_out_is_asked_for(
-    visitor: httpx.AsyncClient, issuer: str, sqlite_database: Database
-) -> None:
+async def test_what_the_token_leaves_out_is_asked_for(visitor, issuer, sqlite_database):
     known(issuer, "u1", preferred_username="so-y-te", groups=["van-thu"])
     answer = await visitor.get(await there(visitor, "u1"))
     assert answer.status_code == 303, answer.text
@@ -136,9 +134,7 @@ async def test_what_the_token_leaves_out_is_asked_for(
     assert "records_clerk" in held
 
 
-async def test_a_claim_that_is_left_out_takes_no_office(
-    visitor: httpx.AsyncClient, issuer: str, sqlite_database: Database
-) -> None:
+async def test_a_claim_that_is_left_out_takes_no_office(visitor, issuer, sqlite_database):
     known(issuer, "u1", preferred_username="so-y-te", groups=["van-thu"])
     await visitor.get(await there(visitor, "u1"))
     known(issuer, "u1", preferred_username="so-y-te")  # as Entra does beyond 200 groups
@@ -149,9 +145,7 @@ async def test_a_claim_that_is_left_out_takes_no_office(
     assert kept.valid_to is None
 
 
-async def test_a_key_that_nobody_here_can_read_refuses_nobody(
-    visitor: httpx.AsyncClient, issuer: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_a_key_that_nobody_here_can_read_refuses_nobody(visitor, issuer, monkeypatch):
     plain = openid._ask_address
 
     def with_another(address: str, *more: Any) -> Any:
@@ -166,8 +160,8 @@ async def test_a_key_that_nobody_here_can_read_refuses_nobody(
 
 
 async def test_whoever_may_choose_their_name_there_is_nobody_here_until_they_tie_it(
-    visitor: httpx.AsyncClient, issuer: str
-) -> None:
+    visitor, issuer
+):
     known(issuer, "citizen", preferred_username="chu-tich", name="Ai đó")
     refused = await visitor.get(await there(visitor, "citizen", "vneid"))
     assert refused.status_code == 401
@@ -185,9 +179,7 @@ async def test_whoever_may_choose_their_name_there_is_nobody_here_until_they_tie
     assert "Triệu Thị Nga" in (await visitor.get("/account")).text
 
 
-async def test_an_answer_for_another_sign_in_admits_nobody(
-    visitor: httpx.AsyncClient, issuer: str
-) -> None:
+async def test_an_answer_for_another_sign_in_admits_nobody(visitor, issuer):
     known(issuer, "u1", preferred_username="so-y-te")
     sent = await there(visitor, "u1")
     mine = dict(visitor.cookies)

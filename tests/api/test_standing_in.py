@@ -27,9 +27,7 @@ async def offices(person: Program) -> list[Json]:
     return found
 
 
-async def test_a_substitute_acts_under_both_names_until_the_other_is_back(
-    without_engine: httpx.AsyncClient, keeper: Program
-) -> None:
+async def test_a_substitute_acts_under_both_names_until_the_other_is_back(without_engine, keeper):
     office = await program(without_engine, "so-noi-vu")
     other = await program(without_engine, "so-y-te")
     assert code(await other.act("/movements", MOVEMENT)) == (403, "not_authorised")
@@ -53,9 +51,7 @@ async def history_of(client: httpx.AsyncClient, chain: str) -> Json:
     return found
 
 
-async def test_nobody_gains_what_the_absent_person_lacks_or_must_do_alone(
-    without_engine: httpx.AsyncClient, keeper: Program
-) -> None:
+async def test_nobody_gains_what_the_absent_person_lacks_or_must_do_alone(without_engine, keeper):
     for alone in ("chu-tich", "pho-chu-tich", "uy-vien-06", "kiem-toan"):
         refused = await keeper.act(f"/people/{alone}/absences", AWAY)
         assert code(refused) == (409, "nothing_to_pass_on"), alone
@@ -74,9 +70,7 @@ async def test_nobody_gains_what_the_absent_person_lacks_or_must_do_alone(
     assert "records_clerk" not in {one["role"] for one in await offices(other)}
 
 
-async def test_only_oneself_and_the_administrator_enter_an_absence(
-    without_engine: httpx.AsyncClient, keeper: Program
-) -> None:
+async def test_only_oneself_and_the_administrator_enter_an_absence(without_engine, keeper):
     stranger = await program(without_engine, "ban-dan-toc")
     refused = await stranger.act("/people/van-thu/absences", AWAY | {"substitute": "ban-dan-toc"})
     assert code(refused) == (404, "unknown"), "nobody learns who signs in by which name"

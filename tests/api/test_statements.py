@@ -2,7 +2,6 @@
 
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
-from pathlib import Path
 
 import pytest
 
@@ -57,8 +56,8 @@ def add_cases(database: Database, numbers: range) -> None:
 
 @pytest.mark.parametrize("login", LISTS)
 async def test_a_list_of_thirty_takes_no_more_statements_than_one_of_one(
-    sqlite_database: Database, tmp_path: Path, login: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
+    sqlite_database, tmp_path, login, monkeypatch
+):
     # A province's own rules are read anew after some seconds, which a busy machine takes here.
     monkeypatch.setattr("suyton.rules.keeping.SECONDS", 3600)
     settle(sqlite_database)

@@ -1,6 +1,5 @@
 """Facts through the API: who may say, confirm and read them, and what cannot be said."""
 
-import httpx
 import pytest
 
 from tests.api.callers import Json, code, fresh_key, program
@@ -10,8 +9,8 @@ RATING: Json = {"kind": "rating", "content": {"year": 2022, "level": "excellent"
 
 
 async def test_a_unit_declares_and_the_standing_body_confirms_each_once(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     unit = await program(without_engine, "ban-dan-toc")
     body = await program(without_engine, "so-noi-vu")
     before = (await unit.ask(UNIT)).json()["facts"]
@@ -36,8 +35,8 @@ async def test_a_unit_declares_and_the_standing_body_confirms_each_once(
 
 
 async def test_only_the_standing_body_closes_a_year_and_only_once(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     unit = await program(without_engine, "ban-dan-toc")
     body = await program(without_engine, "so-noi-vu")
     address = f"{UNIT}/years/2019/close"
@@ -68,9 +67,7 @@ IMPOSSIBLE: dict[str, Json] = {
 
 
 @pytest.mark.parametrize("field", IMPOSSIBLE)
-async def test_what_cannot_be_said_is_refused_by_its_field(
-    without_engine: httpx.AsyncClient, field: str
-) -> None:
+async def test_what_cannot_be_said_is_refused_by_its_field(without_engine, field):
     unit = await program(without_engine, "ban-dan-toc")
     refused = await unit.act(f"{UNIT}/facts", IMPOSSIBLE[field])
     assert code(refused) == (422, "fact_invalid")
@@ -78,8 +75,8 @@ async def test_what_cannot_be_said_is_refused_by_its_field(
 
 
 async def test_nobody_speaks_for_another_unit_or_reads_its_record(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     for login in ("so-y-te", "truong-khoi", "quan-tri"):
         stranger = await program(without_engine, login)
         assert code(await stranger.act(f"{UNIT}/facts", RATING)) == (404, "unknown"), login
@@ -88,8 +85,8 @@ async def test_nobody_speaks_for_another_unit_or_reads_its_record(
 
 
 async def test_a_subject_a_fact_and_a_paper_must_be_there(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     body = await program(without_engine, "so-noi-vu")
     assert code(await body.ask("/subjects/nobody")) == (404, "unknown")
     assert code(await body.act("/subjects/nobody/facts", RATING)) == (404, "unknown")
@@ -99,7 +96,7 @@ async def test_a_subject_a_fact_and_a_paper_must_be_there(
     assert code(missing) == (422, "document_missing")
 
 
-async def test_a_unit_finds_its_own_subjects(without_engine: httpx.AsyncClient) -> None:
+async def test_a_unit_finds_its_own_subjects(without_engine):
     unit = await program(without_engine, "ban-dan-toc")
     (own,) = (await unit.ask("/subjects", unit_id="ban-dan-toc")).json()["items"]
     assert (own["id"], own["kind"]) == ("ban-dan-toc", "collective")

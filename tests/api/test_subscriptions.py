@@ -2,19 +2,14 @@
 
 from datetime import UTC, datetime
 
-import httpx
-
 from suyton.persistence.book_order import OrderedLine
-from suyton.persistence.database import Database
 from tests.api.callers import code, fresh_key, program
 from tests.fixtures.province import PASSWORD
 
 WANTED = {"name": "Phần mềm văn thư", "address": "https://vanthu.example.vn/suyton"}
 
 
-async def test_administrators_alone_keep_subscriptions(
-    without_engine: httpx.AsyncClient, sqlite_database: Database
-) -> None:
+async def test_administrators_alone_keep_subscriptions(without_engine, sqlite_database):
     auditor = await program(without_engine, "kiem-toan")
     assert code(await auditor.act("/subscriptions", WANTED)) == (403, "not_authorised")
     keeper = await program(without_engine, "quan-tri")
@@ -56,9 +51,7 @@ async def test_administrators_alone_keep_subscriptions(
     assert list(sqlite_database.records.broken_links()) == []
 
 
-async def test_what_has_not_arrived_is_searched_and_sent_again(
-    without_engine: httpx.AsyncClient, sqlite_database: Database
-) -> None:
+async def test_what_has_not_arrived_is_searched_and_sent_again(without_engine, sqlite_database):
     keeper, now = await program(without_engine, "quan-tri"), datetime.now(UTC)
     begun = (await keeper.act("/subscriptions", WANTED)).json()
     id_ = begun["chain"].partition(":")[2]

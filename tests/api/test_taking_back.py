@@ -1,7 +1,5 @@
 """A wrong click is taken back where its receipt stands, for one case or for many."""
 
-import httpx
-
 from tests.api.test_many_acts import UNITS, proposed
 from tests.e2e.page_reading import read_page
 from tests.e2e.signing_in import sign_in
@@ -12,9 +10,7 @@ def stage_of(service: Service, case: str) -> str:
     return service.database.records.nomination(case).stage
 
 
-async def test_the_receipt_of_a_wrong_return_takes_it_back(
-    caller: httpx.AsyncClient, service: Service
-) -> None:
+async def test_the_receipt_of_a_wrong_return_takes_it_back(caller, service):
     case = await proposed(caller, UNITS[0], "Cứu nạn")
     await sign_in(caller, "so-noi-vu")
     here = f"/nominations/{case}"
@@ -29,9 +25,7 @@ async def test_the_receipt_of_a_wrong_return_takes_it_back(
     assert "take_back" not in read_page(after.text).acts
 
 
-async def test_many_acts_are_taken_back_together(
-    caller: httpx.AsyncClient, service: Service
-) -> None:
+async def test_many_acts_are_taken_back_together(caller, service):
     cases = [await proposed(caller, unit, "Dập cháy") for unit in UNITS]
     await sign_in(caller, "so-noi-vu")
     ticked = {"act": "return_for_supplement", "nomination_id": cases}
@@ -47,9 +41,7 @@ async def test_many_acts_are_taken_back_together(
     assert {stage_of(service, one) for one in cases} == {"in_appraisal"}
 
 
-async def test_what_one_wrote_last_is_chosen_instead_of_typed(
-    caller: httpx.AsyncClient, service: Service
-) -> None:
+async def test_what_one_wrote_last_is_chosen_instead_of_typed(caller, service):
     first, second = [await proposed(caller, unit, "Vượt lũ") for unit in UNITS]
     await sign_in(caller, "so-noi-vu")
     for case, said in (
@@ -65,9 +57,7 @@ async def test_what_one_wrote_last_is_chosen_instead_of_typed(
     assert "Thiếu chữ ký" in form.text  # offered to be chosen
 
 
-async def test_a_wrong_act_is_found_among_the_last_ones_and_undone_there(
-    caller: httpx.AsyncClient, service: Service
-) -> None:
+async def test_a_wrong_act_is_found_among_the_last_ones_and_undone_there(caller, service):
     case = await proposed(caller, UNITS[0], "Hộ đê trong đêm")
     await sign_in(caller, "so-noi-vu")
     form = read_page((await caller.get(f"/nominations/{case}")).text).form("return_for_supplement")

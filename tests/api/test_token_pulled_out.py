@@ -117,9 +117,7 @@ def _no_room(*_: object) -> DocumentReference:
     raise StoreFull()
 
 
-async def test_a_key_out_of_reach_signs_nothing_and_spends_no_number(
-    counter: Counter, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_a_key_out_of_reach_signs_nothing_and_spends_no_number(counter, monkeypatch):
     signer, clerk = [await program(counter.client, login) for login in (SIGNER, "van-thu")]
     # The paper is drawn once, so that what is compared is signing alone.
     await signer.do(f"/decisions/{counter.decision_id}/preparation", {})

@@ -3,7 +3,6 @@
 import asyncio
 from pathlib import Path
 
-import httpx
 import pytest
 
 from bench.year.registers import LOG_KEYS
@@ -16,7 +15,6 @@ from suyton.transparency.tree import ProofFault, of_leaf
 from suyton.transparency.witnesses import LogKeys, Witness
 from suyton.transparency.witnessing import WitnessBook
 from tests.fixtures.browser import served
-from tests.fixtures.service import Service
 from tests.persistence import samples
 
 LOG = LOG_KEYS.own.verifier
@@ -27,9 +25,7 @@ def book(tmp_path: Path) -> WitnessBook:
     return WitnessBook.open(tmp_path / "witness", "noivu.example.vn", [str(LOG)])
 
 
-async def test_a_stranger_sees_the_log_grow_and_keeps_what_it_saw(
-    service: Service, book: WitnessBook, tmp_path: Path
-) -> None:
+async def test_a_stranger_sees_the_log_grow_and_keeps_what_it_saw(service, book, tmp_path):
     seen = await asyncio.to_thread(book.look, f"{service.base_url}/log")
     assert seen.size > 0
     assert seen.note.signed_at(LOG)
@@ -40,8 +36,8 @@ async def test_a_stranger_sees_the_log_grow_and_keeps_what_it_saw(
 
 
 async def test_tiles_are_kept_for_good_and_the_checkpoint_for_seconds(
-    caller: httpx.AsyncClient,
-) -> None:
+    caller,
+):
     answer = await caller.get("/log/checkpoint")
     assert answer.headers["content-type"] == "text/plain; charset=utf-8"
     assert answer.headers["cache-control"] == "public, max-age=5"
@@ -62,21 +58,19 @@ async def test_tiles_are_kept_for_good_and_the_checkpoint_for_seconds(
     ("tile", "path"),
     [((0, 0, 256), "0/000"), ((1, 5, 17), "1/005.p/17"), ((0, 1_234_067, 256), "0/x001/x234/067")],
 )
-def test_a_tile_has_one_path(tile: tuple[int, int, int], path: str) -> None:
+def test_a_tile_has_one_path(tile, path):
     assert path_of(*tile) == path
     assert read_path(path) == tile
     with pytest.raises(ProofFault):
         read_path(f"{path}/000")
 
 
-def test_a_tile_has_no_more_than_256_hashes() -> None:
+def test_a_tile_has_no_more_than_256_hashes():
     with pytest.raises(ProofFault):
         read_path("0/000.p/257")
 
 
-async def test_witnesses_confirm_what_they_are_shown(
-    sqlite_url: str, book: WitnessBook, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_witnesses_confirm_what_they_are_shown(sqlite_url, book, monkeypatch):
     monkeypatch.setattr(asking, "SECONDS", 60.0)  # a machine may be busy with other tests
     away = WitnessBook.open(Path(f"{book._file}-away"), "xa.example.vn").key
     async with served(serving(book)) as address:

@@ -60,7 +60,7 @@ def word(number: int, ballot: str, papers: int) -> TurnoutWord:
     return TurnoutWord(number, f"round:{ballot}", Turnout(ballot, papers, 10))
 
 
-async def test_each_ballots_workflow_hears_the_latest_count() -> None:
+async def test_each_ballots_workflow_hears_the_latest_count():
     outbox = Outbox([word(1, "a", 1), word(2, "b", 1), word(3, "a", 2)])
     engine = Engine()
     assert await relay(outbox, engine).tell() == 3
@@ -68,7 +68,7 @@ async def test_each_ballots_workflow_hears_the_latest_count() -> None:
     assert outbox.words == []
 
 
-async def test_words_stay_in_the_outbox_while_temporal_is_away() -> None:
+async def test_words_stay_in_the_outbox_while_temporal_is_away():
     outbox = Outbox([word(1, "a", 1)])
     engine = Engine(RPCStatusCode.UNAVAILABLE)
     with pytest.raises(RPCError):
@@ -89,7 +89,7 @@ class Members:
         return self.left
 
 
-async def test_a_sitting_hears_once_who_has_left_and_who_is_back() -> None:
+async def test_a_sitting_hears_once_who_has_left_and_who_is_back():
     members, heard = Members({"sitting:s": ("uv-1",)}), []
 
     class Sitting:
@@ -107,7 +107,7 @@ async def test_a_sitting_hears_once_who_has_left_and_who_is_back() -> None:
     assert heard == [("voters_left", ("uv-1",)), ("voters_left", ())]
 
 
-async def test_a_workflow_that_has_gone_needs_no_word() -> None:
+async def test_a_workflow_that_has_gone_needs_no_word():
     outbox = Outbox([word(1, "a", 1)])
     engine = Engine(RPCStatusCode.NOT_FOUND)
     await relay(outbox, engine).tell()

@@ -27,8 +27,8 @@ async def keeper(without_engine: httpx.AsyncClient, sqlite_database: Database) -
 
 
 async def test_a_centre_reads_who_was_given_which_office_and_nobody_elses(
-    without_engine: httpx.AsyncClient, keeper: Program, sqlite_database: Database
-) -> None:
+    without_engine, keeper, sqlite_database
+):
     assert (await keeper.act("/people", NEW)).status_code == 201
     seated = {"founding_decision": "12/QĐ-UBND", "chair": "uy-vien-03"}
     assert (await keeper.act("/provinces/bac-kan/council", seated)).status_code == 200
@@ -57,8 +57,8 @@ async def test_a_centre_reads_who_was_given_which_office_and_nobody_elses(
 
 
 async def test_each_province_has_its_own_names_of_units_and_blocs(
-    without_engine: httpx.AsyncClient, keeper: Program, sqlite_database: Database
-) -> None:
+    without_engine, keeper, sqlite_database
+):
     neighbour = await program(without_engine, NEIGHBOUR)
     unit = {"name": "Sở Y tế", "short_name": "SYT", "decision_number": "1/QĐ"}
     ours = (one for one in sqlite_database.records.blocs() if one.province_id == "bac-kan")

@@ -2,12 +2,10 @@
 
 from datetime import UTC, date, datetime, timedelta
 
-import httpx
 import pytest
 
 from suyton.domain.openings import YearWithScores
 from suyton.domain.units.organisation import UnitEnding
-from suyton.persistence.database import Database
 from tests.api.callers import MERIT, Program, code, fresh_key, in_days, program
 from tests.api.caught import caught
 from tests.fixtures.province import settle
@@ -39,9 +37,7 @@ async def proposal(person: Program, **changed: str) -> dict[str, object]:
     return {**wanted, "dossier": await person.dossier(), **changed}
 
 
-async def test_a_mistyped_name_is_mended_without_a_decision(
-    without_engine: httpx.AsyncClient, sqlite_database: Database
-) -> None:
+async def test_a_mistyped_name_is_mended_without_a_decision(without_engine, sqlite_database):
     keeper, office = [await program(without_engine, one) for one in ("quan-tri", "so-noi-vu")]
     address, mended = "/units/so-y-te/spelling", {"name": "Sở Y tế tỉnh", "short_name": "SYT"}
     assert (await keeper.act(address, mended)).is_success
@@ -65,8 +61,8 @@ async def test_a_mistyped_name_is_mended_without_a_decision(
     ],
 )
 async def test_only_the_standing_body_enters_a_change_and_each_once(
-    without_engine: httpx.AsyncClient, address: str, body: dict[str, str], strangers: set[str]
-) -> None:
+    without_engine, address, body, strangers
+):
     for login in sorted(strangers):
         person = await program(without_engine, login)
         assert code(await person.act(address, body)) == (403, "not_authorised"), login
@@ -79,8 +75,8 @@ async def test_only_the_standing_body_enters_a_change_and_each_once(
 
 
 async def test_a_renamed_unit_is_shown_under_the_name_of_the_day_with_all_its_names(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     office = await program(without_engine, "so-noi-vu")
     await office.act("/units/ban-dan-toc/names", NAME)
     later = {
@@ -97,8 +93,8 @@ async def test_a_renamed_unit_is_shown_under_the_name_of_the_day_with_all_its_na
 
 
 async def test_changes_that_cannot_be_are_refused_by_name(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     office = await program(without_engine, "so-noi-vu")
     here = "/units/ban-dan-toc"
     itself = {**MERGER, "successor_id": "ban-dan-toc"}
@@ -117,8 +113,8 @@ async def test_changes_that_cannot_be_are_refused_by_name(
 
 
 async def test_an_ended_unit_proposes_nothing_new_and_is_told_who_carries_on(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     office = await program(without_engine, "so-noi-vu")
     await office.act("/units/ban-dan-toc/merger", MERGER)
     await office.act("/units/cao-dang/dissolution", DISSOLUTION)
@@ -135,8 +131,8 @@ async def test_an_ended_unit_proposes_nothing_new_and_is_told_who_carries_on(
 
 
 async def test_a_years_round_is_opened_by_that_years_leaders_alone(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     last, this = (
         await program(without_engine, "truong-khoi"),
         await program(without_engine, "pho-khoi"),
@@ -153,8 +149,8 @@ async def test_a_years_round_is_opened_by_that_years_leaders_alone(
 
 
 async def test_the_next_year_takes_over_the_members_that_still_are(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     office = await program(without_engine, "so-noi-vu")
     await office.act("/units/cao-dang/dissolution", DISSOLUTION)
     address = "/blocs/vhxh/years/2025/leaders"
@@ -172,8 +168,8 @@ async def test_the_next_year_takes_over_the_members_that_still_are(
 
 
 async def test_a_round_opens_over_the_members_that_still_are_under_their_names_of_today(
-    sqlite_database: Database,
-) -> None:
+    sqlite_database,
+):
     settle(sqlite_database)
     office = sqlite_database.accounts.actor("so-noi-vu")
     now = datetime.now(UTC)

@@ -39,9 +39,7 @@ async def tried(signing: SigningActs, person: str, secret: str, times: int) -> C
     return Counter(await asyncio.gather(*(once() for _ in range(times))))
 
 
-async def test_of_many_wrong_pins_at_once_only_some_reach_the_key(
-    signing: SigningActs, caplog: pytest.LogCaptureFixture
-) -> None:
+async def test_of_many_wrong_pins_at_once_only_some_reach_the_key(signing, caplog):
     caplog.set_level("INFO")
     heard = await tried(signing, "van-thu", "0000", 30)
     assert heard == {"wrong_secret": WRONG_SECRETS, "key_resting": 30 - WRONG_SECRETS}
@@ -51,5 +49,5 @@ async def test_of_many_wrong_pins_at_once_only_some_reach_the_key(
     assert [(one["account"], one["key"]) for one in logged] == [("van-thu", SEAL)] * WRONG_SECRETS
 
 
-async def test_right_pins_at_the_same_instant_are_all_heard(signing: SigningActs) -> None:
+async def test_right_pins_at_the_same_instant_are_all_heard(signing):
     assert await tried(signing, "van-thu", SECRET, 20) == {"opened": 20}

@@ -81,12 +81,12 @@ def lacking(request: type[Request[Any]]) -> Iterator[str]:
 
 
 @pytest.mark.parametrize("request_", REQUESTS, ids=lambda one: one.__name__)
-def test_every_act_is_whole(request_: type[Request[Any]]) -> None:
+def test_every_act_is_whole(request_):
     lacks = list(lacking(request_))
     assert not lacks, "\n- ".join([f"{request_.__name__} lacks:", *lacks])
 
 
-def test_every_kind_of_request_is_listed() -> None:
+def test_every_kind_of_request_is_listed():
     """One that is in no list has no update, no operation and no form."""
 
     def every(kind: type[Any]) -> Iterator[type[Any]]:

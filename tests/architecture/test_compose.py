@@ -47,43 +47,43 @@ def check(file: Any) -> None:
     jsonschema.Draft201909Validator(SCHEMA).validate(file)
 
 
-def test_the_file_follows_the_specification() -> None:
+def test_the_file_follows_the_specification():
     check(compose())
 
 
 @pytest.mark.parametrize("service", sorted(compose()["services"]))
-def test_a_mistake_in_a_service_is_noticed(service: str) -> None:
+def test_a_mistake_in_a_service_is_noticed(service):
     broken = compose()
     broken["services"][service]["restrat"] = "always"
     with pytest.raises(jsonschema.ValidationError):
         check(broken)
 
 
-def test_the_service_of_the_regulation_is_all_there() -> None:
+def test_the_service_of_the_regulation_is_all_there():
     needed = {"postgres", "temporal", "temporal-ui", "migrate", "worker", "api"}
     assert needed <= set(compose()["services"])
 
 
 @pytest.mark.parametrize("service", ["migrate", "worker", "api"])
-def test_every_setting_given_is_one_and_every_one_is_given(service: str) -> None:
+def test_every_setting_given_is_one_and_every_one_is_given(service):
     assert set(compose()["services"][service]["environment"]) == SETTINGS
 
 
-def test_neither_worker_nor_api_is_given_the_role_that_owns_the_book() -> None:
+def test_neither_worker_nor_api_is_given_the_role_that_owns_the_book():
     services = compose()["services"].items()
     owner = "postgresql+psycopg://suyton:"
     owners = {name for name, service in services if owner in str(service.get("environment"))}
     assert owners == {"migrate", "backup"}
 
 
-def test_what_is_given_can_be_read_as_settings() -> None:
+def test_what_is_given_can_be_read_as_settings():
     settings = Settings.read(given("api"))
     assert settings.cookie_secure
     assert settings.trust_dir == Path("/etc/suyton/trust")
     assert settings.province_overlay == ""
 
 
-def test_keys_and_certificates_lie_where_every_process_finds_them() -> None:
+def test_keys_and_certificates_lie_where_every_process_finds_them():
     services = compose()["services"]
     for name in ("migrate", "worker", "api", "backup"):
         assert "./config:/etc/suyton:ro" in services[name]["volumes"]
@@ -91,7 +91,7 @@ def test_keys_and_certificates_lie_where_every_process_finds_them() -> None:
     assert keys == ["api"]
 
 
-def test_no_log_grows_without_end() -> None:
+def test_no_log_grows_without_end():
     lasting = {
         name: service.get("logging")
         for name, service in compose()["services"].items()
@@ -100,7 +100,7 @@ def test_no_log_grows_without_end() -> None:
     assert {str(logging) for logging in lasting.values()} == {"{'driver': 'local'}"}, lasting
 
 
-async def test_citizens_behind_the_proxy_are_told_apart_and_nobody_else_is_believed() -> None:
+async def test_citizens_behind_the_proxy_are_told_apart_and_nobody_else_is_believed():
     """A proxy on the host comes from the gateway of the containers' network."""
     (network,) = compose()["networks"]["default"]["ipam"]["config"]
     gateway = next(ip_network(fill(network["subnet"])).hosts())
@@ -118,23 +118,23 @@ async def test_citizens_behind_the_proxy_are_told_apart_and_nobody_else_is_belie
     assert seen == ["198.51.100.1", "198.51.100.2", "203.0.113.9", "203.0.113.9"]
 
 
-def test_every_setting_is_explained_beside_it() -> None:
+def test_every_setting_is_explained_beside_it():
     settings = re.findall(r"(?m)^(.*)\n    (SUYTON_\w+):", COMPOSE)
     assert {name for _, name in settings} == SETTINGS
     assert [name for above, name in settings if not above.strip().startswith("#")] == []
 
 
-def test_the_image_bears_the_version_of_the_package() -> None:
+def test_the_image_bears_the_version_of_the_package():
     package = tomllib.loads((HOME / "pyproject.toml").read_text("utf-8"))["project"]
     assert fill(compose()["services"]["api"]["image"]) == f"suyton:{package['version']}"
 
 
-def test_every_setting_stands_in_the_handbook_and_no_other_does() -> None:
+def test_every_setting_stands_in_the_handbook_and_no_other_does():
     told = set(re.findall(r"`(SUYTON_\w+)`", OPERATIONS)) - {"SUYTON_DB_PASSWORD"}
     assert told == SETTINGS
 
 
-def test_the_engine_has_its_tables_and_its_namespace_before_a_worker_asks_for_them() -> None:
+def test_the_engine_has_its_tables_and_its_namespace_before_a_worker_asks_for_them():
     services = compose()["services"]
     waits = {name: service.get("depends_on", {}) for name, service in services.items()}
     ended = {"condition": "service_completed_successfully"}
@@ -146,7 +146,7 @@ def test_the_engine_has_its_tables_and_its_namespace_before_a_worker_asks_for_th
     assert "auto-setup" not in COMPOSE
 
 
-def test_the_engine_that_is_shipped_is_the_one_that_the_tests_run() -> None:
+def test_the_engine_that_is_shipped_is_the_one_that_the_tests_run():
     """In its minor version: a later patch mends it alone."""
     said = subprocess.run([find_program(), "--version"], capture_output=True, text=True, check=True)
     minor = re.search(r"temporalio/server:(\d+\.\d+)\.", COMPOSE)
@@ -155,11 +155,11 @@ def test_the_engine_that_is_shipped_is_the_one_that_the_tests_run() -> None:
     assert is_anothers or f"Server {minor[1]}." in said.stdout
 
 
-def test_no_secret_has_a_default() -> None:
+def test_no_secret_has_a_default():
     assert not re.search(r"PASSWORD:-|PASSWORD-|PWD: [a-z]", COMPOSE)
 
 
-def test_the_services_of_systemd_are_given_real_settings_and_commands() -> None:
+def test_the_services_of_systemd_are_given_real_settings_and_commands():
     names = set(re.findall(r"(?m)^(SUYTON_\w+)=", (HOME / "deploy/env").read_text("utf-8")))
     assert names <= SETTINGS
     units = "\n".join(unit.read_text("utf-8") for unit in (HOME / "deploy").glob("suyton*"))

@@ -6,15 +6,12 @@ import sys
 from importlib.metadata import packages_distributions
 from pathlib import Path
 
-import pytest
 from importlinter.cli import lint_imports
 
 from tests.architecture.source import PRODUCT, ROOT, sources
 
 
-def test_the_import_contracts_hold(
-    capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_the_import_contracts_hold(capsys, monkeypatch):
     monkeypatch.chdir(ROOT)
     # It would switch off our loggers for all tests that follow.
     monkeypatch.setattr("logging.config.dictConfig", lambda _: None)
@@ -22,7 +19,7 @@ def test_the_import_contracts_hold(
     assert status == 0, capsys.readouterr().out
 
 
-def test_product_and_benchmarks_import_only_what_is_installed_to_run() -> None:
+def test_product_and_benchmarks_import_only_what_is_installed_to_run():
     """Neither the tests, nor a package that comes with them alone."""
     locked = set(re.findall(r"^[\w-]+", (ROOT / "requirements.lock").read_text("utf-8"), re.M))
     there = {top.removesuffix(".py") for top in (*PRODUCT, "bench")} | sys.stdlib_module_names
@@ -39,7 +36,7 @@ def test_product_and_benchmarks_import_only_what_is_installed_to_run() -> None:
     ]
 
 
-def test_every_folder_of_python_is_a_package() -> None:
+def test_every_folder_of_python_is_a_package():
     """A folder without ``__init__.py`` is neither checked by the contracts nor shipped whole."""
     folders = {Path(source.path).parent for source in sources(*PRODUCT, "tests")} - {Path()}
     missing = [

@@ -25,7 +25,7 @@ EMPTY_NAMES = {
 EMPTY_ENDINGS = ("Helper", "Helpers", "Manager", "Service", "Util", "Utils")
 
 
-def test_no_file_or_folder_is_named_after_nothing() -> None:
+def test_no_file_or_folder_is_named_after_nothing():
     named = {
         source.path
         for source in sources(*EVERYTHING)
@@ -36,7 +36,7 @@ def test_no_file_or_folder_is_named_after_nothing() -> None:
     assert not named
 
 
-def test_no_class_is_a_manager_a_service_or_a_helper() -> None:
+def test_no_class_is_a_manager_a_service_or_a_helper():
     named = [
         f"{source.place(node)} {node.name}"
         for source in sources(*PRODUCT)
@@ -53,7 +53,7 @@ def parameters(source: Source) -> Iterator[ast.arg]:
 
 
 @pytest.mark.parametrize("name", ["input", "data", "obj", "payload"])
-def test_a_handlers_parameter_is_named_for_what_it_is(name: str) -> None:
+def test_a_handlers_parameter_is_named_for_what_it_is(name):
     named = [
         source.place(argument)
         for source in sources("workflows", "activities", "api", "suyton/domain")
@@ -63,7 +63,7 @@ def test_a_handlers_parameter_is_named_for_what_it_is(name: str) -> None:
     assert not named
 
 
-def test_tests_are_sentences() -> None:
+def test_tests_are_sentences():
     """Three words at least: what is tested, and what is expected of it."""
     short = [
         f"{source.place(node)} {node.name}"
@@ -76,7 +76,7 @@ def test_tests_are_sentences() -> None:
     assert not short
 
 
-def test_no_test_is_skipped_or_expected_to_fail() -> None:
+def test_no_test_is_skipped_or_expected_to_fail():
     """What cannot run here is deselected by name in the make target, never skipped in silence."""
     marks = {"skip", "skipif", "xfail", "importorskip"}
     found = [

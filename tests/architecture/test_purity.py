@@ -54,7 +54,7 @@ def called(node: ast.AST) -> str:
 
 
 @pytest.mark.parametrize("place", ["workflows", "suyton/domain", "suyton/papers"])
-def test_decisions_use_no_clock_no_dice_and_no_disk(place: str) -> None:
+def test_decisions_use_no_clock_no_dice_and_no_disk(place):
     """A workflow is replayed and must decide the same again; the domain is given its time."""
     found = {
         source.path: impure
@@ -79,7 +79,7 @@ def iterates_over_a_set(node: ast.AST) -> bool:
     }
 
 
-def test_no_workflow_loops_over_a_set() -> None:
+def test_no_workflow_loops_over_a_set():
     found = [
         source.path
         for source in sources("workflows")
@@ -116,7 +116,7 @@ def held_by(source: Source) -> set[str]:
 
 
 @pytest.mark.parametrize("place", ["workflows", "suyton/domain"])
-def test_no_case_leaves_anything_behind_for_the_next(place: str) -> None:
+def test_no_case_leaves_anything_behind_for_the_next(place):
     """All workflows of a worker share its modules: what one changed there, another would read."""
     found = [
         f"{source.place(inner)}: {name}"
@@ -132,7 +132,7 @@ def test_no_case_leaves_anything_behind_for_the_next(place: str) -> None:
     assert not found
 
 
-def test_the_domain_holds_no_floating_number() -> None:
+def test_the_domain_holds_no_floating_number():
     found = [
         source.place(node)
         for source in sources("suyton/domain")
@@ -145,7 +145,7 @@ def test_the_domain_holds_no_floating_number() -> None:
 RULES_OF_THE_PACKS = {"Ratio", "BallotRule", "AwardRule", "Limit", "Rulebook", "Citation"}
 
 
-def test_no_rule_is_written_in_code() -> None:
+def test_no_rule_is_written_in_code():
     """Thresholds, quotas and limits come from rule packs; only their loader builds them."""
     found = [
         source.place(node)
@@ -162,7 +162,7 @@ def test_no_rule_is_written_in_code() -> None:
     assert not found
 
 
-def test_only_the_rules_know_the_package_of_holidays() -> None:
+def test_only_the_rules_know_the_package_of_holidays():
     """A case counts by the days that its rulebook carries, never by a package that may change."""
     users = {source.path for source in sources(*PRODUCT) if "holidays" in modules_imported(source)}
     assert users == {"suyton/rules/working_calendar.py"}

@@ -16,7 +16,7 @@ def facts_needed(kind: type[DomainError]) -> set[str]:
     return {name for _, name, _, _ in Formatter().parse(SENTENCES[f"error.{kind.code}"]) if name}
 
 
-def test_no_refusal_is_declared_outside_the_table() -> None:
+def test_no_refusal_is_declared_outside_the_table():
     elsewhere = [
         f"{source.place(node)} {node.name}"
         for source in sources(*PRODUCT)
@@ -39,7 +39,7 @@ def refusals(source: Source) -> list[tuple[ast.Call, type[DomainError]]]:
     ]
 
 
-def test_every_refusal_is_given_the_facts_of_its_sentence() -> None:
+def test_every_refusal_is_given_the_facts_of_its_sentence():
     lacking = {
         f"{source.place(call)} {kind.__name__}": missing
         for source in sources(*PRODUCT)
@@ -51,7 +51,7 @@ def test_every_refusal_is_given_the_facts_of_its_sentence() -> None:
     assert not lacking
 
 
-def test_what_is_not_found_is_called_by_a_name() -> None:
+def test_what_is_not_found_is_called_by_a_name():
     """``require_found`` and ``check_sight`` take it second, the refusal itself as ``noun``."""
     called = {
         str(noun.value)
@@ -66,6 +66,6 @@ def test_what_is_not_found_is_called_by_a_name() -> None:
     assert {noun for noun in called if f"noun.{noun}" not in SENTENCES} == set()
 
 
-def test_every_refusal_in_the_table_is_given_somewhere() -> None:
+def test_every_refusal_in_the_table_is_given_somewhere():
     used = {kind for source in sources(*PRODUCT) for _, kind in refusals(source)}
     assert set(ALL_ERRORS.values()) - used == set()

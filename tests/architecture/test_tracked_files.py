@@ -42,11 +42,11 @@ def tracked_texts() -> Iterator[tuple[str, str]]:
 
 
 @pytest.mark.parametrize("host", INDEX_HOSTS)
-def test_no_package_index_is_named(host: str) -> None:
+def test_no_package_index_is_named(host):
     assert not [name for name, text in tracked_texts() if host in text.lower()]
 
 
-def test_no_path_of_a_machine_is_named() -> None:
+def test_no_path_of_a_machine_is_named():
     found = [
         f"{name}:{number}"
         for name, text in tracked_texts()
@@ -57,7 +57,7 @@ def test_no_path_of_a_machine_is_named() -> None:
     assert not found
 
 
-def test_nothing_is_left_to_do_in_a_comment() -> None:
+def test_nothing_is_left_to_do_in_a_comment():
     found = [
         f"{name}:{number}"
         for name, text in tracked_texts()

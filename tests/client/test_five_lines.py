@@ -33,7 +33,7 @@ async def typed(service: Service, program: list[str], lines: str) -> str:
 
 
 @needs_curl
-async def test_a_shell_proposes_and_reads_the_case(service: Service) -> None:
+async def test_a_shell_proposes_and_reads_the_case(service):
     said = await typed(service, ["sh", "-ec"], blocks(PAGE, HEADING)["sh"])
     answers, decoder = [], json.JSONDecoder()
     while said:
@@ -46,7 +46,7 @@ async def test_a_shell_proposes_and_reads_the_case(service: Service) -> None:
     assert workflow["status"]["stage"] == case["stage"] == "in_appraisal"
 
 
-async def test_python_proposes_and_reads_the_case(service: Service) -> None:
+async def test_python_proposes_and_reads_the_case(service):
     said = await typed(service, [sys.executable, "-c"], blocks(PAGE, HEADING)["python"])
     stage, history, waits_for = said.splitlines()
     assert (stage, history) == ("in_appraisal", "unit:nomination:proposed")

@@ -40,9 +40,7 @@ def token(address: str, login: str) -> str:
         return str(line.send("POST", "/tokens", json=wanted)["token"])
 
 
-async def test_the_example_goes_from_the_proposal_to_the_issued_decision(
-    service: Service, papers: Path
-) -> None:
+async def test_the_example_goes_from_the_proposal_to_the_issued_decision(service, papers):
     example = runpy.run_path(str(DOCS / "honour_a_deed.py"))["honour"]
     people = ("ban-dan-toc", "so-noi-vu", "pho-chu-tich", "van-thu")
 
@@ -86,8 +84,8 @@ def proposal(folder: Path, **more: str) -> Path:
 
 
 async def test_a_unit_submits_the_office_sees_it_and_everyone_reads_the_history(
-    desk: Desk, papers: Path, capsys: Output
-) -> None:
+    desk, papers, capsys
+):
     await desk.sign_in("so-y-te")
     assert desk.file.stat().st_mode & 0o777 == 0o600
     file = proposal(papers)
@@ -115,17 +113,15 @@ async def test_a_unit_submits_the_office_sees_it_and_everyone_reads_the_history(
     ],
 )
 async def test_what_is_wrong_with_a_file_is_said_in_a_sentence(
-    desk: Desk, papers: Path, capsys: Output, changed: dict[str, str], status: int, said: str
-) -> None:
+    desk, papers, capsys, changed, status, said
+):
     await desk.sign_in("so-y-te")
     assert await desk.run("submit", proposal(papers, **changed)) == status
     told = capsys.readouterr()
     assert said in told.out + told.err
 
 
-async def test_a_missing_paper_is_named_before_anything_is_sent(
-    desk: Desk, papers: Path, capsys: Output
-) -> None:
+async def test_a_missing_paper_is_named_before_anything_is_sent(desk, papers, capsys):
     await desk.sign_in("so-y-te")
     file = proposal(papers)
     (papers / "achievement_report.pdf").unlink()
@@ -133,9 +129,7 @@ async def test_a_missing_paper_is_named_before_anything_is_sent(
     assert "achievement_report.pdf" in capsys.readouterr().err
 
 
-async def test_without_a_token_or_with_one_that_others_can_read_nothing_is_asked(
-    desk: Desk, capsys: Output
-) -> None:
+async def test_without_a_token_or_with_one_that_others_can_read_nothing_is_asked(desk, capsys):
     assert await desk.run("tasks") == 2
     assert "suyton sign-in" in capsys.readouterr().err
     await desk.sign_in("so-y-te")
@@ -144,9 +138,7 @@ async def test_without_a_token_or_with_one_that_others_can_read_nothing_is_asked
     assert f"chmod 600 {desk.file}" in capsys.readouterr().err
 
 
-async def test_a_program_signs_in_by_the_link_to_its_account(
-    desk: Desk, service: Service, capsys: Output
-) -> None:
+async def test_a_program_signs_in_by_the_link_to_its_account(desk, service, capsys):
     def admitted() -> str:
         with Suyton(service.base_url, token(service.base_url, "quan-tri")) as keeper:
             office = {"office": "unit_officer/so-y-te", "begins_on": datetime.now(HANOI).date()}
@@ -159,9 +151,7 @@ async def test_a_program_signs_in_by_the_link_to_its_account(
     assert isinstance(json.loads(capsys.readouterr().out), list)
 
 
-async def test_a_service_that_is_not_there_is_told_by_its_address(
-    desk: Desk, capsys: Output
-) -> None:
+async def test_a_service_that_is_not_there_is_told_by_its_address(desk, capsys):
     await desk.sign_in("so-y-te")
     assert await desk.run("tasks", "--at", "http://127.0.0.1:1", "--lang", "en") == 1
     assert "http://127.0.0.1:1 does not answer" in capsys.readouterr().err
@@ -184,8 +174,8 @@ def drafted(address: str, papers: Path) -> str:
 
 
 async def test_a_signer_gets_the_paper_and_then_signs_that_very_paper(
-    desk: Desk, papers: Path, tmp_path: Path, service: Service, capsys: Output
-) -> None:
+    desk, papers, tmp_path, service, capsys
+):
     decision = await asyncio.to_thread(drafted, service.base_url, papers)
     await desk.sign_in("pho-chu-tich")
     sign = ("sign", decision, "--papers", tmp_path)

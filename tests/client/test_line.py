@@ -1,8 +1,6 @@
 """What the client makes of answers, and of none: sent again under one key, or told at once."""
 
 import json
-from collections.abc import Callable
-from typing import Any
 
 import httpx
 import pytest
@@ -69,7 +67,7 @@ def later() -> httpx.Response:
     return httpx.Response(503, headers={"retry-after": "2"})
 
 
-def test_an_act_keeps_its_key_until_there_is_an_answer() -> None:
+def test_an_act_keeps_its_key_until_there_is_an_answer():
     answers = Answers(later(), httpx.ReadTimeout, httpx.ConnectError, httpx.Response(200, json={}))
     with answers.suyton() as suyton:
         suyton.nominations.withdraw("2024.vhxh/a", reason="Nhầm")
@@ -83,7 +81,7 @@ def test_an_act_keeps_its_key_until_there_is_an_answer() -> None:
     )
 
 
-def test_two_acts_have_two_keys() -> None:
+def test_two_acts_have_two_keys():
     answers = Answers(httpx.Response(200, json={}), httpx.Response(200, json={}))
     with answers.suyton() as suyton:
         suyton.nominations.withdraw("a", reason="Nhầm")
@@ -91,13 +89,13 @@ def test_two_acts_have_two_keys() -> None:
     assert len({one.headers["idempotency-key"] for one in answers.asked}) == 2
 
 
-def test_who_never_reached_anybody_is_told_at_once() -> None:
+def test_who_never_reached_anybody_is_told_at_once():
     answers = Answers(httpx.ConnectError)
     with answers.suyton() as suyton, pytest.raises(NoAnswer, match=r"https://suyton\.test"):
         suyton.nominations.withdraw("a", reason="Nhầm")
 
 
-def test_a_refusal_has_its_code_its_facts_and_its_sentence() -> None:
+def test_a_refusal_has_its_code_its_facts_and_its_sentence():
     problem = {"code": "wrong_stage", "detail": "Không phải lúc này.", "facts": {"act": "withdraw"}}
     answers = Answers(httpx.Response(409, json=problem))
     with answers.suyton() as suyton, pytest.raises(Refused) as refused:
@@ -114,19 +112,19 @@ def test_a_refusal_has_its_code_its_facts_and_its_sentence() -> None:
         (lambda suyton: suyton.nominations.withdraw(reason="Nhầm"), "nomination_id"),
     ],
 )
-def test_a_call_that_cannot_be_right_is_not_sent(wrong: Callable[[Any], Any], named: str) -> None:
+def test_a_call_that_cannot_be_right_is_not_sent(wrong, named):
     answers = Answers()
     with answers.suyton() as suyton, pytest.raises(TypeError, match=named):
         wrong(suyton)
     assert not answers.asked
 
 
-def test_an_unknown_group_is_told_with_those_there_are() -> None:
+def test_an_unknown_group_is_told_with_those_there_are():
     with Answers().suyton() as suyton, pytest.raises(AttributeError, match="nominations"):
         suyton.nominatoins  # noqa: B018
 
 
-def test_a_list_is_gone_through_to_its_end() -> None:
+def test_a_list_is_gone_through_to_its_end():
     pages = [{"items": [1, 2], "next_cursor": "b"}, {"items": [3], "next_cursor": ""}]
     answers = Answers(*(httpx.Response(200, json=page) for page in pages))
     with answers.suyton() as suyton:

@@ -38,7 +38,7 @@ class Failed(Exception):
 
 
 @pytest.mark.timeout(900)
-def test_make_run_installs_plays_and_stops_on_the_runtime_lock_alone(tmp_path: Path) -> None:
+def test_make_run_installs_plays_and_stops_on_the_runtime_lock_alone(tmp_path):
     product = tmp_path / "product"
     shutil.copytree(ROOT, product, ignore=MADE_HERE)
     _call("make", "--silent", "-C", str(product), ".venv/runtime")

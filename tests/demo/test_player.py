@@ -44,7 +44,7 @@ def receipt(at: datetime = NOW) -> httpx.Response:
     return httpx.Response(200, json={"chain": "round:r", "at": at.isoformat()})
 
 
-def test_a_person_signs_in_once_and_gives_the_token_back() -> None:
+def test_a_person_signs_in_once_and_gives_the_token_back():
     service = Answers(lambda request: receipt())
     with service.counter() as counter:
         counter.person("so-y-te").act("/rounds", "key-1", {})
@@ -56,7 +56,7 @@ def test_a_person_signs_in_once_and_gives_the_token_back() -> None:
     assert service.paths("DELETE") == ["/api/v1/tokens/id-so-y-te"]
 
 
-def test_an_act_is_sent_again_under_its_key_while_the_service_is_not_ready() -> None:
+def test_an_act_is_sent_again_under_its_key_while_the_service_is_not_ready():
     away = [httpx.Response(503, headers={"retry-after": "0"}) for _ in range(2)]
     service = Answers(lambda request: away.pop() if away else receipt())
     with service.counter() as counter:
@@ -65,7 +65,7 @@ def test_an_act_is_sent_again_under_its_key_while_the_service_is_not_ready() -> 
     assert [request.headers["idempotency-key"] for request in sent] == ["key"] * 3
 
 
-def test_a_refusal_carries_its_code_and_its_sentence() -> None:
+def test_a_refusal_carries_its_code_and_its_sentence():
     problem = {"code": "wrong_stage", "detail": "Not now."}
     service = Answers(lambda request: httpx.Response(409, json=problem))
     with service.counter() as counter, pytest.raises(Refused, match=r"Not now\.") as refusal:
@@ -82,19 +82,19 @@ def _told(at: datetime) -> tuple[list[str], Player]:
     return lines, player
 
 
-def test_an_act_of_this_run_is_told_as_done() -> None:
+def test_an_act_of_this_run_is_told_as_done():
     lines, player = _told(NOW + timedelta(seconds=1))
     assert "✓" in lines[0]
     assert (player.done, player.found_done) == (1, 0)
 
 
-def test_an_act_of_an_earlier_run_is_told_as_already_there() -> None:
+def test_an_act_of_an_earlier_run_is_told_as_already_there():
     lines, player = _told(NOW - timedelta(seconds=1))
     assert "đã có" in lines[0]
     assert (player.done, player.found_done) == (0, 1)
 
 
-def test_an_act_of_an_earlier_run_stands_though_this_run_names_later_times() -> None:
+def test_an_act_of_an_earlier_run_stands_though_this_run_names_later_times():
     before = {"key": "k", "chain": "round:r", "at": NOW.isoformat()}
     problem = {"code": "idempotency_key_reused", "facts": before}
     service = Answers(lambda request: httpx.Response(409, json=problem))
@@ -103,7 +103,7 @@ def test_an_act_of_an_earlier_run_stands_though_this_run_names_later_times() -> 
         assert player.act("so-y-te", "/rounds", "open", {}, "Mở đợt")["chain"] == "round:r"
 
 
-def test_waiting_ends_when_the_process_has_moved_on() -> None:
+def test_waiting_ends_when_the_process_has_moved_on():
     stages = ["counted", "balloting", "balloting"]
     service = Answers(lambda request: httpx.Response(200, json={"stage": stages.pop()}))
     with service.counter() as counter:
@@ -111,7 +111,7 @@ def test_waiting_ends_when_the_process_has_moved_on() -> None:
         assert player.wait_past("so-y-te", "/rounds/r", {"balloting"})["stage"] == "counted"
 
 
-def test_waiting_gives_up_with_the_stage_it_stuck_at(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_waiting_gives_up_with_the_stage_it_stuck_at(monkeypatch):
     monkeypatch.setattr("suyton.demo.player.PROCESS_SECONDS", 0)
     service = Answers(lambda request: httpx.Response(200, json={"stage": "balloting"}))
     with service.counter() as counter:

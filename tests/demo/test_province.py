@@ -2,7 +2,6 @@
 
 from dataclasses import replace
 from datetime import UTC, date, datetime, timedelta
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -24,7 +23,7 @@ from tests.fixtures.province import PASSWORD, actor, province_file, rule_packs
 NOW = datetime(2024, 1, 5, 3, tzinfo=UTC)
 
 
-def test_the_province_stands_in_the_register_as_in_its_file(sqlite_database: Database) -> None:
+def test_the_province_stands_in_the_register_as_in_its_file(sqlite_database):
     wanted = load(sqlite_database)
     records = sqlite_database.records
     assert records.provinces() == (wanted.province,)
@@ -33,7 +32,7 @@ def test_the_province_stands_in_the_register_as_in_its_file(sqlite_database: Dat
     assert records.council("hoi-dong-tdkt") == wanted.council
 
 
-def test_people_sign_in_and_hold_what_the_file_gives_them(sqlite_database: Database) -> None:
+def test_people_sign_in_and_hold_what_the_file_gives_them(sqlite_database):
     load(sqlite_database)
     accounts = sqlite_database.accounts
     leader = accounts.check_password("truong-khoi", PASSWORD, NOW)
@@ -50,7 +49,7 @@ class _CountingHasher(PasswordHasher):
         return super().hash(*given, **more)
 
 
-def test_the_password_with_which_all_begin_costs_its_work_once(tmp_path: Path) -> None:
+def test_the_password_with_which_all_begin_costs_its_work_once(tmp_path):
     hasher = _CountingHasher(time_cost=1, memory_cost=8, parallelism=1)
     with Database.connect(f"sqlite:///{tmp_path / 'suyton.db'}", hasher=hasher) as database:
         database.migrate()
@@ -61,15 +60,15 @@ def test_the_password_with_which_all_begin_costs_its_work_once(tmp_path: Path) -
 
 
 def test_the_vice_chairman_may_sign_and_the_book_says_since_when(
-    sqlite_database: Database,
-) -> None:
+    sqlite_database,
+):
     load(sqlite_database)
     live = sqlite_database.register.assignment_for("pho-chu-tich", "bac-kan", NOW)
     assert live is not None
     assert len(sqlite_database.records.chain(f"assignment:{live.id}")) == 1
 
 
-def test_loading_again_changes_nothing_that_people_changed(sqlite_database: Database) -> None:
+def test_loading_again_changes_nothing_that_people_changed(sqlite_database):
     load(sqlite_database)
     accounts = sqlite_database.accounts
     left = accounts.account("cao-dang")
@@ -85,7 +84,7 @@ def test_loading_again_changes_nothing_that_people_changed(sqlite_database: Data
     assert len(sqlite_database.records.chain("assignment:uy-quyen-ky")) == 1
 
 
-def test_loading_again_leaves_whom_an_administrator_has_changed(sqlite_database: Database) -> None:
+def test_loading_again_leaves_whom_an_administrator_has_changed(sqlite_database):
     load(sqlite_database)
     people, keeper = sqlite_database.people, sqlite_database.accounts.actor("quan-tri")
     clerk = people.person("van-thu")
@@ -96,8 +95,8 @@ def test_loading_again_leaves_whom_an_administrator_has_changed(sqlite_database:
 
 
 def test_loading_again_leaves_the_leaders_that_were_named_and_the_names_that_were_entered(
-    sqlite_database: Database,
-) -> None:
+    sqlite_database,
+):
     load(sqlite_database)
     office = sqlite_database.accounts.actor("so-noi-vu")
     sqlite_database.units.rotate("vhxh", 2024, ("so-y-te", "cao-dang"), office, "k1", NOW)
@@ -111,7 +110,7 @@ def test_loading_again_leaves_the_leaders_that_were_named_and_the_names_that_wer
     assert len(records.chain("unit:so-nong-nghiep")) == 1
 
 
-def test_no_one_is_called_by_an_office_and_each_commune_stands_for_itself() -> None:
+def test_no_one_is_called_by_an_office_and_each_commune_stands_for_itself():
     offices = ("Sở", "Ban", "Chủ tịch", "Phó", "Cán bộ", "Thư ký", "Ủy viên", "Khối")
     for path in DEMONSTRATIONS.values():
         for officer in read_province(path).officers:
@@ -121,7 +120,7 @@ def test_no_one_is_called_by_an_office_and_each_commune_stands_for_itself() -> N
     assert {one.partition("-")[0] for one in cluster.member_unit_ids} == {"xa", "phuong"}
 
 
-def test_every_role_that_people_hold_is_held_by_someone() -> None:
+def test_every_role_that_people_hold_is_held_by_someone():
     held = {
         appointment.role
         for officer in province_file().officers
@@ -148,9 +147,7 @@ def test_every_role_that_people_hold_is_held_by_someone() -> None:
         ("founding_decision", "founded_by", "founding_decision", "text"),
     ],
 )
-def test_a_wrong_province_file_is_refused_by_key(
-    tmp_path: Path, old: str, new: str, key: str, allowed: str
-) -> None:
+def test_a_wrong_province_file_is_refused_by_key(tmp_path, old, new, key, allowed):
     text = BAC_KAN.read_text("utf-8")
     assert old in text
     wrong = tmp_path / "province.toml"
@@ -162,11 +159,11 @@ def test_a_wrong_province_file_is_refused_by_key(
 
 
 def test_loading_a_province_asks_for_the_database_alone(
-    database: Database,
-    database_url: str,
-    capsys: pytest.CaptureFixture[str],
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+    database,
+    database_url,
+    capsys,
+    monkeypatch,
+):
     monkeypatch.setattr(passwords, "PasswordHasher", lambda: QUICK_HASHER)
     assert production.load_province({"SUYTON_DATABASE_URL": database_url}, BAC_KAN) == 0
     assert "17 units" in capsys.readouterr().out
@@ -187,13 +184,13 @@ def test_loading_a_province_asks_for_the_database_alone(
     ],
 )
 def test_a_province_is_loaded_only_with_an_office_that_papers_can_bear(
-    sqlite_database: Database,
-    tmp_path: Path,
-    capsys: pytest.CaptureFixture[str],
-    before: str,
-    after: str,
-    said: str,
-) -> None:
+    sqlite_database,
+    tmp_path,
+    capsys,
+    before,
+    after,
+    said,
+):
     own = tmp_path / "offices" / "bac-kan.toml"
     own.parent.mkdir()
     text = (OFFICES / "bac-kan.toml").read_text("utf-8")

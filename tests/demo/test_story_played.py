@@ -57,7 +57,7 @@ def _led_through(base_url: str, lines: list[str]) -> bool:
     return went_well
 
 
-async def test_the_console_shows_who_was_awarded_and_what_waits_for_whom(played: Played) -> None:
+async def test_the_console_shows_who_was_awarded_and_what_waits_for_whom(played):
     told = "\n".join(played.lines)
     lines = told.splitlines()
     assert max(map(len, lines)) <= 100
@@ -73,7 +73,7 @@ async def test_the_console_shows_who_was_awarded_and_what_waits_for_whom(played:
         assert re.search(wanted, told, re.MULTILINE), wanted
 
 
-async def test_whoever_stops_the_service_is_told_nothing_more(played: Played) -> None:
+async def test_whoever_stops_the_service_is_told_nothing_more(played):
     lines: list[str] = []
 
     def look() -> None:
@@ -127,7 +127,7 @@ def _ended(player: Player) -> tuple[Json, list[Json]]:
     return sitting, signed
 
 
-async def test_everything_is_as_the_article_says(reader: Reader) -> None:
+async def test_everything_is_as_the_article_says(reader):
     assert await _differences(reader, STORY) == []
 
 
@@ -172,16 +172,14 @@ def _fewer_votes() -> Story:
         ),
     ],
 )
-async def test_an_outcome_other_than_the_articles_is_noticed(
-    reader: Reader, wrong: Story, found: list[str]
-) -> None:
+async def test_an_outcome_other_than_the_articles_is_noticed(reader, wrong, found):
     sentences = await _differences(reader, wrong)
     assert len(sentences) == len(found)
     for sentence, word in zip(sorted(sentences), sorted(found), strict=True):
         assert word in sentence
 
 
-async def test_each_act_was_done_by_the_account_that_may_do_it(played: Played) -> None:
+async def test_each_act_was_done_by_the_account_that_may_do_it(played):
     chain = played.database.records.chain(
         "nomination:2023.vhxh.ban-dan-toc.provincial_emulation_flag"
     )
@@ -196,7 +194,7 @@ async def test_each_act_was_done_by_the_account_that_may_do_it(played: Played) -
     ]
 
 
-async def test_no_line_of_the_book_says_what_a_paper_said(played: Played) -> None:
+async def test_no_line_of_the_book_says_what_a_paper_said(played):
     ballot = played.database.records.round("2023.vhxh").ballot_id
     for sealed in played.database.records.chain(f"ballot:{ballot}"):
         if sealed.entry.tag.endswith(":cast"):
@@ -217,22 +215,20 @@ async def test_no_line_of_the_book_says_what_a_paper_said(played: Played) -> Non
         ("chu-tich", {"sign"}),
     ],
 )
-async def test_the_second_round_leaves_something_waiting_for_each_role(
-    reader: Reader, login: str, acts: set[str]
-) -> None:
+async def test_the_second_round_leaves_something_waiting_for_each_role(reader, login, acts):
     waiting = (await asyncio.to_thread(reader.read, login, "/tasks"))["items"]
     assert waiting
     assert {task["act"] for task in waiting} <= acts
 
 
 async def test_the_leader_of_the_first_round_is_asked_for_nothing_in_the_second(
-    reader: Reader,
-) -> None:
+    reader,
+):
     waiting = (await asyncio.to_thread(reader.read, "truong-khoi", "/tasks"))["items"]
     assert "adopt_scores" not in {task["act"] for task in waiting}
 
 
-async def test_opening_the_second_round_again_does_nothing(played: Played) -> None:
+async def test_opening_the_second_round_again_does_nothing(played):
     before = played.database.records.chain("round:2024.vhxh")
     lines: list[str] = []
     assert await asyncio.to_thread(open_second_round, played.base_url, echo=lines.append) == 0
@@ -240,11 +236,11 @@ async def test_opening_the_second_round_again_does_nothing(played: Played) -> No
     assert not [line for line in lines if "✓" in line]
 
 
-async def test_every_chain_holds_afterwards(played: Played) -> None:
+async def test_every_chain_holds_afterwards(played):
     assert list(played.database.records.broken_links()) == []
 
 
-async def test_a_service_that_is_not_there_ends_the_story_with_a_sentence() -> None:
+async def test_a_service_that_is_not_there_ends_the_story_with_a_sentence():
     lines: list[str] = []
     assert await asyncio.to_thread(play, "http://127.0.0.1:1", echo=lines.append) == 1
     assert "http://127.0.0.1:1" in lines[-1]

@@ -60,7 +60,7 @@ def read(store: DocumentStore, sha256: str) -> bytes:
         return content.read()
 
 
-def test_what_was_stored_is_read_back_by_its_sum(store: DocumentStore) -> None:
+def test_what_was_stored_is_read_back_by_its_sum(store):
     kept = store.put(io.BytesIO(CONTENT), "application/pdf", "qd.pdf", "issued")
     assert (kept.sha256, kept.size, kept.kind) == (SHA256, len(CONTENT), "issued")
     assert store.has(SHA256)
@@ -69,13 +69,13 @@ def test_what_was_stored_is_read_back_by_its_sum(store: DocumentStore) -> None:
     assert again == kept
 
 
-def test_a_file_of_more_than_one_piece_comes_back_whole(store: DocumentStore) -> None:
+def test_a_file_of_more_than_one_piece_comes_back_whole(store):
     large = bytes(range(256)) * 7_000
     kept = store.put(io.BytesIO(large), "application/pdf", "a.pdf", "other")
     assert read(store, kept.sha256) == large
 
 
-def test_a_file_over_the_limit_leaves_nothing(store: DocumentStore) -> None:
+def test_a_file_over_the_limit_leaves_nothing(store):
     large = b"x" * (2 * MEGABYTE + 1)
     with pytest.raises(FileTooLarge):
         store.put(io.BytesIO(large), "application/pdf", "a.pdf", "other")
@@ -83,13 +83,13 @@ def test_a_file_over_the_limit_leaves_nothing(store: DocumentStore) -> None:
 
 
 @pytest.mark.parametrize("sha256", ["0" * 64, "", "../../etc/passwd", SHA256.upper()])
-def test_what_is_not_there_is_missing(store: DocumentStore, sha256: str) -> None:
+def test_what_is_not_there_is_missing(store, sha256):
     assert not store.has(sha256)
     with pytest.raises(DocumentMissing):
         store.open(sha256)
 
 
-def test_a_bucket_that_gives_other_bytes_gives_none(bucket: S3Store, bucket_service: str) -> None:
+def test_a_bucket_that_gives_other_bytes_gives_none(bucket, bucket_service):
     bucket.put(io.BytesIO(CONTENT), "application/pdf", "qd.pdf", "issued")
     client = boto3.client("s3", endpoint_url=bucket_service, region_name="us-east-1")
     (stored,) = client.list_objects_v2(Bucket=BUCKET)["Contents"]
@@ -117,7 +117,7 @@ class BreaksOff(BaseHTTPRequestHandler):
         pass
 
 
-def test_a_bucket_that_breaks_off_in_the_middle_is_away(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_bucket_that_breaks_off_in_the_middle_is_away(monkeypatch):
     monkeypatch.setenv("AWS_ACCESS_KEY_ID", "test")
     monkeypatch.setenv("AWS_SECRET_ACCESS_KEY", "test")
     with ThreadingHTTPServer(("127.0.0.1", 0), BreaksOff) as server:
@@ -140,7 +140,7 @@ class WithoutSums(BreaksOff):
         self.end_headers()
 
 
-def test_a_service_without_sums_of_its_own_will_do(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_service_without_sums_of_its_own_will_do(monkeypatch):
     monkeypatch.setenv("AWS_ACCESS_KEY_ID", "test")
     monkeypatch.setenv("AWS_SECRET_ACCESS_KEY", "test")
     with ThreadingHTTPServer(("127.0.0.1", 0), WithoutSums) as server:
@@ -151,7 +151,7 @@ def test_a_service_without_sums_of_its_own_will_do(monkeypatch: pytest.MonkeyPat
         server.shutdown()
 
 
-def test_a_bucket_that_is_away_says_so(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_bucket_that_is_away_says_so(monkeypatch):
     monkeypatch.setenv("AWS_ACCESS_KEY_ID", "test")
     monkeypatch.setenv("AWS_SECRET_ACCESS_KEY", "test")
     with socket.socket() as taken:
@@ -165,7 +165,7 @@ def test_a_bucket_that_is_away_says_so(monkeypatch: pytest.MonkeyPatch) -> None:
             away.put(io.BytesIO(CONTENT), "application/pdf", "a.pdf", "other")
 
 
-def test_the_settings_choose_the_store(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_settings_choose_the_store(tmp_path, monkeypatch):
     monkeypatch.setenv("AWS_ACCESS_KEY_ID", "test")
     monkeypatch.setenv("AWS_SECRET_ACCESS_KEY", "test")
     told = {

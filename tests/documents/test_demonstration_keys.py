@@ -21,7 +21,7 @@ def folders(tmp_path: Path) -> tuple[Path, Path]:
     return keys, trust
 
 
-def test_a_second_start_signs_with_the_same_certificates(folders: tuple[Path, Path]) -> None:
+def test_a_second_start_signs_with_the_same_certificates(folders):
     keys, trust = folders
     before = {file: file.read_bytes() for folder in folders for file in folder.rglob("*.*")}
     make_demonstration(keys, trust, {**HOLDERS, "chu-tich": "Chủ tịch"})
@@ -29,7 +29,7 @@ def test_a_second_start_signs_with_the_same_certificates(folders: tuple[Path, Pa
     assert key_file(keys, "chu-tich").exists()
 
 
-def test_every_certificate_says_that_it_is_a_demonstration(folders: tuple[Path, Path]) -> None:
+def test_every_certificate_says_that_it_is_a_demonstration(folders):
     keys, trust = folders
     root = x509.load_pem_x509_certificate((trust / "roots" / "authority.crt").read_bytes())
     for holder, name in HOLDERS.items():
@@ -44,7 +44,7 @@ def test_every_certificate_says_that_it_is_a_demonstration(folders: tuple[Path, 
         assert MARK in found.issuer
 
 
-def test_nobody_else_on_the_machine_reads_a_key(folders: tuple[Path, Path]) -> None:
+def test_nobody_else_on_the_machine_reads_a_key(folders):
     keys, _ = folders
     assert stat.S_IMODE(keys.stat().st_mode) == 0o700
     secret = [*keys.glob("*.p12"), keys / "authority.key"]
@@ -56,7 +56,7 @@ def test_nobody_else_on_the_machine_reads_a_key(folders: tuple[Path, Path]) -> N
     assert {stat.S_IMODE(file.stat().st_mode) for file in secret} == {0o600}
 
 
-def test_what_is_no_certificate_is_named(folders: tuple[Path, Path], tmp_path: Path) -> None:
+def test_what_is_no_certificate_is_named(folders, tmp_path):
     keys, _ = folders
     for file in (key_file(keys, "pho-chu-tich"), tmp_path / "nothing.crt"):
         with pytest.raises(CertificateUnreadable, match=file.name):

@@ -54,7 +54,7 @@ def own_template(folder: Path, *paragraphs: str) -> DocxDrafts:
 
 
 @pytest.mark.parametrize("kind", SAID)
-def test_a_draft_says_what_the_paper_says(kind: DocumentKind) -> None:
+def test_a_draft_says_what_the_paper_says(kind):
     found = list(lines(DocxDrafts().write(kind, SAID[kind])))
     assert not [line for line in found if "{" in line or "Undefined" in line]
     told = {
@@ -78,7 +78,7 @@ def test_a_draft_says_what_the_paper_says(kind: DocumentKind) -> None:
 
 
 @pytest.mark.parametrize("kind", SAID)
-def test_a_draft_is_laid_out_by_decree_30(kind: DocumentKind) -> None:
+def test_a_draft_is_laid_out_by_decree_30(kind):
     document: Any = docx.Document(io.BytesIO(DocxDrafts().write(kind, SAID[kind])))
     page = document.sections[0]
     assert (round(page.page_width.mm), round(page.page_height.mm)) == (210, 297)
@@ -91,14 +91,14 @@ def test_a_draft_is_laid_out_by_decree_30(kind: DocumentKind) -> None:
 
 
 @pytest.mark.parametrize("kind", MADE)
-def test_the_templates_that_come_along_are_those_that_the_script_makes(kind: DocumentKind) -> None:
+def test_the_templates_that_come_along_are_those_that_the_script_makes(kind):
     kept: Any = docx.Document(str(BUILT_IN / f"{kind.value}.docx"))
     assert MADE[kind]().element.xml == kept.element.xml
 
 
 @pytest.mark.parametrize("kind", SAID)
 @pytest.mark.parametrize("language", LANGUAGES)
-def test_every_field_is_told_in_both_languages(kind: DocumentKind, language: Any) -> None:
+def test_every_field_is_told_in_both_languages(kind, language):
     wording = Wording.load()
     assert not [
         field.path
@@ -107,7 +107,7 @@ def test_every_field_is_told_in_both_languages(kind: DocumentKind, language: Any
     ]
 
 
-def test_no_field_is_told_that_no_draft_has() -> None:
+def test_no_field_is_told_that_no_draft_has():
     told = {
         key.removeprefix("draft_field.")
         for key in Wording.load().sentences["vi"]
@@ -117,9 +117,7 @@ def test_no_field_is_told_that_no_draft_has() -> None:
 
 
 @pytest.mark.parametrize("kind", SAID)
-def test_a_template_that_asks_as_the_page_says_gets_what_the_page_shows(
-    tmp_path: Path, kind: DocumentKind
-) -> None:
+def test_a_template_that_asks_as_the_page_says_gets_what_the_page_shows(tmp_path, kind):
     document = docx.Document()
     fields = list(fields_of(SAID[kind]))
     for field in fields:
@@ -133,14 +131,14 @@ def test_a_template_that_asks_as_the_page_says_gets_what_the_page_shows(
         assert not field.example or after[0] == field.example.replace(" / ", " ")
 
 
-def test_what_people_wrote_is_text_and_never_markup(tmp_path: Path) -> None:
+def test_what_people_wrote_is_text_and_never_markup(tmp_path):
     drafts = own_template(tmp_path, "{{ summary }}")
     for words in (AS_MARKUP, "{{ title }} {% raw %} <w:p> & <b>", "Quye\u0302\u0301t đi\u0323nh"):
         found = list(lines(drafts.write(LETTER, {**SAID[LETTER], "summary": words})))
         assert found == [unicodedata.normalize("NFC", words)]
 
 
-def test_signs_that_a_file_cannot_hold_are_left_out(tmp_path: Path) -> None:
+def test_signs_that_a_file_cannot_hold_are_left_out(tmp_path):
     drafts = own_template(tmp_path, "{{ summary }}")
     said = {**SAID[LETTER], "summary": "Một\x00\x07\x0c hai"}
     assert list(lines(drafts.write(LETTER, said))) == ["Một hai"]
@@ -162,7 +160,7 @@ def test_signs_that_a_file_cannot_hold_are_left_out(tmp_path: Path) -> None:
         "{% for one in range(1000000000) %}x{% endfor %}",
     ],
 )
-def test_a_template_cannot_run_code(tmp_path: Path, attempt: str) -> None:
+def test_a_template_cannot_run_code(tmp_path, attempt):
     drafts = own_template(tmp_path, attempt)
     with pytest.raises(TemplateFailed) as refusal:
         drafts.write(LETTER, SAID[LETTER])
@@ -179,9 +177,7 @@ def test_a_template_cannot_run_code(tmp_path: Path, attempt: str) -> None:
         ("{{ year + 1 }}", "can only concatenate str"),
     ],
 )
-def test_a_fault_is_told_with_its_paragraph_and_field(
-    tmp_path: Path, fault: str, problem: str
-) -> None:
+def test_a_fault_is_told_with_its_paragraph_and_field(tmp_path, fault, problem):
     drafts = own_template(tmp_path, "{{ unit }}", "Dòng hai", fault)
     with pytest.raises(TemplateFailed) as refusal:
         drafts.write(LETTER, SAID[LETTER])
@@ -192,7 +188,7 @@ def test_a_fault_is_told_with_its_paragraph_and_field(
         assert fault.strip() in facts["words"]
 
 
-def test_a_file_that_is_no_word_file_is_told(tmp_path: Path) -> None:
+def test_a_file_that_is_no_word_file_is_told(tmp_path):
     (tmp_path / "submission_letter.docx").write_bytes(b"%PDF-1.7")
     with pytest.raises(TemplateFailed) as refusal:
         DocxDrafts(tmp_path).write(LETTER, SAID[LETTER])
@@ -208,7 +204,7 @@ def test_a_file_that_is_no_word_file_is_told(tmp_path: Path) -> None:
         '{{ \'<v:imagedata xmlns:v="urn:v" src="//elsewhere/x"/>\' | safe }}',
     ],
 )
-def test_a_draft_has_word_fetch_and_start_nothing(tmp_path: Path, attempt: str) -> None:
+def test_a_draft_has_word_fetch_and_start_nothing(tmp_path, attempt):
     """Whoever opens it would tell a stranger what it says of the case."""
     drafts = own_template(tmp_path, attempt)
     with pytest.raises(TemplateFailed) as refusal:
@@ -217,7 +213,7 @@ def test_a_draft_has_word_fetch_and_start_nothing(tmp_path: Path, attempt: str) 
 
 
 @pytest.mark.parametrize("kind", ["image", "oleObject"])
-def test_a_template_is_tied_to_nothing_outside_it(kind: str) -> None:
+def test_a_template_is_tied_to_nothing_outside_it(kind):
     document: Any = docx.Document()
     document.add_paragraph("{{ summary }}")
     office = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
@@ -229,7 +225,7 @@ def test_a_template_is_tied_to_nothing_outside_it(kind: str) -> None:
     assert kind in refusal.value.facts["problem"]
 
 
-def test_what_belongs_to_its_author_is_left_out_and_fields_stay_as_they_read() -> None:
+def test_what_belongs_to_its_author_is_left_out_and_fields_stay_as_they_read():
     document: Any = docx.Document()
     document.add_comment(document.add_paragraph("{{ summary }}").runs, text="Xem lại", author="A")
     field = (
@@ -251,13 +247,13 @@ def test_what_belongs_to_its_author_is_left_out_and_fields_stay_as_they_read() -
     assert list(lines(draft)) == [SAID[LETTER]["summary"], "24/12/2026, mẫu"]
 
 
-def test_a_template_that_never_ends_is_ended(tmp_path: Path) -> None:
+def test_a_template_that_never_ends_is_ended(tmp_path):
     loops = "{% for a in range(99999) %}{% for b in range(99999) %}{% endfor %}{% endfor %}"
     own_template(tmp_path, loops)
     with pytest.raises(FileTooHard):
         DocxDrafts(tmp_path, seconds=3).write(LETTER, SAID[LETTER])
 
 
-def test_a_kind_without_a_template_is_told() -> None:
+def test_a_kind_without_a_template_is_told():
     with pytest.raises(TemplateFailed):
         DocxDrafts().template(DocumentKind.MONEY_TABLE)

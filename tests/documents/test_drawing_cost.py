@@ -3,7 +3,7 @@
 from bench.papers import AIM_MB, AIM_MS, drawn_in_a_process
 
 
-def test_lists_of_four_hundred_names_keep_within_a_second_and_two_hundred_megabytes() -> None:
+def test_lists_of_four_hundred_names_keep_within_a_second_and_two_hundred_megabytes():
     cost = drawn_in_a_process(papers=12)
     assert cost.first_ms < AIM_MS
     assert cost.one_mb < AIM_MB

@@ -1,7 +1,5 @@
 """Papers that come before a decision look as they did when they were looked at, and can be read back."""
 
-from collections.abc import Callable
-
 import pytest
 
 from suyton.documents.rendering import TypstRenderer
@@ -119,16 +117,14 @@ def renderer() -> TypstRenderer:
 
 
 @pytest.mark.parametrize("name", EARLIER)
-def test_a_paper_looks_as_it_did_when_it_was_looked_at(renderer: TypstRenderer, name: str) -> None:
+def test_a_paper_looks_as_it_did_when_it_was_looked_at(renderer, name):
     kind, content = EARLIER[name]
     assert_looks_as_kept(name, renderer.render(kind, content, AT).pdf)
 
 
 @pytest.mark.parametrize("name", EARLIER)
 @each_reader
-def test_what_a_paper_tells_can_be_read_back(
-    renderer: TypstRenderer, name: str, read: Callable[[bytes], str]
-) -> None:
+def test_what_a_paper_tells_can_be_read_back(renderer, name, read):
     kind, content = EARLIER[name]
     found = read(renderer.render(kind, content, AT).pdf)
     assert not [words for words in TOLD[name] if squeezed(words) not in found]
@@ -136,7 +132,7 @@ def test_what_a_paper_tells_can_be_read_back(
 
 
 @pytest.mark.parametrize("name", ["submission_letter", "achievement_report", "council_minutes"])
-def test_what_people_wrote_is_text_and_never_markup(renderer: TypstRenderer, name: str) -> None:
+def test_what_people_wrote_is_text_and_never_markup(renderer, name):
     kind, content = EARLIER[name]
     said = {
         **content,

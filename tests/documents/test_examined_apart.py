@@ -16,11 +16,11 @@ def file(tmp_path: Path) -> Path:
     return found
 
 
-def test_what_is_no_pdf_is_a_finding(file: Path) -> None:
+def test_what_is_no_pdf_is_a_finding(file):
     assert not ConfinedExaminer(None).examine(file).readable
 
 
-def test_a_file_that_takes_too_long_is_given_up_and_the_next_is_heard(file: Path) -> None:
+def test_a_file_that_takes_too_long_is_given_up_and_the_next_is_heard(file):
     # No process of Python is ready this soon: it is ended while it reads.
     hurried = ConfinedExaminer(None, seconds=0)
     for _ in range(confined.AT_ONCE + 1):
@@ -29,9 +29,7 @@ def test_a_file_that_takes_too_long_is_given_up_and_the_next_is_heard(file: Path
     assert not ConfinedExaminer(None).examine(file).readable
 
 
-def test_a_file_that_needs_too_much_memory_is_given_up(
-    file: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_a_file_that_needs_too_much_memory_is_given_up(file, monkeypatch):
     monkeypatch.setattr(confined, "MEMORY_MB", 40)
     with file.open("r+b") as opened:
         opened.truncate(100_000_000)
@@ -39,9 +37,7 @@ def test_a_file_that_needs_too_much_memory_is_given_up(
         ConfinedExaminer(None).examine(file)
 
 
-def test_whoever_comes_while_all_places_are_taken_is_told_so(
-    file: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_whoever_comes_while_all_places_are_taken_is_told_so(file, monkeypatch):
     busy = ConfinedExaminer(None, seconds=1)
     for _ in range(confined.AT_ONCE):
         busy._confined._places.acquire()
@@ -50,7 +46,7 @@ def test_whoever_comes_while_all_places_are_taken_is_told_so(
     busy._confined._places.release()
 
 
-def test_a_file_of_endlessly_nested_lists_is_survived(tmp_path: Path) -> None:
+def test_a_file_of_endlessly_nested_lists_is_survived(tmp_path):
     deep = tmp_path / "deep.pdf"
     deep.write_bytes(
         b"%PDF-1.7\n1 0 obj\n"

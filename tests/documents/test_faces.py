@@ -16,7 +16,7 @@ VIETNAMESE = [chr(code) for code in range(0x1EA0, 0x1EFA)] + list("ĂÂĐÊÔƠ�
 
 
 @pytest.mark.parametrize("file", sorted(COMES_ALONG.glob("*.ttf")), ids=lambda file: file.stem)
-def test_the_face_that_comes_along_has_every_vietnamese_letter(file: Path) -> None:
+def test_the_face_that_comes_along_has_every_vietnamese_letter(file):
     known = TTFont(file).getBestCmap()
     assert [letter for letter in VIETNAMESE if ord(letter) not in known] == []
 
@@ -42,9 +42,7 @@ def faces_in(pdf: bytes) -> set[str]:
     return {name.partition("+")[2].split("-")[0] for name in found}
 
 
-def test_an_installed_times_is_used_and_only_where_system_faces_are_wanted(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_an_installed_times_is_used_and_only_where_system_faces_are_wanted(tmp_path, monkeypatch):
     lay_times_in(tmp_path / ".fonts")
     monkeypatch.setenv("HOME", str(tmp_path))
     assert TIMES in faces().families()
@@ -53,14 +51,14 @@ def test_an_installed_times_is_used_and_only_where_system_faces_are_wanted(
     assert TIMES not in faces(system_fonts=False).families()
 
 
-def test_a_province_may_bring_times_with_its_templates(tmp_path: Path) -> None:
+def test_a_province_may_bring_times_with_its_templates(tmp_path):
     lay_times_in(tmp_path / "fonts")
     renderer = TypstRenderer(tmp_path, system_fonts=False)
     drawn = renderer.render(DocumentKind.DECISION, said(GRANT), AT)
     assert "TimesNewRoman" in faces_in(drawn.pdf)
 
 
-def test_an_installed_liberation_never_takes_the_place_of_ours() -> None:
+def test_an_installed_liberation_never_takes_the_place_of_ours():
     """Releases before 2 have no Vietnamese letters; some systems still install one."""
     drawn = TypstRenderer().render(DocumentKind.DECISION, said(GRANT), AT)
     assert "LibertinusSerif" not in faces_in(drawn.pdf)

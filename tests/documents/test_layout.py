@@ -79,7 +79,7 @@ def measured(pdf: bytes) -> list[Page]:
 
 
 @pytest.mark.parametrize("name", PORTRAIT)
-def test_a_paper_is_a4_with_the_margins_of_the_decree(name: str) -> None:
+def test_a_paper_is_a4_with_the_margins_of_the_decree(name):
     for page in pages_of(name):
         assert (page.width, page.height) == pytest.approx((210, 297), abs=0.2)
         # The code for verification stands below, the page's number above.
@@ -91,14 +91,14 @@ def test_a_paper_is_a4_with_the_margins_of_the_decree(name: str) -> None:
 
 
 @pytest.mark.parametrize("name", ["certificate", "certificate_overprint"])
-def test_a_certificate_is_a4_lying_crosswise(name: str) -> None:
+def test_a_certificate_is_a4_lying_crosswise(name):
     pages = pages_of(name)
     assert len(pages) == 2, "one for each recipient"
     for page in pages:
         assert (page.width, page.height) == pytest.approx((297, 210), abs=0.2)
 
 
-def test_sizes_and_faces_are_those_of_the_decree() -> None:
+def test_sizes_and_faces_are_those_of_the_decree():
     page, last = pages_of("decision")
     bold, plain = "LiberationSerif-Bold", "LiberationSerif"
     assert page.style("CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM") == {(12, bold)}
@@ -114,14 +114,14 @@ def test_sizes_and_faces_are_those_of_the_decree() -> None:
     assert last.style("Lê Thị Hạnh") == {(14, bold)}
 
 
-def test_the_national_name_stands_on_the_right_and_the_body_on_the_left() -> None:
+def test_the_national_name_stands_on_the_right_and_the_body_on_the_left():
     page = pages_of("decision")[0]
     national, body = page.words("CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM"), page.words("TỈNH BẮC KẠN")
     assert min(letter.left for letter in national) > max(letter.right for letter in body)
     assert abs(national[0].bottom - page.words("ỦY BAN NHÂN DÂN")[0].bottom) < 0.5
 
 
-def test_the_first_page_bears_no_number_and_the_others_do_in_the_middle_of_the_top_margin() -> None:
+def test_the_first_page_bears_no_number_and_the_others_do_in_the_middle_of_the_top_margin():
     pages = pages_of("decision_with_list")
     assert [letter.sign for letter in pages[0].letters if letter.bottom < 20] == []
     for number, page in enumerate(pages[1:], start=2):
@@ -131,27 +131,27 @@ def test_the_first_page_bears_no_number_and_the_others_do_in_the_middle_of_the_t
         assert {letter.size for letter in above} == {13}
 
 
-def test_a_table_repeats_its_heading_on_every_page_it_reaches() -> None:
+def test_a_table_repeats_its_heading_on_every_page_it_reaches():
     listed = pages_of("decision_with_list")[1:]
     assert len(listed) == 2
     for page in listed:
         assert page.style("Tiền thưởng (đồng)") == {(12, "LiberationSerif-Bold")}
 
 
-def test_lines_of_the_text_begin_a_finger_in() -> None:
+def test_lines_of_the_text_begin_a_finger_in():
     page = pages_of("decision")[0]
     for words in ("Căn cứ Luật Thi đua", "Điều 1.", "Điều 2."):
         assert page.words(words)[0].left == pytest.approx(30 + 12.7, abs=0.6)
 
 
-def test_text_printed_over_stands_where_the_office_measured_it() -> None:
+def test_text_printed_over_stands_where_the_office_measured_it():
     name = pages_of("certificate_overprint")[1].words("Bà Nguyễn Thị Phượng Huyền")
     assert (name[0].left + name[-1].right) / 2 == pytest.approx(30 + 237 / 2, abs=0.5)
     plain = next(letter for letter in name if letter.sign == "N")
     assert plain.top == pytest.approx(96, abs=0.6)
 
 
-def test_a_sheet_of_another_size_and_a_printer_that_is_off_are_the_offices_data() -> None:
+def test_a_sheet_of_another_size_and_a_printer_that_is_off_are_the_offices_data():
     kind, content = DRAWN["certificate_overprint"]
     stock = {"width": 400, "height": 300, "shift_right": 2, "shift_down": -3}
     drawn = TypstRenderer(system_fonts=False).render(kind, content | {"stock": stock}, AT)
@@ -162,7 +162,7 @@ def test_a_sheet_of_another_size_and_a_printer_that_is_off_are_the_offices_data(
     assert next(letter for letter in name if letter.sign == "N").top == pytest.approx(93, abs=0.6)
 
 
-def test_a_heading_never_stands_last_on_a_page() -> None:
+def test_a_heading_never_stands_last_on_a_page():
     """With 32 schools the heading of the one household would."""
     schools = long_grant(33)
     household = replace(
@@ -179,7 +179,7 @@ LONG_UNIT = "Trung tâm Kiểm soát bệnh tật và Phòng chống dịch bệ
 
 
 @pytest.mark.parametrize("unit", ["Sở Y tế", LONG_UNIT])
-def test_no_page_of_a_decision_is_left_half_empty_before_its_end(unit: str) -> None:
+def test_no_page_of_a_decision_is_left_half_empty_before_its_end(unit):
     """Up to the ten names that the text itself lists."""
     renderer, one = TypstRenderer(system_fonts=False), GRANT.recipients[1]
     for names in range(1, 11):

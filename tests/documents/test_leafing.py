@@ -35,7 +35,7 @@ def kept(store: FolderStore, content: bytes) -> str:
 
 
 @pytest.mark.parametrize(("form", "pages"), [("PDF", 2), ("PNG", 1), ("JPEG", 1)])
-def test_a_scan_is_seen_page_by_page(store: FolderStore, form: str, pages: int) -> None:
+def test_a_scan_is_seen_page_by_page(store, form, pages):
     leafing, sha256 = Leafing(store), kept(store, scanned(form, pages))
     assert len(leafing.words(sha256)) == pages
     for page in range(1, pages + 1):
@@ -45,14 +45,12 @@ def test_a_scan_is_seen_page_by_page(store: FolderStore, form: str, pages: int) 
     assert leafing.picture(sha256, pages + 1) == b""
 
 
-def test_what_is_no_page_at_all_is_given_up(store: FolderStore) -> None:
+def test_what_is_no_page_at_all_is_given_up(store):
     with pytest.raises(FileTooHard):
         Leafing(store).words(kept(store, b"%PDF-1.7\nnothing"))
 
 
-def test_a_file_that_takes_all_its_time_is_not_tried_again_for_each_page(
-    store: FolderStore, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_a_file_that_takes_all_its_time_is_not_tried_again_for_each_page(store, monkeypatch):
     tried = []
 
     def hard(_: ConfinedProcess, module: str, page: str, *, given: bytes) -> bytes:
@@ -69,8 +67,8 @@ def test_a_file_that_takes_all_its_time_is_not_tried_again_for_each_page(
 
 
 def test_few_wait_for_a_hard_file_and_the_rest_of_the_service_goes_on(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+    monkeypatch,
+):
     over, begun = threading.Event(), threading.Semaphore(0)
 
     def hard(_: ConfinedProcess, module: str, *, given: bytes) -> bytes:

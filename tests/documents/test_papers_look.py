@@ -3,7 +3,6 @@
 import io
 import subprocess
 import unicodedata
-from collections.abc import Callable
 from dataclasses import replace
 
 import pypdf
@@ -13,7 +12,7 @@ from hypothesis import strategies as st
 
 from suyton.documents.rendering import TypstRenderer
 from suyton.documents.templates_folder import BUILT_IN
-from suyton.domain.decision.decision import LETTERS_OF_A_MERIT, Decision
+from suyton.domain.decision.decision import LETTERS_OF_A_MERIT
 from suyton.domain.documents import DocumentKind
 from suyton.papers.certificate import certificates_of
 from tests.documents.pictures import DOTS_ALLOWED, KEPT, assert_looks_as_kept, dots_apart, pages
@@ -65,12 +64,12 @@ each_reader = pytest.mark.parametrize(
 
 
 @pytest.mark.parametrize("name", DRAWN)
-def test_a_paper_looks_as_it_did_when_it_was_looked_at(renderer: TypstRenderer, name: str) -> None:
+def test_a_paper_looks_as_it_did_when_it_was_looked_at(renderer, name):
     kind, content = DRAWN[name]
     assert_looks_as_kept(name, renderer.render(kind, content, AT).pdf)
 
 
-def test_one_other_letter_in_a_name_is_seen(renderer: TypstRenderer) -> None:
+def test_one_other_letter_in_a_name_is_seen(renderer):
     other = replace(GRANT, signer_name=GRANT.signer_name.replace("Hạnh", "Hạch"))
     one, two = (
         pages(renderer.render(DocumentKind.DECISION, said(decision), AT).pdf)[-1]
@@ -146,9 +145,7 @@ TOLD = {
 
 @pytest.mark.parametrize("name", DRAWN)
 @each_reader
-def test_what_a_paper_tells_can_be_read_back(
-    renderer: TypstRenderer, name: str, read: Callable[[bytes], str]
-) -> None:
+def test_what_a_paper_tells_can_be_read_back(renderer, name, read):
     kind, content = DRAWN[name]
     found = read(renderer.render(kind, content, AT).pdf)
     assert not [words for words in TOLD[name] if squeezed(words) not in found]
@@ -183,14 +180,12 @@ LONG_NAME = "Trung tâm Kiểm soát bệnh tật và Phòng chống dịch bệ
     ],
     ids=["one", "a long name", "400"],
 )
-def test_a_decision_reads_well_aloud_for_one_and_for_many(
-    renderer: TypstRenderer, decision: Decision, told: tuple[str, ...]
-) -> None:
+def test_a_decision_reads_well_aloud_for_one_and_for_many(renderer, decision, told):
     found = by_pypdf(renderer.render(DocumentKind.DECISION, said(decision), AT).pdf)
     assert not [words for words in told if squeezed(words) not in found]
 
 
-def test_what_people_typed_ends_with_one_stop(renderer: TypstRenderer) -> None:
+def test_what_people_typed_ends_with_one_stop(renderer):
     for typed in ("In thiếu chữ", "In thiếu chữ."):
         content = said(replace(CORRECT, explanation=typed))
         found = by_pypdf(renderer.render(DocumentKind.CORRECTION_DECISION, content, AT).pdf)
@@ -198,9 +193,7 @@ def test_what_people_typed_ends_with_one_stop(renderer: TypstRenderer) -> None:
 
 
 @pytest.mark.parametrize("kind", [DocumentKind.CERTIFICATE, DocumentKind.CERTIFICATE_OVERPRINT])
-def test_a_certificate_tells_for_what_each_is_honoured(
-    renderer: TypstRenderer, kind: DocumentKind
-) -> None:
+def test_a_certificate_tells_for_what_each_is_honoured(renderer, kind):
     told, silent, _ = ISSUED.recipients
     told = replace(told, merit="Đã dẫn đầu phong trào thi đua năm 2023")
     of_before = replace(silent, merit="")
@@ -212,8 +205,8 @@ def test_a_certificate_tells_for_what_each_is_honoured(
 
 
 def test_a_name_longer_than_its_line_leaves_room_for_the_next_on_printed_stock(
-    renderer: TypstRenderer,
-) -> None:
+    renderer,
+):
     merit = ("Đã hoàn thành xuất sắc nhiệm vụ. " * 9)[:LETTERS_OF_A_MERIT]
     one = replace(ISSUED.recipients[1], name=LONG_NAME, merit=merit)
     content = certificates_of(replace(ISSUED, recipients=(one,)), OFFICE, RULES, ON)
@@ -228,9 +221,7 @@ def test_a_name_longer_than_its_line_leaves_room_for_the_next_on_printed_stock(
     max_examples=30, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture]
 )
 @given(names=st.lists(NAMES, min_size=1, max_size=8), taken_apart=st.booleans())
-def test_any_vietnamese_name_is_read_back_as_it_was_given(
-    renderer: TypstRenderer, read: Callable[[bytes], str], names: list[str], taken_apart: bool
-) -> None:
+def test_any_vietnamese_name_is_read_back_as_it_was_given(renderer, read, names, taken_apart):
     recipients = tuple(
         replace(
             GRANT.recipients[1], name=unicodedata.normalize("NFD", name) if taken_apart else name
@@ -244,7 +235,7 @@ def test_any_vietnamese_name_is_read_back_as_it_was_given(
     assert all(squeezed(name)[1:] in found for name in names)
 
 
-def test_every_template_has_a_picture() -> None:
+def test_every_template_has_a_picture():
     """A template without a picture would draw a paper that nobody has looked at."""
     there = {kind.value for kind in DocumentKind if (BUILT_IN / f"{kind.value}.typ").exists()}
     assert {name for name in there if not (KEPT / f"{name}-1.png").exists()} == set()

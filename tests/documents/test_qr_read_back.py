@@ -52,9 +52,7 @@ def decision_paper(renderer: TypstRenderer, decision: Decision, public_url: str)
 
 @pytest.mark.parametrize("dots_per_inch", [OFFICE_SCANNER, COARSE_FAX])
 @pytest.mark.parametrize("decision", [GRANT, FORWARD, CORRECT, CANCEL], ids=lambda one: one.kind)
-def test_a_decision_on_paper_leads_to_where_it_is_verified(
-    renderer: TypstRenderer, decision: Decision, dots_per_inch: int
-) -> None:
+def test_a_decision_on_paper_leads_to_where_it_is_verified(renderer, decision, dots_per_inch):
     paper = decision_paper(renderer, replace(decision, code=CODE), PUBLIC_URL)
     first, *further = read_from(paper, dots_per_inch)
     assert first == [SAYS]
@@ -63,22 +61,20 @@ def test_a_decision_on_paper_leads_to_where_it_is_verified(
 
 @pytest.mark.parametrize("kind", [DocumentKind.CERTIFICATE, DocumentKind.CERTIFICATE_OVERPRINT])
 @pytest.mark.parametrize("dots_per_inch", [OFFICE_SCANNER, COARSE_FAX])
-def test_each_certificate_leads_to_where_its_decision_is_verified(
-    renderer: TypstRenderer, dots_per_inch: int, kind: DocumentKind
-) -> None:
+def test_each_certificate_leads_to_where_its_decision_is_verified(renderer, dots_per_inch, kind):
     content = certificates_of(ISSUED, OFFICE, RULES, ON, address=verify_address(PUBLIC_URL, CODE))
     pdf = renderer.render(kind, content, AT).pdf
     assert read_from(pdf, dots_per_inch) == [[SAYS]] * len(ISSUED.standing)
 
 
-def test_a_paper_laid_upside_down_is_read_all_the_same(renderer: TypstRenderer) -> None:
+def test_a_paper_laid_upside_down_is_read_all_the_same(renderer):
     paper = decision_paper(renderer, replace(GRANT, code=CODE), PUBLIC_URL)
     assert read_from(paper, OFFICE_SCANNER, turned=180)[0] == [SAYS]
 
 
 def test_without_a_public_address_or_a_code_nothing_is_printed_to_read(
-    renderer: TypstRenderer,
-) -> None:
+    renderer,
+):
     for decision, public_url in ((replace(GRANT, code=CODE), ""), (GRANT, PUBLIC_URL)):
         paper = decision_paper(renderer, decision, public_url)
         assert not any(read_from(paper, OFFICE_SCANNER))

@@ -4,7 +4,6 @@ import io
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from datetime import UTC, datetime
-from pathlib import Path
 from typing import Any
 
 import pypdf
@@ -34,24 +33,24 @@ def text_of(drawn: Rendered) -> str:
     return " ".join(" ".join(page.extract_text() for page in pages).split())
 
 
-def test_the_same_content_and_time_give_the_same_bytes(renderer: TypstRenderer) -> None:
+def test_the_same_content_and_time_give_the_same_bytes(renderer):
     first = renderer.render(DocumentKind.DECISION, DECISION, AT)
     renderer.render(DocumentKind.DECISION, {**DECISION, "title": "Khác"}, AT)
     assert renderer.render(DocumentKind.DECISION, DECISION, AT) == first
     assert TypstRenderer(system_fonts=False).render(DocumentKind.DECISION, DECISION, AT) == first
 
 
-def test_what_people_wrote_is_text_and_never_markup(renderer: TypstRenderer) -> None:
+def test_what_people_wrote_is_text_and_never_markup(renderer):
     said = {**DECISION, "proposal": {"by": AS_MARKUP, "paper": ""}}
     assert AS_MARKUP in text_of(renderer.render(DocumentKind.DECISION, said, AT))
 
 
-def test_letters_sent_taken_apart_are_found_composed(renderer: TypstRenderer) -> None:
+def test_letters_sent_taken_apart_are_found_composed(renderer):
     said = {**DECISION, "authority": "Quye\u0302\u0301t đi\u0323nh"}
     assert "Quyết định" in text_of(renderer.render(DocumentKind.DECISION, said, AT))
 
 
-def test_a_paper_is_made_for_the_archive_and_for_screen_readers(renderer: TypstRenderer) -> None:
+def test_a_paper_is_made_for_the_archive_and_for_screen_readers(renderer):
     read = pypdf.PdfReader(io.BytesIO(renderer.render(DocumentKind.DECISION, DECISION, AT).pdf))
     catalog: Any = read.root_object
     metadata = catalog["/Metadata"].get_object().get_data().decode()
@@ -64,7 +63,7 @@ def test_a_paper_is_made_for_the_archive_and_for_screen_readers(renderer: TypstR
     assert read.metadata.title == DECISION["title"]
 
 
-def test_every_face_is_in_the_file(renderer: TypstRenderer) -> None:
+def test_every_face_is_in_the_file(renderer):
     read = pypdf.PdfReader(io.BytesIO(renderer.render(DocumentKind.DECISION, DECISION, AT).pdf))
     resources: list[Any] = [page["/Resources"] for page in read.pages]
     faces = [
@@ -78,7 +77,7 @@ def test_every_face_is_in_the_file(renderer: TypstRenderer) -> None:
     assert all("/FontFile2" in face["/FontDescriptor"].get_object() for face in faces)
 
 
-def test_the_places_left_open_lie_where_the_decree_puts_them(renderer: TypstRenderer) -> None:
+def test_the_places_left_open_lie_where_the_decree_puts_them(renderer):
     places = renderer.render(DocumentKind.DECISION, DECISION, AT).places
     assert set(places) == {"Number", "Date", "Signature", "Seal"}
     signature, seal = places["Signature"], places["Seal"]
@@ -89,7 +88,7 @@ def test_the_places_left_open_lie_where_the_decree_puts_them(renderer: TypstRend
     assert places["Number"].left < 105 < places["Date"].left + places["Date"].width / 2
 
 
-def test_an_annex_bears_the_number_and_day_of_its_decision(renderer: TypstRenderer) -> None:
+def test_an_annex_bears_the_number_and_day_of_its_decision(renderer):
     drawn = renderer.render(DocumentKind.DECISION, said(long_grant(45)), AT)
     first, again = drawn.places["Number"], drawn.places["AnnexNumber"]
     assert (first.page, again.page, drawn.places["AnnexDate"].page) == (1, 2, 2)
@@ -106,8 +105,8 @@ def test_an_annex_bears_the_number_and_day_of_its_decision(renderer: TypstRender
 
 
 def test_a_field_that_is_missing_is_named_with_its_template_and_line(
-    renderer: TypstRenderer,
-) -> None:
+    renderer,
+):
     template = (BUILT_IN / "decision.typ").read_text("utf-8").splitlines()
     lacking = {name: value for name, value in DECISION.items() if name != "money"}
     with pytest.raises(TemplateFailed) as refusal:
@@ -118,7 +117,7 @@ def test_a_field_that_is_missing_is_named_with_its_template_and_line(
     assert facts["problem"] == 'dictionary does not contain key "money"'
 
 
-def test_a_provinces_template_takes_the_place_of_ours_and_may_build_on_it(tmp_path: Path) -> None:
+def test_a_provinces_template_takes_the_place_of_ours_and_may_build_on_it(tmp_path):
     (tmp_path / "decision.typ").write_text(
         '#import "decree30.typ": *\n#show: paper\n#letterhead(facts.letterhead)\nMẫu của tỉnh',
         "utf-8",
@@ -129,7 +128,7 @@ def test_a_provinces_template_takes_the_place_of_ours_and_may_build_on_it(tmp_pa
     assert set(drawn.places) == {"Number", "Date"}
 
 
-def test_a_provinces_layout_serves_our_templates_too(tmp_path: Path) -> None:
+def test_a_provinces_layout_serves_our_templates_too(tmp_path):
     (tmp_path / "decree30.typ").write_text(
         '#import "built-in/decree30.typ": *\n#let authority(words) = [Thay: #words]', "utf-8"
     )
@@ -146,9 +145,7 @@ def test_a_provinces_layout_serves_our_templates_too(tmp_path: Path) -> None:
         ("#while true {}", "1", "always true"),
     ],
 )
-def test_a_provinces_template_that_fails_is_named_with_its_line(
-    tmp_path: Path, template: str, line: str, problem: str
-) -> None:
+def test_a_provinces_template_that_fails_is_named_with_its_line(tmp_path, template, line, problem):
     (tmp_path / "decision.typ").write_text(template, "utf-8")
     with pytest.raises(TemplateFailed) as refusal:
         TypstRenderer(tmp_path, system_fonts=False).render(DocumentKind.DECISION, DECISION, AT)
@@ -157,12 +154,12 @@ def test_a_provinces_template_that_fails_is_named_with_its_line(
     assert problem in facts["problem"]
 
 
-def test_a_templates_folder_that_is_not_there_is_refused_at_once(tmp_path: Path) -> None:
+def test_a_templates_folder_that_is_not_there_is_refused_at_once(tmp_path):
     with pytest.raises(TemplateFailed):
         TypstRenderer(tmp_path / "none")
 
 
-def test_drawings_at_the_same_time_do_not_mix(renderer: TypstRenderer) -> None:
+def test_drawings_at_the_same_time_do_not_mix(renderer):
     contents = [said(replace(GRANT, signer_name=f"Người ký số {nth}")) for nth in range(12)]
 
     def draw(content: Content) -> Rendered:
@@ -175,15 +172,13 @@ def test_drawings_at_the_same_time_do_not_mix(renderer: TypstRenderer) -> None:
 
 
 @pytest.mark.parametrize("sign", ["\x00", "\x07", "\u202e", "\u200b", "\ue000", "\ud800"])
-def test_what_has_no_shape_is_left_out(renderer: TypstRenderer, sign: str) -> None:
+def test_what_has_no_shape_is_left_out(renderer, sign):
     drawn = renderer.render(DocumentKind.DECISION, {**DECISION, "authority": f"CHỦ{sign} TỊCH"}, AT)
     assert "CHỦ TỊCH" in text_of(drawn)
 
 
 @pytest.mark.parametrize("sign", ["😀", "中"])
-def test_a_sign_that_no_face_has_is_named_and_not_blamed_on_the_template(
-    renderer: TypstRenderer, sign: str
-) -> None:
+def test_a_sign_that_no_face_has_is_named_and_not_blamed_on_the_template(renderer, sign):
     with pytest.raises(SignUnprintable) as refusal:
         renderer.render(DocumentKind.DECISION, {**DECISION, "authority": f"CHỦ TỊCH {sign}"}, AT)
     assert refusal.value.facts == {"sign": sign}

@@ -4,7 +4,6 @@ import re
 from collections.abc import Iterator
 from datetime import UTC, datetime
 
-import httpx
 import pytest
 
 from api.pages import desk
@@ -47,7 +46,7 @@ def years_in(found: list[str]) -> list[int]:
     return list(dict.fromkeys(map(int, named)))
 
 
-async def test_a_unit_is_offered_both_years(visitor: httpx.AsyncClient) -> None:
+async def test_a_unit_is_offered_both_years(visitor):
     await sign_in(visitor, MEMBERS[0])
     for address in ("/proposals", "/proposals/list", "/prospects"):
         links = [one for one in (await open_page(visitor, address)).links if "year=" in one]
@@ -60,8 +59,8 @@ async def test_a_unit_is_offered_both_years(visitor: httpx.AsyncClient) -> None:
 
 
 async def test_whoever_leads_a_bloc_begins_the_year_that_ended_first(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, MEMBERS[0])
     text = (await open_page(visitor, "/tasks")).text
     assert re.findall(r"(\d{4})\s+Chưa mở kỳ xét", text) == [str(ENDED), str(RUNS)]
@@ -71,6 +70,6 @@ async def test_whoever_leads_a_bloc_begins_the_year_that_ended_first(
     assert str(ENDED) in (await open_page(visitor, "/tasks")).text
 
 
-async def test_figures_are_those_of_the_year_that_ended(visitor: httpx.AsyncClient) -> None:
+async def test_figures_are_those_of_the_year_that_ended(visitor):
     await sign_in(visitor, "so-noi-vu")
     assert f"/{ENDED}" in (await open_page(visitor, "/statistics/tables/0602")).text

@@ -4,7 +4,6 @@ from copy import copy
 from datetime import timedelta
 from decimal import Decimal
 
-import httpx
 import pytest
 
 from bench.year.blanks import FLAG, MERIT
@@ -32,9 +31,7 @@ def before(populated: Registrar) -> str:
     return f"{(populated.now - timedelta(days=7)).astimezone(HANOI):%Y-%m-%d}"
 
 
-async def test_a_list_says_of_which_day_it_is_and_offers_no_act(
-    visitor: httpx.AsyncClient, then: str, before: str
-) -> None:
+async def test_a_list_says_of_which_day_it_is_and_offers_no_act(visitor, then, before):
     await sign_in(visitor, "so-noi-vu")
     now = read_page((await visitor.get("/nominations?stage=honoured")).text)
     past = read_page((await visitor.get(f"/nominations?stage=honoured&on={then}")).text)
@@ -48,9 +45,7 @@ async def test_a_list_says_of_which_day_it_is_and_offers_no_act(
         assert "24:00" not in (await visitor.get(f"/nominations?on={no_day}")).text
 
 
-async def test_a_figure_of_a_day_opens_the_list_of_that_day(
-    visitor: httpx.AsyncClient, then: str
-) -> None:
+async def test_a_figure_of_a_day_opens_the_list_of_that_day(visitor, then):
     await sign_in(visitor, "kiem-toan")
     page = read_page((await visitor.get(f"/statistics?on={then}")).text)
     behind = [one for one in page.links if one.startswith("/nominations?")]
@@ -58,9 +53,7 @@ async def test_a_figure_of_a_day_opens_the_list_of_that_day(
     assert [one for one in behind if f"on={then}" not in one] == []
 
 
-async def test_a_case_of_a_day_shows_its_way_and_history_and_no_form(
-    visitor: httpx.AsyncClient, then: str, before: str
-) -> None:
+async def test_a_case_of_a_day_shows_its_way_and_history_and_no_form(visitor, then, before):
     await sign_in(visitor, "so-noi-vu")
     page = await visitor.get(f"/nominations/{AWARDED}?on={then}")
     assert page.status_code == 200
@@ -69,9 +62,7 @@ async def test_a_case_of_a_day_shows_its_way_and_history_and_no_form(
     assert (await visitor.get(f"/nominations/{AWARDED}?on={before}")).status_code == 404
 
 
-async def test_programs_ask_as_of_a_day_within_their_sight_of_today(
-    visitor: httpx.AsyncClient, then: str, before: str
-) -> None:
+async def test_programs_ask_as_of_a_day_within_their_sight_of_today(visitor, then, before):
     await sign_in(visitor, "so-noi-vu")
     address = "/api/v1/nominations"
     every = (await visitor.get(address)).json()["items"]
@@ -86,8 +77,8 @@ async def test_programs_ask_as_of_a_day_within_their_sight_of_today(
 
 
 async def test_a_round_a_sitting_and_a_decision_are_shown_as_they_were_before_what_came_since(
-    visitor: httpx.AsyncClient, populated: Registrar, then: str, before: str
-) -> None:
+    visitor, populated, then, before
+):
     today, records = copy(populated), populated.database.records
     today.now += timedelta(days=5)
     scoring = SubmitSelfScore(today.actor("so-y-te"), "so-y-te", Decimal("88.5"))
@@ -119,8 +110,8 @@ async def test_a_round_a_sitting_and_a_decision_are_shown_as_they_were_before_wh
 
 
 async def test_a_draft_of_then_is_the_centres_own_though_it_was_issued_since(
-    visitor: httpx.AsyncClient, populated: Registrar, then: str
-) -> None:
+    visitor, populated, then
+):
     await sign_in(visitor, "so-tai-chinh")
     every = (await visitor.get("/api/v1/decisions", params={"on": then})).json()["items"]
     assert {one["stage"] for one in every} == {"issued"}
@@ -128,8 +119,8 @@ async def test_a_draft_of_then_is_the_centres_own_though_it_was_issued_since(
 
 
 async def test_units_bear_the_names_of_then_and_those_founded_since_are_left_out(
-    visitor: httpx.AsyncClient, populated: Registrar, then: str
-) -> None:
+    visitor, populated, then
+):
     units, office, now = populated.database.units, populated.actor("so-noi-vu"), populated.now
     today = now.astimezone(HANOI).date()
     units.rename(

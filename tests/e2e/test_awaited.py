@@ -2,7 +2,6 @@
 
 from dataclasses import replace
 
-import httpx
 import pytest
 
 from bench.year.blanks import FLAG, MERIT
@@ -72,14 +71,12 @@ def _further(there: Registrar) -> list[Nomination]:
     ]
 
 
-def test_no_stage_is_forgotten() -> None:
+def test_no_stage_is_forgotten():
     assert {*OPEN} == {*_S} - CLOSED - {_S.NEW}
 
 
 @pytest.mark.parametrize("stage", OPEN)
-async def test_somebody_is_awaited_at_every_stage(
-    visitor: httpx.AsyncClient, cases: dict[NominationStage, str], stage: NominationStage
-) -> None:
+async def test_somebody_is_awaited_at_every_stage(visitor, cases, stage):
     auditor = await program(visitor, "kiem-toan")
     where = f"/nominations/{cases[stage]}"
     assert (await auditor.ask(where)).json()["stage"] == stage
@@ -87,9 +84,7 @@ async def test_somebody_is_awaited_at_every_stage(
     assert OPEN[stage] in {one["act"] for one in awaited}
 
 
-async def test_who_of_the_council_has_yet_to_vote_is_the_centre_s_to_know(
-    visitor: httpx.AsyncClient, cases: dict[NominationStage, str]
-) -> None:
+async def test_who_of_the_council_has_yet_to_vote_is_the_centre_s_to_know(visitor, cases):
     unit = await program(visitor, "ban-dan-toc")
     awaited = await unit.ask(f"/nominations/{cases[_S.IN_COUNCIL]}/awaited")
     assert awaited.json()["items"] == []

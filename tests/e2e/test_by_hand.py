@@ -27,9 +27,7 @@ YES = {f"choice:{FLAG}": "yes"}
 
 @needs_chromium
 @pytest.mark.timeout(300)
-async def test_a_unit_wins_the_flag_by_hand_from_proposal_to_decision(
-    browser: Browser, whole_site: str
-) -> None:
+async def test_a_unit_wins_the_flag_by_hand_from_proposal_to_decision(browser, whole_site):
     await open_round(browser, whole_site)
     await propose(browser, whole_site)
     await score(browser, whole_site)

@@ -5,13 +5,11 @@ from datetime import UTC, datetime
 
 import httpx
 import pytest
-from fastapi import FastAPI
 from PIL import Image
 
 from api.pages import nominations
 from api.pages.desk import Desk
 from bench.year.blanks import FLAG, MERIT
-from bench.year.registrar import Registrar
 from suyton.domain.authority import Role
 from suyton.domain.errors import SignUnprintable
 from suyton.domain.task import Task
@@ -30,8 +28,8 @@ async def text(visitor: httpx.AsyncClient, login: str, address: str) -> str:
 
 
 async def test_the_unit_reads_why_its_case_came_back_and_is_led_to_mend_it(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     page = read_page(await text(visitor, "so-y-te", RETURNED))
     assert "Thiếu xác nhận thuế" in page.text
     assert page.form("resubmit").action == f"{RETURNED}/acts/resubmit"
@@ -45,23 +43,21 @@ async def test_the_unit_reads_why_its_case_came_back_and_is_led_to_mend_it(
         ("history", ("Thẩm định đạt", "nên áp dụng quy định có hiệu lực")),
     ],
 )
-async def test_each_part_of_a_case_has_its_address(
-    visitor: httpx.AsyncClient, part: str, told: tuple[str, ...]
-) -> None:
+async def test_each_part_of_a_case_has_its_address(visitor, part, told):
     page = read_page(await text(visitor, "kiem-toan", f"{AWARDED}/{part}"))
     assert f"{AWARDED}/{part}" in page.links
     assert [one for one in told if one not in page.text] == []
 
 
-async def test_the_council_s_count_is_the_centre_s_to_read(visitor: httpx.AsyncClient) -> None:
+async def test_the_council_s_count_is_the_centre_s_to_read(visitor):
     told = await text(visitor, "ban-dan-toc", f"{AWARDED}/votes")
     assert "10/10 đồng ý" in told
     assert "13/15" not in told
 
 
 async def test_a_file_handed_in_is_seen_as_our_picture_and_given_as_a_file_alone(
-    visitor: httpx.AsyncClient, app: FastAPI, populated: Registrar
-) -> None:
+    visitor, app, populated
+):
     scan = io.BytesIO()
     Image.new("RGB", (300, 400), "white").save(scan, "JPEG")
     scan.seek(0)
@@ -79,16 +75,14 @@ async def test_a_file_handed_in_is_seen_as_our_picture_and_given_as_a_file_alone
 
 
 async def test_a_paper_that_cannot_be_opened_leaves_the_page_whole(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     page = read_page(await text(visitor, "so-noi-vu", RETURNED))
     handed_in = next(one for one in page.links if one.startswith(f"{RETURNED}?paper=abab"))
     assert "không mở được để xem" in await text(visitor, "so-noi-vu", handed_in)
 
 
-async def test_a_paper_that_cannot_be_drawn_leaves_the_page_whole(
-    visitor: httpx.AsyncClient, app: FastAPI, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_a_paper_that_cannot_be_drawn_leaves_the_page_whole(visitor, app, monkeypatch):
     def refuse(*_: object) -> None:
         raise SignUnprintable(sign="🎉")
 
@@ -98,9 +92,7 @@ async def test_a_paper_that_cannot_be_drawn_leaves_the_page_whole(
     assert read_page(page).form("resubmit").action == f"{RETURNED}/acts/resubmit"
 
 
-async def test_a_unit_reads_on_its_case_nothing_of_what_others_have_to_do(
-    visitor: httpx.AsyncClient, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_a_unit_reads_on_its_case_nothing_of_what_others_have_to_do(visitor, monkeypatch):
     round_, since = "round:2024.vhxh", datetime(2024, 11, 1, tzinfo=UTC)
     others = (
         Task(round_, "cross_check_score", Role.UNIT_OFFICER, "ban-dan-toc", since, title="Sở Y tế"),

@@ -2,7 +2,6 @@
 
 import httpx
 
-from bench.year.registrar import Registrar
 from tests.e2e.page_reading import read_page
 from tests.e2e.signing_in import sign_in
 from tests.support.pki import Authority
@@ -10,8 +9,8 @@ from tests.support.plain_papers import SECRET, bind_plain, signed_by
 
 
 async def test_a_signers_certificate_is_bound_from_its_file_and_ended(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     authority = Authority.root("CA thử nghiệm")
     issued = authority.issue("Phó Chủ tịch mới")
     await sign_in(visitor, "quan-tri")
@@ -45,9 +44,7 @@ async def test_a_signers_certificate_is_bound_from_its_file_and_ended(
     assert [form for form in page.forms if issued.fingerprint in form.action] == []
 
 
-async def test_signing_is_tried_on_a_page_of_no_value(
-    visitor: httpx.AsyncClient, populated: Registrar
-) -> None:
+async def test_signing_is_tried_on_a_page_of_no_value(visitor, populated):
     """By the PIN of a key that the service reaches, or with the page signed elsewhere."""
     bind_plain(populated.database)
     for login, field in (("pho-chu-tich", "Signature"), ("van-thu", "Seal")):
@@ -85,7 +82,7 @@ async def enters(visitor: httpx.AsyncClient, name: str, content: bytes) -> None:
     assert done.status_code == 303, done.text
 
 
-async def test_nobody_else_finds_the_page(visitor: httpx.AsyncClient) -> None:
+async def test_nobody_else_finds_the_page(visitor):
     for login in ("chu-tich", "kiem-toan", "so-noi-vu"):
         visitor.cookies.clear()
         await sign_in(visitor, login)

@@ -2,16 +2,14 @@
 
 import re
 
-import httpx
 from sqlalchemy import text
 
-from bench.year.registrar import Registrar
 from tests.e2e.signing_in import sign_in
 
 
 async def test_auditors_and_administrators_find_it_and_nobody_else_does(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     for login, sees in {"kiem-toan": True, "quan-tri": True, "so-noi-vu": False}.items():
         visitor.cookies.clear()
         await sign_in(visitor, login)
@@ -19,9 +17,7 @@ async def test_auditors_and_administrators_find_it_and_nobody_else_does(
         assert (await visitor.get("/condition")).status_code == (200 if sees else 404), login
 
 
-async def test_each_night_stands_there_with_what_was_found(
-    visitor: httpx.AsyncClient, populated: Registrar
-) -> None:
+async def test_each_night_stands_there_with_what_was_found(visitor, populated):
     await sign_in(visitor, "kiem-toan")
     assert "Chưa có lần kiểm tra nào" in (await visitor.get("/condition")).text
     database = populated.database

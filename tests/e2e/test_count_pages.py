@@ -1,6 +1,5 @@
 """The published count and one's own receipts, as people read them."""
 
-import httpx
 import pytest
 
 from bench.year.registrar import Registrar
@@ -20,8 +19,8 @@ def casts(populated: Registrar, ballot_id: str) -> list[SealedEntry]:
 
 
 async def test_the_bloc_reads_totals_arithmetic_both_lists_and_how_to_count_again(
-    visitor: httpx.AsyncClient, populated: Registrar
-) -> None:
+    visitor, populated
+):
     await sign_in(visitor, "ban-dan-toc")
     page = (await open_page(visitor, COUNT)).words
     published = populated.database.box.published(BALLOT)
@@ -35,17 +34,15 @@ async def test_the_bloc_reads_totals_arithmetic_both_lists_and_how_to_count_agai
 
 
 async def test_the_file_behind_the_page_is_the_one_that_can_be_counted_again(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, "ban-dan-toc")
     (link,) = [one for one in read_page((await visitor.get(COUNT)).text).links if "/api/" in one]
     answer = await visitor.get(link)
     assert not examine(count_file.from_bytes(answer.content)).wrong
 
 
-async def test_a_voter_finds_the_paper_of_their_receipt_and_no_other(
-    visitor: httpx.AsyncClient, populated: Registrar
-) -> None:
+async def test_a_voter_finds_the_paper_of_their_receipt_and_no_other(visitor, populated):
     await sign_in(visitor, "ban-dan-toc")
     paper = receipt_of(casts(populated, BALLOT)[0]).paper
     assert (
@@ -58,22 +55,20 @@ async def test_a_voter_finds_the_paper_of_their_receipt_and_no_other(
 
 
 @pytest.mark.parametrize("login", ["so-cong-thuong", "quan-tri"])
-async def test_nobody_else_reads_the_count(visitor: httpx.AsyncClient, login: str) -> None:
+async def test_nobody_else_reads_the_count(visitor, login):
     await sign_in(visitor, login)
     for address in (COUNT, f"/api/v1{COUNT}"):
         assert (await visitor.get(address)).status_code == 404
 
 
-async def test_an_open_ballot_has_no_count_yet(visitor: httpx.AsyncClient) -> None:
+async def test_an_open_ballot_has_no_count_yet(visitor):
     await sign_in(visitor, "so-cong-thuong")
     address = "/ballots/2024.kinh-te.b1/count"
     assert (await visitor.get(address)).status_code == 409
     assert (await visitor.get(f"/api/v1{address}")).json()["code"] == "wrong_stage"
 
 
-async def test_each_sees_their_own_receipts_and_nobody_elses(
-    visitor: httpx.AsyncClient, populated: Registrar
-) -> None:
+async def test_each_sees_their_own_receipts_and_nobody_elses(visitor, populated):
     papers = {one.entry.facts["voter"]: receipt_of(one) for one in casts(populated, BALLOT)}
     mine = papers.pop("ban-dan-toc")
     await sign_in(visitor, "ban-dan-toc")
@@ -89,14 +84,14 @@ async def test_each_sees_their_own_receipts_and_nobody_elses(
 
 
 @pytest.mark.parametrize("login", ["so-noi-vu", "kiem-toan", "quan-tri", "chu-tich"])
-async def test_who_has_cast_no_paper_has_no_receipt(visitor: httpx.AsyncClient, login: str) -> None:
+async def test_who_has_cast_no_paper_has_no_receipt(visitor, login):
     await sign_in(visitor, login)
     assert "Chưa gửi phiếu nào." in (await open_page(visitor, "/receipts")).words
     assert (await visitor.get("/api/v1/receipts")).json()["items"] == []
 
 
 async def test_receipts_are_shown_to_nobody_who_has_not_signed_in(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     assert (await visitor.get("/api/v1/receipts")).status_code == 401
     assert (await visitor.get("/receipts")).status_code == 303

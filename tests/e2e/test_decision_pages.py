@@ -3,23 +3,17 @@
 from dataclasses import replace
 from datetime import UTC, datetime
 
-import httpx
-
-from bench.year.registrar import Registrar
 from suyton.domain.authority import PROCESS, Appointment, Role
 from suyton.domain.decision.decision import DecisionKind, strike_nomination
 from suyton.domain.decision.requests import SendBack, StrikeRecipient
 from suyton.persistence.accounts import Account
 from tests.e2e.signing_in import sign_in
 from tests.e2e.test_pages_act import opened, send
-from tests.e2e.told import Told
 
 UNITS = ("so-giao-duc", "ban-dan-toc")
 
 
-async def test_the_signer_leaves_out_one_of_several_names(
-    clerk: httpx.AsyncClient, told: Told, populated: Registrar
-) -> None:
+async def test_the_signer_leaves_out_one_of_several_names(clerk, told, populated):
     names = [f"2023.vhxh.{unit}.provincial_certificate_of_merit" for unit in UNITS]
     populated.correcting("d-9", "d-0", populated.database.register.nominations_named(names))
     page = await opened(clerk, "pho-chu-tich", "/decisions/d-9")
@@ -33,9 +27,7 @@ async def test_the_signer_leaves_out_one_of_several_names(
     assert "strike_recipient" not in acts
 
 
-async def test_a_draft_that_names_nobody_any_more_can_still_be_read(
-    clerk: httpx.AsyncClient, populated: Registrar
-) -> None:
+async def test_a_draft_that_names_nobody_any_more_can_still_be_read(clerk, populated):
     draft = populated.database.records.decision("d-1")
     withdrawn = populated.act(PROCESS, "Đơn vị rút")
     lapsed = populated.kept(strike_nomination(draft, draft.recipients[0].nomination_id, withdrawn))
@@ -44,9 +36,7 @@ async def test_a_draft_that_names_nobody_any_more_can_still_be_read(
     assert "Đơn vị rút" in (await clerk.get("/decisions/d-1/recipients")).text
 
 
-async def test_only_who_may_sign_today_is_offered_as_signer(
-    clerk: httpx.AsyncClient, populated: Registrar
-) -> None:
+async def test_only_who_may_sign_today_is_offered_as_signer(clerk, populated):
     accounts = populated.database.accounts
     accounts.save_account(Account("pct-2", "pct-2", "Nông Văn Hai"), "x" * 12)
     office = Appointment(Role.VICE_CHAIRMAN, "bac-kan", datetime(2020, 1, 1, tzinfo=UTC))
@@ -58,9 +48,7 @@ async def test_only_who_may_sign_today_is_offered_as_signer(
     assert "Nông Văn Hai, Phó Chủ tịch UBND tỉnh: chưa được phân công" in page
 
 
-async def test_a_draft_that_was_sent_back_is_read_with_its_reason_and_laid_again(
-    clerk: httpx.AsyncClient, populated: Registrar
-) -> None:
+async def test_a_draft_that_was_sent_back_is_read_with_its_reason_and_laid_again(clerk, populated):
     names = [f"2023.vhxh.{unit}.provincial_certificate_of_merit" for unit in UNITS]
     populated.correcting("d-10", "d-0", populated.database.register.nominations_named(names))
     draft = populated.database.records.decision("d-10")

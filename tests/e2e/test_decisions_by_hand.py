@@ -21,9 +21,7 @@ PAPERS = ("submission_letter", "achievement_report", "achievement_confirmation")
 
 @needs_chromium
 @pytest.mark.timeout(300)
-async def test_a_list_is_signed_in_part_and_changed_by_later_decisions(
-    browser: Browser, whole_site: str
-) -> None:
+async def test_a_list_is_signed_in_part_and_changed_by_later_decisions(browser, whole_site):
     for unit in UNITS:
         await propose(browser, whole_site, unit)
     await appraise(browser, whole_site)

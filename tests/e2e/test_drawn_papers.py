@@ -4,7 +4,6 @@ import io
 from datetime import UTC, datetime
 
 import docx
-import httpx
 import pypdf
 import pytest
 
@@ -15,7 +14,6 @@ from suyton.domain.authority import PROCESS
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
 from suyton.domain.nomination.nomination import NominationAct
 from suyton.domain.sitting import sitting
-from suyton.persistence.database import Database
 from suyton.persistence.lists import Sight
 from suyton.wording import Wording
 from tests.e2e.page_reading import read_page
@@ -62,9 +60,7 @@ def text_of(pdf: bytes) -> str:
         (f"/decisions/{DRAFT}", {"drawn/draft", "drawn/printed_draft", "drafts/decision"}),
     ],
 )
-async def test_a_page_leads_to_the_papers_that_there_are(
-    visitor: httpx.AsyncClient, page: str, papers: set[str]
-) -> None:
+async def test_a_page_leads_to_the_papers_that_there_are(visitor, page, papers):
     await sign_in(visitor, "so-noi-vu")
     links = set(read_page((await visitor.get(page)).text).links)
     for opened in [
@@ -108,9 +104,7 @@ async def test_a_page_leads_to_the_papers_that_there_are(
         ),
     ],
 )
-async def test_page_and_program_get_the_same_bytes_each_time(
-    visitor: httpx.AsyncClient, page: str, program: str
-) -> None:
+async def test_page_and_program_get_the_same_bytes_each_time(visitor, page, program):
     await sign_in(visitor, "so-noi-vu")
     first, again = await visitor.get(page), await visitor.get(f"{API}{program}")
     assert (first.status_code, again.status_code) == (200, 200)
@@ -127,9 +121,7 @@ async def test_page_and_program_get_the_same_bytes_each_time(
         f"/decisions/{DRAFT}/papers/drawn/draft",
     ],
 )
-async def test_a_page_of_a_paper_is_a_picture_for_those_who_may_have_the_paper(
-    visitor: httpx.AsyncClient, address: str
-) -> None:
+async def test_a_page_of_a_paper_is_a_picture_for_those_who_may_have_the_paper(visitor, address):
     await sign_in(visitor, "so-noi-vu")
     answer = await visitor.get(f"{address}?page=1")
     assert (answer.status_code, answer.headers["content-type"]) == (200, "image/png")
@@ -139,9 +131,7 @@ async def test_a_page_of_a_paper_is_a_picture_for_those_who_may_have_the_paper(
     assert (await visitor.get(f"{address}?page=1")).status_code == 404
 
 
-async def test_minutes_state_the_figures_of_the_count(
-    visitor: httpx.AsyncClient, populated: Registrar
-) -> None:
+async def test_minutes_state_the_figures_of_the_count(visitor, populated):
     await sign_in(visitor, "so-noi-vu")
     told = text_of((await visitor.get(f"{API}/rounds/{ROUND}/papers/bloc_minutes")).content)
     tally = populated.database.records.round(ROUND).tally
@@ -166,7 +156,7 @@ DRAWN = (
 
 
 @pytest.mark.parametrize("address", DRAWN)
-async def test_what_is_out_of_sight_has_no_papers(visitor: httpx.AsyncClient, address: str) -> None:
+async def test_what_is_out_of_sight_has_no_papers(visitor, address):
     assert (await visitor.get(f"{API}{address}")).status_code == 401
     await sign_in(visitor, "so-cong-thuong")
     answer = await visitor.get(f"{API}{address}")
@@ -174,9 +164,7 @@ async def test_what_is_out_of_sight_has_no_papers(visitor: httpx.AsyncClient, ad
 
 
 @pytest.mark.parametrize("address", [one for one in DRAWN if "/papers/" in one])
-async def test_a_stranger_gets_no_paper_from_the_pages_either(
-    visitor: httpx.AsyncClient, address: str
-) -> None:
+async def test_a_stranger_gets_no_paper_from_the_pages_either(visitor, address):
     assert (await visitor.get(address)).status_code == 303
     await sign_in(visitor, "so-cong-thuong")
     assert (await visitor.get(address)).status_code == 404
@@ -198,9 +186,7 @@ async def test_a_stranger_gets_no_paper_from_the_pages_either(
         f"/nominations/{FLAG_OF}/notices/notice_of_non_award",
     ],
 )
-async def test_a_paper_that_there_is_not_yet_is_called_by_its_name(
-    visitor: httpx.AsyncClient, address: str
-) -> None:
+async def test_a_paper_that_there_is_not_yet_is_called_by_its_name(visitor, address):
     await sign_in(visitor, "so-noi-vu")
     answer = await visitor.get(f"{API}{address}")
     assert (answer.status_code, answer.json()["code"]) == (404, "not_drawn")
@@ -210,8 +196,8 @@ async def test_a_paper_that_there_is_not_yet_is_called_by_its_name(
 
 
 async def test_the_bloc_reads_a_members_letter_and_not_the_report_of_its_record(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, "truong-khoi")
     case = f"{API}/nominations/{FLAG_OF}/papers"
     assert (await visitor.get(f"{case}/submission_letter")).status_code == 200
@@ -219,9 +205,7 @@ async def test_the_bloc_reads_a_members_letter_and_not_the_report_of_its_record(
 
 
 @pytest.mark.parametrize("language", ["vi", "en"])
-async def test_the_page_of_fields_tells_what_the_program_is_told(
-    visitor: httpx.AsyncClient, language: str
-) -> None:
+async def test_the_page_of_fields_tells_what_the_program_is_told(visitor, language):
     await sign_in(visitor, "ban-dan-toc")
     visitor.cookies.set("language", language)
     shown = read_page((await visitor.get("/drafts/fields")).text).text
@@ -236,8 +220,8 @@ async def test_the_page_of_fields_tells_what_the_program_is_told(
 
 
 async def test_the_page_of_fields_marks_the_bases_that_were_not_confirmed(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, "ban-dan-toc")
     visitor.cookies.set("language", "en")
     shown = read_page((await visitor.get("/drafts/fields")).text).text
@@ -250,8 +234,8 @@ async def test_the_page_of_fields_marks_the_bases_that_were_not_confirmed(
 
 
 async def test_the_template_in_use_is_there_to_begin_another_from(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, "ban-dan-toc")
     for address in (f"{API}/drafts/decision/template", "/drafts/decision/papers/template"):
         answer = await visitor.get(address)
@@ -260,7 +244,7 @@ async def test_the_template_in_use_is_there_to_begin_another_from(
         assert any("{{ authority }}" in one.text for one in document.paragraphs)
 
 
-def test_what_a_sitting_recommends_is_laid_before_the_chairman(sqlite_database: Database) -> None:
+def test_what_a_sitting_recommends_is_laid_before_the_chairman(sqlite_database):
     settle(sqlite_database)
     there = Registrar(sqlite_database, rule_packs().for_year(2023), datetime.now(UTC))
     round_ = there.scored(there.round("vhxh", 2023, "truong-khoi"), "truong-khoi")
@@ -291,8 +275,8 @@ def test_what_a_sitting_recommends_is_laid_before_the_chairman(sqlite_database: 
 
 
 async def test_an_office_sees_its_papers_before_anybody_is_awarded(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, "quan-tri")
     page = (await visitor.get("/provinces/bac-kan/templates")).text
     for kind in ("decision", "certificate", "money_table"):

@@ -5,11 +5,9 @@ import re
 from collections.abc import Iterator
 from html.parser import HTMLParser
 
-import httpx
 import pytest
 from sqlalchemy import MetaData, select
 
-from bench.year.registrar import Registrar
 from suyton.persistence.database import Database
 from suyton.wording.retelling import known_again
 from tests.e2e.page_reading import VOID
@@ -39,9 +37,7 @@ ON_PAPERS = {"/provinces/bac-kan/office", "/provinces/bac-kan/templates"}
 
 
 @pytest.mark.parametrize("login", PAGES)
-async def test_no_sentence_of_ours_is_vietnamese(
-    visitor: httpx.AsyncClient, populated: Registrar, login: str
-) -> None:
+async def test_no_sentence_of_ours_is_vietnamese(visitor, populated, login):
     visitor.headers["Accept-Language"] = "en"
     if login != "-":
         await sign_in(visitor, login)

@@ -8,7 +8,7 @@ from zlib import crc32
 
 import pytest
 from axe_playwright_python.base import AXE_SCRIPT
-from playwright.async_api import Browser, Page
+from playwright.async_api import Page
 
 from bench.year.populated import MODEL
 from tests.e2e.signing_in import enter
@@ -134,9 +134,7 @@ VIOLATIONS = "axe.run({resultTypes: ['violations']}).then(seen => seen.violation
 
 @pytest.mark.parametrize("login", PAGES)
 @pytest.mark.parametrize("language", LANGUAGES)
-async def test_pages_are_whole_for_every_eye(
-    browser: Browser, site: str, login: str, language: str
-) -> None:
+async def test_pages_are_whole_for_every_eye(browser, site, login, language):
     # Another language changes nothing but how long words are.
     found, look = [], faults if language == "vi" else too_wide
     async with window(browser, site, script=True) as page:
@@ -181,8 +179,8 @@ async def too_wide(page: Page) -> list[str]:
 
 @pytest.mark.parametrize("language", LANGUAGES)
 async def test_a_refused_form_and_the_last_look_are_whole_and_have_the_focus_where_it_helps(
-    browser: Browser, site: str, language: str
-) -> None:
+    browser, site, language
+):
     async with window(browser, site, script=True) as page:
         await page.context.add_cookies([{"name": "language", "value": language, "url": site}])
         await enter(page, "so-noi-vu")

@@ -1,10 +1,8 @@
 """Why a case is where it is, on its page and as JSON, to those who may read the case."""
 
-import httpx
 import pytest
 
 from bench.year.blanks import FLAG, MERIT
-from bench.year.registrar import Registrar
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.wording import Wording
 from tests.e2e.page_reading import read_page
@@ -15,9 +13,7 @@ IN_BLOC = f"2024.vhxh.ban-dan-toc.{FLAG}"
 
 
 @pytest.mark.parametrize("language", ["vi", "en"])
-async def test_every_case_explains_itself_on_a_page(
-    visitor: httpx.AsyncClient, populated: Registrar, language: str
-) -> None:
+async def test_every_case_explains_itself_on_a_page(visitor, populated, language):
     visitor.cookies.set("language", language)
     await sign_in(visitor, "so-noi-vu")
     cases = (await visitor.get("/api/v1/nominations")).json()["items"]
@@ -31,7 +27,7 @@ async def test_every_case_explains_itself_on_a_page(
         assert found["stage"] == NominationStage(one["stage"])
 
 
-async def test_the_unit_reads_why_its_case_is_in_the_bloc(visitor: httpx.AsyncClient) -> None:
+async def test_the_unit_reads_why_its_case_is_in_the_bloc(visitor):
     await sign_in(visitor, "ban-dan-toc")
     page = await visitor.get(f"/nominations/{IN_BLOC}")
     assert 'aria-current="step"' in page.text
@@ -43,7 +39,7 @@ async def test_the_unit_reads_why_its_case_is_in_the_bloc(visitor: httpx.AsyncCl
     assert "nên áp dụng quy định có hiệu lực" in (await visitor.get(why)).text
 
 
-async def test_a_case_out_of_sight_explains_nothing(visitor: httpx.AsyncClient) -> None:
+async def test_a_case_out_of_sight_explains_nothing(visitor):
     assert (await visitor.get(f"/api/v1/nominations/{IN_BALLOT}/explain")).status_code == 401
     assert (await visitor.get(f"/nominations/{IN_BALLOT}/history")).status_code == 303
     await sign_in(visitor, "ban-dan-toc")
@@ -53,9 +49,7 @@ async def test_a_case_out_of_sight_explains_nothing(visitor: httpx.AsyncClient) 
 
 
 @pytest.mark.parametrize("tail", ["", "/history"])
-async def test_a_case_names_whose_paper_or_opinion_it_waits_for(
-    visitor: httpx.AsyncClient, populated: Registrar, tail: str
-) -> None:
+async def test_a_case_names_whose_paper_or_opinion_it_waits_for(visitor, populated, tail):
     await sign_in(visitor, "so-noi-vu")
     cases = (await visitor.get("/api/v1/nominations")).json()["items"]
     for stage, act in (("in_council", "Cho ý kiến"), ("in_ballot", "Bỏ phiếu")):
@@ -73,8 +67,8 @@ async def test_a_case_names_whose_paper_or_opinion_it_waits_for(
     ],
 )
 async def test_the_unit_and_the_office_read_an_outcome_each_in_its_own_words(
-    visitor: httpx.AsyncClient, unit: str, award: str, outcome: str, tail: str
-) -> None:
+    visitor, unit, award, outcome, tail
+):
     words = Wording.load()
     to_office, to_unit = (
         words.term("vi", f"outcome.{reader}", outcome) for reader in ("office", "unit")

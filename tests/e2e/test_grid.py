@@ -27,7 +27,7 @@ async def page(browser: Browser, app: FastAPI) -> AsyncIterator[Page]:
         yield opened
 
 
-async def test_a_column_is_pasted_summed_and_judged_while_one_types(page: Page) -> None:
+async def test_a_column_is_pasted_summed_and_judged_while_one_types(page):
     await page.goto(f"/rounds/{BY_TABLE}/sheets/{AWAITED}")
     first = page.locator('[name="points:I.1"]')
     await first.evaluate(PASTE, "50\n19,5\n21\n")
@@ -39,7 +39,7 @@ async def test_a_column_is_pasted_summed_and_judged_while_one_types(page: Page) 
     await expect(page.locator("output")).to_have_text("89,5")
 
 
-async def test_keys_move_between_the_cells(page: Page) -> None:
+async def test_keys_move_between_the_cells(page):
     await page.goto(f"/rounds/{BY_TABLE}/sheets/{AWAITED}")
     await page.locator('[name="points:I.1"]').focus()
     for key, reached in (
@@ -53,7 +53,7 @@ async def test_keys_move_between_the_cells(page: Page) -> None:
         assert await page.evaluate("document.activeElement.name") == reached, key
 
 
-async def test_the_score_table_grows_by_what_is_pasted(page: Page) -> None:
+async def test_the_score_table_grows_by_what_is_pasted(page):
     await page.goto(f"/rounds/{BY_TABLE}/score-table")
     rows = page.locator("tbody tr")
     before = await rows.count()

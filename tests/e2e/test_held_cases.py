@@ -1,8 +1,5 @@
 """A case on hold says that it is, and who can end that; who may have denounced it, the unit does not read."""
 
-import httpx
-
-from bench.year.registrar import Registrar
 from suyton.domain.nomination.incidents import HoldCause
 from suyton.domain.nomination.requests import OpenHold
 from tests.e2e.page_reading import read_page
@@ -14,8 +11,8 @@ WHY, NOTE = "Đang xác minh một số nội dung", "Đơn của bà Hoa"
 
 
 async def test_the_unit_reads_the_reason_of_a_hold_and_not_that_it_was_denounced(
-    populated: Registrar, visitor: httpx.AsyncClient
-) -> None:
+    populated, visitor
+):
     case, office = populated.database.records.nomination(CASE), populated.actor("so-noi-vu")
     populated.done(case, OpenHold(office, HoldCause.COMPLAINT, WHY, NOTE))
     for login, is_centre in (("so-noi-vu", True), ("so-van-hoa", False)):

@@ -23,9 +23,7 @@ async def asked(visitor: httpx.AsyncClient, question: str) -> tuple[dict[str, li
     "question",
     ["Ai đã ký cho Ban Dân tộc năm 2023, thay mặt ai?", "ai da ky cho ban dan toc nam 2023"],
 )
-async def test_who_signed_for_a_unit_and_on_whose_behalf(
-    visitor: httpx.AsyncClient, question: str
-) -> None:
+async def test_who_signed_for_a_unit_and_on_whose_behalf(visitor, question):
     await sign_in(visitor, "kiem-toan")
     address, page = await asked(visitor, question)
     assert address["unit_id"] == ["ban-dan-toc"]
@@ -37,7 +35,7 @@ async def test_who_signed_for_a_unit_and_on_whose_behalf(
     assert "khớp mã kiểm tra" in page
 
 
-async def test_what_was_returned_and_why(visitor: httpx.AsyncClient) -> None:
+async def test_what_was_returned_and_why(visitor):
     await sign_in(visitor, "kiem-toan")
     _, page = await asked(visitor, "Hồ sơ nào bị trả lại?")
     lines = page.partition("Trong sổ")[2]
@@ -47,8 +45,8 @@ async def test_what_was_returned_and_why(visitor: httpx.AsyncClient) -> None:
 
 
 async def test_a_unit_learns_who_signed_its_award_and_nothing_of_others(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, "ban-dan-toc")
     _, page = await asked(visitor, "Ai ký cho Ban Dân tộc năm 2023")
     assert "Vi Thị Hoài An ký" in page
@@ -57,14 +55,14 @@ async def test_a_unit_learns_who_signed_its_award_and_nothing_of_others(
     assert "Không có kết quả" in page
 
 
-async def test_what_is_not_understood_leads_to_the_search(visitor: httpx.AsyncClient) -> None:
+async def test_what_is_not_understood_leads_to_the_search(visitor):
     await sign_in(visitor, "kiem-toan")
     address, page = await asked(visitor, "chuyện gì thế")
     assert set(address) == {"question"}
     assert "Tìm “chuyện gì thế” ở mọi nơi" in page
 
 
-async def test_the_same_rows_are_read_from_either_end(visitor: httpx.AsyncClient) -> None:
+async def test_the_same_rows_are_read_from_either_end(visitor):
     await sign_in(visitor, "kiem-toan")
 
     async def first(order: str) -> str:
@@ -74,7 +72,7 @@ async def test_the_same_rows_are_read_from_either_end(visitor: httpx.AsyncClient
     assert await first("") != await first("oldest")
 
 
-async def test_the_same_lines_are_given_as_a_file(visitor: httpx.AsyncClient) -> None:
+async def test_the_same_lines_are_given_as_a_file(visitor):
     await sign_in(visitor, "kiem-toan")
     asked = {"unit_id": "ban-dan-toc", "year": "2023", "act": "signed"}
     text = (await visitor.get("/history.csv", params=asked)).content.decode("utf-8-sig")
@@ -85,14 +83,14 @@ async def test_the_same_lines_are_given_as_a_file(visitor: httpx.AsyncClient) ->
     assert workbook.content.startswith(b"PK")
 
 
-def test_every_deed_is_made_of_lines_that_the_book_knows() -> None:
+def test_every_deed_is_made_of_lines_that_the_book_knows():
     known = {key.removeprefix("tag.") for key in Wording.load().sentences["vi"]}
     assert {tag for tags in DEEDS.values() for tag in tags} - known == set()
 
 
 async def test_a_decision_is_found_by_its_number_as_it_is_printed(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, "kiem-toan")
     address, page = await asked(visitor, "Ai ký Quyết định số 1/QĐ–UBND?")
     assert address["chain"][0].startswith("decision:")
@@ -102,7 +100,7 @@ async def test_a_decision_is_found_by_its_number_as_it_is_printed(
         assert found.headers["location"] == f"/decisions/{address['chain'][0].partition(':')[2]}"
 
 
-async def test_what_is_not_understood_is_said(visitor: httpx.AsyncClient) -> None:
+async def test_what_is_not_understood_is_said(visitor):
     await sign_in(visitor, "kiem-toan")
     address, page = await asked(visitor, "Ai ký trong tháng 13 năm 2023?")
     assert address["year"] == ["2023"]

@@ -5,13 +5,10 @@ import re
 from dataclasses import replace
 from datetime import UTC, date, datetime
 from io import BytesIO, StringIO
-from pathlib import Path
 
-import httpx
 import pytest
 from openpyxl import load_workbook
 
-from bench.year.registrar import Registrar
 from suyton.domain.nomination.requests import Consult
 from suyton.domain.units.organisation import UnitName
 from tests.e2e.page_reading import open_page, read_page
@@ -35,21 +32,19 @@ WAITS_FOR_OFFICE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
         ("quan-tri", "Người và vai trò"),
     ],
 )
-async def test_each_role_comes_home_to_its_own_work(
-    visitor: httpx.AsyncClient, login: str, said: str
-) -> None:
+async def test_each_role_comes_home_to_its_own_work(visitor, login, said):
     await sign_in(visitor, login)
     assert said in (await open_page(visitor, "/tasks")).words
 
 
-async def test_a_unit_reads_why_its_dossier_came_back(visitor: httpx.AsyncClient) -> None:
+async def test_a_unit_reads_why_its_dossier_came_back(visitor):
     await sign_in(visitor, "so-y-te")
     assert "Bị trả lại: Thiếu xác nhận thuế" in (await open_page(visitor, "/tasks")).words
 
 
 async def test_the_queue_is_narrowed_by_its_address_and_shows_the_case_that_it_names(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, "so-noi-vu")
     whole = (await open_page(visitor, "/tasks")).words
     assert "Xác nhận thông tin" in whole
@@ -63,8 +58,8 @@ async def test_the_queue_is_narrowed_by_its_address_and_shows_the_case_that_it_n
 
 
 async def test_a_list_is_found_by_words_without_diacritics_and_sorted_both_ways(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, "so-noi-vu")
     assert "3 đề nghị" in (await open_page(visitor, "/nominations?text=dan+toc")).words
     rising = (await open_page(visitor, "/nominations?order=name")).words
@@ -75,9 +70,7 @@ async def test_a_list_is_found_by_words_without_diacritics_and_sorted_both_ways(
     assert falling.rindex("Ban Dân tộc") > falling.index("Trường Cao đẳng")
 
 
-async def test_a_renamed_units_cases_are_found_by_every_name(
-    there: Registrar, tmp_path: Path
-) -> None:
+async def test_a_renamed_units_cases_are_found_by_every_name(there, tmp_path):
     name = UnitName("Sở Sức khỏe", date(2024, 1, 1), "12/QĐ-UBND")
     there.database.units.rename("so-y-te", name, there.actor("so-noi-vu"), "r-1", there.now)
     own = await build_app(there.database, tmp_path)
@@ -88,14 +81,14 @@ async def test_a_renamed_units_cases_are_found_by_every_name(
             assert "/nominations/2023.vhxh.so-y-te.provincial_certificate_of_merit" in page.text
 
 
-async def test_choices_stand_in_the_order_of_the_alphabet(visitor: httpx.AsyncClient) -> None:
+async def test_choices_stand_in_the_order_of_the_alphabet(visitor):
     await sign_in(visitor, "so-noi-vu")
     blocs = re.findall(r"Khối thi đua ([^<\n]+)", (await visitor.get("/nominations")).text)
     choices = [one.strip() for one in blocs if one.strip()]
     assert choices == ["Kinh tế", "Nội chính", "Văn hóa - Xã hội"]
 
 
-async def test_a_file_holds_exactly_what_the_list_shows(visitor: httpx.AsyncClient) -> None:
+async def test_a_file_holds_exactly_what_the_list_shows(visitor):
     await sign_in(visitor, "so-noi-vu")
     asked = "text=dan+toc&award_id=provincial_emulation_flag"
     as_text = (await visitor.get(f"/nominations.csv?{asked}")).content.decode("utf-8-sig")
@@ -107,7 +100,7 @@ async def test_a_file_holds_exactly_what_the_list_shows(visitor: httpx.AsyncClie
     ]
 
 
-async def test_a_unit_finds_nothing_beyond_its_sight(visitor: httpx.AsyncClient) -> None:
+async def test_a_unit_finds_nothing_beyond_its_sight(visitor):
     await sign_in(visitor, "so-cong-thuong")
     assert "Ban Dân tộc" not in (await visitor.get("/nominations.csv")).text
     found = (await open_page(visitor, "/search?q=ban+dan+toc")).words
@@ -115,13 +108,13 @@ async def test_a_unit_finds_nothing_beyond_its_sight(visitor: httpx.AsyncClient)
     assert "Đơn vị 1" in found
 
 
-async def test_the_number_of_a_decision_leads_straight_to_it(visitor: httpx.AsyncClient) -> None:
+async def test_the_number_of_a_decision_leads_straight_to_it(visitor):
     await sign_in(visitor, "ban-dan-toc")
     answer = await visitor.get("/search", params={"q": "01/qd-ubnd"})
     assert answer.headers["location"] == "/decisions/d-0"
 
 
-async def test_who_mistyped_an_address_is_told_what_there_is(visitor: httpx.AsyncClient) -> None:
+async def test_who_mistyped_an_address_is_told_what_there_is(visitor):
     await sign_in(visitor, "so-noi-vu")
     answer = await visitor.get("/nominations/2023.vhxh.ban-dan-toc.co")
     assert answer.status_code == 404
@@ -131,8 +124,8 @@ async def test_who_mistyped_an_address_is_told_what_there_is(visitor: httpx.Asyn
 
 
 async def test_a_page_is_kept_under_a_name_with_a_count_and_dropped_again(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, "kiem-toan")
     address = "/nominations?only=open&award_id=provincial_emulation_flag"
     form = next(
@@ -152,9 +145,7 @@ async def test_a_page_is_kept_under_a_name_with_a_count_and_dropped_again(
     assert "Cờ đang xét" not in (await visitor.get("/decisions")).text
 
 
-async def test_notices_are_new_until_they_are_looked_at(
-    visitor: httpx.AsyncClient, populated: Registrar
-) -> None:
+async def test_notices_are_new_until_they_are_looked_at(visitor, populated):
     await sign_in(visitor, "ban-dan-toc")
     await visitor.get("/notices")
     case = populated.database.records.nomination(FLAG_OF_UNIT)
@@ -167,9 +158,7 @@ async def test_notices_are_new_until_they_are_looked_at(
     assert 'class="new"' not in (await visitor.get("/notices")).text
 
 
-async def test_what_waits_for_an_agency_is_not_asked_of_the_office(
-    visitor: httpx.AsyncClient, populated: Registrar
-) -> None:
+async def test_what_waits_for_an_agency_is_not_asked_of_the_office(visitor, populated):
     """It stands last and says who is awaited; as a task for the program too."""
     case = populated.database.records.nomination(WAITS_FOR_OFFICE)
     asking = Consult(populated.actor("so-noi-vu"), "so-cong-thuong", "Có vi phạm không?", "Sở CT")

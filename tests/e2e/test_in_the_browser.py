@@ -1,7 +1,7 @@
 """What only a real browser can tell: that pages fit a phone, and that nothing is fetched elsewhere."""
 
 import pytest
-from playwright.async_api import Browser, Request
+from playwright.async_api import Request
 
 from tests.e2e.signing_in import enter
 from tests.fixtures.browser import window
@@ -68,7 +68,7 @@ PAGES = (
 
 
 @pytest.mark.parametrize("login", dict(PAGES))
-async def test_pages_can_be_read_on_a_phone(browser: Browser, site: str, login: str) -> None:
+async def test_pages_can_be_read_on_a_phone(browser, site, login):
     """No sideways scrolling, and every text stands out from its ground."""
     async with window(browser, site, width=PHONE, height=740) as page:
         await enter(page, login)
@@ -78,7 +78,7 @@ async def test_pages_can_be_read_on_a_phone(browser: Browser, site: str, login: 
             assert await page.evaluate(FAINT_TEXTS) == [], address
 
 
-async def test_pages_fetch_nothing_from_elsewhere(browser: Browser, site: str) -> None:
+async def test_pages_fetch_nothing_from_elsewhere(browser, site):
     asked: list[str] = []
 
     def remember(request: Request) -> None:
@@ -92,7 +92,7 @@ async def test_pages_fetch_nothing_from_elsewhere(browser: Browser, site: str) -
     assert [url for url in asked if not url.startswith((site, "data:"))] == []
 
 
-async def test_the_keyboard_finds_the_skip_link_first(browser: Browser, site: str) -> None:
+async def test_the_keyboard_finds_the_skip_link_first(browser, site):
     async with window(browser, site) as page:
         await enter(page, "ban-dan-toc")
         await page.goto("/tasks")
@@ -126,14 +126,14 @@ FAINT_TEXTS = """() => {
 """Texts whose contrast is below the 4.5 to 1 that WCAG 2.1 AA asks for."""
 
 
-async def test_a_task_leads_to_its_form_already_unfolded(browser: Browser, site: str) -> None:
+async def test_a_task_leads_to_its_form_already_unfolded(browser, site):
     async with window(browser, site) as page:
         await enter(page, "ban-dan-toc")
         await page.get_by_role("link", name="Tự chấm điểm").click()
         await page.locator("#submit_self_score [name=score]").wait_for(state="visible")
 
 
-async def test_a_person_walks_from_the_rules_to_a_verdict(browser: Browser, site: str) -> None:
+async def test_a_person_walks_from_the_rules_to_a_verdict(browser, site):
     async with window(browser, site) as page:
         await enter(page, "ban-dan-toc")
         await page.get_by_role("link", name="Quy định", exact=True).click()

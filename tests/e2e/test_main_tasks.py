@@ -11,7 +11,7 @@ from datetime import datetime
 
 import httpx
 import pytest
-from playwright.async_api import Browser, Locator
+from playwright.async_api import Locator
 
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.nomination import NominationStage
@@ -121,7 +121,7 @@ async def drafted(site: Service, unit: str, name: str) -> str:
         return await done(office, "/decisions", asked | {"signer_id": "pho-chu-tich"})
 
 
-async def test_a_unit_proposes_itself_in_3_clicks(browser: Browser, site: Service) -> None:
+async def test_a_unit_proposes_itself_in_3_clicks(browser, site):
     async with hand(browser, site.base_url, PROPOSER) as unit:
         mouse = Mouse(unit)
         await mouse.link("Khối thi đua Kinh tế, năm 2022")
@@ -137,7 +137,7 @@ async def test_a_unit_proposes_itself_in_3_clicks(browser: Browser, site: Servic
     assert mouse.clicks == 3
 
 
-async def test_another_units_score_is_checked_in_2_clicks(browser: Browser, site: Service) -> None:
+async def test_another_units_score_is_checked_in_2_clicks(browser, site):
     async with calling(site) as caller:
         unit, leader = await program(caller, SCORED), await program(caller, LEADER)
         await done(unit, f"/rounds/{ROUND}/self-scores", {"unit_id": SCORED, "score": "97"})
@@ -157,7 +157,7 @@ async def test_another_units_score_is_checked_in_2_clicks(browser: Browser, site
     assert mouse.clicks == 2
 
 
-async def test_a_sitting_is_convened_in_2_clicks(browser: Browser, site: Service) -> None:
+async def test_a_sitting_is_convened_in_2_clicks(browser, site):
     await appraised(site, "so-y-te", "movement", "Hoàng Thị Lan")
     async with hand(browser, site.base_url, "thu-ky") as secretary:
         mouse = Mouse(secretary)
@@ -167,9 +167,7 @@ async def test_a_sitting_is_convened_in_2_clicks(browser: Browser, site: Service
     assert mouse.clicks == 2
 
 
-async def test_attendance_with_two_absent_is_recorded_in_4_clicks(
-    browser: Browser, site: Service
-) -> None:
+async def test_attendance_with_two_absent_is_recorded_in_4_clicks(browser, site):
     case = await appraised(site, "so-giao-duc", "movement", "Lý Văn Minh")
     async with calling(site) as caller:
         convened = {"council_id": "hoi-dong-tdkt", "nomination_ids": [case]}
@@ -185,9 +183,7 @@ async def test_attendance_with_two_absent_is_recorded_in_4_clicks(
     assert mouse.clicks == 4
 
 
-async def test_a_council_member_agrees_to_all_but_two_in_5_taps(
-    browser: Browser, site: Service
-) -> None:
+async def test_a_council_member_agrees_to_all_but_two_in_5_taps(browser, site):
     cases = [
         await appraised(site, unit, "movement", "Ma Thị Sen")
         for unit in ("so-y-te", "so-giao-duc", "so-van-hoa")
@@ -210,9 +206,7 @@ async def test_a_council_member_agrees_to_all_but_two_in_5_taps(
     assert mouse.clicks == 5
 
 
-async def test_a_dossier_refused_by_mistake_is_brought_back_in_2_clicks(
-    browser: Browser, site: Service
-) -> None:
+async def test_a_dossier_refused_by_mistake_is_brought_back_in_2_clicks(browser, site):
     (case,) = await proposed(site, "so-tu-phap", "movement", ["Nông Văn Lành"])
     async with calling(site) as caller:
         office = await program(caller, "so-noi-vu")
@@ -229,9 +223,7 @@ async def test_a_dossier_refused_by_mistake_is_brought_back_in_2_clicks(
         await done(unit, f"/nominations/{case}/withdrawal", {"reason": "Để năm sau"})
 
 
-async def test_a_unit_enters_one_decision_for_all_whom_it_names_in_2_clicks(
-    browser: Browser, site: Service
-) -> None:
+async def test_a_unit_enters_one_decision_for_all_whom_it_names_in_2_clicks(browser, site):
     wanted = {"award_id": "advanced_worker", "subject_kind": "individual", "occupation": "worker"}
     async with calling(site) as caller:
         unit = await program(caller, "so-khoa-hoc")
@@ -254,7 +246,7 @@ async def test_a_unit_enters_one_decision_for_all_whom_it_names_in_2_clicks(
     assert found == {"12/QĐ-SKHCN"}
 
 
-async def test_a_decision_is_read_and_signed_in_2_clicks(browser: Browser, site: Service) -> None:
+async def test_a_decision_is_read_and_signed_in_2_clicks(browser, site):
     await drafted(site, "so-van-hoa", "Nông Thị Hoa")
     async with hand(browser, site.base_url, "pho-chu-tich") as signer:
         mouse = Mouse(signer)
@@ -266,7 +258,7 @@ async def test_a_decision_is_read_and_signed_in_2_clicks(browser: Browser, site:
     assert mouse.clicks == 2
 
 
-async def test_the_auditor_has_each_answer_in_1_click(browser: Browser, site: Service) -> None:
+async def test_the_auditor_has_each_answer_in_1_click(browser, site):
     decision = await drafted(site, "ban-dan-toc", "Triệu Văn Nam")
     (returned,) = await proposed(site, "bao-hiem", "movement", ["Bế Thị Tâm"])
     async with calling(site) as caller:
@@ -294,7 +286,7 @@ PAPERS = ("Tờ trình", "Báo cáo thành tích", "Biên bản bình xét")
 RETURNED = 2
 
 
-async def test_a_clerks_hour_takes_four_clicks_a_dossier(browser: Browser, site: Service) -> None:
+async def test_a_clerks_hour_takes_four_clicks_a_dossier(browser, site):
     """Each of its papers opened, some returned; then a sitting with the others. So forty, of which three
     are returned, take 167."""
     came = await asyncio.gather(*(proposed(site, unit, "movement", PEOPLE) for unit in UNITS))
@@ -322,9 +314,7 @@ async def test_a_clerks_hour_takes_four_clicks_a_dossier(browser: Browser, site:
     assert sum(one is NominationStage.RETURNED for one in stages) == RETURNED
 
 
-async def test_a_dossier_is_passed_in_2_clicks_or_1_and_a_key(
-    browser: Browser, site: Service
-) -> None:
+async def test_a_dossier_is_passed_in_2_clicks_or_1_and_a_key(browser, site):
     cases = await proposed(site, "so-lao-dong", "movement", ["Hà Văn Chuột", "Hà Thị Phím"])
     async with hand(browser, site.base_url, "so-noi-vu", script=True) as clerk:
         mouse, remark = Mouse(clerk), clerk.page.locator("#pass_appraisal-remark")
@@ -341,9 +331,7 @@ async def test_a_dossier_is_passed_in_2_clicks_or_1_and_a_key(
     assert NominationStage.IN_APPRAISAL not in {one.stage for one in passed}
 
 
-async def test_a_decision_signed_on_paper_is_issued_in_3_clicks(
-    browser: Browser, site: Service
-) -> None:
+async def test_a_decision_signed_on_paper_is_issued_in_3_clicks(browser, site):
     decision = await drafted(site, "so-lao-dong", "Lý Văn Giấy")
     async with hand(browser, site.base_url, "van-thu") as clerk:
         mouse, form = Mouse(clerk), clerk.page.locator("#issue_on_paper")

@@ -1,6 +1,5 @@
 """The API as people read it: every operation stands there once, light, in groups, without script."""
 
-import httpx
 import pytest
 
 from api.manual import GROUPS
@@ -11,8 +10,8 @@ HEAVIEST = 250_000
 
 
 async def test_every_operation_stands_in_the_group_that_its_tag_names(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     document = (await without_engine.get(f"{API}/openapi.json")).json()
     described = {told["operationId"] for one in document["paths"].values() for told in one.values()}
     shown: list[str] = []
@@ -26,9 +25,7 @@ async def test_every_operation_stands_in_the_group_that_its_tag_names(
 
 
 @pytest.mark.parametrize(("language", "title"), [("vi", "Rút đề nghị"), ("en", "Withdraw")])
-async def test_what_is_looked_for_is_found_without_script(
-    without_engine: httpx.AsyncClient, language: str, title: str
-) -> None:
+async def test_what_is_looked_for_is_found_without_script(without_engine, language, title):
     headers = {"Accept-Language": language}
     found = await without_engine.get(f"{API}/docs", params={"q": title}, headers=headers)
     page = read_page(found.text)
@@ -39,8 +36,8 @@ async def test_what_is_looked_for_is_found_without_script(
 
 
 async def test_an_operation_shows_what_it_needs_and_how_a_shell_calls_it(
-    without_engine: httpx.AsyncClient,
-) -> None:
+    without_engine,
+):
     headers = {"Accept-Language": "en"}
     page = read_page((await without_engine.get(f"{API}/docs/propose", headers=headers)).text)
     assert "award_id string Required" in " ".join(page.text.split())

@@ -4,7 +4,6 @@ import asyncio
 from datetime import UTC, datetime
 from typing import Any
 
-import httpx
 import pytest
 
 from api import background_tasks
@@ -15,7 +14,6 @@ from suyton.domain.errors import IdempotencyKeyReused, ReasonMissing, Unknown
 from suyton.domain.many import ManyActs
 from suyton.domain.nomination.requests import ReturnForSupplement
 from suyton.domain.request import Request
-from suyton.persistence.database import Database
 from tests.e2e.page_reading import read_page
 from tests.e2e.signing_in import sign_in
 from tests.e2e.told import Told
@@ -47,8 +45,8 @@ def asked(*case_ids: str) -> ManyActs:
 
 
 async def test_each_case_gets_its_own_result_and_sent_twice_it_is_done_once(
-    database: Database,
-) -> None:
+    database,
+):
     desk = Desk()
     doer = ManyActsRunner(database.personal)
 
@@ -70,7 +68,7 @@ async def test_each_case_gets_its_own_result_and_sent_twice_it_is_done_once(
         database.personal.find_many_acts("thu-ky", "m1")
 
 
-async def test_what_cannot_be_done_is_named_before_and_left_out(clerk: httpx.AsyncClient) -> None:
+async def test_what_cannot_be_done_is_named_before_and_left_out(clerk):
     await sign_in(clerk, "so-noi-vu")
     back = "/nominations?text=a"
     ticked = {"nomination_id": [OPEN, AWARDED], "back": back}
@@ -82,9 +80,7 @@ async def test_what_cannot_be_done_is_named_before_and_left_out(clerk: httpx.Asy
     assert f"/nominations/{AWARDED}" in page.links
 
 
-async def test_the_refused_stay_chosen_in_the_list_that_they_came_from(
-    clerk: httpx.AsyncClient, told: Told
-) -> None:
+async def test_the_refused_stay_chosen_in_the_list_that_they_came_from(clerk, told):
     await sign_in(clerk, "so-noi-vu")
     address = "/many?act=return_for_supplement&back=/nominations%3Ftext%3Dvan&nomination_id=" + OPEN
     form = read_page((await clerk.get(address)).text).form("return_for_supplement")
@@ -100,7 +96,7 @@ async def test_the_refused_stay_chosen_in_the_list_that_they_came_from(
     assert ticked.count("checked") == 1
 
 
-async def test_a_list_of_its_own_is_opened_with_them_ticked(clerk: httpx.AsyncClient) -> None:
+async def test_a_list_of_its_own_is_opened_with_them_ticked(clerk):
     await sign_in(clerk, "so-noi-vu")
     for act, page in (("convene", "/sittings/new?"), ("draft", "/decisions/new?award_id=")):
         answer = await clerk.get("/many", params={"act": act, "nomination_id": OPEN})

@@ -1,6 +1,5 @@
 """What no person would type or ask is refused or cut short, and costs nobody else their time."""
 
-import httpx
 import pytest
 
 from api.pages.forms import LETTERS_KEPT
@@ -26,12 +25,12 @@ LONG = "a" * 60_000
     ],
     ids=lambda address: address[:20],
 )
-async def test_no_address_is_too_much(visitor: httpx.AsyncClient, address: str) -> None:
+async def test_no_address_is_too_much(visitor, address):
     await sign_in(visitor, "so-noi-vu")
     assert (await visitor.get(address)).status_code in {200, 404}
 
 
-async def test_a_draft_is_no_store_for_anything(visitor: httpx.AsyncClient) -> None:
+async def test_a_draft_is_no_store_for_anything(visitor):
     await sign_in(visitor, "so-xay-dung")
     here = f"/nominations/{OWN}"
     typed = {**read_page((await visitor.get(here)).text).form("withdraw").fields, "review": "keep"}
@@ -42,7 +41,7 @@ async def test_a_draft_is_no_store_for_anything(visitor: httpx.AsyncClient) -> N
         assert refused.status_code == 422
 
 
-async def test_as_many_pages_are_kept_as_are_shown(visitor: httpx.AsyncClient) -> None:
+async def test_as_many_pages_are_kept_as_are_shown(visitor):
     await sign_in(visitor, "so-tai-chinh")
     typed = {"csrf": await csrf_of(visitor), "name": "x"}
     assert (await visitor.post("/links", data={**typed, "address": f"/{LONG}"})).status_code == 422
@@ -54,7 +53,7 @@ async def test_as_many_pages_are_kept_as_are_shown(visitor: httpx.AsyncClient) -
     assert again.status_code == 303
 
 
-async def test_only_what_lies_on_the_signing_desk_is_left_there(visitor: httpx.AsyncClient) -> None:
+async def test_only_what_lies_on_the_signing_desk_is_left_there(visitor):
     for login, decision_id, status in (
         ("so-xay-dung", "d-1", 404),
         ("pho-chu-tich", "d-0", 404),

@@ -2,7 +2,6 @@
 
 from io import BytesIO
 
-import httpx
 import pytest
 from openpyxl import load_workbook
 
@@ -30,14 +29,14 @@ FOUNDED = {"decision_number": "1/QĐ-UBND", "kind": "department"}
     ],
 )
 async def test_a_form_asks_whether_it_is_meant_so(
-    clerk: httpx.AsyncClient,
-    login: str,
-    address: str,
-    act: str,
-    field: str,
-    typed: str,
-    better: str,
-) -> None:
+    clerk,
+    login,
+    address,
+    act,
+    field,
+    typed,
+    better,
+):
     form = (await opened(clerk, login, address)).form(act)
     known = {"found_unit": FOUNDED, "admit_person": NEW, "propose": PERSON}.get(act, {})
     answer = await send(clerk, form, {**known, field: typed})
@@ -47,13 +46,13 @@ async def test_a_form_asks_whether_it_is_meant_so(
     assert "viết hoa toàn bộ" not in answer.text
 
 
-async def test_an_abbreviation_is_taken_as_it_is(clerk: httpx.AsyncClient) -> None:
+async def test_an_abbreviation_is_taken_as_it_is(clerk):
     form = (await opened(clerk, "so-noi-vu", "/units")).form("found_unit")
     answer = await send(clerk, form, FOUNDED | {"name": "VNPT CMC"})
     assert answer.status_code == 303, answer.text
 
 
-async def test_a_list_names_each_cell(clerk: httpx.AsyncClient) -> None:
+async def test_a_list_names_each_cell(clerk):
     form = (await opened(clerk, "quan-tri", "/lists/people")).form("enter_people")
     book = load_workbook(BytesIO((await clerk.get("/lists/people.xlsx")).content))
     page = book.worksheets[0]

@@ -3,11 +3,10 @@
 from collections.abc import Callable
 from datetime import UTC, datetime
 from io import BytesIO
-from pathlib import Path
 from urllib.parse import urlsplit
 
 from openpyxl import load_workbook
-from playwright.async_api import Browser, Page
+from playwright.async_api import Page
 
 from api.pages.people_lists import SEATS
 from suyton.persistence.database import Database
@@ -75,9 +74,7 @@ def namesakes(offices: list[str]) -> list[list[str]]:
     return [["Trần Lan", "", offices[0]], ["Trần Lan", "", offices[1]]]
 
 
-async def test_a_province_begins_and_opens_its_first_round(
-    browser: Browser, tmp_path: Path
-) -> None:
+async def test_a_province_begins_and_opens_its_first_round(browser, tmp_path):
     async with (
         running_dev_server() as server,
         running(server.client, tmp_path, fill=Database.migrate) as service,

@@ -2,9 +2,6 @@
 
 from dataclasses import replace
 
-import httpx
-
-from bench.year.registrar import Registrar
 from suyton.domain.nomination.incidents import Publication
 from suyton.domain.nomination.requests import InviteObjections, RecordObjection
 from tests.e2e.page_reading import read_page
@@ -14,9 +11,7 @@ CASE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
 OBJECTION = "Bà Hoa: số liệu chưa đúng"
 
 
-async def test_a_name_stands_on_the_public_page_while_it_may_be_objected_to(
-    populated: Registrar, visitor: httpx.AsyncClient
-) -> None:
+async def test_a_name_stands_on_the_public_page_while_it_may_be_objected_to(populated, visitor):
     case, office = populated.database.records.nomination(CASE), populated.actor("so-noi-vu")
     assert case.unit_name not in read_page((await visitor.get("/published")).text).text
     asked = replace(case, publication=Publication(30))

@@ -1,7 +1,7 @@
 """Nobody learns of what they may not read: not by its name, a count, a suggestion or a refusal."""
 
 import re
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from enum import StrEnum
 from pathlib import Path
@@ -152,9 +152,7 @@ def neighbours(populated: Registrar) -> None:
 
 @pytest.mark.usefixtures("neighbours")
 @pytest.mark.parametrize("login", [STRANGER, NEIGHBOUR])
-async def test_no_address_shows_what_is_out_of_sight(
-    visitor: httpx.AsyncClient, login: str
-) -> None:
+async def test_no_address_shows_what_is_out_of_sight(visitor, login):
     await sign_in(visitor, login)
     told = []
     for _, one, none in pairs("GET"):
@@ -167,9 +165,7 @@ async def test_no_address_shows_what_is_out_of_sight(
 
 @pytest.mark.usefixtures("neighbours")
 @pytest.mark.parametrize("login", [STRANGER, NEIGHBOUR])
-async def test_no_act_tells_whether_there_is_what_is_out_of_sight(
-    visitor: httpx.AsyncClient, app: FastAPI, login: str
-) -> None:
+async def test_no_act_tells_whether_there_is_what_is_out_of_sight(visitor, app, login):
     session = {"login": login, "password": PASSWORD}
     csrf = (await visitor.post(f"{PREFIX}/session", json=session)).json()["csrf"]
     headers = {"X-CSRF-Token": csrf, "Idempotency-Key": "k"}
@@ -212,9 +208,7 @@ def told_by(type_: str, **data: object) -> dict[str, object]:
         ),
     ],
 )
-async def test_no_body_tells_whether_there_is_what_is_out_of_sight(
-    visitor: httpx.AsyncClient, path: str, noun: str, body: Callable[[str], dict[str, Any]]
-) -> None:
+async def test_no_body_tells_whether_there_is_what_is_out_of_sight(visitor, path, noun, body):
     session = {"login": STRANGER, "password": PASSWORD}
     csrf = (await visitor.post(f"{PREFIX}/session", json=session)).json()["csrf"]
     headers = {"X-CSRF-Token": csrf, "Idempotency-Key": "k"}
@@ -237,9 +231,7 @@ def example(app: FastAPI, path: str) -> Any:
 
 
 @pytest.mark.parametrize("noun", PAIRS)
-async def test_what_is_out_of_sight_is_followed_by_nobody(
-    visitor: httpx.AsyncClient, noun: str
-) -> None:
+async def test_what_is_out_of_sight_is_followed_by_nobody(visitor, noun):
     await sign_in(visitor, STRANGER)
     for asked in (f"/events?case={noun}:{{}}", "/many?act=draft&nomination_id={}"):
         there, missing = [
@@ -248,9 +240,7 @@ async def test_what_is_out_of_sight_is_followed_by_nobody(
         assert there == missing, asked
 
 
-async def test_a_unit_reads_its_bloc_in_the_years_in_which_it_belongs_to_it(
-    visitor: httpx.AsyncClient, populated: Registrar
-) -> None:
+async def test_a_unit_reads_its_bloc_in_the_years_in_which_it_belongs_to_it(visitor, populated):
     year = populated.database.records.bloc_year("vhxh", 2024)
     rest = tuple(one for one in year.member_unit_ids if one != "so-y-te")
     populated.database.organisation.save_bloc_year(replace(year, member_unit_ids=rest))
@@ -272,9 +262,7 @@ NOTED = "Đơn tố cáo của ông Y"
 """What the office notes of the hold for itself."""
 
 
-async def test_what_is_on_a_units_record_is_not_told_to_its_bloc(
-    visitor: httpx.AsyncClient, populated: Registrar
-) -> None:
+async def test_what_is_on_a_units_record_is_not_told_to_its_bloc(visitor, populated):
     body = populated.actor("so-noi-vu")
     case = populated.database.records.nomination(HELD)
     opening = OpenHold(body, HoldCause.DISCIPLINE, "Xem xét kỷ luật", NOTED)
@@ -308,7 +296,7 @@ async def test_what_is_on_a_units_record_is_not_told_to_its_bloc(
     assert await told("so-noi-vu") == {*OF_THE_RECORD, NOTED}
 
 
-async def test_the_history_names_no_case_out_of_sight(visitor: httpx.AsyncClient) -> None:
+async def test_the_history_names_no_case_out_of_sight(visitor):
     await sign_in(visitor, STRANGER)
     for noun, ids in PAIRS.items():
         there, missing = [
@@ -321,7 +309,7 @@ async def test_the_history_names_no_case_out_of_sight(visitor: httpx.AsyncClient
         assert noun in {"round", "ballot", "subject"} or there == missing, noun
 
 
-async def test_a_list_is_not_narrowed_by_the_award_of_a_draft(visitor: httpx.AsyncClient) -> None:
+async def test_a_list_is_not_narrowed_by_the_award_of_a_draft(visitor):
     """Of the certificates of merit there is a draft alone, of the flags an issued decision."""
     merit = "award_id=provincial_certificate_of_merit"
     await sign_in(visitor, STRANGER)
@@ -333,9 +321,7 @@ async def test_a_list_is_not_narrowed_by_the_award_of_a_draft(visitor: httpx.Asy
 
 
 @pytest.mark.parametrize("address", ["/proposals", "/rounds/2024.kinh-te/proposal"])
-async def test_the_form_of_a_proposal_tells_nothing_of_another_units_record(
-    visitor: httpx.AsyncClient, address: str
-) -> None:
+async def test_the_form_of_a_proposal_tells_nothing_of_another_units_record(visitor, address):
     """It answers by what is on record: discipline, inspections, people by their names."""
     await sign_in(visitor, STRANGER)
     csrf = await csrf_of(visitor)
@@ -347,7 +333,7 @@ async def test_the_form_of_a_proposal_tells_nothing_of_another_units_record(
     assert (others.status_code, "kỷ luật" in others.text) == (404, False)
 
 
-async def test_many_cases_at_once_are_those_within_sight(clerk: httpx.AsyncClient) -> None:
+async def test_many_cases_at_once_are_those_within_sight(clerk):
     await sign_in(clerk, STRANGER)
     csrf = await csrf_of(clerk)
     typed = {"csrf": csrf, "act": "pass_appraisal", "key": "k", "nomination_id": CASE}

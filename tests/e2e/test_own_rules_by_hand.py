@@ -1,9 +1,6 @@
 """A province's own rule, by hand, in a real browser: seen before it counts, and counted from then on."""
 
-from pathlib import Path
-
 import pytest
-from playwright.async_api import Browser
 
 from tests.e2e.hands import Hand, hand
 from tests.e2e.test_decisions_by_hand import AWARD, propose
@@ -17,8 +14,8 @@ SOURCE = "Quyết định 12/2026/QĐ-UBND Điều 5"
 @needs_chromium
 @pytest.mark.timeout(300)
 async def test_the_next_nomination_goes_by_a_quorum_that_was_set_and_an_older_one_does_not(
-    browser: Browser, tmp_path: Path
-) -> None:
+    browser, tmp_path
+):
     async with (
         running_dev_server() as server,
         running(server.client, tmp_path) as service,

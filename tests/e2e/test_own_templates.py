@@ -77,13 +77,13 @@ async def visitor_of_own(
     ],
 )
 async def test_a_template_that_fails_is_named_with_its_line_and_field(
-    visitor_of_own: tuple[httpx.AsyncClient, Path],
-    address: str,
-    page: str,
-    template: str,
-    line: str,
-    problem: str,
-) -> None:
+    visitor_of_own,
+    address,
+    page,
+    template,
+    line,
+    problem,
+):
     visitor, _ = visitor_of_own
     answer = await visitor.get(f"{API}/{address}")
     told = answer.json()
@@ -96,16 +96,16 @@ async def test_a_template_that_fails_is_named_with_its_line_and_field(
 
 
 async def test_the_other_papers_are_drawn_by_our_templates(
-    visitor_of_own: tuple[httpx.AsyncClient, Path],
-) -> None:
+    visitor_of_own,
+):
     visitor, _ = visitor_of_own
     assert (await visitor.get(f"{API}/{ROUND}/papers/vote_count_record")).status_code == 200
     assert (await visitor.get(f"{API}/decisions/d-1/drafts/decision")).status_code == 200
 
 
 async def test_an_office_that_cannot_be_read_is_named_with_its_key(
-    visitor_of_own: tuple[httpx.AsyncClient, Path],
-) -> None:
+    visitor_of_own,
+):
     visitor, own = visitor_of_own
     (own / "offices" / "bac-kan.toml").write_text('province_id = "bac-kan"', "utf-8")
     told = (await visitor.get(f"{API}/{ROUND}/papers/vote_count_record")).json()

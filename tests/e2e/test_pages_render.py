@@ -3,7 +3,6 @@
 import re
 from urllib.parse import urldefrag
 
-import httpx
 import pytest
 
 from suyton.demo.province import BAC_KAN
@@ -42,7 +41,7 @@ FOR_AUTHORS = "/drafts/fields"
 """What an author of templates writes there is code."""
 
 
-def test_the_walk_goes_with_every_role_there_is() -> None:
+def test_the_walk_goes_with_every_role_there_is():
     officers = {officer.account.login: officer for officer in read_province(BAC_KAN).officers}
     walked = {held.role for login in LOGINS for held in officers[login].appointments}
     known = {held.role for officer in officers.values() for held in officer.appointments}
@@ -50,9 +49,7 @@ def test_the_walk_goes_with_every_role_there_is() -> None:
 
 
 @pytest.mark.parametrize(("language", "login"), WALKS)
-async def test_every_page_a_person_is_led_to_is_whole(
-    visitor: httpx.AsyncClient, login: str, language: str
-) -> None:
+async def test_every_page_a_person_is_led_to_is_whole(visitor, login, language):
     visitor.cookies.set("language", language)
     await sign_in(visitor, login)
     seen: set[str] = set()
@@ -124,8 +121,8 @@ def check(page: PageRead, address: str) -> None:
 
 
 async def test_what_is_out_of_sight_is_answered_as_if_it_did_not_exist(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, "so-cong-thuong")
     for hidden in (
         "/nominations/2023.vhxh.ban-dan-toc.provincial_emulation_flag",
@@ -141,8 +138,8 @@ async def test_what_is_out_of_sight_is_answered_as_if_it_did_not_exist(
 
 
 async def test_a_page_asked_for_without_signing_in_leads_to_the_door_and_back(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     answer = await visitor.get("/rounds/2024.vhxh")
     assert answer.status_code == 303
     assert answer.headers["location"] == "/sign-in?next=/rounds/2024.vhxh"
@@ -150,14 +147,14 @@ async def test_a_page_asked_for_without_signing_in_leads_to_the_door_and_back(
     assert answer.headers["location"] == "/rounds/2024.vhxh"
 
 
-async def test_the_language_is_chosen_by_a_switch_and_kept(visitor: httpx.AsyncClient) -> None:
+async def test_the_language_is_chosen_by_a_switch_and_kept(visitor):
     assert "Đăng nhập" in (await visitor.get("/sign-in")).text
     answer = await visitor.post("/language", data={"language": "en", "next": "/sign-in"})
     assert answer.headers["location"] == "/sign-in"
     assert "Sign in" in (await visitor.get("/sign-in")).text
 
 
-async def test_no_choice_of_a_secret_paper_stands_on_any_page(visitor: httpx.AsyncClient) -> None:
+async def test_no_choice_of_a_secret_paper_stands_on_any_page(visitor):
     await sign_in(visitor, "kiem-toan")
     text = read_page((await visitor.get("/ballots/2024.kinh-te.b1")).text).text
     assert "Đang chờ 3/4 đơn vị đến " in text

@@ -27,7 +27,6 @@ from suyton.domain.sitting.state import SittingStage
 from tests.e2e.forms_asked import SOON, SOON_UTC
 from tests.e2e.page_reading import FormRead, read_page
 from tests.e2e.signing_in import sign_in
-from tests.e2e.told import Told
 
 UNITS = ("so-y-te", "ban-dan-toc", "so-nong-nghiep")
 PAGE = "/ballots/2024.kinh-te.forms"
@@ -63,8 +62,8 @@ def _ballot(there: Registrar) -> Ballot:
 
 
 async def test_a_paper_states_its_limits_and_a_refused_one_keeps_what_was_filled_in(
-    visitor: httpx.AsyncClient, populated: Registrar
-) -> None:
+    visitor, populated
+):
     await sign_in(visitor, "so-nong-nghiep")
     text = (await visitor.get(PAGE)).text
     assert "Mỗi phiếu đồng ý nhiều nhất 1" in text
@@ -101,8 +100,8 @@ async def test_a_paper_states_its_limits_and_a_refused_one_keeps_what_was_filled
 
 
 async def test_a_paper_sent_before_it_was_looked_at_once_more_comes_back_as_filled_in(
-    visitor: httpx.AsyncClient, populated: Registrar
-) -> None:
+    visitor, populated
+):
     """Enter in a field presses the form's first button, which is none that casts."""
     page = "/ballots/2024.kinh-te.b1"
     await sign_in(visitor, "so-cong-thuong")
@@ -119,9 +118,7 @@ async def test_a_paper_sent_before_it_was_looked_at_once_more_comes_back_as_fill
     assert populated.database.box.turnout(page.rpartition("/")[2]) == before
 
 
-async def test_a_line_left_blank_is_named_and_the_page_leads_there(
-    visitor: httpx.AsyncClient, populated: Registrar
-) -> None:
+async def test_a_line_left_blank_is_named_and_the_page_leads_there(visitor, populated):
     await sign_in(visitor, "so-cong-thuong")
     form = read_page((await visitor.get("/ballots/2024.kinh-te.b1")).text).form("cast")
     given = {name: form.value(name) for name in ("csrf", "act", "key")}
@@ -134,7 +131,7 @@ async def test_a_line_left_blank_is_named_and_the_page_leads_there(
     assert f'id="{line}"' in answer.text
 
 
-async def test_a_counted_ballot_says_how_it_adds_up(visitor: httpx.AsyncClient) -> None:
+async def test_a_counted_ballot_says_how_it_adds_up(visitor):
     await sign_in(visitor, "ban-dan-toc")
     text = read_page((await visitor.get("/ballots/2023.vhxh.b1")).text).text
     assert "Cách tính" in text
@@ -142,8 +139,8 @@ async def test_a_counted_ballot_says_how_it_adds_up(visitor: httpx.AsyncClient) 
 
 
 async def test_with_a_second_ballot_due_the_leader_is_offered_it_and_no_choice(
-    clerk: httpx.AsyncClient, populated: Registrar, told: Told
-) -> None:
+    clerk, populated, told
+):
     round_ = populated.database.records.round("2024.kinh-te")
     again = _to_be_voted_on_again(round_.slate)
     populated.kept(bloc_round.enter_count(round_, again, populated.act(PROCESS)))
@@ -158,8 +155,8 @@ async def test_with_a_second_ballot_due_the_leader_is_offered_it_and_no_choice(
 
 
 async def test_with_a_second_ballot_due_only_whoever_chairs_the_sitting_is_offered_it(
-    clerk: httpx.AsyncClient, populated: Registrar, told: Told
-) -> None:
+    clerk, populated, told
+):
     meeting = replace(
         populated.database.records.sitting("s-2"), stage=SittingStage.VOTING, tally=None
     )

@@ -2,12 +2,9 @@
 
 import io
 
-import httpx
 import pypdf
-from fastapi import FastAPI
 
 from bench.year.blanks import FLAG, MERIT
-from bench.year.registrar import Registrar
 from suyton.domain.nomination.nomination import NominationAct
 from tests.e2e.page_reading import read_page
 from tests.e2e.signing_in import sign_in
@@ -16,9 +13,7 @@ AWARDED = f"2023.vhxh.ban-dan-toc.{FLAG}"
 REPORT = f"/api/v1/nominations/{AWARDED}/papers/achievement_report"
 
 
-async def test_the_report_for_an_award_does_not_say_that_the_unit_has_it(
-    visitor: httpx.AsyncClient, populated: Registrar
-) -> None:
+async def test_the_report_for_an_award_does_not_say_that_the_unit_has_it(visitor, populated):
     held = populated.database.subject_records.record("ban-dan-toc").honours
     assert [one.decision_number for one in held] == ["01/QĐ-UBND"]
     await sign_in(visitor, "kiem-toan")
@@ -30,9 +25,7 @@ async def test_the_report_for_an_award_does_not_say_that_the_unit_has_it(
     assert drawn.metadata.creation_date == proposed_at.replace(microsecond=0)
 
 
-async def test_the_report_that_the_unit_handed_in_is_open_first(
-    visitor: httpx.AsyncClient, app: FastAPI, populated: Registrar
-) -> None:
+async def test_the_report_that_the_unit_handed_in_is_open_first(visitor, app, populated):
     said = "Đã vận động 120 hộ dân hiến đất làm đường."
     store, records = app.state.parts.store, populated.database.records
     report = store.put(io.BytesIO(said.encode()), "text/plain", "bao-cao.txt", "achievement_report")

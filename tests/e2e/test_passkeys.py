@@ -77,8 +77,8 @@ async def person(browser: Browser, site: str) -> AsyncIterator[Person]:
 
 
 async def test_the_key_is_asked_for_after_the_password_and_before_an_act_that_binds(
-    person: Person, sqlite_database: Database
-) -> None:
+    person, sqlite_database
+):
     page = person.page
     assert "Điện thoại" in await page.get_by_role("main").inner_text()
     await page.context.clear_cookies()
@@ -106,9 +106,7 @@ async def test_the_key_is_asked_for_after_the_password_and_before_an_act_that_bi
     await page.wait_for_url("**/people/van-thu")
 
 
-async def test_a_copied_key_and_a_strange_device_are_refused(
-    person: Person, sqlite_database: Database
-) -> None:
+async def test_a_copied_key_and_a_strange_device_are_refused(person, sqlite_database):
     page = person.page
     with sqlite_database.engine.begin() as connection:
         # The copy has been used more often than this device knows.
@@ -125,8 +123,8 @@ async def test_a_copied_key_and_a_strange_device_are_refused(
 
 
 async def test_whose_office_needs_a_key_is_led_to_it_and_binds_nobody_before(
-    person: Person, sqlite_database: Database
-) -> None:
+    person, sqlite_database
+):
     page = person.page
     await page.goto("/provinces/bac-kan#demand_keys")
     asking = page.locator("form#demand_keys")
@@ -148,9 +146,7 @@ async def test_whose_office_needs_a_key_is_led_to_it_and_binds_nobody_before(
     await page.wait_for_url("**/signing")
 
 
-async def test_at_an_address_of_figures_one_is_told_where_keys_work(
-    person: Person, sqlite_database: Database
-) -> None:
+async def test_at_an_address_of_figures_one_is_told_where_keys_work(person, sqlite_database):
     page, named = person.page, person.page.url.partition("/account")[0]
     await page.goto(f"{named.replace('localhost', '127.0.0.1')}/sign-in")
     await page.locator("[name=login]").fill("van-thu")

@@ -21,8 +21,8 @@ HOA = NEW | {"login": "tran.thi.hoa", "name": "Trần Thị Hoa", "office": "cha
 
 
 async def test_somebody_is_added_and_joins_by_the_link_on_their_page(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, "quan-tri")
     form = read_page((await visitor.get("/people")).text).form("admit_person")
     answer = await visitor.post(form.action, data=form.fields | NEW)
@@ -51,8 +51,8 @@ async def test_somebody_is_added_and_joins_by_the_link_on_their_page(
 
 
 async def test_nobody_becomes_chairman_unless_chosen_and_looked_at(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, "quan-tri")
     form = read_page((await visitor.get("/people")).text).form("admit_person")
     assert form.fields["office"] == [""], "nobody is given an office by default"
@@ -67,8 +67,8 @@ async def test_nobody_becomes_chairman_unless_chosen_and_looked_at(
 
 
 async def test_the_leaving_page_lists_what_waits_in_each_office(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, "quan-tri")
     page = read_page((await visitor.get("/people/so-noi-vu/leaving")).text)
     form = page.form("dismiss_person")
@@ -80,8 +80,8 @@ async def test_the_leaving_page_lists_what_waits_in_each_office(
 
 
 async def test_one_changes_ones_password_and_is_signed_out_elsewhere(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, "van-thu")
     elsewhere = dict(visitor.cookies)
     visitor.cookies.clear()
@@ -104,7 +104,7 @@ async def test_one_changes_ones_password_and_is_signed_out_elsewhere(
     assert (await visitor.get("/account")).status_code == 303
 
 
-async def test_a_link_that_never_was_says_what_to_do(visitor: httpx.AsyncClient) -> None:
+async def test_a_link_that_never_was_says_what_to_do(visitor):
     for code in ("van-thu.0000", "nobody.0000", "x"):
         answer = await visitor.get(f"/join/{code}")
         assert answer.status_code == 409
@@ -112,8 +112,8 @@ async def test_a_link_that_never_was_says_what_to_do(visitor: httpx.AsyncClient)
 
 
 async def test_people_get_all_that_is_kept_of_them_and_nothing_of_others(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, "so-y-te")
     page = read_page((await visitor.get("/account")).text)
     form = page.form("choose_mail")

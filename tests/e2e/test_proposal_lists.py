@@ -80,9 +80,7 @@ async def looked_at(clerk: httpx.AsyncClient, content: bytes, *papers: str) -> P
     return read_page((await clerk.post(form.action, data=data, files=files)).text)
 
 
-async def test_forty_people_are_proposed_with_one_set_of_papers_and_sent_twice_once(
-    clerk: httpx.AsyncClient, told: Proposed
-) -> None:
+async def test_forty_people_are_proposed_with_one_set_of_papers_and_sent_twice_once(clerk, told):
     await sign_in(clerk, UNIT)
     papers = (
         "submission_letter",
@@ -107,9 +105,7 @@ async def test_forty_people_are_proposed_with_one_set_of_papers_and_sent_twice_o
     assert not results
 
 
-async def test_every_fault_is_named_by_its_cell_and_nobody_is_proposed(
-    clerk: httpx.AsyncClient, told: Proposed
-) -> None:
+async def test_every_fault_is_named_by_its_cell_and_nobody_is_proposed(clerk, told):
     def wrong(page: Worksheet) -> None:
         forty(page)
         page["D5"] = "Huân chương tự đặt"

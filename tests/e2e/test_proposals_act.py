@@ -6,13 +6,11 @@ from typing import Any
 import httpx
 import pytest
 
-from bench.year.registrar import Registrar
 from suyton.domain.nomination.nomination import Candidature, NominationStage
 from suyton.domain.nomination.particulars import Honorific, Particulars
 from suyton.domain.rules.terms import SubjectKind
 from tests.e2e.page_reading import FormRead, read_page
 from tests.e2e.signing_in import sign_in
-from tests.e2e.told import Told
 from tests.persistence.samples import store
 from tests.support.plain_papers import pdf
 
@@ -32,9 +30,7 @@ async def send(clerk: httpx.AsyncClient, form: FormRead, typed: dict[str, Any]) 
     return await clerk.post(form.action, data=data)
 
 
-async def test_a_movement_is_proposed_with_its_first_and_last_day(
-    clerk: httpx.AsyncClient, told: Told
-) -> None:
+async def test_a_movement_is_proposed_with_its_first_and_last_day(clerk, told):
     form = await form_for(clerk, "provincial_emulation_flag", "movement")
     typed = {"achieved_from": "2021-03-01", "achieved_to": "2024-05-30", "summary": "Dẫn đầu"}
     answer = await send(clerk, form, typed)
@@ -43,9 +39,7 @@ async def test_a_movement_is_proposed_with_its_first_and_last_day(
     assert wanted.period == (date(2021, 3, 1), date(2024, 5, 30))
 
 
-async def test_initiatives_are_asked_for_where_a_condition_looks_at_them(
-    clerk: httpx.AsyncClient, told: Told
-) -> None:
+async def test_initiatives_are_asked_for_where_a_condition_looks_at_them(clerk, told):
     form = await form_for(clerk, "provincial_emulation_fighter", "merit")
     assert "Sáng kiến đưa ra xét" in form.text
     person = {"subject_name": "Hoàng Thị B", "initiatives": ["sk-1", "sk-2"]}
@@ -57,9 +51,7 @@ async def test_initiatives_are_asked_for_where_a_condition_looks_at_them(
     assert "Sáng kiến đưa ra xét" not in medal.text
 
 
-async def test_a_person_is_named_and_never_typed_as_a_code(
-    clerk: httpx.AsyncClient, told: Told
-) -> None:
+async def test_a_person_is_named_and_never_typed_as_a_code(clerk, told):
     """One name in a unit is one record; the unit's own name means the unit."""
     form = await form_for(clerk, "provincial_certificate_of_merit", "sudden")
     named: list[Candidature] = []
@@ -75,9 +67,7 @@ async def test_a_person_is_named_and_never_typed_as_a_code(
     assert (unit.subject_id, unit.subject_name) == ("", "")
 
 
-async def test_all_that_lacks_is_said_at_once_then_it_is_shown_before_it_is_sent(
-    clerk: httpx.AsyncClient, told: Told
-) -> None:
+async def test_all_that_lacks_is_said_at_once_then_it_is_shown_before_it_is_sent(clerk, told):
     form = await form_for(clerk, "provincial_certificate_of_merit", "sudden")
     person = {"subject_kind": "individual", "ground_id": "person_sudden", "review": "first"}
     refused = read_page((await send(clerk, form, {**person, "subject_name": ""})).text)
@@ -113,9 +103,7 @@ async def test_all_that_lacks_is_said_at_once_then_it_is_shown_before_it_is_sent
 
 
 @pytest.mark.parametrize("typed", ["30/13/2024", "2024-02-31"])
-async def test_a_day_that_is_none_is_said_on_the_form(
-    clerk: httpx.AsyncClient, told: Told, typed: str
-) -> None:
+async def test_a_day_that_is_none_is_said_on_the_form(clerk, told, typed):
     form = await form_for(clerk, "provincial_emulation_flag", "movement")
     answer = await send(clerk, form, {"achieved_to": typed, "summary": "Dẫn đầu"})
     assert answer.status_code == 422
@@ -123,9 +111,7 @@ async def test_a_day_that_is_none_is_said_on_the_form(
     assert not told.last
 
 
-async def test_from_home_a_unit_proposes_itself_in_three_clicks(
-    clerk: httpx.AsyncClient, told: Told
-) -> None:
+async def test_from_home_a_unit_proposes_itself_in_three_clicks(clerk, told):
     await sign_in(clerk, "so-y-te")
     home = read_page((await clerk.get("/tasks")).text)
     first = next(link for link in home.links if link.endswith("/proposal"))
@@ -142,9 +128,7 @@ async def test_from_home_a_unit_proposes_itself_in_three_clicks(
     assert answer.headers["location"].startswith("/nominations/2024.vhxh.so-y-te.")
 
 
-async def test_a_proposal_that_is_left_waits_at_home_as_it_was(
-    clerk: httpx.AsyncClient, told: Told
-) -> None:
+async def test_a_proposal_that_is_left_waits_at_home_as_it_was(clerk, told):
     form = await form_for(clerk, "provincial_certificate_of_merit", "sudden")
     person = {"subject_kind": "individual", "subject_name": "Hoàng Thị Lan", "review": "keep"}
     place = (await send(clerk, form, {**person, "summary": "Cứu người"})).headers["location"]
@@ -155,9 +139,7 @@ async def test_a_proposal_that_is_left_waits_at_home_as_it_was(
     assert "Chưa điền" not in again.text
 
 
-async def test_a_persons_year_of_merit_goes_past_the_ballot_of_the_bloc(
-    clerk: httpx.AsyncClient, told: Told
-) -> None:
+async def test_a_persons_year_of_merit_goes_past_the_ballot_of_the_bloc(clerk, told):
     """The form in the bloc is for the unit, and leads to the one for its people."""
     await sign_in(clerk, "so-y-te")
     asked = {"unit_id": "so-y-te", "award_id": "provincial_certificate_of_merit"}
@@ -171,9 +153,7 @@ async def test_a_persons_year_of_merit_goes_past_the_ballot_of_the_bloc(
     assert (wanted.round_id, wanted.subject_name) == ("", "Hoàng Thị B")
 
 
-async def test_a_namesake_is_told_apart_by_year_of_birth_or_department(
-    clerk: httpx.AsyncClient, told: Told, populated: Registrar
-) -> None:
+async def test_a_namesake_is_told_apart_by_year_of_birth_or_department(clerk, told, populated):
     lan = {"subject_id": "lan", "subject_name": "Lường Thị Lan"}
     person = {"subject_kind": SubjectKind.INDIVIDUAL, **lan}
     store(populated.database, NominationStage.IN_BLOC, UNIT, id="n-lan", **person)

@@ -2,7 +2,6 @@
 
 from datetime import datetime
 
-import httpx
 import pytest
 
 from bench.year.registrar import Registrar
@@ -46,8 +45,8 @@ def history(populated: Registrar) -> None:
 
 
 async def test_a_unit_sees_what_it_and_its_people_are_due_for_and_what_lacks(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, UNIT)
     page = read_page((await visitor.get("/prospects")).text)
     assert "Bác sĩ Lan" in page.text
@@ -59,7 +58,7 @@ async def test_a_unit_sees_what_it_and_its_people_are_due_for_and_what_lacks(
     assert form.value("subject_name") == "Bác sĩ Lan"
 
 
-async def test_programs_are_told_the_same(visitor: httpx.AsyncClient) -> None:
+async def test_programs_are_told_the_same(visitor):
     await sign_in(visitor, UNIT)
     asked = await visitor.get("/api/v1/prospects", params={"year": YEAR})
     found = asked.json()["items"]
@@ -75,8 +74,8 @@ async def test_programs_are_told_the_same(visitor: httpx.AsyncClient) -> None:
 
 
 async def test_the_standing_body_sees_every_unit_and_then_its_people(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, "so-noi-vu")
     every = read_page((await visitor.get("/prospects")).text)
     assert "Sở Y tế" in every.text
@@ -85,14 +84,14 @@ async def test_the_standing_body_sees_every_unit_and_then_its_people(
     assert "Bác sĩ Lan" in (await visitor.get(f"/prospects?unit_id={UNIT}")).text
 
 
-async def test_nobody_sees_whom_another_unit_might_put_forward(visitor: httpx.AsyncClient) -> None:
+async def test_nobody_sees_whom_another_unit_might_put_forward(visitor):
     await sign_in(visitor, "so-cong-thuong")
     assert "Bác sĩ Lan" not in (await visitor.get(f"/prospects?unit_id={UNIT}")).text
 
 
 async def test_whoever_has_waited_longest_for_an_award_stands_first(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     """Of a unit with its people; the table can be taken along."""
     await sign_in(visitor, "so-noi-vu")
     assert "Ai chưa được khen?" in (await visitor.get("/units")).text

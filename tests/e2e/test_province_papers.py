@@ -4,7 +4,6 @@ from collections.abc import AsyncIterator
 
 import httpx
 import pytest
-from playwright.async_api import Browser
 
 from bench.year.registrar import Registrar
 from suyton.domain.documents import DraftPaper
@@ -34,9 +33,7 @@ async def site(
 
 
 @needs_chromium
-async def test_a_new_name_is_seen_on_papers_and_then_stands_on_the_next_decision(
-    browser: Browser, site: str
-) -> None:
+async def test_a_new_name_is_seen_on_papers_and_then_stands_on_the_next_decision(browser, site):
     draft = "/decisions/d-1"
     async with (
         hand(browser, site, "quan-tri") as keeper,
@@ -59,7 +56,7 @@ async def test_a_new_name_is_seen_on_papers_and_then_stands_on_the_next_decision
 
 
 @pytest.mark.parametrize("login", ["so-noi-vu", "van-thu", "kiem-toan"])
-async def test_others_at_the_centre_read_what_stands_on_papers(site: str, login: str) -> None:
+async def test_others_at_the_centre_read_what_stands_on_papers(site, login):
     async with httpx.AsyncClient(base_url=site) as visitor:
         await sign_in(visitor, login)
         for part in ("office", "templates", "numbers"):
@@ -68,7 +65,7 @@ async def test_others_at_the_centre_read_what_stands_on_papers(site: str, login:
             assert not acts & {"enter_office", "use_template", "drop_template"}
 
 
-async def test_units_have_no_business_there(site: str) -> None:
+async def test_units_have_no_business_there(site):
     async with httpx.AsyncClient(base_url=site) as visitor:
         await sign_in(visitor, "so-y-te")
         for part in ("office", "templates", "numbers", *(f"drafts/{one}" for one in DraftPaper)):

@@ -97,9 +97,7 @@ async def typed(page: Page, language: Language, code: str) -> str:
     return await read(page)
 
 
-async def test_a_code_is_typed_and_tells_what_has_become_of_the_paper(
-    phone: tuple[Page, Language], counter: Counter
-) -> None:
+async def test_a_code_is_typed_and_tells_what_has_become_of_the_paper(phone, counter):
     page, language = phone
     listed = counter.listed
     for decision, becomes in (
@@ -114,18 +112,14 @@ async def test_a_code_is_typed_and_tells_what_has_become_of_the_paper(
         assert await page.locator("h1").inner_text() == verdict(language, becomes)
 
 
-async def test_a_code_that_no_issued_paper_bears_is_told_so(
-    phone: tuple[Page, Language], counter: Counter
-) -> None:
+async def test_a_code_that_no_issued_paper_bears_is_told_so(phone, counter):
     page, language = phone
     text = await typed(page, language, counter.listed.unknown_code)
     assert verdict(language, "unknown") in text
     assert said(language, "register") not in text
 
 
-async def test_a_file_is_chosen_and_four_facts_are_told_of_each_signature(
-    phone: tuple[Page, Language], counter: Counter, foreign: bytes
-) -> None:
+async def test_a_file_is_chosen_and_four_facts_are_told_of_each_signature(phone, counter, foreign):
     page, language = phone
     ours = counter.desk.sealed
     assert await facts_of(page, language, ours) == ("same", [(True,) * 4, (True,) * 4])
@@ -140,7 +134,7 @@ async def test_a_file_is_chosen_and_four_facts_are_told_of_each_signature(
     )
 
 
-async def test_the_list_leads_to_each_paper(phone: tuple[Page, Language], counter: Counter) -> None:
+async def test_the_list_leads_to_each_paper(phone, counter):
     page, language = phone
     await page.goto("/published")
     text = await read(page)

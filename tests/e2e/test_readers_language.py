@@ -1,6 +1,5 @@
 """In which language a page speaks: the one chosen, else the one that the browser asks for."""
 
-import httpx
 import pytest
 
 from tests.e2e.signing_in import sign_in
@@ -16,9 +15,7 @@ from tests.e2e.signing_in import sign_in
         ("fr-FR,fr;q=0.9", "vi"),
     ],
 )
-async def test_a_page_follows_the_browser(
-    visitor: httpx.AsyncClient, asked: str, language: str
-) -> None:
+async def test_a_page_follows_the_browser(visitor, asked, language):
     for address in ("/sign-in", "/published", "/no-such-page"):
         page = await visitor.get(address, headers={"Accept-Language": asked})
         assert f'<html lang="{language}">' in page.text, address
@@ -26,7 +23,7 @@ async def test_a_page_follows_the_browser(
         assert page.headers["Cache-Control"] == "no-store"
 
 
-async def test_a_choice_outlasts_what_the_browser_asks_for(visitor: httpx.AsyncClient) -> None:
+async def test_a_choice_outlasts_what_the_browser_asks_for(visitor):
     visitor.headers["Accept-Language"] = "en-GB"
     await visitor.post("/language", data={"language": "vi", "next": "/sign-in"})
     await sign_in(visitor, "so-noi-vu")

@@ -1,7 +1,5 @@
 """A fact by hand, in a real browser: declared by the unit, found among tasks, confirmed, counted."""
 
-from playwright.async_api import Browser
-
 from tests.e2e.hands import hand
 from tests.support.not_run import needs_chromium
 
@@ -10,9 +8,7 @@ pytestmark = needs_chromium
 UNIT = "so-lao-dong"
 
 
-async def test_a_unit_declares_a_rating_and_the_standing_body_confirms_it(
-    browser: Browser, site: str
-) -> None:
+async def test_a_unit_declares_a_rating_and_the_standing_body_confirms_it(browser, site):
     async with hand(browser, site, UNIT) as unit:
         await unit.open("/tasks")
         await unit.follow("Hồ sơ thành tích")
@@ -34,9 +30,7 @@ async def test_a_unit_declares_a_rating_and_the_standing_body_confirms_it(
         await body.sees("Năm đã chốt (mọi thông tin đã có): 2021")
 
 
-async def test_a_form_that_says_the_impossible_comes_back_as_it_was_typed(
-    browser: Browser, site: str
-) -> None:
+async def test_a_form_that_says_the_impossible_comes_back_as_it_was_typed(browser, site):
     async with hand(browser, site, UNIT) as unit:
         await unit.open(f"/subjects/{UNIT}")
         form = unit.page.locator("form#declare-discipline")

@@ -4,7 +4,6 @@ from datetime import date
 
 import httpx
 
-from bench.year.registrar import Registrar
 from suyton.domain.record.record import Discipline
 from tests.e2e.page_reading import FormRead, PageRead, read_page
 from tests.e2e.signing_in import sign_in
@@ -23,8 +22,8 @@ def judging(page: PageRead) -> list[FormRead]:
 
 
 async def test_a_unit_sees_what_it_declared_and_may_only_declare_more(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     page = await opened(visitor, "ban-dan-toc")
     for said in ("21/30", "hoàn thành xuất sắc nhiệm vụ", "Đã gạch", "Năm đã chốt", "2022"):
         assert said in page.text
@@ -33,14 +32,14 @@ async def test_a_unit_sees_what_it_declared_and_may_only_declare_more(
     assert f"{RECORD}/closed-years" not in {form.action for form in page.forms}
 
 
-async def test_the_standing_body_may_confirm_strike_and_close(visitor: httpx.AsyncClient) -> None:
+async def test_the_standing_body_may_confirm_strike_and_close(visitor):
     page = await opened(visitor, "so-noi-vu")
     acts = {form.action.removeprefix(RECORD) for form in judging(page)}
     assert acts == {"/facts/f-2/confirm", "/facts/f-2/strike", "/facts/f-0/strike"}
     assert f"{RECORD}/closed-years" in {form.action for form in page.forms}
 
 
-async def test_a_record_is_not_shown_to_the_bloc(visitor: httpx.AsyncClient) -> None:
+async def test_a_record_is_not_shown_to_the_bloc(visitor):
     await sign_in(visitor, "truong-khoi")
     assert (await visitor.get(RECORD)).status_code == 404
     case = "/nominations/2024.vhxh.ban-dan-toc.provincial_emulation_flag"
@@ -52,17 +51,15 @@ async def test_a_record_is_not_shown_to_the_bloc(visitor: httpx.AsyncClient) -> 
 
 
 async def test_the_case_of_a_unit_shows_it_the_verdict_and_leads_to_its_record(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     case = "/nominations/2024.vhxh.ban-dan-toc.provincial_emulation_flag"
     page = await opened(visitor, "ban-dan-toc", f"{case}/eligibility")
     assert "điều kiện chưa rõ" in page.text
     assert RECORD in page.links
 
 
-async def test_whoever_reads_of_a_disciplinary_measure_is_named_to_the_unit(
-    visitor: httpx.AsyncClient, populated: Registrar
-) -> None:
+async def test_whoever_reads_of_a_disciplinary_measure_is_named_to_the_unit(visitor, populated):
     database, since = populated.database, date(2024, 3, 1)
     office = database.accounts.actor("so-noi-vu")
     subject, measure = "so-tu-phap", Discipline("reprimand", since)

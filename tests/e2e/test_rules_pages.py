@@ -1,6 +1,5 @@
 """Every pack and every award of it can be read, by everyone who is signed in and by nobody else."""
 
-import httpx
 import pytest
 
 from tests.e2e.page_reading import open_page
@@ -19,16 +18,14 @@ ADDRESSES = [
 
 
 @pytest.mark.parametrize("language", ["vi", "en"])
-async def test_every_award_of_every_pack_has_a_whole_page(
-    visitor: httpx.AsyncClient, language: str
-) -> None:
+async def test_every_award_of_every_pack_has_a_whole_page(visitor, language):
     visitor.cookies.set("language", language)
     await sign_in(visitor, "ban-dan-toc")
     for address in ADDRESSES:
         check((await open_page(visitor, address)), address)
 
 
-async def test_every_award_of_every_pack_answers_as_json(visitor: httpx.AsyncClient) -> None:
+async def test_every_award_of_every_pack_answers_as_json(visitor):
     await sign_in(visitor, "ban-dan-toc")
     listed = (await visitor.get("/api/v1/rules")).json()["items"]
     assert [one["id"] for one in listed] == [one.id for one in EDITIONS]
@@ -39,8 +36,8 @@ async def test_every_award_of_every_pack_answers_as_json(visitor: httpx.AsyncCli
 
 
 async def test_a_provision_shows_its_source_and_that_nobody_checked_it(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, "ban-dan-toc")
     address = f"/rules/{EDITIONS[1].id}/awards/provincial_emulation_flag"
     page = (await visitor.get(address)).text
@@ -52,23 +49,21 @@ async def test_a_provision_shows_its_source_and_that_nobody_checked_it(
     assert {one["confirmed"] for one in found["provisions"]} == {True, False}
 
 
-async def test_the_rules_are_for_those_who_are_signed_in(visitor: httpx.AsyncClient) -> None:
+async def test_the_rules_are_for_those_who_are_signed_in(visitor):
     for address in ADDRESSES[:3]:
         assert (await visitor.get(address)).status_code == 303, address
     assert (await visitor.get("/api/v1/rules")).status_code == 401
 
 
 @pytest.mark.parametrize("path", ["/rules/1999-01", f"/rules/{EDITIONS[0].id}/awards/none"])
-async def test_a_pack_or_award_that_is_not_there_is_said_to_be_missing(
-    visitor: httpx.AsyncClient, path: str
-) -> None:
+async def test_a_pack_or_award_that_is_not_there_is_said_to_be_missing(visitor, path):
     await sign_in(visitor, "ban-dan-toc")
     assert (await visitor.get(path)).status_code == 404
     answer = await visitor.get(f"/api/v1{path}")
     assert (answer.status_code, answer.json()["code"]) == (404, "unknown")
 
 
-async def test_two_packs_are_compared_provision_by_provision(visitor: httpx.AsyncClient) -> None:
+async def test_two_packs_are_compared_provision_by_provision(visitor):
     await sign_in(visitor, "ban-dan-toc")
     same = {"a": EDITIONS[1].id, "b": EDITIONS[1].id}
     assert (await visitor.get("/api/v1/rules/diff", params=same)).json()["items"] == []
@@ -79,8 +74,8 @@ async def test_two_packs_are_compared_provision_by_provision(visitor: httpx.Asyn
 
 
 async def test_whoever_keeps_the_province_is_offered_its_own_rules_and_nobody_else(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     for login, status in (("quan-tri", 200), ("so-noi-vu", 404), ("chu-tich", 404)):
         await sign_in(visitor, login)
         for address in ("/rules/own", "/rules/own/council_ballot.quorum"):

@@ -3,7 +3,6 @@
 from dataclasses import replace
 from io import BytesIO
 
-import httpx
 import pytest
 from openpyxl import load_workbook
 
@@ -14,13 +13,12 @@ from bench.year.sheets import TABLE, lines, own
 from suyton.domain.round.score_table import SheetLine
 from tests.e2e.page_reading import read_page
 from tests.e2e.signing_in import sign_in
-from tests.e2e.told import Told
 from tests.persistence import samples
 
 
 async def test_three_sheets_stand_side_by_side_with_reasons_and_evidence(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, CHECKED)
     answer = await visitor.get(f"/rounds/{ROUND}/sheets/{CHECKED}")
     text = read_page(answer.text).text
@@ -43,8 +41,8 @@ async def test_a_nomination_shows_its_units_points_by_criterion(visitor, populat
 
 
 async def test_the_round_says_for_whom_the_first_place_decides_and_how_equals_are_placed(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, LEADER)
     text = read_page((await visitor.get(f"/rounds/{ROUND}/scores")).text).text
     assert "Cờ thi đua của Ủy ban nhân dân tỉnh: chỉ đơn vị đứng đầu bảng điểm" in text
@@ -53,8 +51,8 @@ async def test_the_round_says_for_whom_the_first_place_decides_and_how_equals_ar
 
 
 async def test_the_conference_finds_each_difference_with_its_reason_and_adopts_there(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, LEADER)
     for earlier in ("adoption", "sheet-adoption"):
         answer = await visitor.get(f"/rounds/{ROUND}/{earlier}")
@@ -69,8 +67,8 @@ async def test_the_conference_finds_each_difference_with_its_reason_and_adopts_t
 
 
 async def test_the_big_screen_shows_what_differs_and_offers_nothing(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, LEADER)
     answer = await visitor.get(f"/rounds/{ROUND}/scores?wall=1")
     page = read_page(answer.text)
@@ -90,17 +88,13 @@ async def test_the_big_screen_shows_what_differs_and_offers_nothing(
         ("kiem-toan", CHECKED, set()),
     ],
 )
-async def test_only_who_may_fill_or_check_a_sheet_is_offered_to(
-    visitor: httpx.AsyncClient, login: str, unit: str, forms: set[str]
-) -> None:
+async def test_only_who_may_fill_or_check_a_sheet_is_offered_to(visitor, login, unit, forms):
     await sign_in(visitor, login)
     page = read_page((await visitor.get(f"/rounds/{ROUND}/sheets/{unit}")).text)
     assert {form.value("act") for form in page.forms if "/rounds/" in form.action} == forms
 
 
-async def test_a_file_taken_and_filled_stands_in_the_form_and_nothing_is_sent(
-    clerk: httpx.AsyncClient, told: Told
-) -> None:
+async def test_a_file_taken_and_filled_stands_in_the_form_and_nothing_is_sent(clerk, told):
     here = f"/rounds/{ROUND}/sheets/{CHECKED}"
     await sign_in(clerk, CHECKED)
     taken = await clerk.get(f"{here}/file")
@@ -134,8 +128,8 @@ def _in_order(given: tuple[SheetLine, ...]) -> list[SheetLine]:
 
 
 async def test_a_faulty_file_is_answered_with_every_fault_and_fills_nothing(
-    clerk: httpx.AsyncClient,
-) -> None:
+    clerk,
+):
     here = f"/rounds/{ROUND}/sheets/{CHECKED}"
     await sign_in(clerk, CHECKED)
     form = read_page((await clerk.get(here)).text).form("read_sheet")

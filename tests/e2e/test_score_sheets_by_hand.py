@@ -11,7 +11,6 @@ from playwright.async_api import Browser
 
 from suyton.domain.units.organisation import BlocYear
 from tests.e2e.hands import Hand, hand, in_days
-from tests.fixtures.service import Service
 from tests.support.not_run import needs_chromium
 
 ROUND = "2022.noi-chinh"
@@ -29,8 +28,8 @@ XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 @needs_chromium
 @pytest.mark.timeout(300)
 async def test_a_sheet_is_filled_from_a_file_checked_and_adopted_by_hand(
-    browser: Browser, service: Service, tmp_path: Path
-) -> None:
+    browser, service, tmp_path
+):
     year = BlocYear("noi-chinh", 2022, LEADER, CHECKER, (UNIT, CHECKER, LEADER))
     service.database.organisation.save_bloc_year(year)
     site = service.base_url

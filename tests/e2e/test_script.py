@@ -3,7 +3,6 @@
 from collections.abc import AsyncIterator
 from pathlib import Path
 
-import httpx
 import pytest
 from playwright.async_api import Browser, Page, expect
 
@@ -11,7 +10,7 @@ from bench.year.registrar import Registrar
 from suyton.domain.nomination.nomination import NominationAct
 from tests.e2e.page_reading import read_page
 from tests.e2e.signing_in import enter, sign_in
-from tests.e2e.told import Told, telling
+from tests.e2e.told import telling
 from tests.fixtures.browser import served, window
 from tests.support.in_process import build_app, visit
 from tests.support.not_run import needs_chromium
@@ -30,9 +29,7 @@ async def page(browser: Browser, there: Registrar, tmp_path: Path) -> AsyncItera
 
 
 @needs_chromium
-async def test_a_page_says_that_its_case_changed_and_keeps_what_was_typed(
-    page: Page, there: Registrar
-) -> None:
+async def test_a_page_says_that_its_case_changed_and_keeps_what_was_typed(page, there):
     await page.goto(f"/nominations/{CASE}")
     reason = page.locator("#return_for_supplement [name=reason]")
     form = page.locator("details.act", has=reason)
@@ -51,9 +48,7 @@ async def test_a_page_says_that_its_case_changed_and_keeps_what_was_typed(
 
 
 @needs_chromium
-async def test_new_work_is_counted_in_the_menu_of_an_open_page(
-    page: Page, there: Registrar
-) -> None:
+async def test_new_work_is_counted_in_the_menu_of_an_open_page(page, there):
     case = there.database.records.nomination(CASE)
     returned = there.moved(
         case, NominationAct.RETURN, there.act(there.actor("so-noi-vu"), "Thiếu biên bản")
@@ -66,7 +61,7 @@ async def test_new_work_is_counted_in_the_menu_of_an_open_page(
 
 
 @needs_chromium
-async def test_the_keys_that_are_listed_do_what_they_say(page: Page) -> None:
+async def test_the_keys_that_are_listed_do_what_they_say(page):
     await page.keyboard.press("?")
     keys = page.get_by_role("dialog", name="Phím tắt")
     await keys.wait_for()
@@ -82,7 +77,7 @@ async def test_the_keys_that_are_listed_do_what_they_say(page: Page) -> None:
         await expect(rows.nth(place)).to_be_focused()
 
 
-async def test_nobody_is_told_of_a_case_out_of_sight(visitor: httpx.AsyncClient) -> None:
+async def test_nobody_is_told_of_a_case_out_of_sight(visitor):
     assert (await visitor.get("/events")).status_code == 303
     await sign_in(visitor, "so-cong-thuong")
     for hidden in ("nomination:2023.vhxh.ban-dan-toc.provincial_emulation_flag", "sitting:s-1"):
@@ -90,9 +85,7 @@ async def test_nobody_is_told_of_a_case_out_of_sight(visitor: httpx.AsyncClient)
         assert answer.status_code == 404, hidden
 
 
-async def test_without_script_the_form_says_first_what_happened_meanwhile(
-    there: Registrar, tmp_path: Path, told: Told
-) -> None:
+async def test_without_script_the_form_says_first_what_happened_meanwhile(there, tmp_path, told):
     app = await build_app(there.database, tmp_path)
     async with visit(telling(app, told)) as officer:
         await sign_in(officer, "so-noi-vu")

@@ -1,22 +1,19 @@
 """Many decisions signed by hand, in a real browser: some read, signed, watched, all issued."""
 
-import httpx
 import pytest
-from playwright.async_api import Browser
 
 from suyton.demo.council_story import KEY_PASSWORD
 from suyton.domain.decision.decision import DecisionStage
 from tests.api.test_signing_batches import drafted
 from tests.e2e.hands import Hand, hand
-from tests.fixtures.service import Service
 from tests.support.not_run import needs_chromium
 
 
 @needs_chromium
 @pytest.mark.timeout(120)
 async def test_papers_are_read_signed_in_part_and_issued_on_one_confirmation_each(
-    played: Service, caller: httpx.AsyncClient, browser: Browser
-) -> None:
+    played, caller, browser
+):
     first, _, last = await drafted(caller, "chu-tich", "chu-tich", "chu-tich")
     async with hand(browser, played.base_url, "chu-tich") as chairman:
         for decision in (first, last):

@@ -3,12 +3,7 @@
 import re
 from datetime import UTC, datetime
 
-import httpx
-import pytest
-from fastapi import FastAPI
-
 from api.pages import desk, signing
-from bench.year.registrar import Registrar
 from suyton.domain.decision.signing import BatchAct, begin_batch
 from suyton.domain.task import Task
 from tests.e2e.page_reading import PageRead, read_page
@@ -18,7 +13,7 @@ from tests.e2e.test_pages_act import opened, send
 NOW = datetime.now(UTC)
 
 
-async def test_each_person_is_given_what_lies_before_them(clerk: httpx.AsyncClient) -> None:
+async def test_each_person_is_given_what_lies_before_them(clerk):
     signer = (await opened(clerk, "pho-chu-tich", "/signing")).form("sign")
     assert signer.fields["here"] == ["d-1"]
     assert "publish" not in signer.fields
@@ -30,8 +25,8 @@ async def test_each_person_is_given_what_lies_before_them(clerk: httpx.AsyncClie
 
 
 async def test_the_paper_is_on_the_desk_with_whom_how_much_and_on_whose_behalf(
-    clerk: httpx.AsyncClient,
-) -> None:
+    clerk,
+):
     page = await opened(clerk, "pho-chu-tich", "/signing?act=sign&decision_id=d-1")
     assert "/decisions/d-1/papers/drawn/draft" in page.links
     picture = await clerk.get("/decisions/d-1/papers/drawn/draft?page=1")
@@ -47,9 +42,7 @@ async def test_the_paper_is_on_the_desk_with_whom_how_much_and_on_whose_behalf(
         assert told in said, told
 
 
-async def test_only_what_its_reader_says_is_read(
-    clerk: httpx.AsyncClient, populated: Registrar
-) -> None:
+async def test_only_what_its_reader_says_is_read(clerk, populated):
     names = ["2023.vhxh.ban-dan-toc.provincial_emulation_flag"]
     populated.correcting("d-7", "d-0", populated.database.register.nominations_named(names))
     await sign_in(clerk, "pho-chu-tich")
@@ -79,8 +72,8 @@ async def test_only_what_its_reader_says_is_read(
 
 
 async def test_what_has_changed_on_the_open_page_is_neither_read_nor_signed(
-    clerk: httpx.AsyncClient,
-) -> None:
+    clerk,
+):
     form = (await opened(clerk, "pho-chu-tich", "/signing")).form("sign")
     typed = {"which": "this", "secret": "x", "words": "0" * 64}
     answer = await send(clerk, form, typed)
@@ -88,9 +81,7 @@ async def test_what_has_changed_on_the_open_page_is_neither_read_nor_signed(
     assert "đã thay đổi sau khi đọc" in answer.text
 
 
-async def test_a_list_too_long_for_one_page_says_how_many_follow(
-    clerk: httpx.AsyncClient, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_a_list_too_long_for_one_page_says_how_many_follow(clerk, monkeypatch):
     monkeypatch.setattr(signing, "LISTED_AT_ONCE", 1)
     monkeypatch.setattr(desk.Desk, "tasks", property(lambda at: 2 * laid_before(at)))
     page = await opened(clerk, "pho-chu-tich", "/signing")
@@ -101,9 +92,7 @@ def laid_before(at: desk.Desk) -> tuple[Task, ...]:
     return at.parts.records.tasks(at.actor, at.now)
 
 
-async def test_without_a_paper_or_the_right_pin_nothing_begins_and_the_desk_says_so(
-    visitor: httpx.AsyncClient, app: FastAPI
-) -> None:
+async def test_without_a_paper_or_the_right_pin_nothing_begins_and_the_desk_says_so(visitor, app):
     before = app.state.parts.database.signing_batches.latest("pho-chu-tich")
     form = (await opened(visitor, "pho-chu-tich", "/signing")).form("sign")
     for typed, status, said in (
@@ -120,8 +109,8 @@ async def test_without_a_paper_or_the_right_pin_nothing_begins_and_the_desk_says
 
 
 async def test_a_batch_under_way_looks_again_by_itself_and_an_ended_one_does_not(
-    clerk: httpx.AsyncClient,
-) -> None:
+    clerk,
+):
     await sign_in(clerk, "pho-chu-tich")
     running = await clerk.get("/signing/running")
     assert running.headers["refresh"] == "2"
@@ -135,8 +124,8 @@ async def test_a_batch_under_way_looks_again_by_itself_and_an_ended_one_does_not
 
 
 async def test_another_s_batch_is_answered_as_if_it_did_not_exist(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     form = (await opened(visitor, "pho-chu-tich", "/signing/running")).form("stop")
     await sign_in(visitor, "chu-tich")
     assert (await visitor.get("/signing/running")).status_code == 404
@@ -145,9 +134,7 @@ async def test_another_s_batch_is_answered_as_if_it_did_not_exist(
     assert (await visitor.post("/signing/running/stop", data=sent)).status_code == 404
 
 
-async def test_the_title_of_what_is_out_of_sight_is_not_told(
-    visitor: httpx.AsyncClient, app: FastAPI
-) -> None:
+async def test_the_title_of_what_is_out_of_sight_is_not_told(visitor, app):
     """Anyone may begin a batch over anything; it is refused, and tells nothing."""
     batches = app.state.parts.database.signing_batches
     batches.begin(begin_batch("probing", "ban-dan-toc", BatchAct.SIGN, ("d-1", "d-0"), NOW))
@@ -158,15 +145,15 @@ async def test_the_title_of_what_is_out_of_sight_is_not_told(
 
 
 async def test_the_administrator_reads_what_waits_for_a_signer_before_dismissing_them(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     page = await opened(visitor, "quan-tri", "/people/pho-chu-tich/leaving")
     assert "Đang chờ chính người này: Ký quyết định (" in page.form("dismiss_person").text
 
 
 async def test_where_other_papers_share_the_register_the_clerk_enters_each_number_first(
-    clerk: httpx.AsyncClient, monkeypatch: pytest.MonkeyPatch
-) -> None:
+    clerk, monkeypatch
+):
     monkeypatch.setattr(signing, "shares_register", lambda *_: True)
     page = await opened(clerk, "van-thu", "/signing?act=issue&decision_id=d-8")
     assert "/decisions/d-8#number" in page.links

@@ -2,10 +2,8 @@
 
 from datetime import timedelta
 
-import httpx
 import pytest
 
-from bench.year.registrar import Registrar
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
 from suyton.domain.nomination.requests import CloseHold, OpenHold
 from suyton.domain.sitting.requests import Postpone, RecordPresence
@@ -13,15 +11,12 @@ from suyton.domain.sitting.state import Guest
 from tests.e2e.forms_asked import SOON, SOON_UTC
 from tests.e2e.page_reading import read_page
 from tests.e2e.signing_in import sign_in
-from tests.e2e.told import Told
 
 WAITING = "2023.vhxh.so-lao-dong.provincial_certificate_of_merit"
 """Awaits the council, on no list yet."""
 
 
-async def test_everyone_is_present_but_those_ticked(
-    clerk: httpx.AsyncClient, told: Told, populated: Registrar
-) -> None:
+async def test_everyone_is_present_but_those_ticked(clerk, told, populated):
     await sign_in(clerk, "thu-ky")
     form = read_page((await clerk.get("/sittings/s-3")).text).form("record_presence")
     typed = {"absent": ["uy-vien-14", "uy-vien-15"], "closes_at": SOON, "postpone_to": SOON}
@@ -40,9 +35,7 @@ async def test_everyone_is_present_but_those_ticked(
     assert told.last == ("s-3", asked)
 
 
-async def test_nothing_needs_to_be_typed_where_all_are_present(
-    clerk: httpx.AsyncClient, told: Told
-) -> None:
+async def test_nothing_needs_to_be_typed_where_all_are_present(clerk, told):
     """The form comes filled in, so that it is sent as it is."""
     await sign_in(clerk, "thu-ky")
     form = read_page((await clerk.get("/sittings/s-3")).text).form("record_presence")
@@ -54,9 +47,7 @@ async def test_nothing_needs_to_be_typed_where_all_are_present(
 
 
 @pytest.mark.parametrize("asked", ["", f"?nomination_id={WAITING}"])
-async def test_a_sitting_is_called_by_one_press(
-    clerk: httpx.AsyncClient, told: Told, asked: str
-) -> None:
+async def test_a_sitting_is_called_by_one_press(clerk, told, asked):
     await sign_in(clerk, "thu-ky")
     page = (await clerk.get(f"/sittings/new{asked}")).text
     assert f'value="{WAITING}" checked' in page
@@ -66,7 +57,7 @@ async def test_a_sitting_is_called_by_one_press(
     assert told.last[2].nomination_ids == (WAITING,)
 
 
-async def test_what_is_held_is_not_offered(clerk: httpx.AsyncClient, populated: Registrar) -> None:
+async def test_what_is_held_is_not_offered(clerk, populated):
     await sign_in(clerk, "thu-ky")
     office, case = populated.actor("so-noi-vu"), populated.database.records.nomination(WAITING)
     held = populated.done(case, OpenHold(office, HoldCause.PRESS, "Báo nêu"))
@@ -75,7 +66,7 @@ async def test_what_is_held_is_not_offered(clerk: httpx.AsyncClient, populated: 
     assert WAITING in (await clerk.get("/sittings/new")).text
 
 
-async def test_the_wall_loads_itself_anew_until_all_is_counted(visitor: httpx.AsyncClient) -> None:
+async def test_the_wall_loads_itself_anew_until_all_is_counted(visitor):
     await sign_in(visitor, "thu-ky")
     live = await visitor.get("/sittings/s-1/wall")
     assert live.headers["refresh"] == "15"
@@ -83,7 +74,7 @@ async def test_the_wall_loads_itself_anew_until_all_is_counted(visitor: httpx.As
     assert "refresh" not in (await visitor.get("/sittings/s-6/wall")).headers
 
 
-async def test_a_task_at_a_sitting_says_which_one(populated: Registrar) -> None:
+async def test_a_task_at_a_sitting_says_which_one(populated):
     """Two sittings of one council are told apart by when they meet."""
     meeting = populated.database.records.sitting("s-3")
     (task,) = populated.database.records.awaited(meeting.chain)
@@ -91,9 +82,7 @@ async def test_a_task_at_a_sitting_says_which_one(populated: Registrar) -> None:
     assert meeting.council_name in meeting.name != meeting.council_name
 
 
-async def test_nobody_is_asked_who_came_before_the_day_of_the_sitting(
-    visitor: httpx.AsyncClient, populated: Registrar
-) -> None:
+async def test_nobody_is_asked_who_came_before_the_day_of_the_sitting(visitor, populated):
     meeting = populated.database.records.sitting("s-3")
     secretary, in_three_days = populated.actor("thu-ky"), populated.now + timedelta(days=3)
     populated.done(meeting, Postpone(secretary, in_three_days, "Chờ đủ hồ sơ"))

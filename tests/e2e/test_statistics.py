@@ -4,7 +4,6 @@ import csv
 import re
 from io import BytesIO, StringIO
 
-import httpx
 import pytest
 from openpyxl import load_workbook
 
@@ -15,9 +14,7 @@ FIGURE = re.compile(r'<a href="(/nominations\?[^"]+)"[^>]*>(\d+)</a>')
 
 
 @pytest.mark.parametrize("asked", ["", "?year=2023&bloc_id=vhxh"])
-async def test_every_figure_opens_the_list_that_it_counts(
-    visitor: httpx.AsyncClient, asked: str
-) -> None:
+async def test_every_figure_opens_the_list_that_it_counts(visitor, asked):
     await sign_in(visitor, "so-noi-vu")
     page = (await visitor.get(f"/statistics{asked}")).text
     figures = dict(FIGURE.findall(page))
@@ -27,7 +24,7 @@ async def test_every_figure_opens_the_list_that_it_counts(
         assert f"{count} đề nghị" in listed, address
 
 
-async def test_the_honours_can_be_taken_along(visitor: httpx.AsyncClient) -> None:
+async def test_the_honours_can_be_taken_along(visitor):
     await sign_in(visitor, "so-noi-vu")
     text = (await visitor.get("/statistics.csv?year=2023")).content.decode("utf-8-sig")
     heading, row = csv.reader(StringIO(text))
@@ -38,8 +35,8 @@ async def test_the_honours_can_be_taken_along(visitor: httpx.AsyncClient) -> Non
 
 
 async def test_programs_get_the_same_figures_within_their_sight(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, "ban-dan-toc")
     own = (await visitor.get("/api/v1/statistics?year=2023")).json()
     assert [one["unit_id"] for one in own["honoured"]] == ["ban-dan-toc"]

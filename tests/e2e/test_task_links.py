@@ -7,7 +7,6 @@ import pytest
 
 from api.rendering import task_address
 from bench.year.populated import AWAITED, BY_TABLE
-from bench.year.registrar import Registrar
 from tests.e2e.page_reading import read_page
 from tests.e2e.signing_in import sign_in
 from tests.e2e.test_pages_render import LOGINS
@@ -23,9 +22,7 @@ async def followed(visitor: httpx.AsyncClient, address: str) -> tuple[str, httpx
 
 
 @pytest.mark.parametrize("login", [*LOGINS, AWAITED])
-async def test_every_task_leads_to_its_form(
-    visitor: httpx.AsyncClient, populated: Registrar, login: str
-) -> None:
+async def test_every_task_leads_to_its_form(visitor, populated, login):
     await sign_in(visitor, login)
     for task in populated.database.records.tasks(populated.actor(login), populated.now):
         address, answer = await followed(visitor, task_address(task))
@@ -35,8 +32,8 @@ async def test_every_task_leads_to_its_form(
 
 
 async def test_once_the_bloc_has_a_table_a_unit_is_led_to_its_sheet(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, AWAITED)
     address, answer = await followed(visitor, f"/rounds/{BY_TABLE}/mine/submit_self_score")
     assert address == f"/rounds/{BY_TABLE}/sheets/{AWAITED}"

@@ -3,7 +3,6 @@
 import json
 import re
 
-import httpx
 import pytest
 
 from suyton.domain.ballot.ballot import Choice
@@ -18,14 +17,12 @@ AWAITED = r"Đang chờ 3/4 đơn vị đến \d\d:\d\d (thứ \S+|Chủ Nhật)
 @pytest.mark.parametrize(
     "address", [BLOC_BALLOT, f"{BLOC_BALLOT}/turnout", "/rounds/2024.kinh-te/ballots"]
 )
-async def test_the_bloc_reads_how_many_units_are_awaited_and_until_when(
-    visitor: httpx.AsyncClient, address: str
-) -> None:
+async def test_the_bloc_reads_how_many_units_are_awaited_and_until_when(visitor, address):
     await sign_in(visitor, "so-xay-dung")  # has voted; whoever has not is shown the paper
     assert re.search(AWAITED, (await open_page(visitor, address)).words)
 
 
-async def test_the_council_reads_how_many_members_are_awaited(visitor: httpx.AsyncClient) -> None:
+async def test_the_council_reads_how_many_members_are_awaited(visitor):
     await sign_in(visitor, "thu-ky")
     assert re.search(
         r"Đang chờ 13/13 thành viên đến ", (await open_page(visitor, "/sittings/s-1")).words
@@ -33,8 +30,8 @@ async def test_the_council_reads_how_many_members_are_awaited(visitor: httpx.Asy
 
 
 async def test_the_live_page_loads_itself_anew_and_bears_no_paper(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, "so-cong-thuong")
     live = await visitor.get(f"{BLOC_BALLOT}/turnout")
     assert live.headers["refresh"] == "15"
@@ -43,22 +40,22 @@ async def test_the_live_page_loads_itself_anew_and_bears_no_paper(
     assert "refresh" not in (await visitor.get(BLOC_BALLOT)).headers
 
 
-async def test_a_closed_box_stands_still(visitor: httpx.AsyncClient) -> None:
+async def test_a_closed_box_stands_still(visitor):
     await sign_in(visitor, "truong-khoi")
     live = await visitor.get("/ballots/2023.vhxh.b1/turnout")
     assert "refresh" not in live.headers
     assert "Đã kết thúc bỏ phiếu" in read_page(live.text).text
 
 
-async def test_a_strangers_turnout_does_not_exist(visitor: httpx.AsyncClient) -> None:
+async def test_a_strangers_turnout_does_not_exist(visitor):
     await sign_in(visitor, "so-cong-thuong")
     assert (await visitor.get("/ballots/2023.vhxh.b1/turnout")).status_code == 404
     assert (await visitor.get("/ballots/none/turnout")).status_code == 404
 
 
 async def test_what_a_written_opinion_says_is_not_shown_while_the_box_is_open(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, "thu-ky")
     page = (await open_page(visitor, "/sittings/s-1")).words
     assert "nội dung được công bố khi kiểm phiếu" in page
@@ -85,9 +82,7 @@ async def test_what_a_written_opinion_says_is_not_shown_while_the_box_is_open(
         "/history?chain=sitting:s-1",
     ],
 )
-async def test_no_answer_holds_a_choice_or_a_partial_total_while_the_box_is_open(
-    visitor: httpx.AsyncClient, path: str
-) -> None:
+async def test_no_answer_holds_a_choice_or_a_partial_total_while_the_box_is_open(visitor, path):
     await sign_in(visitor, "kiem-toan")
     answer = await visitor.get(f"/api/v1{path}")
     assert answer.status_code == 200, answer.text
@@ -101,8 +96,8 @@ async def test_no_answer_holds_a_choice_or_a_partial_total_while_the_box_is_open
 
 
 async def test_a_sitting_voted_item_by_item_leads_to_the_count_of_each(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, "thu-ky")
     page = read_page((await visitor.get("/sittings/s-6")).text)
     (address,) = [link for link in page.links if re.fullmatch(r"/ballots/s-6.*/count", link)]

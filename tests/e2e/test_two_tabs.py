@@ -42,9 +42,7 @@ async def send(page: Page) -> None:
     await page.get_by_role("button", name="Bỏ phiếu").click()
 
 
-async def test_the_second_tab_is_refused_and_shown_the_receipt_of_the_first(
-    hall: Hall, tab: Page
-) -> None:
+async def test_the_second_tab_is_refused_and_shown_the_receipt_of_the_first(hall, tab):
     other = await tab.context.new_page()
     await other.goto(hall.address)
     await fill_in(tab, "Đồng ý")
@@ -63,7 +61,7 @@ async def test_the_second_tab_is_refused_and_shown_the_receipt_of_the_first(
     assert set(opened.choices.values()) == {"yes"}
 
 
-async def test_an_impatient_second_click_sends_the_same_paper(hall: Hall, tab: Page) -> None:
+async def test_an_impatient_second_click_sends_the_same_paper(hall, tab):
     await fill_in(tab, "Đồng ý")
     await tab.get_by_role("button", name="Bỏ phiếu").dblclick(no_wait_after=True)
     await tab.get_by_role("status").wait_for()
@@ -71,9 +69,7 @@ async def test_an_impatient_second_click_sends_the_same_paper(hall: Hall, tab: P
     assert hall.check_agreement() == 1
 
 
-async def test_going_back_to_a_paper_that_was_sent_shows_the_receipt_and_no_paper(
-    hall: Hall, tab: Page
-) -> None:
+async def test_going_back_to_a_paper_that_was_sent_shows_the_receipt_and_no_paper(hall, tab):
     await fill_in(tab, "Đồng ý")
     await send(tab)
     await tab.get_by_role("status").wait_for()

@@ -5,7 +5,6 @@ from datetime import timedelta
 from pathlib import Path
 
 import pytest
-from playwright.async_api import Browser
 
 from bench.year.registrar import Registrar
 from suyton.domain.calendar import HANOI
@@ -26,9 +25,7 @@ async def site(there: Registrar, tmp_path: Path) -> AsyncIterator[str]:
         yield address
 
 
-async def test_a_unit_takes_a_new_name_and_its_case_says_how_it_was_called(
-    browser: Browser, site: str
-) -> None:
+async def test_a_unit_takes_a_new_name_and_its_case_says_how_it_was_called(browser, site):
     async with hand(browser, site, "so-noi-vu") as officer:
         await officer.open("/units")
         await officer.follow("Ban Dân tộc")
@@ -51,9 +48,7 @@ async def test_a_unit_takes_a_new_name_and_its_case_says_how_it_was_called(
         assert "Sở Dân tộc và Tôn giáo" not in text
 
 
-async def test_a_merged_unit_says_who_carries_on_and_its_form_is_gone(
-    browser: Browser, site: str, there: Registrar
-) -> None:
+async def test_a_merged_unit_says_who_carries_on_and_its_form_is_gone(browser, site, there):
     yesterday = (there.now.astimezone(HANOI).date() - timedelta(days=1)).isoformat()
     ending = {"effective_on": yesterday, "decision_number": "7/NQ-HĐND"}
     async with hand(browser, site, "so-noi-vu") as officer:
@@ -74,9 +69,7 @@ async def test_a_merged_unit_says_who_carries_on_and_its_form_is_gone(
         assert "unit_id=ban-dan-toc" not in offered
 
 
-async def test_the_leaders_of_the_next_year_are_named_with_the_deputy_suggested(
-    browser: Browser, site: str
-) -> None:
+async def test_the_leaders_of_the_next_year_are_named_with_the_deputy_suggested(browser, site):
     async with hand(browser, site, "so-noi-vu") as officer:
         await officer.open("/blocs/vhxh")
         suggested = officer.page.locator("form#rotate_bloc [name=leader_unit_id]")

@@ -1,11 +1,8 @@
 """What anyone may ask without signing in, and what they are not told."""
 
-import httpx
 import pytest
-from fastapi import FastAPI
 
 from api.limits import PublicLimits, RateLimit
-from bench.year.registrar import Registrar
 from tests.e2e.page_reading import read_page
 
 ISSUED, DRAFT = "7K3M9QXT24N0", "7K3M9QXT24N1"
@@ -14,8 +11,8 @@ API = "/api/v1"
 
 
 async def test_the_code_of_an_issued_paper_tells_what_the_paper_says(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     page = await visitor.get(f"/verify/{ISSUED}")
     assert page.status_code == 200
     told = read_page(page.text).text
@@ -30,12 +27,12 @@ async def test_the_code_of_an_issued_paper_tells_what_the_paper_says(
 
 
 @pytest.mark.parametrize("typed", ["7k3m-9qxt-24n0", "7K3M 9QXT 24NO", " 7k3m9qxt24no "])
-async def test_a_code_is_read_as_people_type_it(visitor: httpx.AsyncClient, typed: str) -> None:
+async def test_a_code_is_read_as_people_type_it(visitor, typed):
     answer = await visitor.get("/verify", params={"code": typed})
     assert (answer.status_code, answer.headers["location"]) == (303, f"/verify/{ISSUED}")
 
 
-async def test_a_draft_is_answered_as_what_there_is_not(visitor: httpx.AsyncClient) -> None:
+async def test_a_draft_is_answered_as_what_there_is_not(visitor):
     pages = [await visitor.get(f"/verify/{code}") for code in (DRAFT, NOTHING)]
     assert [page.status_code for page in pages] == [404, 404]
     texts = [page.text.replace(DRAFT[-1], "").replace(NOTHING[-1], "") for page in pages]
@@ -44,14 +41,14 @@ async def test_a_draft_is_answered_as_what_there_is_not(visitor: httpx.AsyncClie
     assert {answer.status_code for answer in answers} == {404}
 
 
-def test_the_register_itself_gives_no_draft_by_its_code(populated: Registrar) -> None:
+def test_the_register_itself_gives_no_draft_by_its_code(populated):
     records = populated.database.records
     assert records.decision("d-1").code == DRAFT
     assert [records.decision_by_code(code) for code in (DRAFT, NOTHING, "")] == [None, None, None]
     assert records.decision_by_code(ISSUED) == records.decision("d-0")
 
 
-async def test_a_file_that_is_none_of_ours_is_told_apart(visitor: httpx.AsyncClient) -> None:
+async def test_a_file_that_is_none_of_ours_is_told_apart(visitor):
     stranger = {"file": ("x.pdf", b"no PDF at all", "application/pdf")}
     answer = await visitor.post(f"{API}/verify", files=stranger)
     assert answer.status_code == 200
@@ -62,13 +59,13 @@ async def test_a_file_that_is_none_of_ours_is_told_apart(visitor: httpx.AsyncCli
     assert "Tệp này không có trong sổ của tỉnh" in read_page(page.text).text
 
 
-async def test_a_form_without_a_file_says_what_is_missing(visitor: httpx.AsyncClient) -> None:
+async def test_a_form_without_a_file_says_what_is_missing(visitor):
     page = await visitor.post("/verify", files={"other": ("", b"")})
     assert page.status_code == 422
     assert "Hãy chọn một tệp PDF" in read_page(page.text).text
 
 
-async def test_what_was_published_is_listed_and_nothing_else(visitor: httpx.AsyncClient) -> None:
+async def test_what_was_published_is_listed_and_nothing_else(visitor):
     listed = (await visitor.get(f"{API}/published")).json()["items"]
     assert [one["code"] for one in listed] == [ISSUED]
     page = read_page((await visitor.get("/published")).text)
@@ -76,9 +73,7 @@ async def test_what_was_published_is_listed_and_nothing_else(visitor: httpx.Asyn
     assert (await visitor.get(f"{API}/published/{DRAFT}/paper")).status_code == 404
 
 
-async def test_whoever_asks_too_much_is_told_when_to_come_back(
-    visitor: httpx.AsyncClient, app: FastAPI, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_whoever_asks_too_much_is_told_when_to_come_back(visitor, app, monkeypatch):
     limits: PublicLimits = app.state.parts.public_limits
     monkeypatch.setattr(limits.questions, "take", RateLimit(2, 60.0).take)
     answers = [await visitor.get(f"{API}/verify/{ISSUED}") for _ in range(3)]

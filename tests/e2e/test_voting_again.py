@@ -2,8 +2,6 @@
 
 from dataclasses import replace
 
-import httpx
-
 from bench.year.blanks import FLAG, MERIT
 from bench.year.registrar import Registrar
 from suyton.domain.authority import PROCESS
@@ -19,7 +17,6 @@ from suyton.domain.round.bloc_round import BlocRound, RoundStage
 from tests.e2e.forms_asked import SOON, SOON_UTC
 from tests.e2e.page_reading import read_page
 from tests.e2e.signing_in import sign_in
-from tests.e2e.told import Told
 
 REPORTED = "/rounds/2023.vhxh"
 
@@ -33,8 +30,8 @@ def voided(there: Registrar, round_: BlocRound) -> BlocRound:
 
 
 async def test_after_a_second_ballot_without_its_quorum_the_leader_holds_it_again(
-    clerk: httpx.AsyncClient, populated: Registrar, told: Told
-) -> None:
+    clerk, populated, told
+):
     there, leader = populated, populated.actor("so-tai-chinh")
     round_ = there.database.records.round("2024.kinh-te")
     box = round_ballot.ballot(round_, there.rulebook)
@@ -65,8 +62,8 @@ async def test_after_a_second_ballot_without_its_quorum_the_leader_holds_it_agai
 
 
 async def test_after_an_upheld_complaint_the_leader_has_the_bloc_vote_afresh(
-    clerk: httpx.AsyncClient, populated: Registrar, told: Told
-) -> None:
+    clerk, populated, told
+):
     there, leader = populated, populated.actor("so-giao-duc")
     await sign_in(clerk, "so-giao-duc")
     assert "open_ballot" not in read_page((await clerk.get(REPORTED)).text).acts

@@ -6,7 +6,6 @@ import httpx
 import pytest
 
 from bench.year.blanks import MERIT
-from bench.year.registrar import Registrar
 from suyton.domain.record.record import Answer
 from suyton.wording import Language, Wording
 from tests.e2e.page_reading import read_page
@@ -54,8 +53,8 @@ async def asked(visitor: httpx.AsyncClient, body: Json) -> httpx.Response:
 
 
 async def test_a_claim_whose_facts_all_hold_is_eligible_with_its_pack_way_and_papers(
-    visitor: httpx.AsyncClient, populated: Registrar
-) -> None:
+    visitor, populated
+):
     before = populated.database.records.chains()
     found = (await asked(visitor, BODY)).json()
     assert found["verdict"]["answer"] == "eligible"
@@ -68,8 +67,8 @@ async def test_a_claim_whose_facts_all_hold_is_eligible_with_its_pack_way_and_pa
 
 
 async def test_a_missing_fact_leaves_the_answer_open_and_names_what_would_change_it(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     body = {**BODY, "facts": {**FACTS, "ratings": FACTS["ratings"][:1]}}
     verdict = (await asked(visitor, body)).json()["verdict"]
     assert verdict["answer"] == "cannot_tell"
@@ -78,7 +77,7 @@ async def test_a_missing_fact_leaves_the_answer_open_and_names_what_would_change
     assert all(one["source"] for one in verdict["findings"])
 
 
-async def test_a_fact_that_is_against_it_makes_it_not_eligible(visitor: httpx.AsyncClient) -> None:
+async def test_a_fact_that_is_against_it_makes_it_not_eligible(visitor):
     held = {**FACTS, "holds": [{"cause": "inspection", "since": "2024-03-01"}]}
     verdict = (await asked(visitor, {**BODY, "facts": held})).json()["verdict"]
     assert verdict["answer"] == "not_eligible"
@@ -103,9 +102,7 @@ async def test_a_fact_that_is_against_it_makes_it_not_eligible(visitor: httpx.As
         ({"unknown_field": 1}, "unknown_field"),
     ],
 )
-async def test_a_field_that_cannot_be_read_is_named(
-    visitor: httpx.AsyncClient, change: Json, named: str
-) -> None:
+async def test_a_field_that_cannot_be_read_is_named(visitor, change, named):
     answer = await asked(visitor, BODY | change)
     assert (answer.status_code, answer.json()["code"]) == (422, "request_invalid")
     assert any(named in field for field in answer.json()["facts"])
@@ -119,14 +116,12 @@ async def test_a_field_that_cannot_be_read_is_named(
         ({"year": 1950}, "rules_missing"),
     ],
 )
-async def test_what_no_rule_covers_is_refused_with_its_reason(
-    visitor: httpx.AsyncClient, change: Json, code: str
-) -> None:
+async def test_what_no_rule_covers_is_refused_with_its_reason(visitor, change, code):
     answer = await asked(visitor, BODY | change)
     assert (answer.status_code, answer.json()["code"]) == (422, code)
 
 
-async def test_nobody_who_is_not_signed_in_may_ask(visitor: httpx.AsyncClient) -> None:
+async def test_nobody_who_is_not_signed_in_may_ask(visitor):
     assert (await visitor.post("/api/v1/what-if", json=BODY)).status_code == 401
     assert (await visitor.get("/what-if")).status_code == 303
 
@@ -139,9 +134,7 @@ def answered(page: httpx.Response) -> str:
 
 
 @pytest.mark.parametrize("language", ["vi", "en"])
-async def test_the_page_asks_for_what_the_rules_ask_and_gives_the_verdict(
-    visitor: httpx.AsyncClient, language: str
-) -> None:
+async def test_the_page_asks_for_what_the_rules_ask_and_gives_the_verdict(visitor, language):
     visitor.cookies.set("language", language)
     await sign_in(visitor, "ban-dan-toc")
     blank = await visitor.get("/what-if")
@@ -160,7 +153,7 @@ async def test_the_page_asks_for_what_the_rules_ask_and_gives_the_verdict(
     assert answered(held) == "not_eligible"
 
 
-async def test_every_award_may_be_tried_on_the_page(visitor: httpx.AsyncClient) -> None:
+async def test_every_award_may_be_tried_on_the_page(visitor):
     await sign_in(visitor, "ban-dan-toc")
     for award in rule_packs().for_year(2024).awards:
         for subject in award.subjects:
@@ -180,9 +173,7 @@ async def test_every_award_may_be_tried_on_the_page(visitor: httpx.AsyncClient) 
     ("field", "typed"),
     [("rating:2023", "superb"), ("hold", "rain"), ("year", "hai nghìn"), ("award_id", "none")],
 )
-async def test_the_page_names_the_field_it_cannot_read_and_keeps_the_rest(
-    visitor: httpx.AsyncClient, field: str, typed: str
-) -> None:
+async def test_the_page_names_the_field_it_cannot_read_and_keeps_the_rest(visitor, field, typed):
     await sign_in(visitor, "ban-dan-toc")
     answer = await visitor.get("/what-if", params={**GOOD, field: typed})
     assert answer.status_code == 422
@@ -190,7 +181,7 @@ async def test_the_page_names_the_field_it_cannot_read_and_keeps_the_rest(
     assert 'role="alert"' in answer.text
 
 
-async def test_what_is_on_record_need_not_be_typed_again(visitor: httpx.AsyncClient) -> None:
+async def test_what_is_on_record_need_not_be_typed_again(visitor):
     """The unit's rating of 2023 is confirmed; the rest is supposed on top of it."""
     facts = {**FACTS, "ratings": FACTS["ratings"][1:]}
     without = (await asked(visitor, {**BODY, "facts": facts})).json()
@@ -204,7 +195,7 @@ async def test_what_is_on_record_need_not_be_typed_again(visitor: httpx.AsyncCli
     check(read_page(page.text), "/what-if")
 
 
-async def test_the_record_of_another_unit_is_not_tried_on(visitor: httpx.AsyncClient) -> None:
+async def test_the_record_of_another_unit_is_not_tried_on(visitor):
     answer = await asked(visitor, {**BODY, "subject_id": "so-y-te"})
     assert (answer.status_code, answer.json()["code"]) == (404, "unknown")
     await sign_in(visitor, "ban-dan-toc")

@@ -4,7 +4,6 @@ import httpx
 import pytest
 
 from bench.year.blanks import FLAG, MERIT
-from bench.year.registrar import Registrar
 from suyton.persistence.register_queries import HistoryFilter
 from tests.api.callers import Json, program
 from tests.e2e.page_reading import read_page
@@ -23,8 +22,8 @@ async def causes(visitor: httpx.AsyncClient, login: str, case: str = AWARDED) ->
 
 
 async def test_programs_hear_who_signed_for_whom_and_under_which_number(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     found = await causes(visitor, "kiem-toan")
     signed = found["decision:nomination:awarded"]
     assert signed["tag"] == "signer:decision:signed"
@@ -40,16 +39,14 @@ async def test_programs_hear_who_signed_for_whom_and_under_which_number(
         ("en", f"Signed by {SIGNER} for the Chairman, 01/QĐ-UBND"),
     ],
 )
-async def test_the_page_says_so_in_one_line(
-    visitor: httpx.AsyncClient, language: str, said: str
-) -> None:
+async def test_the_page_says_so_in_one_line(visitor, language, said):
     await sign_in(visitor, "kiem-toan")
     await visitor.post("/language", data={"language": language, "next": "/"})
     page = read_page((await visitor.get(f"/nominations/{AWARDED}/history")).text)
     assert said in page.text
 
 
-async def test_who_chaired_the_council_is_the_centre_s_to_know(visitor: httpx.AsyncClient) -> None:
+async def test_who_chaired_the_council_is_the_centre_s_to_know(visitor):
     recommended = "council:nomination:recommended"
     chaired = (await causes(visitor, "kiem-toan"))[recommended]
     assert (chaired["capacity"], bool(chaired["name"])) == ("chair", True)
@@ -60,7 +57,7 @@ async def test_who_chaired_the_council_is_the_centre_s_to_know(visitor: httpx.As
     assert drafted["decision:nomination:listed"] is None
 
 
-def test_a_page_of_lines_costs_one_question_more(populated: Registrar) -> None:
+def test_a_page_of_lines_costs_one_question_more(populated):
     records = populated.database.records
     with sent_to(populated.database.engine) as sent:
         lines = records.history(HistoryFilter(noun="nomination"), limit=100).items

@@ -14,11 +14,10 @@ from datetime import UTC, datetime, timedelta
 from decimal import Decimal
 from typing import Any
 
-import httpx
 import pytest
 
 from api.acts import table
-from api.acts.operations import OpeningOperation, Operation
+from api.acts.operations import OpeningOperation
 from api.engine.sender import ActSender, SentAct
 from api.engine.starts import WorkflowStart
 from api.files import FileSight
@@ -155,9 +154,7 @@ def at_once(populated: Registrar, monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.usefixtures("at_once")
 @pytest.mark.parametrize(("login", "page", "typed", "asked"), [one for one in FORMS if one[2]])
-async def test_an_act_of_a_person_is_refused_or_done(
-    visitor: httpx.AsyncClient, login: str, page: str, typed: Json, asked: Request[Any]
-) -> None:
+async def test_an_act_of_a_person_is_refused_or_done(visitor, login, page, typed, asked):
     form = (await opened(visitor, login, page)).form(name_of(type(asked)))
     for worst in (*TEXTS, *TIMES, *POINTS):
         sent = worst.encode(errors="surrogatepass")
@@ -254,11 +251,11 @@ OPERATIONS = (*table.NOMINATIONS, *table.ROUNDS, *table.SHEETS, *table.SITTINGS,
     ids=lambda one: f"{one.request.procedure.noun}-{name_of(one.request)}",
 )
 async def test_an_act_of_a_program_is_refused_or_done(
-    operation: Operation,
-    visitor: httpx.AsyncClient,
-    populated: Registrar,
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+    operation,
+    visitor,
+    populated,
+    monkeypatch,
+):
     request, noun = operation.request, operation.request.procedure.noun
 
     async def sent(case: Any, body: Json) -> str:

@@ -1,11 +1,9 @@
 """A bloc's year from its plan to its scores, by hand in a real browser."""
 
 import pytest
-from playwright.async_api import Browser
 
 from suyton.domain.units.organisation import BlocYear
 from tests.e2e.hands import hand, in_days
-from tests.fixtures.service import Service
 from tests.support.not_run import needs_chromium
 
 ROUND = "/rounds/2025.noi-chinh"
@@ -14,9 +12,7 @@ UNITS = ("thanh-tra", "so-tu-phap", "van-phong")
 
 @needs_chromium
 @pytest.mark.timeout(300)
-async def test_a_unit_registers_in_february_and_sees_in_december_what_it_reached(
-    browser: Browser, service: Service
-) -> None:
+async def test_a_unit_registers_in_february_and_sees_in_december_what_it_reached(browser, service):
     site = service.base_url
     service.database.organisation.save_bloc_year(
         BlocYear("noi-chinh", 2025, "van-phong", "thanh-tra", UNITS)

@@ -4,7 +4,6 @@ import re
 from datetime import date, datetime, timedelta
 from io import BytesIO
 
-import httpx
 import pytest
 from openpyxl import load_workbook
 
@@ -21,7 +20,7 @@ YEAR = (datetime.now(HANOI) + timedelta(days=31)).year
 PROVINCE = f"/statistics/tables/0603?year={YEAR}"
 
 
-async def test_every_figure_opens_the_cases_that_it_counts(visitor: httpx.AsyncClient) -> None:
+async def test_every_figure_opens_the_cases_that_it_counts(visitor):
     await sign_in(visitor, "so-noi-vu")
     figures = FIGURE.findall((await visitor.get(PROVINCE)).text)
     assert len(figures) > 5
@@ -31,8 +30,8 @@ async def test_every_figure_opens_the_cases_that_it_counts(visitor: httpx.AsyncC
 
 
 async def test_movements_are_counted_with_the_years_that_blocs_launched(
-    visitor: httpx.AsyncClient,
-) -> None:
+    visitor,
+):
     await sign_in(visitor, "so-noi-vu")
     for year, row, name in ((2026, "09", "Chuyển đổi số 2026-2030"), (2025, "04", "kinh-te")):
         page = (await visitor.get(f"/statistics/tables/0601?year={year}")).text
@@ -59,13 +58,11 @@ async def test_movements_are_counted_with_the_years_that_blocs_launched(
         (date(2026, 1, 1), date.max, Length.FIVE_OR_MORE),
     ],
 )
-def test_a_movement_lasts_from_its_first_day_to_its_last(
-    first: date, last: date, length: Length
-) -> None:
+def test_a_movement_lasts_from_its_first_day_to_its_last(first, last, length):
     assert length_of(first, last) is length
 
 
-async def test_the_table_can_be_taken_along_and_signed(visitor: httpx.AsyncClient) -> None:
+async def test_the_table_can_be_taken_along_and_signed(visitor):
     await sign_in(visitor, "so-noi-vu")
     total = FIGURE.findall((await visitor.get(PROVINCE)).text)[0][1]
     book = load_workbook(BytesIO((await visitor.get(PROVINCE.replace("?", ".xlsx?"))).content))
@@ -74,13 +71,13 @@ async def test_the_table_can_be_taken_along_and_signed(visitor: httpx.AsyncClien
     assert paper.content.startswith(b"%PDF")
 
 
-async def test_a_unit_has_no_table_of_the_province(visitor: httpx.AsyncClient) -> None:
+async def test_a_unit_has_no_table_of_the_province(visitor):
     await sign_in(visitor, "ban-dan-toc")
     assert (await visitor.get(PROVINCE)).status_code == 404
     assert "/statistics/tables" not in (await visitor.get("/statistics")).text
 
 
 @pytest.mark.parametrize("code", yearly_tables())
-def test_every_award_of_a_table_is_one_of_the_rules(code: str) -> None:
+def test_every_award_of_a_table_is_one_of_the_rules(code):
     known = {award.id for pack in rule_packs().packs() for award in pack.awards}
     assert {one for column in yearly_tables()[code].columns for one in column.award_id} <= known

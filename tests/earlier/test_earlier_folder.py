@@ -47,7 +47,7 @@ def go_on(address: str) -> None:
         assert unit.nominations.get(CASE)["stage"] == "withdrawn"
 
 
-def test_what_version_1_0_began_goes_on(home: Path, tmp_path: Path) -> None:
+def test_what_version_1_0_began_goes_on(home, tmp_path):
     port = free_port()
     with processes(tmp_path, {}) as started:
         serving = started.start("serve", suyton("serve", "--var", str(home), "--port", str(port)))
@@ -61,9 +61,7 @@ def test_what_version_1_0_began_goes_on(home: Path, tmp_path: Path) -> None:
 
 
 @needs_postgresql
-def test_it_goes_on_in_postgresql_too(
-    home: Path, postgres_server: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_it_goes_on_in_postgresql_too(home, postgres_server, monkeypatch):
     monkeypatch.setenv("SUYTON_PAYLOAD_KEYS_FILE", str(home / "payload.keys"))
     with new_postgres_database(postgres_server) as url:
         move_register(home / "suyton.db", url)

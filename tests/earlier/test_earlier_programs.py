@@ -21,7 +21,7 @@ Json = dict[str, Any]
 KEPT = Path(__file__).with_name("openapi-1.json.xz")
 
 
-async def test_what_it_sends_is_taken_and_what_it_reads_is_there(tmp_path: Path) -> None:
+async def test_what_it_sends_is_taken_and_what_it_reads_is_there(tmp_path):
     earlier = json.loads(lzma.decompress(KEPT.read_bytes()))
     settings = settings_for(tmp_path)
     with Database.connect(settings.database_url) as database:

@@ -66,16 +66,14 @@ FORGED: dict[str, Callable[[str, bytes], bytes | None]] = {
 }
 
 
-def test_a_case_file_tells_what_was_done_and_holds(
-    case_file: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_a_case_file_tells_what_was_done_and_holds(case_file, capsys):
     assert run(["verify", "case", str(case_file), "--log", str(KEY.verifier)]) == 0
     told = capsys.readouterr().out
     assert "Thiếu chữ ký" in told
     assert "        3  " in told  # its place in the whole book
 
 
-def test_a_case_file_that_was_unpacked_and_packed_with_its_folder_holds(case_file: Path) -> None:
+def test_a_case_file_that_was_unpacked_and_packed_with_its_folder_holds(case_file):
     again = BytesIO()
     with ZipFile(case_file) as whole, ZipFile(again, "w") as folder:
         for name in whole.namelist():
@@ -85,13 +83,13 @@ def test_a_case_file_that_was_unpacked_and_packed_with_its_folder_holds(case_fil
 
 
 @pytest.mark.parametrize("fault", FORGED)
-def test_whatever_was_changed_is_named(case_file: Path, fault: str) -> None:
+def test_whatever_was_changed_is_named(case_file, fault):
     with altered(case_file, FORGED[fault]).open("rb") as file:
         found = examine(file, [KEY.verifier])
     assert fault in {one.code for one in found.faults}
 
 
-def test_another_log_proves_nothing(case_file: Path) -> None:
+def test_another_log_proves_nothing(case_file):
     with case_file.open("rb") as file:
         found = examine(file, [SigningKey.new(KEY.name, LOG).verifier])
     assert {one.code for one in found.faults} >= {"unproved"}
@@ -100,7 +98,7 @@ def test_another_log_proves_nothing(case_file: Path) -> None:
 
 
 @needs_node
-def test_a_verifier_in_another_language_says_the_same(case_file: Path) -> None:
+def test_a_verifier_in_another_language_says_the_same(case_file):
     def says(file: Path) -> int:
         command = ["node", str(OTHER_VERIFIER), str(file), str(KEY.verifier)]
         return subprocess.run(command, check=False, capture_output=True, timeout=60).returncode

@@ -2,7 +2,6 @@
 
 import subprocess
 import sys
-from pathlib import Path
 
 import pytest
 
@@ -15,8 +14,8 @@ SEED = "1"
 @needs_postgresql
 @pytest.mark.timeout(900)
 def test_people_at_work_lose_nothing_and_do_nothing_twice_while_everything_fails(
-    tmp_path: Path,
-) -> None:
+    tmp_path,
+):
     command = [sys.executable, "-m", "tests.faults", SEED, "1", str(tmp_path / "faults")]
     ended = subprocess.run(command, capture_output=True, text=True)
     assert ended.returncode == 0, ended.stdout + ended.stderr

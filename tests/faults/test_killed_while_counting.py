@@ -4,7 +4,6 @@ import time
 
 import pytest
 
-from bench.postgres_cluster import Cluster
 from tests.support.machine import Machine
 from tests.support.not_run import needs_postgresql
 from tests.support.stricken_worker import GO, HELD
@@ -15,8 +14,8 @@ COMES_WITHIN_SECONDS = 40
 
 
 def test_workers_killed_during_the_count_leave_one_count_and_no_key(
-    sqlite_machine: Machine,
-) -> None:
+    sqlite_machine,
+):
     machine = sqlite_machine
     with open_ballot(machine) as ballot:
         machine.kill("worker")
@@ -32,8 +31,8 @@ def test_workers_killed_during_the_count_leave_one_count_and_no_key(
 
 @needs_postgresql
 def test_database_and_api_killed_during_the_count_leave_one_count_and_no_key(
-    postgres_machine: Machine, cluster: Cluster
-) -> None:
+    postgres_machine, cluster
+):
     """The database dies inside the transaction that records the count."""
     machine = postgres_machine
     with open_ballot(machine) as ballot:

@@ -11,7 +11,6 @@ from suyton.demo.council_story import KEY_PASSWORD, STANDING_OFFICER
 from suyton.demo.site import Site, SiteUser
 from suyton.domain.decision.signing import SILENCE, BatchStanding
 from tests.fixtures.province import PASSWORD
-from tests.support.machine import Machine
 
 UNITS = ("so-y-te", "so-khoa-hoc", "so-van-hoa", "so-giao-duc")
 SIGNED = "signer:decision:signed"
@@ -19,8 +18,8 @@ SIGNED = "signer:decision:signed"
 
 @pytest.mark.timeout(180)
 def test_a_killed_api_leaves_a_batch_that_is_seen_to_be_interrupted_and_can_be_done_again(
-    sqlite_machine: Machine,
-) -> None:
+    sqlite_machine,
+):
     machine = sqlite_machine
     with machine.database() as database, Site(machine.base_url, PASSWORD) as service:
         office, signer = service.person(STANDING_OFFICER), service.person("chu-tich")

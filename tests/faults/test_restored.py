@@ -21,9 +21,7 @@ PARTS = ("api", "worker", "temporal")
 
 @needs_postgresql
 @pytest.mark.timeout(600)
-def test_people_go_on_from_a_backup_that_was_taken_while_they_worked(
-    postgres_machine: Machine, tmp_path: Path
-) -> None:
+def test_people_go_on_from_a_backup_that_was_taken_while_they_worked(postgres_machine, tmp_path):
     machine = postgres_machine
     backups = tmp_path / "backups"
     with Site(machine.base_url, PASSWORD) as service:

@@ -93,7 +93,7 @@ def test_what_a_killed_service_of_a_province_left_running_is_ended_by_the_next(
     assert process.wait(20) == 0
 
 
-async def test_an_engine_that_has_started_takes_requests(tmp_path: Path) -> None:
+async def test_an_engine_that_has_started_takes_requests(tmp_path):
     """It listens before it does; a service that spoke to it then could not start."""
     engine = temporal_server.TemporalServer(tmp_path / "temporal.db", tmp_path / "temporal.log")
     try:
@@ -103,7 +103,7 @@ async def test_an_engine_that_has_started_takes_requests(tmp_path: Path) -> None
         await engine.stop()
 
 
-def test_two_services_that_start_at_once_take_two_ports() -> None:
+def test_two_services_that_start_at_once_take_two_ports():
     """Else the slower one would speak to the other's server."""
     with hold_port(0) as one:
         port = one.getsockname()[1]
@@ -123,13 +123,11 @@ def test_two_services_that_start_at_once_take_two_ports() -> None:
         ({"LANG": "en_US", "LC_ALL": "", "LC_MESSAGES": "vi"}, "vi"),
     ],
 )
-def test_the_console_is_spoken_to_in_its_own_language(
-    environ: dict[str, str], language: str
-) -> None:
+def test_the_console_is_spoken_to_in_its_own_language(environ, language):
     assert language_of_console(environ) == language
 
 
-def test_a_taken_port_is_one_plain_sentence(service: Processes, tmp_path: Path) -> None:
+def test_a_taken_port_is_one_plain_sentence(service, tmp_path):
     with socket.socket() as taken:
         taken.bind(("127.0.0.1", 0))
         taken.listen()
@@ -143,9 +141,7 @@ def test_a_taken_port_is_one_plain_sentence(service: Processes, tmp_path: Path) 
     assert fault.value.said("vi").startswith(f"Cổng {port} trên 127.0.0.1 đang được")
 
 
-def test_a_folder_that_cannot_be_written_is_one_plain_sentence(
-    service: Processes, tmp_path: Path
-) -> None:
+def test_a_folder_that_cannot_be_written_is_one_plain_sentence(service, tmp_path):
     in_the_way = tmp_path / "var"
     in_the_way.write_text("a file, not a folder")
     ended = service.run(*serve(in_the_way, free_port()))
@@ -154,7 +150,7 @@ def test_a_folder_that_cannot_be_written_is_one_plain_sentence(
     assert "cannot be written to" in ended.stderr
 
 
-def test_verify_names_the_folder_it_was_pointed_at(service: Processes, tmp_path: Path) -> None:
+def test_verify_names_the_folder_it_was_pointed_at(service, tmp_path):
     ended = service.run("verify", "--var", str(tmp_path / "nowhere"))
     assert ended.returncode == 2
     assert "There is no database in" in ended.stderr

@@ -16,7 +16,6 @@ from suyton.monitoring.metrics import serve_metrics
 from suyton.persistence.database import Database
 from suyton.process import CannotStart, free_port
 from tests.architecture.source import ROOT
-from tests.monitoring.conftest import Watched
 
 FOLDER = ROOT / "docs/monitoring"
 NAMED = re.compile(r"\b((?:suyton|temporal|process)_\w+)(?:\{([^}]*)\})?")
@@ -35,7 +34,7 @@ def questions() -> Iterator[str]:
     yield from (target["expr"] for panel in panels for target in panel.get("targets", ()))
 
 
-def test_every_metric_that_is_asked_for_is_served_with_its_labels(watched: Watched) -> None:
+def test_every_metric_that_is_asked_for_is_served_with_its_labels(watched):
     served: dict[str, set[str]] = {}
     for family in text_string_to_metric_families(watched.figures):
         served[family.name] = set()  # one of which there is none today
@@ -48,13 +47,13 @@ def test_every_metric_that_is_asked_for_is_served_with_its_labels(watched: Watch
         assert set(re.findall(r"(\w+)=", selector)) <= served[name] | OF_PROMETHEUS, name
 
 
-def test_alerts_know_the_troubles_that_there_are() -> None:
+def test_alerts_know_the_troubles_that_there_are():
     wording = tomllib.loads((ROOT / "suyton/wording/en/condition.toml").read_text("utf-8"))
     [kinds] = [found for one in questions() for found in re.findall(r'kind=~"(.+?)"', one)]
     assert set(kinds.split("|")) <= set(wording["condition"])
 
 
-def test_the_age_of_the_last_backup_is_served(sqlite_database: Database) -> None:
+def test_the_age_of_the_last_backup_is_served(sqlite_database):
     sqlite_database.note_backup(datetime(2026, 12, 24, tzinfo=UTC))
     address = f"127.0.0.1:{free_port()}"
     with serve_metrics(address, sqlite_database):
@@ -63,13 +62,13 @@ def test_the_age_of_the_last_backup_is_served(sqlite_database: Database) -> None
     assert 'suyton_undelivered{to="receiver"} 0.0' in figures
 
 
-def test_every_alert_says_what_is_wrong_and_what_to_do() -> None:
+def test_every_alert_says_what_is_wrong_and_what_to_do():
     for rule in rules():
         assert {"summary", "action"} == set(rule["annotations"]), rule["alert"]
         assert rule["labels"]["severity"] in {"critical", "warning", "info"}
 
 
-def test_requests_are_told_by_their_route_and_refusals_by_their_code(watched: Watched) -> None:
+def test_requests_are_told_by_their_route_and_refusals_by_their_code(watched):
     route = '{method="POST",route="/api/v1/rounds/{round_id}/scoring-extension",status="422"}'
     # How often depends on what else this process has done.
     assert f"suyton_request_seconds_count{route} " in watched.figures
@@ -78,19 +77,19 @@ def test_requests_are_told_by_their_route_and_refusals_by_their_code(watched: Wa
     assert "2024.vhxh" not in watched.figures
 
 
-def test_figures_are_served_while_the_register_is_away(sqlite_database: Database) -> None:
+def test_figures_are_served_while_the_register_is_away(sqlite_database):
     with Database.connect("sqlite:///nowhere/suyton.db") as away:
         address = f"127.0.0.1:{free_port()}"
         with serve_metrics(address, away):
             assert "suyton_register_up 0.0" in httpx.get(f"http://{address}/metrics").text
 
 
-def test_nothing_is_served_unless_an_address_is_given(sqlite_database: Database) -> None:
+def test_nothing_is_served_unless_an_address_is_given(sqlite_database):
     with serve_metrics("", sqlite_database) as config:
         assert config is None
 
 
-def test_a_taken_port_is_told_in_a_sentence(sqlite_database: Database) -> None:
+def test_a_taken_port_is_told_in_a_sentence(sqlite_database):
     address = f"127.0.0.1:{free_port()}"
     with (
         serve_metrics(address, sqlite_database),

@@ -11,7 +11,6 @@ import httpx
 import pytest
 
 from suyton.monitoring.logs import SAID_AGAIN_AFTER_SECONDS, start_logging
-from suyton.persistence.database import Database
 from suyton.process import CannotStart, check_port
 from tests.api.callers import in_days, program
 from tests.fixtures.browser import served
@@ -29,7 +28,7 @@ def written(tmp_path: Path) -> Iterator[Path]:
     logging.root.handlers[:], logging.root.level = before
 
 
-def test_a_line_names_its_event_and_gives_its_data(written: Path) -> None:
+def test_a_line_names_its_event_and_gives_its_data(written):
     log.info("word.ignored", extra={"chain": "round:2023.x"})
     line = written.read_text("utf-8").strip()
     assert line.endswith("INFO suyton.test word.ignored chain=round:2023.x")
@@ -43,12 +42,12 @@ def test_a_warning_of_a_library_is_a_line_like_any_other(tmp_path):
     assert re.search("WARNING py.warnings .* UserWarning: this will go away", line)
 
 
-def test_less_than_the_level_is_not_written(written: Path) -> None:
+def test_less_than_the_level_is_not_written(written):
     log.debug("word.ignored")
     assert written.read_text("utf-8") == ""
 
 
-def test_a_fault_is_one_line_with_its_place_and_none_of_its_words(written: Path) -> None:
+def test_a_fault_is_one_line_with_its_place_and_none_of_its_words(written):
     try:
         check_port("máy của ông An", 1)
     except CannotStart:
@@ -59,9 +58,7 @@ def test_a_fault_is_one_line_with_its_place_and_none_of_its_words(written: Path)
     assert "ông An" not in line
 
 
-def test_a_fault_that_lasts_is_told_once_a_minute_with_its_number(
-    written: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_a_fault_that_lasts_is_told_once_a_minute_with_its_number(written, monkeypatch):
     now = 0.0
     monkeypatch.setattr("time.monotonic", lambda: now)
     for tried in range(100):
@@ -74,8 +71,8 @@ def test_a_fault_that_lasts_is_told_once_a_minute_with_its_number(
 
 
 async def test_a_request_leaves_one_line_of_json_that_its_other_lines_can_be_joined_to(
-    without_engine: httpx.AsyncClient, capfd: pytest.CaptureFixture[str]
-) -> None:
+    without_engine, capfd
+):
     leader = await program(without_engine, "pho-khoi")
     start_logging("INFO", form="json")
     extension = {"until": in_days(6), "reason": "Chờ ông An"}
@@ -89,11 +86,11 @@ async def test_a_request_leaves_one_line_of_json_that_its_other_lines_can_be_joi
 
 
 async def test_a_defect_is_found_by_the_number_that_its_answer_tells(
-    sqlite_database: Database,
-    tmp_path: Path,
-    capfd: pytest.CaptureFixture[str],
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+    sqlite_database,
+    tmp_path,
+    capfd,
+    monkeypatch,
+):
     # Other tests let the server log in its own way, which lasts; the service never does.
     monkeypatch.setattr(logging.getLogger("uvicorn"), "propagate", True)
     monkeypatch.setattr(logging.getLogger("uvicorn"), "handlers", [])

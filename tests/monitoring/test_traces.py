@@ -9,7 +9,7 @@ from opentelemetry.trace import SpanContext
 
 from suyton.monitoring.traces import RedactingExporter
 from tests.fixtures.province import PASSWORD, province_file
-from tests.monitoring.conftest import REASON, SOUGHT, Watched
+from tests.monitoring.conftest import REASON, SOUGHT
 
 EXTENSION = "POST /api/v1/rounds/{round_id}/scoring-extension"
 WAY = (
@@ -21,7 +21,7 @@ WAY = (
 )
 
 
-def test_an_act_is_one_trace_from_its_request_to_its_row(watched: Watched) -> None:
+def test_an_act_is_one_trace_from_its_request_to_its_row(watched):
     spans = {span.context.span_id: span for span in watched.spans}
 
     def way(span: ReadableSpan) -> tuple[str, ...]:
@@ -37,21 +37,21 @@ def test_an_act_is_one_trace_from_its_request_to_its_row(watched: Watched) -> No
     assert WAY in entries
 
 
-def test_a_refused_act_is_no_fault_of_the_service(watched: Watched) -> None:
+def test_a_refused_act_is_no_fault_of_the_service(watched):
     refused = [span for span in watched.spans if span.name == EXTENSION][1]
     assert refused.attributes
     assert refused.attributes["http.status_code"] == 422
     assert refused.status.is_ok or refused.status.is_unset
 
 
-def test_a_trace_names_nobody_and_repeats_nothing_that_was_said(watched: Watched) -> None:
+def test_a_trace_names_nobody_and_repeats_nothing_that_was_said(watched):
     told = "\n".join(span.to_json(None) for span in watched.spans)
     people = {officer.account.name for officer in province_file().officers}
     secrets = {REASON, SOUGHT, PASSWORD, "Bearer", "pho-khoi"} | people
     assert not [secret for secret in secrets if secret in told]
 
 
-def test_nothing_that_makes_traces_is_imported_while_they_are_off() -> None:
+def test_nothing_that_makes_traces_is_imported_while_they_are_off():
     """It would cost each process time to start and memory."""
     asked = (
         "import sys, worker, api.app, suyton.monitoring.monitor;"
@@ -62,7 +62,7 @@ def test_nothing_that_makes_traces_is_imported_while_they_are_off() -> None:
     assert ended.stderr.strip() == ""
 
 
-def test_the_newer_names_of_what_a_trace_tells_are_kept_and_no_others() -> None:
+def test_the_newer_names_of_what_a_trace_tells_are_kept_and_no_others():
     exporter = InMemorySpanExporter()
     told = {"http.request.method": "POST", "db.query.text": "SELECT 1", "db.system.name": "sqlite"}
     above = SpanContext(1, 1, is_remote=False)

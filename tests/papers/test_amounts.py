@@ -26,5 +26,5 @@ from suyton.papers.phrases import in_figures, in_words
         ),
     ],
 )
-def test_a_sum_is_given_in_figures_and_in_words(vnd: int, figures: str, words: str) -> None:
+def test_a_sum_is_given_in_figures_and_in_words(vnd, figures, words):
     assert (in_figures(vnd), in_words(vnd)) == (figures, words)

@@ -37,12 +37,12 @@ from tests.papers.samples import CERTIFICATE_RULE, FORWARD, GRANT, ISSUED, OFFIC
         ("UBND phường 1", "Chủ tịch", "Chủ tịch Ủy ban nhân dân Phường 1"),
     ],
 )
-def test_whoever_leads_a_unit_has_their_own_post(name: str, post: str, in_a_sentence: str) -> None:
+def test_whoever_leads_a_unit_has_their_own_post(name, post, in_a_sentence):
     body = unit_body(Unit("u", name), OFFICE)
     assert (body.head, body.led_by) == (post, in_a_sentence)
 
 
-def test_a_commune_speaks_by_its_committee_and_from_its_seat() -> None:
+def test_a_commune_speaks_by_its_committee_and_from_its_seat():
     commune = Unit("xa", "Xã Phủ Thông")
     nominated = replace(LETTER_OF_A_UNIT, unit_id=commune.id, unit_name=commune.name)
     award = RULES.award("exemplary_commune")
@@ -58,7 +58,7 @@ def test_a_commune_speaks_by_its_committee_and_from_its_seat() -> None:
     assert found["heading"]["subject"] == "Về việc đề nghị tặng danh hiệu “Xã tiêu biểu” năm 2023"
 
 
-def test_a_deed_of_one_day_is_dated_by_that_day() -> None:
+def test_a_deed_of_one_day_is_dated_by_that_day():
     day = date(2023, 12, 20)
     rescue = replace(LETTER_OF_A_UNIT, achieved_from=day, achieved_to=day)
     found = submission_letter(rescue, Unit("so-y-te", "Sở Y tế"), CERTIFICATE_RULE, OFFICE, term)
@@ -75,14 +75,12 @@ def test_a_deed_of_one_day_is_dated_by_that_day() -> None:
         ("letter_of_praise", "Sở Y tế", "Giấy khen"),
     ],
 )
-def test_a_title_is_quoted_and_named_after_the_place(
-    award_id: str, honoured: str, words: str
-) -> None:
+def test_a_title_is_quoted_and_named_after_the_place(award_id, honoured, words):
     those = [replace(OF_A_PERSON, subject_name=honoured)] if honoured else []
     assert award_in_words(RULES.award(award_id), those) == words
 
 
-def test_a_decision_calls_a_title_after_the_places_it_names() -> None:
+def test_a_decision_calls_a_title_after_the_places_it_names():
     def named(*names: str) -> object:
         those = tuple(replace(GRANT.recipients[0], unit_name=name) for name in names)
         decision = replace(GRANT, award_id="exemplary_commune", recipients=those)
@@ -92,32 +90,32 @@ def test_a_decision_calls_a_title_after_the_places_it_names() -> None:
     assert named("Phường 1", "Xã Phủ Thông") == "Xã, phường tiêu biểu"
 
 
-def test_a_report_does_not_tell_of_the_award_that_it_asks_for() -> None:
+def test_a_report_does_not_tell_of_the_award_that_it_asks_for():
     honours = (*RECORD.honours, Honour(OF_A_PERSON.award_id, 2023, nomination_id=OF_A_PERSON.id))
     record = replace(RECORD, honours=honours)
     report = achievement_report(OF_A_PERSON, UNIT, record, None, RULED, OFFICE, term)
     assert [one["year"] for one in report["honours"]] == ["2021"]
 
 
-def test_letters_are_kept_by_the_division_that_drafts_them_where_it_is_known() -> None:
+def test_letters_are_kept_by_the_division_that_drafts_them_where_it_is_known():
     other = named_after(
         Province("lang-son", "Tỉnh Lạng Sơn", "so-noi-vu", "Sở Nội vụ", "hd"), OFFICE
     )
     assert (OFFICE.standing.kept_by, other.standing.kept_by) == ("Lưu: VT, TĐKT", "Lưu: VT")
 
 
-def test_units_are_listed_before_people() -> None:
+def test_units_are_listed_before_people():
     assert order_by_kind([OF_A_PERSON, LETTER_OF_A_UNIT]) == (LETTER_OF_A_UNIT, OF_A_PERSON)
 
 
-def test_a_unit_awards_what_its_own_head_signs() -> None:
+def test_a_unit_awards_what_its_own_head_signs():
     within = replace(LETTER_OF_A_UNIT, route=(Station.UNIT_DECISION,))
     office = Unit("vp", "Văn phòng Ủy ban nhân dân tỉnh")
     found = submission_letter(within, office, RULES.award("letter_of_praise"), OFFICE, term)
     assert found["addressees"] == ["Chánh Văn phòng Ủy ban nhân dân tỉnh"]
 
 
-def test_a_decision_is_about_what_it_grants_or_changes() -> None:
+def test_a_decision_is_about_what_it_grants_or_changes():
     title = RULES.award("provincial_emulation_fighter")
     assert subject_of_grant(title, 2023) == ("Tặng danh hiệu “Chiến sĩ thi đua cấp tỉnh” năm 2023")
     cited = "Quyết định số 0051/QĐ-UBND ngày 05 tháng 01 năm 2024"
@@ -127,13 +125,13 @@ def test_a_decision_is_about_what_it_grants_or_changes() -> None:
     )
 
 
-def test_what_is_only_proposed_is_not_sent_to_the_public() -> None:
+def test_what_is_only_proposed_is_not_sent_to_the_public():
     assert FORWARD.kind is DecisionKind.FORWARD
     assert said(FORWARD)["copies_to"] == ["Sở Nội vụ", "Lưu: VT, NC"]
     assert said(GRANT)["copies_to"] == list(OFFICE.copies_to)
 
 
-def test_a_count_keeps_its_day_when_the_bloc_reports_later() -> None:
+def test_a_count_keeps_its_day_when_the_bloc_reports_later():
     counted_at = datetime(2023, 12, 20, 3, tzinfo=UTC)
     minutes = bloc_minutes(ROUND, counted_at, (), OFFICE, AWARDS)
     record = vote_count_of_round(ROUND, counted_at, OFFICE, AWARDS)
@@ -143,7 +141,7 @@ def test_a_count_keeps_its_day_when_the_bloc_reports_later() -> None:
         assert paper["letterhead"]["dated"] == "Bắc Kạn, ngày 20 tháng 12 năm 2023"
 
 
-def test_a_certificate_bears_the_name_alone_and_the_decision_tells_namesakes_apart() -> None:
+def test_a_certificate_bears_the_name_alone_and_the_decision_tells_namesakes_apart():
     person = SubjectKind.INDIVIDUAL
     lan = replace(ISSUED.recipients[1], name="Nguyễn Thị Lan (1985)", subject_kind=person)
     (printed,) = certificates_of(replace(ISSUED, recipients=(lan,)), OFFICE, RULES, ON)[
@@ -153,7 +151,7 @@ def test_a_certificate_bears_the_name_alone_and_the_decision_tells_namesakes_apa
     assert recipient_facts(lan)["name"] == "Nguyễn Thị Lan (1985)"
 
 
-def test_a_count_says_who_was_voted_on_again_and_whether_it_came_to_anything() -> None:
+def test_a_count_says_who_was_voted_on_again_and_whether_it_came_to_anything():
     counted_at = datetime(2023, 12, 20, 3, tzinfo=UTC)
     assert ROUND.tally is not None
     second = SecondBallot(1, (), (), ROUND.tally)

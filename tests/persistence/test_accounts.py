@@ -26,7 +26,7 @@ def known(database: Database) -> Database:
     return database
 
 
-def test_the_right_password_opens_the_account_and_nothing_else_does(known: Database) -> None:
+def test_the_right_password_opens_the_account_and_nothing_else_does(known):
     accounts = known.accounts
     assert accounts.check_password("ban-dan-toc", "mật khẩu", NOW) == ACCOUNT
     assert accounts.check_password("ban-dan-toc", "mat khau", NOW) is None
@@ -42,9 +42,7 @@ class _CountingHasher(PasswordHasher):
         return super().verify(hash, password)
 
 
-def test_an_unknown_login_costs_the_same_work_as_a_known_one(
-    known: Database, database_url: str
-) -> None:
+def test_an_unknown_login_costs_the_same_work_as_a_known_one(known, database_url):
     hasher = _CountingHasher(time_cost=1, memory_cost=8, parallelism=1)
     with Database.connect(database_url, hasher=hasher) as counted:
         counted.accounts.check_password("nobody", "mật khẩu", NOW)
@@ -53,16 +51,14 @@ def test_an_unknown_login_costs_the_same_work_as_a_known_one(
         assert hasher.checked == 2
 
 
-def test_a_password_is_stored_as_an_argon2id_hash(known: Database) -> None:
+def test_a_password_is_stored_as_an_argon2id_hash(known):
     with known.engine.connect() as connection:
         stored = connection.scalar(text("SELECT password_hash FROM accounts"))
     assert str(stored).startswith("$argon2id$")
     assert "mật khẩu" not in str(stored)
 
 
-def test_a_hash_made_with_weaker_parameters_is_renewed_at_sign_in(
-    known: Database, database_url: str
-) -> None:
+def test_a_hash_made_with_weaker_parameters_is_renewed_at_sign_in(known, database_url):
     with Database.connect(database_url) as strict:
         assert strict.accounts.check_password("ban-dan-toc", "mật khẩu", NOW) == ACCOUNT
         with strict.engine.connect() as connection:
@@ -71,12 +67,12 @@ def test_a_hash_made_with_weaker_parameters_is_renewed_at_sign_in(
     assert known.accounts.check_password("ban-dan-toc", "mật khẩu", NOW) == ACCOUNT
 
 
-def test_an_account_without_a_password_cannot_be_signed_in_to(database: Database) -> None:
+def test_an_account_without_a_password_cannot_be_signed_in_to(database):
     database.accounts.save_account(ACCOUNT, None)
     assert database.accounts.check_password("ban-dan-toc", "", NOW) is None
 
 
-def test_saving_an_account_keeps_its_password_unless_a_new_one_is_given(known: Database) -> None:
+def test_saving_an_account_keeps_its_password_unless_a_new_one_is_given(known):
     renamed = replace(ACCOUNT, name="Trần Văn B")
     known.accounts.save_account(renamed, None)
     assert known.accounts.check_password("ban-dan-toc", "mật khẩu", NOW) == renamed
@@ -86,7 +82,7 @@ def test_saving_an_account_keeps_its_password_unless_a_new_one_is_given(known: D
     assert known.accounts.account("ban-dan-toc") == renamed
 
 
-def test_a_session_lasts_until_it_expires_or_is_ended(known: Database) -> None:
+def test_a_session_lasts_until_it_expires_or_is_ended(known):
     accounts = known.accounts
     secret, session = accounts.open_session("ban-dan-toc", NOW, later(hours=8))
     assert accounts.session(secret, NOW) == session
@@ -100,20 +96,20 @@ def test_a_session_lasts_until_it_expires_or_is_ended(known: Database) -> None:
     assert accounts.session(secret, NOW) is None
 
 
-def test_sessions_differ_in_secret_and_csrf(known: Database) -> None:
+def test_sessions_differ_in_secret_and_csrf(known):
     opened = [known.accounts.open_session("ban-dan-toc", NOW, later(hours=8)) for _ in range(2)]
     assert len({value for secret, session in opened for value in (secret, session.csrf)}) == 4
     assert all(len(secret) >= 43 for secret, _ in opened)
 
 
-def test_expired_sessions_are_swept_out_at_the_next_sign_in(known: Database) -> None:
+def test_expired_sessions_are_swept_out_at_the_next_sign_in(known):
     known.accounts.open_session("ban-dan-toc", NOW, later(hours=8))
     known.accounts.open_session("ban-dan-toc", later(hours=9), later(hours=17))
     with known.engine.connect() as connection:
         assert connection.scalar(text("SELECT count(*) FROM sessions")) == 1
 
 
-def test_a_token_works_until_it_expires_or_is_revoked(known: Database) -> None:
+def test_a_token_works_until_it_expires_or_is_revoked(known):
     accounts = known.accounts
     secret, token = accounts.issue_token("ban-dan-toc", "máy", NOW, later(days=1))
     lasting, other = accounts.issue_token("ban-dan-toc", "khác", later(hours=1), None)
@@ -129,7 +125,7 @@ def test_a_token_works_until_it_expires_or_is_revoked(known: Database) -> None:
         accounts.revoke_token("ban-dan-toc", token.id)
 
 
-def test_secrets_are_stored_as_hashes_only(known: Database) -> None:
+def test_secrets_are_stored_as_hashes_only(known):
     cookie, _ = known.accounts.open_session("ban-dan-toc", NOW, later(hours=8))
     bearer, _ = known.accounts.issue_token("ban-dan-toc", "máy", NOW, None)
     with known.engine.connect() as connection:
@@ -142,7 +138,7 @@ def test_secrets_are_stored_as_hashes_only(known: Database) -> None:
     assert not [row for row in stored if cookie in row or bearer in row]
 
 
-def test_an_inactive_account_opens_nothing(known: Database) -> None:
+def test_an_inactive_account_opens_nothing(known):
     cookie, _ = known.accounts.open_session("ban-dan-toc", NOW, later(hours=8))
     bearer, _ = known.accounts.issue_token("ban-dan-toc", "máy", NOW, None)
     known.accounts.save_account(replace(ACCOUNT, active=False), None)
@@ -151,7 +147,7 @@ def test_an_inactive_account_opens_nothing(known: Database) -> None:
     assert known.accounts.token(bearer, NOW) is None
 
 
-def test_an_actor_holds_all_their_appointments(known: Database) -> None:
+def test_an_actor_holds_all_their_appointments(known):
     first = Appointment(Role.UNIT_OFFICER, "ban-dan-toc", LONG_AGO)
     second = Appointment(Role.BLOC_LEADER, "vhxh", NOW, later(days=365))
     for appointment in (second, first, first):
@@ -164,7 +160,7 @@ def test_an_actor_holds_all_their_appointments(known: Database) -> None:
     assert known.accounts.actor("ban-dan-toc").appointments == (first, ended)
 
 
-def test_somebody_unknown_is_unknown(database: Database) -> None:
+def test_somebody_unknown_is_unknown(database):
     appointment = Appointment(Role.UNIT_OFFICER, "x", LONG_AGO)
     with pytest.raises(Unknown):
         database.accounts.account("x")

@@ -89,7 +89,7 @@ def _as_kept(case: Nomination) -> Nomination:
 
 
 @pytest.mark.parametrize("seed", [1, 2])
-def test_a_list_as_of_a_day_says_what_it_said_on_that_day(database: Database, seed: int) -> None:
+def test_a_list_as_of_a_day_says_what_it_said_on_that_day(database, seed):
     chance = Random(seed)
     cases: dict[str, Nomination] = {unit: samples.new_nomination(unit) for unit in UNITS}
     said, today = {}, 0
@@ -134,7 +134,7 @@ def _whole(records: RegisterQueries) -> list[object]:
     ]
 
 
-def test_rounds_sittings_and_decisions_are_told_whole_as_of_a_day(database: Database) -> None:
+def test_rounds_sittings_and_decisions_are_told_whole_as_of_a_day(database):
     register, box, records = database.register, database.box, database.records
     database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", NOW)
     case = samples.at_stage(Stage.AWAITING_DECISION)
@@ -171,7 +171,7 @@ def test_rounds_sittings_and_decisions_are_told_whole_as_of_a_day(database: Data
     assert list(records.broken_links()) == []
 
 
-def test_a_movement_is_told_as_of_a_day(database: Database) -> None:
+def test_a_movement_is_told_as_of_a_day(database):
     launch = LaunchMovement(STANDING, "Chuyển đổi số", _day(0), _day(9), "Mỗi đơn vị một việc.")
     rules = rule_packs().packs()[-1]
     begun = launch.movement("bac-kan", "so-noi-vu", NOW)
@@ -185,8 +185,8 @@ def test_a_movement_is_told_as_of_a_day(database: Database) -> None:
 
 
 def test_what_is_dated_before_the_line_it_follows_counts_from_that_ones_day(
-    database: Database,
-) -> None:
+    database,
+):
     case = samples.propose(database)
     back = samples.act("back", LEADER, NOW - timedelta(days=3), "Thiếu")
     database.register.record_nomination(nomination.step(case, Do.RETURN, back))
@@ -195,7 +195,7 @@ def test_what_is_dated_before_the_line_it_follows_counts_from_that_ones_day(
     assert database.records.lines(NominationFilter(on=_day(-1))).items == ()
 
 
-def test_a_check_of_the_book_finds_a_past_that_was_changed(database: Database) -> None:
+def test_a_check_of_the_book_finds_a_past_that_was_changed(database):
     database.register.record_nomination(samples.proposed())
     assert list(database.records.broken_links()) == []
     with database.engine.begin() as connection:

@@ -9,7 +9,6 @@ from suyton.domain.authority import PROCESS, Actor, Role
 from suyton.domain.errors import IdempotencyKeyReused, NotAuthorised, Unknown, WrongStage
 from suyton.domain.procedure import Act
 from suyton.persistence.accounts import Account
-from suyton.persistence.database import Database
 from tests.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, SIGNER, later, someone
 
 SOON_OVER = replace(ASSIGNMENT, valid_to=later(hours=1))
@@ -19,13 +18,13 @@ def _end(key: str, actor: Actor, at: datetime) -> Act:
     return Act(key, actor, at, "Đi học dài hạn")
 
 
-def test_giving_twice_gives_once_even_after_it_has_run_out(database: Database) -> None:
+def test_giving_twice_gives_once_even_after_it_has_run_out(database):
     first = database.accounts.assign(SOON_OVER, CHAIRMAN, "give", NOW)
     assert database.accounts.assign(SOON_OVER, CHAIRMAN, "give", later(days=9)) == first
     assert len(database.records.chain("assignment:a1")) == 1
 
 
-def test_ending_twice_ends_once_and_answers_the_same(database: Database) -> None:
+def test_ending_twice_ends_once_and_answers_the_same(database):
     database.accounts.assign(ASSIGNMENT, CHAIRMAN, "give", NOW)
     first = database.accounts.revoke_assignment("a1", _end("end", CHAIRMAN, later(hours=1)))
     assert database.accounts.revoke_assignment("a1", _end("end", CHAIRMAN, later(hours=2))) == first
@@ -35,7 +34,7 @@ def test_ending_twice_ends_once_and_answers_the_same(database: Database) -> None
         database.accounts.revoke_assignment("a1", _end("end again", CHAIRMAN, later(hours=2)))
 
 
-def test_a_key_belongs_to_one_act_of_one_person(database: Database) -> None:
+def test_a_key_belongs_to_one_act_of_one_person(database):
     database.accounts.assign(ASSIGNMENT, CHAIRMAN, "give", NOW)
     with pytest.raises(IdempotencyKeyReused):
         database.accounts.revoke_assignment("a1", _end("give", CHAIRMAN, NOW))
@@ -43,19 +42,19 @@ def test_a_key_belongs_to_one_act_of_one_person(database: Database) -> None:
         database.accounts.assign(ASSIGNMENT, SIGNER, "give", NOW)
 
 
-def test_a_refused_assignment_leaves_nothing_behind(database: Database) -> None:
+def test_a_refused_assignment_leaves_nothing_behind(database):
     with pytest.raises(NotAuthorised):
         database.accounts.assign(ASSIGNMENT, SIGNER, "give", NOW)
     assert database.accounts.assignments("bac-kan") == ()
     assert database.records.chain("assignment:a1") == ()
 
 
-def test_no_account_may_bear_the_name_of_the_process(database: Database) -> None:
+def test_no_account_may_bear_the_name_of_the_process(database):
     with pytest.raises(ValueError, match="kept for the process"):
         database.accounts.save_account(Account(PROCESS.account_id, "process", PROCESS.name), "x")
 
 
-def test_both_acts_stand_in_the_book_with_the_signer(database: Database) -> None:
+def test_both_acts_stand_in_the_book_with_the_signer(database):
     given = database.accounts.assign(ASSIGNMENT, CHAIRMAN, "give", NOW)
     assert database.accounts.assignments("bac-kan") == (ASSIGNMENT,)
     ended = database.accounts.revoke_assignment("a1", _end("end", CHAIRMAN, later(hours=1)))
@@ -68,7 +67,7 @@ def test_both_acts_stand_in_the_book_with_the_signer(database: Database) -> None
     assert {sealed.entry.facts["signer"] for sealed in chain} == {SIGNER.account_id}
 
 
-def test_an_assignment_that_is_there_or_not_there(database: Database) -> None:
+def test_an_assignment_that_is_there_or_not_there(database):
     database.accounts.assign(ASSIGNMENT, CHAIRMAN, "give", NOW)
     with pytest.raises(IdempotencyKeyReused):
         database.accounts.assign(ASSIGNMENT, CHAIRMAN, "give again", NOW)
@@ -76,7 +75,7 @@ def test_an_assignment_that_is_there_or_not_there(database: Database) -> None:
         database.accounts.revoke_assignment("a9", _end("end", CHAIRMAN, NOW))
 
 
-def test_nobody_but_the_chairman_of_the_province_assigns_or_revokes(database: Database) -> None:
+def test_nobody_but_the_chairman_of_the_province_assigns_or_revokes(database):
     elsewhere = someone("chu-tich", (Role.CHAIRMAN, "cao-bang"))
     for actor in (SIGNER, elsewhere, someone("chu-tich")):
         with pytest.raises(NotAuthorised):

@@ -41,7 +41,7 @@ def opened(database: Database) -> Database:
     return database
 
 
-def test_a_ballot_is_kept_as_it_was_opened(opened: Database) -> None:
+def test_a_ballot_is_kept_as_it_was_opened(opened):
     view = opened.records.ballot(BALLOT.id)
     assert (view.ballot, view.stage, view.tally) == (BALLOT, BallotStage.OPEN, None)
     assert view.turnout == Turnout(BALLOT.id, 0, 3, BALLOT.roll)
@@ -49,14 +49,14 @@ def test_a_ballot_is_kept_as_it_was_opened(opened: Database) -> None:
     assert opened.records.ballots("round:2024.vhxh") == ()
 
 
-def test_opening_twice_changes_nothing(opened: Database) -> None:
+def test_opening_twice_changes_nothing(opened):
     opened.box.cast(BALLOT.id, officer("u0"), YES, "u0:k", NOW)
     opened.box.open(BALLOT, "open", NOW)
     assert opened.box.turnout(BALLOT.id).cast == 1
     assert len(opened.records.chain(CHAIN)) == 2
 
 
-def test_casting_leaves_a_receipt_an_entry_and_word_for_the_workflow(opened: Database) -> None:
+def test_casting_leaves_a_receipt_an_entry_and_word_for_the_workflow(opened):
     receipt = opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", later(hours=1))
     entry = opened.records.chain(CHAIN)[-1]
     assert (receipt.voter_id, receipt.cast_at) == ("u1", later(hours=1))
@@ -67,7 +67,7 @@ def test_casting_leaves_a_receipt_an_entry_and_word_for_the_workflow(opened: Dat
     assert [voter.id for voter in opened.box.turnout(BALLOT.id).awaited] == ["u0", "u2"]
 
 
-def test_the_same_paper_sent_twice_is_one_paper_and_one_receipt(opened: Database) -> None:
+def test_the_same_paper_sent_twice_is_one_paper_and_one_receipt(opened):
     first = opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", NOW)
     assert opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", later(hours=1)) == first
     assert opened.box.turnout(BALLOT.id).cast == 1
@@ -76,7 +76,7 @@ def test_the_same_paper_sent_twice_is_one_paper_and_one_receipt(opened: Database
     assert opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", later(hours=3)) == first
 
 
-def test_a_second_paper_from_the_same_unit_is_refused(opened: Database) -> None:
+def test_a_second_paper_from_the_same_unit_is_refused(opened):
     opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", NOW)
     other_officer = someone("another", (Role.UNIT_OFFICER, "u1"))
     with pytest.raises(AlreadyVoted):
@@ -84,7 +84,7 @@ def test_a_second_paper_from_the_same_unit_is_refused(opened: Database) -> None:
     assert opened.box.turnout(BALLOT.id).cast == 1
 
 
-def test_an_officer_of_two_units_votes_once_for_each(opened: Database) -> None:
+def test_an_officer_of_two_units_votes_once_for_each(opened):
     both = someone("both", (Role.UNIT_OFFICER, "u0"), (Role.UNIT_OFFICER, "u2"))
     voted = [opened.box.cast(BALLOT.id, both, YES, f"both:{n}", NOW).voter_id for n in range(2)]
     assert voted == ["u0", "u2"]
@@ -92,7 +92,7 @@ def test_an_officer_of_two_units_votes_once_for_each(opened: Database) -> None:
         opened.box.cast(BALLOT.id, both, YES, "both:3", NOW)
 
 
-def test_a_key_of_somebody_else_gives_no_receipt(opened: Database) -> None:
+def test_a_key_of_somebody_else_gives_no_receipt(opened):
     opened.box.cast(BALLOT.id, officer("u1"), YES, "k", NOW)
     with pytest.raises(IdempotencyKeyReused):
         opened.box.cast(BALLOT.id, officer("u2"), YES, "k", NOW)
@@ -110,9 +110,7 @@ REFUSED: list[tuple[type[Exception], Actor, Choices, int]] = [
 
 
 @pytest.mark.parametrize(("fault", "actor", "choices", "hour"), REFUSED)
-def test_a_paper_that_may_not_go_in_leaves_no_trace(
-    opened: Database, fault: type[Exception], actor: Actor, choices: Choices, hour: int
-) -> None:
+def test_a_paper_that_may_not_go_in_leaves_no_trace(opened, fault, actor, choices, hour):
     with pytest.raises(fault):
         opened.box.cast(BALLOT.id, actor, choices, "k", later(hours=hour))
     assert opened.box.turnout(BALLOT.id).cast == 0
@@ -120,14 +118,14 @@ def test_a_paper_that_may_not_go_in_leaves_no_trace(
     assert len(opened.records.chain(CHAIN)) == 1
 
 
-def test_a_ballot_that_is_not_there_is_unknown(database: Database) -> None:
+def test_a_ballot_that_is_not_there_is_unknown(database):
     with pytest.raises(Unknown):
         database.box.cast("x", officer("u1"), YES, "k", NOW)
     with pytest.raises(Unknown):
         database.box.turnout("x")
 
 
-def test_a_closed_box_takes_no_paper_and_closing_again_says_the_same(opened: Database) -> None:
+def test_a_closed_box_takes_no_paper_and_closing_again_says_the_same(opened):
     opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", NOW)
     closed = opened.box.close(BALLOT.id, "close", later(hours=1))
     assert closed.cast == 1
@@ -138,7 +136,7 @@ def test_a_closed_box_takes_no_paper_and_closing_again_says_the_same(opened: Dat
     assert opened.box.close(BALLOT.id, "close", later(hours=2)) == closed
 
 
-def test_papers_are_given_from_a_closed_box_only(opened: Database) -> None:
+def test_papers_are_given_from_a_closed_box_only(opened):
     receipts = [
         opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", NOW),
         opened.box.cast(BALLOT.id, officer("u2"), NO, "u2:k", NOW),
@@ -151,7 +149,7 @@ def test_papers_are_given_from_a_closed_box_only(opened: Database) -> None:
     assert sorted(box.papers, key=str) == [PublishedPaper(dict(NO)), PublishedPaper(dict(YES))]
 
 
-def test_the_count_is_kept_and_published_with_its_entry(opened: Database) -> None:
+def test_the_count_is_kept_and_published_with_its_entry(opened):
     opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", NOW)
     published = _count([YES], ("ab" * 32,))
     with pytest.raises(WrongStage):
@@ -182,7 +180,7 @@ def _count(papers: list[Choices], sealed: tuple[str, ...]) -> PublishedCount:
     return PublishedCount(BALLOT, sealed, opened, (), (), count(BALLOT, papers))
 
 
-def test_an_extension_keeps_the_box_open_longer(opened: Database) -> None:
+def test_an_extension_keeps_the_box_open_longer(opened):
     opened.box.extend(BALLOT.id, later(days=4), "extend", NOW)
     opened.box.extend(BALLOT.id, later(days=4), "extend", NOW)
     opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", later(days=3))
@@ -190,7 +188,7 @@ def test_an_extension_keeps_the_box_open_longer(opened: Database) -> None:
     assert len(opened.records.chain(CHAIN)) == 3
 
 
-def test_an_extension_is_heeded_where_papers_were_cast_before_it(opened: Database) -> None:
+def test_an_extension_is_heeded_where_papers_were_cast_before_it(opened):
     opened.box.cast(BALLOT.id, officer("u0"), YES, "u0:k", NOW)
     opened.box.extend(BALLOT.id, later(days=4), "extend", NOW)
     opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", later(days=3))
@@ -198,7 +196,7 @@ def test_an_extension_is_heeded_where_papers_were_cast_before_it(opened: Databas
         opened.box.cast(BALLOT.id, officer("u2"), YES, "u2:k", later(days=4))
 
 
-def test_each_voter_has_a_task_until_the_paper_is_in(opened: Database) -> None:
+def test_each_voter_has_a_task_until_the_paper_is_in(opened):
     task = opened.records.tasks(officer("u1"), NOW)[0]
     assert (task.act, task.until, task.subject) == ("cast", later(days=2), CHAIN)
     opened.box.extend(BALLOT.id, later(days=4), "extend", NOW)
@@ -216,7 +214,7 @@ def _council_ballot() -> Ballot:
     )
 
 
-def test_a_council_member_votes_in_person(database: Database) -> None:
+def test_a_council_member_votes_in_person(database):
     database.box.open(_council_ballot(), "open", NOW)
     member = someone("uv-1", (Role.COUNCIL_MEMBER, "hoi-dong-tdkt"))
     other = someone("uv-9", (Role.COUNCIL_MEMBER, "hoi-dong-tdkt"))
@@ -228,7 +226,7 @@ def test_a_council_member_votes_in_person(database: Database) -> None:
         database.box.cast("s-1.b1", other, YES, "uv-9:k", NOW)
 
 
-def test_a_member_who_has_left_is_awaited_in_vain(database: Database) -> None:
+def test_a_member_who_has_left_is_awaited_in_vain(database):
     for number in range(3):
         login = f"uv-{number}"
         database.accounts.save_account(Account(login, login, login), "mật khẩu")
@@ -241,7 +239,7 @@ def test_a_member_who_has_left_is_awaited_in_vain(database: Database) -> None:
     assert database.records.awaited_in_vain(later(days=1)) == {"sitting:s-1": ("uv-2",)}
 
 
-def test_the_outbox_forgets_what_was_sent(opened: Database) -> None:
+def test_the_outbox_forgets_what_was_sent(opened):
     for unit_id in ("u0", "u1", "u2"):
         opened.box.cast(BALLOT.id, officer(unit_id), YES, f"{unit_id}:k", NOW)
     words = opened.outbox.pending(2)
@@ -261,13 +259,13 @@ def marking(database: Database) -> Database:
     return database
 
 
-def test_a_ballots_own_rules_are_kept_with_it(marking: Database) -> None:
+def test_a_ballots_own_rules_are_kept_with_it(marking):
     assert marking.records.ballot(BALLOT.id).ballot == CHOSEN
 
 
 def test_a_paper_with_too_many_marks_leaves_the_voter_free_to_send_another(
-    marking: Database,
-) -> None:
+    marking,
+):
     first, second = YES
     with pytest.raises(TooManyMarks):
         marking.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", NOW)
@@ -280,7 +278,7 @@ def test_a_paper_with_too_many_marks_leaves_the_voter_free_to_send_another(
     assert papers == [{first: Choice.NO, second: Choice.NO}, {first: Choice.NO, second: Choice.YES}]
 
 
-def test_a_unit_is_not_asked_about_itself_where_the_rules_say_so(database: Database) -> None:
+def test_a_unit_is_not_asked_about_itself_where_the_rules_say_so(database):
     rule = replace(BALLOT.rules[0], rule=replace(RULE, recusal=Recusal.DROPS))
     first, second = BALLOT.slate
     itself = replace(BALLOT, rules=(rule,), slate=(replace(first, unit_id="u1"), second))
@@ -294,7 +292,7 @@ def test_a_unit_is_not_asked_about_itself_where_the_rules_say_so(database: Datab
         database.box.cast(BALLOT.id, officer("u2"), {second.nomination_id: Choice.NO}, "u2:k", NOW)
 
 
-def test_who_has_voted_stays_on_the_roll_and_keeps_the_box(opened: Database) -> None:
+def test_who_has_voted_stays_on_the_roll_and_keeps_the_box(opened):
     box, (first, *others) = opened.box, BALLOT.roll
     late = replace(BALLOT, roll=(*others, Voter("late", "Late")))
     for _ in range(2):  # the same again changes nothing
@@ -307,7 +305,7 @@ def test_who_has_voted_stays_on_the_roll_and_keeps_the_box(opened: Database) -> 
         box.call_off(BALLOT.id, "k3", NOW)
 
 
-def test_a_box_that_was_opened_by_mistake_takes_no_papers(opened: Database) -> None:
+def test_a_box_that_was_opened_by_mistake_takes_no_papers(opened):
     for _ in range(2):
         opened.box.call_off(BALLOT.id, "k", NOW)
     with pytest.raises(BallotClosed):

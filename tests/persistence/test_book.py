@@ -31,7 +31,7 @@ def with_three_entries(database: Database) -> Database:
     return database
 
 
-def test_the_book_tells_by_which_ground_each_case_was_last_let_pass(database: Database) -> None:
+def test_the_book_tells_by_which_ground_each_case_was_last_let_pass(database):
     step, other = samples.proposed(), samples.proposed("so-y-te")
     database.register.record_nomination(step)
     database.register.record_nomination(other)
@@ -42,7 +42,7 @@ def test_the_book_tells_by_which_ground_each_case_was_last_let_pass(database: Da
     assert database.records.grounds_passed([CHAIN, other.state.chain]) == {CHAIN: "last"}
 
 
-def test_entries_hang_together(with_three_entries: Database) -> None:
+def test_entries_hang_together(with_three_entries):
     chain = with_three_entries.records.chain(CHAIN)
     assert [sealed.sequence for sealed in chain] == [1, 2, 3]
     assert [sealed.previous_hash for sealed in chain] == [GENESIS, chain[0].hash, chain[1].hash]
@@ -58,9 +58,7 @@ def test_entries_hang_together(with_three_entries: Database) -> None:
         "DELETE FROM audit_entries",
     ],
 )
-def test_the_database_refuses_to_change_an_entry(
-    with_three_entries: Database, statement: str
-) -> None:
+def test_the_database_refuses_to_change_an_entry(with_three_entries, statement):
     with (
         pytest.raises(DatabaseError, match="append-only"),
         with_three_entries.engine.begin() as connection,
@@ -69,7 +67,7 @@ def test_the_database_refuses_to_change_an_entry(
     assert len(with_three_entries.records.chain(CHAIN)) == 3
 
 
-def test_the_database_refuses_the_ways_around_its_triggers(with_three_entries: Database) -> None:
+def test_the_database_refuses_the_ways_around_its_triggers(with_three_entries):
     ways = {
         "sqlite": "INSERT OR REPLACE INTO audit_entries SELECT * FROM audit_entries WHERE id = 1",
         "postgresql": "TRUNCATE audit_entries",
@@ -110,9 +108,7 @@ BROKEN: list[tuple[str, list[str], int]] = [
 
 
 @pytest.mark.parametrize(("statements", "place"), [pytest.param(b, c, id=a) for a, b, c in BROKEN])
-def test_tampering_is_found_at_its_place(
-    with_three_entries: Database, statements: list[str], place: int
-) -> None:
+def test_tampering_is_found_at_its_place(with_three_entries, statements, place):
     tamper(with_three_entries, *statements, chain=CHAIN)
     found = list(with_three_entries.records.broken_links())
     assert [(link.chain, link.sequence) for link in found] == [(CHAIN, place)]

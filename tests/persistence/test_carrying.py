@@ -38,7 +38,7 @@ def confirm(database: Database, subject_id: str, unit: str) -> None:
         database.subject_records.confirm(subject_id, key, STANDING, f"{key}-c", NOW)
 
 
-def test_titles_and_initiatives_count_at_the_new_unit(database: Database) -> None:
+def test_titles_and_initiatives_count_at_the_new_unit(database):
     person(database, UNIT, "thuy")
     confirm(database, "thuy", UNIT)
     case = person(database, NEXT, "thuy-2", subject_name="Vũ Thị Thủy")
@@ -63,7 +63,7 @@ def test_titles_and_initiatives_count_at_the_new_unit(database: Database) -> Non
     assert len(records.record("thuy").honours) == 2
 
 
-def test_titles_of_its_people_count_for_the_unit(database: Database) -> None:
+def test_titles_of_its_people_count_for_the_unit(database):
     for who in ("thuy", "hanh"):
         person(database, UNIT, who, subject_name=who)
         confirm(database, who, UNIT)
@@ -73,7 +73,7 @@ def test_titles_of_its_people_count_for_the_unit(database: Database) -> None:
     assert database.subject_records.record("thuy").member_honours == ()
 
 
-def test_the_record_is_there_before_the_new_unit_nominates(database: Database) -> None:
+def test_the_record_is_there_before_the_new_unit_nominates(database):
     person(database, UNIT, "thuy")
     confirm(database, "thuy", UNIT)
     database.subject_records.carry("thuy", NEXT, STANDING, "k", NOW)
@@ -82,7 +82,7 @@ def test_the_record_is_there_before_the_new_unit_nominates(database: Database) -
     assert len(database.subject_records.record(there.id).honours) == 2
 
 
-def test_one_collective_put_forward_by_two_bodies_is_seen(database: Database) -> None:
+def test_one_collective_put_forward_by_two_bodies_is_seen(database):
     def centre(unit: str, name: str, **more: Any) -> Nomination:
         named = {"subject_id": f"{unit}-tt", "subject_name": name, "id": f"n-{unit}", **more}
         return store(database, NominationStage.IN_APPRAISAL, unit, **named)

@@ -14,7 +14,6 @@ from suyton.domain.errors import (
     Unknown,
     WrongStage,
 )
-from suyton.persistence.database import Database
 from tests.persistence.samples import NOW, SIGNER, later, someone
 
 ADMINISTRATOR = someone("quan-tri", (Role.ADMINISTRATOR, "bac-kan"))
@@ -26,7 +25,7 @@ SEAL = BoundCertificate(
 )
 
 
-def test_binding_twice_binds_once(database: Database) -> None:
+def test_binding_twice_binds_once(database):
     first = database.certificates.bind(BOUND, ADMINISTRATOR, "bind", NOW)
     assert database.certificates.bind(BOUND, ADMINISTRATOR, "bind", later(days=1)) == first
     assert database.certificates.bound_to(SIGNER.account_id, NOW) == (BOUND,)
@@ -35,7 +34,7 @@ def test_binding_twice_binds_once(database: Database) -> None:
     assert entry.entry.tag == "administrator:certificate:bound"
 
 
-def test_each_holder_has_their_own(database: Database) -> None:
+def test_each_holder_has_their_own(database):
     database.certificates.bind(BOUND, ADMINISTRATOR, "bind", NOW)
     database.certificates.bind(SEAL, ADMINISTRATOR, "bind", NOW)
     assert database.certificates.bound_to(seal_of("bac-kan"), NOW) == (SEAL,)
@@ -43,7 +42,7 @@ def test_each_holder_has_their_own(database: Database) -> None:
     assert database.certificates.all_bound("cao-bang") == ()
 
 
-def test_it_signs_from_when_it_is_bound_until_it_is_ended(database: Database) -> None:
+def test_it_signs_from_when_it_is_bound_until_it_is_ended(database):
     database.certificates.bind(BOUND, ADMINISTRATOR, "bind", NOW)
     ended = database.certificates.unbind(
         OWN.fingerprint, ADMINISTRATOR, "end", later(hours=2), "lost token"
@@ -63,7 +62,7 @@ def test_it_signs_from_when_it_is_bound_until_it_is_ended(database: Database) ->
         )
 
 
-def test_a_certificate_signs_for_one_holder_and_never_again_once_ended(database: Database) -> None:
+def test_a_certificate_signs_for_one_holder_and_never_again_once_ended(database):
     database.certificates.bind(BOUND, ADMINISTRATOR, "bind", NOW)
     other = replace(BOUND, holder="uy-vien-01")
     with pytest.raises(CertificateTaken):
@@ -73,7 +72,7 @@ def test_a_certificate_signs_for_one_holder_and_never_again_once_ended(database:
         database.certificates.bind(BOUND, ADMINISTRATOR, "anew", later(days=1))
 
 
-def test_nobody_but_the_administrator_of_the_province_binds_or_ends(database: Database) -> None:
+def test_nobody_but_the_administrator_of_the_province_binds_or_ends(database):
     for actor in (SIGNER, ELSEWHERE, someone("quan-tri")):
         with pytest.raises(NotAuthorised):
             database.certificates.bind(BOUND, actor, "bind", NOW)
@@ -85,7 +84,7 @@ def test_nobody_but_the_administrator_of_the_province_binds_or_ends(database: Da
             database.certificates.unbind(OWN.fingerprint, actor, "end", NOW, "x")
 
 
-def test_ending_needs_a_reason_and_something_to_end(database: Database) -> None:
+def test_ending_needs_a_reason_and_something_to_end(database):
     with pytest.raises(Unknown):
         database.certificates.unbind("c" * 64, ADMINISTRATOR, "end", NOW, "x")
     database.certificates.bind(BOUND, ADMINISTRATOR, "bind", NOW)

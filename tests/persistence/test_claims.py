@@ -31,7 +31,7 @@ def _hears(database: Database, before: Nomination, what: NominationAct, key: str
     return step.state
 
 
-def test_an_agenda_lists_only_nominations_that_await_the_council(database: Database) -> None:
+def test_an_agenda_lists_only_nominations_that_await_the_council(database):
     early = samples.store(database, NominationStage.IN_APPRAISAL)
     with pytest.raises(NominationNotReady):
         database.register.record_sitting(samples.convened((early,)))
@@ -40,7 +40,7 @@ def test_an_agenda_lists_only_nominations_that_await_the_council(database: Datab
     assert database.records.chain("sitting:s-1") == ()
 
 
-def test_a_second_agenda_cannot_list_what_the_first_has(database: Database) -> None:
+def test_a_second_agenda_cannot_list_what_the_first_has(database):
     item = samples.store(database, NominationStage.AWAITING_COUNCIL)
     receipt = database.register.record_sitting(samples.convened((item,)))
     with pytest.raises(NominationNotReady):
@@ -48,7 +48,7 @@ def test_a_second_agenda_cannot_list_what_the_first_has(database: Database) -> N
     assert database.register.record_sitting(samples.convened((item,))) == receipt
 
 
-def test_a_cancelled_sitting_frees_a_nomination_once_it_has_heard(database: Database) -> None:
+def test_a_cancelled_sitting_frees_a_nomination_once_it_has_heard(database):
     item = samples.store(database, NominationStage.AWAITING_COUNCIL)
     step = samples.convened((item,))
     database.register.record_sitting(step)
@@ -61,7 +61,7 @@ def test_a_cancelled_sitting_frees_a_nomination_once_it_has_heard(database: Data
     database.register.record_sitting(samples.convened((free,), "s-3"))
 
 
-def test_a_sitting_that_ends_lets_go_of_what_has_heard_of_it(database: Database) -> None:
+def test_a_sitting_that_ends_lets_go_of_what_has_heard_of_it(database):
     item = samples.store(database, NominationStage.AWAITING_COUNCIL)
     step = samples.convened((item,))
     database.register.record_sitting(step)
@@ -76,7 +76,7 @@ def test_a_sitting_that_ends_lets_go_of_what_has_heard_of_it(database: Database)
     database.register.record_sitting(samples.convened((free,), "s-3"))
 
 
-def test_a_draft_sent_back_frees_its_nominations(database: Database) -> None:
+def test_a_draft_sent_back_frees_its_nominations(database):
     item = samples.store(database, NominationStage.AWAITING_DECISION)
     step = samples.drafted((item,))
     database.register.record_decision(step)
@@ -89,7 +89,7 @@ def test_a_draft_sent_back_frees_its_nominations(database: Database) -> None:
     database.register.record_decision(samples.drafted((free,), "d-2"))
 
 
-def test_a_withdrawn_nomination_is_free_when_it_is_put_forward_again(database: Database) -> None:
+def test_a_withdrawn_nomination_is_free_when_it_is_put_forward_again(database):
     item = samples.store(database, NominationStage.AWAITING_COUNCIL)
     database.register.record_sitting(samples.convened((item,)))
     unit = samples.officer(item.unit_id)
@@ -113,7 +113,7 @@ def _after(database: Database, case: Nomination, *requests: OnNomination) -> Nom
     return case
 
 
-def test_what_is_held_is_listed_only_once_its_matter_is_concluded(database: Database) -> None:
+def test_what_is_held_is_listed_only_once_its_matter_is_concluded(database):
     item = samples.store(database, NominationStage.AWAITING_COUNCIL)
     held = _after(database, item, OpenHold(STANDING, HoldCause.PRESS, "Báo nêu"))
     with pytest.raises(CaseHeld):
@@ -121,7 +121,7 @@ def test_what_is_held_is_listed_only_once_its_matter_is_concluded(database: Data
     database.register.record_sitting(samples.convened((_after(database, held, NO_FAULT),)))
 
 
-def test_what_was_held_before_it_heard_of_a_draft_is_free_for_another(database: Database) -> None:
+def test_what_was_held_before_it_heard_of_a_draft_is_free_for_another(database):
     """It declines the first draft, so that no word of that one will free it."""
     item = samples.store(database, NominationStage.AWAITING_DECISION)
     database.register.record_decision(samples.drafted((item,)))
@@ -130,8 +130,8 @@ def test_what_was_held_before_it_heard_of_a_draft_is_free_for_another(database: 
 
 
 def test_what_was_returned_before_it_heard_of_an_agenda_is_free_for_another(
-    database: Database,
-) -> None:
+    database,
+):
     item = samples.store(database, NominationStage.AWAITING_COUNCIL)
     database.register.record_sitting(samples.convened((item,)))
     unit = samples.officer(item.unit_id)

@@ -26,19 +26,19 @@ def _stored(database: Database, at: datetime) -> object:
         return connection.scalars(select(TABLE.c.at)).one()
 
 
-def test_a_moment_comes_back_in_utc_to_the_microsecond(database: Database) -> None:
+def test_a_moment_comes_back_in_utc_to_the_microsecond(database):
     at = _stored(database, datetime(2023, 11, 2, 7, 0, 0, 1, tzinfo=HANOI))
     assert at == datetime(2023, 11, 2, 0, 0, 0, 1, tzinfo=UTC)
     assert isinstance(at, datetime)
     assert at.tzinfo is UTC
 
 
-def test_a_moment_without_its_zone_is_refused(database: Database) -> None:
+def test_a_moment_without_its_zone_is_refused(database):
     with pytest.raises(StatementError, match="must say its zone"):
         _stored(database, datetime(2023, 11, 2))  # noqa: DTZ001 (the fault under test)
 
 
-def test_moments_sort_in_the_order_of_time(database: Database) -> None:
+def test_moments_sort_in_the_order_of_time(database):
     moments = [
         datetime(2023, 1, 1, tzinfo=UTC),
         datetime(2023, 1, 1, 0, 0, 0, 1, tzinfo=UTC),

@@ -27,7 +27,7 @@ def _signed(database: Database, place: int, kind: DecisionKind) -> Step[Decision
     return to_be_numbered(database, laid)
 
 
-def test_two_series_are_each_without_a_gap_whoever_numbers_at_once(database: Database) -> None:
+def test_two_series_are_each_without_a_gap_whoever_numbers_at_once(database):
     database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
     kinds = (DecisionKind.GRANT, DecisionKind.FORWARD, DecisionKind.GRANT)
     numberings = [_signed(database, place, kinds[place % 3]) for place in range(24)]
@@ -60,7 +60,7 @@ def _cancelling(database: Database, name: str, kind: DecisionKind) -> Step[Decis
     return to_be_numbered(database, laid)
 
 
-def test_an_award_is_cancelled_once_whoever_numbers_at_once(database: Database) -> None:
+def test_an_award_is_cancelled_once_whoever_numbers_at_once(database):
     database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
     database.register.record_nomination(samples.at_stage(NominationStage.AWARDED))
     numberings = [_cancelling(database, f"c-{place}", DecisionKind.CANCEL) for place in range(4)]
@@ -79,7 +79,7 @@ def test_an_award_is_cancelled_once_whoever_numbers_at_once(database: Database) 
         database.register.record_decision(late)
 
 
-def test_an_award_stays_cancelled_once_its_cancellation_is_issued(database: Database) -> None:
+def test_an_award_stays_cancelled_once_its_cancellation_is_issued(database):
     database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
     database.register.record_nomination(samples.at_stage(NominationStage.AWARDED))
     late = _cancelling(database, "c-2", DecisionKind.CANCEL)
@@ -94,7 +94,7 @@ def test_an_award_stays_cancelled_once_its_cancellation_is_issued(database: Data
     assert database.records.decision("c-2").number == ""
 
 
-def test_what_a_decision_says_and_who_refers_to_it_is_read_back(database: Database) -> None:
+def test_what_a_decision_says_and_who_refers_to_it_is_read_back(database):
     database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
     step = _cancelling(database, "c-1", DecisionKind.CANCEL)
     (found,) = database.records.changes_of("d-old")

@@ -27,7 +27,7 @@ WHY = "Quyết định tiêu hủy số 12"
 NAME = "Hoàng Thị Xuyến"
 
 
-def test_a_dossier_whose_time_is_over_is_destroyed(database: Database) -> None:
+def test_a_dossier_whose_time_is_over_is_destroyed(database):
     first = samples.at_stage(NominationStage.REFUSED)
     database.register.record_nomination(first)
     destroying = done(first.state, DestroyDossier(CLERK, WHY, date.min), "destroy")
@@ -44,7 +44,7 @@ def test_a_dossier_whose_time_is_over_is_destroyed(database: Database) -> None:
         done(left, Complain(samples.officer("ban-dan-toc"), "Chưa đúng"), "complain")
 
 
-def test_it_is_kept_while_the_rules_or_somebody_needs_it() -> None:
+def test_it_is_kept_while_the_rules_or_somebody_needs_it():
     case = samples.at_stage(NominationStage.AWARDED).state
     with pytest.raises(KeptForGood):
         done(case, DestroyDossier(CLERK, WHY), "k")
@@ -56,7 +56,7 @@ def test_it_is_kept_while_the_rules_or_somebody_needs_it() -> None:
         done(kept, DestroyDossier(CLERK, WHY, date.min), "k")
 
 
-def test_only_what_was_granted_above_the_province_is_kept_for_ever() -> None:
+def test_only_what_was_granted_above_the_province_is_kept_for_ever():
     granted, refused = (
         samples.at_stage(one).state for one in (NominationStage.FORWARDED, NominationStage.REFUSED)
     )
@@ -66,13 +66,13 @@ def test_only_what_was_granted_above_the_province_is_kept_for_ever() -> None:
 
 
 @pytest.mark.parametrize("change", ["reason = ''", "salt = ''", "reason = 'khác', salt = ''"])
-def test_nothing_less_and_nothing_else_can_be_taken_out(database: Database, change: str) -> None:
+def test_nothing_less_and_nothing_else_can_be_taken_out(database, change):
     database.register.record_nomination(samples.proposed())
     with pytest.raises(DatabaseError, match="append-only"), database.engine.begin() as connection:
         connection.execute(text(f"UPDATE audit_entries SET {change}"))
 
 
-def test_the_name_of_whoever_was_refused_is_nowhere_afterwards(sqlite_database: Database) -> None:
+def test_the_name_of_whoever_was_refused_is_nowhere_afterwards(sqlite_database):
     """Of a vote there would be a record, which belongs to the dossiers of all whom it names."""
     register, records = sqlite_database.register, sqlite_database.subject_records
     officer, paper = samples.officer("ban-dan-toc"), replace(samples.PAPER, name=f"{NAME}.pdf")
@@ -92,7 +92,7 @@ def test_the_name_of_whoever_was_refused_is_nowhere_afterwards(sqlite_database: 
     assert list(sqlite_database.records.broken_links()) == []
 
 
-def test_what_came_of_many_acts_is_forgotten_after_two_months(database: Database) -> None:
+def test_what_came_of_many_acts_is_forgotten_after_two_months(database):
     def many(id_: str, days: int) -> ManyActs:
         return ManyActs(id_, "a", "propose", (), "/", NOW + timedelta(days=days), names={"x": NAME})
 

@@ -3,7 +3,6 @@
 from datetime import UTC, datetime, timedelta
 
 from suyton.domain.documents import DocumentReference
-from suyton.persistence.database import Database
 from suyton.persistence.form_drafts import KEPT, MOST, FormDraft
 
 NOW = datetime(2026, 12, 17, 10, tzinfo=UTC)
@@ -15,7 +14,7 @@ def draft(place: str = "/nominations/a", text: str = "Thiếu", **more: str | da
     return FormDraft(place=place, typed=(("reason", text),), papers=(PAPER,), **told)  # type: ignore[arg-type]
 
 
-def test_what_is_typed_last_takes_the_place_of_what_was_typed_before(database: Database) -> None:
+def test_what_is_typed_last_takes_the_place_of_what_was_typed_before(database):
     kept = database.form_drafts
     kept.keep(draft())
     kept.keep(draft(text="Thiếu biên bản", saved_at=NOW + timedelta(minutes=1)))
@@ -23,7 +22,7 @@ def test_what_is_typed_last_takes_the_place_of_what_was_typed_before(database: D
     assert (found.typed, found.papers) == ((("reason", "Thiếu biên bản"),), (PAPER,))
 
 
-def test_each_sees_their_own_the_latest_first(database: Database) -> None:
+def test_each_sees_their_own_the_latest_first(database):
     kept = database.form_drafts
     kept.keep(draft())
     kept.keep(draft("/nominations/b", saved_at=NOW + timedelta(hours=1)))
@@ -33,7 +32,7 @@ def test_each_sees_their_own_the_latest_first(database: Database) -> None:
     assert [one.place for one in kept.of("so-y-te", NOW)] == ["/nominations/a"]
 
 
-def test_what_has_grown_old_is_neither_shown_nor_kept(database: Database) -> None:
+def test_what_has_grown_old_is_neither_shown_nor_kept(database):
     kept = database.form_drafts
     kept.keep(draft())
     later = NOW + KEPT + timedelta(seconds=1)
@@ -42,7 +41,7 @@ def test_what_has_grown_old_is_neither_shown_nor_kept(database: Database) -> Non
     assert kept.of("so-y-te", NOW) == ()
 
 
-def test_of_very_many_the_oldest_go(database: Database) -> None:
+def test_of_very_many_the_oldest_go(database):
     kept = database.form_drafts
     kept.keep(draft(account_id="so-tu-phap"))
     for number in range(MOST + 2):

@@ -3,12 +3,11 @@
 from dataclasses import replace
 
 from bench.year.sheets import PROOF
-from suyton.persistence.database import Database
 from tests.persistence.samples import NOW, PAPER, later, proposed
 from tests.persistence.test_score_keeping import self_scored, with_table
 
 
-def test_a_file_is_noted_once_for_each_who_handed_it_in(database: Database) -> None:
+def test_a_file_is_noted_once_for_each_who_handed_it_in(database):
     handed_in = database.handed_in
     handed_in.note(PAPER, "so-y-te", "Tờ trình.pdf", NOW)
     handed_in.note(PAPER, "so-y-te", "bản khác.pdf", later(hours=1))
@@ -19,7 +18,7 @@ def test_a_file_is_noted_once_for_each_who_handed_it_in(database: Database) -> N
     assert handed_in.names_of(PAPER.sha256) == ("Tờ trình.pdf", "Của tôi.pdf")
 
 
-def test_a_file_counts_for_its_sender_until_a_case_names_it(database: Database) -> None:
+def test_a_file_counts_for_its_sender_until_a_case_names_it(database):
     handed_in, other = database.handed_in, replace(PAPER, sha256="0" * 64, size=5)
     for file in (PAPER, other):
         handed_in.note(file, "so-y-te", "Tờ trình.pdf", NOW)
@@ -29,7 +28,7 @@ def test_a_file_counts_for_its_sender_until_a_case_names_it(database: Database) 
     assert handed_in.unused("so-y-te", NOW) == 5
 
 
-def test_a_case_that_names_a_file_is_found_by_it(database: Database) -> None:
+def test_a_case_that_names_a_file_is_found_by_it(database):
     one, other = proposed(), proposed("so-y-te")
     for step in (one, other, one):
         database.register.record_nomination(step)
@@ -38,7 +37,7 @@ def test_a_case_that_names_a_file_is_found_by_it(database: Database) -> None:
     assert database.handed_in.chains_naming("0" * 64) == ()
 
 
-def test_a_score_sheet_names_its_evidence_for_the_round(database: Database) -> None:
+def test_a_score_sheet_names_its_evidence_for_the_round(database):
     round_ = with_table(database)
     filled = self_scored(round_)
     database.register.record_round(filled, filled.sheets)

@@ -17,7 +17,7 @@ def waits_for(database: Database) -> list[tuple[str, Role]]:
     return [(one.act, one.role) for one in database.records.awaited("decision:d-1")]
 
 
-def test_a_draft_goes_back_while_its_signer_cannot_sign(database: Database) -> None:
+def test_a_draft_goes_back_while_its_signer_cannot_sign(database):
     database.accounts.save_account(Account(SIGNER.account_id, "pho-chu-tich", SIGNER.name), "x")
     (office,) = SIGNER.appointments
     database.accounts.appoint(SIGNER.account_id, office)

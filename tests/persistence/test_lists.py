@@ -33,7 +33,7 @@ def filled(database: Database) -> Database:
     return database
 
 
-def test_a_line_says_of_a_case_what_its_state_says(filled: Database) -> None:
+def test_a_line_says_of_a_case_what_its_state_says(filled):
     for line in filled.records.lines(NominationFilter()).items:
         state = filled.records.nomination(line.id)
         for name in vars(line):
@@ -60,9 +60,7 @@ def test_a_line_says_of_a_case_what_its_state_says(filled: Database) -> None:
 )
 @pytest.mark.parametrize("turned", [False, True])
 @pytest.mark.parametrize("limit", [1, 2, 5])
-def test_a_list_is_sorted_and_paged_both_ways(
-    filled: Database, order: CaseOrder, units: str, turned: bool, limit: int
-) -> None:
+def test_a_list_is_sorted_and_paged_both_ways(filled, order, units, turned, limit):
     shown, cursor = "", "start"
     while cursor:
         page = filled.records.lines(
@@ -78,7 +76,7 @@ def _units(database: Database, wanted: NominationFilter) -> str:
     return "".join(line.unit_id[1:] for line in found)
 
 
-def test_lists_are_narrowed_by_what_is_late_open_or_waits_for_somebody(filled: Database) -> None:
+def test_lists_are_narrowed_by_what_is_late_open_or_waits_for_somebody(filled):
     assert _units(filled, NominationFilter(late=later(days=2, minutes=1))) == "23"
     assert _units(filled, NominationFilter(unit_ids=("u1", "u4"))) == "14"
     assert _units(filled, NominationFilter(subject_kind=SubjectKind.HOUSEHOLD)) == ""
@@ -91,7 +89,7 @@ def test_lists_are_narrowed_by_what_is_late_open_or_waits_for_somebody(filled: D
     assert _units(filled, NominationFilter(late=later(days=9))) == "02"
 
 
-def test_stages_and_facets_are_counted(filled: Database) -> None:
+def test_stages_and_facets_are_counted(filled):
     filled.register.record_nomination(samples.proposed("new", 2024))
     now = later(days=1, hours=1)
     assert filled.records.stages(NominationFilter(), now) == {
@@ -107,7 +105,7 @@ def test_stages_and_facets_are_counted(filled: Database) -> None:
     assert filled.records.facets(of_2024, Facet.AWARD) == {samples.FLAG: 1}
 
 
-def test_counts_keep_step_with_whatever_is_written(filled: Database) -> None:
+def test_counts_keep_step_with_whatever_is_written(filled):
     state = filled.records.nomination(samples.new_nomination("u3").id)
     out = act("out", officer("u3"), later(hours=20), "Xin rút")
     filled.register.record_nomination(nomination.step(state, NominationAct.WITHDRAW, out))
@@ -120,7 +118,7 @@ def test_counts_keep_step_with_whatever_is_written(filled: Database) -> None:
     assert filled.records.facets(NominationFilter(), Facet.STAGE) == {NominationStage.RETURNED: 4}
 
 
-def test_names_are_sorted_as_in_a_vietnamese_dictionary() -> None:
+def test_names_are_sorted_as_in_a_vietnamese_dictionary():
     """Word by word, each by its letters and then its tone; people by their given name."""
     units = ["Ban Dân tộc", "Bảo hiểm Xã hội", "Báo Bắc Kạn", "Công an", "Đài Truyền hình"]
     units += ["Sở Tài chính", "Sở Tư pháp", "Sở Xây dựng", "Sở Y tế", "Tỉnh Đoàn", "Trường 2"]
@@ -131,7 +129,7 @@ def test_names_are_sorted_as_in_a_vietnamese_dictionary() -> None:
     assert by_given_name == people
 
 
-def test_a_persons_tasks_are_counted_by_what_they_are_on(filled: Database) -> None:
+def test_a_persons_tasks_are_counted_by_what_they_are_on(filled):
     filled.register.record_round(samples.opened_round())
     counts = filled.records.open_counts(officer("u2"), NOW + timedelta(days=1, hours=1))
     assert {noun: (one.tasks, one.late) for noun, one in counts.items()} == {

@@ -47,7 +47,7 @@ def _ready(database: Database, stage: NominationStage, *unit_ids: str) -> tuple[
     return tuple(samples.store(database, stage, unit_id) for unit_id in unit_ids)
 
 
-def test_a_sitting_is_stored_with_seats_agenda_and_opinions(database: Database) -> None:
+def test_a_sitting_is_stored_with_seats_agenda_and_opinions(database):
     items = _ready(database, NominationStage.AWAITING_COUNCIL, "a", "b")
     step = samples.convened(items)
     first = database.register.record_sitting(step)
@@ -72,7 +72,7 @@ def test_a_sitting_is_stored_with_seats_agenda_and_opinions(database: Database) 
     assert database.records.sitting("s-1") == full.state
 
 
-def test_all_that_a_sitting_holds_besides_its_members_is_stored(database: Database) -> None:
+def test_all_that_a_sitting_holds_besides_its_members_is_stored(database):
     items = _ready(database, NominationStage.AWAITING_COUNCIL, "a", "b")
     step = samples.convened(items)
     held = step.state.agenda[1]
@@ -98,7 +98,7 @@ def test_all_that_a_sitting_holds_besides_its_members_is_stored(database: Databa
     assert database.register.sitting("s-1") == full
 
 
-def test_a_decision_is_stored_with_its_recipients(database: Database) -> None:
+def test_a_decision_is_stored_with_its_recipients(database):
     items = _ready(database, NominationStage.AWAITING_DECISION, "a", "b")
     step = samples.drafted(items)
     recorded = database.register.record_decision(step)
@@ -121,7 +121,7 @@ def _numbering(database: Database, number: int, at: datetime = NOW) -> Step[Deci
     return samples.numbered(signed, at)
 
 
-def test_the_clerk_gives_the_number_in_the_decision_and_in_the_book(database: Database) -> None:
+def test_the_clerk_gives_the_number_in_the_decision_and_in_the_book(database):
     database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
     step = _numbering(database, 1)
     recorded = database.register.record_decision(step)
@@ -134,7 +134,7 @@ def test_the_clerk_gives_the_number_in_the_decision_and_in_the_book(database: Da
     )
 
 
-def test_the_clerk_takes_numbers_from_the_offices_own_register(database: Database) -> None:
+def test_the_clerk_takes_numbers_from_the_offices_own_register(database):
     database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
 
     def numbered(
@@ -163,7 +163,7 @@ def test_the_clerk_takes_numbers_from_the_offices_own_register(database: Databas
     assert database.register.record_decision(numbered(5)).decision.number == "2053/QĐ-UBND"
 
 
-def test_a_mistyped_number_is_put_right_and_free_again(database: Database) -> None:
+def test_a_mistyped_number_is_put_right_and_free_again(database):
     database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
     record = database.register.record_decision
     first = record(_numbering(database, 1)).decision
@@ -184,8 +184,8 @@ def test_a_mistyped_number_is_put_right_and_free_again(database: Database) -> No
 
 
 def test_no_number_is_taken_by_itself_where_other_papers_share_the_register(
-    database: Database,
-) -> None:
+    database,
+):
     database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
     with Session(database.engine) as session, session.begin():
         shared = OwnPapers(is_register_shared=True)
@@ -197,7 +197,7 @@ def test_no_number_is_taken_by_itself_where_other_papers_share_the_register(
     assert database.register.record_decision(typed).decision.number == "3128/QĐ-UBND"
 
 
-def test_numbers_begin_again_with_the_calendar_year_of_the_province(database: Database) -> None:
+def test_numbers_begin_again_with_the_calendar_year_of_the_province(database):
     database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
     # Six in the evening of the 31st in UTC is already the first of January in Hà Nội.
     new_year = datetime(2023, 12, 31, 18, 0, tzinfo=UTC)
@@ -209,7 +209,7 @@ def test_numbers_begin_again_with_the_calendar_year_of_the_province(database: Da
     assert numbers == ["01/QĐ-UBND", "02/QĐ-UBND", "01/QĐ-UBND"]
 
 
-def test_a_signature_under_a_revoked_assignment_is_not_recorded(database: Database) -> None:
+def test_a_signature_under_a_revoked_assignment_is_not_recorded(database):
     database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
     step = _signing(database, 1)
     database.accounts.revoke_assignment(
@@ -223,14 +223,14 @@ def test_a_signature_under_a_revoked_assignment_is_not_recorded(database: Databa
     assert database.register.record_decision(signed).decision.stage is DecisionStage.SIGNED
 
 
-def test_an_assignment_to_somebody_else_does_not_cover_the_signer(database: Database) -> None:
+def test_an_assignment_to_somebody_else_does_not_cover_the_signer(database):
     other = replace(ASSIGNMENT, signer_id="pho-chu-tich-2")
     database.accounts.assign(other, CHAIRMAN, "assign", LONG_AGO)
     with pytest.raises(NoLiveAssignment):
         database.register.record_decision(_signing(database, 1))
 
 
-def test_the_live_assignment_of_a_signer_is_found(database: Database) -> None:
+def test_the_live_assignment_of_a_signer_is_found(database):
     ended = replace(ASSIGNMENT, id="a0", valid_to=later(days=-1))
     database.accounts.assign(ended, CHAIRMAN, "one", LONG_AGO)
     assert database.register.assignment_for(SIGNER.account_id, "bac-kan", NOW) is None

@@ -32,20 +32,20 @@ ONLY_POSTGRESQL = ("ix_nominations_words", "ix_nominations_stood_under_way")
 ROOT = Path(__file__).parents[2]
 
 
-def test_migrations_make_the_tables_that_the_code_describes(database: Database) -> None:
+def test_migrations_make_the_tables_that_the_code_describes(database):
     with database.engine.connect() as connection:
         opts = {"compare_type": True, "include_name": lambda name, *_: name not in ONLY_POSTGRESQL}
         context = MigrationContext.configure(connection, opts=opts)
         assert compare_metadata(context, Base.metadata) == []
 
 
-def test_a_migrated_database_is_ready_and_migrating_again_is_harmless(database: Database) -> None:
+def test_a_migrated_database_is_ready_and_migrating_again_is_harmless(database):
     assert database.records.is_ready()
     database.migrate()
     assert database.records.is_ready()
 
 
-def test_a_database_at_another_revision_is_not_ready(database: Database) -> None:
+def test_a_database_at_another_revision_is_not_ready(database):
     with database.engine.begin() as connection:
         connection.execute(text("UPDATE alembic_version SET version_num = '0000'"))
     assert not database.records.is_ready()
@@ -53,7 +53,7 @@ def test_a_database_at_another_revision_is_not_ready(database: Database) -> None
         database.migrate()
 
 
-def test_a_database_of_before_version_1_0_is_refused_and_stays_as_it_is(blank_url: str) -> None:
+def test_a_database_of_before_version_1_0_is_refused_and_stays_as_it_is(blank_url):
     with Database.connect(blank_url) as before:
         with before.engine.begin() as connection:
             connection.execute(text("CREATE TABLE council_seats (id TEXT)"))
@@ -83,14 +83,14 @@ with Database.connect(sys.argv[1]) as database:
 """
 
 
-def test_services_that_start_together_migrate_one_after_the_other(blank_url: str) -> None:
+def test_services_that_start_together_migrate_one_after_the_other(blank_url):
     command = [sys.executable, "-c", _MIGRATE, blank_url]
     started = [subprocess.Popen(command, cwd=ROOT, stderr=subprocess.PIPE) for _ in range(3)]
     ended = [(process.communicate(timeout=60)[1], process.returncode) for process in started]
     assert ended == [(b"", 0)] * 3
 
 
-def test_the_columns_of_cases_written_by_the_version_before_are_drawn(blank_url: str) -> None:
+def test_the_columns_of_cases_written_by_the_version_before_are_drawn(blank_url):
     kept = samples.proposed().state
     with Database.connect(blank_url) as old:
         migrate(old.engine, "0001")
@@ -110,7 +110,7 @@ def test_the_columns_of_cases_written_by_the_version_before_are_drawn(blank_url:
         assert old.records.lines(NominationFilter()).items[0].unit_name == moved.unit_name
 
 
-def test_one_line_adds_a_column_that_lists_show_today_and_keep_for_each_day(blank_url: str) -> None:
+def test_one_line_adds_a_column_that_lists_show_today_and_keep_for_each_day(blank_url):
     with Database.connect(blank_url) as database:
         database.migrate()
         database.register.record_nomination(samples.proposed("u1"))
@@ -133,9 +133,7 @@ def test_one_line_adds_a_column_that_lists_show_today_and_keep_for_each_day(blan
         assert list_numbers(NominationFilter(on=that_day)) == {"u1": "?", "u2": ""}
 
 
-def test_a_round_of_before_is_known_whole_from_its_last_day_on(
-    blank_url: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_a_round_of_before_is_known_whole_from_its_last_day_on(blank_url, monkeypatch):
     monkeypatch.setattr(register, "keep_state_before", lambda *_: None)  # its table came later
     opened = samples.opened_round()
     scored = samples.scored(opened.state, "u1", "95.5", "score")
@@ -154,7 +152,7 @@ def test_a_round_of_before_is_known_whole_from_its_last_day_on(
         assert list(old.records.broken_links()) == []
 
 
-def test_units_are_settled_where_their_blocs_are(blank_url: str) -> None:
+def test_units_are_settled_where_their_blocs_are(blank_url):
     rows: dict[str, dict[str, object]] = {
         "provinces": {"id": "bac-kan", "standing_body_id": "so-noi-vu", "council_id": "hoi-dong"},
         "units": {"id": "so-y-te"},
@@ -173,6 +171,6 @@ def test_units_are_settled_where_their_blocs_are(blank_url: str) -> None:
         assert old.records.province_of("so-y-te").id == "bac-kan"
 
 
-def test_a_blank_database_is_not_ready(blank_url: str) -> None:
+def test_a_blank_database_is_not_ready(blank_url):
     with Database.connect(blank_url) as blank:
         assert not blank.records.is_ready()

@@ -19,7 +19,7 @@ def _proposed_and_returned(database: Database, unit_id: str) -> None:
     samples.send_back(database, samples.propose(database, unit_id))
 
 
-def test_places_have_no_gap_whoever_writes_and_asks_at_once(database: Database) -> None:
+def test_places_have_no_gap_whoever_writes_and_asks_at_once(database):
     writing: list[Callable[[], object]] = [
         partial(_proposed_and_returned, database, unit) for unit in UNITS
     ]
@@ -35,7 +35,7 @@ def test_places_have_no_gap_whoever_writes_and_asks_at_once(database: Database) 
     assert list(sequences.values()) == [[1, 2]] * len(UNITS)
 
 
-def test_who_reads_on_finds_what_came_since(database: Database) -> None:
+def test_who_reads_on_finds_what_came_since(database):
     _proposed_and_returned(database, UNITS[0])
     seen = database.order.last()
     assert database.order.after(seen, 10) == ()
@@ -48,7 +48,7 @@ def test_who_reads_on_finds_what_came_since(database: Database) -> None:
 @pytest.mark.parametrize(
     "change", ["UPDATE audit_places SET place = 9", "DELETE FROM audit_places"]
 )
-def test_a_place_is_given_once(database: Database, change: str) -> None:
+def test_a_place_is_given_once(database, change):
     _proposed_and_returned(database, UNITS[0])
     database.order.last()
     with pytest.raises(DatabaseError, match="given once"), database.engine.begin() as connection:

@@ -23,7 +23,7 @@ def _save_all(database: Database) -> None:
     database.organisation.save_council(COUNCIL)
 
 
-def test_bodies_are_kept_as_they_were_set_up_however_often(database: Database) -> None:
+def test_bodies_are_kept_as_they_were_set_up_however_often(database):
     for _ in range(2):
         _save_all(database)
     records = database.records
@@ -37,7 +37,7 @@ def test_bodies_are_kept_as_they_were_set_up_however_often(database: Database) -
     assert records.council("hoi-dong-tdkt") == COUNCIL
 
 
-def test_a_changed_body_is_kept_as_it_was_saved_last(database: Database) -> None:
+def test_a_changed_body_is_kept_as_it_was_saved_last(database):
     _save_all(database)
     fewer = replace(COUNCIL, seats=SEATS[1:], founding_decision="99/QĐ-UBND")
     database.organisation.save_council(fewer)

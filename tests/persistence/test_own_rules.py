@@ -71,8 +71,8 @@ def books(database: Database) -> KeptRulebooks:
 
 
 def test_the_next_case_goes_by_a_new_rule_in_every_process_and_an_older_one_does_not(
-    database: Database, books: KeptRulebooks
-) -> None:
+    database, books
+):
     elsewhere = keep_rulebooks(rule_packs(), database.rulebooks)
     older = opened(database, elsewhere, "so-y-te")
     set_by(database, QUORUM, "k1")
@@ -82,9 +82,7 @@ def test_the_next_case_goes_by_a_new_rule_in_every_process_and_an_older_one_does
     assert quorum(books.in_force("cao-bang").packs()[-1]) == Ratio(4, 5), "its neighbour's own"
 
 
-def test_every_edition_can_be_read_when_others_have_followed(
-    database: Database, books: KeptRulebooks
-) -> None:
+def test_every_edition_can_be_read_when_others_have_followed(database, books):
     set_by(database, QUORUM, "k1")
     first = opened(database, books, "so-y-te")
     set_by(database, TakeBackRule(ADMINISTRATOR, QUORUM.rule), "k2")
@@ -99,9 +97,7 @@ def test_every_edition_can_be_read_when_others_have_followed(
         books.of(replace(first, pack_sha256="00" * 32))
 
 
-def test_a_day_off_counts_for_what_is_opened_next_without_another_edition(
-    database: Database, books: KeptRulebooks
-) -> None:
+def test_a_day_off_counts_for_what_is_opened_next_without_another_edition(database, books):
     before = books.in_force(PROVINCE.id).packs()[-1]
     set_by(database, DAY, "k1")
     after = books.in_force(PROVINCE.id).packs()[-1]
@@ -109,7 +105,7 @@ def test_a_day_off_counts_for_what_is_opened_next_without_another_edition(
     assert after.pack_id == before.pack_id
 
 
-def test_two_administrators_at_once_lose_nothing(database: Database) -> None:
+def test_two_administrators_at_once_lose_nothing(database):
     seen = database.rulebooks.own(PROVINCE.id)
     set_by(database, QUORUM, "k1", seen)
     set_by(database, QUORUM, "k1", seen)  # sent twice
@@ -121,11 +117,11 @@ def test_two_administrators_at_once_lose_nothing(database: Database) -> None:
 
 
 def test_the_command_tells_them_from_the_register(
-    database: Database,
-    database_url: str,
-    monkeypatch: pytest.MonkeyPatch,
-    capsys: pytest.CaptureFixture[str],
-) -> None:
+    database,
+    database_url,
+    monkeypatch,
+    capsys,
+):
     set_by(database, QUORUM, "k1")
     monkeypatch.setenv("SUYTON_DATABASE_URL", database_url)
     assert run(["rules", "diff", "2026-10", "2026-10", "--province", PROVINCE.id]) == 0

@@ -97,9 +97,7 @@ def raced(services: tuple[Database, Database]) -> Race:
     return told
 
 
-def test_a_thousand_papers_against_the_closing_all_end_in_one_paper_or_a_refusal(
-    services: tuple[Database, Database], raced: Race
-) -> None:
+def test_a_thousand_papers_against_the_closing_all_end_in_one_paper_or_a_refusal(services, raced):
     database, _ = services
     everyone_got_one_answer(raced)
     refusals = [one for told in raced.refused.values() for one in told]

@@ -21,7 +21,7 @@ BALLOT = samples.unit_ballot(voters=30)
 YES: Choices = {candidate.nomination_id: Choice.YES for candidate in BALLOT.slate}
 
 
-def test_of_two_writers_at_one_revision_one_wins(database: Database) -> None:
+def test_of_two_writers_at_one_revision_one_wins(database):
     steps = [samples.proposed(key=f"k{n}") for n in range(2)]
     done, faults = race([partial(database.register.record_nomination, step) for step in steps])
     assert len(done) == 1
@@ -29,7 +29,7 @@ def test_of_two_writers_at_one_revision_one_wins(database: Database) -> None:
     assert list(database.records.broken_links()) == []
 
 
-def test_of_two_writers_at_a_later_revision_one_wins(database: Database) -> None:
+def test_of_two_writers_at_a_later_revision_one_wins(database):
     case = samples.propose(database)
     returns = [
         nomination.step(
@@ -43,7 +43,7 @@ def test_of_two_writers_at_a_later_revision_one_wins(database: Database) -> None
     assert len(database.records.chain(case.chain)) == 2
 
 
-def test_two_services_on_one_database_write_in_turn(database: Database, database_url: str) -> None:
+def test_two_services_on_one_database_write_in_turn(database, database_url):
     database.box.open(BALLOT, "open", NOW)
     with Database.connect(database_url) as other:
         services = (database, other)
@@ -57,7 +57,7 @@ def test_two_services_on_one_database_write_in_turn(database: Database, database
     assert list(database.records.broken_links()) == []
 
 
-def test_one_act_delivered_many_times_at_once_gives_one_receipt(database: Database) -> None:
+def test_one_act_delivered_many_times_at_once_gives_one_receipt(database):
     step = samples.proposed()
     done, faults = race([partial(database.register.record_nomination, step)] * 8)
     assert faults == []
@@ -65,7 +65,7 @@ def test_one_act_delivered_many_times_at_once_gives_one_receipt(database: Databa
     assert len(database.records.chain(step.state.chain)) == 1
 
 
-def test_fifty_papers_at_once_from_one_unit_are_one_paper(database: Database) -> None:
+def test_fifty_papers_at_once_from_one_unit_are_one_paper(database):
     database.box.open(BALLOT, "open", NOW)
     casts = [
         partial(database.box.cast, BALLOT.id, officer("u1"), YES, f"u1:{n}", NOW) for n in range(50)
@@ -78,7 +78,7 @@ def test_fifty_papers_at_once_from_one_unit_are_one_paper(database: Database) ->
     assert len(database.box.papers(BALLOT.id).papers) == 1
 
 
-def test_one_paper_sent_many_times_at_once_gives_one_receipt(database: Database) -> None:
+def test_one_paper_sent_many_times_at_once_gives_one_receipt(database):
     database.box.open(BALLOT, "open", NOW)
     cast = partial(database.box.cast, BALLOT.id, officer("u1"), YES, "u1:k", NOW)
     done, faults = race([cast] * 20)
@@ -87,7 +87,7 @@ def test_one_paper_sent_many_times_at_once_gives_one_receipt(database: Database)
     assert database.box.turnout(BALLOT.id).cast == 1
 
 
-def test_the_last_word_of_the_outbox_tells_the_whole_turnout(database: Database) -> None:
+def test_the_last_word_of_the_outbox_tells_the_whole_turnout(database):
     database.box.open(BALLOT, "open", NOW)
     _, faults = race(
         [
@@ -101,7 +101,7 @@ def test_the_last_word_of_the_outbox_tells_the_whole_turnout(database: Database)
 
 
 @pytest.mark.parametrize("noun", ["sitting", "decision"])
-def test_of_two_lists_that_take_up_one_nomination_one_wins(database: Database, noun: str) -> None:
+def test_of_two_lists_that_take_up_one_nomination_one_wins(database, noun):
     wanted = {
         "sitting": NominationStage.AWAITING_COUNCIL,
         "decision": NominationStage.AWAITING_DECISION,
@@ -136,7 +136,7 @@ def _signed(database: Database, place: int) -> Step[Decision]:
     return to_be_numbered(database, draft)
 
 
-def test_numbers_are_given_without_a_gap_whoever_numbers_at_once(database: Database) -> None:
+def test_numbers_are_given_without_a_gap_whoever_numbers_at_once(database):
     database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
     numberings = [_signed(database, place) for place in range(48)]
     # Every sixth cannot be recorded: its number, if it got one, must go to the next.

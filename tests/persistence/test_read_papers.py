@@ -7,7 +7,6 @@ import pytest
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import ReadOtherwise
 from suyton.domain.nomination.nomination import NominationStage
-from suyton.persistence.database import Database
 from tests.persistence import samples
 
 WHO = "pho-chu-tich"
@@ -15,7 +14,7 @@ LISTED = [samples.at_stage(NominationStage.AWAITING_DECISION, unit).state for un
 DRAFT = samples.drafted(tuple(LISTED)).state
 
 
-def test_a_paper_is_read_until_it_says_something_else(database: Database) -> None:
+def test_a_paper_is_read_until_it_says_something_else(database):
     read = database.read_papers
     assert read.of(WHO, [DRAFT.id]) == {}
     read.note(WHO, DRAFT, "a" * 64)
@@ -28,7 +27,7 @@ def test_a_paper_is_read_until_it_says_something_else(database: Database) -> Non
     assert read.of(WHO, [DRAFT.id])[DRAFT.id].is_of(shorter)
 
 
-def test_what_is_left_for_later_stays_left_while_it_is_read_again(database: Database) -> None:
+def test_what_is_left_for_later_stays_left_while_it_is_read_again(database):
     read = database.read_papers
     read.leave(WHO, DRAFT.id, True)
     read.note(WHO, DRAFT, "a" * 64)
@@ -38,8 +37,8 @@ def test_what_is_left_for_later_stays_left_while_it_is_read_again(database: Data
 
 
 def test_a_file_that_a_program_fetched_is_unread_but_no_other_is_signed(
-    database: Database,
-) -> None:
+    database,
+):
     read, drawn = database.read_papers, DocumentReference("b" * 64, 9, "application/pdf")
     read.note(WHO, DRAFT, "a" * 64)
     read.note_fetched(WHO, DRAFT.id, "a" * 64)

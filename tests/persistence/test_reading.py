@@ -43,7 +43,7 @@ def _units(database: Database, **wanted: object) -> list[str]:
     return [item.unit_id for item in found.items]
 
 
-def test_nominations_are_filtered_by_each_field(filled: Database) -> None:
+def test_nominations_are_filtered_by_each_field(filled):
     assert _units(filled, year=2024) == ["u7", "u8", "u9"]
     assert _units(filled, round_id="2024.vhxh") == ["u7", "u8", "u9"]
     assert _units(filled, bloc_id="kinh-te", year=2023) == ["u1", "u3", "u5"]
@@ -52,26 +52,26 @@ def test_nominations_are_filtered_by_each_field(filled: Database) -> None:
     assert _units(filled, stages=(NominationStage.WITHDRAWN,)) == ["u3"]
 
 
-def test_the_latest_year_comes_first(filled: Database) -> None:
+def test_the_latest_year_comes_first(filled):
     assert _units(filled)[:4] == ["u7", "u8", "u9", "u0"]
 
 
 @pytest.mark.parametrize(
     "typed", ["Dân tộc", "dân TỘC", "dan toc", "ban dan", "tộc ban", "Ban Dân tộc"]
 )
-def test_a_name_is_found_however_it_is_typed(database: Database, typed: str) -> None:
+def test_a_name_is_found_however_it_is_typed(database, typed):
     database.register.record_nomination(samples.proposed("ban-dan-toc"))
     database.register.record_nomination(samples.proposed("so-y-te"))
     assert _units(database, text=typed) == ["ban-dan-toc"]
 
 
 @pytest.mark.parametrize("typed", ["%", "vhxh_u", "\\", "đơn vị %"])
-def test_signs_that_mean_something_to_sql_mean_themselves(filled: Database, typed: str) -> None:
+def test_signs_that_mean_something_to_sql_mean_themselves(filled, typed):
     assert _units(filled, text=typed) == []
     assert len(_units(filled, text="đơn vị")) == 10
 
 
-def test_sight_limits_what_is_read(filled: Database) -> None:
+def test_sight_limits_what_is_read(filled):
     assert _units(filled, visible_to=Sight(everything=False)) == []
     assert _units(filled, visible_to=Sight(False, unit_ids=("u1",))) == ["u1"]
     sight = Sight(False, unit_ids=("u8",), round_ids=("2023.vhxh",))
@@ -80,7 +80,7 @@ def test_sight_limits_what_is_read(filled: Database) -> None:
 
 
 @pytest.mark.parametrize("limit", [1, 3, 10, 11])
-def test_paging_shows_every_nomination_once(filled: Database, limit: int) -> None:
+def test_paging_shows_every_nomination_once(filled, limit):
     shown: list[str] = []
     cursor, pages = "", 0
     while pages == 0 or cursor:
@@ -91,7 +91,7 @@ def test_paging_shows_every_nomination_once(filled: Database, limit: int) -> Non
     assert pages == -(-10 // limit)
 
 
-def test_nominations_are_found_by_their_ids_in_one_question(filled: Database) -> None:
+def test_nominations_are_found_by_their_ids_in_one_question(filled):
     listed = filled.records.nominations(NominationFilter(year=2024)).items
     wanted = [one.id for one in listed]
     assert filled.records.nominations_by_id([*wanted, "none"]) == {one.id: one for one in listed}
@@ -99,7 +99,7 @@ def test_nominations_are_found_by_their_ids_in_one_question(filled: Database) ->
 
 
 @pytest.mark.parametrize("cursor", ["x", "é", "WzFd", "WzEsMl0=", "bnVsbA==", "WzIwMjMsIG51bGxd"])
-def test_a_cursor_from_elsewhere_is_unknown(filled: Database, cursor: str) -> None:
+def test_a_cursor_from_elsewhere_is_unknown(filled, cursor):
     with pytest.raises(Unknown):
         filled.records.nominations(NominationFilter(), cursor)
     with pytest.raises(Unknown):
@@ -111,7 +111,7 @@ def _keys(database: Database, **wanted: object) -> list[tuple[str, str]]:
     return [(sealed.entry.account_id, sealed.entry.key) for sealed in found.items]
 
 
-def test_history_is_filtered_by_each_field(filled: Database) -> None:
+def test_history_is_filtered_by_each_field(filled):
     chain = samples.new_nomination("u3").chain
     assert _keys(filled, chain=chain) == [("u3", "k1"), ("u3", "out")]
     assert _keys(filled, unit_id="u3") == [("u3", "out"), ("u3", "k1")]
@@ -126,7 +126,7 @@ def test_history_is_filtered_by_each_field(filled: Database) -> None:
     assert _keys(filled, since=later(hours=2)) == []
 
 
-def test_the_history_tells_who_acted_for_whom_on_a_units_cases(database: Database) -> None:
+def test_the_history_tells_who_acted_for_whom_on_a_units_cases(database):
     database.accounts.assign(samples.ASSIGNMENT, samples.CHAIRMAN, "assign", samples.LONG_AGO)
     for unit in ("u1", "u2"):
         signing = samples.at_stage(NominationStage.AWAITING_DECISION, unit)
@@ -150,7 +150,7 @@ def test_the_history_tells_who_acted_for_whom_on_a_units_cases(database: Databas
     assert database.records.history(wanted, oldest_first=True).items == newest[::-1]
 
 
-def test_sight_limits_the_history_too(filled: Database) -> None:
+def test_sight_limits_the_history_too(filled):
     assert _keys(filled, visible_to=Sight(everything=False)) == []
     assert len(_keys(filled, visible_to=Sight(False, unit_ids=("u3",)))) == 2
     assert len(_keys(filled, visible_to=Sight(False, round_ids=("2023.vhxh",)))) == 4
@@ -158,7 +158,7 @@ def test_sight_limits_the_history_too(filled: Database) -> None:
 
 
 @pytest.mark.parametrize("chain", ["", samples.new_nomination("u3").chain])
-def test_paging_shows_every_entry_once(filled: Database, chain: str) -> None:
+def test_paging_shows_every_entry_once(filled, chain):
     wanted = HistoryFilter(chain=chain)
     shown: list[SealedEntry] = []
     cursor = "start"
@@ -170,7 +170,7 @@ def test_paging_shows_every_entry_once(filled: Database, chain: str) -> None:
     assert len({sealed.hash for sealed in shown}) == (2 if chain else 11)
 
 
-def test_a_page_is_not_disturbed_by_what_is_added_meanwhile(filled: Database) -> None:
+def test_a_page_is_not_disturbed_by_what_is_added_meanwhile(filled):
     first = filled.records.history(HistoryFilter(), limit=6)
     filled.register.record_nomination(samples.proposed("late"))
     second = filled.records.history(HistoryFilter(), first.next_cursor, 6)
@@ -178,7 +178,7 @@ def test_a_page_is_not_disturbed_by_what_is_added_meanwhile(filled: Database) ->
     assert len(keys) == len(set(keys)) == 11
 
 
-def test_rounds_are_filtered_and_paged(database: Database) -> None:
+def test_rounds_are_filtered_and_paged(database):
     for year in (2022, 2023, 2024):
         database.register.record_round(samples.opened_round(year))
     first = database.records.rounds(limit=2)
@@ -194,7 +194,7 @@ def _ids(page: Page[Sitting] | Page[Decision] | Page[DecisionLine]) -> list[str]
     return [item.id for item in page.items]
 
 
-def test_sittings_and_decisions_are_paged_from_the_latest(database: Database) -> None:
+def test_sittings_and_decisions_are_paged_from_the_latest(database):
     for number in range(3):
         council = samples.at_stage(NominationStage.AWAITING_COUNCIL, f"c{number}")
         signing = samples.at_stage(NominationStage.AWAITING_DECISION, f"d{number}")
@@ -227,7 +227,7 @@ def test_sittings_and_decisions_are_paged_from_the_latest(database: Database) ->
         assert len(database.records.decisions(wanted=wanted).items) == there, wanted
 
 
-def test_a_missing_subject_is_unknown(database: Database) -> None:
+def test_a_missing_subject_is_unknown(database):
     records = database.records
     for ask in (
         records.nomination,
@@ -247,6 +247,6 @@ def test_a_missing_subject_is_unknown(database: Database) -> None:
     assert records.chain("nomination:x") == ()
 
 
-def test_a_database_that_does_not_answer_is_not_ready() -> None:
+def test_a_database_that_does_not_answer_is_not_ready():
     with Database.connect("postgresql://nobody@127.0.0.1:1/nothing?connect_timeout=1") as gone:
         assert not gone.records.is_ready()

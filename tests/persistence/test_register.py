@@ -11,13 +11,12 @@ from suyton.domain.nomination import nomination
 from suyton.domain.nomination.nomination import NominationAct, NominationStage
 from suyton.domain.procedure import Act
 from suyton.domain.round.requests import ExtendScoring
-from suyton.persistence.database import Database
 from suyton.persistence.register_queries import HistoryFilter
 from tests.persistence import samples
 from tests.persistence.samples import LEADER, NOW, act, done, later
 
 
-def test_a_nomination_is_stored_with_its_dossier_its_entry_and_no_blank(database: Database) -> None:
+def test_a_nomination_is_stored_with_its_dossier_its_entry_and_no_blank(database):
     step = samples.proposed()
     full = replace(
         step,
@@ -40,7 +39,7 @@ def test_a_nomination_is_stored_with_its_dossier_its_entry_and_no_blank(database
     assert (receipt.sequence, receipt.key, receipt.stage, receipt.at) == (1, "k1", "in_bloc", NOW)
 
 
-def test_a_nomination_delivered_twice_is_recorded_once(database: Database) -> None:
+def test_a_nomination_delivered_twice_is_recorded_once(database):
     step = samples.proposed()
     first = database.register.record_nomination(step)
     assert database.register.record_nomination(step) == first
@@ -48,7 +47,7 @@ def test_a_nomination_delivered_twice_is_recorded_once(database: Database) -> No
     assert database.records.receipt(step.state.chain, "k1") == first
 
 
-def test_a_key_used_for_another_act_is_refused(database: Database) -> None:
+def test_a_key_used_for_another_act_is_refused(database):
     case = samples.propose(database)
     other = nomination.step(
         case,
@@ -59,14 +58,14 @@ def test_a_key_used_for_another_act_is_refused(database: Database) -> None:
         database.register.record_nomination(other)
 
 
-def test_a_step_that_does_not_follow_the_stored_state_is_refused(database: Database) -> None:
+def test_a_step_that_does_not_follow_the_stored_state_is_refused(database):
     case = samples.propose(database)
     with pytest.raises(StaleRevision):
         database.register.record_nomination(samples.proposed(key="k2"))
     assert len(database.records.chain(case.chain)) == 1
 
 
-def test_papers_that_leave_a_dossier_leave_the_table(database: Database) -> None:
+def test_papers_that_leave_a_dossier_leave_the_table(database):
     case = samples.propose(database)
     back = nomination.step(case, NominationAct.RETURN, act("k2", LEADER, reason="Thiếu"))
     other_paper = replace(samples.PAPER, sha256="ef" * 32)
@@ -76,7 +75,7 @@ def test_papers_that_leave_a_dossier_leave_the_table(database: Database) -> None
     assert stored == after.state
 
 
-def test_a_round_is_stored_with_scores_slate_and_tally(database: Database) -> None:
+def test_a_round_is_stored_with_scores_slate_and_tally(database):
     step = samples.opened_round()
     database.register.record_round(step)
     next_step = samples.scored(step.state, "u1", "98.50", "score")
@@ -100,7 +99,7 @@ def test_a_round_is_stored_with_scores_slate_and_tally(database: Database) -> No
     assert database.records.round(full.state.id) == full.state
 
 
-def test_a_second_ballot_replaces_the_slate_of_the_first(database: Database) -> None:
+def test_a_second_ballot_replaces_the_slate_of_the_first(database):
     step = samples.opened_round()
     database.register.record_round(step)
     both = samples.unit_ballot().slate
@@ -114,8 +113,8 @@ def test_a_second_ballot_replaces_the_slate_of_the_first(database: Database) -> 
 
 
 def test_a_score_is_found_in_the_history_of_its_unit(
-    database: Database,
-) -> None:
+    database,
+):
     opened = samples.opened_round()
     database.register.record_round(opened)
     scored = samples.scored(opened.state, "u1", "98.5", "score")
@@ -125,14 +124,14 @@ def test_a_score_is_found_in_the_history_of_its_unit(
     assert [sealed.entry.key for sealed in found] == ["score"]
 
 
-def test_questions_about_what_is_not_there(database: Database) -> None:
+def test_questions_about_what_is_not_there(database):
     assert database.register.nomination("2023.x") is None
     assert database.register.round("2023.x") is None
     with pytest.raises(Unknown):
         database.register.nominations_named(["2023.x"])
 
 
-def test_nominations_are_given_in_the_order_asked(database: Database) -> None:
+def test_nominations_are_given_in_the_order_asked(database):
     steps = [samples.proposed(unit_id) for unit_id in ("a", "b", "c")]
     for step in steps:
         database.register.record_nomination(step)
@@ -143,7 +142,7 @@ def test_nominations_are_given_in_the_order_asked(database: Database) -> None:
     assert database.register.nominations_of_round("2024.vhxh") == ()
 
 
-def test_the_process_writes_beside_people(database: Database) -> None:
+def test_the_process_writes_beside_people(database):
     case = samples.propose(database)
     slated = nomination.step(case, NominationAct.PLACE_ON_SLATE, Act("w1", PROCESS, NOW))
     receipt = database.register.record_nomination(slated)

@@ -18,8 +18,8 @@ def on(database: Database, changed: BlocRound) -> BlocRound:
 
 
 def test_a_round_that_is_over_still_owes_its_word_to_whoever_waits_in_it(
-    database: Database,
-) -> None:
+    database,
+):
     waiting = at_stage(NominationStage.ACCLAIMED)
     told = at_stage(NominationStage.IN_APPRAISAL, "so-y-te")
     for step in (waiting, told):
@@ -36,8 +36,8 @@ def test_a_round_that_is_over_still_owes_its_word_to_whoever_waits_in_it(
 
 
 def test_a_round_moves_by_itself_once_its_ballot_is_closed_until_it_is_counted(
-    database: Database,
-) -> None:
+    database,
+):
     opened, ballot = opened_round(), unit_ballot()
     database.register.record_round(opened)
     voting = replace(opened.state, stage=RoundStage.BALLOTING, ballot_id=ballot.id)
@@ -51,8 +51,8 @@ def test_a_round_moves_by_itself_once_its_ballot_is_closed_until_it_is_counted(
 
 
 def test_a_nomination_moves_by_itself_once_a_list_has_taken_it_until_it_hears_so(
-    database: Database,
-) -> None:
+    database,
+):
     waiting = at_stage(NominationStage.AWAITING_DECISION)
     database.register.record_nomination(waiting)
     assert not database.registered.is_moving(waiting.state.chain)

@@ -47,9 +47,7 @@ def enter_more(stores: Stores) -> str:
     return describe(stores.databases["register"])
 
 
-def test_what_was_there_is_kept_and_can_be_put_back(
-    stores: Stores, tmp_path: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_what_was_there_is_kept_and_can_be_put_back(stores, tmp_path, capsys):
     address, before = stores.databases["register"], describe(stores.databases["register"])
     taken = taken_in(stores, tmp_path)
     after = enter_more(stores)
@@ -61,9 +59,7 @@ def test_what_was_there_is_kept_and_can_be_put_back(
     assert describe(address) == after
 
 
-def test_what_is_new_after_a_restore_is_told_past_what_was_lost(
-    stores: Stores, tmp_path: Path
-) -> None:
+def test_what_is_new_after_a_restore_is_told_past_what_was_lost(stores, tmp_path):
     def last_told() -> int:
         with Database.connect(stores.databases["register"]) as database:
             return database.order.last_told()
@@ -76,7 +72,7 @@ def test_what_is_new_after_a_restore_is_told_past_what_was_lost(
     assert last_told() > lost
 
 
-def test_a_backup_that_was_cut_off_changes_nothing(stores: Stores, tmp_path: Path) -> None:
+def test_a_backup_that_was_cut_off_changes_nothing(stores, tmp_path):
     dump = taken_in(stores, tmp_path) / "register"
     dump.write_bytes(dump.read_bytes()[:60_000])
     after = enter_more(stores)
@@ -86,8 +82,8 @@ def test_a_backup_that_was_cut_off_changes_nothing(stores: Stores, tmp_path: Pat
 
 
 def test_nothing_is_put_back_under_a_service_in_a_role_of_its_own(
-    stores: Stores, postgres_server: str, tmp_path: Path
-) -> None:
+    stores, postgres_server, tmp_path
+):
     taken = taken_in(stores, tmp_path)
     name = make_url(stores.databases["register"]).database
     with (
@@ -97,9 +93,7 @@ def test_nothing_is_put_back_under_a_service_in_a_role_of_its_own(
         restore(stores, taken)
 
 
-def test_a_backup_is_proved_in_an_empty_database(
-    stores: Stores, tmp_path: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_a_backup_is_proved_in_an_empty_database(stores, tmp_path, capsys):
     taken_in(stores, tmp_path)
     enter_more(stores)
     assert check(stores, tmp_path) == 0

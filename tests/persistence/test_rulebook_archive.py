@@ -41,7 +41,7 @@ def _opened_under(database: Database, book: Rulebook) -> Nomination:
     return store(database, NominationStage.IN_BLOC, **pack_of(book))
 
 
-def test_a_rulebook_comes_back_as_it_was_kept(database: Database) -> None:
+def test_a_rulebook_comes_back_as_it_was_kept(database):
     books = RulePacks.load(overlay="son-ha").packs()
     for _ in range(2):
         database.rulebooks.keep(books, NOW)
@@ -50,14 +50,14 @@ def test_a_rulebook_comes_back_as_it_was_kept(database: Database) -> None:
     assert database.rulebooks.kept(books[0].pack_id, "00" * 32) is None
 
 
-def test_what_was_kept_first_stays(database: Database) -> None:
+def test_what_was_kept_first_stays(database):
     book = rule_packs().packs()[0]
     database.rulebooks.keep([book], NOW)
     database.rulebooks.keep([replace(book, fund="another")], NOW)
     assert database.rulebooks.kept(book.pack_id, book.pack_sha256) == book
 
 
-def test_the_rulebooks_in_use_are_those_of_cases_and_of_rounds(database: Database) -> None:
+def test_the_rulebooks_in_use_are_those_of_cases_and_of_rounds(database):
     assert database.rulebooks.in_use() == frozenset()
     book = rule_packs().for_year(2023)
     _opened_under(database, book)
@@ -67,9 +67,7 @@ def test_the_rulebooks_in_use_are_those_of_cases_and_of_rounds(database: Databas
     assert (held.state.pack_id, held.state.pack_sha256) in database.rulebooks.in_use()
 
 
-def test_a_pack_that_changed_under_a_case_is_refused_with_what_to_do(
-    database: Database, home: Path
-) -> None:
+def test_a_pack_that_changed_under_a_case_is_refused_with_what_to_do(database, home):
     before = keep_rulebooks(RulePacks.load(home), database.rulebooks).in_force("").for_year(2023)
     _opened_under(database, before)
     _write(home, HEAD, 'value = "4/5"', 'value = "9/10"')
@@ -84,9 +82,7 @@ def test_a_pack_that_changed_under_a_case_is_refused_with_what_to_do(
     assert database.rulebooks.kept("2024-01.5", changed.for_year(2023).pack_sha256) is None
 
 
-def test_a_raised_version_starts_and_each_case_keeps_its_own_rules(
-    database: Database, home: Path
-) -> None:
+def test_a_raised_version_starts_and_each_case_keeps_its_own_rules(database, home):
     before = keep_rulebooks(RulePacks.load(home), database.rulebooks).in_force("").for_year(2023)
     old_case = _opened_under(database, before)
     _write(home, HEAD, 'value = "4/5"', 'value = "9/10"')
@@ -100,7 +96,7 @@ def test_a_raised_version_starts_and_each_case_keeps_its_own_rules(
     assert books.of(new_case).award(FLAG).council_ballot.threshold == Ratio(9, 10)
 
 
-def test_a_case_outlives_the_pack_that_judges_it(database: Database, home: Path) -> None:
+def test_a_case_outlives_the_pack_that_judges_it(database, home):
     before = (
         keep_rulebooks(RulePacks.load(home), database.rulebooks)
         .in_force("")
@@ -115,9 +111,7 @@ def test_a_case_outlives_the_pack_that_judges_it(database: Database, home: Path)
         books.of(replace(case, pack_sha256="00" * 32))
 
 
-def test_a_kept_rulebook_counts_working_days_by_the_present_calendar(
-    database: Database, home: Path
-) -> None:
+def test_a_kept_rulebook_counts_working_days_by_the_present_calendar(database, home):
     book = RulePacks.load(home).for_year(2023)
     database.rulebooks.keep([replace(book, pack_sha256="ab" * 32, days_off=())], NOW)
     case = replace(
@@ -129,7 +123,7 @@ def test_a_kept_rulebook_counts_working_days_by_the_present_calendar(
     assert books.of(case).chosen_because == "then"
 
 
-def test_a_pack_that_no_case_uses_may_change_freely(database: Database, home: Path) -> None:
+def test_a_pack_that_no_case_uses_may_change_freely(database, home):
     keep_rulebooks(RulePacks.load(home), database.rulebooks)
     _write(home, HEAD, 'value = "4/5"', 'value = "9/10"')
     changed = keep_rulebooks(RulePacks.load(home), database.rulebooks).in_force("").for_year(2023)
@@ -146,12 +140,12 @@ def _settings(url: str, tmp_path: Path) -> dict[str, str]:
 
 @pytest.mark.parametrize("command", ["migrate", "api"])
 def test_no_process_starts_on_a_pack_that_changed(
-    database: Database,
-    database_url: str,
-    tmp_path: Path,
-    capsys: pytest.CaptureFixture[str],
-    command: str,
-) -> None:
+    database,
+    database_url,
+    tmp_path,
+    capsys,
+    command,
+):
     book = replace(rule_packs().for_year(2023), pack_sha256="ab" * 32)
     _opened_under(database, book)
     assert production.in_production(command, _settings(database_url, tmp_path)) == 1
@@ -160,17 +154,15 @@ def test_no_process_starts_on_a_pack_that_changed(
 
 
 def test_migrating_asks_for_the_database_alone_and_keeps_the_packs_of_this_version(
-    database: Database, database_url: str
-) -> None:
+    database, database_url
+):
     asked = {"SUYTON_DATABASE_URL": database_url, "SUYTON_PROVINCE_OVERLAY": "bac-kan"}
     assert production.in_production("migrate", asked) == 0
     for book in rule_packs().packs():
         assert database.rulebooks.kept(book.pack_id, book.pack_sha256) == book
 
 
-def test_the_api_says_in_one_sentence_that_the_database_was_not_migrated(
-    tmp_path: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_the_api_says_in_one_sentence_that_the_database_was_not_migrated(tmp_path, capsys):
     url = f"sqlite:///{tmp_path}/blank.sqlite"
     assert production.in_production("api", _settings(url, tmp_path)) == 1
     told = capsys.readouterr().err
@@ -179,17 +171,13 @@ def test_the_api_says_in_one_sentence_that_the_database_was_not_migrated(
 
 
 @pytest.mark.parametrize("command", ["migrate", "api"])
-def test_a_fault_in_the_packs_is_one_sentence_too(
-    sqlite_url: str, tmp_path: Path, capsys: pytest.CaptureFixture[str], command: str
-) -> None:
+def test_a_fault_in_the_packs_is_one_sentence_too(sqlite_url, tmp_path, capsys, command):
     settings = _settings(sqlite_url, tmp_path) | {"SUYTON_PROVINCE_OVERLAY": "ha-noi"}
     assert production.in_production(command, settings) == 1
     assert capsys.readouterr().err.splitlines()[-1].startswith("overlays/ha-noi.toml: (file): ")
 
 
-def test_the_embedded_service_also_offers_a_new_folder(
-    sqlite_database: Database, tmp_path: Path
-) -> None:
+def test_the_embedded_service_also_offers_a_new_folder(sqlite_database, tmp_path):
     book = replace(rule_packs().for_year(2023), pack_sha256="ab" * 32)
     _opened_under(sqlite_database, book)
     with pytest.raises(CannotStart, match="begin a new demonstration: --var"):

@@ -40,7 +40,7 @@ def self_scored(round_: BlocRound, place: int = 0, key: str = "self") -> ScoredS
     return sheet.step(round_, act_of(sheet, NOW, key), rulebook())
 
 
-def test_a_round_is_stored_with_its_table_and_the_names_of_its_sheets(database: Database) -> None:
+def test_a_round_is_stored_with_its_table_and_the_names_of_its_sheets(database):
     round_ = with_table(database)
     filled = self_scored(round_)
     first = database.register.record_round(filled, filled.sheets)
@@ -55,7 +55,7 @@ def test_a_round_is_stored_with_its_table_and_the_names_of_its_sheets(database: 
     assert database.records.round(round_.id).table == replace(TABLE, version=1)
 
 
-def test_a_sheet_that_was_replaced_stays_and_no_longer_stands(database: Database) -> None:
+def test_a_sheet_that_was_replaced_stays_and_no_longer_stands(database):
     round_ = with_table(database)
     for place in (0, 1):
         step = self_scored(round_, place, f"self{place}")
@@ -67,7 +67,7 @@ def test_a_sheet_that_was_replaced_stays_and_no_longer_stands(database: Database
     assert list(database.records.score_sheets(round_)) == [step.sheets[0].sha256]
 
 
-def test_every_version_of_the_table_is_kept(database: Database) -> None:
+def test_every_version_of_the_table_is_kept(database):
     round_ = with_table(database)
     round_ = adopted(database, round_, replace(TABLE, bonus_maximum=Decimal(3)), "again")
     with database.engine.connect() as connection:
@@ -81,7 +81,7 @@ def test_every_version_of_the_table_is_kept(database: Database) -> None:
     assert rows[-1].content == round_.table
 
 
-def test_sheets_adopted_by_the_conference_are_kept_for_every_unit(database: Database) -> None:
+def test_sheets_adopted_by_the_conference_are_kept_for_every_unit(database):
     round_ = with_table(database)
     step = self_scored(round_)
     database.register.record_round(step, step.sheets)
@@ -94,9 +94,7 @@ def test_sheets_adopted_by_the_conference_are_kept_for_every_unit(database: Data
 
 
 @pytest.mark.parametrize("spoil", ["altered", "gone"])
-def test_a_sheet_altered_or_removed_in_the_database_breaks_the_chain_that_names_it(
-    database: Database, spoil: str
-) -> None:
+def test_a_sheet_altered_or_removed_in_the_database_breaks_the_chain_that_names_it(database, spoil):
     round_ = with_table(database)
     step = self_scored(round_)
     database.register.record_round(step, step.sheets)

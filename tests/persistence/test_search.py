@@ -56,11 +56,11 @@ def found(database: Database, text: str, sight: Sight = ALL) -> list[str]:
 @pytest.mark.parametrize(
     "typed", ["Hạnh", "hanh", "HẠNH thị", unicodedata.normalize("NFD", "Hạnh")]
 )
-def test_a_person_is_found_however_the_name_is_typed(filled: Database, typed: str) -> None:
+def test_a_person_is_found_however_the_name_is_typed(filled, typed):
     assert found(filled, typed) == ["account:hanh"]
 
 
-def test_each_kind_is_found_by_what_people_call_it(filled: Database) -> None:
+def test_each_kind_is_found_by_what_people_call_it(filled):
     assert found(filled, "02/qd") == ["decision:d-1"]
     assert found(filled, "cờ thi đua") == ["decision:d-1"]
     assert found(filled, "hội đồng 05/11/2023") == ["sitting:s-1"]
@@ -71,7 +71,7 @@ def test_each_kind_is_found_by_what_people_call_it(filled: Database) -> None:
     assert found(filled, " ") == []
 
 
-def test_a_unit_is_found_by_its_old_name_and_says_so(filled: Database) -> None:
+def test_a_unit_is_found_by_its_old_name_and_says_so(filled):
     unit = filled.records.find("ban dân", ALL)[0]
     assert (unit.noun, unit.title) == ("unit", "Sở Dân tộc và Tôn giáo")
     assert unit.facts == {"before": "Ban Dân tộc"}
@@ -81,12 +81,12 @@ def test_a_unit_is_found_by_its_old_name_and_says_so(filled: Database) -> None:
 @pytest.mark.parametrize(
     "typed", ["tôn giáo", "ban dan toc", "Sở Dân tộc và Tôn giáo 2023", "sdttg"]
 )
-def test_a_units_cases_are_found_by_every_name_it_ever_had(filled: Database, typed: str) -> None:
+def test_a_units_cases_are_found_by_every_name_it_ever_had(filled, typed):
     """One proposed under the old name by the new one, and the other way round."""
     assert "nomination:2023.vhxh.ban-dan-toc.provincial_emulation_flag" in found(filled, typed)
 
 
-def test_a_merged_units_cases_are_found_by_who_carries_it_on(filled: Database) -> None:
+def test_a_merged_units_cases_are_found_by_who_carries_it_on(filled):
     of_health = "nomination:2023.vhxh.so-y-te.provincial_emulation_flag"
     assert of_health not in found(filled, "dân tộc")
     into = UnitEnding(date(2025, 7, 1), "2/QĐ", "ban-dan-toc")
@@ -95,7 +95,7 @@ def test_a_merged_units_cases_are_found_by_who_carries_it_on(filled: Database) -
     assert of_health in found(filled, "tôn giáo")
 
 
-def test_nobody_finds_what_they_may_not_read(filled: Database) -> None:
+def test_nobody_finds_what_they_may_not_read(filled):
     of_health = Sight(False, unit_ids=("so-y-te",))
     assert found(filled, "hanh", of_health) == []
     assert found(filled, "02/qd", of_health) == []

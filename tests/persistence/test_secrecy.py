@@ -57,27 +57,25 @@ def _choices_in(rows: Iterator[str]) -> list[str]:
     return [row for row in rows if re.search(r'"(yes|no|abstain)\\*"(?! *:)', row)]
 
 
-def test_a_paper_has_no_column_for_voter_time_or_choice(database: Database) -> None:
+def test_a_paper_has_no_column_for_voter_time_or_choice(database):
     columns = {column["name"] for column in inspect(database.engine).get_columns("ballot_papers")}
     assert columns == {"id", "ballot_id", "sealed"}
 
 
-def test_a_dump_of_the_open_ballot_holds_no_choice(database: Database) -> None:
+def test_a_dump_of_the_open_ballot_holds_no_choice(database):
     _cast_all(database)
     with database.engine.connect() as connection:
         assert _choices_in(_rows(connection)) == []
 
 
-def test_the_dump_would_show_a_choice_that_was_not_sealed(database: Database) -> None:
+def test_the_dump_would_show_a_choice_that_was_not_sealed(database):
     _cast_all(database)
     _count(database)
     with database.engine.connect() as connection:
         assert len(_choices_in(_rows(connection))) == 1  # what is published of the count
 
 
-def test_the_file_of_an_open_ballot_holds_no_choice(
-    sqlite_database: Database, sqlite_url: str
-) -> None:
+def test_the_file_of_an_open_ballot_holds_no_choice(sqlite_database, sqlite_url):
     _cast_all(sqlite_database)
     file = Path(sqlite_url.removeprefix("sqlite:///"))
     stored = b"".join(kept.read_bytes() for kept in file.parent.glob(f"{file.name}*"))
@@ -85,7 +83,7 @@ def test_the_file_of_an_open_ballot_holds_no_choice(
     assert not re.search(rb'"(yes|no|abstain)"', stored)
 
 
-def test_every_sealed_paper_is_as_long_as_the_next(database: Database) -> None:
+def test_every_sealed_paper_is_as_long_as_the_next(database):
     choices = [dict.fromkeys((FIRST, SECOND), said) for said in Choice]
     database.box.open(BALLOT, "open", NOW)
     for voter, said in zip(BALLOT.roll, choices, strict=False):
@@ -99,19 +97,19 @@ def _sealed(database: Database) -> dict[str, bytes]:
         return {row[0]: bytes(row[1]) for row in found}
 
 
-def test_a_paper_lies_under_the_sum_that_its_voters_receipt_names(database: Database) -> None:
+def test_a_paper_lies_under_the_sum_that_its_voters_receipt_names(database):
     receipts = _cast_all(database)
     sealed = _sealed(database)
     assert {sum_of(paper): paper for paper in sealed.values()} == sealed
     assert {receipt.paper for receipt in receipts} == set(sealed)
 
 
-def test_two_papers_that_say_the_same_are_sealed_to_different_texts(database: Database) -> None:
+def test_two_papers_that_say_the_same_are_sealed_to_different_texts(database):
     _cast_all(database)
     assert len(set(_sealed(database).values())) == VOTERS
 
 
-def test_papers_stand_in_no_order_of_casting_once_the_box_is_closed(database: Database) -> None:
+def test_papers_stand_in_no_order_of_casting_once_the_box_is_closed(database):
     _cast_all(database)
     database.box.close(BALLOT.id, "close", NOW)
     with database.engine.connect() as connection:
@@ -119,7 +117,7 @@ def test_papers_stand_in_no_order_of_casting_once_the_box_is_closed(database: Da
     assert stored == sorted(stored)
 
 
-def test_sqlite_does_not_number_the_papers_as_they_come(sqlite_database: Database) -> None:
+def test_sqlite_does_not_number_the_papers_as_they_come(sqlite_database):
     with (
         pytest.raises(OperationalError, match="no such column: rowid"),
         sqlite_database.engine.connect() as connection,
@@ -127,7 +125,7 @@ def test_sqlite_does_not_number_the_papers_as_they_come(sqlite_database: Databas
         connection.execute(text("SELECT rowid FROM ballot_papers"))
 
 
-def test_the_same_papers_are_opened_in_another_order_each_time(database: Database) -> None:
+def test_the_same_papers_are_opened_in_another_order_each_time(database):
     _cast_all(database)
     database.box.close(BALLOT.id, "close", NOW)
     opened = [database.box.papers(BALLOT.id) for _ in range(5)]
@@ -136,7 +134,7 @@ def test_the_same_papers_are_opened_in_another_order_each_time(database: Databas
     assert list(opened[0].sealed) == sorted(opened[0].sealed)
 
 
-def test_after_the_count_sealed_papers_and_key_are_gone(database: Database, tmp_path: Path) -> None:
+def test_after_the_count_sealed_papers_and_key_are_gone(database, tmp_path):
     _cast_all(database)
     assert [file.name for file in (tmp_path / "ballot-keys").iterdir()] == [f"{BALLOT.id}.key"]
     _count(database)
@@ -144,7 +142,7 @@ def test_after_the_count_sealed_papers_and_key_are_gone(database: Database, tmp_
     assert list((tmp_path / "ballot-keys").iterdir()) == []
 
 
-def test_after_the_count_nothing_ties_a_choice_to_a_voter(database: Database) -> None:
+def test_after_the_count_nothing_ties_a_choice_to_a_voter(database):
     receipts = _cast_all(database)
     _count(database)
     published = database.box.published(BALLOT.id)
@@ -155,8 +153,8 @@ def test_after_the_count_nothing_ties_a_choice_to_a_voter(database: Database) ->
 
 
 def test_an_open_ballot_hides_its_votes_until_the_count_and_names_them_then(
-    database: Database,
-) -> None:
+    database,
+):
     roll = tuple(Voter(f"u{n}", f"Đơn vị {'ừ' * n}") for n in range(4))
     by_name = replace(BALLOT, secret=False, roll=roll, electorate=4)
     _cast_all(database, by_name)

@@ -1,7 +1,6 @@
 """On PostgreSQL the service works in a role that owns nothing, and cannot touch the book's guards."""
 
 from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
 from psycopg.errors import InsufficientPrivilege
@@ -31,16 +30,14 @@ def service(postgres_url: str, ballot_keys: FolderKeys) -> Iterator[Database]:
         yield opened
 
 
-def test_the_service_can_do_all_its_work(service: Database) -> None:
+def test_the_service_can_do_all_its_work(service):
     assert service.records.is_ready()
     fill(service)
     service.marks.set()
     assert found(service) == []
 
 
-def test_it_works_on_in_a_register_that_was_put_back(
-    service: Database, postgres_url: str, tmp_path: Path
-) -> None:
+def test_it_works_on_in_a_register_that_was_put_back(service, postgres_url, tmp_path):
     fill(service)
     service.close()
     stores = Stores({"register": postgres_url}, None, service=service_address(postgres_url))
@@ -67,7 +64,7 @@ def test_it_works_on_in_a_register_that_was_put_back(
         "CREATE TABLE own (id int)",
     ],
 )
-def test_it_is_refused_whatever_would_change_the_past(service: Database, statement: str) -> None:
+def test_it_is_refused_whatever_would_change_the_past(service, statement):
     with pytest.raises(ProgrammingError) as refused, service.engine.begin() as connection:
         connection.execute(text(statement))
     assert isinstance(refused.value.orig, InsufficientPrivilege)

@@ -7,7 +7,6 @@ import pytest
 from suyton.domain.decision import signing as signing_batch
 from suyton.domain.decision.signing import BatchAct, BatchItem, ItemStanding, SigningBatch
 from suyton.domain.errors import IdempotencyKeyReused, Unknown
-from suyton.persistence.database import Database
 from tests.persistence.racing import race
 from tests.persistence.samples import NOW, later
 
@@ -21,15 +20,15 @@ def wanted(sending: str = "chu-tich:k", *ids: str, hours: float = 0) -> SigningB
 REFUSED = BatchItem("d-2", ItemStanding.FAILED, "no_live_assignment", {"signer": "Lê Thị Hạnh"})
 
 
-def test_a_batch_is_given_back_as_it_was_begun(database: Database) -> None:
+def test_a_batch_is_given_back_as_it_was_begun(database):
     batch = replace(wanted(), act=BatchAct.ISSUE, publish=True)
     assert database.signing_batches.begin(batch) is True
     assert database.signing_batches.batch(batch.id) == batch
 
 
 def test_the_same_confirmation_begins_one_batch_and_another_under_its_key_is_refused(
-    database: Database,
-) -> None:
+    database,
+):
     first = wanted()
     assert database.signing_batches.begin(first) is True
     database.signing_batches.mark(first.id, REFUSED, NOW)
@@ -39,12 +38,12 @@ def test_the_same_confirmation_begins_one_batch_and_another_under_its_key_is_ref
         database.signing_batches.begin(wanted("chu-tich:k", "d-3"))
 
 
-def test_of_many_who_begin_the_same_batch_at_once_one_runs_it(database: Database) -> None:
+def test_of_many_who_begin_the_same_batch_at_once_one_runs_it(database):
     begun, faults = race([lambda: database.signing_batches.begin(wanted())] * 8)
     assert (sorted(begun), faults) == ([False] * 7 + [True], [])
 
 
-def test_each_decision_keeps_what_became_of_it(database: Database) -> None:
+def test_each_decision_keeps_what_became_of_it(database):
     batch = wanted()
     database.signing_batches.begin(batch)
     database.signing_batches.mark(batch.id, REFUSED, later(seconds=5))
@@ -53,7 +52,7 @@ def test_each_decision_keeps_what_became_of_it(database: Database) -> None:
     assert stored.beat_at == later(seconds=5)
 
 
-def test_a_stop_that_was_asked_for_survives_what_its_process_writes(database: Database) -> None:
+def test_a_stop_that_was_asked_for_survives_what_its_process_writes(database):
     batch = wanted()
     database.signing_batches.begin(batch)
     assert database.signing_batches.beat(batch.id, NOW) is False
@@ -63,7 +62,7 @@ def test_a_stop_that_was_asked_for_survives_what_its_process_writes(database: Da
     assert database.signing_batches.batch(batch.id).beat_at == later(seconds=9)
 
 
-def test_the_first_end_stays(database: Database) -> None:
+def test_the_first_end_stays(database):
     batch = wanted()
     database.signing_batches.begin(batch)
     database.signing_batches.end(batch.id, later(seconds=7))
@@ -71,7 +70,7 @@ def test_the_first_end_stays(database: Database) -> None:
     assert database.signing_batches.batch(batch.id).ended_at == later(seconds=7)
 
 
-def test_the_latest_batches_of_an_account_come_first_and_no_other_s(database: Database) -> None:
+def test_the_latest_batches_of_an_account_come_first_and_no_other_s(database):
     for hours, sending in enumerate(("a", "b", "c")):
         database.signing_batches.begin(wanted(sending, hours=hours))
     database.signing_batches.begin(replace(wanted("d", hours=9), account_id="pho-chu-tich"))
@@ -80,7 +79,7 @@ def test_the_latest_batches_of_an_account_come_first_and_no_other_s(database: Da
     assert found[0].items == wanted("c").items
 
 
-def test_what_was_never_begun_is_unknown(database: Database) -> None:
+def test_what_was_never_begun_is_unknown(database):
     for asked in (database.signing_batches.batch, database.signing_batches.ask_stop):
         with pytest.raises(Unknown):
             asked("b-none")

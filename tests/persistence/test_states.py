@@ -12,7 +12,6 @@ from typing import Any, get_args, get_origin, get_type_hints
 import pytest
 from sqlalchemy import Column, MetaData, Table, insert, select, text
 
-from suyton.persistence.database import Database
 from suyton.persistence.tables import Base
 from suyton.persistence.tables.base import StateRow, Structured, type_adapter_for
 from tests.persistence import samples
@@ -62,7 +61,7 @@ def full(kind: Any) -> Any:
 
 
 @pytest.mark.parametrize("name", KEPT)
-def test_every_field_of_a_value_comes_back_as_it_was(name: str, database: Database) -> None:
+def test_every_field_of_a_value_comes_back_as_it_was(name, database):
     kind = KEPT[name]
     table = Table("sample", MetaData(), Column("value", Structured(kind)), prefixes=["TEMPORARY"])
     with database.engine.begin() as connection:
@@ -81,7 +80,7 @@ STATES = sorted(
 
 
 @pytest.mark.parametrize("row_kind", STATES, ids=lambda kind: kind.__name__)
-def test_the_columns_that_are_asked_follow_from_the_state(row_kind: type[Any]) -> None:
+def test_the_columns_that_are_asked_follow_from_the_state(row_kind):
     columns = row_kind.__table__.columns
     state = full(columns["state"].type.kind)
     drawn = (
@@ -93,7 +92,7 @@ def test_the_columns_that_are_asked_follow_from_the_state(row_kind: type[Any]) -
     }
 
 
-def test_a_case_of_before_a_field_was_there_has_its_default(database: Database) -> None:
+def test_a_case_of_before_a_field_was_there_has_its_default(database):
     case = samples.propose(database)
     with database.engine.begin() as connection:
         kept = connection.scalar(text("SELECT state FROM nominations"))

@@ -5,13 +5,12 @@ from datetime import UTC, date, datetime, timedelta
 
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination.nomination import Clock, NominationAct, NominationStage
-from suyton.persistence.database import Database
 from suyton.persistence.lists import NominationFilter, Sight
 from tests.persistence import samples
 from tests.persistence.samples import LEADER, NOW, act, later
 
 
-def test_honours_are_counted_by_sort_and_year(database: Database) -> None:
+def test_honours_are_counted_by_sort_and_year(database):
     for unit, year in (("u1", 2023), ("u2", 2023), ("u1", 2022)):
         step = samples.proposed(unit, year)
         awarded = replace(step.state, stage=NominationStage.AWARDED)
@@ -28,7 +27,7 @@ def test_honours_are_counted_by_sort_and_year(database: Database) -> None:
     assert database.records.figures(of_u2, NOW).years == {2023: 1}
 
 
-def test_open_cases_are_counted_by_age_and_late_ones_by_month(database: Database) -> None:
+def test_open_cases_are_counted_by_age_and_late_ones_by_month(database):
     for number, (since, due) in enumerate(((0, 10), (40, 45), (100, 400))):
         step = samples.proposed(f"u{number}")
         back = act("back", LEADER, NOW - timedelta(days=since), "Thiếu")
@@ -49,7 +48,7 @@ def test_open_cases_are_counted_by_age_and_late_ones_by_month(database: Database
     assert len(figures.late) == 12
 
 
-def test_the_days_at_each_stage_come_from_the_book(database: Database) -> None:
+def test_the_days_at_each_stage_come_from_the_book(database):
     case = samples.propose(database)
     back = act("back", LEADER, later(days=4), "Thiếu")
     returned = nomination.step(case, NominationAct.RETURN, back)
@@ -63,7 +62,7 @@ def test_the_days_at_each_stage_come_from_the_book(database: Database) -> None:
     assert pace.days == {NominationStage.IN_BLOC: 4, NominationStage.RETURNED: 1}
 
 
-def test_what_a_province_has_on_hand_is_told_in_numbers(database: Database) -> None:
+def test_what_a_province_has_on_hand_is_told_in_numbers(database):
     step = samples.proposed()
     for recorded in (step, samples.proposed("u2"), samples.proposed("u3", 2022)):
         database.register.record_nomination(recorded)

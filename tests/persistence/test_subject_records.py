@@ -33,7 +33,7 @@ def database(database: Database) -> Database:
     return database
 
 
-def test_a_declared_fact_counts_only_once_it_is_confirmed(database: Database) -> None:
+def test_a_declared_fact_counts_only_once_it_is_confirmed(database):
     records = database.subject_records
     records.declare(UNIT, "f1", EXCELLENT, PAPER, OFFICER, "k1", NOW)
     assert records.record(UNIT).ratings == ()
@@ -47,7 +47,7 @@ def test_a_declared_fact_counts_only_once_it_is_confirmed(database: Database) ->
     assert tags == ["unit:fact:declared", "standing:fact:confirmed"]
 
 
-def test_each_act_delivered_twice_is_done_once(database: Database) -> None:
+def test_each_act_delivered_twice_is_done_once(database):
     records = database.subject_records
     for _ in range(2):
         declared = records.declare(UNIT, "f1", EXCELLENT, None, OFFICER, "k1", NOW)
@@ -69,7 +69,7 @@ def test_each_act_delivered_twice_is_done_once(database: Database) -> None:
     assert list(database.records.broken_links()) == []
 
 
-def test_a_key_belongs_to_one_act_of_one_person(database: Database) -> None:
+def test_a_key_belongs_to_one_act_of_one_person(database):
     records = database.subject_records
     records.declare(UNIT, "f1", EXCELLENT, None, OFFICER, "k1", NOW)
     with pytest.raises(IdempotencyKeyReused):
@@ -78,7 +78,7 @@ def test_a_key_belongs_to_one_act_of_one_person(database: Database) -> None:
         records.declare(UNIT, "f1", EXCELLENT, None, OFFICER, "k2", NOW)
 
 
-def test_what_is_refused_leaves_nothing_behind(database: Database) -> None:
+def test_what_is_refused_leaves_nothing_behind(database):
     records = database.subject_records
     stranger = officer("so-y-te")
     with pytest.raises(NotAuthorised):
@@ -93,7 +93,7 @@ def test_what_is_refused_leaves_nothing_behind(database: Database) -> None:
     assert records.file(UNIT).facts == ()
 
 
-def test_nobody_but_the_standing_body_confirms_strikes_or_closes(database: Database) -> None:
+def test_nobody_but_the_standing_body_confirms_strikes_or_closes(database):
     records = database.subject_records
     records.declare(UNIT, "f1", EXCELLENT, None, OFFICER, "k1", NOW)
     elsewhere = someone("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu-cao-bang"))
@@ -106,7 +106,7 @@ def test_nobody_but_the_standing_body_confirms_strikes_or_closes(database: Datab
             records.close_year(UNIT, 2022, actor, "k2", NOW)
 
 
-def test_a_fact_is_confirmed_or_struck_once_and_a_year_closed_once(database: Database) -> None:
+def test_a_fact_is_confirmed_or_struck_once_and_a_year_closed_once(database):
     records = database.subject_records
     records.declare(UNIT, "f1", EXCELLENT, None, STANDING, "k1", NOW)
     records.confirm(UNIT, "f1", STANDING, "k2", NOW)

@@ -32,7 +32,7 @@ def services(postgres_url: str) -> Iterator[tuple[Transactions, ...]]:
 
 @needs_postgresql
 @pytest.mark.timeout(120)
-def test_ten_thousand_numbers_leave_no_gap_and_no_twin(services: tuple[Transactions, ...]) -> None:
+def test_ten_thousand_numbers_leave_no_gap_and_no_twin(services):
     plain = samples.new_decision(())
 
     def take(thread: int) -> list[int]:

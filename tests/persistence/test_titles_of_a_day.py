@@ -30,9 +30,7 @@ def title(database: Database, name: str, prize: int, year: int = 2023) -> Step[D
 @pytest.mark.parametrize(
     ("year", "later", "left"), [(2023, 0, 0), (2022, 0, 5), (2023, 1, 5)], ids=str
 )
-def test_the_second_title_brings_only_what_it_brings_more(
-    database: Database, year: int, later: int, left: int
-) -> None:
+def test_the_second_title_brings_only_what_it_brings_more(database, year, later, left):
     """The flag brings 8; the other title 5, alike, for another year, or on another day."""
     database.accounts.assign(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
     other = database.register.record_decision(title(database, "other", 5, year)).decision
@@ -41,7 +39,7 @@ def test_the_second_title_brings_only_what_it_brings_more(
     assert [one.prize_vnd for one in found] == [left]
 
 
-def test_a_paper_that_pays_twice_is_not_signed(database: Database) -> None:
+def test_a_paper_that_pays_twice_is_not_signed(database):
     database.accounts.assign(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
     signing = to_be_signed(database, title(database, "other", 5))
     database.register.record_decision(to_be_signed(database, title(database, "flag", 8)))

@@ -43,7 +43,7 @@ def units(database: Database, wanted: TodoSort = TodoSort(), **asked: object) ->
     return "".join(one.case.unit_id[1:] for one in found if one.case)
 
 
-def test_a_queue_is_narrowed_sorted_and_paged(filled: Database) -> None:
+def test_a_queue_is_narrowed_sorted_and_paged(filled):
     assert units(filled) == "2031", "last what cannot be done before others have answered"
     assert units(filled, turned=True) == "1302"
     assert units(filled, order=CaseOrder.NAME) == "0123"
@@ -56,7 +56,7 @@ def test_a_queue_is_narrowed_sorted_and_paged(filled: Database) -> None:
     assert units(filled, TodoSort(is_named=True)) == ""
 
 
-def test_a_task_says_whose_opinion_its_case_waits_for(filled: Database) -> None:
+def test_a_task_says_whose_opinion_its_case_waits_for(filled):
     first, *_, last = filled.records.todos(STANDING, NOW)
     assert (first.agencies, last.agencies) == ((), ("so-thue",))
     (asked,) = filled.records.todos(someone("x", (Role.AGENCY_OFFICER, "so-thue")), NOW)
@@ -64,7 +64,7 @@ def test_a_task_says_whose_opinion_its_case_waits_for(filled: Database) -> None:
     assert asked.agencies == ()
 
 
-def test_parts_of_a_queue_are_counted(filled: Database) -> None:
+def test_parts_of_a_queue_are_counted(filled):
     sorts = filled.records.todo_sorts(STANDING, NOW + timedelta(minutes=1))
     assert sorts == {
         TodoSort(APPRAISE, FLAG): 2,

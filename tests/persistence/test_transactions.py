@@ -6,7 +6,7 @@ from datetime import datetime
 import pytest
 from sqlalchemy import bindparam, cast, select, text
 from sqlalchemy.exc import DBAPIError
-from sqlalchemy.types import Integer, String, TypeEngine
+from sqlalchemy.types import Integer, String
 
 from suyton.domain.errors import Unrecordable
 from suyton.persistence.accounts import Account
@@ -22,9 +22,7 @@ BEYOND = datetime.fromisoformat("9999-12-31T23:59:59-12:00")
 @pytest.mark.parametrize(
     ("value", "kind"), [("\ud800", String()), (10**25, Integer()), (BEYOND, UtcDateTime())]
 )
-def test_what_no_database_takes_is_refused_for_good(
-    database: Database, value: object, kind: TypeEngine[object]
-) -> None:
+def test_what_no_database_takes_is_refused_for_good(database, value, kind):
     with pytest.raises(Unrecordable), Transactions(database.engine).read() as session:
         session.execute(select(cast(bindparam("given", value, kind), kind)))
 
@@ -33,14 +31,14 @@ def test_what_no_database_takes_is_refused_for_good(
 @pytest.mark.parametrize(
     "name", ["NUL \0", secrets.token_hex(20_000)], ids=["NUL", "longer than an index holds"]
 )
-def test_what_postgresql_alone_does_not_take_is_refused_too(postgres_url: str, name: str) -> None:
+def test_what_postgresql_alone_does_not_take_is_refused_too(postgres_url, name):
     with Database.connect(postgres_url) as database:
         transactions = Transactions(database.engine)
         with pytest.raises(Unrecordable), transactions.write() as session:
             session.add(UnitRow(id=name, name="Sở", short_name="", province_id=""))
 
 
-def test_any_other_fault_of_the_database_passes_unchanged(database: Database) -> None:
+def test_any_other_fault_of_the_database_passes_unchanged(database):
     with pytest.raises(DBAPIError), Transactions(database.engine).read() as session:
         session.execute(text("SELECT nothing FROM nowhere"))
 
@@ -54,7 +52,7 @@ def add_unit(database: Database, unit_id: str) -> None:
         session.add(UnitRow(id=unit_id, name=unit_id, short_name="", province_id=""))
 
 
-def test_all_questions_within_one_moment_see_the_same(database: Database) -> None:
+def test_all_questions_within_one_moment_see_the_same(database):
     with database.one_moment():
         before = named(database)
         add_unit(database, "of-somebody-else")
@@ -62,7 +60,7 @@ def test_all_questions_within_one_moment_see_the_same(database: Database) -> Non
     assert named(database) == before | {"of-somebody-else"}
 
 
-def test_what_is_written_within_a_moment_is_seen_at_once(database: Database) -> None:
+def test_what_is_written_within_a_moment_is_seen_at_once(database):
     with database.one_moment():
         before = database.accounts.accounts()
         new = Account("moi", "moi", "Người mới")
@@ -70,14 +68,14 @@ def test_what_is_written_within_a_moment_is_seen_at_once(database: Database) -> 
         assert database.accounts.accounts() == tuple(sorted((*before, new), key=lambda one: one.id))
 
 
-def test_a_question_that_fails_leaves_the_moment_to_the_next_one(database: Database) -> None:
+def test_a_question_that_fails_leaves_the_moment_to_the_next_one(database):
     with database.one_moment():
         with pytest.raises(Unrecordable):
             database.accounts.account("\ud800")
         assert named(database) == set()
 
 
-def test_who_outlives_a_moment_asks_anew(database: Database) -> None:
+def test_who_outlives_a_moment_asks_anew(database):
     with database.one_moment() as end:
         before = named(database)
         end()

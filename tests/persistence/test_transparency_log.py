@@ -42,7 +42,7 @@ def propose(database: Database, *units: str) -> None:
         database.register.record_nomination(samples.proposed(unit))
 
 
-def test_an_entry_is_proved_by_the_logs_public_key_alone(logged: Database) -> None:
+def test_an_entry_is_proved_by_the_logs_public_key_alone(logged):
     proof = logged.log.proof(DECISION, PAPER.sha256)
     assert proof is not None
     propose(logged, "x", "y")
@@ -60,7 +60,7 @@ def test_an_entry_is_proved_by_the_logs_public_key_alone(logged: Database) -> No
     assert logged.log.proof(DECISION, "ef" * 32) is None
 
 
-def test_a_checkpoint_is_made_when_there_is_something_new(logged: Database) -> None:
+def test_a_checkpoint_is_made_when_there_is_something_new(logged):
     first = signed(logged)
     assert signed(logged) == first
     propose(logged, "x")
@@ -70,7 +70,7 @@ def test_a_checkpoint_is_made_when_there_is_something_new(logged: Database) -> N
     check_consistency(first.size, first.root, later.size, later.root, path)
 
 
-def test_a_log_without_a_key_signs_nothing(sqlite_url: str) -> None:
+def test_a_log_without_a_key_signs_nothing(sqlite_url):
     with Database.connect(sqlite_url) as database:
         propose(database, "x")
         assert database.log.newest() is None
@@ -78,7 +78,7 @@ def test_a_log_without_a_key_signs_nothing(sqlite_url: str) -> None:
         assert list(database.log.broken()) == []
 
 
-def test_full_tiles_are_kept_and_say_the_same_as_the_book(logged: Database) -> None:
+def test_full_tiles_are_kept_and_say_the_same_as_the_book(logged):
     signed(logged)
     propose(logged, *(f"u{number}" for number in range(TILE)))
     later = signed(logged)
@@ -133,9 +133,7 @@ def shown(database: Database, witness: WitnessBook) -> int:
 
 
 @pytest.mark.parametrize("how", REWRITTEN)
-def test_a_book_rewritten_and_sealed_anew_with_the_services_own_keys_is_found(
-    logged: Database, witness: WitnessBook, how: str
-) -> None:
+def test_a_book_rewritten_and_sealed_anew_with_the_services_own_keys_is_found(logged, witness, how):
     kept = signed(logged)
     assert shown(logged, witness) == 200
     propose(logged, "x")
@@ -151,7 +149,7 @@ def test_a_book_rewritten_and_sealed_anew_with_the_services_own_keys_is_found(
     assert shown(logged, witness) == 422
 
 
-def test_what_was_rewritten_later_is_found_from_there_on(logged: Database) -> None:
+def test_what_was_rewritten_later_is_found_from_there_on(logged):
     kept = signed(logged)
     propose(logged, "x")
     later = signed(logged)
@@ -163,7 +161,7 @@ def test_what_was_rewritten_later_is_found_from_there_on(logged: Database) -> No
     assert f"at {kept.size} it is" in link.fault
 
 
-def test_an_old_copy_put_back_is_found(logged: Database, witness: WitnessBook) -> None:
+def test_an_old_copy_put_back_is_found(logged, witness):
     signed(logged)
     copy = copy_of(logged)
     propose(logged, "x", "y")
@@ -177,14 +175,14 @@ def test_an_old_copy_put_back_is_found(logged: Database, witness: WitnessBook) -
     assert shown(logged, witness) == 422
 
 
-def test_a_log_signs_nothing_that_does_not_follow_from_what_it_signed(logged: Database) -> None:
+def test_a_log_signs_nothing_that_does_not_follow_from_what_it_signed(logged):
     last = signed(logged)
     tamper(logged, f"UPDATE audit_entries SET hash = previous_hash WHERE id = {SECOND}")
     propose(logged, "x")
     assert signed(logged) == last
 
 
-def test_an_entry_taken_out_of_the_order_is_found(logged: Database) -> None:
+def test_an_entry_taken_out_of_the_order_is_found(logged):
     propose(logged, "x")
     logged.order.last()
     tamper(logged, "DELETE FROM audit_places WHERE place = (SELECT max(place) FROM audit_places)")

@@ -48,7 +48,7 @@ def officer_of(database: Database, unit_id: str) -> Actor:
     return database.accounts.actor(unit_id)
 
 
-def test_a_name_is_entered_once_however_often_it_is_sent(province: Database) -> None:
+def test_a_name_is_entered_once_however_often_it_is_sent(province):
     first = province.units.rename("ban-dan-toc", NAME, STANDING, "k1", NOW)
     assert province.units.rename("ban-dan-toc", NAME, STANDING, "k1", later(days=3)) == first
     unit = province.records.unit_histories().of("ban-dan-toc")
@@ -58,13 +58,13 @@ def test_a_name_is_entered_once_however_often_it_is_sent(province: Database) -> 
     assert (entered.entry.tag, entered.hash) == ("standing:unit:renamed", first.hash)
 
 
-def test_setting_the_province_up_again_leaves_later_names_alone(province: Database) -> None:
+def test_setting_the_province_up_again_leaves_later_names_alone(province):
     province.units.rename("ban-dan-toc", NAME, STANDING, "k1", NOW)
     province.organisation.save_unit(Unit("ban-dan-toc", "Ban Dân tộc"))
     assert province.records.unit_histories().of("ban-dan-toc").names == (NAME,)
 
 
-def test_only_the_standing_body_of_the_province_enters_changes(province: Database) -> None:
+def test_only_the_standing_body_of_the_province_enters_changes(province):
     elsewhere = samples.someone("x", (Role.STANDING_OFFICER, "so-noi-vu-cao-bang"))
     for actor in (CHAIRMAN, elsewhere, samples.officer("ban-dan-toc"), samples.LEADER):
         with pytest.raises(NotAuthorised):
@@ -76,7 +76,7 @@ def test_only_the_standing_body_of_the_province_enters_changes(province: Databas
     assert province.records.chains() == 0
 
 
-def test_a_refused_change_leaves_nothing_behind(province: Database) -> None:
+def test_a_refused_change_leaves_nothing_behind(province):
     into_itself = UnitEnding(date(2024, 1, 1), "1/QĐ", "ban-dan-toc")
     with pytest.raises(MergerCycle):
         province.units.end("ban-dan-toc", into_itself, STANDING, "k1", NOW)
@@ -91,7 +91,7 @@ def test_a_refused_change_leaves_nothing_behind(province: Database) -> None:
     assert province.records.chains() == 1
 
 
-def test_an_end_is_entered_once_and_nothing_after_it(province: Database) -> None:
+def test_an_end_is_entered_once_and_nothing_after_it(province):
     first = province.units.end("ban-dan-toc", INTO_HEALTH, STANDING, "k1", NOW)
     assert province.units.end("ban-dan-toc", INTO_HEALTH, STANDING, "k1", NOW) == first
     dissolution = UnitEnding(date(2025, 1, 1), "1/QĐ")
@@ -104,8 +104,8 @@ def test_an_end_is_entered_once_and_nothing_after_it(province: Database) -> None
 
 
 def test_officers_of_the_successor_act_for_the_merged_unit_from_that_day(
-    province: Database,
-) -> None:
+    province,
+):
     officer_of(province, "so-y-te")
     province.units.end("ban-dan-toc", INTO_HEALTH, STANDING, "k1", NOW)
     officer = province.accounts.actor("so-y-te")
@@ -114,7 +114,7 @@ def test_officers_of_the_successor_act_for_the_merged_unit_from_that_day(
     assert not officer.holds(Role.UNIT_OFFICER, "ban-dan-toc", later(days=1))
 
 
-def test_leaders_follow_the_year_and_need_no_appointment(province: Database) -> None:
+def test_leaders_follow_the_year_and_need_no_appointment(province):
     province.units.rotate("vhxh", 2024, ("x", "ban-dan-toc"), STANDING, "k1", NOW)
     deputy, leader = officer_of(province, "x"), officer_of(province, "so-y-te")
     assert leader.holds(Role.BLOC_LEADER, "vhxh/2023", NOW)
@@ -123,13 +123,13 @@ def test_leaders_follow_the_year_and_need_no_appointment(province: Database) -> 
     assert deputy.holds(Role.BLOC_LEADER, "vhxh/2024", NOW)
 
 
-def test_the_leadership_of_a_merged_unit_follows_it(province: Database) -> None:
+def test_the_leadership_of_a_merged_unit_follows_it(province):
     into_x = UnitEnding(date(2023, 6, 1), "1/QĐ", "x")
     province.units.end("so-y-te", into_x, STANDING, "k1", NOW)
     assert officer_of(province, "x").holds(Role.BLOC_LEADER, "vhxh/2023", NOW)
 
 
-def test_a_rotation_is_entered_once_and_takes_over_the_members(province: Database) -> None:
+def test_a_rotation_is_entered_once_and_takes_over_the_members(province):
     province.units.end("so-y-te", UnitEnding(date(2023, 6, 1), "1/QĐ"), STANDING, "k0", NOW)
     first = province.units.rotate("vhxh", 2024, ("x", "ban-dan-toc"), STANDING, "k1", NOW)
     assert province.units.rotate("vhxh", 2024, ("x", "ban-dan-toc"), STANDING, "k1", NOW) == first
@@ -142,15 +142,15 @@ def test_a_rotation_is_entered_once_and_takes_over_the_members(province: Databas
         province.units.rotate("elsewhere", 2024, ("x", "ban-dan-toc"), STANDING, "k2", NOW)
 
 
-def test_a_year_whose_round_is_open_keeps_its_leaders(province: Database) -> None:
+def test_a_year_whose_round_is_open_keeps_its_leaders(province):
     province.register.record_round(samples.opened_round())
     with pytest.raises(WrongStage):
         province.units.rotate("vhxh", 2023, ("x", "so-y-te"), STANDING, "k1", NOW)
 
 
 def test_tasks_of_a_year_reach_its_leaders_and_whoever_leads_every_year(
-    province: Database,
-) -> None:
+    province,
+):
     step = samples.opened_round()
     province.register.record_round(step)
     leader, everywhere = officer_of(province, "so-y-te"), samples.LEADER
@@ -172,7 +172,7 @@ def signed_on(database: Database, at: datetime, key: str = "sign") -> Decision:
     return database.register.record_decision(samples.signed(prepared.state, at)).decision
 
 
-def test_a_paper_that_says_a_name_of_before_is_not_signed(province: Database) -> None:
+def test_a_paper_that_says_a_name_of_before_is_not_signed(province):
     ready = samples.store(province, NominationStage.AWAITING_DECISION)
     draft = samples.drafted((ready,))
     province.register.record_decision(draft)
@@ -190,8 +190,8 @@ def test_a_paper_that_says_a_name_of_before_is_not_signed(province: Database) ->
 
 
 def test_a_decision_prints_the_name_of_the_day_it_is_signed_and_keeps_the_earlier(
-    province: Database,
-) -> None:
+    province,
+):
     province.units.rename(
         "ban-dan-toc", replace(NAME, valid_from=date(2024, 1, 10)), STANDING, "k", NOW
     )
@@ -207,8 +207,8 @@ def test_a_decision_prints_the_name_of_the_day_it_is_signed_and_keeps_the_earlie
 
 
 def test_a_merged_units_award_is_printed_under_the_unit_that_carries_on(
-    province: Database,
-) -> None:
+    province,
+):
     into = replace(INTO_HEALTH, ended_on=date(2024, 1, 10))
     province.units.end("ban-dan-toc", into, STANDING, "k", NOW)
     (recipient,) = signed_on(province, datetime(2024, 1, 11, tzinfo=UTC)).recipients
@@ -219,7 +219,7 @@ def test_a_merged_units_award_is_printed_under_the_unit_that_carries_on(
     )
 
 
-def test_a_change_that_is_still_ahead_leaves_the_name_as_it_is(province: Database) -> None:
+def test_a_change_that_is_still_ahead_leaves_the_name_as_it_is(province):
     province.units.rename(
         "ban-dan-toc", replace(NAME, valid_from=date(2024, 1, 10)), STANDING, "k", NOW
     )
@@ -230,7 +230,7 @@ def test_a_change_that_is_still_ahead_leaves_the_name_as_it_is(province: Databas
     assert set(province.records.chain(issued.chain)[-2].entry.facts) == {"sha256"}
 
 
-def test_two_mergers_at_once_make_no_ring(province: Database) -> None:
+def test_two_mergers_at_once_make_no_ring(province):
     day = date(2024, 1, 1)
     mergers = [
         partial(province.units.end, unit_id, UnitEnding(day, "1/QĐ", into), STANDING, unit_id, NOW)
@@ -241,7 +241,7 @@ def test_two_mergers_at_once_make_no_ring(province: Database) -> None:
     assert [type(fault) for fault in faults] == [MergerCycle]
 
 
-def test_a_change_sent_twice_at_once_is_entered_once(province: Database) -> None:
+def test_a_change_sent_twice_at_once_is_entered_once(province):
     sending = partial(province.units.rename, "ban-dan-toc", NAME, STANDING, "k1", NOW)
     done, faults = race([sending] * 4)
     assert (len(set(done)), faults) == (1, [])

@@ -38,7 +38,7 @@ def change(database: Database, statement: str, **values: object) -> None:
         connection.execute(text(statement), values)
 
 
-def test_an_honest_ballot_holds_while_open_when_closed_and_when_counted(voted: Database) -> None:
+def test_an_honest_ballot_holds_while_open_when_closed_and_when_counted(voted):
     assert faults(voted) == []
     voted.box.close(BALLOT.id, "close", NOW)
     assert faults(voted) == []
@@ -46,12 +46,12 @@ def test_an_honest_ballot_holds_while_open_when_closed_and_when_counted(voted: D
     assert faults(voted) == []
 
 
-def test_a_paper_taken_out_of_the_box_is_missed(voted: Database) -> None:
+def test_a_paper_taken_out_of_the_box_is_missed(voted):
     change(voted, "DELETE FROM ballot_papers WHERE id = (SELECT min(id) FROM ballot_papers)")
     assert faults(voted) == ["the paper cast here is not in the box"]
 
 
-def test_a_paper_stuffed_into_the_box_is_found(voted: Database) -> None:
+def test_a_paper_stuffed_into_the_box_is_found(voted):
     sealed = seal(voted.ballot_keys.make(BALLOT.id), b"one more")
     change(
         voted,
@@ -63,7 +63,7 @@ def test_a_paper_stuffed_into_the_box_is_found(voted: Database) -> None:
     assert faults(voted) == ["1 papers in the box were never cast"]
 
 
-def test_a_paper_exchanged_under_its_sum_is_found(voted: Database) -> None:
+def test_a_paper_exchanged_under_its_sum_is_found(voted):
     other = seal(voted.ballot_keys.make(BALLOT.id), b"another")
     first = "(SELECT min(id) FROM ballot_papers)"
     change(voted, f"UPDATE ballot_papers SET sealed = :sealed WHERE id = {first}", sealed=other)
@@ -71,26 +71,26 @@ def test_a_paper_exchanged_under_its_sum_is_found(voted: Database) -> None:
     assert fault.endswith("was changed in the box")
 
 
-def test_a_voter_marked_without_a_paper_is_found(voted: Database) -> None:
+def test_a_voter_marked_without_a_paper_is_found(voted):
     yes = {"sqlite": "1", "postgresql": "true"}[voted.engine.dialect.name]
     change(voted, f"UPDATE ballot_roll SET has_voted = {yes} WHERE voter_id = 'u2'")
     assert faults(voted) == ["1 marked on the roll cast no paper"]
 
 
-def test_a_voter_whose_mark_was_taken_away_is_found(voted: Database) -> None:
+def test_a_voter_whose_mark_was_taken_away_is_found(voted):
     no = {"sqlite": "0", "postgresql": "false"}[voted.engine.dialect.name]
     change(voted, f"UPDATE ballot_roll SET has_voted = {no} WHERE voter_id = 'u1'")
     assert faults(voted) == ["the voter is not marked on the roll"]
 
 
-def test_a_published_count_that_was_changed_or_taken_away_is_found(counted: Database) -> None:
+def test_a_published_count_that_was_changed_or_taken_away_is_found(counted):
     change(counted, "UPDATE ballot_counts SET published = replace(published, '\"yes\"', '\"no\"')")
     assert faults(counted) == ["the published count was changed"]
     change(counted, "DELETE FROM ballot_counts")
     assert faults(counted) == ["the published count is gone"]
 
 
-def test_a_tally_other_than_the_published_one_is_found(counted: Database) -> None:
+def test_a_tally_other_than_the_published_one_is_found(counted):
     change(
         counted,
         "UPDATE ballots SET tally = :tally",
@@ -100,7 +100,7 @@ def test_a_tally_other_than_the_published_one_is_found(counted: Database) -> Non
     assert faults(counted) == ["the tally kept is not the one published"]
 
 
-def test_a_count_recorded_without_the_papers_that_were_cast_is_found(voted: Database) -> None:
+def test_a_count_recorded_without_the_papers_that_were_cast_is_found(voted):
     """As a worker that was taken over might: the record agrees with itself, not with the casts."""
     voted.box.close(BALLOT.id, "close", NOW)
     with voted.engine.begin() as connection:

@@ -5,13 +5,12 @@ from dataclasses import replace
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination.nomination import Clock, NominationAct
-from suyton.persistence.database import Database
 from suyton.ports import Notice
 from tests.persistence import samples
 from tests.persistence.samples import LEADER, LONG_AGO, NOW, act, later, officer, someone
 
 
-def test_tasks_come_and_go_with_the_state(database: Database) -> None:
+def test_tasks_come_and_go_with_the_state(database):
     case = samples.propose(database)
     assert database.records.awaited(case.chain) == ()
     back = nomination.step(
@@ -33,7 +32,7 @@ def test_tasks_come_and_go_with_the_state(database: Database) -> None:
     assert database.records.awaited(case.chain) == ()
 
 
-def test_who_has_waited_goes_on_waiting_since_then(database: Database) -> None:
+def test_who_has_waited_goes_on_waiting_since_then(database):
     step = samples.opened_round()
     database.register.record_round(step)
     after = samples.scored(step.state, "u1", "90", "k2")
@@ -48,7 +47,7 @@ def test_who_has_waited_goes_on_waiting_since_then(database: Database) -> None:
     assert {task.until for task in scores} == {later(days=20)}
 
 
-def test_a_person_sees_what_waits_for_their_live_capacities(database: Database) -> None:
+def test_a_person_sees_what_waits_for_their_live_capacities(database):
     database.register.record_round(samples.opened_round())
 
     def acts(*held: Appointment) -> list[str]:
@@ -66,7 +65,7 @@ def test_a_person_sees_what_waits_for_their_live_capacities(database: Database) 
     ) == ["submit_self_score", "adopt_scores"]
 
 
-def test_near_a_case_are_the_tasks_for_the_acts_that_it_awaits(database: Database) -> None:
+def test_near_a_case_are_the_tasks_for_the_acts_that_it_awaits(database):
     opened = samples.opened_round()
     database.register.record_round(opened)
     returned = []
@@ -101,20 +100,20 @@ def _notice(key: str, account_id: str = "") -> Notice:
     )
 
 
-def test_a_notice_is_told_once(database: Database) -> None:
+def test_a_notice_is_told_once(database):
     database.register.tell(_notice("n1"))
     database.register.tell(_notice("n1"))
     assert database.records.notices(officer("u1"), NOW).items == (_notice("n1"),)
 
 
-def test_a_notice_to_one_person_is_not_shown_to_another_officer(database: Database) -> None:
+def test_a_notice_to_one_person_is_not_shown_to_another_officer(database):
     database.register.tell(_notice("n1", account_id="other"))
     assert database.records.notices(officer("u1"), NOW).items == ()
     assert len(database.records.notices(someone("other"), NOW).items) == 1
     assert database.records.notices(officer("u2"), NOW).items == ()
 
 
-def test_notices_are_paged_from_the_latest(database: Database) -> None:
+def test_notices_are_paged_from_the_latest(database):
     for number in range(5):
         database.register.tell(_notice(f"n{number}"))
     first = database.records.notices(officer("u1"), NOW, limit=3)

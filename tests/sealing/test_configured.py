@@ -1,7 +1,6 @@
 """A worker that cannot keep keys says so at its start, not at the first ballot."""
 
 import os
-from pathlib import Path
 
 import pytest
 
@@ -17,13 +16,13 @@ NEEDED = {
 
 
 def test_a_worker_without_the_setting_ends_with_one_sentence(
-    capsys: pytest.CaptureFixture[str],
-) -> None:
+    capsys,
+):
     assert worker.work(NEEDED) == 2
     assert "SUYTON_BALLOT_KEYS_DIR is missing" in capsys.readouterr().err
 
 
-def test_a_folder_is_made_and_left_empty(tmp_path: Path) -> None:
+def test_a_folder_is_made_and_left_empty(tmp_path):
     folder = tmp_path / "var" / "keys"
     keys = ballot_keys_of(Settings.read(NEEDED | {"SUYTON_BALLOT_KEYS_DIR": str(folder)}))
     assert list(folder.iterdir()) == []
@@ -31,7 +30,7 @@ def test_a_folder_is_made_and_left_empty(tmp_path: Path) -> None:
     assert [file.name for file in folder.iterdir()] == ["b1.key"]
 
 
-def test_a_folder_that_cannot_be_one_is_told(tmp_path: Path) -> None:
+def test_a_folder_that_cannot_be_one_is_told(tmp_path):
     file = tmp_path / "file"
     file.touch()
     settings = Settings.read(NEEDED | {"SUYTON_BALLOT_KEYS_DIR": str(file)})
@@ -39,9 +38,7 @@ def test_a_folder_that_cannot_be_one_is_told(tmp_path: Path) -> None:
         ballot_keys_of(settings)
 
 
-def test_a_file_system_without_hard_links_is_told_at_the_start(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_a_file_system_without_hard_links_is_told_at_the_start(tmp_path, monkeypatch):
     def refuse(*_: object) -> None:
         raise OSError(1, "Operation not permitted")
 

@@ -20,7 +20,7 @@ papers = st.fixed_dictionaries({name: st.sampled_from(Choice) for name in IDS})
 
 
 @given(papers)
-def test_a_secret_paper_is_read_as_it_was_written(choices: dict[str, Choice]) -> None:
+def test_a_secret_paper_is_read_as_it_was_written(choices):
     size = paper.size_for(BALLOT)
     content = paper.write_paper(PublishedPaper(choices), size)
     assert len(content) == size
@@ -28,7 +28,7 @@ def test_a_secret_paper_is_read_as_it_was_written(choices: dict[str, Choice]) ->
 
 
 @given(papers, st.sampled_from(ROLL))
-def test_a_named_paper_is_as_long_whoever_signs_it(choices: dict[str, Choice], by: Voter) -> None:
+def test_a_named_paper_is_as_long_whoever_signs_it(choices, by):
     named = PublishedPaper(choices, by.id, by.name)
     content = paper.write_paper(named, paper.size_for(BY_NAME))
     assert len(content) == paper.size_for(BY_NAME)
@@ -36,9 +36,7 @@ def test_a_named_paper_is_as_long_whoever_signs_it(choices: dict[str, Choice], b
 
 
 @given(papers, st.permutations(IDS))
-def test_the_order_in_which_a_browser_sent_the_choices_is_not_kept(
-    choices: dict[str, Choice], order: list[str]
-) -> None:
+def test_the_order_in_which_a_browser_sent_the_choices_is_not_kept(choices, order):
     size = paper.size_for(BALLOT)
     sent = {name: choices[name] for name in order}
     assert paper.write_paper(PublishedPaper(sent), size) == paper.write_paper(
@@ -46,13 +44,13 @@ def test_the_order_in_which_a_browser_sent_the_choices_is_not_kept(
     )
 
 
-def test_the_longest_paper_fills_its_size_and_no_more() -> None:
+def test_the_longest_paper_fills_its_size_and_no_more():
     longest = dict.fromkeys(IDS, max(Choice, key=len))
     text = paper.write_paper(PublishedPaper(longest), paper.size_for(BALLOT))
     assert text.endswith(b"}\x80")
 
 
-def test_a_paper_that_would_stand_out_by_its_length_is_not_written() -> None:
+def test_a_paper_that_would_stand_out_by_its_length_is_not_written():
     with pytest.raises(ValueError, match="does not fit"):
         paper.write_paper(PublishedPaper(dict.fromkeys([*IDS, "x"], Choice.YES)), 40)
 
@@ -60,12 +58,12 @@ def test_a_paper_that_would_stand_out_by_its_length_is_not_written() -> None:
 @pytest.mark.parametrize(
     "content", [b"", b"\x00" * 9, b'{"choices":{}}', b"\x80", b"nonsense\x80\x00", b"{}\x80\x01"]
 )
-def test_what_is_no_paper_is_refused_without_repeating_it(content: bytes) -> None:
+def test_what_is_no_paper_is_refused_without_repeating_it(content):
     with pytest.raises(ValueError, match=r"^a sealed paper (has no padding|holds no choices)$"):
         paper.read_paper(content)
 
 
-def test_what_an_unreadable_paper_said_is_not_in_the_fault() -> None:
+def test_what_an_unreadable_paper_said_is_not_in_the_fault():
     told = b'{"choices":{"n1":"perhaps"}}\x80'
     with pytest.raises(ValueError, match="holds no choices") as fault:
         paper.read_paper(told)

@@ -50,7 +50,7 @@ def _listed(words: str, key: str) -> str:
 
 
 @pytest.mark.parametrize("offered", OFFERED, ids=lambda offered: str(offered[0]))
-def test_a_list_filled_before_its_choices_were_renamed_is_still_read(offered: list[str]) -> None:
+def test_a_list_filled_before_its_choices_were_renamed_is_still_read(offered):
     key, *words = offered
     for language, then in zip(LANGUAGES, words, strict=True):
         filled = [{"asked": _listed(then, key)}]
@@ -60,13 +60,13 @@ def test_a_list_filled_before_its_choices_were_renamed_is_still_read(offered: li
         assert (row.values, row.faults) == ({"asked": key}, [])
 
 
-def test_what_a_choice_is_called_now_stands_in_the_wording() -> None:
+def test_what_a_choice_is_called_now_stands_in_the_wording():
     said = {sentence for language in LANGUAGES for sentence in WORDING.sentences[language].values()}
     assert set(RENAMED.values()) <= said
     assert said.isdisjoint(RENAMED)
 
 
-def test_a_word_that_was_never_a_choice_is_named_by_its_cell() -> None:
+def test_a_word_that_was_never_a_choice_is_named_by_its_cell():
     asked = column("Auditor", "role.auditor")
     filled = choice_lists.write(("List", "Options"), "", [asked], [{"asked": "Người kiểm tra sổ"}])
     (row,) = choice_lists.read_list(BytesIO(filled), [asked]).rows

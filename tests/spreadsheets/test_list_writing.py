@@ -11,7 +11,7 @@ MOMENT = datetime(2026, 12, 24, 15, 26)  # noqa: DTZ001 (as the clock on the wal
 ROW = (MOMENT, date(2026, 12, 24), "00123", "=1+1")
 
 
-def test_days_and_moments_sort_and_texts_stay_texts() -> None:
+def test_days_and_moments_sort_and_texts_stay_texts():
     out = BytesIO()
     write_workbook(out, "Danh sách", ("Lúc", "Ngày", "Số", "Ghi chú"), [ROW])
     page = load_workbook(out).worksheets[0]
@@ -21,7 +21,7 @@ def test_days_and_moments_sort_and_texts_stay_texts() -> None:
     assert page.sheet_properties.pageSetUpPr.fitToPage
 
 
-def test_a_vietnamese_excel_finds_its_columns_and_programs_find_commas() -> None:
+def test_a_vietnamese_excel_finds_its_columns_and_programs_find_commas():
     for separator in ";,":
         out = BytesIO()
         write_text(out, "", ("Đơn vị", "Điểm"), [("Sở Y tế", 98)], separator)

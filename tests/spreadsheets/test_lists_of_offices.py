@@ -56,7 +56,7 @@ def read(content: bytes, columns: list[Column] = PEOPLE) -> FilledList:
     return read_list(BytesIO(content), columns)
 
 
-def test_an_official_letter_with_its_list_is_read_and_the_rest_is_named() -> None:
+def test_an_official_letter_with_its_list_is_read_and_the_rest_is_named():
     def fill(book: Workbook) -> None:
         first: Worksheet = book.worksheets[0]
         first.append(["SỞ Y TẾ", None, "CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM"])
@@ -102,7 +102,7 @@ def test_an_official_letter_with_its_list_is_read_and_the_rest_is_named() -> Non
         ("Giám đốc", "Giám đốc"),
     ],
 )
-def test_a_post_tells_what_somebody_does(post: str, occupation: str) -> None:
+def test_a_post_tells_what_somebody_does(post, occupation):
     choices = {"Lãnh đạo khác": "other_leader", "Người trực tiếp công tác": "worker"}
     columns = [
         Column("name", "Họ tên", is_needed=True),
@@ -116,7 +116,7 @@ def test_a_post_tells_what_somebody_does(post: str, occupation: str) -> None:
     assert (row.values["occupation"], row.values["post"]) == ("other_leader", "")
 
 
-def test_what_stands_below_a_list_of_units_founds_none() -> None:
+def test_what_stands_below_a_list_of_units_founds_none():
     filled = read(
         table(
             ["Tên đơn vị", "Khối thi đua"],
@@ -138,7 +138,7 @@ def test_what_stands_below_a_list_of_units_founds_none() -> None:
     assert len(filled.passed) == 3
 
 
-def test_a_cell_is_what_a_person_sees() -> None:
+def test_a_cell_is_what_a_person_sees():
     def fill(book: Workbook) -> None:
         page: Worksheet = book.worksheets[0]
         page.append(["Họ tên", "Hình thức khen thưởng", "Thành tích"])
@@ -217,12 +217,12 @@ LINES = "Họ tên{0}Hình thức khen thưởng{0}Thành tích\r\nLan{0}LĐTT{0
     ],
     ids=["ods", "csv of a Vietnamese Excel", "csv", "unicode text", "csv that names its sign"],
 )
-def test_other_formats_say_the_same(content: bytes) -> None:
+def test_other_formats_say_the_same(content):
     (row,) = read(content).rows
     assert (*row.values.values(), row.faults) == ("Lan", "advanced_worker", "98%", [])
 
 
-def test_a_workbook_of_excel_97_is_read_with_its_fonts_merged_cells_and_formats() -> None:
+def test_a_workbook_of_excel_97_is_read_with_its_fonts_merged_cells_and_formats():
     old = (Path(__file__).parent / "files" / "excel-97.xls").read_bytes()
     assert [(*one.values.values(),) for one in read(old).rows] == [
         ("Nguyễn Thị Lan", "advanced_worker", "01/07/2026"),
@@ -231,7 +231,7 @@ def test_a_workbook_of_excel_97_is_read_with_its_fonts_merged_cells_and_formats(
     ]
 
 
-def test_a_table_of_another_kind_is_told_which_headings_it_lacks() -> None:
+def test_a_table_of_another_kind_is_told_which_headings_it_lacks():
     with pytest.raises(FileUnusable) as refused:
         read(table(["Đơn vị", "Điểm"], ["Sở Y tế", 98]))
     assert refused.value.facts == {"columns": "“Họ tên”, “Hình thức khen thưởng”"}
@@ -246,16 +246,16 @@ def test_a_table_of_another_kind_is_told_which_headings_it_lacks() -> None:
         ("Nguyễn Thị Lan", "Times New Roman", "Nguyễn Thị Lan"),
     ],
 )
-def test_old_fonts_are_read_as_they_draw(typed: str, font: str, seen: str) -> None:
+def test_old_fonts_are_read_as_they_draw(typed, font, seen):
     assert read_as_drawn(typed, font) == seen
 
 
-def test_what_lacks_for_want_of_its_column_names_the_column() -> None:
+def test_what_lacks_for_want_of_its_column_names_the_column():
     [row] = read(table(["Họ tên", "Hình thức khen thưởng"], ["Lan", "LĐTT"])).rows
     assert row.fault("deed", "fault.missing").facts == {"column": "Thành tích"}
 
 
-def test_a_name_is_one_line_and_a_number_alone_is_nobody() -> None:
+def test_a_name_is_one_line_and_a_number_alone_is_nobody():
     filled = read(
         table(["TT", "Tên đơn vị"], [1, "Sở Khoa học\nvà Công nghệ"], [2], ["Hết"]), UNITS
     )

@@ -87,14 +87,14 @@ filled = st.tuples(
 
 @given(filled)
 @settings(max_examples=40, deadline=None)
-def test_what_is_exported_is_imported_again(lines: tuple[SheetLine, ...]) -> None:
+def test_what_is_exported_is_imported_again(lines):
     assert score_table.complete_sheet(TABLE, read(file_of(lines))) == score_table.complete_sheet(
         TABLE, lines
     )
 
 
 @pytest.mark.parametrize("text", ["=1+1", "+84", "-5", "@SUM(A1)", '=HYPERLINK("http://x")'])
-def test_text_that_looks_like_a_formula_is_written_as_text(text: str) -> None:
+def test_text_that_looks_like_a_formula_is_written_as_text(text):
     content = file_of((replace(sheet()[0], reason=text), *sheet()[1:]))
     cell = load_workbook(BytesIO(content)).worksheets[0]["F4"]
     assert (cell.value, cell.data_type, cell.quotePrefix) == (text, "s", True)
@@ -104,7 +104,7 @@ def test_text_that_looks_like_a_formula_is_written_as_text(text: str) -> None:
     assert read(content)[0].reason == text
 
 
-def test_a_blank_sheet_says_what_is_missing_and_a_name_in_excel_may_hold_control_letters() -> None:
+def test_a_blank_sheet_says_what_is_missing_and_a_name_in_excel_may_hold_control_letters():
     assert faults(file_of(())) == [("Phiếu chấm!E4", "criterion_missing")] + [
         (f"Phiếu chấm!E{row}", "criterion_missing") for row in (5, 6)
     ]
@@ -159,14 +159,12 @@ def put(**cells: object) -> Callable[[Workbook], None]:
         ),
     ],
 )
-def test_every_fault_is_named_by_its_cell(
-    cells: dict[str, object], expected: list[tuple[str, str]]
-) -> None:
+def test_every_fault_is_named_by_its_cell(cells, expected):
     found = faults(changed(put(**cells)))
     assert [(where.removeprefix("Phiếu chấm!"), what) for where, what in found] == expected
 
 
-def test_a_number_written_as_text_with_a_decimal_comma_is_read() -> None:
+def test_a_number_written_as_text_with_a_decimal_comma_is_read():
     lines = read(changed(put(E4="58,5")))
     assert lines[0].points == Decimal("58.5")
 
@@ -180,11 +178,11 @@ def test_a_number_written_as_text_with_a_decimal_comma_is_read() -> None:
     ],
     ids=["another unit", "another year", "another version of the table"],
 )
-def test_a_sheet_of_another_unit_year_or_table_is_refused(wanted: SheetToFill) -> None:
+def test_a_sheet_of_another_unit_year_or_table_is_refused(wanted):
     assert faults(file_of(sheet()), wanted) == [("Phiếu chấm!B1", "other_sheet")]
 
 
-def test_evidence_that_was_changed_by_hand_is_refused() -> None:
+def test_evidence_that_was_changed_by_hand_is_refused():
     def spoil(workbook: Workbook) -> None:
         page: Any = workbook.worksheets[1]
         page["B4"], page["C5"], page["A6"] = "xyz", "lớn", "Z"
@@ -201,22 +199,22 @@ def test_evidence_that_was_changed_by_hand_is_refused() -> None:
     [b"", b"PK\x03\x04broken", b"%PDF-1.7"],
     ids=["empty", "broken zip", "pdf"],
 )
-def test_what_is_no_workbook_is_refused(content: bytes) -> None:
+def test_what_is_no_workbook_is_refused(content):
     assert faults(content) == [("", "no_workbook")]
 
 
-def test_a_zip_that_is_no_workbook_is_refused() -> None:
+def test_a_zip_that_is_no_workbook_is_refused():
     out = BytesIO()
     with zipfile.ZipFile(out, "w") as packed:
         packed.writestr("hello.txt", "hello")
     assert faults(out.getvalue()) == [("", "no_workbook")]
 
 
-def test_a_file_that_is_too_long_is_refused() -> None:
+def test_a_file_that_is_too_long_is_refused():
     assert faults(b"x" * (BYTES_AT_MOST + 1)) == [("", "too_large")]
 
 
-def test_a_small_file_that_unpacks_to_a_huge_one_is_refused_unread() -> None:
+def test_a_small_file_that_unpacks_to_a_huge_one_is_refused_unread():
     out = BytesIO(file_of(sheet()))
     with zipfile.ZipFile(out, "a", zipfile.ZIP_DEFLATED) as packed:
         packed.writestr("xl/bomb.xml", b"0" * (UNPACKED_AT_MOST + 1))
@@ -224,7 +222,7 @@ def test_a_small_file_that_unpacks_to_a_huge_one_is_refused_unread() -> None:
     assert faults(out.getvalue()) == [("", "unpacks_too_large")]
 
 
-def test_rows_past_the_last_that_is_read_are_never_left_out_in_silence() -> None:
+def test_rows_past_the_last_that_is_read_are_never_left_out_in_silence():
     """Several programs write no dimension, which ECMA-376 leaves free."""
     book, out = Workbook(write_only=True), BytesIO()
     rows = book.create_sheet("Đơn vị")
@@ -250,19 +248,19 @@ def replaced(part: str, content: bytes) -> bytes:
     return out.getvalue()
 
 
-def test_entities_are_not_expanded() -> None:
+def test_entities_are_not_expanded():
     bomb = b"""<?xml version="1.0"?><!DOCTYPE w [<!ENTITY a "lol"><!ENTITY b "&a;&a;">]>
 <worksheet xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"><sheetData><row r="1">
 <c r="B1" t="inlineStr"><is><t>&b;</t></is></c></row></sheetData></worksheet>"""
     assert faults(replaced("xl/worksheets/sheet1.xml", bomb)) == [("", "no_workbook")]
 
 
-def test_a_row_far_below_does_not_make_a_million_rows() -> None:
+def test_a_row_far_below_does_not_make_a_million_rows():
     far = b"""<worksheet xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"><sheetData>
 <row r="1048576"><c r="A1048576"><v>1</v></c></row></sheetData></worksheet>"""
     assert faults(replaced("xl/worksheets/sheet1.xml", far)) == [("Phiếu chấm!B1", "other_sheet")]
 
 
-def test_a_total_a_note_and_a_pasted_sum_do_no_harm() -> None:
+def test_a_total_a_note_and_a_pasted_sum_do_no_harm():
     lines = read(changed(put(E4=9.1 + 8.2, G4="hỏi lại", B20="Tổng cộng", E20=98)))
     assert lines == (replace(sheet()[0], points=Decimal("17.3")), *sheet()[1:])

@@ -38,7 +38,7 @@ FOO = "example.com/foo+530d903a+AekyeRrm56hApGFkyQR4ZCbV54Id2LKaANYcrnKv3U2k"
 NOW = datetime(2026, 3, 4, 5, 6, 7, tzinfo=UTC)
 
 
-def test_published_notes_are_read_and_signed_to_the_letter() -> None:
+def test_published_notes_are_read_and_signed_to_the_letter():
     note, key = Note.read(SIGNED), SigningKey.read(PETERS_OWN)
     assert str(note) == SIGNED
     assert (str(key.verifier), key.written()) == (PETER, PETERS_OWN)
@@ -48,19 +48,19 @@ def test_published_notes_are_read_and_signed_to_the_letter() -> None:
     assert Note.read(C2SP).signed_at(key.verifier) is None
 
 
-def test_a_note_with_a_false_signature_of_a_known_key_is_refused() -> None:
+def test_a_note_with_a_false_signature_of_a_known_key_is_refused():
     altered = Note.read(SIGNED.replace("your problem,", "my problem,"))
     with pytest.raises(ProofFault, match="PeterNeumann"):
         altered.signed_at(Verifier.read(PETER))
 
 
-def test_a_witness_signs_the_time_too() -> None:
+def test_a_witness_signs_the_time_too():
     key = SigningKey.new("noivu.example.vn", WITNESS)
     note = Note("x\n", (key.sign("x\n", NOW),))
     assert Note.read(str(note)).signed_at(Verifier.read(str(key.verifier))) == NOW
 
 
-def test_a_witness_may_have_a_key_that_quantum_computers_do_not_break() -> None:
+def test_a_witness_may_have_a_key_that_quantum_computers_do_not_break():
     """C2SP, tlog-cosignature: ML-DSA-44 signs a structure in place of the text."""
     key, name, root = MLDSA44PrivateKey.generate(), b"w.example/1", bytes(range(32))
     text = f"example.vn/log\n7\n{encode_body(root)}\n"
@@ -78,7 +78,7 @@ def test_a_witness_may_have_a_key_that_quantum_computers_do_not_break() -> None:
 
 
 @pytest.mark.parametrize("cut", range(0, len(PETER), 5))
-def test_a_key_with_anything_changed_is_none(cut: int) -> None:
+def test_a_key_with_anything_changed_is_none(cut):
     for changed in (PETER[:cut], f"{PETER[:cut]}A{PETER[cut + 1 :]}"):
         if changed != PETER:
             with pytest.raises(ProofFault):
@@ -102,12 +102,12 @@ def test_a_key_with_anything_changed_is_none(cut: int) -> None:
         SIGNED + SIGNED.splitlines(keepends=True)[-1] * 100,
     ],
 )
-def test_what_is_no_note_is_refused(written: str) -> None:
+def test_what_is_no_note_is_refused(written):
     with pytest.raises(ProofFault):
         Note.read(written)
 
 
 @pytest.mark.parametrize("name", ["", "a b", "a+b", "a\n"])
-def test_a_key_needs_a_name_that_a_note_has_room_for(name: str) -> None:
+def test_a_key_needs_a_name_that_a_note_has_room_for(name):
     with pytest.raises(ProofFault):
         SigningKey.new(name, LOG)

@@ -62,15 +62,15 @@ MANY = [of_leaf(number.to_bytes(4)) for number in range(70_000)]
 
 
 @pytest.mark.parametrize("size", range(1, 9))
-def test_the_published_trees_come_to_the_published_roots(size: int) -> None:
+def test_the_published_trees_come_to_the_published_roots(size):
     assert tree_of(HASHES, size).root().hex() == ROOTS[size - 1]
 
 
-def test_an_empty_tree_is_the_hash_of_nothing() -> None:
+def test_an_empty_tree_is_the_hash_of_nothing():
     assert tree_of([]).root() == NOTHING == merkle.merkle_root([])
 
 
-def test_every_proof_of_small_trees_is_the_other_implementations() -> None:
+def test_every_proof_of_small_trees_is_the_other_implementations():
     for size in range(1, 34):
         tree, leaves = tree_of(MANY, size), MANY[:size]
         assert tree.root() == merkle.merkle_root(leaves)
@@ -84,7 +84,7 @@ def test_every_proof_of_small_trees_is_the_other_implementations() -> None:
 
 
 @pytest.mark.parametrize("size", [255, 256, 257, 511, 512, 65_535, 65_536, 65_537, 70_000])
-def test_tiles_of_several_levels_hold_the_same_tree(size: int) -> None:
+def test_tiles_of_several_levels_hold_the_same_tree(size):
     tree, leaves = tree_of(MANY, size), MANY[:size]
     assert tree.root() == merkle.merkle_root(leaves)
     for index in {0, 255, size // 2, size - 1} - {size}:
@@ -95,7 +95,7 @@ def test_tiles_of_several_levels_hold_the_same_tree(size: int) -> None:
 
 
 @given(some.data())
-def test_a_proof_with_anything_changed_is_refused(data: some.DataObject) -> None:
+def test_a_proof_with_anything_changed_is_refused(data):
     size = data.draw(some.integers(2, 600))
     old = data.draw(some.integers(1, size - 1))
     tree, earlier = tree_of(MANY, size), tree_of(MANY, old).root()
@@ -121,7 +121,7 @@ def _changed(path: list[bytes], where: int) -> list[list[bytes]]:
     return [other, path[1:], path[:-1], [*path, path[0]], [path[0], *path], []]
 
 
-def test_a_tree_does_not_shrink_and_grows_from_nothing() -> None:
+def test_a_tree_does_not_shrink_and_grows_from_nothing():
     root = tree_of(HASHES).root()
     check_consistency(0, NOTHING, 8, root, [])
     for old, before in ((9, root), (0, root), (8, NOTHING)):
@@ -168,7 +168,7 @@ BETWEEN = [
 ]
 
 
-def test_a_log_of_a_billion_leaves_is_checked_as_it_is_served() -> None:
+def test_a_log_of_a_billion_leaves_is_checked_as_it_is_served():
     (old, before), (size, root) = EARLIER, ARGON
     path = [decode_body(one) for one in BETWEEN]
     check_consistency(old, decode_body(before), size, decode_body(root), path)

@@ -20,6 +20,6 @@ from suyton.domain.errors import EngineAway
         (RPCStatusCode.PERMISSION_DENIED, RPCError),
     ],
 )
-def test_only_what_may_pass_is_answered_with_try_again(status, told) -> None:
+def test_only_what_may_pass_is_answered_with_try_again(status, told):
     with pytest.raises(told), absences():
         raise RPCError("words of another version of the server", status, b"")

@@ -13,7 +13,6 @@ from api.engine.repairs import CaseGap, Gap
 from suyton.__main__ import run
 from suyton.commands.repair import report_gaps
 from suyton.documents.store import FolderStore
-from suyton.persistence.database import Database
 from suyton.process import Instance
 
 DATABASES = ("temporal.db", "suyton.db")
@@ -41,7 +40,7 @@ def said(database: Path) -> list[str]:
         return [word for (word,) in connection.execute("SELECT word FROM said")]
 
 
-def test_everything_comes_back_but_the_keys_of_ballots(home: Path, tmp_path: Path) -> None:
+def test_everything_comes_back_but_the_keys_of_ballots(home, tmp_path):
     store = FolderStore(home / "documents")
     paper = store.put(io.BytesIO(b"paper"), "", "paper", "").sha256
     with Instance.claim(home):  # while it serves
@@ -58,9 +57,7 @@ def test_everything_comes_back_but_the_keys_of_ballots(home: Path, tmp_path: Pat
     assert (home / "ballot-keys" / "b1").exists()
 
 
-def test_nothing_is_put_back_under_a_running_service(
-    home: Path, tmp_path: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_nothing_is_put_back_under_a_running_service(home, tmp_path, capsys):
     assert run(["backup", str(tmp_path), "--var", str(home)]) == 0
     [taken] = tmp_path.glob("2*")
     with Instance.claim(home):
@@ -68,16 +65,12 @@ def test_nothing_is_put_back_under_a_running_service(
     assert "already running" in capsys.readouterr().err
 
 
-def test_half_a_backup_is_none(
-    home: Path, tmp_path: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_half_a_backup_is_none(home, tmp_path, capsys):
     assert run(["restore", str(tmp_path), "--var", str(home)]) == 2
     assert "lacks engine-1, register" in capsys.readouterr().err
 
 
-def test_a_part_that_has_no_place_here_is_not_left_out_in_silence(
-    home: Path, tmp_path: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_a_part_that_has_no_place_here_is_not_left_out_in_silence(home, tmp_path, capsys):
     assert run(["backup", str(tmp_path), "--var", str(home)]) == 0
     [taken] = tmp_path.glob("2*")
     (taken / "engine-2").touch()
@@ -86,9 +79,7 @@ def test_a_part_that_has_no_place_here_is_not_left_out_in_silence(
     assert run(["restore", str(taken), "--var", str(home), "--without-engine"]) == 0
 
 
-def test_old_backups_go_and_documents_that_the_service_has_destroyed(
-    home: Path, tmp_path: Path
-) -> None:
+def test_old_backups_go_and_documents_that_the_service_has_destroyed(home, tmp_path):
     store, folder = FolderStore(home / "documents"), tmp_path / "backups"
     kept, destroyed = (store.put(io.BytesIO(one), "", "paper", "").sha256 for one in (b"a", b"b"))
     assert run(["backup", str(folder), "--var", str(home)]) == 0
@@ -104,9 +95,7 @@ def test_old_backups_go_and_documents_that_the_service_has_destroyed(
     assert [one.name for one in (folder / "documents").glob("??/*")] == [kept]
 
 
-def test_a_damaged_document_is_named_and_the_rest_is_copied(
-    home: Path, tmp_path: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_a_damaged_document_is_named_and_the_rest_is_copied(home, tmp_path, capsys):
     place = home / "documents" / "ab" / ("ab" * 32)
     place.parent.mkdir(parents=True)
     place.write_bytes(b"not what it was")
@@ -114,7 +103,7 @@ def test_a_damaged_document_is_named_and_the_rest_is_copied(
     assert "ab" * 32 in capsys.readouterr().out
 
 
-def test_a_repair_says_how_many_and_what_to_do_before_it_names_them() -> None:
+def test_a_repair_says_how_many_and_what_to_do_before_it_names_them():
     lost, ahead = CaseGap("nomination:a", Gap.GONE, 1), CaseGap("nomination:b", Gap.AHEAD, 2, 3)
     count, advice, *cases = report_gaps([lost, ahead], [], only_look=True)
     assert count == "2 cases differ; `suyton repair` starts 1 of them again."
@@ -125,9 +114,7 @@ def test_a_repair_says_how_many_and_what_to_do_before_it_names_them() -> None:
     assert case.startswith("✓ nomination:a: no workflow runs")
 
 
-def test_a_repair_without_the_engine_says_which_one_is_away(
-    home: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_a_repair_without_the_engine_says_which_one_is_away(home, monkeypatch, capsys):
     monkeypatch.setenv("SUYTON_DATABASE_URL", f"sqlite:///{home / 'suyton.db'}")
     monkeypatch.setenv("SUYTON_TEMPORAL_ADDRESS", "127.0.0.1:1")
     monkeypatch.setenv("SUYTON_STORE_DIR", str(home / "documents"))
@@ -136,8 +123,8 @@ def test_a_repair_without_the_engine_says_which_one_is_away(
 
 
 def test_a_database_that_lacks_a_table_is_told_in_one_sentence(
-    sqlite_database: Database, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
-) -> None:
+    sqlite_database, monkeypatch, capsys
+):
     with sqlite_database.engine.begin() as connection:
         connection.execute(text("DROP TABLE tasks"))
         connection.execute(text("DROP TABLE nominations"))
@@ -150,9 +137,7 @@ def test_a_database_that_lacks_a_table_is_told_in_one_sentence(
     assert len(told.splitlines()) == 1
 
 
-def test_a_folder_of_backups_stands_for_the_newest_that_was_taken(
-    home: Path, tmp_path: Path
-) -> None:
+def test_a_folder_of_backups_stands_for_the_newest_that_was_taken(home, tmp_path):
     folder = tmp_path / "backups"
     assert run(["backup", str(folder), "--var", str(home)]) == 0
     (folder / "2090-01-01T00-00-00-before-restore").mkdir()

@@ -1,12 +1,10 @@
 """Every term in which a pack or a page speaks of a ballot has its words in both languages."""
 
-from enum import StrEnum
-
 import pytest
 
 from suyton.domain.ballot.published import Leak
 from suyton.domain.rules.terms import PaperForm, Recusal
-from suyton.wording import LANGUAGES, Language, Wording
+from suyton.wording import LANGUAGES, Wording
 
 WORDING = Wording.load()
 
@@ -15,7 +13,5 @@ WORDING = Wording.load()
 @pytest.mark.parametrize(
     ("vocabulary", "terms"), [("paper_form", PaperForm), ("recusal", Recusal), ("leak", Leak)]
 )
-def test_every_term_has_its_words(
-    language: Language, vocabulary: str, terms: type[StrEnum]
-) -> None:
+def test_every_term_has_its_words(language, vocabulary, terms):
     assert all(WORDING.has(language, f"{vocabulary}.{one.value}") for one in terms)

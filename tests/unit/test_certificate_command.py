@@ -26,9 +26,7 @@ def file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return certificate_file(keys, "pho-chu-tich")
 
 
-def test_a_certificate_is_bound_listed_and_ended(
-    file: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_a_certificate_is_bound_listed_and_ended(file, capsys):
     bind = ["certificate", "bind", "pho-chu-tich", str(file), *WHERE, *WHO]
     assert run(bind) == 0
     assert run(bind) == 0
@@ -42,7 +40,7 @@ def test_a_certificate_is_bound_listed_and_ended(
     assert capsys.readouterr().out.startswith("ended")
 
 
-def test_the_seal_is_bound_to_the_office(file: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_seal_is_bound_to_the_office(file, capsys):
     assert run(["certificate", "bind", "seal", str(file), *WHERE, *WHO]) == 0
     assert "seal:bac-kan" in capsys.readouterr().out
 
@@ -55,9 +53,7 @@ def test_the_seal_is_bound_to_the_office(file: Path, capsys: pytest.CaptureFixtu
         (["pho-chu-tich", "{file}.p12", *WHERE, *WHO], "PEM or DER"),
     ],
 )
-def test_what_cannot_be_bound_is_said(
-    file: Path, arguments: list[str], told: str, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_what_cannot_be_bound_is_said(file, arguments, told, capsys):
     wanted = [one.replace("{file}", str(file)) for one in arguments]
     assert run(["certificate", "bind", *wanted]) == 2
     assert told in capsys.readouterr().err

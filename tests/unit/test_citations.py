@@ -16,7 +16,7 @@ VIETNAMESE = re.compile(r"[àáâãèéêìíòóôõùúýăđĩũơư\u1ea0-\u
 
 
 @pytest.mark.parametrize("province", ["bac-kan", "son-ha"])
-def test_every_source_is_said_in_english(province: str) -> None:
+def test_every_source_is_said_in_english(province):
     editions = RulePacks.load(overlay=province).editions()
     sources = {one.source for edition in editions for one in edition.provisions}
     said = {WORDING.cited("en", source) for source in sources}
@@ -40,6 +40,6 @@ def test_every_source_is_said_in_english(province: str) -> None:
         ),
     ],
 )
-def test_a_source_is_said_phrase_by_phrase(source: str, vietnamese: str, english: str) -> None:
+def test_a_source_is_said_phrase_by_phrase(source, vietnamese, english):
     assert WORDING.cited("vi", source) == vietnamese
     assert WORDING.cited("en", source) == english

@@ -15,7 +15,7 @@ from hypothesis import strategies as st
 from suyton.__main__ import run
 from suyton.domain.ballot.published import examine
 from suyton.sealing.count_file import CountFileFault, from_text, to_text
-from suyton.wording import LANGUAGES, Language
+from suyton.wording import LANGUAGES
 from tests.support.counts import published, sealed_sum, with_votes
 from tests.support.processes import suyton
 
@@ -31,8 +31,8 @@ def _file(folder: Path, content: bytes) -> str:
 
 @pytest.mark.parametrize("language", LANGUAGES)
 def test_a_true_count_is_said_to_hold_with_the_arithmetic_of_each_candidate(
-    tmp_path: Path, capsys: Output, language: Language
-) -> None:
+    tmp_path, capsys, language
+):
     file = _file(tmp_path, to_text(COUNT).encode())
     assert run(["verify", "count", file, "--lang", language]) == 0
     lines = capsys.readouterr().out.splitlines()
@@ -47,9 +47,7 @@ def test_a_true_count_is_said_to_hold_with_the_arithmetic_of_each_candidate(
     }[language] in health
 
 
-def test_an_altered_total_is_shown_beside_what_the_papers_come_to(
-    tmp_path: Path, capsys: Output
-) -> None:
+def test_an_altered_total_is_shown_beside_what_the_papers_come_to(tmp_path, capsys):
     file = _file(tmp_path, to_text(with_votes(COUNT, 9)).encode())
     assert run(["verify", "count", file]) == 1
     told = capsys.readouterr().out
@@ -58,7 +56,7 @@ def test_an_altered_total_is_shown_beside_what_the_papers_come_to(
     assert told.splitlines()[-1] == "Có 1 điều không khớp."
 
 
-def test_a_receipt_is_looked_for_when_it_is_given(tmp_path: Path, capsys: Output) -> None:
+def test_a_receipt_is_looked_for_when_it_is_given(tmp_path, capsys):
     file = _file(tmp_path, to_text(COUNT).encode())
     assert run(["verify", "count", file, "--receipt", sealed_sum(2)]) == 0
     assert f"✓ Phiếu có mã {sealed_sum(2)} nằm trong hòm." in capsys.readouterr().out
@@ -66,7 +64,7 @@ def test_a_receipt_is_looked_for_when_it_is_given(tmp_path: Path, capsys: Output
     assert "✗ Không có phiếu nào" in capsys.readouterr().out
 
 
-def test_a_broken_file_gives_one_line_that_names_the_place(tmp_path: Path, capsys: Output) -> None:
+def test_a_broken_file_gives_one_line_that_names_the_place(tmp_path, capsys):
     document = json.loads(to_text(COUNT))
     del document["papers"][4]["choices"]
     file = _file(tmp_path, json.dumps(document).encode())
@@ -79,9 +77,7 @@ def test_a_broken_file_gives_one_line_that_names_the_place(tmp_path: Path, capsy
     assert "nowhere.json" in capsys.readouterr().err
 
 
-def test_papers_that_do_not_answer_the_slate_are_not_counted(
-    tmp_path: Path, capsys: Output
-) -> None:
+def test_papers_that_do_not_answer_the_slate_are_not_counted(tmp_path, capsys):
     first, *rest = COUNT.papers
     count = replace(COUNT, papers=(replace(first, choices={}), *rest))
     assert run(["verify", "count", _file(tmp_path, to_text(count).encode())]) == 1
@@ -90,9 +86,7 @@ def test_papers_that_do_not_answer_the_slate_are_not_counted(
     assert "Không thể đếm lại" in told
 
 
-def test_it_asks_neither_settings_nor_a_network_nor_a_database(
-    tmp_path: Path, capsys: Output, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_it_asks_neither_settings_nor_a_network_nor_a_database(tmp_path, capsys, monkeypatch):
     def nothing(*_: object, **__: object) -> None:
         pytest.fail("reached outside")
 
@@ -103,7 +97,7 @@ def test_it_asks_neither_settings_nor_a_network_nor_a_database(
     assert run(["verify", "count", _file(tmp_path, to_text(COUNT).encode())]) == 0
 
 
-def test_a_name_in_the_file_cannot_command_the_terminal(tmp_path: Path, capsys: Output) -> None:
+def test_a_name_in_the_file_cannot_command_the_terminal(tmp_path, capsys):
     count = replace(COUNT, ballot=replace(COUNT.ballot, title="\x1b[2Jđã xóa"))
     assert run(["verify", "count", _file(tmp_path, to_text(count).encode())]) == 0
     assert "\x1b" not in capsys.readouterr().out
@@ -127,9 +121,7 @@ ODD = st.one_of(
 
 @settings(max_examples=150, deadline=None, suppress_health_check=[HealthCheck.too_slow])
 @given(place=st.sampled_from(PLACES), odd=ODD)
-def test_whatever_is_put_anywhere_is_examined_or_refused_and_never_breaks_it(
-    place: tuple[Any, ...], odd: object
-) -> None:
+def test_whatever_is_put_anywhere_is_examined_or_refused_and_never_breaks_it(place, odd):
     document = json.loads(DOCUMENT)
     at = document
     for name in place[:-1]:
@@ -142,7 +134,7 @@ def test_whatever_is_put_anywhere_is_examined_or_refused_and_never_breaks_it(
     examine(count)
 
 
-def test_a_count_saved_by_notepad_is_told_on_a_console_of_windows(tmp_path: Path) -> None:
+def test_a_count_saved_by_notepad_is_told_on_a_console_of_windows(tmp_path):
     command = suyton("verify", "count", _file(tmp_path, to_text(COUNT).encode("utf-8-sig")))
     console = os.environ | {"PYTHONIOENCODING": "cp1258"}
     ended = subprocess.run([*command, "--lang", "en"], env=console, capture_output=True)

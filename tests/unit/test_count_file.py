@@ -15,31 +15,31 @@ from tests.support.counts import HEALTH, published
 COUNT = published()
 
 
-def test_a_count_comes_back_as_it_was() -> None:
+def test_a_count_comes_back_as_it_was():
     assert from_text(to_text(COUNT)) == COUNT
     assert to_text(from_text(to_text(COUNT))) == to_text(COUNT)
 
 
-def test_the_form_of_a_count_never_changes() -> None:
+def test_the_form_of_a_count_never_changes():
     """The book keeps its SHA-256: in another form, every count of before would seem altered."""
     known = "ed9583bf44e48d21f34de6191e1ccbe4e6c5442e629fb7671ee49ae60d57f983"
     assert sum_of(to_text(COUNT)) == known
 
 
-def test_names_stay_with_the_papers_of_an_open_ballot() -> None:
+def test_names_stay_with_the_papers_of_an_open_ballot():
     paper = PublishedPaper({HEALTH: Choice.YES}, "u1", "Đơn vị 1")
     held = replace(COUNT, papers=(paper,), opinions=({HEALTH: Choice.NO},))
     assert from_text(to_text(held)) == held
 
 
-def test_the_order_in_which_a_paper_was_filled_in_is_not_kept() -> None:
+def test_the_order_in_which_a_paper_was_filled_in_is_not_kept():
     turned = tuple(
         PublishedPaper(dict(reversed(list(paper.choices.items())))) for paper in COUNT.papers
     )
     assert to_text(replace(COUNT, papers=turned)) == to_text(COUNT)
 
 
-def test_what_has_its_usual_value_is_left_out_and_may_be_written() -> None:
+def test_what_has_its_usual_value_is_left_out_and_may_be_written():
     document = json.loads(to_text(COUNT))
     assert set(document["papers"][0]) == {"choices"}
     document["papers"][0] |= {"voter_id": "", "voter_name": ""}
@@ -83,9 +83,7 @@ BROKEN: list[tuple[str, bytes]] = [
 
 
 @pytest.mark.parametrize(("place", "content"), BROKEN)
-def test_a_broken_file_is_refused_by_its_first_fault_with_its_place(
-    place: str, content: bytes
-) -> None:
+def test_a_broken_file_is_refused_by_its_first_fault_with_its_place(place, content):
     with pytest.raises(CountFileFault) as refused:
         from_bytes(content)
     assert refused.value.place == place

@@ -15,7 +15,7 @@ PERSISTENCE = Path(__file__).parents[2] / "suyton" / "persistence"
 KINDS = [kind for kinds in TYPES.values() for kind in kinds]
 
 
-def test_every_procedure_gives_its_events() -> None:
+def test_every_procedure_gives_its_events():
     modules = walk_packages(suyton.domain.__path__, "suyton.domain.")
     found = {
         one.noun
@@ -26,7 +26,7 @@ def test_every_procedure_gives_its_events() -> None:
     assert found == {one.noun for one in PROCEDURES}
 
 
-def test_what_the_register_enters_by_itself_has_a_type_too() -> None:
+def test_what_the_register_enters_by_itself_has_a_type_too():
     tags = {
         tag
         for source in PERSISTENCE.glob("*.py")
@@ -35,7 +35,7 @@ def test_what_the_register_enters_by_itself_has_a_type_too() -> None:
     assert tags <= {*KINDS}
 
 
-def test_no_two_types_are_alike_and_each_has_a_schema() -> None:
+def test_no_two_types_are_alike_and_each_has_a_schema():
     assert len({*KINDS}) == len(KINDS)
     for kind in KINDS:
         jsonschema.Draft202012Validator.check_schema(schema_of(kind))

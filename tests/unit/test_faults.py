@@ -19,12 +19,12 @@ from tests.faults.plan import KINDS, plan
 HOUR = 60
 
 
-def test_a_seed_gives_the_same_faults_each_time_and_another_seed_others() -> None:
+def test_a_seed_gives_the_same_faults_each_time_and_another_seed_others():
     assert plan(7, HOUR) == plan(7, HOUR)
     assert plan(7, HOUR) != plan(8, HOUR)
 
 
-def test_within_an_hour_everything_goes_wrong_never_twice_at_once_and_is_well_at_its_end() -> None:
+def test_within_an_hour_everything_goes_wrong_never_twice_at_once_and_is_well_at_its_end():
     faults = plan(7, HOUR)
     assert {fault.kind for fault in faults} == {*KINDS, "backup", "restore"}
     assert max(fault.at + fault.seconds for fault in faults) <= HOUR * 60
@@ -33,7 +33,7 @@ def test_within_an_hour_everything_goes_wrong_never_twice_at_once_and_is_well_at
         assert all(one.at + one.seconds < other.at for one, other in in_turn)
 
 
-def test_the_examiner_shares_no_code_with_the_service() -> None:
+def test_the_examiner_shares_no_code_with_the_service():
     [checker] = sources("tests/faults/checker.py")
     imported = {
         str(name).partition(".")[0]
@@ -98,7 +98,7 @@ def _acknowledged(entry: Entry, path: str, told: Row) -> Row:
     return {"by": "u", "key": path, "path": path, "asked": choices, "status": 200, "told": told}
 
 
-def test_the_examiner_finds_nothing_where_all_is_well(evidence: Evidence) -> None:
+def test_the_examiner_finds_nothing_where_all_is_well(evidence):
     assert examine(evidence) == {question: [] for question in QUESTIONS}
 
 
@@ -118,9 +118,7 @@ PLANTED: dict[str, Callable[[Evidence], object]] = {
 
 
 @pytest.mark.parametrize("question", QUESTIONS)
-def test_the_examiner_finds_what_is_amiss(
-    question: str, evidence: Evidence, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_the_examiner_finds_what_is_amiss(question, evidence, monkeypatch):
     monkeypatch.setattr("tests.faults.checker.PATIENCE_SECONDS", 0)
     PLANTED[question](evidence)
     assert examine(evidence)[question]

@@ -34,20 +34,20 @@ def form(**fields: str) -> Form:
     ("typed", "meant"),
     [("96,5", "96.5"), ("96.5", "96.5"), (" 100 ", "100"), ("0", "0"), ("97,25", "97.25")],
 )
-def test_a_score_may_have_a_comma_or_a_point(typed: str, meant: str) -> None:
+def test_a_score_may_have_a_comma_or_a_point(typed, meant):
     assert form(score=typed).score("score") == Decimal(meant)
 
 
 @pytest.mark.parametrize(
     "typed", ["", "chín", "9,5,1", "96.5.2", "--1", "NaN", "Infinity", "1e999999"]
 )
-def test_what_is_no_score_is_said_so(typed: str) -> None:
+def test_what_is_no_score_is_said_so(typed):
     with pytest.raises(FormFault) as fault:
         form(score=typed).score("score")
     assert fault.value.code == "score_unreadable"
 
 
-def test_a_time_is_taken_as_vietnam_time() -> None:
+def test_a_time_is_taken_as_vietnam_time():
     assert form(until="2024-01-05T17:00").time("until") == datetime(2024, 1, 5, 10, 0, tzinfo=UTC)
 
 
@@ -61,13 +61,11 @@ def test_a_time_is_taken_as_vietnam_time() -> None:
         ("2026-12-31", datetime(2026, 12, 31, 16, 59, tzinfo=UTC)),
     ],
 )
-def test_a_time_may_be_written_as_people_do_and_a_day_alone_lasts_to_its_end(
-    typed: str, meant: datetime
-) -> None:
+def test_a_time_may_be_written_as_people_do_and_a_day_alone_lasts_to_its_end(typed, meant):
     assert form(until=typed).time("until") == meant
 
 
-def test_a_day_may_be_written_as_people_do() -> None:
+def test_a_day_may_be_written_as_people_do():
     for typed in ("5/1/2024", "05.01.2024", "2024-01-05"):
         assert form(on=typed).day("on") == date(2024, 1, 5)
     with pytest.raises(FormFault) as fault:
@@ -75,7 +73,7 @@ def test_a_day_may_be_written_as_people_do() -> None:
     assert (fault.value.code, fault.value.field) == ("day_unreadable", "on")
 
 
-def test_all_that_cannot_be_read_is_named_at_once() -> None:
+def test_all_that_cannot_be_read_is_named_at_once():
     typed = form(score="chín", until="mai", year="2024")
     readers = {
         "score": lambda: typed.score("score"),
@@ -90,20 +88,20 @@ def test_all_that_cannot_be_read_is_named_at_once() -> None:
 @pytest.mark.parametrize(
     "typed", ["", "mai", "2024-13-01T10:00", "9999-12-31T23:59", "0001-01-01T00:00"]
 )
-def test_what_is_no_time_is_said_so(typed: str) -> None:
+def test_what_is_no_time_is_said_so(typed):
     with pytest.raises(FormFault) as fault:
         form(until=typed).time("until")
     assert fault.value.code == "time_unreadable"
 
 
-def test_a_form_without_the_sessions_token_is_not_from_here() -> None:
+def test_a_form_without_the_sessions_token_is_not_from_here():
     form(csrf="abc").check("abc")
     for wrong in ("", "abd", "abcd"):
         with pytest.raises(FormFault):
             form(csrf=wrong).check("abc")
 
 
-def test_a_sign_that_nobody_can_read_is_refused_and_shown_where_it_stands() -> None:
+def test_a_sign_that_nobody_can_read_is_refused_and_shown_where_it_stands():
     given = form(csrf="abc", reason="Chậm\0 một báo cáo\r\n\tvà hai")
     with pytest.raises(FormFault) as fault:
         given.check("abc")
@@ -113,37 +111,37 @@ def test_a_sign_that_nobody_can_read_is_refused_and_shown_where_it_stands() -> N
 
 
 @pytest.mark.parametrize("typed", ["", "2024.5", "9" * 16, "9" * 5_000])
-def test_what_is_no_whole_number_is_said_so(typed: str) -> None:
+def test_what_is_no_whole_number_is_said_so(typed):
     with pytest.raises(FormFault) as fault:
         form(year=typed).whole("year")
     assert fault.value.code == "number_unreadable"
 
 
-def test_a_form_without_a_key_is_refused() -> None:
+def test_a_form_without_a_key_is_refused():
     assert form(key="k").key == "k"
     with pytest.raises(FormFault):
         _ = form().key
 
 
-def test_files_are_read_with_the_kind_of_paper_they_are_and_empty_fields_left_out() -> None:
+def test_files_are_read_with_the_kind_of_paper_they_are_and_empty_fields_left_out():
     chosen = UploadFile(io.BytesIO(b"x"), filename="tờ trình.pdf")
     empty = UploadFile(io.BytesIO(b""), filename="")
     fields = FormData([("paper:submission_letter", chosen), ("paper:other", empty)])
     assert Form(fields).uploads == (("submission_letter", chosen),)
 
 
-def test_papers_kept_from_an_earlier_try_come_back_whole() -> None:
+def test_papers_kept_from_an_earlier_try_come_back_whole():
     paper = DocumentReference("ab" * 32, 12, "application/pdf", "báo cáo “1”.pdf", "other")
     assert form(kept=kept_value(paper)).kept == (paper,)
 
 
-def test_a_secret_is_never_shown_again() -> None:
+def test_a_secret_is_never_shown_again():
     sent = form(act="sign", key="k", reason="Sai tên", secret="4711", password="x")
     assert list(sent.typed) == [("reason", "Sai tên")]
 
 
 @pytest.mark.parametrize("forged", ["{}", "[]", "no json", '{"sha256": "x", "weight": 1}'])
-def test_forged_papers_are_refused(forged: str) -> None:
+def test_forged_papers_are_refused(forged):
     with pytest.raises(FormFault):
         _ = form(kept=forged).kept
 
@@ -160,15 +158,15 @@ def test_forged_papers_are_refused(forged: str) -> None:
         "/nominations?award_id=%00",
     ],
 )
-def test_signing_in_never_leads_to_another_site(wanted: str) -> None:
+def test_signing_in_never_leads_to_another_site(wanted):
     assert local_path(wanted) == "/"
 
 
-def test_signing_in_leads_back_to_the_page_that_was_asked_for() -> None:
+def test_signing_in_leads_back_to_the_page_that_was_asked_for():
     assert local_path("/rounds/2024.vhxh?x=1") == "/rounds/2024.vhxh?x=1"
 
 
-def test_a_receipt_comes_back_from_its_cookie() -> None:
+def test_a_receipt_comes_back_from_its_cookie():
     receipt = Receipt(
         "round:r", 7, "k", "bloc:score:adopted", datetime.now(UTC), "adopted", "0a" * 32
     )
@@ -179,7 +177,7 @@ def test_a_receipt_comes_back_from_its_cookie() -> None:
 
 
 @given(st.text())
-def test_a_forged_receipt_is_never_shown(said: str) -> None:
+def test_a_forged_receipt_is_never_shown(said):
     assert receipt_from_cookie(said) is None
 
 
@@ -196,7 +194,7 @@ SENT = {"text": Text, "time": Moment, "day": Day, "score": Points, "whole": Coun
 )
 @example(typed="x" * 20_001)
 @example(typed="9" * 12 + "," + "9" * 8)
-def test_a_form_gives_nothing_that_programs_may_not_send(reader: str, typed: str) -> None:
+def test_a_form_gives_nothing_that_programs_may_not_send(reader, typed):
     sent = form(csrf="abc", said=typed)
     with suppress(FormFault):
         sent.check("abc")

@@ -24,12 +24,12 @@ def _words_of_the_code() -> frozenset[str]:
 
 
 @pytest.mark.parametrize("row", ROWS, ids=lambda row: str(row[1]))
-def test_a_name_given_for_the_code_stands_in_the_code(row: list[str]) -> None:
+def test_a_name_given_for_the_code_stands_in_the_code(row):
     for name in re.findall(r"`([^`]+)`", row[2]):
         assert name in _words_of_the_code()
 
 
-def test_a_vietnamese_term_and_an_english_name_stand_once() -> None:
+def test_a_vietnamese_term_and_an_english_name_stand_once():
     for column in (0, 1):
         counted = Counter(row[column] for row in ROWS)
         assert [term for term, times in counted.items() if times > 1] == []

@@ -17,6 +17,6 @@ from tests.support.near_tests import find_near
         ("tests/unit/test_forms.py", "tests/unit/test_forms.py"),
     ],
 )
-def test_a_change_leads_to_the_tests_that_concern_it(changed: str, test: str) -> None:
+def test_a_change_leads_to_the_tests_that_concern_it(changed, test):
     found = dict.fromkeys(one for one, _ in find_near([changed]))
     assert test in list(found)[:12]

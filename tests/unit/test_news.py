@@ -34,13 +34,11 @@ ADOPTED = entry("bloc:score:adopted", Role.BLOC_LEADER, "vhxh", moves=True)
         ("propose", ADOPTED, False),
     ],
 )
-def test_an_act_waits_only_for_what_may_change_a_persons_mind(
-    act: str, happened: Entry, is_told: bool
-) -> None:
+def test_an_act_waits_only_for_what_may_change_a_persons_mind(act, happened, is_told):
     assert news_before(act, [happened], OFFICER, AT) == (happened if is_told else None)
 
 
-def test_an_open_page_is_told_of_the_last_move_alone() -> None:
+def test_an_open_page_is_told_of_the_last_move_alone():
     last = entry("x", Role.PROCESS, "", moves=True)
     assert news_of([ADOPTED, last, entry(SCORED, Role.UNIT_OFFICER, "so-y-te")]) is last
     assert news_of([entry(SCORED, Role.UNIT_OFFICER, "so-y-te")]) is None

@@ -181,7 +181,7 @@ def exemplar_notices():
         yield from list_notices(replace(step, entry=replace(step.entry, **told)))
 
 
-def test_every_notice_says_a_whole_sentence(sent: list[Notice]) -> None:
+def test_every_notice_says_a_whole_sentence(sent):
     async def all_of_them() -> None:
         every = (nomination_notices, decision_notices, round_notices, sitting_notices)
         for one in (one for noun in every for one in noun()):
@@ -201,7 +201,7 @@ def test_every_notice_says_a_whole_sentence(sent: list[Notice]) -> None:
     assert written == {f"notice.{notice.code}" for notice in sent}
 
 
-def test_a_notice_names_an_order_whole_and_says_that_it_honours_the_dead() -> None:
+def test_a_notice_names_an_order_whole_and_says_that_it_honours_the_dead():
     order = "“Huân chương Lao động” hạng Ba"
     facts = {"unit": "Bà Hạnh", "award": "state_order", "number": "9/QĐ-CTN"}
     whole = facts | {"order": order, "granting": "posthumous"}

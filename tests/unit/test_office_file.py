@@ -2,7 +2,6 @@
 
 from dataclasses import replace
 from datetime import date, timedelta
-from pathlib import Path
 
 import pytest
 
@@ -10,7 +9,6 @@ from suyton.data_file import DataFileFault
 from suyton.documents.offices import OFFICES, IssuingOffices, read_office
 from suyton.domain.errors import (
     BasesMissing,
-    DomainError,
     PeriodReversed,
     SymbolFaulty,
     TemplateFailed,
@@ -21,14 +19,14 @@ from suyton.papers.office import named_after
 
 
 @pytest.mark.parametrize("province", [file.stem for file in sorted(OFFICES.glob("*.toml"))])
-def test_every_office_that_comes_along_can_be_read(province: str) -> None:
+def test_every_office_that_comes_along_can_be_read(province):
     assert read_office(province).province_id == province
 
 
 @pytest.mark.parametrize("province", [file.stem for file in sorted(OFFICES.glob("*.toml"))])
 def test_every_basis_says_where_it_was_read_and_one_of_each_is_named_on_every_day(
-    province: str,
-) -> None:
+    province,
+):
     office = read_office(province)
     assert all(basis.source for basis in office.bases)
     day = date(2020, 7, 1)
@@ -41,14 +39,14 @@ def test_every_basis_says_where_it_was_read_and_one_of_each_is_named_on_every_da
         day += timedelta(days=1)
 
 
-def test_what_is_not_confirmed_are_the_instruments_of_october_2026() -> None:
+def test_what_is_not_confirmed_are_the_instruments_of_october_2026():
     open_ones = [one for one in read_office("bac-kan").bases if not one.confirmed]
     assert {one.valid_from for one in open_ones} == {date(2026, 10, 1)}
     said = " ".join(one.text for one in open_ones)
     assert all(one in said for one in ("23 tháng 4 năm 2026", "368/2026/NĐ-CP", "25/2026/TT-BNV"))
 
 
-def test_a_basis_of_a_provinces_own_without_a_source_counts_as_unconfirmed(tmp_path: Path) -> None:
+def test_a_basis_of_a_provinces_own_without_a_source_counts_as_unconfirmed(tmp_path):
     own = tmp_path / "offices" / "bac-kan.toml"
     own.parent.mkdir()
     lines = (OFFICES / "bac-kan.toml").read_text("utf-8").splitlines(keepends=True)
@@ -57,7 +55,7 @@ def test_a_basis_of_a_provinces_own_without_a_source_counts_as_unconfirmed(tmp_p
     assert not any(one.confirmed or one.source for one in read_office("bac-kan", tmp_path).bases)
 
 
-def test_a_provinces_own_office_comes_before_ours(tmp_path: Path) -> None:
+def test_a_provinces_own_office_comes_before_ours(tmp_path):
     own = tmp_path / "offices" / "bac-kan.toml"
     own.parent.mkdir()
     ours = (OFFICES / "bac-kan.toml").read_text("utf-8")
@@ -78,7 +76,7 @@ def test_a_provinces_own_office_comes_before_ours(tmp_path: Path) -> None:
         ('symbol = "SNV"', 'symbol = "SNV"\ncolour = "red"', "standing.colour"),
     ],
 )
-def test_a_fault_is_named_with_its_key(tmp_path: Path, before: str, after: str, key: str) -> None:
+def test_a_fault_is_named_with_its_key(tmp_path, before, after, key):
     own = tmp_path / "offices" / "bac-kan.toml"
     own.parent.mkdir()
     ours = (OFFICES / "bac-kan.toml").read_text("utf-8")
@@ -89,7 +87,7 @@ def test_a_fault_is_named_with_its_key(tmp_path: Path, before: str, after: str, 
     assert fault.value.key == key
 
 
-def test_whoever_prepares_a_paper_is_told_of_a_faulty_file_and_can_mend_it(tmp_path: Path) -> None:
+def test_whoever_prepares_a_paper_is_told_of_a_faulty_file_and_can_mend_it(tmp_path):
     office_of = IssuingOffices(tmp_path)
     own = tmp_path / "offices" / "bac-kan.toml"
     own.parent.mkdir()
@@ -103,7 +101,7 @@ def test_whoever_prepares_a_paper_is_told_of_a_faulty_file_and_can_mend_it(tmp_p
     assert office_of("bac-kan") == read_office("bac-kan")
 
 
-def test_a_province_that_begins_heads_its_papers_by_its_own_names(tmp_path: Path) -> None:
+def test_a_province_that_begins_heads_its_papers_by_its_own_names(tmp_path):
     model = read_office("bac-kan")
     of_its_own = Province("bac-kan", "Tỉnh Bắc Kạn", "snv", "Sở Nội vụ (cơ quan thường trực)", "hd")
     undivided = replace(model.standing, division="")
@@ -120,13 +118,13 @@ def test_a_province_that_begins_heads_its_papers_by_its_own_names(tmp_path: Path
     assert office.bases == model.bases
 
 
-def test_a_province_without_a_file_is_told_so(tmp_path: Path) -> None:
+def test_a_province_without_a_file_is_told_so(tmp_path):
     with pytest.raises(TemplateFailed) as refusal:
         IssuingOffices(tmp_path)("nowhere")
     assert refusal.value.facts["template"] == "offices/nowhere.toml"
 
 
-def test_what_names_the_standing_body_follows_its_new_name() -> None:
+def test_what_names_the_standing_body_follows_its_new_name():
     office = read_office("bac-kan").saying(OwnOffice(standing_name="Ban Thi đua - Khen thưởng"))
     assert office.standing.lines == ("BAN THI ĐUA - KHEN THƯỞNG",)
     assert (office.standing.symbol, office.standing.head) == ("BTĐKT", "Trưởng ban")
@@ -139,7 +137,7 @@ def test_what_names_the_standing_body_follows_its_new_name() -> None:
     assert "Ban Thi đua - Khen thưởng Trung ương (b/c)" in again.copies_to, "that is another body"
 
 
-def test_a_province_adds_bases_of_its_own_and_leaves_others_out() -> None:
+def test_a_province_adds_bases_of_its_own_and_leaves_others_out():
     along, today = read_office("bac-kan"), date(2026, 12, 24)
     law, *others = along.bases_on(today)
     typed = "Quyết định số 31/2024/QĐ-UBND ngày 05 tháng 8 năm 2024;"
@@ -161,7 +159,7 @@ def test_a_province_adds_bases_of_its_own_and_leaves_others_out() -> None:
     assert [one.confirmed for one in office.bases if one.source == "Công báo"] == [True]
 
 
-def test_only_what_was_changed_is_kept_so_that_the_rest_follows() -> None:
+def test_only_what_was_changed_is_kept_so_that_the_rest_follows():
     along = read_office("bac-kan")
     kept = OwnOffice(standing_head_name="Nguyễn Văn A", place_name="Thành phố Bắc Kạn")
     shown = along.saying(kept).said
@@ -189,9 +187,7 @@ def test_only_what_was_changed_is_kept_so_that_the_rest_follows() -> None:
         ),
     ],
 )
-def test_what_cannot_stand_on_a_paper_is_refused(
-    own: OwnOffice, refusal: type[DomainError], field: str
-) -> None:
+def test_what_cannot_stand_on_a_paper_is_refused(own, refusal, field):
     with pytest.raises(refusal) as refused:
         read_office("bac-kan").saying(own).check(date(2026, 12, 24))
     assert not field or field in refused.value.concerns

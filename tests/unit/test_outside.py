@@ -18,18 +18,18 @@ from suyton.public_sender import PublicSender, is_public
         "64:ff9b::a00:1", "2002:7f00:1::", "ff02::1",
     ],
 )  # fmt: skip
-def test_the_own_network_is_known_in_every_disguise(address: str) -> None:
+def test_the_own_network_is_known_in_every_disguise(address):
     assert not is_public(address)
 
 
 @pytest.mark.parametrize("address", ["8.8.8.8", "2001:4860:4860::8888"])
-def test_the_internet_is_open(address: str) -> None:
+def test_the_internet_is_open(address):
     assert is_public(address)
 
 
 async def test_the_very_address_that_was_looked_at_is_connected_to(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+    monkeypatch,
+):
     """A name that is public when it is looked up may be private a moment later."""
     asked: list[str] = []
     connected: list[str] = []
@@ -59,11 +59,11 @@ async def test_the_very_address_that_was_looked_at_is_connected_to(
         ("https://[::1]/", "inside"),
     ],
 )
-async def test_other_ways_in_are_closed(address: str, said: str) -> None:
+async def test_other_ways_in_are_closed(address, said):
     assert (await PublicSender().post(address, {}, b"")).said == said
 
 
-async def test_an_answer_counts_whatever_letters_stand_in_its_head() -> None:
+async def test_an_answer_counts_whatever_letters_stand_in_its_head():
     async def answer(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         await reader.readuntil(b"\r\n\r\n")
         writer.write("HTTP/1.1 204 Ok\r\nServer: café\r\n\r\n".encode("latin-1"))

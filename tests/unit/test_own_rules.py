@@ -11,7 +11,6 @@ from suyton.domain.decision.issue import prize_of
 from suyton.domain.errors import (
     AlreadySo,
     AwardUnknown,
-    DomainError,
     RuleBelowLaw,
     RuleUnfounded,
     RuleValueWrong,
@@ -24,7 +23,6 @@ from suyton.domain.units.centre import SetRule
 from suyton.rules import RulePacks
 from suyton.rules.own import (
     SETTABLE,
-    Settable,
     awards_with,
     path_of,
     suppose_rule,
@@ -57,7 +55,7 @@ def proposed(*rules: OwnRule | OwnDay) -> RulePacks:
 
 
 @pytest.mark.parametrize("known", SETTABLE.values(), ids=lambda known: known.rule)
-def test_what_a_pack_says_can_be_typed_as_a_rule_of_ones_own(known: Settable) -> None:
+def test_what_a_pack_says_can_be_typed_as_a_rule_of_ones_own(known):
     said = {one.path: one for one in LATEST.provisions}
     awards = awards_with(known, LATEST.award_ids, said) if known.is_of_awards else ()
     found = {path_of(known.rule, one): one for one in (*awards, *[""] * known.is_for_all)}
@@ -70,7 +68,7 @@ def test_what_a_pack_says_can_be_typed_as_a_rule_of_ones_own(known: Settable) ->
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
-def test_every_rule_and_each_of_its_values_has_words(language: str) -> None:
+def test_every_rule_and_each_of_its_values_has_words(language):
     wording = Wording.load()
     for known in SETTABLE.values():
         head, _, key = known.rule.rpartition(".")
@@ -80,7 +78,7 @@ def test_every_rule_and_each_of_its_values_has_words(language: str) -> None:
         assert wording.has(language, f"rule_group.{known.group}")  # type: ignore[arg-type]
 
 
-def test_a_rule_for_all_awards_holds_for_each_unless_the_state_asks_for_more() -> None:
+def test_a_rule_for_all_awards_holds_for_each_unless_the_state_asks_for_more():
     book = proposed(rule("council_ballot.threshold", "4/5")).packs()[-1]
     shares = {one.id: one.council_ballot.threshold for one in book.awards}
     assert (shares[MERIT], shares[FLAG], shares[FIGHTER]) == (
@@ -90,7 +88,7 @@ def test_a_rule_for_all_awards_holds_for_each_unless_the_state_asks_for_more() -
     )
 
 
-def test_one_award_may_have_a_rule_of_its_own_in_whatever_order_they_are_set() -> None:
+def test_one_award_may_have_a_rule_of_its_own_in_whatever_order_they_are_set():
     one = rule("council_ballot.quorum", "4/5", award_id=FLAG)
     for rules in (
         (one, rule("council_ballot.quorum", "3/4")),
@@ -101,7 +99,7 @@ def test_one_award_may_have_a_rule_of_its_own_in_whatever_order_they_are_set() -
         assert found == [Ratio(4, 5), Ratio(3, 4)]
 
 
-def test_what_stands_beside_a_rule_goes_with_it() -> None:
+def test_what_stands_beside_a_rule_goes_with_it():
     chosen = rule("bloc_ballot.form", "choose", "2")
     ballot = proposed(chosen).packs()[-1].award(MERIT).bloc_ballot
     assert (ballot.form, ballot.choose_at_most) == (PaperForm.CHOOSE, 2)
@@ -137,14 +135,12 @@ def test_what_stands_beside_a_rule_goes_with_it() -> None:
     ],
     ids=lambda one: one.key if isinstance(one, OwnRule) else "",
 )
-def test_a_rule_that_the_state_does_not_allow_is_refused_by_its_kind(
-    wrong: OwnRule, refusal: type[DomainError]
-) -> None:
+def test_a_rule_that_the_state_does_not_allow_is_refused_by_its_kind(wrong, refusal):
     with pytest.raises(refusal):
         proposed(wrong)
 
 
-def test_what_another_rule_rests_on_is_not_taken_back_under_it() -> None:
+def test_what_another_rule_rests_on_is_not_taken_back_under_it():
     quota = rule("bloc_ballot.quota", "2", award_id=MERIT)
     own = having(quota, rule("bloc_ballot.second_ballots", "1", award_id=MERIT))
     now = PACKS.proposed("", own, TODAY)
@@ -152,7 +148,7 @@ def test_what_another_rule_rests_on_is_not_taken_back_under_it() -> None:
         PACKS.with_own(own.lacking(quota)).allowed_after(now, TODAY)
 
 
-def test_what_a_newer_law_forbids_is_left_out_and_told_and_stands_in_the_way_of_nothing() -> None:
+def test_what_a_newer_law_forbids_is_left_out_and_told_and_stands_in_the_way_of_nothing():
     """As if the Law had changed since: it was never asked."""
     below, tie = rule("council_ballot.quorum", "1/2"), rule("council_ballot.tie", "nobody")
     packs = PACKS.with_own(having(below, tie))
@@ -164,7 +160,7 @@ def test_what_a_newer_law_forbids_is_left_out_and_told_and_stands_in_the_way_of_
     assert PACKS.with_own(more).allowed_after(packs, TODAY)
 
 
-def test_the_same_rules_are_the_same_edition_and_none_of_ones_own_is_the_states() -> None:
+def test_the_same_rules_are_the_same_edition_and_none_of_ones_own_is_the_states():
     first = rule("council_ballot.quorum", "3/4")
     names = [one.id for one in proposed(first).editions()]
     assert names == [one.id for one in proposed(first).editions()]
@@ -177,7 +173,7 @@ def test_the_same_rules_are_the_same_edition_and_none_of_ones_own_is_the_states(
     assert [one.id for one in proposed(day).editions()] == [one.id for one in PACKS.editions()]
 
 
-def test_a_change_names_its_source_and_who_says_so() -> None:
+def test_a_change_names_its_source_and_who_says_so():
     after = proposed(rule("limit.signing_limit_working_days", "3")).editions()[-1]
     (found,) = differences(LATEST, after)
     assert found.after is not None
@@ -185,7 +181,7 @@ def test_a_change_names_its_source_and_who_says_so() -> None:
     assert found.after.origin is Origin.PAGE
 
 
-def test_a_day_of_the_provinces_own_has_the_last_word() -> None:
+def test_a_day_of_the_provinces_own_has_the_last_word():
     friday, sunday = date(2027, 6, 11), date(2027, 6, 13)
     days = (OwnDay(friday, False, "Lễ", SOURCE), OwnDay(sunday, True, "Làm bù", SOURCE))
     book = proposed(*days).packs()[-1]
@@ -193,13 +189,13 @@ def test_a_day_of_the_provinces_own_has_the_last_word() -> None:
     assert [is_working_day(one, PACKS.packs()[-1]) for one in (friday, sunday)] == [True, False]
 
 
-def test_setting_the_same_again_says_so() -> None:
+def test_setting_the_same_again_says_so():
     one = rule("council_ballot.quorum", "3/4")
     with pytest.raises(AlreadySo):
         having(one, one)
 
 
-def test_another_way_asks_for_the_papers_that_the_old_one_did() -> None:
+def test_another_way_asks_for_the_papers_that_the_old_one_did():
     ours = rule("route.sudden", "appraisal", "council", "decision", award_id=MERIT)
     before, after = (
         next(one for one in packs.packs()[-1].award(MERIT).routes if one.kind == "sudden")
@@ -209,13 +205,13 @@ def test_another_way_asks_for_the_papers_that_the_old_one_did() -> None:
     assert after.dossier == before.dossier != ()
 
 
-def test_a_prize_is_written_with_a_comma_or_a_point() -> None:
+def test_a_prize_is_written_with_a_comma_or_a_point():
     for written in ("2,05", "2.05"):
         said = suppose_rule("prize.collective", MERIT, (written,))
         assert dict(said.facts) == {"multiple": "2.05"}
 
 
-def test_a_prize_of_ones_own_goes_with_the_same_order() -> None:
+def test_a_prize_of_ones_own_goes_with_the_same_order():
     book = proposed(rule("prize.collective", "20; 15; 9", award_id="state_order")).packs()[-1]
     order = next(
         one for one in book.award("state_order").orders if one.endswith("Lao động” hạng Nhất")
@@ -224,7 +220,7 @@ def test_a_prize_of_ones_own_goes_with_the_same_order() -> None:
     assert prize_of(book.award("state_order"), unit, book, TODAY, order) == 50_600_000
 
 
-def test_each_base_wage_of_ones_own_holds_from_its_day_and_makes_no_new_edition() -> None:
+def test_each_base_wage_of_ones_own_holds_from_its_day_and_makes_no_new_edition():
     def wage(vnd: str, since: str) -> OwnRule:
         return SetRule(STANDING, "money.base_wage", (vnd, since), SOURCE.source, True).own
 
@@ -241,14 +237,14 @@ def test_each_base_wage_of_ones_own_holds_from_its_day_and_makes_no_new_edition(
             proposed(wrong)
 
 
-def test_every_way_offered_can_be_gone() -> None:
+def test_every_way_offered_can_be_gone():
     for award in PACKS.packs()[-1].awards:
         for kind in (name for name in SETTABLE if name.startswith("route.")):
             for stations in ways(kind, award.decided_by):
                 assert suppose_rule(kind, award.id, stations).code == "route"
 
 
-def test_a_year_that_ended_is_worked_on_first_until_a_day_that_the_province_sets() -> None:
+def test_a_year_that_ended_is_worked_on_first_until_a_day_that_the_province_sets():
     for day, years in {
         date(2026, 12, 31): (2026,),
         date(2027, 1, 4): (2026, 2027),

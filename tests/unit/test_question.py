@@ -56,7 +56,7 @@ KNOWN = {
         ("", {}, 0),
     ],
 )
-def test_a_question_is_understood(question: str, meant: dict[str, str], year: int) -> None:
+def test_a_question_is_understood(question, meant, year):
     found = understood(question, KNOWN, ("unit",))
     assert (found.meant, found.year) == (meant, year)
 
@@ -87,9 +87,7 @@ TODAY = date(2026, 12, 24)  # a Thursday
         ("signed last week", date(2026, 12, 14), date(2026, 12, 20)),
     ],
 )
-def test_days_are_understood_and_no_longer_a_year(
-    question: str, since: date | None, until: date | None
-) -> None:
+def test_days_are_understood_and_no_longer_a_year(question, since, until):
     found = understood(question, KNOWN, today=TODAY)
     assert (found.since, found.until, found.year) == (since, until, 0)
 
@@ -102,7 +100,7 @@ def test_days_are_understood_and_no_longer_a_year(
         "ai ký 03 / QĐ-UBND?",
     ],
 )
-def test_a_decision_is_asked_for_by_its_number_as_printed(question: str) -> None:
+def test_a_decision_is_asked_for_by_its_number_as_printed(question):
     assert understood(question, KNOWN, today=TODAY).number == "03/QĐ-UBND"
 
 
@@ -117,6 +115,6 @@ def test_a_decision_is_asked_for_by_its_number_as_printed(question: str) -> None
         ("tháng 13", ("tháng 13",)),
     ],
 )
-def test_no_word_is_dropped_in_silence(question: str, unknown: tuple[str, ...]) -> None:
+def test_no_word_is_dropped_in_silence(question, unknown):
     idle = ("ai", "đã", "cho", "trong", "năm", "ngày")
     assert understood(question, KNOWN, ("unit",), idle, TODAY).unknown == unknown

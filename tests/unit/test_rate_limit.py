@@ -21,7 +21,7 @@ def refused_for(limit: RateLimit, address: str) -> int:
     return 0
 
 
-def test_after_the_burst_a_caller_waits_as_long_as_told_and_no_longer() -> None:
+def test_after_the_burst_a_caller_waits_as_long_as_told_and_no_longer():
     clock = Clock()
     limit = RateLimit(3, 10.0, clock)
     assert [refused_for(limit, "a") for _ in range(4)] == [0, 0, 0, 10]
@@ -31,7 +31,7 @@ def test_after_the_burst_a_caller_waits_as_long_as_told_and_no_longer() -> None:
     assert [refused_for(limit, "a") for _ in range(2)] == [0, 10]
 
 
-def test_one_caller_does_not_use_up_anothers_questions() -> None:
+def test_one_caller_does_not_use_up_anothers_questions():
     limit = RateLimit(1, 10.0, Clock())
     assert [refused_for(limit, one) for one in ("192.0.2.1", "192.0.2.2", "192.0.2.1")] == [
         0,
@@ -40,7 +40,7 @@ def test_one_caller_does_not_use_up_anothers_questions() -> None:
     ]
 
 
-def test_a_long_rest_does_not_gather_more_than_the_burst() -> None:
+def test_a_long_rest_does_not_gather_more_than_the_burst():
     clock = Clock()
     limit = RateLimit(2, 1.0, clock)
     refused_for(limit, "a")
@@ -48,7 +48,7 @@ def test_a_long_rest_does_not_gather_more_than_the_burst() -> None:
     assert [refused_for(limit, "a") for _ in range(3)] == [0, 0, 1]
 
 
-def test_only_so_many_callers_are_remembered() -> None:
+def test_only_so_many_callers_are_remembered():
     limit = RateLimit(1, 1_000.0, Clock())
     for one in range(REMEMBERED + 500):
         refused_for(limit, f"caller-{one}")
@@ -65,11 +65,11 @@ def test_only_so_many_callers_are_remembered() -> None:
         ("testclient", "testclient", True),
     ],
 )
-def test_the_addresses_of_one_line_are_one_caller(one: str, other: str, same: bool) -> None:
+def test_the_addresses_of_one_line_are_one_caller(one, other, same):
     assert (caller_at(one) == caller_at(other)) is same
 
 
-def test_questions_at_the_same_instant_are_each_counted() -> None:
+def test_questions_at_the_same_instant_are_each_counted():
     from concurrent.futures import ThreadPoolExecutor
 
     limit = RateLimit(50, 1_000.0, Clock())

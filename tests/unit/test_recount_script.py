@@ -39,19 +39,19 @@ def _script(folder: Path, count: PublishedCount) -> int:
 
 
 def test_the_script_and_the_command_agree_on_a_true_count_and_on_an_altered_one(
-    tmp_path: Path,
-) -> None:
+    tmp_path,
+):
     assert _script(tmp_path, published()) == 0
     assert _script(tmp_path, with_votes(published(), 9)) == 1
 
 
-def test_the_worked_example_is_a_published_count_that_holds() -> None:
+def test_the_worked_example_is_a_published_count_that_holds():
     example = (DOCS / "published-count.json").read_text("utf-8")
     assert not examine(from_text(example)).wrong
     assert from_text(example) == published(5, health="yyyy", culture="ynny")
 
 
-def test_every_key_of_a_file_is_named_in_the_page() -> None:
+def test_every_key_of_a_file_is_named_in_the_page():
     page = (DOCS / "published-count.md").read_text()
     count = replace(published(), papers=(PublishedPaper({}, "u1", "Đơn vị 1"),))
     everything = TypeAdapter(PublishedCount).dump_json(count).decode()
@@ -112,8 +112,8 @@ def counts(draw: Any) -> PublishedCount:
 
 @given(counts())
 def test_the_script_counts_every_ballot_as_the_service_does(
-    published_count: PublishedCount,
-) -> None:
+    published_count,
+):
     document = json.loads(to_text(published_count))
     assert COUNTED(document) == document["tally"]["lines"]
     assert not examine(from_text(to_text(published_count))).wrong

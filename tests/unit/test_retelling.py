@@ -1,7 +1,6 @@
 """What the service wrote into cases is read in the reader's language, however old the case."""
 
 from datetime import date
-from types import ModuleType
 
 import pytest
 
@@ -30,7 +29,7 @@ FACTS = {
 @pytest.mark.parametrize(
     ("code", "text"), [*incidents.KEPT.items(), *choice.KEPT.items()], ids=lambda one: one[:20]
 )
-def test_every_text_that_a_case_keeps_is_said_in_both_languages(code: str, text: str) -> None:
+def test_every_text_that_a_case_keeps_is_said_in_both_languages(code, text):
     written = text.format(**FACTS)
     for language in LANGUAGES:
         begun = WORDING.sentences[language][f"retold.{code}"].partition("{")[0]
@@ -40,14 +39,14 @@ def test_every_text_that_a_case_keeps_is_said_in_both_languages(code: str, text:
 
 
 @pytest.mark.parametrize("module", [incidents, choice])
-def test_no_text_that_a_case_keeps_is_forgotten(module: ModuleType) -> None:
+def test_no_text_that_a_case_keeps_is_forgotten(module):
     public = {name: one for name, one in vars(module).items() if name[0].isalpha()}
     written = {name for name, one in public.items() if isinstance(one, str)}
     assert written
     assert {public[name] for name in written} <= set(module.KEPT.values())
 
 
-def test_each_way_a_count_ends_without_the_award_has_its_text() -> None:
+def test_each_way_a_count_ends_without_the_award_has_its_text():
     assert set(LineResult) - {LineResult.CARRIED} <= set(incidents.KEPT)
 
 
@@ -73,6 +72,6 @@ def test_each_way_a_count_ends_without_the_award_has_its_text() -> None:
         ("Đơn vị xin rút.", "Đơn vị xin rút."),
     ],
 )
-def test_a_text_of_1_0_is_read_in_english(written: str, english: str) -> None:
+def test_a_text_of_1_0_is_read_in_english(written, english):
     assert WORDING.retold("en", written) == english
     assert WORDING.say("en", "notice.nomination_not_acclaimed", reason=written).endswith(english)

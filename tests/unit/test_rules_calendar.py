@@ -8,7 +8,6 @@ import pytest
 
 import suyton.rules
 from suyton.domain.calendar import is_working_day
-from suyton.domain.rules.rulebook import Rulebook
 from suyton.rules import DataFileFault, RulePacks
 
 OFF = {
@@ -39,16 +38,12 @@ def _of(year: int) -> list[date]:
 
 
 @pytest.mark.parametrize("year", OFF)
-def test_the_days_off_of_a_year_are_those_that_were_announced(
-    rulebook: Rulebook, year: int
-) -> None:
+def test_the_days_off_of_a_year_are_those_that_were_announced(rulebook, year):
     assert [day for day in rulebook.days_off if day.year == year] == _of(year)
 
 
 @pytest.mark.parametrize("year", OFF)
-def test_every_other_day_of_a_year_is_worked_from_monday_to_friday(
-    rulebook: Rulebook, year: int
-) -> None:
+def test_every_other_day_of_a_year_is_worked_from_monday_to_friday(rulebook, year):
     day = date(year, 1, 1)
     while day.year == year:
         expected = day in WORKED or (day.weekday() < 5 and day not in _of(year))
@@ -56,7 +51,7 @@ def test_every_other_day_of_a_year_is_worked_from_monday_to_friday(
         day += timedelta(days=1)
 
 
-def test_the_calendar_reaches_beyond_the_years_whose_swaps_are_known(packs: RulePacks) -> None:
+def test_the_calendar_reaches_beyond_the_years_whose_swaps_are_known(packs):
     calendar = packs.calendar
     assert calendar.swaps_known_to == 2026
     assert calendar.years[-1] == 2030
@@ -65,7 +60,7 @@ def test_the_calendar_reaches_beyond_the_years_whose_swaps_are_known(packs: Rule
     assert all(one.citation.source for one in calendar.announced)
 
 
-def test_a_province_has_days_of_its_own_and_its_neighbour_has_not() -> None:
+def test_a_province_has_days_of_its_own_and_its_neighbour_has_not():
     theirs, ours = (RulePacks.load(overlay=one).packs()[-1] for one in ("son-ha", "bac-kan"))
     assert not is_working_day(FOUNDING, theirs)
     assert is_working_day(FOUNDING + timedelta(days=1), theirs)
@@ -73,13 +68,13 @@ def test_a_province_has_days_of_its_own_and_its_neighbour_has_not() -> None:
     assert set(theirs.days_off) - set(ours.days_off) == {FOUNDING}
 
 
-def test_a_province_may_work_on_a_day_that_others_have_off(home: Path) -> None:
+def test_a_province_may_work_on_a_day_that_others_have_off(home):
     _write(home, "son-ha", "day = 2026-06-13", "day = 2026-08-31")
     book = RulePacks.load(home, overlay="son-ha").packs()[-1]
     assert is_working_day(date(2026, 8, 31), book)
 
 
-def test_what_the_package_swaps_is_not_taken_from_it(home: Path) -> None:
+def test_what_the_package_swaps_is_not_taken_from_it(home):
     """A swap counts when it stands in the file with its announcement, and only then."""
     _write(home, "vn", "off = 2024-04-29", "off = 2024-04-26")
     book = RulePacks.load(home).packs()[-1]
@@ -110,9 +105,7 @@ def _write(home: Path, name: str, old: str, new: str) -> None:
         ("son-ha", "[[day_off]]", "[[off]]", "off"),
     ],
 )
-def test_a_wrong_day_in_a_calendar_is_named(
-    home: Path, name: str, old: str, new: str, key: str
-) -> None:
+def test_a_wrong_day_in_a_calendar_is_named(home, name, old, new, key):
     _write(home, name, old, new)
     with pytest.raises(DataFileFault) as refusal:
         RulePacks.load(home, overlay="son-ha")
@@ -120,7 +113,7 @@ def test_a_wrong_day_in_a_calendar_is_named(
     assert refusal.value.key == key
 
 
-def test_a_calendar_that_an_overlay_names_must_be_there(home: Path) -> None:
+def test_a_calendar_that_an_overlay_names_must_be_there(home):
     (home / "calendar" / "son-ha.toml").unlink()
     with pytest.raises(DataFileFault) as refusal:
         RulePacks.load(home, overlay="son-ha")

@@ -52,13 +52,13 @@ PACK = Pack(
 )
 
 
-def test_this_text_has_the_hash_that_it_always_had() -> None:
+def test_this_text_has_the_hash_that_it_always_had():
     """Another way of hashing would make every pack in use look changed, and refuse every start."""
     assert fingerprint(PACK) == ("15f3266f1c918f88c73de908eb6ae7397a9d7ecf288aba7c6ec21ee6f7d7ca9d")
 
 
 @pytest.mark.parametrize("term", [term for term in TERMS if hasattr(term, "citation")])
-def test_a_field_that_a_term_gets_later_counts_only_once_it_says_something(term: object) -> None:
+def test_a_field_that_a_term_gets_later_counts_only_once_it_says_something(term):
     grown = make_dataclass(
         type(term).__name__, [("later", str, field(default=""))], bases=(type(term),), frozen=True
     )
@@ -71,7 +71,7 @@ def test_a_field_that_a_term_gets_later_counts_only_once_it_says_something(term:
     assert with_(grown(**said, later="more")) != with_(term)
 
 
-def test_a_note_or_a_file_is_not_hashed_but_a_phrase_is() -> None:
+def test_a_note_or_a_file_is_not_hashed_but_a_phrase_is():
     found = Provision(1, SOURCE, "phrase", "note", "file")
 
     def with_(value: Provision) -> str:

@@ -50,7 +50,7 @@ def home(tmp_path: Path) -> Path:
         ("[]", "is empty"),
     ],
 )
-def test_a_route_that_leads_nowhere_is_refused(home: Path, stations: str, problem: str) -> None:
+def test_a_route_that_leads_nowhere_is_refused(home, stations, problem):
     file = "packs/2024-01/collectives.toml"
     refusal = refusal_after(home, file, MERIT_OF_FLAG + STATIONS, MERIT_OF_FLAG + stations)
     assert refusal.file == "2024-01/collectives.toml"
@@ -58,7 +58,7 @@ def test_a_route_that_leads_nowhere_is_refused(home: Path, stations: str, proble
     assert problem in str(refusal)
 
 
-def test_a_route_that_an_overlay_breaks_names_the_overlay(home: Path) -> None:
+def test_a_route_that_an_overlay_breaks_names_the_overlay(home):
     file = home / "overlays" / "son-ha.toml"
     text = file.read_text("utf-8").replace(
         '"standing_committee", "decision"]', '"decision", "bloc"]'
@@ -69,14 +69,14 @@ def test_a_route_that_an_overlay_breaks_names_the_overlay(home: Path) -> None:
     assert refusal.value.file == "overlays/son-ha.toml"
 
 
-def test_a_ground_for_a_kind_without_a_route_is_refused(home: Path) -> None:
+def test_a_ground_for_a_kind_without_a_route_is_refused(home):
     file = "packs/2024-01/collectives.toml"
     refusal = refusal_after(home, file, 'kinds = ["movement"]', 'kinds = ["external"]')
     assert refusal.key == f"award.{FLAG}.ground.movement_leader.kinds"
     assert refusal.allowed == "merit, movement"
 
 
-def test_a_condition_of_a_ground_that_is_not_there_is_refused(home: Path) -> None:
+def test_a_condition_of_a_ground_that_is_not_there_is_refused(home):
     old = f"[award.{FLAG}.ground.movement_leader.condition.leads_movement]"
     new = f"[award.{FLAG}.ground.nowhere.condition.leads_movement]"
     refusal = refusal_after(home, "packs/2024-01/collectives.toml", old, new)
@@ -101,16 +101,14 @@ def test_a_condition_of_a_ground_that_is_not_there_is_refused(home: Path) -> Non
         ("collectives.toml", "count = 3", "least = 3", "movement_years.least"),
     ],
 )
-def test_a_wrong_term_in_any_file_of_a_pack_is_named(
-    home: Path, file: str, old: str, new: str, key: str
-) -> None:
+def test_a_wrong_term_in_any_file_of_a_pack_is_named(home, file, old, new, key):
     refusal = refusal_after(home, f"packs/2024-01/{file}", old, new)
     assert refusal.file == f"2024-01/{file}"
     assert refusal.key.endswith(key)
     assert refusal.allowed
 
 
-def test_a_cut_off_on_a_day_that_no_year_has_is_refused(home: Path) -> None:
+def test_a_cut_off_on_a_day_that_no_year_has_is_refused(home):
     file = home / "overlays" / "son-ha.toml"
     file.write_text(file.read_text("utf-8").replace("day = 10", "day = 32", 1), "utf-8")
     with pytest.raises(DataFileFault) as refusal:
@@ -118,7 +116,7 @@ def test_a_cut_off_on_a_day_that_no_year_has_is_refused(home: Path) -> None:
     assert refusal.value.key == f"award.{FLAG}.cut_off.day"
 
 
-def test_one_path_may_stand_in_one_file_of_a_pack_only(home: Path) -> None:
+def test_one_path_may_stand_in_one_file_of_a_pack_only(home):
     twice = '[limit.score_maximum]\nvalue = 10\ncitation = "x"\nconfirmed = false\n'
     (home / "packs" / "2024-01" / "more.toml").write_text(twice, "utf-8")
     with pytest.raises(DataFileFault) as refusal:
@@ -127,7 +125,7 @@ def test_one_path_may_stand_in_one_file_of_a_pack_only(home: Path) -> None:
     assert "twice" in refusal.value.problem
 
 
-def test_a_later_pack_takes_over_what_it_does_not_replace(packs: RulePacks) -> None:
+def test_a_later_pack_takes_over_what_it_does_not_replace(packs):
     older, later = packs.for_year(2024), packs.for_year(2025)
     assert later.base_wages == older.base_wages
     flag = later.award(FLAG).council_ballot
@@ -136,7 +134,7 @@ def test_a_later_pack_takes_over_what_it_does_not_replace(packs: RulePacks) -> N
     assert "152/2025" not in older.award(FLAG).council_ballot.citation.source
 
 
-def test_a_later_pack_may_leave_out_what_its_base_has(home: Path) -> None:
+def test_a_later_pack_may_leave_out_what_its_base_has(home):
     file = home / FILLED
     gone = f'without = [\n"award.cultural_village", "award.{FLAG}.ground.movement_leader",'
     file.write_text(file.read_text("utf-8").replace("without = [", gone, 1), "utf-8")
@@ -146,7 +144,7 @@ def test_a_later_pack_may_leave_out_what_its_base_has(home: Path) -> None:
     assert "cultural_village" in {award.id for award in RulePacks.load(home).for_year(2025).awards}
 
 
-def test_a_pack_cannot_leave_out_what_its_base_never_had(home: Path) -> None:
+def test_a_pack_cannot_leave_out_what_its_base_never_had(home):
     refusal = refusal_after(home, FILLED, "without = [", 'without = ["award.flag",')
     assert refusal.key == "pack.without"
     assert "award.flag" in refusal.problem
@@ -163,20 +161,20 @@ def test_a_pack_cannot_leave_out_what_its_base_never_had(home: Path) -> None:
     ],
 )
 def test_a_sudden_achievement_is_judged_by_the_rules_of_its_day_of_receipt(
-    packs: RulePacks, kind: CommendationKind, received: date, pack_id: str
-) -> None:
+    packs, kind, received, pack_id
+):
     book = packs.for_case(kind, 2023, received)
     assert book.pack_id == pack_id
     day = "01/01/2024" if kind is CommendationKind.MERIT else f"{received:%d/%m/%Y}"
     assert day in book.chosen_because
 
 
-def test_a_day_that_no_pack_covers_has_no_rules(packs: RulePacks) -> None:
+def test_a_day_that_no_pack_covers_has_no_rules(packs):
     with pytest.raises(RulesMissing):
         packs.for_case(CommendationKind.SUDDEN, 2017, date(2017, 9, 30))
 
 
-def test_a_second_province_overrides_quorum_route_cut_off_and_limits() -> None:
+def test_a_second_province_overrides_quorum_route_cut_off_and_limits():
     ours, theirs = (RulePacks.load(overlay=one).for_year(2024) for one in ("bac-kan", "son-ha"))
     assert ours.award(FLAG).council_ballot.quorum == Ratio(4, 5)
     assert theirs.award(FLAG).council_ballot.quorum == Ratio(3, 4)
@@ -204,7 +202,7 @@ def test_a_second_province_overrides_quorum_route_cut_off_and_limits() -> None:
     assert ours.pack_sha256 != theirs.pack_sha256
 
 
-def test_a_raised_version_is_part_of_what_a_case_records(home: Path) -> None:
+def test_a_raised_version_is_part_of_what_a_case_records(home):
     pack, overlay = home / "packs" / "2024-01" / "pack.toml", home / "overlays" / "son-ha.toml"
     pack.write_text(pack.read_text("utf-8").replace("version = 2", "version = 3"))
     overlay.write_text(
@@ -214,7 +212,7 @@ def test_a_raised_version_is_part_of_what_a_case_records(home: Path) -> None:
     assert RulePacks.load(home, overlay="son-ha").for_year(2024).pack_id == "2024-01.5+son-ha.3"
 
 
-def test_a_note_or_a_new_holiday_leaves_the_fingerprint_as_it_was(home: Path) -> None:
+def test_a_note_or_a_new_holiday_leaves_the_fingerprint_as_it_was(home):
     before = RulePacks.load(home).for_year(2024).pack_sha256
     for file, old, new in (
         ("packs/2024-01/pack.toml", 'note = "', 'note = "Nay: '),
@@ -238,9 +236,7 @@ def test_a_note_or_a_new_holiday_leaves_the_fingerprint_as_it_was(home: Path) ->
         ("second_ballots", "1", "second_ballots", "stands where no quota makes a tie"),
     ],
 )
-def test_what_a_ballot_limits_by_nothing_is_refused(
-    home: Path, path: str, value: str, key: str, problem: str
-) -> None:
+def test_what_a_ballot_limits_by_nothing_is_refused(home, path, value, key, problem):
     table = f"[award.state_order.bloc_ballot.{path}]\nvalue = {value}\n"
     overlay = home / "overlays" / "son-ha.toml"
     text = overlay.read_text("utf-8") + f'\n{table}citation = "Quy chế"\nconfirmed = false\n'
@@ -251,7 +247,7 @@ def test_what_a_ballot_limits_by_nothing_is_refused(
     assert problem in str(refusal.value)
 
 
-def test_a_council_cannot_be_told_to_recuse_units(home: Path) -> None:
+def test_a_council_cannot_be_told_to_recuse_units(home):
     table = '[default.council_ballot.recusal]\nvalue = "stays"\n'
     overlay = home / "overlays" / "son-ha.toml"
     text = overlay.read_text("utf-8") + f'\n{table}citation = "Quy chế"\nconfirmed = false\n'

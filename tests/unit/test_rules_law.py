@@ -25,12 +25,12 @@ QUOTED = {
 
 
 @each_of(QUOTED)
-def test_a_clause_cited_from_the_law_says_what_the_pack_quotes(source: str, phrase: str) -> None:
+def test_a_clause_cited_from_the_law_says_what_the_pack_quotes(source, phrase):
     assert phrase, "it is cited without being quoted"
     assert phrase in quote_source(source)
 
 
-def test_every_order_and_medal_of_the_law_can_be_asked_for() -> None:
+def test_every_order_and_medal_of_the_law_can_be_asked_for():
     lists = "\n".join(quote_source(f"{LAW} Điều {article} khoản 2") for article in (33, 54))
     listed = [
         f"{name} {one}".strip()
@@ -42,11 +42,11 @@ def test_every_order_and_medal_of_the_law_can_be_asked_for() -> None:
         assert sorted(book.award("state_order").orders) == sorted(listed)
 
 
-def test_the_packs_cite_the_law_at_all() -> None:
+def test_the_packs_cite_the_law_at_all():
     assert len(QUOTED) >= 10
 
 
-def test_the_law_came_into_force_on_the_day_its_pack_begins() -> None:
+def test_the_law_came_into_force_on_the_day_its_pack_begins():
     day = next(pack.valid_from for pack in rule_packs().sources() if pack.id == "2024-01")
     words = f"{day.day:02} tháng {day.month:02} năm {day.year}"
     assert words in quote_source(f"{LAW} Điều 94 khoản 1")

@@ -57,9 +57,7 @@ def refusal_after(home: Path, file: str, old: str, new: str) -> DataFileFault:
         ('id = "2024-01"', 'id = "2024"', "pack.id", "2024-01"),
     ],
 )
-def test_a_wrong_key_or_value_in_a_pack_is_named(
-    home: Path, old: str, new: str, key: str, allowed: str
-) -> None:
+def test_a_wrong_key_or_value_in_a_pack_is_named(home, old, new, key, allowed):
     refusal = refusal_after(home, PACK, old, new)
     assert refusal.file == "2024-01/pack.toml"
     assert refusal.key.endswith(key)
@@ -76,7 +74,7 @@ def test_a_wrong_key_or_value_in_a_pack_is_named(
         ("general.toml", "default.bloc_ballot.secret"),
     ],
 )
-def test_a_provision_left_out_of_a_pack_is_named(home: Path, file: str, path: str) -> None:
+def test_a_provision_left_out_of_a_pack_is_named(home, file, path):
     _without_table(home / "packs" / "2024-01" / file, path)
     with pytest.raises(DataFileFault) as refusal:
         RulePacks.load(home)
@@ -89,21 +87,21 @@ def _without_table(file: Path, path: str) -> None:
     file.write_text(head + tail[tail.index("\n[") + 1 :], "utf-8")
 
 
-def test_two_packs_that_begin_on_one_day_are_refused(home: Path) -> None:
+def test_two_packs_that_begin_on_one_day_are_refused(home):
     refusal = refusal_after(home, PACK, "valid_from = 2024-01-01", "valid_from = 2025-07-01")
     assert refusal.file == "2025-07/pack.toml"
     assert refusal.key == "pack.valid_from"
     assert "2024-01" in refusal.problem
 
 
-def test_an_overlay_for_an_award_that_no_pack_has_is_refused(home: Path) -> None:
+def test_an_overlay_for_an_award_that_no_pack_has_is_refused(home):
     refusal = refusal_after(home, OVERLAY, "[award.provincial_emulation_flag.", "[award.flag.")
     assert refusal.file == "overlays/bac-kan.toml"
     assert refusal.key == "award.flag.council_ballot.quorum"
     assert "provincial_emulation_flag" in refusal.allowed
 
 
-def test_an_overlay_may_not_make_an_award(home: Path) -> None:
+def test_an_overlay_may_not_make_an_award(home):
     named = '[award.flag]\nname_vi = "Cờ"\nname_en = "Flag"\ncategory = "emulation_title"\n'
     created = '[award.flag.created_by]\ncitation = "không có"\nconfirmed = false\n\n[award'
     refusal = refusal_after(home, OVERLAY, "[award", named + created)
@@ -134,8 +132,8 @@ confirmed = false
     ],
 )
 def test_a_province_may_ask_for_more_than_the_state_and_not_for_less(
-    home: Path, text: str, less: str, more: str, article: str
-) -> None:
+    home, text, less, more, article
+):
     path = home / OVERLAY
     plain = path.read_text("utf-8")
     path.write_text(plain + text.format(share=less), "utf-8")
@@ -147,7 +145,7 @@ def test_a_province_may_ask_for_more_than_the_state_and_not_for_less(
     assert RulePacks.load(home)
 
 
-def test_an_invented_quotation_is_not_taken_for_checked(home: Path) -> None:
+def test_an_invented_quotation_is_not_taken_for_checked(home):
     """Only words that stand in the text of the instrument are."""
     invented = (
         'citation = "Luật 06/2022/QH15 Điều 26 khoản 1"\nphrase = "mọi tập thể đều được tặng cờ"\n'
@@ -158,13 +156,13 @@ def test_an_invented_quotation_is_not_taken_for_checked(home: Path) -> None:
     assert "Điều 26 khoản 1" in refusal.problem
 
 
-def test_an_overlay_that_is_not_there_is_refused(home: Path) -> None:
+def test_an_overlay_that_is_not_there_is_refused(home):
     with pytest.raises(DataFileFault) as refusal:
         RulePacks.load(home, overlay="ha-noi")
     assert refusal.value.file == "overlays/ha-noi.toml"
 
 
-def test_equal_totals_are_parted_by_a_group_only_where_it_is_named(home: Path) -> None:
+def test_equal_totals_are_parted_by_a_group_only_where_it_is_named(home):
     policy = '[policy.equal_scores]\nvalue = "group"\ncitation = "Quy chế"\nconfirmed = false\n\n'
     first = "[award.provincial_emulation_flag."
     refusal = refusal_after(home, OVERLAY, first, policy + first)
@@ -178,12 +176,12 @@ def test_equal_totals_are_parted_by_a_group_only_where_it_is_named(home: Path) -
     assert RulePacks.load(home).for_year(2024).equal_scores_group == "I"
 
 
-def test_a_file_that_is_not_toml_is_refused_by_name(home: Path) -> None:
+def test_a_file_that_is_not_toml_is_refused_by_name(home):
     refusal = refusal_after(home, PACK, "[pack]", "[pack")
     assert refusal.file == "2024-01/pack.toml"
     assert "TOML" in refusal.allowed
 
 
-def test_a_folder_without_packs_is_refused(tmp_path: Path) -> None:
+def test_a_folder_without_packs_is_refused(tmp_path):
     with pytest.raises(DataFileFault):
         RulePacks.load(tmp_path)

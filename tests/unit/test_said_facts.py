@@ -1,7 +1,6 @@
 """What the book keeps as a code is read in words."""
 
 from datetime import UTC, datetime
-from enum import StrEnum
 from types import SimpleNamespace
 from typing import Any
 
@@ -16,7 +15,7 @@ from suyton.domain.nomination.incidents import (
     Outcome,
     RefusalGround,
 )
-from suyton.wording import LANGUAGES, Language, Wording
+from suyton.wording import LANGUAGES, Wording
 
 CODES = (
     *(("cause", one) for one in HoldCause),
@@ -29,7 +28,7 @@ CODES = (
 
 @pytest.mark.parametrize("language", LANGUAGES)
 @pytest.mark.parametrize(("name", "code"), CODES)
-def test_a_code_in_the_book_is_said_in_words(name: str, code: StrEnum, language: Language) -> None:
+def test_a_code_in_the_book_is_said_in_words(name, code, language):
     words: Any = Words()
     words.parts = SimpleNamespace(wording=Wording.load())
     words.language, words.now = language, datetime.now(UTC)

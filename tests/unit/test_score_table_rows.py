@@ -16,11 +16,11 @@ from tests.spreadsheets.test_lists_of_offices import table
 KINDS = kinds_by_name([("bonus", "Điểm thưởng")])
 
 
-def test_a_table_is_adopted_again_from_its_own_rows() -> None:
+def test_a_table_is_adopted_again_from_its_own_rows():
     assert tuple(read_criterion(row, KINDS) for row in rows_of(TABLE)) == TABLE.criteria
 
 
-def test_lines_of_a_spreadsheet_become_rows() -> None:
+def test_lines_of_a_spreadsheet_become_rows():
     rows = read_pasted("A\tI\tChuyên môn\t60\n\nT | T | Thưởng | 2,5 | Điểm thưởng | x\n").rows
     assert [read_criterion(row, KINDS) for row in rows] == [
         Criterion("A", "Chuyên môn", "I", Decimal(60)),
@@ -29,13 +29,13 @@ def test_lines_of_a_spreadsheet_become_rows() -> None:
 
 
 @pytest.mark.parametrize("line", ["Tên|nhiều", "A|I|Tên|1|lạ", "A|I|Tên|nhiều"])
-def test_a_row_that_cannot_be_read_is_named(line: str) -> None:
+def test_a_row_that_cannot_be_read_is_named(line):
     (row,) = read_pasted(line).rows
     with pytest.raises(FormFault):
         read_criterion(row, KINDS)
 
 
-def test_a_line_with_too_many_cells_is_refused() -> None:
+def test_a_line_with_too_many_cells_is_refused():
     with pytest.raises(FileUnusable):
         read_pasted("1|2|3|4|5|6|7")
 
@@ -63,7 +63,7 @@ def copied(rows):
 
 
 @pytest.mark.parametrize("way", ["file", "pasted", "pasted without headings"])
-def test_a_table_is_read_as_its_bloc_wrote_it(way) -> None:
+def test_a_table_is_read_as_its_bloc_wrote_it(way):
     if way == "file":
         read = read_criteria(BytesIO(table(*OF_A_BLOC)))
     else:
@@ -90,12 +90,12 @@ def test_a_table_is_read_as_its_bloc_wrote_it(way) -> None:
         ("", -1, "abc"),
     ],
 )
-def test_buttons_move_add_and_remove_rows(how: str, place: int, order: str) -> None:
+def test_buttons_move_add_and_remove_rows(how, place, order):
     rows = move_row([TypedCriterion(code=code) for code in "abc"], how, place)
     assert "".join(row.code or " " for row in rows) == order
 
 
-def test_a_code_that_stands_twice_is_named_with_its_rows() -> None:
+def test_a_code_that_stands_twice_is_named_with_its_rows():
     with pytest.raises(FormFault) as fault:
         check_codes([Criterion(code, "Tên") for code in "121"])
     assert fault.value.facts == {"code": "1", "rows": "1, 3"}

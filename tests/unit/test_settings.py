@@ -13,7 +13,7 @@ NEEDED = {
 }
 
 
-def test_what_is_needed_is_enough() -> None:
+def test_what_is_needed_is_enough():
     settings = Settings.read(NEEDED)
     assert settings.temporal_namespace == "default"
     assert settings.cookie_secure
@@ -21,13 +21,13 @@ def test_what_is_needed_is_enough() -> None:
 
 
 @pytest.mark.parametrize("name", sorted(NEEDED))
-def test_each_missing_setting_is_named(name: str) -> None:
+def test_each_missing_setting_is_named(name):
     without = {key: value for key, value in NEEDED.items() if key != name}
     with pytest.raises(SettingsFault, match=f"{name} is missing"):
         Settings.read(without)
 
 
-def test_every_fault_is_told_at_once() -> None:
+def test_every_fault_is_told_at_once():
     with pytest.raises(SettingsFault) as caught:
         Settings.read({"SUYTON_API_PORT": "eighty"})
     assert len(str(caught.value).splitlines()) == len(NEEDED) + 1
@@ -49,32 +49,32 @@ def test_every_fault_is_told_at_once() -> None:
         ("SUYTON_TEMPORAL_CA_FILE", "/not/there.pem", "a PEM file"),
     ],
 )
-def test_a_wrong_value_is_told_with_what_is_allowed(name: str, wrong: str, allowed: str) -> None:
+def test_a_wrong_value_is_told_with_what_is_allowed(name, wrong, allowed):
     with pytest.raises(SettingsFault) as caught:
         Settings.read(NEEDED | {name: wrong})
     assert name in str(caught.value)
     assert allowed in str(caught.value)
 
 
-def test_a_secret_in_a_wrong_setting_is_not_repeated() -> None:
+def test_a_secret_in_a_wrong_setting_is_not_repeated():
     wrong = {"SUYTON_DATABASE_URL": "postgresql//suyton:hush@host/suyton"}
     with pytest.raises(SettingsFault) as caught:
         Settings.read(NEEDED | wrong)
     assert "hush" not in str(caught.value)
 
 
-def test_a_misspelt_setting_is_told() -> None:
+def test_a_misspelt_setting_is_told():
     with pytest.raises(SettingsFault, match="SUYTON_COOKIE_SECUR is no setting"):
         Settings.read(NEEDED | {"SUYTON_COOKIE_SECUR": "true"})
 
 
-def test_settings_do_not_change() -> None:
+def test_settings_do_not_change():
     settings = Settings.read(NEEDED)
     with pytest.raises(FrozenInstanceError):
         settings.api_port = 1  # type: ignore[misc]
 
 
-def test_documents_lie_in_one_place_and_in_no_second() -> None:
+def test_documents_lie_in_one_place_and_in_no_second():
     bucket = {"SUYTON_STORE_URL": "s3://suyton-papers"}
     with pytest.raises(SettingsFault) as both:
         Settings.read(NEEDED | bucket)
@@ -86,6 +86,6 @@ def test_documents_lie_in_one_place_and_in_no_second() -> None:
     assert Settings.read(NEEDED | bucket | {"SUYTON_STORE_DIR": ""}).store_dir is None
 
 
-def test_a_certificate_is_named_with_its_key() -> None:
+def test_a_certificate_is_named_with_its_key():
     with pytest.raises(SettingsFault, match="belong together"):
         Settings.read(NEEDED | {"SUYTON_TEMPORAL_CERTIFICATE_FILE": __file__})

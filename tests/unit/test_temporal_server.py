@@ -48,12 +48,12 @@ def put_program(path: Path, content: str) -> Path:
     return path
 
 
-def test_a_program_on_the_path_is_taken_as_it_is(tmp_path: Path) -> None:
+def test_a_program_on_the_path_is_taken_as_it_is(tmp_path):
     there = put_program(tmp_path / "bin" / "temporal", "")
     assert find_program() == there
 
 
-def test_it_comes_from_conda_forge_where_micromamba_is_at_hand(tmp_path: Path) -> None:
+def test_it_comes_from_conda_forge_where_micromamba_is_at_hand(tmp_path):
     put_program(tmp_path / "bin" / "micromamba", MICROMAMBA % VERSION)
     found = find_program()
     assert found == tmp_path / "venv" / "temporal"
@@ -61,15 +61,13 @@ def test_it_comes_from_conda_forge_where_micromamba_is_at_hand(tmp_path: Path) -
     assert [one.name for one in found.parent.iterdir()] == ["temporal"]
 
 
-def test_it_comes_from_its_makers_elsewhere(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_it_comes_from_its_makers_elsewhere(tmp_path, monkeypatch):
     monkeypatch.setattr(temporal_server, "WorkflowEnvironment", Downloaded)
     put_program(tmp_path / "bin" / "micromamba", "#!/bin/sh\nexit 1\n")
     assert find_program().read_text() == "sdk"
 
 
-def test_where_none_can_be_had_one_sentence_says_what_to_do() -> None:
+def test_where_none_can_be_had_one_sentence_says_what_to_do():
     with pytest.raises(
         CannotStart, match=rf"no way out.*Install its program .* {VERSION} or newer"
     ):

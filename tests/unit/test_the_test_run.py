@@ -57,9 +57,7 @@ def run_of(
     ],
     ids=["passed", "failed", "broken file", "an abort at the interpreter's exit"],
 )
-def test_the_session_ends_with_the_status_of_its_tests(
-    tmp_path: Path, body: str, status: int, told: str
-) -> None:
+def test_the_session_ends_with_the_status_of_its_tests(tmp_path, body, status, told):
     ended = run_of(tmp_path, body, "-p", "tests.fixtures.way_out")
     assert ended.returncode == status, ended.stdout + ended.stderr
     assert told in ended.stdout
@@ -73,9 +71,7 @@ def run_without_postgresql(
 
 
 @pytest.mark.parametrize("processes", [(), SIDE_BY_SIDE], ids=["alone", "side by side"])
-def test_what_cannot_run_here_is_listed_by_name_or_refused(
-    tmp_path: Path, processes: tuple[str, ...]
-) -> None:
+def test_what_cannot_run_here_is_listed_by_name_or_refused(tmp_path, processes):
     run = run_without_postgresql(tmp_path, *processes)
     assert run.returncode == 0, run.stdout + run.stderr
     listed = [line for line in run.stdout.splitlines() if line.startswith("NOT RUN ")]
@@ -88,7 +84,7 @@ def test_what_cannot_run_here_is_listed_by_name_or_refused(
     assert "SUYTON_TEST_REQUIRE asks for postgresql" in required.stdout + required.stderr
 
 
-def test_what_needs_more_than_python_is_left_to_the_proof(tmp_path: Path) -> None:
+def test_what_needs_more_than_python_is_left_to_the_proof(tmp_path):
     run = run_without_postgresql(tmp_path, "-m", "not proof")
     assert "1 passed, 1 deselected" in run.stdout
     assert "NOT RUN" not in run.stdout, "nothing is missing for what was asked"

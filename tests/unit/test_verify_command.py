@@ -25,17 +25,13 @@ def open_round(home: Path, year: int) -> None:
         database.register.record_round(samples.opened_round(year))
 
 
-def test_a_whole_book_is_told_with_what_it_comes_to(
-    home: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_a_whole_book_is_told_with_what_it_comes_to(home, capsys):
     assert run(["verify", "--var", str(home)]) == 0
     kept = (home / "book-sum").read_text().strip()
     assert capsys.readouterr().out == f"✓ All 1 chains hold. Sum of the audit log: {kept}\n"
 
 
-def test_an_old_copy_of_the_register_is_told_until_somebody_looks_into_it(
-    home: Path, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_an_old_copy_of_the_register_is_told_until_somebody_looks_into_it(home, capsys):
     shutil.copyfile(home / "suyton.db", home / "old")
     open_round(home, 2024)
     assert run(["verify", "--var", str(home)]) == 0
@@ -45,7 +41,7 @@ def test_an_old_copy_of_the_register_is_told_until_somebody_looks_into_it(
     assert "and was put back or written anew" in capsys.readouterr().out
 
 
-def test_what_does_not_hold_is_named(home: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_what_does_not_hold_is_named(home, capsys):
     with Database.connect(f"sqlite:///{home}/suyton.db") as database:
         tamper(database, "UPDATE rounds SET year = 2022")
     assert run(["verify", "--var", str(home)]) == 1
@@ -55,9 +51,7 @@ def test_what_does_not_hold_is_named(home: Path, capsys: pytest.CaptureFixture[s
     ]
 
 
-def test_documents_must_be_there_to_be_looked_at(
-    home: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_documents_must_be_there_to_be_looked_at(home, monkeypatch, capsys):
     monkeypatch.setenv("SUYTON_DATABASE_URL", f"sqlite:///{home}/suyton.db")
     assert run(["verify"]) == 2
     assert "SUYTON_STORE_DIR is missing" in capsys.readouterr().err

@@ -82,18 +82,18 @@ def missing(language: Language, keys: set[str]) -> set[str]:
     return {key for key in keys if not WORDING.has(language, key)}
 
 
-def test_both_languages_have_the_same_keys() -> None:
+def test_both_languages_have_the_same_keys():
     assert set(WORDING.sentences["vi"]) == set(WORDING.sentences["en"])
 
 
 @both_languages
-def test_no_key_stands_in_two_files(language: Language) -> None:
+def test_no_key_stands_in_two_files(language):
     """The later file would win, and its sentence be said for both things."""
     times = Counter(key for key, _ in read_sentences(language))
     assert [key for key in times if times[key] > 1] == []
 
 
-def test_both_languages_take_the_same_facts_in_the_same_form() -> None:
+def test_both_languages_take_the_same_facts_in_the_same_form():
     vietnamese, english = WORDING.sentences["vi"], WORDING.sentences["en"]
     differing = {
         key for key in vietnamese if placeholders(vietnamese[key]) != placeholders(english[key])
@@ -101,7 +101,7 @@ def test_both_languages_take_the_same_facts_in_the_same_form() -> None:
     assert differing == set()
 
 
-def test_no_sentence_is_empty_and_every_letter_is_composed() -> None:
+def test_no_sentence_is_empty_and_every_letter_is_composed():
     for sentences in WORDING.sentences.values():
         for key, sentence in sentences.items():
             assert sentence.strip(), key
@@ -109,14 +109,14 @@ def test_no_sentence_is_empty_and_every_letter_is_composed() -> None:
 
 
 @both_languages
-def test_every_stage_has_a_name_for_the_office_and_one_for_the_unit(language: Language) -> None:
+def test_every_stage_has_a_name_for_the_office_and_one_for_the_unit(language):
     codes = {stage.value for stages in STAGES for stage in stages}
     wanted = {f"stage.{reader}.{code}" for code in codes for reader in ("office", "unit")}
     assert missing(language, wanted) == set()
 
 
 @both_languages
-def test_every_act_role_choice_and_result_has_a_name(language: Language) -> None:
+def test_every_act_role_choice_and_result_has_a_name(language):
     wanted = {f"act.{act.value}" for acts in ACTS for act in acts} | {"act.cast"}
     wanted |= {f"role.{role.value}" for role in Role}
     wanted |= {f"choice.{choice.value}" for choice in Choice}
@@ -127,7 +127,7 @@ def test_every_act_role_choice_and_result_has_a_name(language: Language) -> None
 
 
 @both_languages
-def test_every_act_in_the_book_has_a_name(language: Language) -> None:
+def test_every_act_in_the_book_has_a_name(language):
     tags = {kind for kinds in TYPES.values() for kind in kinds}
     assert missing(language, {f"tag.{tag}" for tag in tags}) == set()
 
@@ -138,7 +138,7 @@ def conditions(award: AwardRule) -> list[Condition]:
 
 
 @both_languages
-def test_every_paper_that_a_pack_asks_for_has_a_name(language: Language) -> None:
+def test_every_paper_that_a_pack_asks_for_has_a_name(language):
     kinds: set[str] = set()
     for award in (award for pack in rule_packs().packs() for award in pack.awards):
         kinds |= {*award.dossier, *(kind for route in award.routes for kind in route.dossier)}
@@ -149,7 +149,7 @@ def test_every_paper_that_a_pack_asks_for_has_a_name(language: Language) -> None
 
 
 @both_languages
-def test_everything_that_a_pack_lets_attest_or_count_has_a_name(language: Language) -> None:
+def test_everything_that_a_pack_lets_attest_or_count_has_a_name(language):
     asked = [
         condition
         for pack in rule_packs().packs()
@@ -168,7 +168,7 @@ def test_everything_that_a_pack_lets_attest_or_count_has_a_name(language: Langua
 
 
 @both_languages
-def test_every_key_that_pages_and_templates_use_exists(language: Language) -> None:
+def test_every_key_that_pages_and_templates_use_exists(language):
     sources = [
         *(ROOT / "api" / "templates").rglob("*.html"),
         *(ROOT / "api" / "pages").glob("*.py"),
@@ -181,7 +181,7 @@ def test_every_key_that_pages_and_templates_use_exists(language: Language) -> No
     assert missing(language, keys) == set()
 
 
-def test_no_page_sentence_lies_unused() -> None:
+def test_no_page_sentence_lies_unused():
     sources = [*(ROOT / "api" / "templates").rglob("*.html"), *(ROOT / "api").rglob("*.py")]
     text = "\n".join(source.read_text() for source in sources)
     used = set(re.findall(r'"((?:page|fault)\.[a-z_.]+)"', text))
@@ -191,7 +191,7 @@ def test_no_page_sentence_lies_unused() -> None:
     assert written - used == set()
 
 
-def test_codes_in_facts_are_said_by_their_names() -> None:
+def test_codes_in_facts_are_said_by_their_names():
     said = WORDING.say(
         "vi", "error.not_authorised", act="return_for_supplement", roles="bloc_leader, unit_officer"
     )
@@ -199,21 +199,21 @@ def test_codes_in_facts_are_said_by_their_names() -> None:
     assert "Khối trưởng, Cán bộ đơn vị" in said
 
 
-def test_times_in_facts_are_said_in_vietnam_time() -> None:
+def test_times_in_facts_are_said_in_vietnam_time():
     said = WORDING.say("en", "error.deadline_in_past", given="2023-12-27T17:30:00+00:00")
     assert "28 Dec 2023, 00:30" in said
 
 
-def test_a_fact_that_is_not_given_shows_its_name_instead_of_failing() -> None:
+def test_a_fact_that_is_not_given_shows_its_name_instead_of_failing():
     assert "{missing}" in WORDING.say("vi", "error.dossier_incomplete")
 
 
-def test_an_unknown_code_is_shown_as_it_stands() -> None:
+def test_an_unknown_code_is_shown_as_it_stands():
     assert "quite_new" in WORDING.say("vi", "error.dossier_incomplete", missing="quite_new")
     assert WORDING.term("vi", "paper", "quite_new") == "quite_new"
 
 
-def test_further_terms_join_the_wording_without_changing_it() -> None:
+def test_further_terms_join_the_wording_without_changing_it():
     more = WORDING.with_terms({"vi": {"award.flag": "Cờ thi đua"}})
     assert "Cờ thi đua" in more.say("vi", "error.mixed_awards", awards="flag")
     assert "flag" in WORDING.say("vi", "error.mixed_awards", awards="flag")
@@ -229,7 +229,7 @@ def test_further_terms_join_the_wording_without_changing_it() -> None:
         ("Sở Y tế", "Sở Y tế"),
     ],
 )
-def test_a_name_begins_small_inside_a_sentence(name: str, inside: str) -> None:
+def test_a_name_begins_small_inside_a_sentence(name, inside):
     said = WORDING.say("vi", "named.nomination", name=name, award_id="", year=2026)
     assert f"cho {inside}, năm" in said
 
@@ -238,11 +238,11 @@ def test_a_name_begins_small_inside_a_sentence(name: str, inside: str) -> None:
     ("day", "written"),
     [(27, "17:00 Chủ Nhật 27/12/2026"), (28, "17:00 thứ Hai 28/12/2026")],
 )
-def test_a_weekday_within_a_sentence_keeps_its_capital(day: int, written: str) -> None:
+def test_a_weekday_within_a_sentence_keeps_its_capital(day, written):
     assert shown_clock(datetime(2026, 12, day, 17, tzinfo=HANOI)) == written
 
 
 @pytest.mark.parametrize(("before", "said"), [("38.0", "38"), ("None", "–")])
-def test_points_in_a_refusal_have_a_decimal_comma(before: str, said: str) -> None:
+def test_points_in_a_refusal_have_a_decimal_comma(before, said):
     refusal = Wording.load().say("vi", "error.difference_unexplained", before=before, after="36.5")
     assert f"từ {said} thành 36,5" in refusal

@@ -143,14 +143,12 @@ NAMES = [
 
 
 @pytest.mark.parametrize(("language", "name", "better"), NAMES, ids=lambda one: str(one))
-def test_nothing_is_called_by_a_name_that_misleads(
-    language: Language, name: str, better: str
-) -> None:
+def test_nothing_is_called_by_a_name_that_misleads(language, name, better):
     word = re.compile(rf"(?<!\w){re.escape(name)}(?!\w)")
     places = [place for place, text in said(language).items() if word.search(_without_quotes(text))]
     assert places == [], f"say “{better}” instead of “{name}”"
 
 
 @pytest.mark.parametrize("phrase", QUOTED)
-def test_what_is_excepted_still_stands_somewhere(phrase: str) -> None:
+def test_what_is_excepted_still_stands_somewhere(phrase):
     assert any(phrase in text for language in LANGUAGES for text in said(language).values())

@@ -185,8 +185,8 @@ async def put_back_at_work(database: Database, folder: Path) -> AsyncIterator[Of
 
 
 async def test_a_worker_that_remembers_more_than_the_engine_hides_no_loss(
-    sqlite_database: Database, tmp_path: Path
-) -> None:
+    sqlite_database, tmp_path
+):
     async with put_back_at_work(sqlite_database, tmp_path) as office:
         (found,) = await differing(office)
         assert (found.chain, found.gap) == (office.round_chain, Gap.REMEMBERED)
@@ -195,9 +195,7 @@ async def test_a_worker_that_remembers_more_than_the_engine_hides_no_loss(
         await office.acclaim(office.of(UNITS[0]))
 
 
-async def test_an_act_on_a_case_that_a_worker_remembers_too_well_is_done(
-    sqlite_database: Database, tmp_path: Path
-) -> None:
+async def test_an_act_on_a_case_that_a_worker_remembers_too_well_is_done(sqlite_database, tmp_path):
     async with put_back_at_work(sqlite_database, tmp_path) as office:
         engine = ActSender(office.client, sqlite_database.records, office.repairs)
         named = sqlite_database.register.nominations_named([office.of(UNITS[0])])

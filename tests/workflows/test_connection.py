@@ -5,17 +5,15 @@ import ssl
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, suppress
 from dataclasses import replace
-from pathlib import Path
 
 import pytest
-from temporalio.testing import WorkflowEnvironment
 
 from tests.fixtures.service import settings_for
 from tests.support.pki import Authority
 from workflows.connection import connect_by
 
 
-async def test_a_key_never_goes_out_in_the_clear(tmp_path: Path) -> None:
+async def test_a_key_never_goes_out_in_the_clear(tmp_path):
     heard: asyncio.Future[bytes] = asyncio.get_running_loop().create_future()
 
     async def listen(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
@@ -57,9 +55,7 @@ async def behind_tls(target: str, context: ssl.SSLContext) -> AsyncIterator[str]
         server.close()
 
 
-async def test_an_own_authority_and_a_client_certificate(
-    dev_server: WorkflowEnvironment, tmp_path: Path
-) -> None:
+async def test_an_own_authority_and_a_client_certificate(dev_server, tmp_path):
     authority = Authority.root("CA nội bộ")
     files = {"ca": authority.own.pem}
     for name in ("server", "client"):

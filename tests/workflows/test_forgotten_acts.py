@@ -8,14 +8,12 @@ import asyncio
 from dataclasses import replace
 
 import pytest
-from temporalio.testing import WorkflowEnvironment
 
 from suyton.domain.errors import AlreadySigned, WrongStage
 from suyton.domain.nomination.bodies import BodyAct
 from suyton.domain.nomination.nomination import NominationAct
 from suyton.domain.nomination.requests import PassAppraisal, Propose, ReturnForSupplement, Withdraw
 from suyton.domain.round.requests import OpenBallot
-from suyton.persistence.database import Database
 from suyton.ports.documents import SIGNATURE
 from tests.fixtures.offices import at_work, close, office_of
 from tests.paths.paper import forget_signature
@@ -92,8 +90,8 @@ async def test_a_nomination_that_has_forgotten_its_appraisal_stays_on_the_agenda
 
 
 async def test_a_case_that_was_asked_while_no_worker_was_there_still_looks_in_the_book(
-    dev_server: WorkflowEnvironment, sqlite_database: Database
-) -> None:
+    dev_server, sqlite_database
+):
     """Temporal may then hand over the signal with the question, as if it had been heard before."""
     office = office_of(dev_server, sqlite_database)
     async with at_work(office):

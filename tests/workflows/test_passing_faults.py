@@ -20,9 +20,9 @@ from workflows.messages import Unheard
 
 
 async def test_signing_and_issuing_go_on_once_the_store_is_well(
-    desk: Desk,  # noqa: F811
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+    desk,  # noqa: F811
+    monkeypatch,
+):
     def full(*_: object) -> object:
         raise StoreFull
 
@@ -44,9 +44,9 @@ async def test_signing_and_issuing_go_on_once_the_store_is_well(
 
 
 async def test_a_number_is_filled_in_by_itself_once_there_is_room(
-    desk: Desk,  # noqa: F811
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+    desk,  # noqa: F811
+    monkeypatch,
+):
     def full(*_: object) -> object:
         raise StoreFull
 

@@ -9,9 +9,7 @@ from temporalio.client import (
     ScheduleOverlapPolicy,
     ScheduleSpec,
 )
-from temporalio.testing import WorkflowEnvironment
 
-from suyton.persistence.database import Database
 from tests.persistence import samples
 from tests.support.plain_papers import plain_paperwork
 from tests.support.small_portal import PlainPortal
@@ -19,9 +17,7 @@ from worker import build_worker
 from workflows.portal import PortalWorkflow
 
 
-async def test_each_run_goes_on_where_the_last_one_ended(
-    dev_server: WorkflowEnvironment, sqlite_database: Database
-) -> None:
+async def test_each_run_goes_on_where_the_last_one_ended(dev_server, sqlite_database):
     client, portal = dev_server.client, PlainPortal(sqlite_database.order)
     telling = ScheduleActionStartWorkflow(
         PortalWorkflow.run, id="portal-by-turns", task_queue="portal"

@@ -40,8 +40,8 @@ def count_kept(database: Database) -> int:
 
 @pytest.mark.parametrize("under", [DATA_CONVERTER, ENCRYPTING], ids=["plain", "encrypted"])
 async def test_cases_leave_their_rules_in_the_register_once_and_share_them_in_memory(
-    database: Database, under: DataConverter
-) -> None:
+    database, under
+):
     cases = [CASE, replace(CASE, woken=True)]
     whole = await under.encode(cases)
     named = await naming_rules(under, database.rulebooks).encode(cases)
@@ -53,7 +53,7 @@ async def test_cases_leave_their_rules_in_the_register_once_and_share_them_in_me
     assert one.rulebook is other.rulebook
 
 
-async def test_what_only_looks_like_rules_travels_as_it_is(sqlite_database: Database) -> None:
+async def test_what_only_looks_like_rules_travels_as_it_is(sqlite_database):
     typed = [{"facts": {"rulebook": {}}}, [{"rulebook": {}}], '"rulebook":{']
     named = await naming_rules(DATA_CONVERTER, sqlite_database.rulebooks).encode(typed)
     assert named == await DATA_CONVERTER.encode(typed)
@@ -62,9 +62,7 @@ async def test_what_only_looks_like_rules_travels_as_it_is(sqlite_database: Data
 @pytest.mark.parametrize(
     "loss", [delete(CarriedRulesRow), update(CarriedRulesRow).values(content="{}")]
 )
-async def test_no_case_goes_on_by_rules_that_were_lost_or_changed(
-    sqlite_database: Database, loss
-) -> None:
+async def test_no_case_goes_on_by_rules_that_were_lost_or_changed(sqlite_database, loss):
     named = await naming_rules(DATA_CONVERTER, sqlite_database.rulebooks).encode([CASE])
     with sqlite_database.engine.begin() as connection:
         connection.execute(loss)
@@ -73,8 +71,8 @@ async def test_no_case_goes_on_by_rules_that_were_lost_or_changed(
 
 
 async def test_a_register_that_was_put_back_is_given_the_rules_again(
-    sqlite_database: Database,
-) -> None:
+    sqlite_database,
+):
     converter = naming_rules(DATA_CONVERTER, sqlite_database.rulebooks)
     await converter.encode([CASE])
     with sqlite_database.engine.begin() as connection:
@@ -84,8 +82,8 @@ async def test_a_register_that_was_put_back_is_given_the_rules_again(
 
 
 async def test_a_history_that_names_its_rules_replays_in_another_process(
-    dev_server: WorkflowEnvironment, sqlite_database: Database
-) -> None:
+    dev_server, sqlite_database
+):
     naming = naming_rules(DATA_CONVERTER, sqlite_database.rulebooks)
     async with office_on(speaking(dev_server, naming), sqlite_database) as office:
         nomination = await office.bring_one("in_appraisal")
@@ -101,9 +99,7 @@ async def test_a_history_that_names_its_rules_replays_in_another_process(
     ).replay_workflow(history)
 
 
-async def test_a_case_that_began_with_its_rules_inside_goes_on(
-    dev_server: WorkflowEnvironment, sqlite_database: Database
-) -> None:
+async def test_a_case_that_began_with_its_rules_inside_goes_on(dev_server, sqlite_database):
     before = office_of(dev_server, sqlite_database)
     async with at_work(before):
         nomination = await before.bring_one("in_appraisal")

@@ -190,8 +190,8 @@ async def put_in(polling: Polling, voter: str, papers: dict[str, Choices]) -> No
 
 
 async def test_nothing_that_is_kept_of_a_secret_ballot_ties_a_choice_to_a_voter(
-    polling: Polling,
-) -> None:
+    polling,
+):
     office, database = polling.office, polling.database
     papers = papers_of(office)
     assert len({tuple(choices.values()) for choices in papers.values()}) == len(office.units)
@@ -258,7 +258,7 @@ CHOICES: Choices = {"2023.a": Choice.YES, "2023.b": Choice.ABSTAIN, "2023.c": Ch
         hashlib.md5(paper.write_paper(PublishedPaper(CHOICES), 200)).digest(),
     ],
 )
-def test_the_search_finds_what_would_tell(planted: bytes) -> None:
+def test_the_search_finds_what_would_tell(planted):
     telling = givers_away({"u1": CHOICES}, 200)
     silent = [b'{"yes": 3, "no": 1, "abstain": 0}'] * 501
     check_silent(silent, telling)
@@ -267,8 +267,8 @@ def test_the_search_finds_what_would_tell(planted: bytes) -> None:
 
 
 def test_over_many_ballots_a_voters_paper_comes_out_at_every_place(
-    sqlite_database: Database,
-) -> None:
+    sqlite_database,
+):
     """Neither the order of casting, nor that of the roll, nor that of the sums is that of the papers."""
     box, patterns = sqlite_database.box, list(product(Choice, repeat=2))
     met: set[tuple[int, int]] = set()

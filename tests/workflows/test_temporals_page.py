@@ -2,7 +2,6 @@
 
 import json
 from functools import partial
-from pathlib import Path
 from typing import Any
 
 import httpx
@@ -21,7 +20,7 @@ from workflows.search_attributes import ABOUT
 
 @pytest.mark.timeout(60)
 @pytest.mark.parametrize("is_prepared", [True, False])
-async def test_a_case_is_named_and_found(tmp_path: Path, is_prepared: bool) -> None:
+async def test_a_case_is_named_and_found(tmp_path, is_prepared):
     async with running_dev_server() as server:
         if is_prepared:
             await prepare(server.client)

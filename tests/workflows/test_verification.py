@@ -30,8 +30,8 @@ def two_cases_one_changed(database: Database) -> str:
 
 @pytest.mark.timeout(30)
 async def test_a_new_installation_looks_through_its_book_by_itself(
-    sqlite_database: Database,
-) -> None:
+    sqlite_database,
+):
     changed = two_cases_one_changed(sqlite_database)
     async with running_dev_server() as server:
         client = server.client
@@ -46,7 +46,7 @@ async def test_a_new_installation_looks_through_its_book_by_itself(
         assert (await schedule.describe()).schedule.state.paused
 
 
-async def test_a_walk_that_was_ended_is_not_made_again(database: Database) -> None:
+async def test_a_walk_that_was_ended_is_not_made_again(database):
     changed = two_cases_one_changed(database)
     activities = VerificationActivities(database.verifications, HeldFiles())
     first = await ActivityEnvironment().run(activities.verify_book, "run-1")

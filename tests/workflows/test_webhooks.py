@@ -95,15 +95,15 @@ async def subscribed(
 
 
 async def test_a_receiver_is_told_once_it_has_shown_that_it_holds_the_key(
-    subscribed: Subscribed,
-) -> None:
+    subscribed,
+):
     subscribed.receiver.learn(subscribed.now)
     await subscribed.receiver.has(subscribed.happens("so-y-te"), 2)
     subscribed.receiver.check_order()
     assert subscribed.now.stage == "live"
 
 
-async def test_a_receiver_may_know_a_shared_secret_alone(subscribed: Subscribed) -> None:
+async def test_a_receiver_may_know_a_shared_secret_alone(subscribed):
     """As the libraries of most languages do: `v1` of Standard Webhooks."""
     kept = subscribed.database.subscriptions.receiver(subscribed.case.id)
     (secret,) = shared_secrets(kept, CLOSING, datetime.now(UTC))
@@ -117,9 +117,7 @@ def soon(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(subscriptions, "RETRIES", (timedelta(seconds=1),) * 100)
 
 
-async def test_a_receiver_that_fails_on_one_case_gets_the_others_meanwhile(
-    subscribed: Subscribed, soon: None
-) -> None:
+async def test_a_receiver_that_fails_on_one_case_gets_the_others_meanwhile(subscribed, soon):
     receiver = subscribed.receiver
     receiver.learn(subscribed.now)
     receiver.mood = lambda event: 500 if "so-y-te" in event["case"] else 204
@@ -134,9 +132,7 @@ async def test_a_receiver_that_fails_on_one_case_gets_the_others_meanwhile(
     receiver.check_order()
 
 
-async def test_a_receiver_that_lost_its_key_gets_all_once_it_has_the_new_one(
-    subscribed: Subscribed, soon: None
-) -> None:
+async def test_a_receiver_that_lost_its_key_gets_all_once_it_has_the_new_one(subscribed, soon):
     receiver = subscribed.receiver
     receiver.learn(subscribed.now)
     await receiver.has(subscribed.happens("so-y-te"), 2)
@@ -154,9 +150,7 @@ async def test_a_receiver_that_lost_its_key_gets_all_once_it_has_the_new_one(
     receiver.check_order()
 
 
-async def test_a_receiver_that_is_slow_or_away_misses_nothing(
-    subscribed: Subscribed, soon: None, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_a_receiver_that_is_slow_or_away_misses_nothing(subscribed, soon, monkeypatch):
     receiver = subscribed.receiver
     receiver.learn(subscribed.now)
     await receiver.has(subscribed.case.chain, 1)
@@ -170,7 +164,7 @@ async def test_a_receiver_that_is_slow_or_away_misses_nothing(
     receiver.check_order()
 
 
-async def test_a_receiver_that_wants_no_more_is_left_alone(subscribed: Subscribed) -> None:
+async def test_a_receiver_that_wants_no_more_is_left_alone(subscribed):
     subscribed.receiver.learn(subscribed.now)
     subscribed.receiver.mood = lambda event: 410
     subscribed.happens("so-y-te")
@@ -181,8 +175,8 @@ async def test_a_receiver_that_wants_no_more_is_left_alone(subscribed: Subscribe
 
 
 async def test_a_receiver_hears_what_it_chose_when_it_wants_to_by_a_key_that_nobody_reads(
-    sqlite_database: Database,
-) -> None:
+    sqlite_database,
+):
     settle(sqlite_database)
     kept, receiver = sqlite_database.subscriptions, Receiver()
     rulebook, now = rule_packs().packs()[-1], datetime.now(UTC)
@@ -228,7 +222,7 @@ async def test_a_receiver_hears_what_it_chose_when_it_wants_to_by_a_key_that_nob
     assert "whsk_" not in f"{signs}{kept.subscription(case.id)}"
 
 
-async def test_whoever_holds_no_key_is_sent_nothing(subscribed: Subscribed) -> None:
+async def test_whoever_holds_no_key_is_sent_nothing(subscribed):
     """Anybody may give somebody else's address."""
     subscribed.receiver.learn(replace(subscribed.now, id="s-another"))
     subscribed.happens("so-y-te")

@@ -51,8 +51,8 @@ async def are(client: Client, wanted: Mapping[str, bool]) -> None:
 
 @pytest.mark.timeout(60)
 async def test_a_running_case_goes_on_with_the_version_that_is_current(
-    sqlite_database: Database,
-) -> None:
+    sqlite_database,
+):
     rulebook = rule_packs().for_year(2023)
     async with running_dev_server() as server:
         client = server.client

@@ -68,7 +68,7 @@ def share(picture: Image.Image, colour: Callable[[tuple[int, int, int]], bool]) 
     return sum(map(colour, every)) / len(every)
 
 
-def test_the_signature_is_blue_and_the_seal_is_red_over_its_left_third(with_pictures: Desk) -> None:
+def test_the_signature_is_blue_and_the_seal_is_red_over_its_left_third(with_pictures):
     places = drawn().places
     assert share(seen(with_pictures.paper, places[SIGNATURE]), is_blue) == 0
     signed = seen(with_pictures.signed, places[SIGNATURE])
@@ -84,7 +84,7 @@ def test_the_signature_is_blue_and_the_seal_is_red_over_its_left_third(with_pict
     assert share(right, is_blue) > 0.01
 
 
-def test_the_seal_is_drawn_in_its_real_size(with_pictures: Desk) -> None:
+def test_the_seal_is_drawn_in_its_real_size(with_pictures):
     place = drawn().places[SEAL]
     assert (place.width, place.height) == (36, 36)
     shown = seen(with_pictures.sealed, place)
@@ -97,7 +97,7 @@ def test_the_seal_is_drawn_in_its_real_size(with_pictures: Desk) -> None:
     assert across / DOTS_PER_MM == pytest.approx(36 * 0.98, abs=0.7)
 
 
-def test_without_pictures_name_and_hanoi_time_are_written(desk: Desk) -> None:
+def test_without_pictures_name_and_hanoi_time_are_written(desk):
     text = written(desk.sealed)
     assert "Nông Văn A" in text
     assert "09:30 05/01/2024" in text
@@ -105,12 +105,12 @@ def test_without_pictures_name_and_hanoi_time_are_written(desk: Desk) -> None:
     assert "+07:00" not in text
 
 
-def test_the_picture_of_a_signature_stands_alone(with_pictures: Desk) -> None:
+def test_the_picture_of_a_signature_stands_alone(with_pictures):
     assert "09:30" not in written(with_pictures.signed)
 
 
 @pytest.mark.parametrize("number", ["09/QĐ-UBND", "1000/QĐ-UBND", "3127/QĐ-UBND", "113127/QĐ-UBND"])
-def test_a_number_never_breaks(number: str) -> None:
+def test_a_number_never_breaks(number):
     paper = TypstRenderer(system_fonts=False).render(
         DocumentKind.DECISION, said(long_grant(12)), AT
     )
@@ -134,7 +134,7 @@ def written(pdf: bytes) -> str:
     return "\n".join(page.get_textpage().get_text_range() for page in again)
 
 
-def test_demonstration_pictures_are_transparent_and_always_the_same() -> None:
+def test_demonstration_pictures_are_transparent_and_always_the_same():
     for draw, size in ((demonstration_signature, (600, 264)), (demonstration_seal, (432, 432))):
         picture = Image.open(BytesIO(draw()))
         assert (picture.mode, picture.size) == ("RGBA", size)
@@ -143,7 +143,7 @@ def test_demonstration_pictures_are_transparent_and_always_the_same() -> None:
         assert Image.open(BytesIO(draw())).tobytes() == picture.tobytes()
 
 
-def test_faces_are_embedded_for_every_drawing(with_pictures: Desk) -> None:
+def test_faces_are_embedded_for_every_drawing(with_pictures):
     numbered = FIELDS.fill(
         with_pictures.signed_by(CHAIRMAN, with_pictures.paper), NUMBER_GIVEN, DATED
     )

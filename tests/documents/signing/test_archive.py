@@ -4,7 +4,6 @@ import subprocess
 from pathlib import Path
 
 from suyton.documents.rendering import TypstRenderer
-from tests.documents.signing.desk import Desk
 from tests.papers.drawn import DRAWN
 from tests.papers.earlier import EARLIER
 from tests.papers.samples import AT
@@ -16,7 +15,7 @@ BEFORE = ("council_minutes", "submission_letter", "achievement_report")
 
 
 @needs_verapdf
-def test_every_paper_may_go_to_the_archive(desk: Desk, tmp_path: Path) -> None:
+def test_every_paper_may_go_to_the_archive(desk, tmp_path):
     """In one run, since veraPDF takes long to start."""
     renderer = TypstRenderer(system_fonts=False)
     papers = {name: renderer.render(*DRAWN[name], AT).pdf for name in LOOKED_AT}

@@ -7,7 +7,7 @@ import pytest
 
 from suyton.documents.signing.configured import signing_of
 from suyton.settings import Settings, SettingsFault
-from tests.documents.signing.desk import AT, CHAIRMAN, SECRET, Desk, refused
+from tests.documents.signing.desk import AT, CHAIRMAN, SECRET, refused
 
 
 @pytest.fixture
@@ -17,29 +17,25 @@ def settings(tmp_path: Path) -> Settings:
     )
 
 
-def test_without_settings_nobody_signs_here_and_nobody_is_trusted(
-    settings: Settings, desk: Desk
-) -> None:
+def test_without_settings_nobody_signs_here_and_nobody_is_trusted(settings, desk):
     signing = signing_of(settings)
     assert refused(lambda: signing.signer.ready(CHAIRMAN, SECRET, AT)) == "key_missing"
     (facts,) = signing.checker.examine(desk.signed).signatures
     assert facts.fault == "certificate_untrusted"
 
 
-def test_keys_and_trust_are_taken_from_their_folders(settings: Settings, desk: Desk) -> None:
+def test_keys_and_trust_are_taken_from_their_folders(settings, desk):
     keys, trust = desk.folder / "keys", desk.folder / "trust"
     signing = signing_of(replace(settings, signing_keys_dir=keys, trust_dir=trust))
     assert signing.signer.ready(CHAIRMAN, SECRET, AT) == desk.chairman.described
 
 
-def test_a_level_without_its_authority_is_told_at_the_start(settings: Settings) -> None:
+def test_a_level_without_its_authority_is_told_at_the_start(settings):
     with pytest.raises(SettingsFault, match="SUYTON_TSA_URL is missing"):
         signing_of(replace(settings, pades_level="b-lt"))
 
 
-def test_a_trust_folder_that_cannot_be_read_is_told_at_the_start(
-    settings: Settings, tmp_path: Path
-) -> None:
+def test_a_trust_folder_that_cannot_be_read_is_told_at_the_start(settings, tmp_path):
     (tmp_path / "roots").mkdir()
     (tmp_path / "roots" / "note.txt").write_text("no certificate")
     with pytest.raises(SettingsFault, match=r"SUYTON_TRUST_DIR cannot be read.*note\.txt"):
@@ -49,7 +45,7 @@ def test_a_trust_folder_that_cannot_be_read_is_told_at_the_start(
 @pytest.mark.parametrize(
     ("name", "wrong"), [("SUYTON_PADES_LEVEL", "b-x"), ("SUYTON_TSA_URL", "tsa.example.vn")]
 )
-def test_a_wrong_level_or_address_is_a_fault(name: str, wrong: str) -> None:
+def test_a_wrong_level_or_address_is_a_fault(name, wrong):
     needed = {
         "SUYTON_DATABASE_URL": "sqlite:///x.db",
         "SUYTON_TEMPORAL_ADDRESS": "localhost:7233",

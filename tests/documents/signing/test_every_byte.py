@@ -60,7 +60,7 @@ def without_sums(examined: Examination) -> Examination:
     return replace(examined, sha256="", signatures=signatures)
 
 
-def test_a_byte_changed_outside_the_signature_is_always_found(desk: Desk) -> None:
+def test_a_byte_changed_outside_the_signature_is_always_found(desk):
     pdf, chance = desk.signed, random.Random(SEED)
     start, end = contents_of(pdf)
     marks = [place for match in STRUCTURE.finditer(pdf) for place in range(*match.span())]
@@ -76,7 +76,7 @@ def test_a_byte_changed_outside_the_signature_is_always_found(desk: Desk) -> Non
     assert unnoticed == []
 
 
-def test_within_the_signature_only_what_means_nothing_to_it_goes_unnoticed(desk: Desk) -> None:
+def test_within_the_signature_only_what_means_nothing_to_it_goes_unnoticed(desk):
     pdf, chance = desk.signed, random.Random(SEED)
     start, end = contents_of(pdf)
     contents = bytes.fromhex(pdf[start:end].decode())
@@ -103,7 +103,7 @@ def meaningless(desk: Desk, contents: bytes) -> set[int]:
     return free
 
 
-def test_what_fills_up_the_place_of_the_signature_is_zeros(desk: Desk) -> None:
+def test_what_fills_up_the_place_of_the_signature_is_zeros(desk):
     pdf = desk.signed
     start, end = contents_of(pdf)
     length = peek(bytes.fromhex(pdf[start:end].decode()))
@@ -112,7 +112,7 @@ def test_what_fills_up_the_place_of_the_signature_is_zeros(desk: Desk) -> None:
         assert not facts.intact
 
 
-def test_a_letter_in_another_case_is_found(desk: Desk) -> None:
+def test_a_letter_in_another_case_is_found(desk):
     pdf = desk.signed
     start, end = contents_of(pdf)
     position = next(at for at in range(start, end) if pdf[at : at + 1] in b"ABCDEF")
@@ -121,7 +121,7 @@ def test_a_letter_in_another_case_is_found(desk: Desk) -> None:
     assert not facts.intact
 
 
-def test_all_of_it_in_the_other_case_is_the_same_signature_in_another_file(desk: Desk) -> None:
+def test_all_of_it_in_the_other_case_is_the_same_signature_in_another_file(desk):
     pdf = desk.signed
     start, end = contents_of(pdf)
     altered = pdf[:start] + pdf[start:end].lower() + pdf[end:]
@@ -129,7 +129,7 @@ def test_all_of_it_in_the_other_case_is_the_same_signature_in_another_file(desk:
 
 
 @pytest.mark.parametrize("end", [0, 1, 100, 5000, -1, -2000, -6000])
-def test_a_file_cut_short_is_never_good(desk: Desk, end: int) -> None:
+def test_a_file_cut_short_is_never_good(desk, end):
     found = desk.checker.examine(desk.signed[:end])
     assert not any(one.fault == "" and found.whole for one in found.signatures)
 
@@ -137,19 +137,17 @@ def test_a_file_cut_short_is_never_good(desk: Desk, end: int) -> None:
 @pytest.mark.parametrize(
     "foreign", [b"", b"%PDF-1.7", b"PK\x03\x04", b"\x00" * 5000, b"%PDF-1.7\n" + b"<<" * 5000]
 )
-def test_what_is_no_pdf_is_a_finding(desk: Desk, foreign: bytes) -> None:
+def test_what_is_no_pdf_is_a_finding(desk, foreign):
     found = desk.checker.examine(foreign)
     assert (found.readable, found.signatures, found.whole) == (False, (), False)
 
 
-def test_a_pdf_without_a_signature_is_readable_and_holds_none(desk: Desk) -> None:
+def test_a_pdf_without_a_signature_is_readable_and_holds_none(desk):
     found = desk.checker.examine(desk.paper)
     assert (found.readable, found.signatures, found.whole) == (True, (), False)
 
 
-def test_a_file_with_more_signatures_than_any_paper_is_not_worked_through(
-    desk: Desk, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_a_file_with_more_signatures_than_any_paper_is_not_worked_through(desk, monkeypatch):
     monkeypatch.setattr(checker, "MOST_SIGNATURES", 1)
     assert desk.checker.examine(desk.signed).readable
     assert not desk.checker.examine(desk.sealed).readable

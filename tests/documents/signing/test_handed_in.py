@@ -1,7 +1,6 @@
 """Authorities and lists that were handed in on a page count at once, on every machine."""
 
 from io import BytesIO
-from pathlib import Path
 
 from suyton.documents.decision_papers import DrawnDecisions
 from suyton.documents.laid_files import LaidFiles
@@ -21,12 +20,11 @@ from tests.documents.signing.desk import (
     FIELDS,
     OFFICE,
     SECRET,
-    Desk,
     refused,
 )
 
 
-def test_a_test_page_is_signed_once_its_authority_is_handed_in(desk: Desk, tmp_path: Path) -> None:
+def test_a_test_page_is_signed_once_its_authority_is_handed_in(desk, tmp_path):
     store, named = FolderStore(tmp_path / "documents", 5), dict[str, DocumentReference]()
     trust = TrustFolder(None, LaidFiles(store, lambda: named).folder)
     signer, checker = PadesSigner(desk.keys, trust, APPEARANCES), PadesChecker(trust)

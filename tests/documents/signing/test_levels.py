@@ -43,9 +43,7 @@ def signer_of(desk: Desk, authority: TimeStamps, level: Level) -> PadesSigner:
 
 
 @pytest.mark.parametrize("level", WITH_TIME)
-def test_person_and_office_sign_at_every_level_with_an_attested_time(
-    desk: Desk, authority: TimeStamps, level: Level
-) -> None:
+def test_person_and_office_sign_at_every_level_with_an_attested_time(desk, authority, level):
     signer = signer_of(desk, authority, level)
     signed = signer.sign(desk.paper, SigningWish(CHAIRMAN, SIGNATURE, AT), SECRET)
     person = desk.checker.check_added(desk.paper, signed, SIGNATURE, (desk.chairman.fingerprint,))
@@ -61,14 +59,14 @@ def test_person_and_office_sign_at_every_level_with_an_attested_time(
     assert [one.fault for one in found.signatures] == ["", ""]
 
 
-def test_a_level_that_needs_a_time_stamp_needs_its_authority(desk: Desk) -> None:
+def test_a_level_that_needs_a_time_stamp_needs_its_authority(desk):
     with pytest.raises(ValueError, match="time-stamp authority"):
         PadesSigner(desk.keys, desk.trust, APPEARANCES, level=Level.TIME)
 
 
 def test_an_authority_that_gives_no_stamp_stops_the_signature_and_is_asked_before_a_number(
-    desk: Desk, authority: TimeStamps
-) -> None:
+    desk, authority
+):
     signer = signer_of(desk, authority, Level.TIME)
     wish = SigningWish(CHAIRMAN, SIGNATURE, AT)
     authority.is_away = True
@@ -80,7 +78,7 @@ def test_an_authority_that_gives_no_stamp_stops_the_signature_and_is_asked_befor
     assert isinstance(signer.ready(CHAIRMAN, SECRET, AT), Certificate)
 
 
-def test_a_stamp_by_a_stranger_attests_nothing(desk: Desk, own_desk: Desk) -> None:
+def test_a_stamp_by_a_stranger_attests_nothing(desk, own_desk):
     stranger = own_desk.authority.issue("TSA lạ", "rsa", stamps_time=True)
     with time_stamps(stranger, STAMPED_AT) as answering:
         signer = signer_of(desk, answering, Level.TIME)
@@ -90,7 +88,7 @@ def test_a_stamp_by_a_stranger_attests_nothing(desk: Desk, own_desk: Desk) -> No
     assert facts.fault == ""
 
 
-def test_a_certificate_revoked_after_the_attested_time_still_counts(own_desk: Desk) -> None:
+def test_a_certificate_revoked_after_the_attested_time_still_counts(own_desk):
     stamping = own_desk.authority.issue("TSA", "rsa", stamps_time=True)
     with time_stamps(stamping, STAMPED_AT) as answering:
         signer = signer_of(own_desk, answering, Level.LONG_TERM)
@@ -102,7 +100,7 @@ def test_a_certificate_revoked_after_the_attested_time_still_counts(own_desk: De
     assert facts.trusted
 
 
-def test_one_revoked_before_it_does_not(own_desk: Desk) -> None:
+def test_one_revoked_before_it_does_not(own_desk):
     stamping = own_desk.authority.issue("TSA", "rsa", stamps_time=True)
     with time_stamps(stamping, STAMPED_AT) as answering:
         signer = signer_of(own_desk, answering, Level.LONG_TERM)
@@ -114,7 +112,7 @@ def test_one_revoked_before_it_does_not(own_desk: Desk) -> None:
     assert facts.valid
 
 
-def test_a_time_that_nobody_attests_cannot_be_set_back(own_desk: Desk) -> None:
+def test_a_time_that_nobody_attests_cannot_be_set_back(own_desk):
     signed = own_desk.signed_by(CHAIRMAN, own_desk.paper)
     mine = (own_desk.chairman.fingerprint,)
     own_desk.revoke(own_desk.chairman, AT + timedelta(days=1))
@@ -126,7 +124,7 @@ def test_a_time_that_nobody_attests_cannot_be_set_back(own_desk: Desk) -> None:
     )
 
 
-def test_the_clock_is_asked_where_no_time_is_attested(own_desk: Desk) -> None:
+def test_the_clock_is_asked_where_no_time_is_attested(own_desk):
     signed = own_desk.signed_by(CHAIRMAN, own_desk.paper)
     mine = (own_desk.chairman.fingerprint,)
     late = PadesChecker(own_desk.trust, lambda: datetime(2050, 1, 1, tzinfo=UTC))
@@ -136,7 +134,7 @@ def test_the_clock_is_asked_where_no_time_is_attested(own_desk: Desk) -> None:
     )
 
 
-def test_a_list_of_revocations_is_asked_for(own_desk: Desk) -> None:
+def test_a_list_of_revocations_is_asked_for(own_desk):
     for file in (own_desk.folder / "trust" / "crls").iterdir():
         file.unlink()
     assert refused(lambda: own_desk.signer.ready(CHAIRMAN, SECRET, AT)) == "certificate_untrusted"
@@ -145,8 +143,8 @@ def test_a_list_of_revocations_is_asked_for(own_desk: Desk) -> None:
 
 
 def test_what_proves_the_certificates_in_the_file_serves_where_the_list_is_gone(
-    own_desk: Desk,
-) -> None:
+    own_desk,
+):
     stamping = own_desk.authority.issue("TSA", "rsa", stamps_time=True)
     with time_stamps(stamping, STAMPED_AT) as answering:
         signer = signer_of(own_desk, answering, Level.LONG_TERM)
@@ -157,13 +155,13 @@ def test_what_proves_the_certificates_in_the_file_serves_where_the_list_is_gone(
     assert (facts.level, facts.fault) == ("B-LT", "")
 
 
-def test_without_a_trust_folder_nobody_is_trusted(desk: Desk) -> None:
+def test_without_a_trust_folder_nobody_is_trusted(desk):
     (facts,) = PadesChecker(TrustFolder(None)).examine(desk.signed).signatures
     assert (facts.intact, facts.valid, facts.trusted) == (True, True, False)
     assert facts.fault == "certificate_untrusted"
 
 
-def test_a_file_that_is_no_certificate_is_named(own_desk: Desk) -> None:
+def test_a_file_that_is_no_certificate_is_named(own_desk):
     (own_desk.folder / "trust" / "roots" / "note.txt").write_text("not one")
     with pytest.raises(ValueError, match=r"note\.txt"):
         own_desk.trust.now()

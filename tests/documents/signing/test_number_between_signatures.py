@@ -15,13 +15,12 @@ from tests.documents.signing.desk import (
     FIELDS,
     NUMBER_GIVEN,
     OFFICE,
-    Desk,
     drawn,
     refused,
 )
 
 
-def test_a_paper_is_laid_with_all_that_follows_and_says_nothing_in_it(desk: Desk) -> None:
+def test_a_paper_is_laid_with_all_that_follows_and_says_nothing_in_it(desk):
     fields = PdfReader(BytesIO(desk.paper)).get_fields() or {}
     assert {name: field.get("/FT") for name, field in fields.items()} == {
         "Number": "/Tx",
@@ -33,7 +32,7 @@ def test_a_paper_is_laid_with_all_that_follows_and_says_nothing_in_it(desk: Desk
     assert not any(field.get("/V") for field in fields.values())
 
 
-def test_every_field_has_a_drawing_and_is_printed_as_the_archive_asks(desk: Desk) -> None:
+def test_every_field_has_a_drawing_and_is_printed_as_the_archive_asks(desk):
     reader = PdfReader(BytesIO(desk.paper))
     widgets = [widget.get_object() for page in reader.pages for widget in page.get("/Annots", ())]
     fields = [widget for widget in widgets if widget["/Subtype"] == "/Widget"]
@@ -43,7 +42,7 @@ def test_every_field_has_a_drawing_and_is_printed_as_the_archive_asks(desk: Desk
     assert "/NeedAppearances" not in form
 
 
-def test_every_field_is_tied_into_the_tags_for_screen_readers(desk: Desk) -> None:
+def test_every_field_is_tied_into_the_tags_for_screen_readers(desk):
     reader = PdfReader(BytesIO(desk.sealed))
     tags = reader.trailer["/Root"]["/StructTreeRoot"]  # type: ignore[index]
     numbers = tags["/ParentTree"]["/Nums"]
@@ -61,12 +60,12 @@ def test_every_field_is_tied_into_the_tags_for_screen_readers(desk: Desk) -> Non
     assert tags["/ParentTreeNextKey"] == max(filed) + 1
 
 
-def test_the_same_input_gives_the_same_bytes(desk: Desk) -> None:
+def test_the_same_input_gives_the_same_bytes(desk):
     assert FIELDS.lay(drawn()) == desk.paper
     assert FIELDS.fill(desk.signed, NUMBER_GIVEN, DATED) == desk.numbered
 
 
-def test_each_step_leaves_every_byte_before_it_as_it_was(desk: Desk) -> None:
+def test_each_step_leaves_every_byte_before_it_as_it_was(desk):
     steps = [desk.paper, desk.signed, desk.numbered, desk.sealed]
     assert all(
         after.startswith(before) and len(after) > len(before)
@@ -74,14 +73,14 @@ def test_each_step_leaves_every_byte_before_it_as_it_was(desk: Desk) -> None:
     )
 
 
-def test_number_and_date_are_read_on_the_page(desk: Desk) -> None:
+def test_number_and_date_are_read_on_the_page(desk):
     assert NUMBER_GIVEN not in _text(desk.signed)
     text = _text(desk.sealed)
     assert NUMBER_GIVEN in text
     assert DATED in text
 
 
-def test_the_proof_of_the_log_is_filled_in_with_the_number_and_lies_on_no_page(desk: Desk) -> None:
+def test_the_proof_of_the_log_is_filled_in_with_the_number_and_lies_on_no_page(desk):
     proof = (
         "c2sp.org/tlog-proof@v1\nindex 0\n\nthidua.example.vn/log\n1\n\n— thidua.example.vn/log x\n"
     )
@@ -95,7 +94,7 @@ def test_the_proof_of_the_log_is_filled_in_with_the_number_and_lies_on_no_page(d
     assert _text(sealed) == _text(desk.sealed)
 
 
-def test_number_and_day_are_filled_in_at_the_head_of_an_annex_too(desk: Desk) -> None:
+def test_number_and_day_are_filled_in_at_the_head_of_an_annex_too(desk):
     with_annex = drawn()
     second = {"AnnexNumber": Place(1, 30, 230, 31, 6), "AnnexDate": Place(1, 70, 230, 53, 6)}
     paper = FIELDS.lay(replace(with_annex, places={**with_annex.places, **second}))
@@ -107,7 +106,7 @@ def test_number_and_day_are_filled_in_at_the_head_of_an_annex_too(desk: Desk) ->
     assert [one.fault for one in found.signatures] == ["", ""]
 
 
-def test_both_signatures_stand_and_the_seal_covers_the_whole_file(desk: Desk) -> None:
+def test_both_signatures_stand_and_the_seal_covers_the_whole_file(desk):
     found = desk.checker.examine(desk.sealed)
     assert found.whole
     assert [one.field for one in found.signatures] == [SIGNATURE, SEAL]
@@ -121,14 +120,14 @@ def test_both_signatures_stand_and_the_seal_covers_the_whole_file(desk: Desk) ->
 
 
 def test_between_number_and_seal_the_signature_stands_and_the_file_is_not_whole(
-    desk: Desk,
-) -> None:
+    desk,
+):
     found = desk.checker.examine(desk.numbered)
     assert [one.fault for one in found.signatures] == [""]
     assert not found.whole
 
 
-def test_a_number_filled_in_again_after_the_seal_is_found(desk: Desk) -> None:
+def test_a_number_filled_in_again_after_the_seal_is_found(desk):
     person, seal = desk.checker.examine(FIELDS.fill(desk.sealed, "9999/QĐ-UBND", DATED)).signatures
     assert seal.intact
     assert not seal.covers_file
@@ -136,11 +135,11 @@ def test_a_number_filled_in_again_after_the_seal_is_found(desk: Desk) -> None:
     assert person.intact
 
 
-def test_a_field_is_signed_once(desk: Desk) -> None:
+def test_a_field_is_signed_once(desk):
     assert refused(lambda: desk.signed_by(CHAIRMAN, desk.signed)) == "document_altered"
 
 
-def test_what_is_no_prepared_paper_is_not_signed(desk: Desk) -> None:
+def test_what_is_no_prepared_paper_is_not_signed(desk):
     assert refused(lambda: desk.signed_by(CHAIRMAN, b"no PDF")) == "document_altered"
     assert refused(lambda: desk.signed_by(CHAIRMAN, drawn().pdf)) == "document_altered"
 

@@ -66,7 +66,7 @@ def place_of(pdf: bytes, place: Place) -> Box:
     return box_of(Revision(pdf), place)
 
 
-def test_a_signature_made_here_is_what_was_added(desk: Desk) -> None:
+def test_a_signature_made_here_is_what_was_added(desk):
     facts = check(desk, desk.signed)
     assert (facts.field, facts.subject) == (SIGNATURE, "Nông Văn A")
     assert facts.fingerprint == desk.chairman.fingerprint
@@ -74,7 +74,7 @@ def test_a_signature_made_here_is_what_was_added(desk: Desk) -> None:
 
 
 @pytest.mark.parametrize("subfilter", ["adbe.pkcs7.detached", "ETSI.CAdES.detached"])
-def test_a_signature_made_with_other_software_is_as_good(desk: Desk, subfilter: str) -> None:
+def test_a_signature_made_with_other_software_is_as_good(desk, subfilter):
     facts = check(desk, signed_outside(desk, desk.paper, SIGNATURE, subfilter=subfilter))
     assert facts.trusted
     numbered = FIELDS.fill(
@@ -84,7 +84,7 @@ def test_a_signature_made_with_other_software_is_as_good(desk: Desk, subfilter: 
     assert [one.fault for one in desk.checker.examine(sealed).signatures] == ["", ""]
 
 
-def test_a_field_of_its_own_will_do_where_nothing_is_drawn_elsewhere(desk: Desk) -> None:
+def test_a_field_of_its_own_will_do_where_nothing_is_drawn_elsewhere(desk):
     unseen = signed_outside(desk, desk.paper, "Signature1")
     assert check(desk, unseen).field == "Signature1"
     place = drawn().places[SIGNATURE]
@@ -102,7 +102,7 @@ FREE = Place(1, 20, 5, 60, 10)
     [replace(PREPARED, width=PREPARED.width + 5), replace(PREPARED, top=PREPARED.top - 4), FREE],
     ids=["a little wider", "touching the title", "at the head of the page"],
 )
-def test_a_tool_may_put_its_box_wherever_nothing_is_hidden(desk: Desk, place: Place) -> None:
+def test_a_tool_may_put_its_box_wherever_nothing_is_hidden(desk, place):
     box = place_of(desk.paper, place)
     signed = signed_outside(desk, desk.paper, "Signature1", box, page=place.page)
     assert check(desk, signed).field == "Signature1"
@@ -119,20 +119,20 @@ def test_a_tool_may_put_its_box_wherever_nothing_is_hidden(desk: Desk, place: Pl
     [Place(1, 30, 150, 150, 40), Place(1, 150, 100, 20, 5), replace(PREPARED, left=20)],
     ids=["over the text", "a few words in a line", "over those who get a copy"],
 )
-def test_a_box_that_could_hide_or_add_words_is_refused(desk: Desk, place: Place) -> None:
+def test_a_box_that_could_hide_or_add_words_is_refused(desk, place):
     box = place_of(desk.paper, place)
     elsewhere = signed_outside(desk, desk.paper, "Signature1", box, page=place.page)
     assert refused(lambda: check(desk, elsewhere)) == "signature_covers"
 
 
-def test_a_signature_that_lets_no_number_follow_is_refused(desk: Desk) -> None:
+def test_a_signature_that_lets_no_number_follow_is_refused(desk):
     locking = signed_outside(desk, desk.paper, "Signature1", certify=True)
     assert refused(lambda: check(desk, locking)) == "signature_locks"
 
 
 def test_the_office_does_not_sign_in_the_persons_place_nor_the_person_in_the_offices(
-    desk: Desk,
-) -> None:
+    desk,
+):
     sealed_first = desk.signed_by(OFFICE, desk.paper)
     assert refused(lambda: check(desk, sealed_first, desk.office)) == "not_signed"
     assert (
@@ -145,18 +145,18 @@ def test_the_office_does_not_sign_in_the_persons_place_nor_the_person_in_the_off
     )
 
 
-def test_the_same_file_back_is_not_signed(desk: Desk) -> None:
+def test_the_same_file_back_is_not_signed(desk):
     assert refused(lambda: check(desk, desk.paper)) == "not_signed"
     assert refused(lambda: check(desk, desk.paper + b"\n% nothing\n")) == "not_signed"
 
 
-def test_another_certificate_than_the_bound_one_is_refused(desk: Desk) -> None:
+def test_another_certificate_than_the_bound_one_is_refused(desk):
     assert refused(lambda: check(desk, desk.signed, desk.office)) == "wrong_certificate"
     checked = desk.checker.check_added
     assert refused(lambda: checked(desk.paper, desk.signed, SIGNATURE, ())) == "wrong_certificate"
 
 
-def test_a_certificate_that_nobody_here_trusts_is_refused(desk: Desk, own_desk: Desk) -> None:
+def test_a_certificate_that_nobody_here_trusts_is_refused(desk, own_desk):
     mine = (desk.chairman.fingerprint,)
     checked = own_desk.checker.check_added
     assert (
@@ -165,14 +165,14 @@ def test_a_certificate_that_nobody_here_trusts_is_refused(desk: Desk, own_desk: 
     )
 
 
-def test_a_file_saved_anew_is_altered_even_if_it_looks_the_same(desk: Desk) -> None:
+def test_a_file_saved_anew_is_altered_even_if_it_looks_the_same(desk):
     writer = PdfWriter(clone_from=PdfReader(BytesIO(desk.signed)))
     out = BytesIO()
     writer.write(out)
     assert refused(lambda: check(desk, out.getvalue())) == "document_altered"
 
 
-def test_another_prepared_paper_is_altered(desk: Desk) -> None:
+def test_another_prepared_paper_is_altered(desk):
     other = FIELDS.fill(desk.paper, "1/QĐ-UBND", DATED)
     assert (
         refused(lambda: desk.checker.check_added(other, desk.signed, SIGNATURE, ()))
@@ -180,16 +180,16 @@ def test_another_prepared_paper_is_altered(desk: Desk) -> None:
     )
 
 
-def test_a_number_filled_in_before_signing_is_altered(desk: Desk) -> None:
+def test_a_number_filled_in_before_signing_is_altered(desk):
     signed = desk.signed_by(CHAIRMAN, FIELDS.fill(desk.paper, NUMBER_GIVEN, DATED))
     assert refused(lambda: check(desk, signed)) == "document_altered"
 
 
-def test_a_number_filled_in_after_signing_is_altered_too(desk: Desk) -> None:
+def test_a_number_filled_in_after_signing_is_altered_too(desk):
     assert refused(lambda: check(desk, desk.numbered)) == "document_altered"
 
 
-def test_two_signatures_at_once_are_refused(desk: Desk) -> None:
+def test_two_signatures_at_once_are_refused(desk):
     assert refused(lambda: check(desk, desk.signed_by(OFFICE, desk.signed))) == "document_altered"
 
 
@@ -210,7 +210,7 @@ def with_a_note(pdf: bytes) -> bytes:
     return revision.written()
 
 
-def test_a_note_on_the_page_is_found_whether_made_before_or_after_signing(desk: Desk) -> None:
+def test_a_note_on_the_page_is_found_whether_made_before_or_after_signing(desk):
     before = desk.signed_by(CHAIRMAN, with_a_note(desk.paper))
     assert refused(lambda: check(desk, before)) == "document_altered"
     after = with_a_note(desk.signed)
@@ -220,7 +220,7 @@ def test_a_note_on_the_page_is_found_whether_made_before_or_after_signing(desk: 
     assert facts.fault == "document_altered"
 
 
-def test_a_signature_over_another_content_is_found(desk: Desk) -> None:
+def test_a_signature_over_another_content_is_found(desk):
     """The page's text exchanged under the signature, with the length kept."""
     position = desk.signed.index(b"/MediaBox")
     altered = desk.signed.replace(b"/MediaBox", b"/MediaBoX", 1)
@@ -228,11 +228,11 @@ def test_a_signature_over_another_content_is_found(desk: Desk) -> None:
     assert refused(lambda: check(desk, altered)) == "document_altered"
 
 
-def test_bytes_hidden_behind_the_signature_are_found(desk: Desk) -> None:
+def test_bytes_hidden_behind_the_signature_are_found(desk):
     end = desk.signed.index(b">", desk.signed.index(b"/Contents <"))
     altered = desk.signed[: end - 40] + b"DEADBEEF" + desk.signed[end - 32 :]
     assert refused(lambda: check(desk, altered)) == "document_altered"
 
 
-def test_garbage_after_the_signature_is_found(desk: Desk) -> None:
+def test_garbage_after_the_signature_is_found(desk):
     assert refused(lambda: check(desk, desk.signed + b"x" * 2000)) == "document_altered"

@@ -3,7 +3,6 @@
 import asyncio
 import re
 import subprocess
-from collections.abc import Iterator
 from datetime import timedelta
 from io import BytesIO
 from pathlib import Path
@@ -27,7 +26,7 @@ from tests.documents.signing.desk import (
     Desk,
 )
 from tests.support.not_run import needs_pdfsig, needs_softhsm
-from tests.support.softhsm import PIN, SoftTokens
+from tests.support.softhsm import PIN
 from tests.support.time_stamps import stamper
 
 
@@ -61,7 +60,7 @@ def pdfsig(pdf: bytes, folder: Path) -> dict[str, str]:
 
 @needs_pdfsig
 @pytest.mark.parametrize("level", list(Level))
-def test_all_readers_agree_at_every_level(desk: Desk, level: Level, tmp_path: Path) -> None:
+def test_all_readers_agree_at_every_level(desk, level, tmp_path):
     sealed = sealed_at(desk, level)
     ours = desk.checker.examine(sealed)
     assert [(one.fault, one.level) for one in ours.signatures] == [("", level.upper())] * 2
@@ -81,16 +80,14 @@ def test_all_readers_agree_at_every_level(desk: Desk, level: Level, tmp_path: Pa
 @needs_pdfsig
 @needs_softhsm
 @pytest.mark.parametrize("on_token", ["p256", "rsa"], indirect=True)
-def test_all_readers_agree_on_a_key_on_a_token(
-    desk: Desk, tokens: SoftTokens, on_token: Iterator[str], tmp_path: Path
-) -> None:
+def test_all_readers_agree_on_a_key_on_a_token(desk, tokens, on_token, tmp_path):
     signed = desk.signed_by_wish(str(on_token), desk.paper, PIN)
     assert pdfsig(signed, tmp_path) == {SIGNATURE: GOOD}
     assert [one.fault for one in desk.checker.examine(signed).signatures] == [""]
 
 
 @needs_pdfsig
-def test_all_readers_agree_on_an_altered_file(desk: Desk, tmp_path: Path) -> None:
+def test_all_readers_agree_on_an_altered_file(desk, tmp_path):
     altered = desk.sealed.replace(b"/MediaBox", b"/MediaBoX", 1)
     assert GOOD not in pdfsig(altered, tmp_path).values()
     assert not any(one.intact for one in desk.checker.examine(altered).signatures)

@@ -6,10 +6,10 @@ import pytest
 from PIL import Image
 
 from suyton.documents.page_pictures import picture, words
-from tests.documents.signing.desk import DATED, NUMBER_GIVEN, Desk, refused
+from tests.documents.signing.desk import DATED, NUMBER_GIVEN, refused
 
 
-def test_every_page_is_said_with_its_number_its_date_and_its_seal(desk: Desk) -> None:
+def test_every_page_is_said_with_its_number_its_date_and_its_seal(desk):
     before, after = (" ".join(one.text for one in words(pdf)) for pdf in (desk.paper, desk.sealed))
     assert "QUYẾT ĐỊNH" in before
     assert NUMBER_GIVEN not in before
@@ -18,7 +18,7 @@ def test_every_page_is_said_with_its_number_its_date_and_its_seal(desk: Desk) ->
     assert "ngày 31 tháng 12 năm 2023 của Chính phủ quy định" in after, "a paragraph is one line"
 
 
-def test_a_page_is_a_picture_of_its_size_and_there_is_none_beyond_the_last(desk: Desk) -> None:
+def test_a_page_is_a_picture_of_its_size_and_there_is_none_beyond_the_last(desk):
     pages = words(desk.sealed)
     first = picture(desk.sealed, 1)
     assert first
@@ -31,5 +31,5 @@ def test_a_page_is_a_picture_of_its_size_and_there_is_none_beyond_the_last(desk:
     assert picture(desk.sealed, 0) is None
 
 
-def test_what_is_no_pdf_is_refused_as_damaged() -> None:
+def test_what_is_no_pdf_is_refused_as_damaged():
     assert refused(lambda: words(b"no PDF at all")) == "document_damaged"

@@ -26,18 +26,14 @@ def uploads(folder: Path) -> Uploads:
 
 
 @pytest.mark.parametrize("ending", WELL)
-def test_a_file_is_kept_whole_under_its_plain_name_and_real_type(
-    uploads: Uploads, ending: str, folder: Path
-) -> None:
+def test_a_file_is_kept_whole_under_its_plain_name_and_real_type(uploads, ending, folder):
     kept = uploads.take(io.BytesIO(WELL[ending]), f"Đề nghị.{ending.upper()}", "other")
     assert (kept.name, kept.media_type) == (f"De-nghi.{ending}", MEDIA_TYPES[ending])
     assert (folder / kept.sha256[:2] / kept.sha256).read_bytes() == WELL[ending]
 
 
 @pytest.mark.parametrize("kind", ILL)
-def test_what_is_not_allowed_is_refused_for_what_it_is(
-    uploads: Uploads, kind: str, folder: Path
-) -> None:
+def test_what_is_not_allowed_is_refused_for_what_it_is(uploads, kind, folder):
     with pytest.raises(FileKindRefused) as refusal:
         uploads.take(io.BytesIO(ILL[kind]), "bao-cao.pdf", "other")
     assert refusal.value.facts["found"] == kind
@@ -46,7 +42,7 @@ def test_what_is_not_allowed_is_refused_for_what_it_is(
 
 
 @pytest.mark.parametrize("ending", MACROS)
-def test_macros_are_refused_under_any_name(uploads: Uploads, ending: str) -> None:
+def test_macros_are_refused_under_any_name(uploads, ending):
     with pytest.raises(FileKindRefused):
         uploads.take(io.BytesIO(MACROS[ending]), f"a.{ending.replace('m', 'x')}", "other")
 
@@ -69,27 +65,25 @@ def locked(user: str, owner: str) -> bytes:
     ],
     ids=["its head alone", "half of it", "behind a password"],
 )
-def test_a_pdf_that_nobody_could_read_is_refused(
-    uploads: Uploads, content: bytes, found: str, folder: Path
-) -> None:
+def test_a_pdf_that_nobody_could_read_is_refused(uploads, content, found, folder):
     with pytest.raises(FileKindRefused) as refusal:
         uploads.take(io.BytesIO(content), "bao-cao.pdf", "other")
     assert refusal.value.facts["found"] == found
     assert not folder.exists()
 
 
-def test_a_pdf_that_only_forbids_printing_is_taken(uploads: Uploads) -> None:
+def test_a_pdf_that_only_forbids_printing_is_taken(uploads):
     assert uploads.take(io.BytesIO(locked("", "khác")), "a.pdf", "other").name == "a.pdf"
 
 
-def test_a_name_that_says_another_kind_is_refused(uploads: Uploads, folder: Path) -> None:
+def test_a_name_that_says_another_kind_is_refused(uploads, folder):
     with pytest.raises(FileMisnamed) as refusal:
         uploads.take(io.BytesIO(WELL["png"]), "bao-cao.pdf", "other")
     assert refusal.value.facts == {"name": "bao-cao.pdf", "said": "pdf", "found": "png"}
     assert not folder.exists()
 
 
-def test_a_name_without_an_ending_gets_the_one_of_its_content(uploads: Uploads) -> None:
+def test_a_name_without_an_ending_gets_the_one_of_its_content(uploads):
     assert uploads.take(io.BytesIO(WELL["pdf"]), "Báo cáo", "other").name == "Bao-cao.pdf"
     for ending in (".jpeg", ".jfif", ""):
         assert uploads.take(io.BytesIO(WELL["jpg"]), f"ảnh{ending}", "other").name == "anh.jpg"
@@ -97,7 +91,7 @@ def test_a_name_without_an_ending_gets_the_one_of_its_content(uploads: Uploads) 
     assert taken.name == "To-trinh-so-15-2026.pdf"
 
 
-def test_a_province_may_allow_less(folder: Path) -> None:
+def test_a_province_may_allow_less(folder):
     strict = Uploads(FolderStore(folder, 1), UploadRule(("pdf",), 20))
     with pytest.raises(FileKindRefused) as refusal:
         strict.take(io.BytesIO(WELL["csv"]), "a.csv", "other")

@@ -85,7 +85,7 @@ def take(uploads: Uploads, content: bytes) -> bytes:
     return uploads.take(io.BytesIO(content), "a.txt", "other").sha256.encode()
 
 
-def test_a_clean_file_is_kept_whole(tmp_path: Path) -> None:
+def test_a_clean_file_is_kept_whole(tmp_path):
     with clamd() as address:
         sum_ = take(uploads(tmp_path, address), b"clean " * 100_000)
     with FolderStore(tmp_path, 5).open(sum_.decode()) as kept:
@@ -93,9 +93,7 @@ def test_a_clean_file_is_kept_whole(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("before", [0, 600_000])
-def test_an_infected_file_is_refused_by_the_name_of_what_it_has(
-    tmp_path: Path, before: int
-) -> None:
+def test_an_infected_file_is_refused_by_the_name_of_what_it_has(tmp_path, before):
     with clamd() as address, pytest.raises(FileInfected) as refusal:
         take(uploads(tmp_path / "kept", address), b"a" * before + EICAR)
     assert refusal.value.facts == {"name": "a.txt", "found": "Eicar-Test-Signature"}
@@ -103,21 +101,19 @@ def test_an_infected_file_is_refused_by_the_name_of_what_it_has(
 
 
 @pytest.mark.parametrize("kind", [_Silent, _Torn, _Limited])
-def test_a_scanner_that_gives_no_whole_answer_lets_nothing_in(
-    tmp_path: Path, kind: type[_Clamd]
-) -> None:
+def test_a_scanner_that_gives_no_whole_answer_lets_nothing_in(tmp_path, kind):
     with clamd(kind) as address, pytest.raises(ScannerAway):
         take(uploads(tmp_path / "kept", address), b"clean")
     assert not (tmp_path / "kept").exists()
 
 
-def test_a_file_longer_than_the_scanner_takes_is_not_let_in_unseen(tmp_path: Path) -> None:
+def test_a_file_longer_than_the_scanner_takes_is_not_let_in_unseen(tmp_path):
     with clamd() as address, pytest.raises(ScannerAway):
         take(uploads(tmp_path / "kept", address), b"a" * (4 * STREAM_MAX_BYTES))
     assert not (tmp_path / "kept").exists()
 
 
-def test_a_scanner_that_is_away_lets_nothing_in(tmp_path: Path) -> None:
+def test_a_scanner_that_is_away_lets_nothing_in(tmp_path):
     with clamd() as address:
         pass
     for nobody in (address, f"unix:{tmp_path / 'nobody'}"):
@@ -126,7 +122,7 @@ def test_a_scanner_that_is_away_lets_nothing_in(tmp_path: Path) -> None:
     assert not (tmp_path / "kept").exists()
 
 
-def test_a_scanner_on_a_socket_of_this_machine_is_asked_too(tmp_path: Path) -> None:
+def test_a_scanner_on_a_socket_of_this_machine_is_asked_too(tmp_path):
     # A socket's path may be no longer than 107 bytes, which a test's own folder can be.
     with tempfile.TemporaryDirectory(prefix="clamd-") as short:
         path = os.path.join(short, "s")

@@ -52,7 +52,7 @@ def judgement(
     return judge_nomination(case, Evidence(record), rulebook, NOW)
 
 
-def test_a_claim_that_the_record_proves_passes_under_either_policy() -> None:
+def test_a_claim_that_the_record_proves_passes_under_either_policy():
     proven = judgement(RATED).verdict
     assert proven.answer is Answer.ELIGIBLE
     for rulebook in (RULES, STRICT):
@@ -65,7 +65,7 @@ def test_a_claim_that_the_record_proves_passes_under_either_policy() -> None:
     }
 
 
-def test_a_claim_that_fails_is_refused_with_what_fails_and_what_would_change_it() -> None:
+def test_a_claim_that_fails_is_refused_with_what_fails_and_what_would_change_it():
     with pytest.raises(NotEligible) as refusal:
         check_passes(judgement(CLOSED).verdict, RULES, "Cho qua")
     (finding,) = json.loads(refusal.value.facts["findings"])
@@ -74,7 +74,7 @@ def test_a_claim_that_fails_is_refused_with_what_fails_and_what_would_change_it(
     assert finding["source"]
 
 
-def test_a_claim_that_cannot_be_told_passes_with_a_reason_or_not_at_all() -> None:
+def test_a_claim_that_cannot_be_told_passes_with_a_reason_or_not_at_all():
     """An excellent collective of which nothing is on record went through without a word."""
     open_ = judgement(EMPTY).verdict
     with pytest.raises(PassUnexplained, match=r"rating\.cannot_tell"):
@@ -87,7 +87,7 @@ def test_a_claim_that_cannot_be_told_passes_with_a_reason_or_not_at_all() -> Non
     assert "rating.cannot_tell" in refusal.value.facts["findings"]
 
 
-def test_only_the_nearest_ground_and_the_general_rules_are_spoken_of() -> None:
+def test_only_the_nearest_ground_and_the_general_rules_are_spoken_of():
     case = replace(CASE, achievement_id="lu")
     rewarded = replace(
         CLOSED, honours=(Honour("title", CASE.year, achievement_id="lu", nomination_id="n-0"),)
@@ -96,7 +96,7 @@ def test_only_the_nearest_ground_and_the_general_rules_are_spoken_of() -> None:
     assert [one.ground_id for one in failing] == ["", "by_rating"]
 
 
-def test_a_refusal_on_standards_names_the_achievement_rewarded_before() -> None:
+def test_a_refusal_on_standards_names_the_achievement_rewarded_before():
     case = replace(CASE, achievement_id="lu")
     rewarded = replace(RATED, honours=(Honour("title", 2020, achievement_id="lu"),))
     for said in (None, RefusalGround.STANDARDS):
@@ -106,13 +106,13 @@ def test_a_refusal_on_standards_names_the_achievement_rewarded_before() -> None:
     assert other is Outcome.REFUSED_DOSSIER
 
 
-def test_a_refusal_names_an_achievement_that_another_live_case_has() -> None:
+def test_a_refusal_names_an_achievement_that_another_live_case_has():
     evidence = Evidence(RATED, achievement_used_by="n-9")
     held = judge_nomination(CASE, evidence, RULES, NOW)
     assert refusal_outcome(None, held) is Outcome.REFUSED_DUPLICATE_ACHIEVEMENT
 
 
-def test_a_refusal_names_the_initiative_used_before_where_one_is_missing() -> None:
+def test_a_refusal_names_the_initiative_used_before_where_one_is_missing():
     case = replace(CASE, ground_id="by_initiative", initiatives=("sk-1",))
     used = Initiative("sk-1", "", "provincial", date(CASE.year, 2, 1), used_for="n-0")
     spent = replace(CLOSED, initiatives=(used,))
@@ -121,7 +121,7 @@ def test_a_refusal_names_the_initiative_used_before_where_one_is_missing() -> No
     assert refusal_outcome(None, judgement(unspent, case)) is Outcome.REFUSED
 
 
-def test_a_refusal_of_a_case_that_was_not_judged_says_what_it_always_said() -> None:
+def test_a_refusal_of_a_case_that_was_not_judged_says_what_it_always_said():
     assert refusal_outcome(None, None) is Outcome.REFUSED
     for said in RefusalGround:
         assert refusal_outcome(said, None) is Outcome(f"refused_{said.value}")
@@ -135,13 +135,13 @@ def test_a_refusal_of_a_case_that_was_not_judged_says_what_it_always_said() -> N
         (date(2023, 3, 1), date(2023, 3, 31), 0),
     ],
 )
-def test_a_movement_lasts_whole_years(first: date, last: date, years: int) -> None:
+def test_a_movement_lasts_whole_years(first, last, years):
     case = replace(CASE, kind=CommendationKind.MOVEMENT, achieved_from=first, achieved_to=last)
     assert claim_of(case, None, NOW).movement_years == years
     merit = replace(case, kind=CommendationKind.MERIT)
     assert claim_of(merit, None, NOW).movement_years is None
 
 
-def test_a_claim_is_judged_on_the_day_as_it_is_in_vietnam() -> None:
+def test_a_claim_is_judged_on_the_day_as_it_is_in_vietnam():
     late = NOW.replace(hour=20)
     assert claim_of(CASE, True, late).on == date(late.year, late.month, late.day + 1)

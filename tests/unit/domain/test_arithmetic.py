@@ -24,7 +24,7 @@ def papers(cast: int, *yes: int) -> list[dict[str, Choice]]:
     ]
 
 
-def test_each_line_names_its_share_its_base_and_what_both_come_to() -> None:
+def test_each_line_names_its_share_its_base_and_what_both_come_to():
     shown = arithmetic(BOX, count(BOX, papers(12, 11, 8, 3, 3)))
     flag, merit = SLATE[0], SLATE[1]
     assert shown.lines[0] == LineSum(
@@ -35,13 +35,13 @@ def test_each_line_names_its_share_its_base_and_what_both_come_to() -> None:
     )
 
 
-def test_the_quorum_shown_is_the_strictest_on_the_slate() -> None:
+def test_the_quorum_shown_is_the_strictest_on_the_slate():
     assert arithmetic(BOX, count(BOX, papers(12, 0, 0, 0, 0))).quorum_share == "2/3"
     empty = ballot((), electorate=15, rules=RULES)
     assert arithmetic(empty, count(empty, [{}])).quorum_share == ""
 
 
-def test_a_quota_is_shown_where_more_passed_than_may_go_in() -> None:
+def test_a_quota_is_shown_where_more_passed_than_may_go_in():
     passed = arithmetic(BOX, count(BOX, papers(12, 12, 10, 9, 8)))
     assert passed.quotas == (QuotaSum(MERIT, 2, 3, 2),)
     tied = arithmetic(BOX, count(BOX, papers(12, 12, 10, 9, 9)))

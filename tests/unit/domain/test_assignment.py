@@ -1,10 +1,8 @@
 """The Chairman lends his signature, and takes it back."""
 
-from datetime import datetime
-
 import pytest
 
-from suyton.domain.authority import Actor, Role
+from suyton.domain.authority import Role
 from suyton.domain.decision.assignment import give_assignment, revoke_assignment
 from suyton.domain.errors import DeadlineInPast, NotAuthorised, WrongStage
 from tests.unit.domain.cases import DAY, NOW, act, assignment, someone
@@ -12,7 +10,7 @@ from tests.unit.domain.cases import DAY, NOW, act, assignment, someone
 CHAIRMAN = someone(Role.CHAIRMAN)
 
 
-def test_an_assignment_is_given_in_the_name_of_the_chairman_who_acts() -> None:
+def test_an_assignment_is_given_in_the_name_of_the_chairman_who_acts():
     successor = someone(Role.CHAIRMAN, account_id="the-new-chairman")
     step = give_assignment(assignment(), act(successor))
     assert step.state.chairman_id == "the-new-chairman"
@@ -30,7 +28,7 @@ def test_an_assignment_is_given_in_the_name_of_the_chairman_who_acts() -> None:
     ],
     ids=["vice-chairman", "administrator", "another province", "out of office"],
 )
-def test_nobody_else_lends_or_ends_it(actor: Actor) -> None:
+def test_nobody_else_lends_or_ends_it(actor):
     with pytest.raises(NotAuthorised):
         give_assignment(assignment(), act(actor))
     with pytest.raises(NotAuthorised):
@@ -42,12 +40,12 @@ def test_nobody_else_lends_or_ends_it(actor: Actor) -> None:
     [(NOW - 9 * DAY, NOW), (NOW + 2 * DAY, NOW + 2 * DAY), (NOW + 2 * DAY, NOW + DAY)],
     ids=["already over", "empty", "backwards"],
 )
-def test_an_assignment_ends_after_it_begins_and_after_now(since: datetime, until: datetime) -> None:
+def test_an_assignment_ends_after_it_begins_and_after_now(since, until):
     with pytest.raises(DeadlineInPast):
         give_assignment(assignment(since=since, until=until), act(CHAIRMAN))
 
 
-def test_a_revoked_assignment_is_dead_at_once_and_cannot_be_revoked_again() -> None:
+def test_a_revoked_assignment_is_dead_at_once_and_cannot_be_revoked_again():
     ended = revoke_assignment(assignment(), act(CHAIRMAN, "away")).state
     assert not ended.is_live(NOW)
     assert ended.is_live(NOW - DAY)
@@ -55,7 +53,7 @@ def test_a_revoked_assignment_is_dead_at_once_and_cannot_be_revoked_again() -> N
         revoke_assignment(ended, act(CHAIRMAN, "away"))
 
 
-def test_an_assignment_yet_to_begin_can_be_revoked_and_never_lives() -> None:
+def test_an_assignment_yet_to_begin_can_be_revoked_and_never_lives():
     coming = assignment(since=NOW + DAY, until=None)
     ended = revoke_assignment(coming, act(CHAIRMAN, "away")).state
     assert not any(ended.is_live(NOW + n * DAY) for n in range(5))

@@ -3,7 +3,6 @@
 from collections.abc import Callable
 from dataclasses import fields, replace
 from datetime import datetime, timedelta, timezone
-from typing import Any
 
 import pytest
 from hypothesis import given
@@ -58,7 +57,7 @@ def broken_at(links: list[SealedEntry]) -> int | None:
     return None if found is None else found.sequence
 
 
-def test_an_untouched_chain_holds() -> None:
+def test_an_untouched_chain_holds():
     assert broken_at([]) is None
     assert broken_at(chain_of(5)) is None
 
@@ -68,7 +67,7 @@ def emptied(sealed: SealedEntry) -> SealedEntry:
     return replace(sealed, entry=entry)
 
 
-def test_what_was_told_of_people_can_go_and_the_chain_holds_if_an_act_says_so() -> None:
+def test_what_was_told_of_people_can_go_and_the_chain_holds_if_an_act_says_so():
     links = chain_of(3)
     last = told_apart(replace(entry(4), tag=DESTROYED), "0f")
     act = SealedEntry(4, links[-1].hash, seal(links[-1].hash, 4, last), last)
@@ -102,13 +101,13 @@ CHANGED: dict[str, Callable[[Entry], Entry]] = {
 }
 
 
-def test_every_field_of_an_entry_is_tried_below() -> None:
+def test_every_field_of_an_entry_is_tried_below():
     assert set(CHANGED) == {field.name for field in fields(Entry)}
 
 
 @pytest.mark.parametrize("field", CHANGED)
 @pytest.mark.parametrize("place", [1, 3, 5])
-def test_a_change_of_any_field_is_found_at_its_place(field: str, place: int) -> None:
+def test_a_change_of_any_field_is_found_at_its_place(field, place):
     links = chain_of(5)
     old = links[place - 1].entry
     forged = CHANGED[field](old)
@@ -117,7 +116,7 @@ def test_a_change_of_any_field_is_found_at_its_place(field: str, place: int) -> 
 
 
 @pytest.mark.parametrize("field", [field for field in CHANGED if field != "told_sum"])
-def test_a_forger_who_seals_the_changed_entry_again_is_found_at_the_next(field: str) -> None:
+def test_a_forger_who_seals_the_changed_entry_again_is_found_at_the_next(field):
     links = chain_of(5)
     old = links[1]
     changed = CHANGED[field](old.entry)
@@ -127,7 +126,7 @@ def test_a_forger_who_seals_the_changed_entry_again_is_found_at_the_next(field: 
 
 
 @given(st.integers(2, 8), st.data())
-def test_an_entry_taken_out_shows_at_the_gap(length: int, data: st.DataObject) -> None:
+def test_an_entry_taken_out_shows_at_the_gap(length, data):
     links = chain_of(length)
     place = data.draw(st.integers(1, length - 1))
     del links[place - 1]
@@ -135,7 +134,7 @@ def test_an_entry_taken_out_shows_at_the_gap(length: int, data: st.DataObject) -
 
 
 @given(st.integers(2, 8), st.data())
-def test_two_entries_swapped_show_at_the_first_of_them(length: int, data: st.DataObject) -> None:
+def test_two_entries_swapped_show_at_the_first_of_them(length, data):
     links = chain_of(length)
     one, other = sorted(
         data.draw(st.lists(st.integers(0, length - 1), min_size=2, max_size=2, unique=True))
@@ -144,30 +143,30 @@ def test_two_entries_swapped_show_at_the_first_of_them(length: int, data: st.Dat
     assert broken_at(links) == one + 1
 
 
-def test_two_entries_swapped_and_renumbered_show_too() -> None:
+def test_two_entries_swapped_and_renumbered_show_too():
     links = chain_of(4)
     links[1], links[2] = replace(links[2], sequence=2), replace(links[1], sequence=3)
     assert broken_at(links) == 2
 
 
-def test_a_whole_chain_cannot_be_passed_off_as_anothers() -> None:
+def test_a_whole_chain_cannot_be_passed_off_as_anothers():
     found = first_broken_link("nomination:n9", chain_of(3))
     assert found is not None
     assert (found.sequence, found.fault) == (1, f"it belongs to {CHAIN}")
 
 
-def test_the_same_moment_in_another_zone_seals_the_same() -> None:
+def test_the_same_moment_in_another_zone_seals_the_same():
     here = entry(1)
     there = replace(here, at=here.at.astimezone(timezone(timedelta(hours=7))))
     assert seal(GENESIS, 1, here) == seal(GENESIS, 1, there)
 
 
-def test_a_time_without_a_zone_is_not_sealed() -> None:
+def test_a_time_without_a_zone_is_not_sealed():
     with pytest.raises(ValueError, match="no zone"):
         seal(GENESIS, 1, replace(entry(1), at=datetime(2023, 12, 27)))  # noqa: DTZ001
 
 
-def test_fields_cannot_be_shifted_into_one_another() -> None:
+def test_fields_cannot_be_shifted_into_one_another():
     one = replace(entry(1), account_id="ab", account_name="c")
     other = replace(entry(1), account_id="a", account_name="bc")
     assert seal(GENESIS, 1, one) != seal(GENESIS, 1, other)
@@ -182,9 +181,7 @@ def test_fields_cannot_be_shifted_into_one_another() -> None:
     ],
     ids=["place", "link", "seal"],
 )
-def test_the_seal_itself_cannot_be_touched_and_the_fault_is_named(
-    forged: dict[str, Any], fault: str
-) -> None:
+def test_the_seal_itself_cannot_be_touched_and_the_fault_is_named(forged, fault):
     links = chain_of(3)
     links[1] = replace(links[1], **forged)
     found = first_broken_link(CHAIN, links)
@@ -192,11 +189,11 @@ def test_the_seal_itself_cannot_be_touched_and_the_fault_is_named(
     assert (found.sequence, found.fault) == (2, fault)
 
 
-def test_the_place_is_part_of_the_seal() -> None:
+def test_the_place_is_part_of_the_seal():
     assert seal(GENESIS, 1, entry(1)) != seal(GENESIS, 2, entry(1))
 
 
-def test_an_entry_of_before_there_were_sums_keeps_its_seal() -> None:
+def test_an_entry_of_before_there_were_sums_keeps_its_seal():
     assert seal(GENESIS, 1, replace(entry(1), state_sum="")) == (
         "3b25fbe8df160039ff606b98118da87ba3ecad300e098f1850abd38bcdbd6400"
     )

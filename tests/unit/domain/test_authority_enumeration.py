@@ -136,7 +136,7 @@ def everything(noun: str) -> Iterator[tuple[StrEnum, StrEnum]]:
     return ((act, stage) for act in acts for stage in stages)
 
 
-def test_the_table_knows_every_act_and_no_other() -> None:
+def test_the_table_knows_every_act_and_no_other():
     for noun, (_, acts, stages, _) in NOUNS.items():
         table = TABLES[noun]
         assert set(table) == {act.value for act in acts}, noun
@@ -147,9 +147,7 @@ def test_the_table_knows_every_act_and_no_other() -> None:
 
 
 @each_role_at_each_noun
-def test_each_act_at_each_stage_is_allowed_or_refused_as_the_table_says(
-    noun: str, role: Role
-) -> None:
+def test_each_act_at_each_stage_is_allowed_or_refused_as_the_table_says(noun, role):
     procedure, _, _, scopes = NOUNS[noun]
     actor = holder(role)
     for act, stage in everything(noun):
@@ -171,7 +169,7 @@ def test_each_act_at_each_stage_is_allowed_or_refused_as_the_table_says(
 
 
 @each_role_at_each_noun
-def test_an_act_that_must_be_explained_is_refused_without_a_reason(noun: str, role: Role) -> None:
+def test_an_act_that_must_be_explained_is_refused_without_a_reason(noun, role):
     procedure, _, _, scopes = NOUNS[noun]
     for act, stages in TABLES[noun].items():
         for stage, leave in stages.items():
@@ -203,9 +201,7 @@ WITHOUT_POWER = {
         for noun, kind, role in product(NOUNS, WITHOUT_POWER, PEOPLE)
     }
 )
-def test_an_appointment_that_is_not_live_or_not_here_gives_no_power(
-    noun: str, kind: str, role: Role
-) -> None:
+def test_an_appointment_that_is_not_live_or_not_here_gives_no_power(noun, kind, role):
     procedure, _, _, scopes = NOUNS[noun]
     actor = WITHOUT_POWER[kind](role)
     for act, stage in everything(noun):
@@ -215,7 +211,7 @@ def test_an_appointment_that_is_not_live_or_not_here_gives_no_power(
 
 
 @each_noun
-def test_nobody_appointed_to_the_role_of_the_process_becomes_the_process(noun: str) -> None:
+def test_nobody_appointed_to_the_role_of_the_process_becomes_the_process(noun):
     procedure, _, _, scopes = NOUNS[noun]
     impostors = (
         Actor("x", "X", (Appointment(Role.PROCESS, "", NOW - DAY),)),
@@ -233,7 +229,7 @@ def test_nobody_appointed_to_the_role_of_the_process_becomes_the_process(noun: s
 
 
 @each_noun
-def test_someone_with_every_role_elsewhere_can_do_nothing_here(noun: str) -> None:
+def test_someone_with_every_role_elsewhere_can_do_nothing_here(noun):
     procedure, _, _, scopes = NOUNS[noun]
     elsewhere = tuple(Appointment(role, f"other-{SCOPE_OF[role]}", NOW - DAY) for role in PEOPLE)
     mighty = Actor("x", "X", elsewhere)
@@ -243,7 +239,7 @@ def test_someone_with_every_role_elsewhere_can_do_nothing_here(noun: str) -> Non
 
 
 @each_role_at_each_noun
-def test_the_acts_shown_as_open_are_exactly_those_that_are_permitted(noun: str, role: Role) -> None:
+def test_the_acts_shown_as_open_are_exactly_those_that_are_permitted(noun, role):
     procedure, _, stages, scopes = NOUNS[noun]
     for stage in stages:
         shown = {act.value for act in procedure.open_acts(stage, holder(role), scopes, NOW)}
@@ -256,7 +252,7 @@ def test_the_acts_shown_as_open_are_exactly_those_that_are_permitted(noun: str, 
         assert shown == wanted, (stage, role)
 
 
-def test_an_officer_with_several_roles_acts_in_the_one_that_fits_the_stage() -> None:
+def test_an_officer_with_several_roles_acts_in_the_one_that_fits_the_stage():
     both = Actor(
         "x",
         "X",
@@ -274,7 +270,7 @@ def test_an_officer_with_several_roles_acts_in_the_one_that_fits_the_stage() -> 
         assert permit.capacity.role is role
 
 
-def test_a_stranger_learns_nothing_of_the_stage() -> None:
+def test_a_stranger_learns_nothing_of_the_stage():
     stranger = Actor("x", "X")
     for stage in NominationStage:
         with pytest.raises(NotAuthorised) as refusal:

@@ -2,7 +2,6 @@
 
 from dataclasses import replace
 from fractions import Fraction
-from random import Random
 
 import pytest
 from hypothesis import given
@@ -26,7 +25,7 @@ SHARES = (Ratio(4, 5), Ratio(9, 10), Ratio(2, 3), Ratio(1, 2), Ratio(0, 1), Rati
 
 
 @pytest.mark.parametrize("share", SHARES, ids=str)
-def test_the_least_number_is_exact_for_every_electorate_up_to_a_hundred(share: Ratio) -> None:
+def test_the_least_number_is_exact_for_every_electorate_up_to_a_hundred(share):
     wanted = Fraction(share.numerator, share.denominator)
     for total in range(101):
         least = share.least_of(total)
@@ -48,12 +47,12 @@ def test_the_least_number_is_exact_for_every_electorate_up_to_a_hundred(share: R
         (Ratio(1, 2, more_than=True), 15, 8),
     ],
 )
-def test_the_worked_figures_of_the_domain_notes_hold(share: Ratio, total: int, least: int) -> None:
+def test_the_worked_figures_of_the_domain_notes_hold(share, total, least):
     assert share.least_of(total) == least
 
 
 @pytest.mark.parametrize(("above", "below"), [(5, 4), (-1, 5), (0, 0), (1, 0), (1, -2)])
-def test_a_share_outside_nought_to_one_is_no_ratio(above: int, below: int) -> None:
+def test_a_share_outside_nought_to_one_is_no_ratio(above, below):
     with pytest.raises(ValueError, match="is not a share"):
         Ratio(above, below)
 
@@ -72,31 +71,31 @@ def one_line(yes: int, no: int, electorate: int, rule: BallotRule) -> LineResult
     return tally.lines[0].result
 
 
-def test_an_absent_member_weighs_like_a_no_because_the_base_is_the_whole_membership() -> None:
+def test_an_absent_member_weighs_like_a_no_because_the_base_is_the_whole_membership():
     four_fifths = ballot_rule(threshold=Ratio(4, 5), quorum=Ratio(2, 3))
     assert one_line(12, 0, 15, four_fifths) is LineResult.CARRIED
     assert one_line(11, 0, 15, four_fifths) is LineResult.BELOW_THRESHOLD
     assert one_line(11, 4, 15, four_fifths) is LineResult.BELOW_THRESHOLD
 
 
-def test_exactly_the_threshold_carries_and_one_less_does_not() -> None:
+def test_exactly_the_threshold_carries_and_one_less_does_not():
     nine_tenths = ballot_rule(threshold=Ratio(9, 10), quorum=Ratio(0, 1))
     assert one_line(9, 1, 10, nine_tenths) is LineResult.CARRIED
     assert one_line(8, 2, 10, nine_tenths) is LineResult.BELOW_THRESHOLD
 
 
-def test_nobody_is_carried_without_a_single_vote() -> None:
+def test_nobody_is_carried_without_a_single_vote():
     nothing_asked = ballot_rule(threshold=Ratio(0, 1), quorum=Ratio(0, 1))
     assert one_line(0, 3, 10, nothing_asked) is LineResult.BELOW_THRESHOLD
     assert one_line(1, 2, 10, nothing_asked) is LineResult.CARRIED
 
 
-def test_a_missed_quorum_decides_nothing_however_the_papers_read() -> None:
+def test_a_missed_quorum_decides_nothing_however_the_papers_read():
     assert one_line(6, 0, 10, ballot_rule(quorum=Ratio(2, 3))) is LineResult.QUORUM_MISSED
     assert one_line(7, 0, 10, ballot_rule(quorum=Ratio(2, 3))) is LineResult.CARRIED
 
 
-def test_a_member_who_is_there_and_casts_no_paper_is_no_voter_for_the_quorum() -> None:
+def test_a_member_who_is_there_and_casts_no_paper_is_no_voter_for_the_quorum():
     slate = (candidate(),)
     rules = {FLAG: ballot_rule(threshold=Ratio(1, 2), quorum=Ratio(4, 5))}
     present = tuple(Voter(f"m{n}", f"m{n}") for n in range(8))
@@ -110,7 +109,7 @@ def test_a_member_who_is_there_and_casts_no_paper_is_no_voter_for_the_quorum() -
     assert count(council, yes_from(7, slate)).lines[0].result is LineResult.CARRIED
 
 
-def test_the_quorum_is_that_of_the_awards_still_on_the_slate() -> None:
+def test_the_quorum_is_that_of_the_awards_still_on_the_slate():
     strict, lenient = ballot_rule(quorum=Ratio(1, 1)), ballot_rule(quorum=Ratio(1, 2))
     left = (candidate(award_id=MERIT),)
     tally = count(
@@ -119,7 +118,7 @@ def test_the_quorum_is_that_of_the_awards_still_on_the_slate() -> None:
     assert (tally.quorum_needed, tally.quorum_met) == (5, True)
 
 
-def test_an_empty_slate_counts_to_nothing() -> None:
+def test_an_empty_slate_counts_to_nothing():
     tally = count(ballot((), electorate=4, rules={FLAG: ballot_rule()}), [{}, {}])
     assert (tally.lines, tally.cast, tally.quorum_met) == ((), 2, True)
 
@@ -138,22 +137,22 @@ def three(votes: tuple[int, int, int], quota: int, ranking: Ranking = ()) -> lis
     return [line.result.value for line in tally.lines]
 
 
-def test_over_the_quota_the_highest_votes_go_forward() -> None:
+def test_over_the_quota_the_highest_votes_go_forward():
     assert three((7, 9, 8), quota=2) == ["over_quota", "carried", "carried"]
     assert three((7, 9, 4), quota=2) == ["carried", "carried", "below_threshold"]
 
 
-def test_a_tie_at_the_last_place_is_settled_by_the_adopted_scores() -> None:
+def test_a_tie_at_the_last_place_is_settled_by_the_adopted_scores():
     ranking = (["n.c.provincial_certificate_of_merit"], ["n.a.provincial_certificate_of_merit"])
     assert three((8, 9, 8), quota=2, ranking=ranking) == ["over_quota", "carried", "carried"]
 
 
-def test_equal_scores_do_not_settle_a_tie() -> None:
+def test_equal_scores_do_not_settle_a_tie():
     ranking = (["n.c.provincial_certificate_of_merit", "n.a.provincial_certificate_of_merit"],)
     assert three((8, 9, 8), quota=2, ranking=ranking) == ["tie_lost", "carried", "tie_lost"]
 
 
-def test_a_tie_that_nothing_settles_carries_none_of_those_tied() -> None:
+def test_a_tie_that_nothing_settles_carries_none_of_those_tied():
     assert three((8, 9, 8), quota=2) == ["tie_lost", "carried", "tie_lost"]
     assert three((8, 8, 8), quota=2) == ["tie_lost"] * 3
     assert three((9, 8, 8), quota=3) == ["carried"] * 3
@@ -193,9 +192,7 @@ rules_drawn = st.fixed_dictionaries(
 
 
 @given(votes(), rules_drawn)
-def test_the_count_agrees_with_one_made_by_hand_on_fractions(
-    vote: tuple[tuple[Candidate, ...], int, list[Choices]], rules: dict[str, BallotRule]
-) -> None:
+def test_the_count_agrees_with_one_made_by_hand_on_fractions(vote, rules):
     slate, electorate, papers = vote
     tally = count(ballot(slate, electorate=electorate, rules=rules), papers)
     by_name = {line.nomination_id: line for line in tally.lines}
@@ -229,10 +226,10 @@ def test_the_count_agrees_with_one_made_by_hand_on_fractions(
 
 @given(votes(), rules_drawn, st.randoms(use_true_random=False))
 def test_the_order_of_the_papers_does_not_change_the_count(
-    vote: tuple[tuple[Candidate, ...], int, list[Choices]],
-    rules: dict[str, BallotRule],
-    shuffler: Random,
-) -> None:
+    vote,
+    rules,
+    shuffler,
+):
     slate, electorate, papers = vote
     box = ballot(slate, electorate=electorate, rules=rules)
     mixed = list(papers)
@@ -241,9 +238,7 @@ def test_the_order_of_the_papers_does_not_change_the_count(
 
 
 @given(votes(), rules_drawn)
-def test_never_more_are_carried_than_the_quota_and_none_with_fewer_votes_than_one_cut(
-    vote: tuple[tuple[Candidate, ...], int, list[Choices]], rules: dict[str, BallotRule]
-) -> None:
+def test_never_more_are_carried_than_the_quota_and_none_with_fewer_votes_than_one_cut(vote, rules):
     slate, electorate, papers = vote
     tally = count(ballot(slate, electorate=electorate, rules=rules), papers)
     for award_id, rule in rules.items():
@@ -259,9 +254,7 @@ def test_never_more_are_carried_than_the_quota_and_none_with_fewer_votes_than_on
 
 
 @given(votes(), st.data())
-def test_one_more_yes_never_hurts_a_candidate_where_no_quota_cuts(
-    vote: tuple[tuple[Candidate, ...], int, list[Choices]], data: st.DataObject
-) -> None:
+def test_one_more_yes_never_hurts_a_candidate_where_no_quota_cuts(vote, data):
     slate, electorate, papers = vote
     rules = {award: ballot_rule(Ratio(4, 5), Ratio(1, 2)) for award in (FLAG, MERIT)}
     box = ballot(slate, electorate=electorate, rules=rules)

@@ -1,7 +1,6 @@
 """Who may put a paper in, and what it must say."""
 
 from dataclasses import replace
-from datetime import datetime
 
 import pytest
 
@@ -36,7 +35,7 @@ SLATE = (candidate("a"), candidate("b"))
 A, B = (item.nomination_id for item in SLATE)
 
 
-def test_a_unit_votes_through_its_officer() -> None:
+def test_a_unit_votes_through_its_officer():
     box = ballot(SLATE, electorate=4)
     assert voter_of(box, someone(Role.UNIT_OFFICER, OTHER_UNIT), NOW).id == OTHER_UNIT
 
@@ -53,7 +52,7 @@ def test_a_unit_votes_through_its_officer() -> None:
     ],
     ids=["other bloc", "expired", "not yet", "leader role", "member named so", "no role"],
 )
-def test_nobody_votes_for_a_unit_that_is_not_theirs(stranger: Actor) -> None:
+def test_nobody_votes_for_a_unit_that_is_not_theirs(stranger):
     with pytest.raises(NotOnRoll):
         voter_of(ballot(SLATE, electorate=4), stranger, NOW)
 
@@ -63,9 +62,7 @@ def test_nobody_votes_for_a_unit_that_is_not_theirs(stranger: Actor) -> None:
     [(None, "m1", True), (NOW, "m1", False), (None, "m2", False)],
     ids=["on the roll", "no longer a member", "absent"],
 )
-def test_a_council_member_votes_in_person_while_appointed(
-    until: datetime | None, account_id: str, may: bool
-) -> None:
+def test_a_council_member_votes_in_person_while_appointed(until, account_id, may):
     box = ballot(
         SLATE, electorate=2, voter_role=Role.COUNCIL_MEMBER, roll=(Voter("m1", "Member 1"),)
     )
@@ -77,7 +74,7 @@ def test_a_council_member_votes_in_person_while_appointed(
             voter_of(box, actor, NOW)
 
 
-def test_a_paper_answers_for_everyone_on_the_slate_and_for_nobody_else() -> None:
+def test_a_paper_answers_for_everyone_on_the_slate_and_for_nobody_else():
     rules = [AwardBallotRule(FLAG, ballot_rule())]
     whole = {A: Choice.YES, B: Choice.ABSTAIN}
     assert complete_paper(SLATE, rules, whole) == whole
@@ -108,7 +105,7 @@ CAPPED = replace(ballot_rule(quota=2), caps_yes=True)
 CHOSEN = replace(ballot_rule(quota=2), form=PaperForm.CHOOSE)
 
 
-def test_a_paper_that_says_yes_to_more_than_the_quota_is_refused_where_the_pack_caps_it() -> None:
+def test_a_paper_that_says_yes_to_more_than_the_quota_is_refused_where_the_pack_caps_it():
     with pytest.raises(TooManyMarks) as refused:
         paper(CAPPED, a=YES, b=YES, c=YES)
     assert refused.value.facts == {"award": MERIT, "most": "2", "marked": "3"}
@@ -116,21 +113,21 @@ def test_a_paper_that_says_yes_to_more_than_the_quota_is_refused_where_the_pack_
     assert list(paper(ballot_rule(quota=2), a=YES, b=YES, c=YES).values()) == [YES] * 3
 
 
-def test_a_capped_paper_must_still_answer_for_everyone() -> None:
+def test_a_capped_paper_must_still_answer_for_everyone():
     with pytest.raises(PaperIncomplete):
         paper(CAPPED, a=YES, b=NO)
 
 
-def test_whoever_is_left_unmarked_is_not_supported() -> None:
+def test_whoever_is_left_unmarked_is_not_supported():
     assert paper(CHOSEN, b=YES) == dict(zip(NAMES, (NO, YES, NO), strict=True))
     assert paper(CHOSEN, b=YES) == paper(CHOSEN, a=NO, b=YES, c=NO)
 
 
-def test_a_paper_that_marks_nobody_is_valid_and_supports_nobody() -> None:
+def test_a_paper_that_marks_nobody_is_valid_and_supports_nobody():
     assert paper(CHOSEN) == dict.fromkeys(NAMES, NO)
 
 
-def test_as_many_may_be_marked_as_the_pack_says_or_else_as_the_quota() -> None:
+def test_as_many_may_be_marked_as_the_pack_says_or_else_as_the_quota():
     with pytest.raises(TooManyMarks) as refused:
         paper(CHOSEN, a=YES, b=YES, c=YES)
     assert refused.value.facts["most"] == "2"
@@ -141,13 +138,13 @@ def test_as_many_may_be_marked_as_the_pack_says_or_else_as_the_quota() -> None:
         paper(replace(CHOSEN, choose_at_most=1), a=YES, b=YES)
 
 
-def test_nobody_abstains_from_a_candidate_who_is_marked_or_not() -> None:
+def test_nobody_abstains_from_a_candidate_who_is_marked_or_not():
     with pytest.raises(NotAMark) as refused:
         paper(CHOSEN, a=YES, c=ABSTAIN)
     assert refused.value.facts == {"names": "Unit c"}
 
 
-def test_each_award_of_a_slate_has_its_own_form_and_limit() -> None:
+def test_each_award_of_a_slate_has_its_own_form_and_limit():
     slate = (candidate("a", FLAG), *THREE[:2])
     rules = [AwardBallotRule(FLAG, ballot_rule(quota=1)), AwardBallotRule(MERIT, CHOSEN)]
     with pytest.raises(PaperIncomplete):

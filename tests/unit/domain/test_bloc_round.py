@@ -41,7 +41,7 @@ OFFICER, OTHER_OFFICER = someone(Role.UNIT_OFFICER), someone(Role.UNIT_OFFICER, 
 SCORING = bloc_round(RoundStage.SCORING)
 
 
-def test_opening_a_year_needs_a_deadline_ahead() -> None:
+def test_opening_a_year_needs_a_deadline_ahead():
     opened = done(bloc_round(), of_round.OpenRound(LEADER))
     assert (opened.state.stage, opened.state.revision) == (RoundStage.SCORING, 1)
     assert opened.entry.facts == {"scores_due_at": (NOW + 5 * DAY).isoformat()}
@@ -53,7 +53,7 @@ def self_score(case: BlocRound, score: str, actor: Actor = OFFICER, unit: str = 
     return done(case, of_round.SubmitSelfScore(actor, unit, Decimal(score))).state
 
 
-def test_a_unit_scores_itself_and_nobody_else() -> None:
+def test_a_unit_scores_itself_and_nobody_else():
     assert self_score(SCORING, "98.5").line(UNIT).self_score == Decimal("98.5")
     with pytest.raises(errors.NotAuthorised):
         self_score(SCORING, "98.5", OTHER_OFFICER)
@@ -71,7 +71,7 @@ def check(
     return done(case, of_round.CrossCheckScore(actor, unit, by, Decimal(score), reason))
 
 
-def test_another_unit_checks_a_score_and_explains_a_difference() -> None:
+def test_another_unit_checks_a_score_and_explains_a_difference():
     scored = self_score(SCORING, "98.5")
     with pytest.raises(errors.DifferenceUnexplained):
         check(scored, "97.5", OTHER_UNIT, OTHER_OFFICER)
@@ -81,7 +81,7 @@ def test_another_unit_checks_a_score_and_explains_a_difference() -> None:
     assert (step.entry.reason, step.entry.on_behalf_of) == ("late report", OTHER_UNIT)
 
 
-def test_nobody_checks_their_own_score() -> None:
+def test_nobody_checks_their_own_score():
     scored = self_score(SCORING, "98.5")
     with pytest.raises(errors.OwnScore):
         check(scored, "98.5", UNIT, OFFICER)
@@ -95,9 +95,7 @@ def test_nobody_checks_their_own_score() -> None:
     [(LEADER, LEADER_UNIT, DEPUTY_UNIT), (DEPUTY, DEPUTY_UNIT, LEADER_UNIT)],
     ids=["leader", "deputy"],
 )
-def test_whoever_leads_checks_in_the_name_of_the_leading_unit_alone(
-    actor: Actor, own: str, foreign: str
-) -> None:
+def test_whoever_leads_checks_in_the_name_of_the_leading_unit_alone(actor, own, foreign):
     scored = self_score(SCORING, "98.5")
     assert check(scored, "98.5", own, actor).state.line(UNIT).cross_checked_by == own
     for borrowed in (foreign, OTHER_UNIT):
@@ -105,7 +103,7 @@ def test_whoever_leads_checks_in_the_name_of_the_leading_unit_alone(
             check(scored, "98.5", borrowed, actor)
 
 
-def test_a_checker_speaks_for_a_member_unit_of_their_own() -> None:
+def test_a_checker_speaks_for_a_member_unit_of_their_own():
     scored = self_score(SCORING, "98.5")
     with pytest.raises(errors.NotAuthorised):
         check(scored, "98.5", OTHER_UNIT, someone(Role.UNIT_OFFICER, DEPUTY_UNIT))
@@ -117,7 +115,7 @@ def assigned(*pairs: tuple[str, str], to: BlocRound = SCORING) -> BlocRound:
     return done(to, of_round.AssignChecks(LEADER, tuple(Check(*pair) for pair in pairs))).state
 
 
-def test_the_unit_that_the_leader_assigns_checks_and_no_other() -> None:
+def test_the_unit_that_the_leader_assigns_checks_and_no_other():
     case = self_score(assigned((UNIT, OTHER_UNIT)), "98.5")
     with pytest.raises(errors.CheckedByAnother) as refusal:
         check(case, "98.5", LEADER_UNIT, LEADER)
@@ -127,7 +125,7 @@ def test_the_unit_that_the_leader_assigns_checks_and_no_other() -> None:
     assert check(anyone, "98.5", LEADER_UNIT, LEADER).state.line(UNIT).cross_checked_by
 
 
-def test_nobody_is_assigned_to_check_themselves_or_from_outside() -> None:
+def test_nobody_is_assigned_to_check_themselves_or_from_outside():
     with pytest.raises(errors.OwnScore):
         assigned((UNIT, UNIT))
     for pair in ((UNIT, "elsewhere"), ("elsewhere", UNIT)):
@@ -135,7 +133,7 @@ def test_nobody_is_assigned_to_check_themselves_or_from_outside() -> None:
             assigned(pair)
 
 
-def test_at_first_each_unit_is_proposed_to_check_the_next() -> None:
+def test_at_first_each_unit_is_proposed_to_check_the_next():
     first = of_round.proposed_checks(SCORING)
     assert [one.by_unit_id for one in first] == list(UNITS)
     assert {one.unit_id for one in first} == set(UNITS)
@@ -144,7 +142,7 @@ def test_at_first_each_unit_is_proposed_to_check_the_next() -> None:
     assert [one for one in stands if one.by_unit_id] == [Check(UNIT, OTHER_UNIT)]
 
 
-def test_an_assigned_unit_is_awaited_once_there_is_something_to_check() -> None:
+def test_an_assigned_unit_is_awaited_once_there_is_something_to_check():
     def awaited(case: BlocRound) -> list[str]:
         return [
             task.scope_id for task in year.awaited_tasks(case) if task.act == "cross_check_score"
@@ -156,7 +154,7 @@ def test_an_assigned_unit_is_awaited_once_there_is_something_to_check() -> None:
     assert (awaited(case), awaited(scored), awaited(checked)) == ([], [OTHER_UNIT], [])
 
 
-def test_there_is_nothing_to_check_before_a_unit_has_scored_itself() -> None:
+def test_there_is_nothing_to_check_before_a_unit_has_scored_itself():
     with pytest.raises(errors.ScoreMissing):
         check(SCORING, "90", OTHER_UNIT, OTHER_OFFICER, "they forgot")
 
@@ -168,7 +166,7 @@ def finals(*scores: str) -> tuple[FinalScore, ...]:
     )
 
 
-def test_adoption_waits_for_every_unit_until_the_deadline() -> None:
+def test_adoption_waits_for_every_unit_until_the_deadline():
     adopt = of_round.AdoptScores(LEADER, finals("95", "94", "97"))
     with pytest.raises(errors.ScoreMissing) as missing:
         done(SCORING, adopt)
@@ -178,13 +176,13 @@ def test_adoption_waits_for_every_unit_until_the_deadline() -> None:
     assert adopted.state.line(OTHER_UNIT).final_score is None
 
 
-def test_the_book_keeps_each_adopted_score_and_the_reason_of_a_change() -> None:
+def test_the_book_keeps_each_adopted_score_and_the_reason_of_a_change():
     step = done(SCORING, of_round.AdoptScores(LEADER, finals("95", "94", "97", "93")))
     assert step.entry.facts[UNIT] == "97"
     assert step.entry.facts[f"{UNIT}:reason"] == "as the hall agreed"
 
 
-def test_for_the_flag_only_the_top_scorer_may_stand() -> None:
+def test_for_the_flag_only_the_top_scorer_may_stand():
     table = (line(UNIT, final="97.5"), line(OTHER_UNIT, final="96"))
     adopted = bloc_round(RoundStage.ADOPTED, table)
     assert year.may_stand(adopted, FLAG, UNIT, rulebook())
@@ -192,7 +190,7 @@ def test_for_the_flag_only_the_top_scorer_may_stand() -> None:
     assert year.may_stand(adopted, MERIT, OTHER_UNIT, rulebook())
 
 
-def test_who_would_not_stand_is_known_with_the_reason_before_the_ballot_opens() -> None:
+def test_who_would_not_stand_is_known_with_the_reason_before_the_ballot_opens():
     table = (line(UNIT, final="97.5"), line(OTHER_UNIT, final="96"))
     adopted = bloc_round(RoundStage.ADOPTED, table)
     merit = replace(proposed()[0], unit_id=OTHER_UNIT, award_id=MERIT)
@@ -204,7 +202,7 @@ def test_who_would_not_stand_is_known_with_the_reason_before_the_ballot_opens() 
     assert (needed.cast, needed.lines[0].needed) == (0, 1)
 
 
-def test_a_ballot_needs_someone_to_vote_on_and_time_to_vote() -> None:
+def test_a_ballot_needs_someone_to_vote_on_and_time_to_vote():
     adopted = bloc_round(RoundStage.ADOPTED)
     with pytest.raises(errors.NoCandidates):
         done(adopted, of_round.OpenBallot(LEADER, NOW + DAY, nominations=()))
@@ -222,9 +220,7 @@ extensions = pytest.mark.parametrize(
 
 
 @extensions
-def test_an_extension_ends_later_than_before_and_in_the_future(
-    stage: RoundStage, extend: Extend
-) -> None:
+def test_an_extension_ends_later_than_before_and_in_the_future(stage, extend):
     due = NOW + 5 * DAY
     case = replace(bloc_round(stage), ballot_closes_at=due)
     assert done(case, extend(LEADER, due + DAY, "snow")).entry.facts == {
@@ -238,15 +234,13 @@ def test_an_extension_ends_later_than_before_and_in_the_future(
 
 
 @extensions
-def test_an_extension_keeps_the_time_since_when_the_stage_lasts(
-    stage: RoundStage, extend: Extend
-) -> None:
+def test_an_extension_keeps_the_time_since_when_the_stage_lasts(stage, extend):
     case = replace(bloc_round(stage), ballot_closes_at=NOW + DAY)
     after = done(case, extend(LEADER, NOW + 9 * DAY, "snow")).state
     assert (after.stage, after.stage_since) == (stage, case.stage_since)
 
 
-def test_with_the_quorum_missed_the_bloc_may_vote_again_in_a_new_ballot() -> None:
+def test_with_the_quorum_missed_the_bloc_may_vote_again_in_a_new_ballot():
     case = replace(bloc_round(RoundStage.BALLOTING), ballots_held=1, ballot_id="2023.vhxh.b1")
     missed = Tally("2023.vhxh.b1", 4, 2, 3, False, ())
     back = year.enter_count(case, missed, act(PROCESS, "2 of 3 papers needed")).state
@@ -255,7 +249,7 @@ def test_with_the_quorum_missed_the_bloc_may_vote_again_in_a_new_ballot() -> Non
     assert (again.ballot_id, again.tally) == ("2023.vhxh.b2", None)
 
 
-def test_the_count_closes_the_vote_and_the_leader_reports_with_the_minutes() -> None:
+def test_the_count_closes_the_vote_and_the_leader_reports_with_the_minutes():
     case = bloc_round(RoundStage.BALLOTING)
     counted = year.enter_count(case, Tally("2023.vhxh.b1", 4, 4, 3, True, ()), act(PROCESS)).state
     assert counted.stage is RoundStage.COUNTED
@@ -265,7 +259,7 @@ def test_the_count_closes_the_vote_and_the_leader_reports_with_the_minutes() -> 
     assert reported.entry.attachments == minutes
 
 
-def test_a_bloc_that_puts_nobody_forward_says_why() -> None:
+def test_a_bloc_that_puts_nobody_forward_says_why():
     with pytest.raises(errors.ReasonMissing):
         done(bloc_round(RoundStage.ADOPTED), of_round.ReportRound(LEADER))
     step = done(
@@ -276,7 +270,7 @@ def test_a_bloc_that_puts_nobody_forward_says_why() -> None:
 
 
 @pytest.mark.parametrize("stage", RoundStage)
-def test_a_bloc_takes_nominations_until_its_ballot_opens(stage: RoundStage) -> None:
+def test_a_bloc_takes_nominations_until_its_ballot_opens(stage):
     if stage in {RoundStage.SCORING, RoundStage.ADOPTED}:
         check_may_propose(bloc_round(stage), UNIT)
         with pytest.raises(errors.NotAMember):
@@ -286,7 +280,7 @@ def test_a_bloc_takes_nominations_until_its_ballot_opens(stage: RoundStage) -> N
             check_may_propose(bloc_round(stage), UNIT)
 
 
-def test_units_are_awaited_for_scores_and_the_leader_for_the_rest() -> None:
+def test_units_are_awaited_for_scores_and_the_leader_for_the_rest():
     scored = self_score(SCORING, "98.5")
     awaited = [(task.act, task.scope_id) for task in year.awaited_tasks(scored)]
     assert awaited == [

@@ -45,7 +45,7 @@ WHOLE = Council("c", "Council", "bac-kan", "1/QĐ", SEATS)
 LEADER = someone(Role.BLOC_LEADER)
 
 
-def test_n_is_the_number_of_the_body_that_sits() -> None:
+def test_n_is_the_number_of_the_body_that_sits():
     assert len(WHOLE.seats_of(Station.COUNCIL)) == 3
     assert [seat.account_id for seat in WHOLE.seats_of(Station.STANDING_COMMITTEE)] == [
         "uv-1",
@@ -53,13 +53,13 @@ def test_n_is_the_number_of_the_body_that_sits() -> None:
     ]
 
 
-def test_a_body_in_which_nobody_sits_cannot_be_called() -> None:
+def test_a_body_in_which_nobody_sits_cannot_be_called():
     empty = replace(sitting(), seats=(), body=Station.STANDING_COMMITTEE)
     with pytest.raises(NoSeats):
         done(empty, Convene(someone(Role.COUNCIL_SECRETARY)))
 
 
-def test_the_book_says_which_body_was_called() -> None:
+def test_the_book_says_which_body_was_called():
     called = replace(sitting(), body=Station.STANDING_COMMITTEE)
     step = done(called, Convene(someone(Role.COUNCIL_SECRETARY)))
     assert step.state.stage is SittingStage.CONVENED
@@ -75,9 +75,7 @@ def test_the_book_says_which_body_was_called() -> None:
         (Station.STANDING_COMMITTEE, Station.COUNCIL, False),
     ],
 )
-def test_a_body_lists_only_what_the_route_gives_it(
-    reviewed_by: Station, sits: Station, listed: bool
-) -> None:
+def test_a_body_lists_only_what_the_route_gives_it(reviewed_by, sits, listed):
     route = (Station.APPRAISAL, reviewed_by, Station.DECISION)
     case = replace(nomination(NominationStage.AWAITING_COUNCIL), route=route)
     if listed:
@@ -110,7 +108,7 @@ def voted(yes: int, cast: int) -> Tally:
         (0, 0, False, "quorum_missed"),
     ],
 )
-def test_the_flags_ballot_by_table(yes: int, cast: int, quorum_met: bool, result: str) -> None:
+def test_the_flags_ballot_by_table(yes, cast, quorum_met, result):
     """The top scorer alone stands, and may still lose: then the bloc puts nobody forward."""
     tally = voted(yes, cast)
     assert (tally.quorum_met, tally.lines[0].result.value) == (quorum_met, result)
@@ -118,16 +116,14 @@ def test_the_flags_ballot_by_table(yes: int, cast: int, quorum_met: bool, result
     assert after.stage is (RoundStage.COUNTED if quorum_met else RoundStage.ADOPTED)
 
 
-def test_nobody_stands_in_for_a_top_scorer_who_lost() -> None:
+def test_nobody_stands_in_for_a_top_scorer_who_lost():
     scored = bloc_round(RoundStage.ADOPTED, (line(UNIT, final="98"), line(OTHER_UNIT, final="97")))
     rules = rulebook(award_rule(FLAG, candidates=CandidateRule.TOP_SCORER))
     assert year.may_stand(scored, FLAG, UNIT, rules)
     assert not year.may_stand(scored, FLAG, OTHER_UNIT, rules)
 
 
-def test_a_bloc_without_its_quorum_votes_again_and_after_a_second_time_may_say_why_it_stops() -> (
-    None
-):
+def test_a_bloc_without_its_quorum_votes_again_and_after_a_second_time_may_say_why_it_stops():
     round_ = bloc_round(RoundStage.ADOPTED)
     for number in (1, 2):
         opening = OpenBallot(LEADER, NOW + DAY, nominations=proposed())

@@ -36,18 +36,16 @@ def hanoi(year: int, month: int, day: int, hour: int = 9) -> datetime:
     ],
     ids=["next day", "weekend", "New Year", "Tết", "Tết and a weekend", "from a Saturday"],
 )
-def test_a_limit_ends_at_close_of_business_of_its_last_working_day(
-    start: datetime, days: int, end: tuple[int, int, int]
-) -> None:
+def test_a_limit_ends_at_close_of_business_of_its_last_working_day(start, days, end):
     assert working_days_after(start, days, RULES) == hanoi(*end, 17)
 
 
-def test_the_day_is_the_one_in_hanoi_not_in_greenwich() -> None:
+def test_the_day_is_the_one_in_hanoi_not_in_greenwich():
     late_on_thursday_in_greenwich = datetime(2024, 1, 4, 20, tzinfo=UTC)
     assert working_days_after(late_on_thursday_in_greenwich, 1, RULES) == hanoi(2024, 1, 8, 17)
 
 
-def test_a_saturday_worked_in_exchange_counts() -> None:
+def test_a_saturday_worked_in_exchange_counts():
     saturday = date(2024, 5, 4)
     assert not is_working_day(saturday, RULES)
     swapped = replace(rulebook(days_off=(date(2024, 4, 29),)), days_worked=(saturday,))
@@ -63,9 +61,7 @@ moments = st.datetimes(
 
 
 @given(moments, st.integers(1, 40))
-def test_the_end_is_always_five_in_the_afternoon_of_a_working_day(
-    start: datetime, days: int
-) -> None:
+def test_the_end_is_always_five_in_the_afternoon_of_a_working_day(start, days):
     end = working_days_after(start, days, RULES)
     assert end.tzinfo is UTC
     local = end.astimezone(HANOI)
@@ -75,7 +71,7 @@ def test_the_end_is_always_five_in_the_afternoon_of_a_working_day(
 
 
 @given(moments, st.integers(1, 40))
-def test_there_are_exactly_so_many_working_days_in_between(start: datetime, days: int) -> None:
+def test_there_are_exactly_so_many_working_days_in_between(start, days):
     first = start.astimezone(HANOI).date()
     last = working_days_after(start, days, RULES).astimezone(HANOI).date()
     between = (first + timedelta(days=n) for n in range(1, (last - first).days + 1))
@@ -83,9 +79,7 @@ def test_there_are_exactly_so_many_working_days_in_between(start: datetime, days
 
 
 @given(moments, st.integers(0, 60 * 60 * 24 * 30), st.integers(1, 40), st.integers(0, 5))
-def test_a_later_start_or_more_days_never_end_sooner(
-    start: datetime, seconds: int, days: int, more: int
-) -> None:
+def test_a_later_start_or_more_days_never_end_sooner(start, seconds, days, more):
     later = start + timedelta(seconds=seconds)
     end = working_days_after(start, days, RULES)
     assert working_days_after(later, days, RULES) >= end
@@ -93,7 +87,7 @@ def test_a_later_start_or_more_days_never_end_sooner(
 
 
 @given(moments, st.integers(1, 40))
-def test_going_back_the_same_days_lands_on_a_working_day_before(start: datetime, days: int) -> None:
+def test_going_back_the_same_days_lands_on_a_working_day_before(start, days):
     end = working_days_after(start, days, RULES)
     reminder = working_days_before(end, days, RULES)
     assert reminder < end

@@ -29,7 +29,7 @@ PERSON = Candidature(
 )
 
 
-def test_a_ground_for_people_honours_a_person_and_no_collective() -> None:
+def test_a_ground_for_people_honours_a_person_and_no_collective():
     assert route_of(PERSON, MERIT)
     collective = replace(PERSON, subject_kind=SubjectKind.COLLECTIVE)
     with pytest.raises(errors.GroundForOthers) as refusal:
@@ -37,7 +37,7 @@ def test_a_ground_for_people_honours_a_person_and_no_collective() -> None:
     assert refusal.value.facts["subjects"] == "individual"
 
 
-def test_a_ground_for_the_year_does_not_serve_a_sudden_achievement() -> None:
+def test_a_ground_for_the_year_does_not_serve_a_sudden_achievement():
     with pytest.raises(errors.GroundForOthers):
         route_of(replace(PERSON, kind=CommendationKind.SUDDEN), MERIT)
     with pytest.raises(errors.GroundUnknown):
@@ -45,7 +45,7 @@ def test_a_ground_for_the_year_does_not_serve_a_sudden_achievement() -> None:
 
 
 @pytest.mark.parametrize("kind", [SubjectKind.COLLECTIVE, SubjectKind.ENTERPRISE])
-def test_a_record_without_a_name_is_not_taken_for_the_units_own(kind: SubjectKind) -> None:
+def test_a_record_without_a_name_is_not_taken_for_the_units_own(kind):
     """Else the round would list the unit where a person was meant."""
     typed = Candidature("so-y-te", MERIT.id, 2024, subject_kind=kind, subject_id="nguyen-van-a")
     with pytest.raises(errors.SubjectNameless):
@@ -59,7 +59,7 @@ HOUSEHOLD = replace(PART, subject_kind=SubjectKind.HOUSEHOLD)
 
 
 @pytest.mark.parametrize("within", [PERSON, PART, HOUSEHOLD], ids=["person", "part", "household"])
-def test_a_bloc_ranks_its_units_and_nobody_within_them(within: Candidature) -> None:
+def test_a_bloc_ranks_its_units_and_nobody_within_them(within):
     """A person's year of merit never has to win a ballot against whole departments."""
     assert route_of(within, MERIT)[0] is Station.APPRAISAL
     with pytest.raises(errors.NoRoundNeeded):
@@ -70,20 +70,20 @@ def test_a_bloc_ranks_its_units_and_nobody_within_them(within: Candidature) -> N
         route_of(replace(unit, round_id=""), MERIT)
 
 
-def test_what_leads_a_bloc_is_a_unit() -> None:
+def test_what_leads_a_bloc_is_a_unit():
     flag = PACKS.for_year(2024).award("provincial_emulation_flag")
     with pytest.raises(errors.UnitsAlone):
         route_of(replace(PART, award_id=flag.id), flag)
 
 
-def test_nobody_is_put_forward_for_whom_the_award_has_no_ground() -> None:
+def test_nobody_is_put_forward_for_whom_the_award_has_no_ground():
     """A household could be sent in as one abroad, and no appraisal could ever have passed it."""
     with pytest.raises(errors.SubjectNotAllowed) as refusal:
         route_of(replace(HOUSEHOLD, kind=CommendationKind.EXTERNAL), MERIT)
     assert "household" not in refusal.value.facts["allowed"]
 
 
-def test_an_achievement_is_called_as_it_was_before() -> None:
+def test_an_achievement_is_called_as_it_was_before():
     """However it is typed: two codes would make two rewards of one deed."""
     known = (Achievement("lu-2024", "Chống lũ tháng 9"), Achievement("bao-so-3", ""))
     for typed in (
@@ -101,7 +101,7 @@ def test_an_achievement_is_called_as_it_was_before() -> None:
         with_achievement(replace(PERSON, achievement_id="lu-2025"), ())
 
 
-def test_a_sudden_achievement_has_a_name() -> None:
+def test_a_sudden_achievement_has_a_name():
     """What has none could be rewarded again and again."""
     sudden = replace(PERSON, kind=CommendationKind.SUDDEN, ground_id="person_sudden")
     with pytest.raises(errors.AchievementNameless):
@@ -110,7 +110,7 @@ def test_a_sudden_achievement_has_a_name() -> None:
 
 
 @pytest.mark.parametrize("said", ["achieved_from", "achieved_to"])
-def test_a_deed_of_one_day_lasts_one_day(said: str) -> None:
+def test_a_deed_of_one_day_lasts_one_day(said):
     day = date(2024, 12, 20)
     deed = replace(PERSON, kind=CommendationKind.SUDDEN)
     assert replace(deed, **{said: day}).period == (day, day)
@@ -127,9 +127,7 @@ def test_a_deed_of_one_day_lasts_one_day(said: str) -> None:
         ("provincial_certificate_of_merit", CommendationKind.MERIT, SubjectKind.COLLECTIVE),
     ],
 )
-def test_what_is_left_unsaid_is_what_the_award_leaves_no_choice_of(
-    award_id: str, kind: CommendationKind, subject: SubjectKind
-) -> None:
+def test_what_is_left_unsaid_is_what_the_award_leaves_no_choice_of(award_id, kind, subject):
     rule = PACKS.for_year(2026).award(award_id)
     said = Candidature("so-y-te", award_id, 2026)
     usual = as_usual(said, rule, {"kind", "subject_kind"})

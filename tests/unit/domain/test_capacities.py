@@ -50,7 +50,7 @@ def leader_of(unit_id: str) -> Actor:
     return Actor("x", "X", (*held, *leading(held, YEARS)))
 
 
-def test_an_officer_of_the_successor_acts_for_the_merged_unit_from_midnight_of_that_day() -> None:
+def test_an_officer_of_the_successor_acts_for_the_merged_unit_from_midnight_of_that_day():
     units = histories(ended("a", date(2024, 1, 1), "b"))
     (follows,) = following([officer("b")], units)
     midnight = datetime(2023, 12, 31, 17, tzinfo=UTC)
@@ -58,20 +58,20 @@ def test_an_officer_of_the_successor_acts_for_the_merged_unit_from_midnight_of_t
     assert following([officer("a")], units) == ()
 
 
-def test_a_chain_of_mergers_is_followed_from_its_last_day() -> None:
+def test_a_chain_of_mergers_is_followed_from_its_last_day():
     units = histories(ended("a", date(2024, 1, 1), "b"), ended("b", date(2025, 1, 1), "c"))
     since = {one.scope_id: one.valid_from for one in following([officer("c")], units)}
     assert since == dict.fromkeys(("a", "b"), datetime(2024, 12, 31, 17, tzinfo=UTC))
 
 
-def test_what_follows_ends_with_the_appointment_it_follows_from() -> None:
+def test_what_follows_ends_with_the_appointment_it_follows_from():
     units = histories(ended("a", date(2021, 1, 1), "b"), ended("d", date(2021, 1, 1)))
     (follows,) = following([officer("b", until=NOW)], units)
     assert not follows.is_live(NOW)
     assert follows.is_live(NOW - timedelta(days=1))
 
 
-def test_last_years_leader_leads_last_years_round_to_its_end_and_no_other() -> None:
+def test_last_years_leader_leads_last_years_round_to_its_end_and_no_other():
     after_new_year = datetime(2024, 3, 1, tzinfo=UTC)
     last, this = cases.bloc_round(RoundStage.SCORING), cases.bloc_round(RoundStage.NEW)
     this = replace(this, year=2024)
@@ -83,7 +83,7 @@ def test_last_years_leader_leads_last_years_round_to_its_end_and_no_other() -> N
         OpenRound(leader_of("d")).permit(this, after_new_year)
 
 
-def test_a_dossier_is_returned_by_the_leaders_of_its_own_year() -> None:
+def test_a_dossier_is_returned_by_the_leaders_of_its_own_year():
     case = cases.nomination(NominationStage.IN_BLOC)
     for unit_id in ("a", "b"):
         ReturnForSupplement(leader_of(unit_id), "why").permit(case, NOW)
@@ -91,7 +91,7 @@ def test_a_dossier_is_returned_by_the_leaders_of_its_own_year() -> None:
         ReturnForSupplement(leader_of("c"), "why").permit(case, NOW)
 
 
-def test_whoever_is_appointed_to_the_whole_bloc_leads_it_in_every_year() -> None:
+def test_whoever_is_appointed_to_the_whole_bloc_leads_it_in_every_year():
     whole = someone(Role.BLOC_LEADER, BLOC)
     for year in (2023, 2024):
         round_ = replace(cases.bloc_round(RoundStage.NEW), year=year)
@@ -105,7 +105,7 @@ def wanted(leader: str, deputy: str, year: int = 2025) -> BlocYear:
     return BlocYear(BLOC, year, leader, deputy, ("a", "b", "c"))
 
 
-def test_the_next_year_takes_over_the_members_and_suggests_the_deputy_as_leader() -> None:
+def test_the_next_year_takes_over_the_members_and_suggests_the_deputy_as_leader():
     day = date(2025, 1, 2)
     assert plan_bloc_year(BLOC, 2025, YEARS, histories(), day) == wanted("c", "")
     without = histories(ended("c", date(2025, 1, 1), "a"))
@@ -117,7 +117,7 @@ def test_the_next_year_takes_over_the_members_and_suggests_the_deputy_as_leader(
     assert active_members(YEARS[0], without, date(2024, 12, 31)) == ("a", "b", "c")
 
 
-def test_leader_and_deputy_are_two_active_members_named_before_the_round() -> None:
+def test_leader_and_deputy_are_two_active_members_named_before_the_round():
     stage = BlocYearStage.PLANNED
     step = rotate_leaders(wanted("c", "a"), histories(), stage, WHERE, STANDING)
     assert dict(step.entry.facts) == {

@@ -11,11 +11,11 @@ NOBODY_S_ACT = {"agency:consultation:silent", "bloc:nomination:unslated"}
 """A time that is over, and a ballot that came to nothing."""
 
 
-def test_somebody_can_be_named_for_all_that_another_body_does() -> None:
+def test_somebody_can_be_named_for_all_that_another_body_does():
     entered = {row.tag for row in nomination.PROCEDURE.transitions if Role.PROCESS in row.roles}
     assert {*BEHIND} == entered - NOBODY_S_ACT
 
 
-def test_what_is_read_of_the_bodies_is_what_they_enter() -> None:
+def test_what_is_read_of_the_bodies_is_what_they_enter():
     bodies = (bloc_round.PROCEDURE, state.PROCEDURE, decision.PROCEDURE)
     assert {row.tag for body in bodies for row in body.transitions} >= READ

@@ -14,14 +14,14 @@ GRANTED = replace(
 )
 
 
-def test_who_is_cancelled_has_no_certificate_and_no_money_and_the_others_keep_their_place() -> None:
+def test_who_is_cancelled_has_no_certificate_and_no_money_and_the_others_keep_their_place():
     after = apply_changes(GRANTED, [change(DecisionKind.CANCEL, FIRST.nomination_id)])
     (left,) = after.standing
     assert (left.honoured_name, left.golden_number) == (SECOND.honoured_name, 2)
     assert after.total_vnd == 5
 
 
-def test_who_is_corrected_is_honoured_by_the_new_name_once_that_is_issued() -> None:
+def test_who_is_corrected_is_honoured_by_the_new_name_once_that_is_issued():
     corrects = change(DecisionKind.CORRECT, SECOND.nomination_id)
     corrects = replace(corrects, recipients=(replace(SECOND, corrected_name="Sở Y tế"),))
     names = [one.honoured_name for one in apply_changes(GRANTED, [corrects]).standing]
@@ -30,7 +30,7 @@ def test_who_is_corrected_is_honoured_by_the_new_name_once_that_is_issued() -> N
     assert apply_changes(GRANTED, [laid]).standing[1].honoured_name == SECOND.honoured_name
 
 
-def test_post_unit_and_merit_are_corrected_too_each_by_the_latest_that_says_it() -> None:
+def test_post_unit_and_merit_are_corrected_too_each_by_the_latest_that_says_it():
     person = replace(SECOND, name="Lê Thị Hạnh", unit_name="Sở Y tế", merit="Đã vượt chỉ tiêu")
     granted = replace(GRANTED, recipients=(FIRST, person))
 

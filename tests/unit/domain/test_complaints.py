@@ -42,8 +42,8 @@ def ended(stage: NominationStage) -> Nomination:
 
 @pytest.mark.parametrize(("stage", "decider", "back_at", "task"), ENDED)
 def test_whoever_decided_answers_and_an_upheld_complaint_leads_somewhere(
-    stage: NominationStage, decider: object, back_at: NominationStage, task: str
-) -> None:
+    stage, decider, back_at, task
+):
     made = done(ended(stage), of_nomination.Complain(UNIT, "we have enough")).state
     assert (made.outcome, made.reason) == ("as it ended", "and why")
     answering = {
@@ -69,7 +69,7 @@ def test_whoever_decided_answers_and_an_upheld_complaint_leads_somewhere(
         assert (rejected.outcome, rejected.reason) == ("as it ended", "and why")
 
 
-def test_a_case_taken_up_again_is_judged_anew_in_its_time() -> None:
+def test_a_case_taken_up_again_is_judged_anew_in_its_time():
     held = done(
         nomination(S.IN_APPRAISAL), of_nomination.OpenHold(OFFICE, HoldCause.PRESS, "why")
     ).state
@@ -82,7 +82,7 @@ def test_a_case_taken_up_again_is_judged_anew_in_its_time() -> None:
     assert done(again, of_nomination.PassAppraisal(OFFICE)).state.stage is S.AWAITING_COUNCIL
 
 
-def test_an_award_rightly_complained_of_waits_for_a_decision_that_changes_it() -> None:
+def test_an_award_rightly_complained_of_waits_for_a_decision_that_changes_it():
     made = done(ended(S.AWARDED), of_nomination.Complain(UNIT, "the name is wrong")).state
     upheld = done(made, of_nomination.AnswerComplaint(CHAIRMAN, True, "it is")).state
     facts = {"name": "Ban Dân tộc tỉnh"}
@@ -91,7 +91,7 @@ def test_an_award_rightly_complained_of_waits_for_a_decision_that_changes_it() -
     assert awaited_tasks(corrected) == ()
 
 
-def test_a_dossier_refused_for_its_papers_may_come_again_and_no_other() -> None:
+def test_a_dossier_refused_for_its_papers_may_come_again_and_no_other():
     case, again = nomination(S.IN_APPRAISAL), of_nomination.Resubmit(UNIT, "", (paper("copy"),))
     refused = done(
         case, of_nomination.Refuse(OFFICE, "a paper is missing", RefusalGround.DOSSIER)

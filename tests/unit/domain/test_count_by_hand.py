@@ -148,7 +148,7 @@ def hand_outcome(
 
 
 @given(elections())
-def test_papers_lines_and_ties_come_out_as_by_hand(election: Election) -> None:
+def test_papers_lines_and_ties_come_out_as_by_hand(election):
     box = election.box
     papers = cast(election, box)
     tally = count(box, papers, ranking(election))
@@ -157,8 +157,8 @@ def test_papers_lines_and_ties_come_out_as_by_hand(election: Election) -> None:
 
 @given(elections())
 def test_what_is_published_counts_to_the_same_and_holds_no_paper_that_lacks_a_line(
-    election: Election,
-) -> None:
+    election,
+):
     box = election.box
     papers = cast(election, box)
     sums = tuple(f"{place:064}" for place in range(len(papers)))
@@ -222,9 +222,7 @@ def wishes_again(draw: st.DrawFn, box: Ballot) -> tuple[Choices, ...]:
 
 
 @given(tied_elections(), st.data())
-def test_second_ballots_come_out_as_by_hand_until_no_more_are_left(
-    election: Election, data: st.DataObject
-) -> None:
+def test_second_ballots_come_out_as_by_hand_until_no_more_are_left(election, data):
     box, order = election.box, ranking(election)
     tally = count(box, cast(election, box), order)
     rules_first = {line.award_id: line.rule for line in box.rules}

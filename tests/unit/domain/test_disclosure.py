@@ -28,17 +28,17 @@ LIFE = (
 )
 
 
-def test_each_field_of_a_case_says_who_reads_it_when_and_how_long() -> None:
+def test_each_field_of_a_case_says_who_reads_it_when_and_how_long():
     silent = [one.name for one in fields(Nomination) if one.name not in SAID]
     assert not silent, "mark it where it is defined, see suyton/domain/nomination/disclosure.py"
 
 
-def test_lists_keep_for_each_day_what_says_so() -> None:
+def test_lists_keep_for_each_day_what_says_so():
     kept = {name for name, one in SAID.items() if one.past is Past.IN_LISTS}
     assert kept <= {column.key for column in StoodRow.__table__.columns}
 
 
-def test_a_past_day_shows_the_case_as_it_was() -> None:
+def test_a_past_day_shows_the_case_as_it_was():
     steps = []
     case = nomination(NominationStage.IN_APPRAISAL)
     for day, request in enumerate(LIFE):
@@ -51,7 +51,7 @@ def test_a_past_day_shows_the_case_as_it_was() -> None:
         assert told == leave_out(then.state, lambda field: field.past is Past.FORGOTTEN)
 
 
-def test_the_bloc_reads_nothing_written_above_it_and_nothing_outlives_the_dossier() -> None:
+def test_the_bloc_reads_nothing_written_above_it_and_nothing_outlives_the_dossier():
     case = nomination(NominationStage.IN_APPRAISAL)
     for request in (LIFE[0], LIFE[4]):
         case = done(case, request).state

@@ -8,7 +8,6 @@ import pytest
 from suyton.domain.errors import AwardUnknown
 from suyton.domain.record.eligibility import GENERAL, judge
 from suyton.domain.record.record import (
-    Answer,
     Attestation,
     Claim,
     Discipline,
@@ -57,9 +56,7 @@ AN_INITIATIVE = badge(condition(Measure.INITIATIVE, "grassroots"))
         (date(2024, 3, 1), None, None, NOT_ELIGIBLE),
     ],
 )
-def test_a_hold_blocks_from_its_first_day_until_it_is_closed(
-    since: date, to: date | None, on: date | None, expected: Answer
-) -> None:
+def test_a_hold_blocks_from_its_first_day_until_it_is_closed(since, to, on, expected):
     given = record(holds=(RecordedHold("inspection", since, to),))
     found = verdict(OPEN_TO_ALL, given, claim(on=on))
     assert found.answer is expected
@@ -78,14 +75,12 @@ def test_a_hold_blocks_from_its_first_day_until_it_is_closed(
         (date(2025, 1, 1), None, ELIGIBLE),
     ],
 )
-def test_a_year_that_a_disciplinary_period_reaches_does_not_count(
-    since: date, to: date | None, expected: Answer
-) -> None:
+def test_a_year_that_a_disciplinary_period_reaches_does_not_count(since, to, expected):
     given = record(disciplines=(Discipline("warning", since, to),))
     assert verdict(OPEN_TO_ALL, given).answer is expected
 
 
-def test_a_disciplinary_period_breaks_a_chain_of_years() -> None:
+def test_a_disciplinary_period_breaks_a_chain_of_years():
     over = (Discipline("warning", date(2023, 2, 1), date(2023, 8, 1)),)
     given = record(honours=titles(2023, 2024), disciplines=over)
     found = verdict(TWO_TITLES, given)
@@ -96,7 +91,7 @@ def test_a_disciplinary_period_breaks_a_chain_of_years() -> None:
     assert verdict(TWO_TITLES, given, general=without).answer is ELIGIBLE
 
 
-def test_an_initiative_of_a_year_under_discipline_does_not_count() -> None:
+def test_an_initiative_of_a_year_under_discipline_does_not_count():
     award = badge(condition(Measure.INITIATIVE, "grassroots", years=2))
     over = (Discipline("warning", date(2023, 2, 1), date(2023, 8, 1)),)
     given = record(known=DECADE, initiatives=(initiative("a", year=2023),))
@@ -104,12 +99,12 @@ def test_an_initiative_of_a_year_under_discipline_does_not_count() -> None:
     assert verdict(award, replace(given, disciplines=over)).answer is NOT_ELIGIBLE
 
 
-def test_the_discipline_of_a_member_does_not_bar_the_years_of_the_collective() -> None:
+def test_the_discipline_of_a_member_does_not_bar_the_years_of_the_collective():
     member = Discipline("reprimand", date(YEAR, 2, 1), None, of_member=True)
     assert verdict(OPEN_TO_ALL, record(COLLECTIVE, disciplines=(member,))).answer is ELIGIBLE
 
 
-def test_an_achievement_is_rewarded_once_unless_the_reward_was_cancelled() -> None:
+def test_an_achievement_is_rewarded_once_unless_the_reward_was_cancelled():
     reward = Honour("letter", 2024, SUDDEN, achievement_id="flood", nomination_id="n1")
     asked = claim(achievement_id="flood")
     found = verdict(OPEN_TO_ALL, record(honours=(reward,)), asked)
@@ -123,7 +118,7 @@ def test_an_achievement_is_rewarded_once_unless_the_reward_was_cancelled() -> No
     assert verdict(OPEN_TO_ALL, record(honours=(reward,)), itself).answer is ELIGIBLE
 
 
-def test_a_deed_under_another_name_is_shown_to_whoever_judges() -> None:
+def test_a_deed_under_another_name_is_shown_to_whoever_judges():
     reward = Honour("letter", YEAR, SUDDEN, achievement_id="lu", achievement_name="Chống lũ")
     found = one(
         verdict(OPEN_TO_ALL, record(honours=(reward,)), claim(achievement_id="flood")), "one_reward"
@@ -136,7 +131,7 @@ FLAG, CERTIFICATE = "provincial_emulation_flag", "provincial_certificate_of_meri
 PACK = RulePacks.load().for_year(YEAR)
 
 
-def test_a_form_rewards_a_year_once_and_a_title_may_stand_beside_it() -> None:
+def test_a_form_rewards_a_year_once_and_a_title_may_stand_beside_it():
     honour = Honour(CERTIFICATE, YEAR, nomination_id="n1")
 
     def judged(award: str, honour: Honour) -> Finding:
@@ -169,9 +164,7 @@ def test_a_form_rewards_a_year_once_and_a_title_may_stand_beside_it() -> None:
         (CERTIFICATE, CERTIFICATE, NOT_ELIGIBLE),
     ],
 )
-def test_an_initiative_serves_again_from_title_to_title_alone(
-    had: str, asked: str, expected: Answer
-) -> None:
+def test_an_initiative_serves_again_from_title_to_title_alone(had, asked, expected):
     """Also where the case that used it reserved it, as those of before did."""
     served = Honour(had, YEAR - 1, initiatives=("a",), nomination_id="n1")
     spent = initiative("a", "provincial", YEAR - 1)
@@ -192,9 +185,7 @@ def test_an_initiative_serves_again_from_title_to_title_alone(
         (date(YEAR - 1, 1, 5), date(YEAR - 1, 12, 31), ELIGIBLE),
     ],
 )
-def test_achievements_count_from_the_end_of_a_disciplinary_period(
-    since: date, to: date | None, expected: Answer
-) -> None:
+def test_achievements_count_from_the_end_of_a_disciplinary_period(since, to, expected):
     given = record(disciplines=(Discipline("reprimand", since, to),))
     found = one(judge(given, Claim(CERTIFICATE, YEAR), PACK), "discipline_period")
     assert found.answer is expected
@@ -205,7 +196,7 @@ def test_achievements_count_from_the_end_of_a_disciplinary_period(
         assert one(after, "discipline_period").answer is ELIGIBLE
 
 
-def test_a_year_that_was_counted_for_the_same_certificate_is_for_people_to_judge() -> None:
+def test_a_year_that_was_counted_for_the_same_certificate_is_for_people_to_judge():
     excellent = rated(y2022=EXCELLENT, y2023=EXCELLENT, y2024=EXCELLENT)
     asks = Claim(CERTIFICATE, YEAR, ground_id="person_two_years")
     for year, expected in ((YEAR - 1, CANNOT_TELL), (YEAR - 2, ELIGIBLE)):
@@ -218,13 +209,13 @@ def test_a_year_that_was_counted_for_the_same_certificate_is_for_people_to_judge
         assert found == ([CANNOT_TELL] if expected is CANNOT_TELL else [])
 
 
-def test_a_claim_that_names_no_achievement_says_so() -> None:
+def test_a_claim_that_names_no_achievement_says_so():
     unnamed = record(honours=(Honour("letter", 2024, SUDDEN),))
     found = one(verdict(OPEN_TO_ALL, unnamed), "one_reward")
     assert (found.answer, found.code) == (ELIGIBLE, "one_reward.unnamed")
 
 
-def test_sudden_honours_do_not_carry_a_merit_award() -> None:
+def test_sudden_honours_do_not_carry_a_merit_award():
     given = record(known=DECADE, honours=titles(2023) + titles(2024, kind=SUDDEN))
     found = verdict(TWO_TITLES, given)
     assert found.answer is NOT_ELIGIBLE
@@ -235,13 +226,13 @@ def test_sudden_honours_do_not_carry_a_merit_award() -> None:
     assert verdict(TWO_TITLES, given, general=()).answer is ELIGIBLE
 
 
-def test_a_cancelled_honour_counts_for_nothing() -> None:
+def test_a_cancelled_honour_counts_for_nothing():
     held, struck = titles(2023, 2024)
     given = record(known=DECADE, honours=(held, replace(struck, cancelled=True)))
     assert verdict(TWO_TITLES, given).answer is NOT_ELIGIBLE
 
 
-def test_an_initiative_is_used_once() -> None:
+def test_an_initiative_is_used_once():
     spare = initiative("a")
     kept = record(known=DECADE, initiatives=(replace(spare, used_for="n1"),))
     rewarded = record(
@@ -255,7 +246,7 @@ def test_an_initiative_is_used_once() -> None:
     assert verdict(AN_INITIATIVE, kept, claim(nomination_id="n1")).answer is ELIGIBLE
 
 
-def test_the_honour_that_came_of_a_nomination_does_not_take_its_own_initiative() -> None:
+def test_the_honour_that_came_of_a_nomination_does_not_take_its_own_initiative():
     given = record(
         known=DECADE,
         initiatives=(initiative("a"),),
@@ -265,7 +256,7 @@ def test_the_honour_that_came_of_a_nomination_does_not_take_its_own_initiative()
     assert verdict(AN_INITIATIVE, given, claim(nomination_id="n2")).answer is NOT_ELIGIBLE
 
 
-def test_the_subjects_own_period_is_not_told_as_somebody_disciplined_in_the_year() -> None:
+def test_the_subjects_own_period_is_not_told_as_somebody_disciplined_in_the_year():
     award = badge(condition(Measure.NO_DISCIPLINE, "warning"))
     over = (Discipline("warning", date(2023, 2, 1), date(2024, 2, 1)),)
     found = verdict(award, record(known=DECADE, disciplines=over))
@@ -273,13 +264,13 @@ def test_the_subjects_own_period_is_not_told_as_somebody_disciplined_in_the_year
     assert one(found, "no_discipline").answer is ELIGIBLE
 
 
-def test_a_cancelled_honour_gives_its_initiative_back() -> None:
+def test_a_cancelled_honour_gives_its_initiative_back():
     struck = Honour("letter", 2024, initiatives=("a",), cancelled=True)
     given = record(initiatives=(initiative("a"),), honours=(struck,))
     assert verdict(AN_INITIATIVE, given).answer is ELIGIBLE
 
 
-def test_an_award_for_others_is_refused_and_nothing_filed_changes_that() -> None:
+def test_an_award_for_others_is_refused_and_nothing_filed_changes_that():
     found = verdict(badge(subjects=(COLLECTIVE,)), record(PERSON, known=DECADE))
     assert found.answer is NOT_ELIGIBLE
     assert found.findings[0].code == "subject.not_eligible"
@@ -315,14 +306,12 @@ GROUNDS = badge(
         (record(), claim(ground_id="unheard_of"), NOT_ELIGIBLE, ""),
     ],
 )
-def test_the_claimed_ground_or_the_best_of_all_decides(
-    given: object, asked: object, expected: Answer, ground_id: str
-) -> None:
+def test_the_claimed_ground_or_the_best_of_all_decides(given, asked, expected, ground_id):
     found = verdict(GROUNDS, given, asked)  # type: ignore[arg-type]
     assert (found.answer, found.ground_id) == (expected, ground_id)
 
 
-def test_a_ground_that_may_still_hold_comes_before_one_that_fails() -> None:
+def test_a_ground_that_may_still_hold_comes_before_one_that_fails():
     award = badge(
         grounds=(
             ground("failing", condition(Measure.RATING, "excellent")),
@@ -337,7 +326,7 @@ def test_a_ground_that_may_still_hold_comes_before_one_that_fails() -> None:
     assert (found.answer, found.ground_id) == (CANNOT_TELL, "open")
 
 
-def test_among_grounds_that_fail_the_one_that_misses_least_is_named() -> None:
+def test_among_grounds_that_fail_the_one_that_misses_least_is_named():
     rating = condition(Measure.RATING, "excellent")
     award = badge(
         grounds=(ground("far", condition(Measure.HONOUR, TITLE), rating), ground("near", rating))
@@ -346,13 +335,13 @@ def test_among_grounds_that_fail_the_one_that_misses_least_is_named() -> None:
     assert (found.answer, found.ground_id) == (NOT_ELIGIBLE, "near")
 
 
-def test_an_award_without_a_ground_of_the_kind_is_refused() -> None:
+def test_an_award_without_a_ground_of_the_kind_is_refused():
     award = badge(grounds=(ground("by_rating", condition(Measure.RATING, "excellent")),))
     found = verdict(award, record(ratings=rated(y2024=EXCELLENT)), claim(kind=SUDDEN))
     assert (found.answer, found.findings[-1].code) == (NOT_ELIGIBLE, "ground_none.not_eligible")
 
 
-def test_findings_follow_the_order_of_the_rules() -> None:
+def test_findings_follow_the_order_of_the_rules():
     award = replace(GROUNDS, requirements=(condition(Measure.LEADS_BLOC),))
     found = [(finding.rule_id, finding.ground_id) for finding in verdict(award, record()).findings]
     assert found == [
@@ -364,6 +353,6 @@ def test_findings_follow_the_order_of_the_rules() -> None:
     ]
 
 
-def test_an_award_that_the_rulebook_lacks_is_unknown() -> None:
+def test_an_award_that_the_rulebook_lacks_is_unknown():
     with pytest.raises(AwardUnknown):
         verdict(OPEN_TO_ALL, record(), claim(award_id="unheard_of"))

@@ -6,14 +6,11 @@ import pytest
 
 from suyton.domain.record.eligibility import GENERAL, MEASURES
 from suyton.domain.record.record import (
-    Answer,
     Attestation,
-    Claim,
     Discipline,
     Honour,
     MemberHonours,
     Share,
-    SubjectRecord,
 )
 from suyton.domain.rules.terms import GeneralRuleId, Holding, Measure, Ratio
 from tests.unit.domain.eligibility_cases import (
@@ -144,9 +141,7 @@ TABLE = [
     TABLE,
     ids=[f"{number}-{row[0].measure.value}-{row[2].value}" for number, row in enumerate(TABLE)],
 )
-def test_a_requirement_is_answered_from_the_recorded_facts(
-    required: object, given: SubjectRecord, expected: Answer
-) -> None:
+def test_a_requirement_is_answered_from_the_recorded_facts(required, given, expected):
     found = verdict(badge(required), given)  # type: ignore[arg-type]
     assert found.answer is expected
     assert one(found, found.findings[-1].rule_id).answer is expected
@@ -164,19 +159,19 @@ def test_a_requirement_is_answered_from_the_recorded_facts(
     ],
 )
 def test_what_the_claim_itself_says_is_judged_whatever_years_are_known(
-    measure: Measure, terms: dict[str, object], asked: Claim, expected: Answer
-) -> None:
+    measure, terms, asked, expected
+):
     assert (
         verdict(badge(condition(measure, **terms)), record(known=KNOWN), asked).answer is expected
     )
 
 
-def test_each_measure_and_each_general_rule_has_its_function() -> None:
+def test_each_measure_and_each_general_rule_has_its_function():
     assert set(MEASURES) == set(Measure)
     assert set(GENERAL) == set(GeneralRuleId) - {GeneralRuleId.YEARS_ONCE}, "it is of a ground"
 
 
-def test_a_finding_tells_source_facts_and_what_would_change_it() -> None:
+def test_a_finding_tells_source_facts_and_what_would_change_it():
     found = one(verdict(badge(TWO_EXCELLENT), record(ratings=rated(y2024=EXCELLENT))), "rating")
     assert (found.source, found.confirmed) == ("Art. rating", True)
     assert found.code == "rating.cannot_tell"
@@ -186,19 +181,19 @@ def test_a_finding_tells_source_facts_and_what_would_change_it() -> None:
     assert ("years", "2023, 2024") in found.facts
 
 
-def test_missing_proof_names_the_paper_that_the_condition_asks_for() -> None:
+def test_missing_proof_names_the_paper_that_the_condition_asks_for():
     found = one(verdict(badge(PROVEN), record()), "attested")
     assert found.would_change == (f"attestation:movement_result:{YEAR}", "paper:movement_report")
 
 
-def test_a_claim_that_names_initiatives_rests_on_those_alone() -> None:
+def test_a_claim_that_names_initiatives_rests_on_those_alone():
     both = record(known=KNOWN, initiatives=(initiative("a"), initiative("b")))
     award = badge(TWO_INITIATIVES)
     assert verdict(award, both, claim(initiatives=("a", "b"))).answer is ELIGIBLE
     assert verdict(award, both, claim(initiatives=("a",))).answer is NOT_ELIGIBLE
 
 
-def test_an_initiative_counts_from_the_day_of_its_recognition() -> None:
+def test_an_initiative_counts_from_the_day_of_its_recognition():
     award = badge(condition(Measure.INITIATIVE, "grassroots"))
     given = record(initiatives=(initiative("a"),))
     assert verdict(award, given, claim(on=date(YEAR, 5, 31))).answer is CANNOT_TELL

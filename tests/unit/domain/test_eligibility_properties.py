@@ -136,9 +136,7 @@ claims = st.builds(
 
 
 @given(records, claims, years)
-def test_another_qualifying_year_never_makes_a_claim_worse(
-    record: SubjectRecord, claim: Claim, year: int
-) -> None:
+def test_another_qualifying_year_never_makes_a_claim_worse(record, claim, year):
     before = RANK[verdict(AWARD, record, claim).answer]
     rated = replace(record, ratings=(*record.ratings, Rating(year, EXCELLENT)))
     honoured = replace(record, honours=(*record.honours, Honour(TITLE, year)))
@@ -147,27 +145,21 @@ def test_another_qualifying_year_never_makes_a_claim_worse(
 
 
 @given(records, claims, days)
-def test_an_open_hold_blocks_whatever_else_is_on_record(
-    record: SubjectRecord, claim: Claim, since: date
-) -> None:
+def test_an_open_hold_blocks_whatever_else_is_on_record(record, claim, since):
     held = replace(record, holds=(*record.holds, RecordedHold("complaint", since)))
     on = max(since, claim.on or date(YEAR, 12, 31))
     assert verdict(AWARD, held, replace(claim, on=on)).answer is NOT_ELIGIBLE
 
 
 @given(records, claims, st.frozensets(years))
-def test_closing_years_settles_open_answers_and_never_turns_a_settled_one(
-    record: SubjectRecord, claim: Claim, more: frozenset[int]
-) -> None:
+def test_closing_years_settles_open_answers_and_never_turns_a_settled_one(record, claim, more):
     before = verdict(AWARD, record, claim).answer
     after = verdict(AWARD, replace(record, known_years=record.known_years | more), claim).answer
     assert before in (CANNOT_TELL, after)
 
 
 @given(records, claims, st.sampled_from(("grassroots", "provincial")), days)
-def test_an_initiative_used_elsewhere_never_helps(
-    record: SubjectRecord, claim: Claim, scope: str, day: date
-) -> None:
+def test_an_initiative_used_elsewhere_never_helps(record, claim, scope, day):
     used = Initiative("used", "used", scope, day, used_for="elsewhere")
     more = replace(record, initiatives=(*record.initiatives, used))
     # A claim that names none puts forward all, one that names some may name this one too.
@@ -176,9 +168,7 @@ def test_an_initiative_used_elsewhere_never_helps(
 
 
 @given(records, claims, st.randoms(use_true_random=False))
-def test_the_order_of_the_facts_does_not_matter(
-    record: SubjectRecord, claim: Claim, chance: st.DataObject
-) -> None:
+def test_the_order_of_the_facts_does_not_matter(record, claim, chance):
     def shuffled(facts: tuple[object, ...]) -> tuple[object, ...]:
         return tuple(chance.sample(facts, len(facts)))  # type: ignore[attr-defined]
 
@@ -194,17 +184,13 @@ def test_the_order_of_the_facts_does_not_matter(
 
 
 @given(records, claims)
-def test_every_finding_that_does_not_hold_names_what_would_change_it(
-    record: SubjectRecord, claim: Claim
-) -> None:
+def test_every_finding_that_does_not_hold_names_what_would_change_it(record, claim):
     for finding in verdict(AWARD, record, claim).findings:
         settled = finding.answer is ELIGIBLE
         assert bool(finding.would_change) is not (settled or finding.code in UNCHANGEABLE)
 
 
 @given(records, claims)
-def test_a_cancelled_honour_is_as_if_it_were_never_given(
-    record: SubjectRecord, claim: Claim
-) -> None:
+def test_a_cancelled_honour_is_as_if_it_were_never_given(record, claim):
     standing = tuple(one for one in record.honours if not one.cancelled)
     assert verdict(AWARD, replace(record, honours=standing), claim) == verdict(AWARD, record, claim)

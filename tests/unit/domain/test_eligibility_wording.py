@@ -7,7 +7,7 @@ import pytest
 from hypothesis import given
 
 from suyton.domain.record.eligibility import UNCHANGEABLE, change_named
-from suyton.domain.record.record import Answer, Claim, RatingLevel, SubjectRecord
+from suyton.domain.record.record import Answer, RatingLevel
 from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Measure, SubjectKind
 from suyton.wording import LANGUAGES, Language, Wording
 from tests.unit.domain.eligibility_cases import verdict
@@ -22,7 +22,7 @@ def said(language: Language, key: str, facts: dict[str, str]) -> str:
 
 
 @given(records, claims)
-def test_each_finding_is_said_with_its_own_facts(record: SubjectRecord, claim: Claim) -> None:
+def test_each_finding_is_said_with_its_own_facts(record, claim):
     for finding in verdict(AWARD, record, claim).findings:
         for language in LANGUAGES:
             sentence = said(language, f"finding.{finding.code}", dict(finding.facts))
@@ -33,7 +33,7 @@ def test_each_finding_is_said_with_its_own_facts(record: SubjectRecord, claim: C
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
-def test_each_code_that_the_engine_can_give_has_a_sentence(language: Language) -> None:
+def test_each_code_that_the_engine_can_give_has_a_sentence(language):
     codes = {f"{measure}.{answer}" for measure in Measure for answer in Answer}
     codes |= {f"{rule}.eligible" for rule in GeneralRuleId} | set(UNCHANGEABLE)
     codes |= {"subject.eligible", "ground.eligible", "one_reward.unnamed", "one_reward.others"}
@@ -49,7 +49,7 @@ def test_each_code_that_the_engine_can_give_has_a_sentence(language: Language) -
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
-def test_each_value_of_a_closed_list_has_a_name(language: Language) -> None:
+def test_each_value_of_a_closed_list_has_a_name(language):
     for vocabulary, values in (
         ("answer", Answer),
         ("subject_kind", SubjectKind),
@@ -61,7 +61,7 @@ def test_each_value_of_a_closed_list_has_a_name(language: Language) -> None:
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
-def test_each_vocabulary_in_a_finding_is_one_that_exists(language: Language) -> None:
+def test_each_vocabulary_in_a_finding_is_one_that_exists(language):
     keys = {key.split(".")[0] for key in WORDING.sentences[language]}
     # Awards are named by the packs, attestations by what the packs ask for.
     known = keys | {"award", "attestation", "day", ""}
@@ -71,7 +71,7 @@ def test_each_vocabulary_in_a_finding_is_one_that_exists(language: Language) -> 
             assert used <= known, key
 
 
-def test_a_change_is_taken_apart_into_what_and_year() -> None:
+def test_a_change_is_taken_apart_into_what_and_year():
     assert change_named("honour:title:2023") == ("honour", {"what": "title", "year": "2023"})
     assert change_named("rating:2023") == ("rating", {"year": "2023"})
     assert change_named("movement_years") == ("movement_years", {})

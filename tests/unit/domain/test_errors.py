@@ -4,10 +4,10 @@ import pickle
 
 import pytest
 
-from suyton.domain.errors import ALL_ERRORS, DomainError, EngineAway, OwnScore
+from suyton.domain.errors import ALL_ERRORS, EngineAway, OwnScore
 
 
-def test_a_refusal_is_called_by_its_name() -> None:
+def test_a_refusal_is_called_by_its_name():
     assert OwnScore.code == "own_score"
     assert ALL_ERRORS["own_score"] is OwnScore
     assert "forbidden" not in ALL_ERRORS
@@ -15,7 +15,7 @@ def test_a_refusal_is_called_by_its_name() -> None:
 
 
 @pytest.mark.parametrize("kind", [OwnScore, EngineAway])
-def test_a_refusal_survives_being_carried(kind: type[DomainError]) -> None:
+def test_a_refusal_survives_being_carried(kind):
     error = kind(unit="Ban Dân tộc", count=3)
     again = pickle.loads(pickle.dumps(error))
     assert (type(again), again.facts) == (kind, {"unit": "Ban Dân tộc", "count": "3"})

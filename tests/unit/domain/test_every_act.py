@@ -63,14 +63,14 @@ REQUESTS = (Propose(ANYONE), *map(asked, table.NOMINATIONS))
 
 
 @pytest.mark.parametrize("request_", REQUESTS, ids=lambda one: name_of(type(one)))
-def test_what_people_do_to_a_nomination_is_done_or_refused(request_: Request[Nomination]) -> None:
+def test_what_people_do_to_a_nomination_is_done_or_refused(request_):
     for (case, book), stage in product(on_every_route(), NominationStage):
         at = replace(case, stage=stage)
         answered((case.award_id, case.kind, stage), partial(done, at, request_, book))
 
 
 @pytest.mark.parametrize("what", NominationAct)
-def test_what_bodies_do_to_a_nomination_is_done_or_refused(what: NominationAct) -> None:
+def test_what_bodies_do_to_a_nomination_is_done_or_refused(what):
     facts = {
         "name": "Tên",
         "ground": "forged_evidence",
@@ -86,7 +86,7 @@ def test_what_bodies_do_to_a_nomination_is_done_or_refused(what: NominationAct) 
             answered(stage, partial(apply_body_act, at, body, doing, book))
 
 
-def test_a_letter_of_praise_is_for_its_unit_and_not_for_appraisal() -> None:
+def test_a_letter_of_praise_is_for_its_unit_and_not_for_appraisal():
     letters = [one for one in on_every_route() if one[0].award_id == "letter_of_praise"]
     for case, book in letters:
         at = replace(case, stage=NominationStage.AWAITING_UNIT_DECISION)

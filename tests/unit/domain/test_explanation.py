@@ -60,9 +60,7 @@ def codes(found: Explanation, *parts: str) -> list[str]:
     return [line.code for part in parts for line in getattr(found, part)]
 
 
-def test_a_case_in_the_bloc_waits_for_its_leader_and_says_by_which_share_it_will_be_carried() -> (
-    None
-):
+def test_a_case_in_the_bloc_waits_for_its_leader_and_says_by_which_share_it_will_be_carried():
     found = why(nomination(S.IN_BLOC))
     assert standings(found) == [HERE, TO_COME, TO_COME, TO_COME]
     assert [(one.act, one.role) for one in found.awaited] == [("open_ballot", Role.BLOC_LEADER)]
@@ -71,7 +69,7 @@ def test_a_case_in_the_bloc_waits_for_its_leader_and_says_by_which_share_it_will
     assert dict(found.ahead[0].facts) == {"station": Station.APPRAISAL}
 
 
-def test_a_case_in_appraisal_says_until_when_and_by_which_article() -> None:
+def test_a_case_in_appraisal_says_until_when_and_by_which_article():
     case = replace(nomination(S.IN_APPRAISAL), due_at=NOW + DAY, due_because="Art. of appraisal")
     found = why(case)
     assert standings(found) == [DONE, HERE, TO_COME, TO_COME]
@@ -81,14 +79,14 @@ def test_a_case_in_appraisal_says_until_when_and_by_which_article() -> None:
     assert codes(found, "clocks") == ["clock_runs"]
 
 
-def test_a_limit_that_is_over_is_said_to_be() -> None:
+def test_a_limit_that_is_over_is_said_to_be():
     case = replace(nomination(S.IN_APPRAISAL), due_at=NOW - DAY, due_because="Art. of appraisal")
     found = why(case)
     assert found.awaited[0].late
     assert codes(found, "clocks") == ["clock_overdue"]
 
 
-def test_a_returned_case_names_who_returned_it_and_that_their_clock_stands() -> None:
+def test_a_returned_case_names_who_returned_it_and_that_their_clock_stands():
     case = replace(
         nomination(S.RETURNED),
         returned_from=S.IN_APPRAISAL,
@@ -103,7 +101,7 @@ def test_a_returned_case_names_who_returned_it_and_that_their_clock_stands() -> 
     assert codes(found, "clocks", "ahead") == ["clock_runs", "clock_stopped_returned", "back_to"]
 
 
-def test_a_held_case_names_the_matter_its_rule_and_the_days_left() -> None:
+def test_a_held_case_names_the_matter_its_rule_and_the_days_left():
     hold = Hold("h1", HoldCause.PRESS, NOW, "Báo nêu")
     case = replace(
         nomination(S.IN_APPRAISAL), holds=(hold,), clock_left=7, due_because="Art. of appraisal"
@@ -116,7 +114,7 @@ def test_a_held_case_names_the_matter_its_rule_and_the_days_left() -> None:
     assert found.awaited[0].act == "close_hold"
 
 
-def test_an_open_consultation_is_awaited_by_the_limit_on_opinions() -> None:
+def test_an_open_consultation_is_awaited_by_the_limit_on_opinions():
     asked = Consultation("c1", "cong-an-tinh", "Công an", "Ý kiến?", NOW, NOW + DAY)
     silent = replace(asked, id="c2", answer=AgencyAnswer.SILENT)
     found = why(replace(nomination(S.IN_APPRAISAL), consultations=(asked, silent)))
@@ -125,7 +123,7 @@ def test_an_open_consultation_is_awaited_by_the_limit_on_opinions() -> None:
     assert {one.source for one in asking} == {"Art. of opinions"}
 
 
-def test_a_late_case_names_the_last_day_and_who_may_let_it_in() -> None:
+def test_a_late_case_names_the_last_day_and_who_may_let_it_in():
     late = Lateness(NOW - DAY, NOW)
     found = why(replace(nomination(S.IN_APPRAISAL), lateness=late))
     (line,) = found.stopped
@@ -138,11 +136,11 @@ def test_a_late_case_names_the_last_day_and_who_may_let_it_in() -> None:
 @pytest.mark.parametrize(
     ("stage", "expected"), [(S.IN_COUNCIL, "cast"), (S.IN_SIGNING, "sign"), (S.IN_BALLOT, "cast")]
 )
-def test_before_a_body_the_body_is_awaited(stage: NominationStage, expected: str) -> None:
+def test_before_a_body_the_body_is_awaited(stage, expected):
     assert [one.act for one in why(nomination(stage)).awaited] == [expected]
 
 
-def test_an_awarded_case_has_walked_its_whole_route() -> None:
+def test_an_awarded_case_has_walked_its_whole_route():
     found = why(replace(nomination(S.AWARDED), outcome="awarded", decided_at=NOW))
     assert set(standings(found)) == {DONE}
     assert found.outcome is not None
@@ -150,7 +148,7 @@ def test_an_awarded_case_has_walked_its_whole_route() -> None:
     assert codes(found, "dates") == ["achieved_year", "not_received", "decided"]
 
 
-def test_a_refused_case_ended_where_the_book_says_it_was() -> None:
+def test_a_refused_case_ended_where_the_book_says_it_was():
     found = why(nomination(S.REFUSED), left_at=S.AWAITING_COUNCIL)
     ended, beyond = StationStanding.ENDED_HERE, StationStanding.NOT_REACHED
     assert standings(found) == [DONE, DONE, ended, beyond]
@@ -160,16 +158,14 @@ def entry(before: str, after: str, at: datetime = NOW) -> Entry:
     return Entry("nomination:1", "k", "t", at, "", "", "", "", before, after)
 
 
-def test_a_station_was_left_when_the_case_last_went_on_from_it() -> None:
+def test_a_station_was_left_when_the_case_last_went_on_from_it():
     way = ("in_bloc", "in_ballot", "in_appraisal", "in_council", "in_appraisal", "in_council")
     book = [entry("", stage, NOW + day * DAY) for day, stage in enumerate(way)]
     left = stations_left(nomination(S.IN_COUNCIL), book)
     assert left == {Station.BLOC: NOW + 2 * DAY, Station.APPRAISAL: NOW + 5 * DAY}
 
 
-def test_the_book_tells_the_last_station_although_the_dossier_was_returned_before_it_ended() -> (
-    None
-):
+def test_the_book_tells_the_last_station_although_the_dossier_was_returned_before_it_ended():
     book = [entry("in_bloc", "in_appraisal"), entry("in_appraisal", "returned")]
     assert last_at_station([*book, entry("returned", "withdrawn")]) is S.IN_APPRAISAL
     assert last_at_station([]) is None
@@ -194,12 +190,12 @@ def spoken(found: Explanation) -> list[str]:
     days=st.integers(-3, 3),
 )
 def test_every_stage_of_every_route_names_someone_awaited_or_an_outcome(
-    route: tuple[Station, ...],
-    stage: NominationStage,
-    returned_from: NominationStage,
-    held: bool,
-    days: int,
-) -> None:
+    route,
+    stage,
+    returned_from,
+    held,
+    days,
+):
     case = replace(
         nomination(stage),
         route=route,
@@ -227,7 +223,7 @@ def test_every_stage_of_every_route_names_someone_awaited_or_an_outcome(
         ("cultural_village", "Điều 80 khoản 2"),
     ],
 )
-def test_who_decides_is_said_by_the_clause_that_says_so(award_id: str, clause: str) -> None:
+def test_who_decides_is_said_by_the_clause_that_says_so(award_id, clause):
     book = rule_packs().for_year(2024)
     award = book.award(award_id)
     said = rules_at(END_OF[award.decided_by], award, book)[0]

@@ -60,13 +60,13 @@ def declared_fact(content: Fact = GOOD) -> RecordedFact:
     return declare_fact(SUBJECT, "f1", content, None, act(UNIT)).state
 
 
-def test_every_kind_of_fact_has_its_own_shape() -> None:
+def test_every_kind_of_fact_has_its_own_shape():
     assert set(FACTS) == set(FactKind)
     assert {kind_of(content) for content in WHOLE} == set(FactKind)
 
 
 @pytest.mark.parametrize("content", WHOLE, ids=lambda content: kind_of(content).value)
-def test_a_fact_that_can_be_so_is_declared_and_counts_once_confirmed(content: Fact) -> None:
+def test_a_fact_that_can_be_so_is_declared_and_counts_once_confirmed(content):
     fact = declared_fact(content)
     assert fact.standing is FactStanding.DECLARED
     assert record_of(SUBJECT, [fact], (), {}) == record_of(SUBJECT, [], (), {})
@@ -99,14 +99,14 @@ IMPOSSIBLE: dict[str, tuple[Fact, str]] = {
 
 
 @pytest.mark.parametrize("name", IMPOSSIBLE)
-def test_what_cannot_be_so_is_refused_by_its_field(name: str) -> None:
+def test_what_cannot_be_so_is_refused_by_its_field(name):
     content, field = IMPOSSIBLE[name]
     with pytest.raises(FactInvalid) as refusal:
         check_content(content, TODAY)
     assert refusal.value.facts["field"] == field
 
 
-def test_a_fact_without_a_year_belongs_to_the_year_it_began() -> None:
+def test_a_fact_without_a_year_belongs_to_the_year_it_began():
     assert [year_of(content) for content in WHOLE] == [
         2022,
         2022,
@@ -119,21 +119,21 @@ def test_a_fact_without_a_year_belongs_to_the_year_it_began() -> None:
     ]
 
 
-def test_only_the_unit_itself_or_the_standing_body_declares() -> None:
+def test_only_the_unit_itself_or_the_standing_body_declares():
     for actor in (someone(Role.UNIT_OFFICER, "so-y-te"), someone(Role.CHAIRMAN)):
         with pytest.raises(NotAuthorised):
             declare_fact(SUBJECT, "f1", GOOD, None, act(actor))
     assert declare_fact(SUBJECT, "f1", GOOD, None, act(STANDING)).entry.role == "standing_officer"
 
 
-def test_the_standing_body_may_confirm_what_it_declared_and_a_unit_may_not() -> None:
+def test_the_standing_body_may_confirm_what_it_declared_and_a_unit_may_not():
     own = declare_fact(SUBJECT, "f1", GOOD, None, act(STANDING)).state
     assert confirm_fact(SUBJECT, own, act(STANDING)).state.standing is FactStanding.CONFIRMED
     with pytest.raises(NotAuthorised):
         confirm_fact(SUBJECT, declared_fact(), act(UNIT))
 
 
-def test_a_fact_is_struck_with_a_reason_and_then_counts_no_more() -> None:
+def test_a_fact_is_struck_with_a_reason_and_then_counts_no_more():
     sure = confirm_fact(SUBJECT, declared_fact(), act(STANDING)).state
     with pytest.raises(ReasonMissing):
         strike_fact(SUBJECT, sure, act(STANDING))
@@ -143,13 +143,13 @@ def test_a_fact_is_struck_with_a_reason_and_then_counts_no_more() -> None:
         confirm_fact(SUBJECT, gone, act(STANDING))
 
 
-def test_an_honour_that_a_decision_wrote_is_not_struck_by_hand() -> None:
+def test_an_honour_that_a_decision_wrote_is_not_struck_by_hand():
     honour = RecordedFact("h1", SUBJECT.id, Honour("title", 2022), FactStanding.DECIDED, "process")
     with pytest.raises(WrongStage):
         strike_fact(SUBJECT, honour, replace(act(STANDING), reason="Nhầm"))
 
 
-def test_a_year_is_closed_once_it_has_begun_and_only_once() -> None:
+def test_a_year_is_closed_once_it_has_begun_and_only_once():
     step = year_closed(SUBJECT, NOW.year, YearStanding.OPEN, act(STANDING))
     assert (step.state.year, step.entry.stage_to) == (NOW.year, "year_closed")
     with pytest.raises(FactInvalid):
@@ -158,13 +158,13 @@ def test_a_year_is_closed_once_it_has_begun_and_only_once() -> None:
         year_closed(SUBJECT, NOW.year, YearStanding.CLOSED, act(STANDING))
 
 
-def test_the_standing_body_is_awaited_while_something_is_declared() -> None:
+def test_the_standing_body_is_awaited_while_something_is_declared():
     (task,) = awaited_tasks(SUBJECT, NOW)
     assert (task.act, task.scope_id) == ("confirm_fact", SUBJECT.standing_body_id)
     assert awaited_tasks(SUBJECT, None) == ()
 
 
-def test_an_initiative_says_which_case_uses_it() -> None:
+def test_an_initiative_says_which_case_uses_it():
     sure = confirm_fact(SUBJECT, declared_fact(WHOLE[2]), act(STANDING)).state
     (initiative,) = record_of(SUBJECT, [sure], (2022,), {"sk-1": "n-1"}).initiatives
     assert initiative.used_for == "n-1"

@@ -1,6 +1,5 @@
 """Whatever is declared, confirmed and struck, in whatever order: only what is confirmed counts."""
 
-from collections.abc import Callable
 from dataclasses import replace
 from datetime import date
 
@@ -9,10 +8,8 @@ from hypothesis import strategies as st
 
 from suyton.domain.authority import Role
 from suyton.domain.errors import WrongStage
-from suyton.domain.procedure import Step
 from suyton.domain.record.keeping import (
     FactStanding,
-    RecordedFact,
     confirm_fact,
     declare_fact,
     record_of,
@@ -45,9 +42,9 @@ moves = st.lists(
 
 @given(st.lists(contents, min_size=5, max_size=5), moves)
 def test_the_record_holds_exactly_what_was_confirmed_and_never_struck(
-    given_contents: list[Rating | Discipline | Initiative],
-    given_moves: list[tuple[int, Callable[..., Step[RecordedFact]]]],
-) -> None:
+    given_contents,
+    given_moves,
+):
     facts = [
         declare_fact(SUBJECT, f"f{place}", content, None, STANDING).state
         for place, content in enumerate(given_contents)

@@ -85,7 +85,7 @@ def reported() -> BlocRound:
     return done(voted, ReportRound(LEADER, (paper("selection_minutes"),)), BOOK).state
 
 
-def test_the_leader_has_the_bloc_vote_on_that_nomination_alone(reported: BlocRound) -> None:
+def test_the_leader_has_the_bloc_vote_on_that_nomination_alone(reported):
     back = upheld(of(UNIT, S.NOT_ACCLAIMED))
     (task,) = awaited_tasks(back)
     assert (task.role, task.scope_id) == (Role.BLOC_LEADER, "vhxh/2023")
@@ -97,8 +97,8 @@ def test_the_leader_has_the_bloc_vote_on_that_nomination_alone(reported: BlocRou
 
 
 def test_its_result_joins_the_first_one_and_goes_up_in_a_second_report(
-    reported: BlocRound,
-) -> None:
+    reported,
+):
     back = upheld(of(UNIT, S.NOT_ACCLAIMED))
     again = opened(reported, back)
     on_it = heard(back, outcomes.when_placed(again, (back,)))
@@ -120,7 +120,7 @@ def test_its_result_joins_the_first_one_and_goes_up_in_a_second_report(
     assert (gone_up.stage, gone_up.lateness) == (S.IN_APPRAISAL, None)
 
 
-def test_one_that_was_kept_off_the_ballot_stands_on_it_now(reported: BlocRound) -> None:
+def test_one_that_was_kept_off_the_ballot_stands_on_it_now(reported):
     third = upheld(replace(of("so-giao-duc", S.NOT_ACCLAIMED), id="n-3"))
     voted = counted(opened(reported, third))
     assert voted.tally
@@ -129,8 +129,8 @@ def test_one_that_was_kept_off_the_ballot_stands_on_it_now(reported: BlocRound) 
 
 
 def test_without_its_quorum_the_first_result_stands_and_the_bloc_votes_once_more(
-    reported: BlocRound,
-) -> None:
+    reported,
+):
     back = upheld(of(UNIT, S.NOT_ACCLAIMED))
     again = opened(reported, back)
     on_it = heard(back, outcomes.when_placed(again, (back,)))
@@ -145,28 +145,28 @@ def test_without_its_quorum_the_first_result_stands_and_the_bloc_votes_once_more
 
 
 def test_a_word_of_the_first_vote_that_comes_late_does_not_end_it_again(
-    reported: BlocRound,
-) -> None:
+    reported,
+):
     back = upheld(of(UNIT, S.NOT_ACCLAIMED))
     for words in outcomes.so_far(reported, (back,)):
         assert heard(back, words) == back
 
 
-def test_without_such_a_complaint_there_is_nothing_to_vote_on(reported: BlocRound) -> None:
+def test_without_such_a_complaint_there_is_nothing_to_vote_on(reported):
     late = of("so-giao-duc")  # it came back from its unit after the vote
     for case in (late, of(UNIT, S.NOT_ACCLAIMED), of(OTHER_UNIT, S.IN_APPRAISAL)):
         with pytest.raises(WrongStage):
             opened(reported, case)
 
 
-def test_where_the_bloc_never_voted_it_votes_as_it_does_first() -> None:
+def test_where_the_bloc_never_voted_it_votes_as_it_does_first():
     silent = done(bloc_round(R.ADOPTED), ReportRound(LEADER, remark="nobody came"), BOOK).state
     again = opened(silent, upheld(of(UNIT, S.NOT_ACCLAIMED)))
     assert (again.second, len(again.slate)) == (None, 1)
     assert counted(again, papers=1).stage is R.ADOPTED
 
 
-def test_a_matter_that_is_looked_into_keeps_it_off_this_ballot_too(reported: BlocRound) -> None:
+def test_a_matter_that_is_looked_into_keeps_it_off_this_ballot_too(reported):
     back = upheld(of(UNIT, S.NOT_ACCLAIMED))
     held = done(back, OpenHold(OFFICE, HoldCause.PRESS, "why")).state
     (task,) = awaited_tasks(held)

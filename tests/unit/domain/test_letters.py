@@ -6,7 +6,7 @@ from suyton.domain.letters import ADDRESS
 
 
 @pytest.mark.parametrize("good", ["lan@example.vn", "Nguyen.Lan+khen@so-y-te.backan.gov.vn"])
-def test_an_address_that_every_server_takes(good: str) -> None:
+def test_an_address_that_every_server_takes(good):
     assert ADDRESS.fullmatch(good)
 
 
@@ -24,5 +24,5 @@ def test_an_address_that_every_server_takes(good: str) -> None:
         f"lan@{'example.' * 32}vn",
     ],
 )
-def test_an_address_that_some_server_refuses(bad: str) -> None:
+def test_an_address_that_some_server_refuses(bad):
     assert not ADDRESS.fullmatch(bad)

@@ -12,14 +12,14 @@ from tests.unit.domain.cases import FLAG, MERIT, nomination
 READY = nomination(NominationStage.AWAITING_COUNCIL)
 
 
-def test_each_stands_where_the_list_takes_it_from() -> None:
+def test_each_stands_where_the_list_takes_it_from():
     check_ready([READY], NominationStage.AWAITING_COUNCIL)
     with pytest.raises(NominationNotReady) as refusal:
         check_ready([READY, nomination(NominationStage.IN_BLOC)], NominationStage.AWAITING_COUNCIL)
     assert refusal.value.facts["stage"] == "in_bloc"
 
 
-def test_a_decision_grants_one_award() -> None:
+def test_a_decision_grants_one_award():
     check_one_award([READY], FLAG)
     with pytest.raises(MixedAwards):
         check_one_award([READY, replace(READY, award_id=MERIT)], FLAG)
@@ -27,14 +27,14 @@ def test_a_decision_grants_one_award() -> None:
         check_one_award([READY], MERIT)
 
 
-def test_one_list_is_judged_by_one_rule_pack() -> None:
+def test_one_list_is_judged_by_one_rule_pack():
     check_one_pack([READY, replace(READY, year=2022)])
     with pytest.raises(MixedRules) as refusal:
         check_one_pack([READY, replace(READY, pack_id="another")])
     assert refusal.value.facts == {"packs": "another, test-pack"}
 
 
-def test_a_person_stands_on_the_paper_by_name_with_their_unit() -> None:
+def test_a_person_stands_on_the_paper_by_name_with_their_unit():
     case = nomination(NominationStage.AWAITING_COUNCIL)
     assert candidate(case).unit_name == case.unit_name
     person = replace(case, subject_name="Hoàng Thị B")

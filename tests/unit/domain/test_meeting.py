@@ -24,13 +24,11 @@ MET = Meeting("Hội trường A", ("Nguyễn Văn Đếm", "Trần Thị Ghi"))
         ("  ", ("", " "), None),
     ],
 )
-def test_texts_are_trimmed_and_every_name_stands_once(
-    place: str, tellers: tuple[str, ...], kept: Meeting | None
-) -> None:
+def test_texts_are_trimmed_and_every_name_stands_once(place, tellers, kept):
     assert meeting_of(place, tellers) == kept
 
 
-def test_the_book_says_what_was_said_and_nothing_else() -> None:
+def test_the_book_says_what_was_said_and_nothing_else():
     assert meeting_facts(MET) == {
         "place": "Hội trường A",
         "tellers": "Nguyễn Văn Đếm, Trần Thị Ghi",
@@ -39,7 +37,7 @@ def test_the_book_says_what_was_said_and_nothing_else() -> None:
     assert meeting_facts(None) == {}
 
 
-def test_a_conference_keeps_what_its_leader_says_when_the_ballot_opens() -> None:
+def test_a_conference_keeps_what_its_leader_says_when_the_ballot_opens():
     adopted = bloc_round(RoundStage.ADOPTED)
     said = OpenBallot(LEADER, NOW + DAY, "Hội  trường A", MET.tellers, proposed())
     step = done(adopted, said)
@@ -51,9 +49,7 @@ def test_a_conference_keeps_what_its_leader_says_when_the_ballot_opens() -> None
 
 
 @pytest.mark.parametrize(("there", "kept"), [(12, MET), (11, None)])
-def test_a_sitting_keeps_it_with_the_presence_unless_it_is_put_off(
-    there: int, kept: Meeting | None
-) -> None:
+def test_a_sitting_keeps_it_with_the_presence_unless_it_is_put_off(there, kept):
     present = names(*range(1, there + 1))
     until = NOW + timedelta(days=2)
     presence = RecordPresence(

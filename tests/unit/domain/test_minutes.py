@@ -64,7 +64,7 @@ def held(present: int, opinions: list[Choice], papers: list[Choice]) -> Sitting:
 
 
 @given(st.integers(10, 15), st.lists(CHOICES, max_size=5), st.lists(CHOICES, max_size=15))
-def test_the_sums_always_agree(present: int, opinions: list[Choice], papers: list[Choice]) -> None:
+def test_the_sums_always_agree(present, opinions, papers):
     told = minutes_of(held(present, opinions, papers))
     (line,) = told.lines
     assert line.issued == line.returned + line.not_returned == len(told.present) == present
@@ -76,7 +76,7 @@ def test_the_sums_always_agree(present: int, opinions: list[Choice], papers: lis
     assert line.of == told.electorate == 15
 
 
-def test_a_sitting_of_twelve_with_three_absent_of_whom_one_did_not_answer() -> None:
+def test_a_sitting_of_twelve_with_three_absent_of_whom_one_did_not_answer():
     told = minutes_of(held(12, [Choice.YES, Choice.NO], [Choice.YES] * 11))
     (line,) = told.lines
     assert (line.issued, line.returned, line.not_returned, line.opinions) == (12, 11, 1, 2)
@@ -88,19 +88,19 @@ def test_a_sitting_of_twelve_with_three_absent_of_whom_one_did_not_answer() -> N
 
 
 @given(st.integers(0, 1000), st.integers(1, 1000))
-def test_a_share_is_rounded_half_up_to_two_decimals(votes: int, of: int) -> None:
+def test_a_share_is_rounded_half_up_to_two_decimals(votes, of):
     exact = (Decimal(votes) * 100 / Decimal(of)).quantize(Decimal("0.01"), ROUND_HALF_UP)
     assert Decimal(hundredths(votes, of)) / 100 == exact
 
 
 @pytest.mark.parametrize(("votes", "of", "shown"), [(13, 15, 8667), (1, 8, 1250), (1, 3, 3333)])
-def test_a_share_by_example(votes: int, of: int, shown: int) -> None:
+def test_a_share_by_example(votes, of, shown):
     assert hundredths(votes, of) == shown
     assert hundredths(1, 16000) == 1, "0.00625 % is 0.01 %"
     assert hundredths(0, 0) == 0
 
 
-def test_whoever_broke_a_tie_stands_in_the_minutes_with_the_reason() -> None:
+def test_whoever_broke_a_tie_stands_in_the_minutes_with_the_reason():
     case = sitting(SittingStage.VOTING)
     chair = Seat("chair-1", "The chair", "chair")
     case = replace(case, seats=(chair, *case.seats[1:]), present=("chair-1",))
@@ -121,14 +121,14 @@ def test_whoever_broke_a_tie_stands_in_the_minutes_with_the_reason() -> None:
     assert (told.tie_break.name, told.tie_break.reason) == ("The chair", "leads the movement")
 
 
-def test_an_opinion_that_never_came_lessens_n_only_where_the_pack_says_so() -> None:
+def test_an_opinion_that_never_came_lessens_n_only_where_the_pack_says_so():
     case = held(12, [Choice.YES], [Choice.YES] * 12)
     assert electorate(case, rulebook()) == 15
     left_out = replace(rulebook(), unreturned_opinions=Unreturned.LEFT_OUT)
     assert electorate(case, left_out) == 13
 
 
-def test_a_blocs_ballot_has_its_figures_once_it_is_counted() -> None:
+def test_a_blocs_ballot_has_its_figures_once_it_is_counted():
     assert minutes_of_round(bloc_round(RoundStage.BALLOTING)) is None
     line = TallyLine("n", "Unit", FLAG, 2, 1, 0, 2, LineResult.CARRIED)
     counted = replace(bloc_round(RoundStage.COUNTED), tally=Tally("b", 4, 3, 3, True, (line,)))
@@ -138,7 +138,7 @@ def test_a_blocs_ballot_has_its_figures_once_it_is_counted() -> None:
     assert (told.lines[0].valid, told.lines[0].hundredths) == (3, 5000)
 
 
-def test_a_units_own_paper_is_silent_on_itself_and_was_returned_all_the_same() -> None:
+def test_a_units_own_paper_is_silent_on_itself_and_was_returned_all_the_same():
     line = TallyLine("n", "Unit", FLAG, 3, 0, 0, 2, LineResult.CARRIED, recused=1)
     counted = replace(bloc_round(RoundStage.COUNTED), tally=Tally("b", 4, 4, 3, True, (line,)))
     told = minutes_of_round(counted)
@@ -147,7 +147,7 @@ def test_a_units_own_paper_is_silent_on_itself_and_was_returned_all_the_same() -
     assert (one.returned, one.valid, one.silent, one.not_returned) == (4, 4, 1, 0)
 
 
-def test_opinions_on_a_second_ballot_are_not_taken_for_those_on_the_first() -> None:
+def test_opinions_on_a_second_ballot_are_not_taken_for_those_on_the_first():
     case = held(13, [Choice.YES, Choice.YES], [Choice.YES] * 13)
     assert case.tally is not None
     (item,) = case.agenda

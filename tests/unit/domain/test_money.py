@@ -50,13 +50,11 @@ BOOK = replace(rulebook(PAID), base_wages=WAGES, fund="Quỹ của tỉnh")
         ("cultural_village", UNIT, date(2026, 12, 24), 3_800_000),
     ],
 )
-def test_the_sums_are_those_of_the_decrees(
-    award: str, subject: SubjectKind, on: date, sum_vnd: int
-) -> None:
+def test_the_sums_are_those_of_the_decrees(award, subject, on, sum_vnd):
     assert prize_of(PACK.award(award), subject, PACK, on) == sum_vnd
 
 
-def test_a_mixed_decision_of_sixty_names_comes_to_what_is_worked_out_by_hand() -> None:
+def test_a_mixed_decision_of_sixty_names_comes_to_what_is_worked_out_by_hand():
     """20 collectives at 7,590,000, an enterprise alike, 35 people at 3,800,000 and 4 households at
     5,700,000: 151,800,000 + 7,590,000 + 133,000,000 + 22,800,000."""
     kinds = (*[UNIT] * 20, FIRM, *[PERSON] * 35, *[HOUSEHOLD] * 4)
@@ -67,7 +65,7 @@ def test_a_mixed_decision_of_sixty_names_comes_to_what_is_worked_out_by_hand() -
     assert priced.total_vnd == 315_190_000
 
 
-def test_of_several_titles_of_one_day_the_highest_alone_is_paid_in_whatever_order() -> None:
+def test_of_several_titles_of_one_day_the_highest_alone_is_paid_in_whatever_order():
     flag, collective = (Recipient("n", "u", "…", prize_vnd=one) for one in (20_240_000, 3_800_000))
     after_the_flag = pay_highest(collective, flag.prize_vnd)
     assert (after_the_flag.prize_vnd, after_the_flag.paid_before_vnd) == (0, 3_800_000)
@@ -76,7 +74,7 @@ def test_of_several_titles_of_one_day_the_highest_alone_is_paid_in_whatever_orde
     assert pay_highest(after_the_flag, 0) == collective, "once the flag is gone"
 
 
-def test_only_the_money_of_titles_is_compared() -> None:
+def test_only_the_money_of_titles_is_compared():
     now = datetime(2024, 8, 1, tzinfo=UTC)
     draft = decision(DecisionStage.IN_SIGNING)
     for category in AwardCategory:
@@ -94,30 +92,28 @@ def test_only_the_money_of_titles_is_compared() -> None:
         ("", 0),
     ],
 )
-def test_an_order_brings_what_its_class_does_as_far_as_it_is_known(
-    order: str, sum_vnd: int
-) -> None:
+def test_an_order_brings_what_its_class_does_as_far_as_it_is_known(order, sum_vnd):
     found = prize_of(PACK.award("state_order"), UNIT, PACK, date(2026, 12, 24), order)
     assert found == sum_vnd
 
 
-def test_an_award_without_a_prize_for_this_kind_of_subject_carries_none() -> None:
+def test_an_award_without_a_prize_for_this_kind_of_subject_carries_none():
     assert prize_of(PAID, HOUSEHOLD, BOOK, date(2024, 1, 1)) == 0
 
 
-def test_a_day_of_which_no_wage_is_known_is_refused() -> None:
+def test_a_day_of_which_no_wage_is_known_is_refused():
     with pytest.raises(PrizeUncertain):
         prize_of(PAID, UNIT, BOOK, date(2023, 6, 30))
 
 
 @given(on=st.dates(date(2023, 7, 1), date(2030, 1, 1)))
-def test_the_wage_of_the_day_counts_in_whatever_order_they_stand(on: date) -> None:
+def test_the_wage_of_the_day_counts_in_whatever_order_they_stand(on):
     forth = prize_of(PAID, UNIT, BOOK, on)
     assert forth == prize_of(PAID, UNIT, replace(BOOK, base_wages=WAGES[::-1]), on)
     assert forth == (14_400_000 if on < date(2024, 7, 1) else 18_720_000)
 
 
-def test_the_day_is_that_of_hanoi_and_a_struck_name_gets_nothing() -> None:
+def test_the_day_is_that_of_hanoi_and_a_struck_name_gets_nothing():
     midnight = datetime(2024, 6, 30, 17, 0, tzinfo=UTC)
     draft = decision(DecisionStage.IN_SIGNING)
     one, two = draft.recipients
@@ -129,7 +125,7 @@ def test_the_day_is_that_of_hanoi_and_a_struck_name_gets_nothing() -> None:
     assert before.total_vnd == 14_400_000
 
 
-def test_what_is_signed_in_june_and_issued_in_july_is_signed_again() -> None:
+def test_what_is_signed_in_june_and_issued_in_july_is_signed_again():
     midnight = datetime(2024, 6, 30, 17, 0, tzinfo=UTC)
     june = add_prizes(decision(DecisionStage.IN_SIGNING), BOOK, midnight - timedelta(hours=8))
     check_wage(june, BOOK, midnight - timedelta(seconds=1))
@@ -140,13 +136,13 @@ def test_what_is_signed_in_june_and_issued_in_july_is_signed_again() -> None:
 
 
 @pytest.mark.parametrize("kind", [DecisionKind.FORWARD, DecisionKind.CORRECT])
-def test_a_submission_and_a_correction_carry_no_money(kind: DecisionKind) -> None:
+def test_a_submission_and_a_correction_carry_no_money(kind):
     draft = replace(decision(DecisionStage.IN_SIGNING), kind=kind)
     after = add_prizes(draft, BOOK, datetime(2024, 8, 1, tzinfo=UTC))
     assert (after.total_vnd, after.fund) == (0, "")
 
 
-def test_a_cancellation_takes_back_what_was_granted_and_not_what_is_due_today() -> None:
+def test_a_cancellation_takes_back_what_was_granted_and_not_what_is_due_today():
     draft = decision(DecisionStage.IN_SIGNING)
     names = tuple(replace(one, prize_vnd=14_400_000) for one in draft.recipients)
     draft = replace(draft, kind=DecisionKind.CANCEL, recipients=names)

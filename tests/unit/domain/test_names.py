@@ -24,7 +24,7 @@ DEED = "Chống lũ tháng 9 ở xã Đồng Phúc"
     [normalize("NFD", DEED), DEED.upper(), f"  {DEED} ", DEED.replace(" ", "\u00a0 ")],
     ids=["taken apart", "capitals", "around it", "wide blanks"],
 )
-def test_another_spelling_is_the_same_name(typed: str) -> None:
+def test_another_spelling_is_the_same_name(typed):
     assert is_same(typed, DEED)
     assert code_of(typed) == code_of(DEED) == "chong-lu-thang-9-o-xa-dong-phuc"
 
@@ -41,11 +41,11 @@ def test_another_spelling_is_the_same_name(typed: str) -> None:
         ("Ðỗ Ánh", "Đỗ Ánh"),
     ],
 )
-def test_keyboards_and_courtesy_make_nobody_else(typed: str, name: str) -> None:
+def test_keyboards_and_courtesy_make_nobody_else(typed, name):
     assert is_same(typed, name)
 
 
-def test_another_name_is_not() -> None:
+def test_another_name_is_not():
     for one, other in (("Hoàng Thị Lan", "Hoàng Thị Lân"), ("Xã Đông Sơn", "Xã Đồng Sơn")):
         assert not is_same(one, other)
     assert not is_same("Ông Bình", "Bình")
@@ -55,7 +55,7 @@ def test_another_name_is_not() -> None:
     assert all(len(code) <= LONGEST_CODE for code in codes)
 
 
-def test_a_mark_tells_namesakes_apart_and_is_no_part_of_the_name() -> None:
+def test_a_mark_tells_namesakes_apart_and_is_no_part_of_the_name():
     assert not is_same("Nguyễn Thị Lan (1985)", "Nguyễn Thị Lan")
     assert without_mark("Nguyễn Thị Lan (1985)") == without_mark("Nguyễn Thị Lan")
     assert without_mark("(1985)") == "(1985)"
@@ -69,13 +69,13 @@ def test_a_mark_tells_namesakes_apart_and_is_no_part_of_the_name() -> None:
         *("Trung tâm Y tế huyện Na Rì", "Khối thi đua Nội chính", "Khối Văn hóa - Xã hội"),
     ],
 )
-def test_a_name_in_capitals_is_proposed_as_offices_write_it(name: str) -> None:
+def test_a_name_in_capitals_is_proposed_as_offices_write_it(name):
     assert write_small(name.upper()) == name
     assert write_small(name) == name
 
 
 @pytest.mark.parametrize("name", ["UBND", "THPT", "VNPT CMC", "UBND TP HCM", "Trường THPT", "Y"])
-def test_abbreviations_are_no_name_in_capitals(name: str) -> None:
+def test_abbreviations_are_no_name_in_capitals(name):
     assert write_small(name) == name
 
 
@@ -86,16 +86,16 @@ def test_abbreviations_are_no_name_in_capitals(name: str) -> None:
         *("Hộ gia đình ông Triệu Văn Lịch", "Hộ bà Lịch"),
     ],
 )
-def test_a_person_in_capitals_too(name: str) -> None:
+def test_a_person_in_capitals_too(name):
     assert write_small(name.upper(), is_person=True) == name
     assert write_small(name, is_person=True) == name
 
 
-def test_search_finds_either_apostrophe() -> None:
+def test_search_finds_either_apostrophe():
     assert fold_for_search("H’Hen Niê") == fold_for_search("H'Hen Niê") == "h'hen nie"
 
 
-def test_whoever_is_known_keeps_their_code_and_nobody_else_gets_it() -> None:
+def test_whoever_is_known_keeps_their_code_and_nobody_else_gets_it():
     known = KnownNames({"xa-dong-son": ["Xã Đông Sơn", "Đông Sơn"], "so-y-te": ["Sở Y tế"]})
     assert known.find_code("XÃ ĐÔNG  SƠN") == "xa-dong-son"
     other = known.find_code("Xã Đồng Sơn")
@@ -108,7 +108,7 @@ def test_whoever_is_known_keeps_their_code_and_nobody_else_gets_it() -> None:
 @pytest.mark.parametrize(
     "typed", ["Sở GDĐT", "SỞ GD & ĐT", "Sở GD&ĐT", "Sở Giáo dục & Đào tạo", "Sở Giáo dục, Đào tạo"]
 )
-def test_a_name_of_the_same_letters_may_be_meant(typed: str) -> None:
+def test_a_name_of_the_same_letters_may_be_meant(typed):
     known = KnownNames(
         {"so-giao-duc": ["Sở Giáo dục và Đào tạo", "Sở GD&ĐT"], "so-y-te": ["Sở Y tế"]}
     )
@@ -116,12 +116,12 @@ def test_a_name_of_the_same_letters_may_be_meant(typed: str) -> None:
     assert known.find_alike("Sở Y") == known.find_alike("") == ""
 
 
-def test_a_text_is_kept_composed_and_with_its_lines() -> None:
+def test_a_text_is_kept_composed_and_with_its_lines():
     assert tidy(normalize("NFD", "Dòng  một\nDòng\u00a0hai")) == "Dòng một\nDòng hai"
 
 
 @pytest.mark.parametrize("sign", ["\u200b", "\ufeff", "\u2028", "\u202e", "\u2066", "\u3164"])
-def test_what_nobody_can_see_is_not_kept(sign: str) -> None:
+def test_what_nobody_can_see_is_not_kept(sign):
     """A name could otherwise be empty to the eye, or be read backwards."""
     assert tidy(f"Sở{sign} Y tế").split() == ["Sở", "Y", "tế"]
     assert not is_seen(tidy(sign))

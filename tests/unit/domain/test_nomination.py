@@ -43,11 +43,11 @@ def do(case: Nomination, what: NominationAct, actor: Actor, reason: str = "") ->
     return step(case, what, act(actor, reason)).state
 
 
-def test_the_same_unit_award_and_round_name_the_same_nomination() -> None:
+def test_the_same_unit_award_and_round_name_the_same_nomination():
     assert nomination_id("2023.vhxh", "ban-dan-toc", "flag") == "2023.vhxh.ban-dan-toc.flag"
 
 
-def test_a_proposal_enters_the_bloc_with_its_papers_and_its_time() -> None:
+def test_a_proposal_enters_the_bloc_with_its_papers_and_its_time():
     papers = (paper("submission_letter"), paper("achievement_report", "b"))
     proposed = done(nomination(), Propose(UNIT_OFFICER, "Well", papers))
     case, entry = proposed.state, proposed.entry
@@ -64,7 +64,7 @@ def test_a_proposal_enters_the_bloc_with_its_papers_and_its_time() -> None:
     assert entry.attachments == papers
 
 
-def test_an_officer_of_another_unit_may_not_propose_for_this_one() -> None:
+def test_an_officer_of_another_unit_may_not_propose_for_this_one():
     with pytest.raises(NotAuthorised):
         step(nomination(), NominationAct.PROPOSE, act(someone(Role.UNIT_OFFICER, OTHER_UNIT)))
 
@@ -74,9 +74,7 @@ def test_an_officer_of_another_unit_may_not_propose_for_this_one() -> None:
     [(NominationStage.IN_BLOC, LEADER), (NominationStage.IN_APPRAISAL, OFFICE)],
     ids=["bloc", "standing body"],
 )
-def test_a_returned_dossier_goes_back_to_whoever_returned_it(
-    stage: NominationStage, returner: Actor
-) -> None:
+def test_a_returned_dossier_goes_back_to_whoever_returned_it(stage, returner):
     returned = do(nomination(stage), NominationAct.RETURN, returner, "the report is unsigned")
     assert (returned.stage, returned.returned_from) == (NominationStage.RETURNED, stage)
     assert returned.reason == "the report is unsigned"
@@ -85,7 +83,7 @@ def test_a_returned_dossier_goes_back_to_whoever_returned_it(
     assert again.reason == "signed now"
 
 
-def test_a_resubmission_adds_papers_and_keeps_the_same_file_once() -> None:
+def test_a_resubmission_adds_papers_and_keeps_the_same_file_once():
     letter, report = paper("submission_letter"), paper("achievement_report", "b")
     returned = replace(nomination(NominationStage.RETURNED), dossier=(letter,))
     resubmission = Act("k2", UNIT_OFFICER, NOW, attachments=(letter, report))
@@ -93,7 +91,7 @@ def test_a_resubmission_adds_papers_and_keeps_the_same_file_once() -> None:
     assert after.dossier == (letter, report)
 
 
-def test_the_reason_of_an_old_return_does_not_stand_beside_the_award() -> None:
+def test_the_reason_of_an_old_return_does_not_stand_beside_the_award():
     case = replace(nomination(NominationStage.IN_SIGNING), reason="the report is unsigned")
     awarded = step(
         case,
@@ -105,7 +103,7 @@ def test_the_reason_of_an_old_return_does_not_stand_beside_the_award() -> None:
     assert awarded.decision_number == "12/QĐ-UBND"
 
 
-def test_a_bloc_may_end_a_dossier_it_returned_but_not_one_that_appraisal_returned() -> None:
+def test_a_bloc_may_end_a_dossier_it_returned_but_not_one_that_appraisal_returned():
     by_bloc = nomination(NominationStage.RETURNED)
     ended = do(by_bloc, NominationAct.NOT_ACCLAIM, PROCESS, "not supplemented in time")
     assert ended.stage is NominationStage.NOT_ACCLAIMED
@@ -114,7 +112,7 @@ def test_a_bloc_may_end_a_dossier_it_returned_but_not_one_that_appraisal_returne
         do(by_office, NominationAct.NOT_ACCLAIM, PROCESS, "too late")
 
 
-def test_a_withdrawn_nomination_may_be_proposed_again_and_starts_clean() -> None:
+def test_a_withdrawn_nomination_may_be_proposed_again_and_starts_clean():
     held = replace(
         nomination(NominationStage.IN_SIGNING), sitting_id="s-1", decision_id="d-1", revision=9
     )
@@ -126,7 +124,7 @@ def test_a_withdrawn_nomination_may_be_proposed_again_and_starts_clean() -> None
     assert (again.sitting_id, again.decision_id, again.reason) == ("", "", "")
 
 
-def test_a_case_taken_off_an_agenda_or_sent_back_is_on_it_no_longer() -> None:
+def test_a_case_taken_off_an_agenda_or_sent_back_is_on_it_no_longer():
     listed = replace(nomination(NominationStage.IN_COUNCIL), sitting_id="s-1")
     assert do(listed, NominationAct.TAKE_OFF_AGENDA, PROCESS, "called off").sitting_id == ""
     drafted = replace(nomination(NominationStage.IN_SIGNING), decision_id="d-1", sitting_id="s-1")
@@ -134,7 +132,7 @@ def test_a_case_taken_off_an_agenda_or_sent_back_is_on_it_no_longer() -> None:
     assert (back.decision_id, back.sitting_id, back.reason) == ("", "s-1", "a name is wrong")
 
 
-def test_the_dossier_must_hold_every_kind_the_award_asks_for() -> None:
+def test_the_dossier_must_hold_every_kind_the_award_asks_for():
     rule = award_rule()
     check_dossier(rule, (paper("submission_letter"), paper("achievement_report"), paper("other")))
     with pytest.raises(DossierIncomplete) as lacking:
@@ -142,7 +140,7 @@ def test_the_dossier_must_hold_every_kind_the_award_asks_for() -> None:
     assert lacking.value.facts == {"missing": "achievement_report"}
 
 
-def test_a_claimed_ground_asks_for_its_own_papers_besides_the_dossier() -> None:
+def test_a_claimed_ground_asks_for_its_own_papers_besides_the_dossier():
     ground = Ground(
         "by_initiative", "Có sáng kiến", "By an initiative", SOURCE, evidence=("proof",)
     )
@@ -166,9 +164,7 @@ def test_a_claimed_ground_asks_for_its_own_papers_besides_the_dossier() -> None:
         (NominationStage.IN_RECOVERY, Role.STANDING_OFFICER, BODY),
     ],
 )
-def test_one_office_is_awaited_where_the_case_itself_waits(
-    stage: NominationStage, role: Role, scope: str
-) -> None:
+def test_one_office_is_awaited_where_the_case_itself_waits(stage, role, scope):
     (task,) = awaited_tasks(replace(nomination(stage), due_at=NOW + DAY))
     assert (task.role, task.scope_id, task.until) == (role, scope, NOW + DAY)
     assert task.subject == nomination().chain
@@ -185,11 +181,11 @@ def test_one_office_is_awaited_where_the_case_itself_waits(
         *sorted(CLOSED),
     ],
 )
-def test_nobody_is_awaited_by_a_case_that_is_with_another_or_over(stage: NominationStage) -> None:
+def test_nobody_is_awaited_by_a_case_that_is_with_another_or_over(stage):
     assert awaited_tasks(nomination(stage)) == ()
 
 
-def test_a_person_is_named_with_their_unit_and_a_unit_by_itself() -> None:
+def test_a_person_is_named_with_their_unit_and_a_unit_by_itself():
     case = nomination(NominationStage.AWAITING_COUNCIL)
     assert case.title == case.unit_name
     person = replace(case, subject_name="Hoàng Thị B")

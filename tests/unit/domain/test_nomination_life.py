@@ -130,7 +130,7 @@ NominationLife.TestCase.settings = settings(max_examples=60, stateful_step_count
 TestNominationLife = NominationLife.TestCase
 
 
-def test_a_closed_case_moves_only_when_proposed_again_cancelled_or_decided_above() -> None:
+def test_a_closed_case_moves_only_when_proposed_again_cancelled_or_decided_above():
     moved = set()
     for stage in CLOSED:
         for act in NominationAct:

@@ -35,14 +35,14 @@ def published() -> Nomination:
     return done(case, InviteObjections(OFFICE), asking()).state
 
 
-def test_nothing_is_published_where_the_rules_do_not_ask_for_it() -> None:
+def test_nothing_is_published_where_the_rules_do_not_ask_for_it():
     case = register_arrival(nomination(NominationStage.IN_APPRAISAL), rulebook(), NOW)
     assert case.publication is None
     with pytest.raises(Unknown):
         done(case, InviteObjections(OFFICE), rulebook())
 
 
-def test_a_name_goes_up_once_its_time_is_over_and_every_objection_is_answered() -> None:
+def test_a_name_goes_up_once_its_time_is_over_and_every_objection_is_answered():
     waiting = register_arrival(nomination(NominationStage.IN_APPRAISAL), asking(), NOW)
     assert waiting.publication == Publication(10)
     with pytest.raises(PublicationNeeded):
@@ -57,7 +57,7 @@ def test_a_name_goes_up_once_its_time_is_over_and_every_objection_is_answered() 
     assert passed.stage is NominationStage.AWAITING_COUNCIL
 
 
-def test_the_unit_does_not_read_who_objects() -> None:
+def test_the_unit_does_not_read_who_objects():
     objected = done(published(), RecordObjection(OFFICE, "Ông A: …"), asking()).state
     assert objected.publication is not None
     assert as_told(objected).publication == replace(objected.publication, objections=())

@@ -25,5 +25,5 @@ IN_THE_BOOK = {
 
 
 @pytest.mark.parametrize("known_by", IN_THE_BOOK)
-def test_its_sum_stays(known_by: str) -> None:
+def test_its_sum_stays(known_by):
     assert IN_THE_BOOK[known_by].to_request(Actor("a", "A")).asked.startswith(known_by)

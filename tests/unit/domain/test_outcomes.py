@@ -63,9 +63,7 @@ S = NominationStage
         (LineResult.QUORUM_MISSED, Outcome.BALLOT_WITHOUT_QUORUM, S.IN_BLOC),
     ],
 )
-def test_a_blocs_count_says_by_code_what_it_came_to(
-    result: LineResult, outcome: Outcome, stage: NominationStage
-) -> None:
+def test_a_blocs_count_says_by_code_what_it_came_to(result, outcome, stage):
     ((_, done),) = round_outcomes.when_counted(ROUND, of_one(result))
     check_named(told(nomination(S.IN_BALLOT), done), outcome, stage)
 
@@ -79,15 +77,13 @@ def test_a_blocs_count_says_by_code_what_it_came_to(
         (LineResult.TIE_OPEN, Outcome.TIE_OPEN, S.IN_COUNCIL),
     ],
 )
-def test_a_councils_count_says_by_code_what_it_came_to(
-    result: LineResult, outcome: Outcome, stage: NominationStage
-) -> None:
+def test_a_councils_count_says_by_code_what_it_came_to(result, outcome, stage):
     ((_, done),) = sitting_outcomes.when_counted(SITTING, of_one(result))
     listed = replace(nomination(S.IN_COUNCIL), sitting_id=SITTING.id)
     check_named(told(listed, done), outcome, stage)
 
 
-def test_carried_after_a_tie_is_no_longer_called_tied() -> None:
+def test_carried_after_a_tie_is_no_longer_called_tied():
     tied = replace(nomination(S.IN_BALLOT), outcome=Outcome.TIE_OPEN.value)
     ((_, done),) = round_outcomes.when_counted(ROUND, of_one(LineResult.CARRIED))
     assert told(tied, done).state.outcome == ""
@@ -98,12 +94,12 @@ def test_carried_after_a_tie_is_no_longer_called_tied() -> None:
     assert told(listed, done).state.outcome == ""
 
 
-def test_who_may_not_stand_is_told_that_it_does_not_lead_the_bloc() -> None:
+def test_who_may_not_stand_is_told_that_it_does_not_lead_the_bloc():
     ((_, done),) = round_outcomes.when_placed(replace(ROUND, slate=()), [nomination(S.IN_BLOC)])
     check_named(told(nomination(S.IN_BLOC), done), Outcome.NOT_TOP_SCORER, S.NOT_ACCLAIMED)
 
 
-def test_who_is_held_when_the_bloc_reports_is_told_so() -> None:
+def test_who_is_held_when_the_bloc_reports_is_told_so():
     hold = Hold("h1", HoldCause.INSPECTION, NOW, "Đang thanh tra")
     held = replace(nomination(S.IN_BLOC), holds=(hold,))
     ((_, done),) = round_outcomes.when_reported(ROUND, [held])
@@ -113,7 +109,7 @@ def test_who_is_held_when_the_bloc_reports_is_told_so() -> None:
 
 
 @pytest.mark.parametrize("reason", ["", "Trùng lịch"])
-def test_a_sitting_put_off_is_said_each_time(reason: str) -> None:
+def test_a_sitting_put_off_is_said_each_time(reason):
     once = replace(sitting(SittingStage.CONVENED), times_postponed=1)
     item = replace(once.agenda[0], nomination_id=nomination().id)
     twice = replace(once, agenda=(item,), times_postponed=2)
@@ -132,9 +128,7 @@ def test_a_sitting_put_off_is_said_each_time(reason: str) -> None:
         (Aside.HELD, Outcome.ITEM_HELD, S.AWAITING_COUNCIL),
     ],
 )
-def test_an_item_set_aside_is_told_how_and_leaves_the_sitting(
-    way: Aside, outcome: Outcome, stage: NominationStage
-) -> None:
+def test_an_item_set_aside_is_told_how_and_leaves_the_sitting(way, outcome, stage):
     case = sitting(SittingStage.VOTING)
     item = replace(case.agenda[0], nomination_id=nomination().id)
     cause = HoldCause.PRESS if way is Aside.HELD else None

@@ -19,7 +19,7 @@ CODES = st.text(ALPHABET, min_size=LENGTH, max_size=LENGTH)
         "7-K-3-M-9-Q-X-L-2-O-N-D",
     ],
 )
-def test_a_code_is_read_however_it_is_typed(typed: str) -> None:
+def test_a_code_is_read_however_it_is_typed(typed):
     assert read_code(typed) == "7K3M9QX120ND"
 
 
@@ -27,28 +27,28 @@ def test_a_code_is_read_however_it_is_typed(typed: str) -> None:
     "typed",
     ["", "7K3M-9QX1-20N", "7K3M-9QX1-20NDD", "7K3M-9QX1-20NU", "7K3M-9QX1-20N'", "7K3M-9QX1-20NÐ"],
 )
-def test_what_cannot_be_a_code_is_none(typed: str) -> None:
+def test_what_cannot_be_a_code_is_none(typed):
     assert read_code(typed) == ""
 
 
-def test_a_letter_whose_capital_is_plain_is_not_taken_for_it() -> None:
+def test_a_letter_whose_capital_is_plain_is_not_taken_for_it():
     assert "ſ".upper() == "S"
     assert read_code("7K3M9QX120Nſ") == ""
 
 
 @given(CODES)
-def test_a_printed_code_is_read_back(code: str) -> None:
+def test_a_printed_code_is_read_back(code):
     assert read_code(shown_code(code)) == code
     assert read_code(shown_code(code).lower()) == code
 
 
 @given(st.text(max_size=80))
-def test_whatever_is_typed_is_read_as_a_code_or_as_none(typed: str) -> None:
+def test_whatever_is_typed_is_read_as_a_code_or_as_none(typed):
     code = read_code(typed)
     assert code == "" or (len(code) == LENGTH and set(code) <= set(ALPHABET))
 
 
-def test_an_address_needs_a_site_and_a_code() -> None:
+def test_an_address_needs_a_site_and_a_code():
     assert (
         verify_address("https://tdkt.vn/", "7K3M9QX120ND") == "https://tdkt.vn/verify/7K3M9QX120ND"
     )

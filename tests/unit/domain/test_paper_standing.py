@@ -26,7 +26,7 @@ def change(
     )
 
 
-def test_an_issued_paper_is_told_as_it_shows_itself() -> None:
+def test_an_issued_paper_is_told_as_it_shows_itself():
     standing = standing_of(ISSUED, ())
     assert standing is not None
     assert standing.recipients == (FIRST.honoured_name, SECOND.honoured_name)
@@ -34,13 +34,13 @@ def test_an_issued_paper_is_told_as_it_shows_itself() -> None:
     assert not standing.is_cancelled
 
 
-def test_nothing_is_said_of_what_is_not_issued() -> None:
+def test_nothing_is_said_of_what_is_not_issued():
     for stage in set(DecisionStage) - {DecisionStage.ISSUED}:
         assert standing_of(replace(ISSUED, stage=stage), ()) is None
     assert standing_of(replace(ISSUED, issued_paper=None), ()) is None
 
 
-def test_whom_a_later_decision_cancels_is_named_and_the_rest_stands() -> None:
+def test_whom_a_later_decision_cancels_is_named_and_the_rest_stands():
     standing = standing_of(ISSUED, [change(DecisionKind.CANCEL, "n1")])
     assert standing is not None
     (later,) = standing.changes
@@ -48,7 +48,7 @@ def test_whom_a_later_decision_cancels_is_named_and_the_rest_stands() -> None:
     assert not standing.is_cancelled
 
 
-def test_a_paper_is_cancelled_once_everyone_on_it_is() -> None:
+def test_a_paper_is_cancelled_once_everyone_on_it_is():
     both = [change(DecisionKind.CANCEL, "n1"), change(DecisionKind.CANCEL, "n2")]
     standing = standing_of(ISSUED, both)
     assert standing is not None
@@ -58,14 +58,14 @@ def test_a_paper_is_cancelled_once_everyone_on_it_is() -> None:
     assert not corrected.is_cancelled
 
 
-def test_a_change_that_is_a_draft_yet_is_nobodys_business() -> None:
+def test_a_change_that_is_a_draft_yet_is_nobodys_business():
     draft = change(DecisionKind.CANCEL, "n1", stage=DecisionStage.SIGNED)
     standing = standing_of(ISSUED, [draft])
     assert standing is not None
     assert standing.changes == ()
 
 
-def test_whoever_was_struck_out_is_not_on_the_paper() -> None:
+def test_whoever_was_struck_out_is_not_on_the_paper():
     struck = (replace(FIRST, struck="withdrew"), SECOND)
     standing = standing_of(replace(ISSUED, recipients=struck), ())
     assert standing is not None

@@ -19,7 +19,7 @@ PRINTERS = {Role.STANDING_OFFICER, Role.RECORDS_CLERK, Role.CHAIRMAN}
 
 
 @pytest.mark.parametrize("role", Role)
-def test_by_office_only_who_prints_them_may_have_the_certificates(role: Role) -> None:
+def test_by_office_only_who_prints_them_may_have_the_certificates(role):
     where = scopes(DECISION).get(role, DECISION.province_id)
     actor = person("someone", (role, where))
     assert may_print(DECISION, actor, NOW) == (role in PRINTERS)
@@ -28,7 +28,7 @@ def test_by_office_only_who_prints_them_may_have_the_certificates(role: Role) ->
         check_may_print(DECISION, elsewhere, NOW)
 
 
-def test_whoever_signed_may_have_them_for_as_long_as_he_holds_the_office() -> None:
+def test_whoever_signed_may_have_them_for_as_long_as_he_holds_the_office():
     office = (DECISION.signer_role, DECISION.province_id)
     assert may_print(DECISION, person(DECISION.signer_id, office), NOW)
     assert not may_print(DECISION, person("another-vice-chairman", office), NOW)

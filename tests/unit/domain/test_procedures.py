@@ -107,14 +107,14 @@ def reachable(procedure: AnyProcedure, start: StrEnum) -> set[StrEnum]:
 
 
 @each_noun
-def test_from_every_stage_some_end_can_be_reached(noun: str) -> None:
+def test_from_every_stage_some_end_can_be_reached(noun):
     procedure, stages, ends = ENDS[noun]
     for stage in stages:
         assert reachable(procedure, stage) & ends, stage
 
 
 @each_noun
-def test_every_stage_can_be_reached_from_the_first(noun: str) -> None:
+def test_every_stage_can_be_reached_from_the_first(noun):
     procedure, stages, _ = ENDS[noun]
     assert reachable(procedure, next(iter(stages))) == set(stages)
 
@@ -155,7 +155,7 @@ movement's review is put right."""
 
 
 @each_noun
-def test_an_end_is_an_end(noun: str) -> None:
+def test_an_end_is_an_end(noun):
     procedure, _, ends = ENDS[noun]
     after = {
         (row.act.value, stage.value)
@@ -167,14 +167,14 @@ def test_an_end_is_an_end(noun: str) -> None:
 
 
 @each_noun
-def test_an_act_has_one_line_for_one_stage_and_role(noun: str) -> None:
+def test_an_act_has_one_line_for_one_stage_and_role(noun):
     procedure, _, _ = ENDS[noun]
     lines = [(row.act, *one) for row in procedure.transitions for one in product(row.at, row.roles)]
     assert len(set(lines)) == len(lines)
 
 
 @each_noun
-def test_every_tag_says_source_subject_and_act(noun: str) -> None:
+def test_every_tag_says_source_subject_and_act(noun):
     procedure, _, _ = ENDS[noun]
     tags = [tag for tag, _ in {(row.tag, row.act) for row in procedure.transitions}]
     assert len(set(tags)) == len(tags), "one tag stands for two acts"
@@ -185,7 +185,7 @@ def test_every_tag_says_source_subject_and_act(noun: str) -> None:
         assert tag == tag.lower()
 
 
-def test_the_unit_can_leave_wherever_its_case_is_still_open() -> None:
+def test_the_unit_can_leave_wherever_its_case_is_still_open():
     withdraw = next(
         row
         for row in nomination.PROCEDURE.transitions

@@ -34,18 +34,18 @@ def due(given: SubjectRecord) -> dict[str, tuple[str, ...]]:
     ],
 )
 def test_a_person_is_due_where_the_years_behind_hold_or_lack_one_paper(
-    honours: tuple[Honour, ...], initiatives: tuple[object, ...], lacking: tuple[str, ...] | None
-) -> None:
+    honours, initiatives, lacking
+):
     assert due(record(honours=honours, initiatives=initiatives)).get(FIGHTER) == lacking
 
 
-def test_nobody_is_due_for_what_stands_against_it_or_was_given_already() -> None:
+def test_nobody_is_due_for_what_stands_against_it_or_was_given_already():
     known = record(honours=TWICE, initiatives=IN_PROVINCE)
     reprimanded = (Discipline("reprimand", date(2023, 3, 1), date(2024, 3, 1)),)
     assert FIGHTER not in due(replace(known, disciplines=reprimanded))
     assert FIGHTER not in due(replace(known, honours=(*TWICE, Honour(FIGHTER, 2024))))
 
 
-def test_a_unit_is_due_by_its_ratings_and_one_without_a_past_for_nothing() -> None:
+def test_a_unit_is_due_by_its_ratings_and_one_without_a_past_for_nothing():
     assert due(record(COLLECTIVE, ratings=rated(y2023=EXCELLENT)))[CERTIFICATE] == ()
     assert due(record(COLLECTIVE)) == {}

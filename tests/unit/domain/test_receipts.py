@@ -28,7 +28,7 @@ FORMER = Actor(
 )
 
 
-def test_a_receipt_says_which_ballot_whose_when_where_in_the_book_and_the_papers_sum() -> None:
+def test_a_receipt_says_which_ballot_whose_when_where_in_the_book_and_the_papers_sum():
     assert receipt_of(OF_UNIT) == BallotReceipt(
         "2023.vhxh.b1", "so-y-te", NOW, 4, "ef" * 32, "ab" * 32
     )
@@ -51,10 +51,10 @@ def test_a_receipt_says_which_ballot_whose_when_where_in_the_book_and_the_papers
         (someone("y", (Role.AUDITOR, "bac-kan")), OF_MEMBER, False),
     ],
 )
-def test_a_receipt_is_shown_to_its_voter_alone(who: Actor, sealed: SealedEntry, sees: bool) -> None:
+def test_a_receipt_is_shown_to_its_voter_alone(who, sealed, sees):
     assert bool(own_receipts([sealed], who, later(hours=1))) is sees
 
 
-def test_other_entries_of_a_ballot_are_no_receipts() -> None:
+def test_other_entries_of_a_ballot_are_no_receipts():
     other = replace(OF_UNIT, entry=replace(OF_UNIT.entry, tag="process:ballot:closed"))
     assert own_receipts([other], officer("so-y-te"), NOW) == ()

@@ -34,7 +34,7 @@ def in_tally(**changed: Any) -> PublishedCount:
     return replace(TRUE, tally=replace(TRUE.tally, **changed))
 
 
-def test_a_true_count_holds_in_every_part() -> None:
+def test_a_true_count_holds_in_every_part():
     assert fails(TRUE) == set()
     assert [line.counted for line in examine(TRUE).lines] == list(TRUE.tally.lines)
 
@@ -69,16 +69,16 @@ ALTERED: list[tuple[set[str], PublishedCount]] = [
 
 
 @pytest.mark.parametrize(("wrong", "altered"), ALTERED)
-def test_what_was_altered_is_named(wrong: set[str], altered: PublishedCount) -> None:
+def test_what_was_altered_is_named(wrong, altered):
     assert fails(altered) == wrong
 
 
-def test_a_count_that_cannot_be_made_is_not_made() -> None:
+def test_a_count_that_cannot_be_made_is_not_made():
     broken = replace(TRUE, papers=(PublishedPaper({HEALTH: Choice.YES}), *REST))
     assert examine(broken).lines == ()
 
 
-def test_the_papers_of_an_open_ballot_bear_the_names_of_the_roll() -> None:
+def test_the_papers_of_an_open_ballot_bear_the_names_of_the_roll():
     named = tuple(
         replace(paper, voter_id=voter.id, voter_name=voter.name)
         for paper, voter in zip(TRUE.papers, TRUE.ballot.roll, strict=False)
@@ -107,7 +107,7 @@ def with_recusal(how: Recusal, *, secret: bool = True) -> PublishedCount:
 
 
 @pytest.mark.parametrize("how", [Recusal.STAYS, Recusal.DROPS])
-def test_who_does_not_vote_on_themselves_leaves_a_count_that_holds(how: Recusal) -> None:
+def test_who_does_not_vote_on_themselves_leaves_a_count_that_holds(how):
     for secret in (True, False):
         held = with_recusal(how, secret=secret)
         assert fails(held) == set()
@@ -116,7 +116,7 @@ def test_who_does_not_vote_on_themselves_leaves_a_count_that_holds(how: Recusal)
         assert (line.yes, line.recused, line.needed) == (9, 1, 8)
 
 
-def test_papers_that_must_be_cut_apart_are_so_and_whole() -> None:
+def test_papers_that_must_be_cut_apart_are_so_and_whole():
     held = with_recusal(Recusal.STAYS)
     first, second = held.lines
     whole = with_recusal(Recusal.STAYS, secret=False)
@@ -133,14 +133,14 @@ def test_papers_that_must_be_cut_apart_are_so_and_whole() -> None:
     assert fails(replace(held, lines=(fewer, second))) == {"line_lengths", HEALTH}
 
 
-def test_a_receipt_is_found_as_it_is_pasted() -> None:
+def test_a_receipt_is_found_as_it_is_pasted():
     assert receipt_stands(TRUE, f"  {sealed_sum(3).upper()}\n")
     assert not receipt_stands(TRUE, sealed_sum(9))
     assert not receipt_stands(TRUE, "")
 
 
 @given(letters=st.lists(st.sampled_from("yna"), max_size=10), flipped=st.data())
-def test_one_vote_changed_on_any_paper_is_always_found(letters: list[str], flipped: Any) -> None:
+def test_one_vote_changed_on_any_paper_is_always_found(letters, flipped):
     said = "".join(letters)
     true = published(health=said, culture=said)
     assert fails(true) == set()

@@ -49,14 +49,14 @@ def papers(asked: Ballot, said: Choice = Choice.YES) -> list[Choices]:
     ]
 
 
-def test_a_unit_has_no_line_on_itself_only_where_the_pack_says_so() -> None:
+def test_a_unit_has_no_line_on_itself_only_where_the_pack_says_so():
     for recusal, own in ((Recusal.NONE, set()), (Recusal.STAYS, {OWN}), (Recusal.DROPS, {OWN})):
         asked = box(recusal)
         assert own_lines(asked.slate, asked.rules, ROLL[0]) == own
         assert own_lines(asked.slate, asked.rules, ROLL[4]) == set()
 
 
-def test_the_own_line_is_left_out_and_everyone_else_is_answered_for() -> None:
+def test_the_own_line_is_left_out_and_everyone_else_is_answered_for():
     asked = box(Recusal.STAYS)
     assert complete_paper(SLATE, asked.rules, {OTHER: Choice.NO}, {OWN}) == {OTHER: Choice.NO}
     with pytest.raises(OwnLine) as refused:
@@ -74,9 +74,7 @@ def test_the_own_line_is_left_out_and_everyone_else_is_answered_for() -> None:
         (Recusal.DROPS, 4, 4, 4, LineResult.CARRIED),
     ],
 )
-def test_the_pack_says_whether_n_is_without_the_unit_itself(
-    recusal: Recusal, base: int, needed: int, yes: int, result: LineResult
-) -> None:
+def test_the_pack_says_whether_n_is_without_the_unit_itself(recusal, base, needed, yes, result):
     asked = box(recusal, Ratio(9, 10))
     tally = count(asked, papers(asked))
     line = tally.line(OWN)
@@ -85,7 +83,7 @@ def test_the_pack_says_whether_n_is_without_the_unit_itself(
     assert line.recused == (recusal is not Recusal.NONE)
 
 
-def test_a_paper_that_lacks_a_line_of_nobodys_own_cannot_be_counted() -> None:
+def test_a_paper_that_lacks_a_line_of_nobodys_own_cannot_be_counted():
     asked = box(Recusal.NONE)
     with pytest.raises(KeyError):
         count(asked, [{OWN: Choice.YES}])
@@ -106,7 +104,7 @@ def laid_open(asked: Ballot, cast: list[Choices]) -> list[tuple[str, ...]]:
     return [tuple(paper.choices) for paper in laid.papers]
 
 
-def test_no_whole_paper_is_published_where_one_would_lack_its_voters_line() -> None:
+def test_no_whole_paper_is_published_where_one_would_lack_its_voters_line():
     for recusal in (Recusal.STAYS, Recusal.DROPS):
         asked = box(recusal)
         assert laid_open(asked, papers(asked)) == []
@@ -114,7 +112,7 @@ def test_no_whole_paper_is_published_where_one_would_lack_its_voters_line() -> N
     assert whole == [(OWN, OTHER)] * len(UNITS)
 
 
-def test_the_marks_of_each_line_are_sorted_so_that_no_order_ties_them_together() -> None:
+def test_the_marks_of_each_line_are_sorted_so_that_no_order_ties_them_together():
     asked = box(Recusal.STAYS)
     cast: list[Choices] = [
         {OTHER: Choice.NO},
@@ -131,18 +129,18 @@ def test_the_marks_of_each_line_are_sorted_so_that_no_order_ties_them_together()
     assert laid == publish_count(asked, laid.sealed, opened[::-1], (), ())
 
 
-def test_an_open_ballot_names_its_voters_and_is_published_whole() -> None:
+def test_an_open_ballot_names_its_voters_and_is_published_whole():
     asked = replace(box(Recusal.STAYS), secret=False)
     assert len(laid_open(asked, papers(asked))) == len(UNITS)
 
 
-def test_with_those_withdrawn_whose_own_it_was_papers_are_whole_again() -> None:
+def test_with_those_withdrawn_whose_own_it_was_papers_are_whole_again():
     asked = box(Recusal.STAYS)
     left = replace(asked, slate=SLATE[1:], roll=ROLL[2:])
     assert len(laid_open(left, [{OTHER: Choice.YES}] * 3)) == 3
 
 
-def test_a_line_that_was_tampered_with_is_found() -> None:
+def test_a_line_that_was_tampered_with_is_found():
     asked = box(Recusal.STAYS)
     opened = tuple(PublishedPaper(paper) for paper in papers(asked))
     laid = publish_count(asked, tuple(f"{n:064}" for n in range(5)), opened, (), ())

@@ -39,17 +39,17 @@ def result(case: Nomination) -> tuple[str, str]:
     ],
 )
 def test_a_unit_reads_why_its_dossier_came_back_whatever_happens_meanwhile(
-    since: tuple[of_nomination.OnNomination, ...],
-) -> None:
+    since,
+):
     assert result(played(CONSULT, RETURN, *since)) == ("returned", "a copy is missing")
 
 
-def test_an_agencys_time_that_runs_out_is_no_reason_of_a_return() -> None:
+def test_an_agencys_time_that_runs_out_is_no_reason_of_a_return():
     over = note_silence(played(CONSULT, RETURN), "c1", rulebook(), act(PROCESS, "Công an tỉnh"))
     assert result(over.state) == ("returned", "a copy is missing")
 
 
-def test_an_act_without_a_result_leaves_the_last_one_with_its_reason() -> None:
+def test_an_act_without_a_result_leaves_the_last_one_with_its_reason():
     resubmitted = played(RETURN, of_nomination.Resubmit(UNIT, "", (), "here it is"), CONSULT)
     assert result(resubmitted) == ("supplemented", "here it is")
     passed = played(HOLD, CLEAR, of_nomination.PassAppraisal(OFFICE, "the papers agree"))

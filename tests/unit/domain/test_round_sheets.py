@@ -7,7 +7,7 @@ from decimal import Decimal
 import pytest
 
 from suyton.domain import errors
-from suyton.domain.authority import Actor, Role
+from suyton.domain.authority import Role
 from suyton.domain.round.bloc_round import BlocRound, RoundStage
 from suyton.domain.round.requests import AdoptScores, CrossCheckScore, SubmitSelfScore
 from suyton.domain.round.score_table import FinalScore, FinalSheet, SheetKind
@@ -55,7 +55,7 @@ def checked(round_: BlocRound, points: dict[str, str], why: dict[str, str]) -> S
     return filled(round_, CrossCheckSheet(OTHER, UNIT, OTHER_UNIT, 1, lines, "Đã xem minh chứng"))
 
 
-def test_the_bloc_adopts_its_table_for_the_year_once_and_again() -> None:
+def test_the_bloc_adopts_its_table_for_the_year_once_and_again():
     first = done(BARE, adopting(LEADER, replace(TABLE, version=7)))
     assert first.state.table == TABLE
     assert first.entry.tag == "bloc:score_table:adopted"
@@ -69,13 +69,13 @@ def test_the_bloc_adopts_its_table_for_the_year_once_and_again() -> None:
     assert again.table == replace(TABLE, version=2)
 
 
-def test_a_table_that_misses_the_packs_maximum_is_not_adopted() -> None:
+def test_a_table_that_misses_the_packs_maximum_is_not_adopted():
     short = replace(TABLE, criteria=TABLE.criteria[1:])
     with pytest.raises(errors.TableSumWrong):
         done(BARE, adopting(LEADER, short))
 
 
-def test_another_table_voids_the_scores_given_so_far_and_says_why() -> None:
+def test_another_table_voids_the_scores_given_so_far_and_says_why():
     scored = self_scored().state
     with pytest.raises(errors.ReasonMissing):
         done(scored, adopting(LEADER, TABLE, "  "))
@@ -85,7 +85,7 @@ def test_another_table_voids_the_scores_given_so_far_and_says_why() -> None:
     assert (again.entry.reason, again.state.table) == ("Bỏ một tiêu chí", replace(TABLE, version=2))
 
 
-def test_one_score_in_all_is_refused_once_there_is_a_table() -> None:
+def test_one_score_in_all_is_refused_once_there_is_a_table():
     with pytest.raises(errors.ScoredByTable):
         done(WITH_TABLE, SubmitSelfScore(OFFICER, UNIT, Decimal(98)))
     scored = self_scored().state
@@ -95,7 +95,7 @@ def test_one_score_in_all_is_refused_once_there_is_a_table() -> None:
         done(scored, AdoptScores(LEADER, (FinalScore(UNIT, Decimal(98), "x"),)))
 
 
-def test_a_sheet_is_refused_where_the_bloc_has_no_table_or_another() -> None:
+def test_a_sheet_is_refused_where_the_bloc_has_no_table_or_another():
     with pytest.raises(errors.NoScoreTable):
         self_scored(BARE)
     with pytest.raises(errors.OtherTable) as other:
@@ -103,7 +103,7 @@ def test_a_sheet_is_refused_where_the_bloc_has_no_table_or_another() -> None:
     assert other.value.facts == {"given": "2", "version": "1"}
 
 
-def test_a_unit_fills_its_own_sheet_and_the_total_is_computed() -> None:
+def test_a_unit_fills_its_own_sheet_and_the_total_is_computed():
     step = self_scored(points=FULL | {"P.1": "1.5"})
     line = step.state.line(UNIT)
     assert line.self_score == Decimal("98.5")
@@ -117,7 +117,7 @@ def test_a_unit_fills_its_own_sheet_and_the_total_is_computed() -> None:
         filled(WITH_TABLE, SubmitSelfSheet(LEADER, UNIT, 1, sheet()))
 
 
-def test_a_self_sheet_needs_every_criterion_and_its_evidence() -> None:
+def test_a_self_sheet_needs_every_criterion_and_its_evidence():
     with pytest.raises(errors.CriterionMissing):
         self_scored(points={"I.1": "60", "I.2": "20"})
     bare = tuple(replace(line, evidence=()) for line in sheet())
@@ -125,14 +125,14 @@ def test_a_self_sheet_needs_every_criterion_and_its_evidence() -> None:
         filled(WITH_TABLE, SubmitSelfSheet(OFFICER, UNIT, 1, bare))
 
 
-def test_another_self_sheet_voids_the_check_of_the_old_one() -> None:
+def test_another_self_sheet_voids_the_check_of_the_old_one():
     seen = checked(self_scored().state, LOWER, WHY).state
     assert self_scored(seen).state.line(UNIT) == seen.line(UNIT), "the same sheet changes nothing"
     anew = self_scored(seen, LOWER).state.line(UNIT)
     assert (anew.self_score, anew.cross_score, anew.cross_sheet) == (Decimal("98.5"), None, None)
 
 
-def test_a_checker_says_why_beside_each_criterion_that_changes() -> None:
+def test_a_checker_says_why_beside_each_criterion_that_changes():
     scored = self_scored().state
     with pytest.raises(errors.CriterionUnexplained) as bare:
         checked(scored, LOWER, {})
@@ -150,7 +150,7 @@ def test_a_checker_says_why_beside_each_criterion_that_changes() -> None:
     assert line.self_sheet == scored.line(UNIT).self_sheet, "the unit's own sheet is kept"
 
 
-def test_nobody_checks_their_own_sheet_nor_one_that_is_not_there() -> None:
+def test_nobody_checks_their_own_sheet_nor_one_that_is_not_there():
     with pytest.raises(errors.ScoreMissing):
         checked(WITH_TABLE, FULL, {})
     scored = self_scored().state
@@ -165,9 +165,7 @@ def test_nobody_checks_their_own_sheet_nor_one_that_is_not_there() -> None:
     [(LEADER, DEPUTY_UNIT), (someone(Role.BLOC_DEPUTY), LEADER_UNIT)],
     ids=["leader", "deputy"],
 )
-def test_whoever_leads_checks_in_the_name_of_the_leading_unit_alone(
-    actor: Actor, foreign: str
-) -> None:
+def test_whoever_leads_checks_in_the_name_of_the_leading_unit_alone(actor, foreign):
     with pytest.raises(errors.NotAuthorised):
         filled(self_scored().state, CrossCheckSheet(actor, UNIT, foreign, 1, sheet()))
 
@@ -177,7 +175,7 @@ def adopted(round_: BlocRound, *finals: FinalSheet, at: datetime = NOW + 6 * DAY
     return filled(round_, AdoptSheets(LEADER, 1, finals), at)
 
 
-def test_the_conference_keeps_three_sheets_and_says_why_it_changes_points() -> None:
+def test_the_conference_keeps_three_sheets_and_says_why_it_changes_points():
     seen = checked(self_scored().state, LOWER, WHY).state
     with pytest.raises(errors.CriterionUnexplained):
         adopted(seen, FinalSheet(UNIT, sheet({"I.1": "59"})))
@@ -200,7 +198,7 @@ def test_the_conference_keeps_three_sheets_and_says_why_it_changes_points() -> N
     }
 
 
-def test_sheets_are_adopted_as_they_stand_where_the_conference_changes_nothing() -> None:
+def test_sheets_are_adopted_as_they_stand_where_the_conference_changes_nothing():
     seen = checked(self_scored().state, LOWER, WHY).state
     line = adopted(seen, FinalSheet(UNIT)).state.line(UNIT)
     assert line.final_sheet is not None
@@ -209,7 +207,7 @@ def test_sheets_are_adopted_as_they_stand_where_the_conference_changes_nothing()
     assert line.final_score == line.cross_score
 
 
-def test_units_without_a_sheet_are_waited_for_until_the_deadline() -> None:
+def test_units_without_a_sheet_are_waited_for_until_the_deadline():
     scored = self_scored().state
     with pytest.raises(errors.ScoreMissing):
         adopted(scored, FinalSheet(UNIT), at=NOW)
@@ -219,7 +217,7 @@ def test_units_without_a_sheet_are_waited_for_until_the_deadline() -> None:
     assert left.line(OTHER_UNIT).final_score is None
 
 
-def test_a_unit_that_never_filled_a_sheet_gets_one_only_whole_and_with_a_reason() -> None:
+def test_a_unit_that_never_filled_a_sheet_gets_one_only_whole_and_with_a_reason():
     whole = FinalSheet(OTHER_UNIT, sheet(LOWER))
     with pytest.raises(errors.DifferenceUnexplained):
         adopted(WITH_TABLE, whole)

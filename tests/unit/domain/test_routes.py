@@ -61,7 +61,7 @@ def forward(case: Nomination) -> Nomination:
 
 
 @given(route=routes())
-def test_a_route_always_ends_with_what_its_last_station_gives(route: tuple[Station, ...]) -> None:
+def test_a_route_always_ends_with_what_its_last_station_gives(route):
     case = replace(nomination(), route=route)
     for _ in range(20):
         if case.stage in CLOSED:
@@ -72,9 +72,7 @@ def test_a_route_always_ends_with_what_its_last_station_gives(route: tuple[Stati
 
 
 @given(route=routes(), at=st.integers(0, 9), cause=st.sampled_from(HoldCause))
-def test_a_hold_always_blocks_what_would_award_or_propose_further(
-    route: tuple[Station, ...], at: int, cause: HoldCause
-) -> None:
+def test_a_hold_always_blocks_what_would_award_or_propose_further(route, at, cause):
     case = forward(replace(nomination(), route=route))
     for _ in range(at):
         case = case if case.stage in CLOSED else forward(case)
@@ -97,7 +95,7 @@ def test_a_hold_always_blocks_what_would_award_or_propose_further(
 
 
 @pytest.mark.parametrize("act", sorted(STOPPED_BY_HOLD))
-def test_every_act_that_a_hold_stops_is_refused_by_name(act: NominationAct) -> None:
+def test_every_act_that_a_hold_stops_is_refused_by_name(act):
     stage = next((before for before, (what, _) in NEXT.items() if what is act), S.IN_SIGNING)
     actor = dict(NEXT.values()).get(act, PROCESS)
     held = replace(nomination(stage), holds=(Hold("h1", HoldCause.PRESS, NOW, "a matter"),))

@@ -58,18 +58,18 @@ A, B, C, UNSCORED = (
     ],
     ids=["shared", "bonus", "group II", "group I", "a group the table lacks", "no group"],
 )
-def test_equal_totals_are_parted_as_the_pack_says(rules: Rulebook, places: dict[str, int]) -> None:
+def test_equal_totals_are_parted_as_the_pack_says(rules, places):
     assert scores.places((A, B, C, UNSCORED), TABLE, rules) == places
 
 
-def test_a_bonus_parts_only_as_far_as_it_counts() -> None:
+def test_a_bonus_parts_only_as_far_as_it_counts():
     one = scored("a", {"I.1": "55", "I.2": "20", "II.1": "15", "T.1": "4", "T.2": "1"})
     more = scored("b", {"I.1": "55", "I.2": "20", "II.1": "15", "T.1": "4", "T.2": "3"})
     assert (one.final_score, more.final_score) == (Decimal("95.0"), Decimal("95.0"))
     assert scores.places((one, more), TABLE, BONUS) == {"a": 1, "b": 1}
 
 
-def test_the_places_decide_who_leads_and_who_may_stand_for_the_flag() -> None:
+def test_the_places_decide_who_leads_and_who_may_stand_for_the_flag():
     shared, parted = placed(SHARED, A, B, C, UNSCORED), placed(BONUS, A, B, C, UNSCORED)
     assert top_scorers(shared) == {"a", "b"}
     assert top_scorers(parted) == {"b"}
@@ -90,9 +90,7 @@ RULES = st.sampled_from([SHARED, BONUS, GROUP_II])
 
 
 @given(st.lists(points, min_size=1, max_size=8), RULES)
-def test_the_ranking_is_a_total_order_that_no_higher_total_ever_loses(
-    given_: list[dict[str, str]], rules: Rulebook
-) -> None:
+def test_the_ranking_is_a_total_order_that_no_higher_total_ever_loses(given_, rules):
     lines = placed(rules, *(scored(f"u{n}", one) for n, one in enumerate(given_)))
     assert sorted(line.place for line in lines)[0] == 1
     for one in lines:
@@ -108,9 +106,7 @@ def test_the_ranking_is_a_total_order_that_no_higher_total_ever_loses(
 
 
 @given(st.lists(points, min_size=2, max_size=8), RULES, st.randoms())
-def test_the_order_in_which_the_bloc_lists_its_units_decides_nothing(
-    given_: list[dict[str, str]], rules: Rulebook, random: object
-) -> None:
+def test_the_order_in_which_the_bloc_lists_its_units_decides_nothing(given_, rules, random):
     lines = [scored(f"u{n}", one) for n, one in enumerate(given_)]
     before = scores.places(lines, TABLE, rules)
     random.shuffle(lines)  # type: ignore[attr-defined]

@@ -12,7 +12,7 @@ from suyton.domain.round import score_table
 from tests.unit.domain.score_tables import FULL, TABLE, sheet
 
 
-def test_a_table_whose_points_make_the_packs_maximum_is_taken() -> None:
+def test_a_table_whose_points_make_the_packs_maximum_is_taken():
     score_table.check_table(TABLE, 100)
     assert TABLE.total_maximum == 105
 
@@ -23,7 +23,7 @@ def changed(place: int, **fields: object) -> score_table.ScoreTable:
     return replace(TABLE, criteria=tuple(criteria))
 
 
-def test_bonuses_and_deductions_do_not_count_towards_the_maximum() -> None:
+def test_bonuses_and_deductions_do_not_count_towards_the_maximum():
     with pytest.raises(errors.TableSumWrong) as wrong:
         score_table.check_table(changed(3, kind=score_table.CriterionKind.POINTS), 100)
     assert wrong.value.facts == {"total": "104.0", "maximum": "100"}
@@ -42,9 +42,7 @@ def test_bonuses_and_deductions_do_not_count_towards_the_maximum() -> None:
         (2, {"maximum": Decimal("1E+30")}, "maximum"),
     ],
 )
-def test_a_faulty_criterion_is_named_with_its_field(
-    place: int, fields: dict[str, object], field: str
-) -> None:
+def test_a_faulty_criterion_is_named_with_its_field(place, fields, field):
     table = changed(place, **fields)
     with pytest.raises(errors.CriterionFaulty) as faulty:
         score_table.check_table(table, 100)
@@ -62,13 +60,13 @@ def test_a_faulty_criterion_is_named_with_its_field(
         ({"bonus_maximum": Decimal("-0.5")}, "bonus_maximum"),
     ],
 )
-def test_a_table_out_of_bounds_is_refused(fields: dict[str, object], field: str) -> None:
+def test_a_table_out_of_bounds_is_refused(fields, field):
     with pytest.raises(errors.TableFaulty) as faulty:
         score_table.check_table(replace(TABLE, **fields), 100)  # type: ignore[arg-type]
     assert faulty.value.facts["field"] == field
 
 
-def test_every_fault_of_a_sheet_is_told_with_its_criterion() -> None:
+def test_every_fault_of_a_sheet_is_told_with_its_criterion():
     lines = sheet({"I.1": "60.5", "I.2": "1.25", "X": "1", "T.1": "-1", "T.2": "1"})
     twice = (*lines, score_table.SheetLine("T.2", Decimal(1)))
     told = [(type(fault), fault.facts["criterion"]) for fault in score_table.faults(TABLE, twice)]
@@ -83,31 +81,31 @@ def test_every_fault_of_a_sheet_is_told_with_its_criterion() -> None:
 
 
 @pytest.mark.parametrize("given_", ["NaN", "Infinity", "-0.1", "1E+40", "0." + "0" * 40 + "1"])
-def test_what_is_no_number_of_points_is_refused_and_never_rounded(given_: str) -> None:
+def test_what_is_no_number_of_points_is_refused_and_never_rounded(given_):
     (fault,) = score_table.faults(TABLE, sheet(FULL | {"T.1": given_}))
     assert isinstance(fault, errors.PointsOutOfRange)
     assert fault.facts["maximum"] == "4"
 
 
-def test_bonuses_and_deductions_left_out_count_nothing() -> None:
+def test_bonuses_and_deductions_left_out_count_nothing():
     lines = score_table.complete_sheet(TABLE, sheet())
     assert [line.code for line in lines] == [one.code for one in TABLE.criteria]
     assert score_table.total(TABLE, [line.points for line in lines]) == 100
 
 
-def test_bonuses_count_up_to_the_tables_cap_and_deductions_are_taken_away() -> None:
+def test_bonuses_count_up_to_the_tables_cap_and_deductions_are_taken_away():
     lines = score_table.complete_sheet(TABLE, sheet(FULL | {"T.1": "4", "T.2": "3", "P.1": "1.5"}))
     assert score_table.total(TABLE, [line.points for line in lines]) == Decimal("103.5")
 
 
-def test_a_total_never_falls_below_nothing() -> None:
+def test_a_total_never_falls_below_nothing():
     lines = score_table.complete_sheet(
         TABLE, sheet({"I.1": "1", "I.2": "0", "II.1": "0", "P.1": "5"})
     )
     assert score_table.total(TABLE, [line.points for line in lines]) == 0
 
 
-def test_evidence_is_wanted_only_where_the_table_asks_and_points_are_claimed() -> None:
+def test_evidence_is_wanted_only_where_the_table_asks_and_points_are_claimed():
     bare = tuple(replace(line, evidence=()) for line in sheet())
     (fault,) = score_table.evidence_faults(TABLE, bare)
     assert isinstance(fault, errors.EvidenceMissing)
@@ -116,7 +114,7 @@ def test_evidence_is_wanted_only_where_the_table_asks_and_points_are_claimed() -
     assert not list(score_table.evidence_faults(TABLE, nothing))
 
 
-def test_each_change_has_its_reason_beside_its_criterion() -> None:
+def test_each_change_has_its_reason_beside_its_criterion():
     before = [line.points for line in score_table.complete_sheet(TABLE, sheet())]
     lower = FULL | {"I.2": "19", "P.1": "1"}
     with pytest.raises(errors.CriterionUnexplained) as bare:
@@ -138,7 +136,7 @@ def test_each_change_has_its_reason_beside_its_criterion() -> None:
     assert told == {"I.2": "20.5 → 19.0: a", "P.1": "0.0 → 1.0: b"}
 
 
-def test_a_sheet_is_named_by_everything_it_says() -> None:
+def test_a_sheet_is_named_by_everything_it_says():
     one = score_table.ScoreSheet(
         score_table.SheetKind.SELF, "a", "a", 1, score_table.complete_sheet(TABLE, sheet())
     )
@@ -188,8 +186,8 @@ def filled(draw: st.DrawFn) -> tuple[score_table.ScoreTable, tuple[score_table.S
 
 @given(filled())
 def test_the_total_is_the_sum_by_kind(
-    drawn: tuple[score_table.ScoreTable, tuple[score_table.SheetLine, ...]],
-) -> None:
+    drawn,
+):
     table, lines = drawn
     kind_of = {one.code: one.kind for one in table.criteria}
     cents = dict.fromkeys(score_table.CriterionKind, 0)
@@ -208,9 +206,7 @@ def test_the_total_is_the_sum_by_kind(
 
 
 @given(filled(), st.randoms())
-def test_the_order_in_which_lines_are_sent_changes_nothing(
-    drawn: tuple[score_table.ScoreTable, tuple[score_table.SheetLine, ...]], random: object
-) -> None:
+def test_the_order_in_which_lines_are_sent_changes_nothing(drawn, random):
     table, lines = drawn
     shuffled = list(lines)
     random.shuffle(shuffled)  # type: ignore[attr-defined]

@@ -27,20 +27,18 @@ def reckon(kind: SheetKind, unit: ScoreLine, score: str, reason: str = "") -> De
 
 
 @pytest.mark.parametrize("given_", ["-0.1", "100.01", "NaN", "Infinity", "-Infinity"])
-def test_a_score_outside_the_table_is_refused(given_: str) -> None:
+def test_a_score_outside_the_table_is_refused(given_):
     with pytest.raises(ScoreOutOfRange):
         reckon(SheetKind.SELF, line("a"), given_)
 
 
 @pytest.mark.parametrize("given_", ["0", "97.5", "100", "100.00"])
-def test_a_score_within_the_table_is_taken_as_it_is_written(given_: str) -> None:
+def test_a_score_within_the_table_is_taken_as_it_is_written(given_):
     assert str(reckon(SheetKind.SELF, line("a"), given_)) == given_
 
 
 @pytest.mark.parametrize(("kind", "same"), [(SheetKind.CROSS, "98.50"), (SheetKind.FINAL, "97")])
-def test_a_score_that_agrees_needs_no_reason_and_one_that_differs_does(
-    kind: SheetKind, same: str
-) -> None:
+def test_a_score_that_agrees_needs_no_reason_and_one_that_differs_does(kind, same):
     checked = line("a", self_score="98.5", cross="97")
     assert reckon(kind, checked, same) == Decimal(same)
     with pytest.raises(DifferenceUnexplained):
@@ -48,7 +46,7 @@ def test_a_score_that_agrees_needs_no_reason_and_one_that_differs_does(
     assert reckon(kind, checked, "96", "late report") == 96
 
 
-def test_another_self_score_voids_the_check_of_the_old_one() -> None:
+def test_another_self_score_voids_the_check_of_the_old_one():
     scored = cases.bloc_round(scores=(line("a", self_score="95"), line("b")))
     late = scores.fill_total("a", Decimal(94), "late report")
     checked = scores.cross_check(scored, SCALE, late, "b", Role.UNIT_OFFICER).state
@@ -60,12 +58,12 @@ def test_another_self_score_voids_the_check_of_the_old_one() -> None:
     assert (anew.self_score, anew.cross_score, anew.cross_checked_by) == (Decimal(99), None, "")
 
 
-def test_a_unit_that_never_scored_itself_gets_a_score_only_with_a_reason() -> None:
+def test_a_unit_that_never_scored_itself_gets_a_score_only_with_a_reason():
     with pytest.raises(DifferenceUnexplained):
         reckon(SheetKind.FINAL, line("a"), "0")
 
 
-def test_units_that_share_the_highest_score_are_all_top_scorers() -> None:
+def test_units_that_share_the_highest_score_are_all_top_scorers():
     table = [line("a", final="90"), line("b", final="97.50"), line("c", final="97.5"), line("d")]
     assert top_scorers(table) == {"b", "c"}
     assert top_scorers([line("a"), line("b")]) == frozenset()
@@ -77,7 +75,7 @@ tables = st.lists(st.decimals(0, 100, places=1), min_size=1, max_size=12).map(
 
 
 @given(tables)
-def test_the_ranking_falls_and_keeps_the_order_of_equals(table: list[ScoreLine]) -> None:
+def test_the_ranking_falls_and_keeps_the_order_of_equals(table):
     order = rank_lines(table)
     assert sorted(order, key=table.index) == table
     for higher, lower in pairwise(order):
@@ -89,7 +87,7 @@ def test_the_ranking_falls_and_keeps_the_order_of_equals(table: list[ScoreLine])
 
 
 @given(tables)
-def test_a_unit_is_a_top_scorer_when_nobody_is_above_it(table: list[ScoreLine]) -> None:
+def test_a_unit_is_a_top_scorer_when_nobody_is_above_it(table):
     top = top_scorers(table)
     for row in table:
         beaten = any((other.final_score or 0) > (row.final_score or 0) for other in table)

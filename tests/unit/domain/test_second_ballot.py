@@ -61,7 +61,7 @@ def call(
     return ties.next_second_ballot(tally, SLATE, {MERIT: rule}, before, gone)
 
 
-def test_where_the_pack_allows_it_the_count_asks_for_a_second_ballot_first() -> None:
+def test_where_the_pack_allows_it_the_count_asks_for_a_second_ballot_first():
     for tie_rule in TieRule:
         assert results(first(rule_of(1, tie_rule))) == [
             "carried",
@@ -72,7 +72,7 @@ def test_where_the_pack_allows_it_the_count_asks_for_a_second_ballot_first() -> 
     assert results(first(rule_of(0)))[1] == "tie_open"
 
 
-def test_only_those_tied_stand_and_for_the_places_left() -> None:
+def test_only_those_tied_stand_and_for_the_places_left():
     rule = replace(rule_of(2), form=PaperForm.CHOOSE, choose_at_most=2)
     second = call(first(rule), rule)
     assert [one.nomination_id for one in second.slate] == [B, C]
@@ -80,7 +80,7 @@ def test_only_those_tied_stand_and_for_the_places_left() -> None:
     assert (line.rule.quota, line.rule.choose_at_most, line.rule.second_ballots) == (1, 1, 1)
 
 
-def test_what_the_second_ballot_says_is_put_into_the_first_count() -> None:
+def test_what_the_second_ballot_says_is_put_into_the_first_count():
     whole = again(call(first(rule_of(1)), rule_of(1)), (3, 6))
     assert results(whole) == ["carried", "below_threshold", "carried", "below_threshold"]
     assert [(line.yes, line.ballot_id) for line in whole.lines] == [
@@ -91,7 +91,7 @@ def test_what_the_second_ballot_says_is_put_into_the_first_count() -> None:
     ]
 
 
-def test_whoever_gets_fewer_votes_in_the_second_ballot_is_over_the_quota() -> None:
+def test_whoever_gets_fewer_votes_in_the_second_ballot_is_over_the_quota():
     assert results(again(call(first(rule_of(1)), rule_of(1)), (6, 7)))[1:3] == [
         "over_quota",
         "carried",
@@ -107,14 +107,12 @@ def test_whoever_gets_fewer_votes_in_the_second_ballot_is_over_the_quota() -> No
         (2, TieRule.NOBODY, "tie_again"),
     ],
 )
-def test_a_tie_in_the_last_second_ballot_ends_as_the_pack_says(
-    times: int, tie_rule: TieRule, left: str
-) -> None:
+def test_a_tie_in_the_last_second_ballot_ends_as_the_pack_says(times, tie_rule, left):
     rule = rule_of(times, tie_rule)
     assert results(again(call(first(rule), rule), (6, 6)))[1:3] == [left, left]
 
 
-def test_a_third_ballot_is_held_only_where_two_second_ones_are_allowed() -> None:
+def test_a_third_ballot_is_held_only_where_two_second_ones_are_allowed():
     rule = rule_of(2)
     second = call(first(rule), rule)
     third = call(again(second, (6, 6)), rule, second)
@@ -123,7 +121,7 @@ def test_a_third_ballot_is_held_only_where_two_second_ones_are_allowed() -> None
         call(again(third, (6, 6)), rule, third)
 
 
-def test_whoever_withdrew_is_left_off_and_has_lost_the_tie() -> None:
+def test_whoever_withdrew_is_left_off_and_has_lost_the_tie():
     tied = first(rule_of(1), (9, 7, 7, 7))
     second = call(tied, rule_of(1), gone=[C])
     assert [one.nomination_id for one in second.slate] == [B, D]
@@ -131,7 +129,7 @@ def test_whoever_withdrew_is_left_off_and_has_lost_the_tie() -> None:
     assert results(again(left, (8,))) == ["carried", "tie_lost", "tie_lost", "carried"]
 
 
-def test_there_is_no_second_ballot_where_all_who_are_left_may_go_in() -> None:
+def test_there_is_no_second_ballot_where_all_who_are_left_may_go_in():
     with pytest.raises(errors.NoSecondBallot):
         call(first(rule_of(1)), rule_of(1), gone=[C])
     with pytest.raises(errors.NoSecondBallot):
@@ -140,7 +138,7 @@ def test_there_is_no_second_ballot_where_all_who_are_left_may_go_in() -> None:
         call(first(rule_of(0)), rule_of(0))
 
 
-def test_an_award_without_second_ballots_stays_with_whoever_chairs_meanwhile() -> None:
+def test_an_award_without_second_ballots_stays_with_whoever_chairs_meanwhile():
     slate = (candidate("x", FLAG), candidate("y", FLAG), *SLATE[1:3])
     rules = {FLAG: replace(rule_of(0), quota=1), MERIT: replace(rule_of(1), quota=1)}
     box = ballot(slate, electorate=ELECTORATE, rules=rules)
@@ -167,7 +165,7 @@ def hold(round_: BlocRound) -> BlocRound:
     return done(round_, HoldSecondBallot(LEADER, NOW + DAY), BOOK).state
 
 
-def test_the_leader_is_awaited_for_the_second_ballot_and_then_holds_it() -> None:
+def test_the_leader_is_awaited_for_the_second_ballot_and_then_holds_it():
     tied = tied_round()
     assert [task.act for task in year.awaited_tasks(tied)] == ["hold_second_ballot"]
     held = hold(tied)
@@ -177,7 +175,7 @@ def test_the_leader_is_awaited_for_the_second_ballot_and_then_holds_it() -> None
     assert year.awaited_tasks(held) == ()
 
 
-def test_nobody_but_the_leader_holds_it_and_not_into_the_past() -> None:
+def test_nobody_but_the_leader_holds_it_and_not_into_the_past():
     for role in (Role.BLOC_DEPUTY, Role.UNIT_OFFICER):
         with pytest.raises(errors.NotAuthorised):
             done(tied_round(), HoldSecondBallot(someone(role), NOW + DAY), BOOK)
@@ -185,7 +183,7 @@ def test_nobody_but_the_leader_holds_it_and_not_into_the_past() -> None:
         done(tied_round(), HoldSecondBallot(LEADER, NOW), BOOK)
 
 
-def test_the_leader_chooses_only_once_the_second_ballot_was_held() -> None:
+def test_the_leader_chooses_only_once_the_second_ballot_was_held():
     with pytest.raises(errors.SecondBallotDue) as due:
         done(tied_round(), BreakTie(LEADER, (B,), "better"), BOOK)
     assert due.value.facts == {"names": "Unit b, Unit c"}
@@ -205,7 +203,7 @@ def test_the_leader_chooses_only_once_the_second_ballot_was_held() -> None:
     assert results(broken.tally) == ["carried", "carried", "tie_lost", "below_threshold"]
 
 
-def test_with_room_for_all_who_are_left_the_leader_says_so_without_a_second_ballot() -> None:
+def test_with_room_for_all_who_are_left_the_leader_says_so_without_a_second_ballot():
     broken = done(tied_round(), BreakTie(LEADER, (B,), "c withdrew", (C,)), BOOK).state
     assert broken.tally
     assert results(broken.tally)[1:3] == ["carried", "tie_lost"]
@@ -220,7 +218,7 @@ def voted(round_: BlocRound, cast: int, votes: Sequence[int]) -> Step[BlocRound]
     return year.enter_count(round_, tally, act(PROCESS, "too few"))
 
 
-def test_a_second_ballot_without_its_quorum_is_held_again_and_decides_nothing() -> None:
+def test_a_second_ballot_without_its_quorum_is_held_again_and_decides_nothing():
     tied = tied_round()
     for _ in range(2):
         after = voted(hold(tied), 4, (4, 0))
@@ -239,7 +237,7 @@ def test_a_second_ballot_without_its_quorum_is_held_again_and_decides_nothing() 
     assert results(settled.tally) == ["carried", "below_threshold", "carried", "below_threshold"]
 
 
-def test_a_second_ballot_that_cannot_be_opened_is_held_again_too() -> None:
+def test_a_second_ballot_that_cannot_be_opened_is_held_again_too():
     void = year.void_ballot(hold(tied_round()), act(PROCESS, incidents.UNCOUNTED))
     assert (void.state.stage, void.entry.tag) == (RoundStage.TIED, "bloc:ballot:uncounted")
     (told, _) = outcomes.when_counted(void.state, first(rule_of(1)))
@@ -249,7 +247,7 @@ def test_a_second_ballot_that_cannot_be_opened_is_held_again_too() -> None:
     assert after == replace(before, number=2, void_before=1)
 
 
-def test_only_after_one_that_came_to_nothing_may_the_bloc_report_without_another() -> None:
+def test_only_after_one_that_came_to_nothing_may_the_bloc_report_without_another():
     report = ReportRound(LEADER, remark="half of the units are away")
     with pytest.raises(errors.WrongStage):
         done(tied_round(), report, BOOK)

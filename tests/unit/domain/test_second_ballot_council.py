@@ -46,7 +46,7 @@ def hold_at(meeting: Sitting, actor: Actor = CHAIR) -> Sitting:
     return done(meeting, of_sitting.HoldSecondBallot(actor, NOW + DAY), COUNCIL_BOOK).state
 
 
-def test_only_whoever_chairs_has_those_tied_voted_on_again() -> None:
+def test_only_whoever_chairs_has_those_tied_voted_on_again():
     tied = tied_sitting()
     assert [(task.act, task.account_id) for task in council.awaited_tasks(tied)] == [
         ("hold_second_ballot", "uy-vien-01")
@@ -59,7 +59,7 @@ def test_only_whoever_chairs_has_those_tied_voted_on_again() -> None:
     assert (held.stage, held.ballot_id) == (SittingStage.VOTING, f"{tied.id}.again1")
 
 
-def test_the_absent_are_asked_again_on_those_tied_alone() -> None:
+def test_the_absent_are_asked_again_on_those_tied_alone():
     held = hold_at(tied_sitting())
     assert (len(held.first_opinions), held.opinions) == (1, ())
     assert "uy-vien-13" in [task.account_id for task in council.awaited_tasks(held)]
@@ -70,7 +70,7 @@ def test_the_absent_are_asked_again_on_those_tied_alone() -> None:
     assert [opinion.choices for opinion in answered.opinions] == [answer]
 
 
-def test_no_item_is_set_aside_once_those_tied_are_voted_on_again() -> None:
+def test_no_item_is_set_aside_once_those_tied_are_voted_on_again():
     held = hold_at(tied_sitting())
     with pytest.raises(errors.ItemCounted):
         done(
@@ -79,7 +79,7 @@ def test_no_item_is_set_aside_once_those_tied_are_voted_on_again() -> None:
         )
 
 
-def test_the_second_ballot_concludes_the_sitting_with_the_rest_as_counted_before() -> None:
+def test_the_second_ballot_concludes_the_sitting_with_the_rest_as_counted_before():
     held = hold_at(tied_sitting())
     assert held.second
     box = replace(
@@ -94,7 +94,7 @@ def test_the_second_ballot_concludes_the_sitting_with_the_rest_as_counted_before
 
 
 @pytest.mark.parametrize("is_opened", [True, False])
-def test_a_second_ballot_that_comes_to_nothing_is_held_again(is_opened: bool) -> None:
+def test_a_second_ballot_that_comes_to_nothing_is_held_again(is_opened):
     held = done(
         hold_at(tied_sitting()), of_sitting.GiveOpinion(ABSENT, {B: Choice.YES, C: Choice.NO})
     )

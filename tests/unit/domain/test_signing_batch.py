@@ -6,7 +6,7 @@ import pytest
 
 from suyton.domain.decision import signing as signing_batch
 from suyton.domain.decision.signing import SILENCE, BatchAct, BatchItem, BatchStanding, ItemStanding
-from suyton.domain.errors import DomainError, NotTheSigner, WrongSecret
+from suyton.domain.errors import NotTheSigner, WrongSecret
 
 AT = datetime(2024, 1, 5, 3, tzinfo=UTC)
 LATER = AT + timedelta(seconds=5)
@@ -15,7 +15,7 @@ BATCH = signing_batch.begin_batch(
 )
 
 
-def test_the_list_is_done_in_its_order_and_each_decision_once() -> None:
+def test_the_list_is_done_in_its_order_and_each_decision_once():
     batch, order = BATCH, []
     while (one := signing_batch.next_item(batch)) is not None:
         order.append(one)
@@ -24,7 +24,7 @@ def test_the_list_is_done_in_its_order_and_each_decision_once() -> None:
     assert signing_batch.end_batch(batch, LATER).standing(LATER) is BatchStanding.FINISHED
 
 
-def test_a_refused_decision_keeps_its_own_error_and_the_next_is_tried() -> None:
+def test_a_refused_decision_keeps_its_own_error_and_the_next_is_tried():
     batch = signing_batch.mark_failed(BATCH, "d-1", NotTheSigner(signer="A"), LATER)
     assert batch.items[0] == BatchItem(
         "d-1", ItemStanding.FAILED, "not_the_signer", {"signer": "A"}
@@ -35,19 +35,19 @@ def test_a_refused_decision_keeps_its_own_error_and_the_next_is_tried() -> None:
 
 @pytest.mark.parametrize("kind", signing_batch.FATAL)
 def test_what_every_decision_would_meet_ends_the_batch_before_a_second_try(
-    kind: type[DomainError],
-) -> None:
+    kind,
+):
     batch = signing_batch.mark_failed(BATCH, "d-1", kind(), LATER)
     assert signing_batch.next_item(batch) is None
     assert batch.standing(LATER) is BatchStanding.STOPPED
     assert (batch.failed, batch.left) == (("d-1",), ("d-2", "d-3"))
 
 
-def test_a_wrong_secret_is_among_what_ends_a_batch() -> None:
+def test_a_wrong_secret_is_among_what_ends_a_batch():
     assert WrongSecret in signing_batch.FATAL
 
 
-def test_a_stop_lets_the_decision_in_hand_end_and_begins_no_other() -> None:
+def test_a_stop_lets_the_decision_in_hand_end_and_begins_no_other():
     batch = signing_batch.stop_wanted(BATCH)
     assert batch.standing(LATER) is BatchStanding.STOPPING
     batch = signing_batch.mark_done(batch, "d-1", LATER)
@@ -56,13 +56,13 @@ def test_a_stop_lets_the_decision_in_hand_end_and_begins_no_other() -> None:
     assert (batch.standing(LATER), batch.left) == (BatchStanding.STOPPED, ("d-2", "d-3"))
 
 
-def test_a_stop_after_the_end_changes_nothing() -> None:
+def test_a_stop_after_the_end_changes_nothing():
     batch = signing_batch.end_batch(BATCH, LATER)
     assert signing_batch.stop_wanted(batch) == batch
     assert signing_batch.end_batch(batch, LATER + SILENCE) == batch
 
 
-def test_a_batch_whose_process_died_shows_as_interrupted() -> None:
+def test_a_batch_whose_process_died_shows_as_interrupted():
     silent = AT + SILENCE + timedelta(microseconds=1)
     assert BATCH.standing(AT + SILENCE) is BatchStanding.RUNNING
     assert BATCH.standing(silent) is BatchStanding.INTERRUPTED
@@ -70,12 +70,12 @@ def test_a_batch_whose_process_died_shows_as_interrupted() -> None:
     assert signing_batch.stop_wanted(BATCH).standing(silent) is BatchStanding.INTERRUPTED
 
 
-def test_an_ended_batch_is_never_interrupted() -> None:
+def test_an_ended_batch_is_never_interrupted():
     batch = signing_batch.end_batch(BATCH, LATER)
     assert batch.standing(LATER + 10 * SILENCE) is BatchStanding.STOPPED
 
 
-def test_only_the_same_confirmation_asks_the_same() -> None:
+def test_only_the_same_confirmation_asks_the_same():
     wanted = ("d-1", "d-2", "d-3")
     again = signing_batch.begin_batch("b-1", "chu-tich", BatchAct.SIGN, wanted, LATER)
     assert again.asks_the_same_as(signing_batch.mark_done(BATCH, "d-1", LATER))

@@ -44,7 +44,7 @@ VOTING = replace(
 EVERY_YES = {item.nomination_id: Choice.YES for item in VOTING.agenda}
 
 
-def test_a_sitting_is_opened_on_its_day_and_not_before() -> None:
+def test_a_sitting_is_opened_on_its_day_and_not_before():
     request, meets_at = of_sitting.RecordPresence(SECRETARY, (), NOW), CONVENED.meets_at
     with pytest.raises(errors.SittingNotYet):
         request.check_new(CONVENED, meets_at - DAY)
@@ -63,7 +63,7 @@ def presence(case: Sitting, present: tuple[str, ...]) -> Step[Sitting]:
     )
 
 
-def test_a_sitting_is_convened_over_a_list_at_a_time_to_come() -> None:
+def test_a_sitting_is_convened_over_a_list_at_a_time_to_come():
     entry = done(sitting(), of_sitting.Convene(SECRETARY)).entry
     assert (entry.facts["members"], entry.facts["founding_decision"]) == ("15", "1/QĐ")
     with pytest.raises(errors.NoCandidates):
@@ -72,20 +72,20 @@ def test_a_sitting_is_convened_over_a_list_at_a_time_to_come() -> None:
         done(replace(sitting(), meets_at=NOW), of_sitting.Convene(SECRETARY))
 
 
-def test_with_the_quorum_the_vote_opens_for_those_present() -> None:
+def test_with_the_quorum_the_vote_opens_for_those_present():
     opened = presence(CONVENED, names(*range(1, 13))).state
     assert (opened.stage, opened.ballot_id) == (SittingStage.VOTING, "s-1.b1")
     assert [voter.id for voter in opened.roll] == list(names(*range(1, 13)))
     assert [seat.account_id for seat in opened.absent] == list(names(13, 14, 15))
 
 
-def test_the_strictest_award_on_the_agenda_sets_the_quorum() -> None:
+def test_the_strictest_award_on_the_agenda_sets_the_quorum():
     assert council.quorum_needed(CONVENED, RULES) == 12
     merit_only = replace(CONVENED, agenda=CONVENED.agenda[1:])
     assert council.quorum_needed(merit_only, RULES) == 10
 
 
-def test_one_member_short_of_the_quorum_puts_the_sitting_off() -> None:
+def test_one_member_short_of_the_quorum_puts_the_sitting_off():
     step = presence(CONVENED, names(*range(1, 12)))
     put_off = step.state
     assert (put_off.stage, put_off.meets_at) == (SittingStage.CONVENED, NOW + 7 * DAY)
@@ -95,13 +95,13 @@ def test_one_member_short_of_the_quorum_puts_the_sitting_off() -> None:
     assert presence(put_off, names(*range(1, 13))).state.ballot_id == "s-1.b2"
 
 
-def test_a_member_written_down_twice_is_there_once() -> None:
+def test_a_member_written_down_twice_is_there_once():
     assert presence(CONVENED, names(*range(1, 12)) + names(1)).state.times_postponed == 1
     opened = presence(CONVENED, names(*range(1, 13)) + names(1)).state
     assert len(opened.present) == 12
 
 
-def test_only_a_sitting_without_its_quorum_asks_when_it_meets_again() -> None:
+def test_only_a_sitting_without_its_quorum_asks_when_it_meets_again():
     def recorded(*came: int) -> Step[Sitting]:
         return done(CONVENED, of_sitting.RecordPresence(SECRETARY, names(*came), NOW + DAY), RULES)
 
@@ -111,13 +111,13 @@ def test_only_a_sitting_without_its_quorum_asks_when_it_meets_again() -> None:
     assert refusal.value.facts["present"] == "3"
 
 
-def test_someone_without_a_seat_cannot_be_present() -> None:
+def test_someone_without_a_seat_cannot_be_present():
     with pytest.raises(errors.NotASeat) as refusal:
         presence(CONVENED, (*names(*range(1, 13)), "a-guest"))
     assert refusal.value.facts == {"names": "a-guest"}
 
 
-def test_a_stranger_is_refused_before_the_list_of_members_is_looked_at() -> None:
+def test_a_stranger_is_refused_before_the_list_of_members_is_looked_at():
     with pytest.raises(errors.NotAuthorised):
         done(
             CONVENED,
@@ -126,7 +126,7 @@ def test_a_stranger_is_refused_before_the_list_of_members_is_looked_at() -> None
         )
 
 
-def test_a_sitting_whose_items_were_all_withdrawn_can_only_be_called_off() -> None:
+def test_a_sitting_whose_items_were_all_withdrawn_can_only_be_called_off():
     empty = CONVENED
     for item in CONVENED.agenda:
         empty = council.take_off_agenda(empty, item.nomination_id, act(PROCESS, "withdrawn")).state
@@ -139,7 +139,7 @@ def opine(case: Sitting, number: int, choices: dict[str, Choice]) -> Sitting:
     return done(case, of_sitting.GiveOpinion(member(number), choices, "in writing"), RULES).state
 
 
-def test_an_absent_member_answers_in_writing_once() -> None:
+def test_an_absent_member_answers_in_writing_once():
     after = opine(VOTING, 13, EVERY_YES)
     assert [opinion.account_id for opinion in after.opinions] == ["uy-vien-13"]
     assert [task.account_id for task in council.awaited_tasks(after)] == list(names(14, 15))
@@ -147,23 +147,23 @@ def test_an_absent_member_answers_in_writing_once() -> None:
         opine(after, 13, EVERY_YES)
 
 
-def test_a_member_who_is_present_votes_by_paper_instead() -> None:
+def test_a_member_who_is_present_votes_by_paper_instead():
     with pytest.raises(errors.NotAbsent):
         opine(VOTING, 1, EVERY_YES)
 
 
-def test_a_member_of_the_council_without_a_seat_at_this_sitting_has_no_opinion() -> None:
+def test_a_member_of_the_council_without_a_seat_at_this_sitting_has_no_opinion():
     with pytest.raises(errors.NotASeat):
         opine(VOTING, 16, EVERY_YES)
 
 
-def test_a_seat_does_not_outlive_the_appointment() -> None:
+def test_a_seat_does_not_outlive_the_appointment():
     left = someone(Role.COUNCIL_MEMBER, COUNCIL, account_id="uy-vien-13", until=NOW)
     with pytest.raises(errors.NotAuthorised):
         done(VOTING, of_sitting.GiveOpinion(left, EVERY_YES), RULES)
 
 
-def test_an_opinion_answers_for_the_whole_agenda_and_nothing_else() -> None:
+def test_an_opinion_answers_for_the_whole_agenda_and_nothing_else():
     first, _ = VOTING.agenda
     with pytest.raises(errors.PaperIncomplete):
         opine(VOTING, 13, {first.nomination_id: Choice.YES})
@@ -171,12 +171,12 @@ def test_an_opinion_answers_for_the_whole_agenda_and_nothing_else() -> None:
         opine(VOTING, 13, EVERY_YES | {"x": Choice.NO})
 
 
-def test_an_opinion_at_the_closing_is_too_late() -> None:
+def test_an_opinion_at_the_closing_is_too_late():
     with pytest.raises(errors.BallotClosed):
         done(VOTING, of_sitting.GiveOpinion(member(13), EVERY_YES), RULES, at=NOW + 2 * DAY)
 
 
-def test_the_vote_is_kept_open_longer_but_never_shortened() -> None:
+def test_the_vote_is_kept_open_longer_but_never_shortened():
     later = done(
         VOTING, of_sitting.ExtendSitting(SECRETARY, NOW + 3 * DAY, "the post is slow")
     ).state
@@ -185,7 +185,7 @@ def test_the_vote_is_kept_open_longer_but_never_shortened() -> None:
         done(VOTING, of_sitting.ExtendSitting(SECRETARY, NOW + 2 * DAY, "shorter"))
 
 
-def test_the_count_enters_papers_and_opinions_on_the_whole_membership() -> None:
+def test_the_count_enters_papers_and_opinions_on_the_whole_membership():
     voted = opine(VOTING, 13, EVERY_YES)
     step = council.conclude_sitting(voted, Tally("s-1.b1", 15, 13, 12, True, ()), act(PROCESS))
     assert step.state.stage is SittingStage.CONCLUDED
@@ -200,20 +200,20 @@ def test_the_count_enters_papers_and_opinions_on_the_whole_membership() -> None:
     }
 
 
-def test_what_an_opinion_says_stands_in_no_entry_before_the_count() -> None:
+def test_what_an_opinion_says_stands_in_no_entry_before_the_count():
     given = done(VOTING, of_sitting.GiveOpinion(member(13), EVERY_YES, "in writing"), RULES)
     assert given.entry.facts == {}
     assert given.entry.reason == ""
 
 
-def test_a_sitting_in_its_vote_cannot_be_called_off_or_moved() -> None:
+def test_a_sitting_in_its_vote_cannot_be_called_off_or_moved():
     with pytest.raises(errors.WrongStage):
         done(VOTING, of_sitting.Cancel(SECRETARY, "changed our minds"))
     with pytest.raises(errors.WrongStage):
         done(VOTING, of_sitting.Postpone(SECRETARY, NOW + 9 * DAY, "later"))
 
 
-def test_the_secretary_is_awaited_at_the_sitting() -> None:
+def test_the_secretary_is_awaited_at_the_sitting():
     (task,) = council.awaited_tasks(CONVENED)
     assert (task.role, task.scope_id, task.until) == (
         Role.COUNCIL_SECRETARY,
@@ -223,7 +223,7 @@ def test_the_secretary_is_awaited_at_the_sitting() -> None:
     assert council.awaited_tasks(sitting(SittingStage.CONCLUDED)) == ()
 
 
-def test_where_too_few_vote_there_is_no_result_and_the_council_votes_again() -> None:
+def test_where_too_few_vote_there_is_no_result_and_the_council_votes_again():
     """Thirteen of fifteen are there, and nobody casts a paper; two agree in writing."""
     there = replace(VOTING, present=names(*range(1, 14)))
     voted = opine(opine(there, 14, EVERY_YES), 15, EVERY_YES)
@@ -242,7 +242,7 @@ def waiting(name: str) -> Nomination:
     return replace(case, route=(Station.COUNCIL, Station.DECISION))
 
 
-def test_what_is_added_comes_last_and_no_number_changes() -> None:
+def test_what_is_added_comes_last_and_no_number_changes():
     convened = done(sitting(), of_sitting.Convene(SECRETARY)).state
     first, second = (item.nomination_id for item in convened.agenda)
     aside = done(convened, of_sitting.SetAsideItem(SECRETARY, first, Aside.PUT_OFF, "Nhầm")).state
@@ -259,7 +259,7 @@ def test_what_is_added_comes_last_and_no_number_changes() -> None:
         )
 
 
-def test_who_came_late_votes_and_who_answered_stays_away() -> None:
+def test_who_came_late_votes_and_who_answered_stays_away():
     there = names(*range(1, 13))
     voting = presence(CONVENED, there).state
     late = done(voting, of_sitting.CorrectPresence(SECRETARY, (*there, "uy-vien-13")), RULES)

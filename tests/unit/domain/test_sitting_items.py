@@ -46,7 +46,7 @@ def ended(case: Sitting) -> Sitting:
 
 
 @pytest.mark.parametrize("stage", [SittingStage.CONVENED, SittingStage.VOTING])
-def test_one_item_leaves_the_list_with_a_reason_and_the_others_stay(stage: SittingStage) -> None:
+def test_one_item_leaves_the_list_with_a_reason_and_the_others_stay(stage):
     after = aside(replace(VOTING, stage=stage), FIRST)
     assert [item.nomination_id for item in after.agenda] == [SECOND]
     (gone,) = after.set_aside
@@ -55,7 +55,7 @@ def test_one_item_leaves_the_list_with_a_reason_and_the_others_stay(stage: Sitti
         aside(after, FIRST)
 
 
-def test_an_item_that_is_held_names_the_matter() -> None:
+def test_an_item_that_is_held_names_the_matter():
     held = SetAsideItem(SECRETARY, FIRST, Aside.HELD, "letters", HoldCause.COMPLAINT)
     step = done(VOTING, held)
     assert step.state.set_aside[0].cause is HoldCause.COMPLAINT
@@ -64,14 +64,14 @@ def test_an_item_that_is_held_names_the_matter() -> None:
     assert aside(VOTING, FIRST).set_aside[0].cause is None
 
 
-def test_what_is_being_counted_can_no_longer_be_set_aside() -> None:
+def test_what_is_being_counted_can_no_longer_be_set_aside():
     with pytest.raises(errors.ItemCounted):
         done(VOTING, SetAsideItem(SECRETARY, FIRST, Aside.PUT_OFF, "late", counting=True))
     with pytest.raises(errors.ItemCounted):
         aside(ended(opened(BY_ITEM, FIRST)), FIRST)
 
 
-def test_a_sitting_whose_items_were_all_set_aside_before_its_vote_concludes_without_one() -> None:
+def test_a_sitting_whose_items_were_all_set_aside_before_its_vote_concludes_without_one():
     case = replace(VOTING, stage=SittingStage.CONVENED)
     assert not sitting_items.is_emptied(case)
     empty = aside(aside(case, FIRST), SECOND)
@@ -82,11 +82,11 @@ def test_a_sitting_whose_items_were_all_set_aside_before_its_vote_concludes_with
     assert (step.state.stage, step.entry.facts) == (SittingStage.CONCLUDED, {"set_aside": "2"})
 
 
-def test_a_list_all_of_which_was_withdrawn_is_not_taken_for_one_put_off() -> None:
+def test_a_list_all_of_which_was_withdrawn_is_not_taken_for_one_put_off():
     assert not sitting_items.is_emptied(replace(VOTING, agenda=()))
 
 
-def test_each_item_has_a_ballot_of_its_own_and_one_is_open_at_a_time() -> None:
+def test_each_item_has_a_ballot_of_its_own_and_one_is_open_at_a_time():
     case = opened(BY_ITEM, FIRST)
     assert case.ballot_id == "s-1.i1"
     with pytest.raises(errors.ItemOpen):
@@ -100,13 +100,13 @@ def test_each_item_has_a_ballot_of_its_own_and_one_is_open_at_a_time() -> None:
     assert sitting_items.waiting_items(case) == ()
 
 
-def test_an_item_put_off_in_its_vote_gives_its_ballots_number_to_no_other() -> None:
+def test_an_item_put_off_in_its_vote_gives_its_ballots_number_to_no_other():
     case = aside(opened(BY_ITEM, FIRST), FIRST)
     assert case.item_votes == ()
     assert opened(case, SECOND).ballot_id == "s-1.i2"
 
 
-def test_only_a_sitting_that_votes_by_item_opens_one_and_only_in_time() -> None:
+def test_only_a_sitting_that_votes_by_item_opens_one_and_only_in_time():
     with pytest.raises(errors.NotByItem):
         opened(VOTING, FIRST)
     with pytest.raises(errors.ItemUnknown):
@@ -117,21 +117,21 @@ def test_only_a_sitting_that_votes_by_item_opens_one_and_only_in_time() -> None:
         done(BY_ITEM, CloseItem(SECRETARY, "s-1.i1"))
 
 
-def test_items_that_were_not_reached_are_put_off_together() -> None:
+def test_items_that_were_not_reached_are_put_off_together():
     case = ended(opened(BY_ITEM, FIRST))
     step = sitting_items.not_reached(case, act(PROCESS, "out of time"))
     assert [one.item.nomination_id for one in step.state.set_aside] == [SECOND]
     assert [item.nomination_id for item in step.state.agenda] == [FIRST]
 
 
-def test_by_item_no_box_is_opened_with_the_sitting() -> None:
+def test_by_item_no_box_is_opened_with_the_sitting():
     case = replace(BY_ITEM, stage=SittingStage.CONVENED)
     step = done(case, RecordPresence(SECRETARY, VOTING.present, NOW + DAY, NOW + DAY))
     assert (step.state.stage, step.state.ballot_id) == (SittingStage.VOTING, "")
     assert "ballot" not in step.entry.facts
 
 
-def test_a_pack_may_fix_how_a_council_votes() -> None:
+def test_a_pack_may_fix_how_a_council_votes():
     free = rulebook()
     assert sitting_items.voting_form(free, None) is VoteBy.ONE_PAPER
     assert sitting_items.voting_form(free, VoteBy.ITEM_BY_ITEM) is VoteBy.ITEM_BY_ITEM
@@ -141,7 +141,7 @@ def test_a_pack_may_fix_how_a_council_votes() -> None:
         sitting_items.voting_form(fixed, VoteBy.ONE_PAPER)
 
 
-def test_a_quota_holds_across_items_voted_on_one_by_one() -> None:
+def test_a_quota_holds_across_items_voted_on_one_by_one():
     def alone(name: str, yes: int) -> Tally:
         line = TallyLine(name, name, MERIT, yes, 0, 0, 8, LineResult.CARRIED)
         return Tally(f"b.{name}", 15, yes, 10, True, (line,))

@@ -52,7 +52,7 @@ def members(count: int) -> list[str]:
     return [f"uy-vien-{number:02}" for number in range(1, count + 1)]
 
 
-def test_a_stand_in_votes_in_the_members_place_who_then_writes_nothing() -> None:
+def test_a_stand_in_votes_in_the_members_place_who_then_writes_nothing():
     opened = attend(record(CONVENED), *members(12), "pho-15")
     assert [voter.id for voter in opened.roll] == [*members(12), "pho-15"]
     assert (opened.members, len(opened.present)) == (15, 12)
@@ -62,30 +62,30 @@ def test_a_stand_in_votes_in_the_members_place_who_then_writes_nothing() -> None
         done(opened, of_sitting.GiveOpinion(member(15), choices), ALLOWED)
 
 
-def test_a_stand_in_who_does_not_come_leaves_the_member_to_write() -> None:
+def test_a_stand_in_who_does_not_come_leaves_the_member_to_write():
     opened = attend(record(CONVENED), *members(12))
     assert [seat.account_id for seat in opened.absent][-1] == "uy-vien-15"
     assert opened.standing_in == ()
 
 
-def test_a_stand_in_counts_for_the_quorum() -> None:
+def test_a_stand_in_counts_for_the_quorum():
     without = attend(CONVENED, *members(9))
     assert without.times_postponed == 1
     assert attend(record(CONVENED), *members(9), "pho-15").stage is SittingStage.VOTING
 
 
-def test_nobody_may_be_sent_unless_the_pack_allows_it() -> None:
+def test_nobody_may_be_sent_unless_the_pack_allows_it():
     with pytest.raises(errors.StandInsNotAllowed):
         done(CONVENED, SENT, rulebook())
 
 
 @pytest.mark.parametrize("changed", [{"number": " "}, {"paper": None}])
-def test_a_stand_in_needs_the_written_appointment(changed: dict[str, object]) -> None:
+def test_a_stand_in_needs_the_written_appointment(changed):
     with pytest.raises(errors.StandInIncomplete):
         record(CONVENED, replace(SENT, **changed))  # type: ignore[arg-type]
 
 
-def test_one_person_has_one_vote() -> None:
+def test_one_person_has_one_vote():
     with pytest.raises(errors.StandInHasSeat):
         record(CONVENED, replace(SENT, account_id="uy-vien-01"))
     with pytest.raises(errors.StandInHasSeat):
@@ -96,19 +96,19 @@ def test_one_person_has_one_vote() -> None:
         record(CONVENED, replace(SENT, member_id="nobody"))
 
 
-def test_another_appointment_for_the_same_member_takes_the_first_ones_place() -> None:
+def test_another_appointment_for_the_same_member_takes_the_first_ones_place():
     other = replace(SENT, account_id="pho-khac", name="Another")
     assert [one.name for one in record(record(CONVENED), other).stand_ins] == ["Another"]
 
 
-def test_whoever_is_sent_needs_an_appointment_to_act_on_the_council() -> None:
+def test_whoever_is_sent_needs_an_appointment_to_act_on_the_council():
     sitting_people.check_appointed(CONVENED, member(16), NOW)
     for who in (someone(Role.UNIT_OFFICER), someone(Role.COUNCIL_MEMBER, f"not-{COUNCIL}")):
         with pytest.raises(errors.StandInNotAppointed):
             sitting_people.check_appointed(CONVENED, who, NOW)
 
 
-def test_the_appointment_and_who_came_stand_in_the_book() -> None:
+def test_the_appointment_and_who_came_stand_in_the_book():
     step = done(CONVENED, SENT, ALLOWED)
     assert step.entry.facts["number"] == "12/GUQ"
     assert step.entry.attachments == (SENT.paper,)
@@ -119,7 +119,7 @@ def test_the_appointment_and_who_came_stand_in_the_book() -> None:
     assert opened.entry.facts["guests"] == "The press"
 
 
-def test_guests_and_a_secretary_without_a_vote_are_never_in_n_nor_on_the_roll() -> None:
+def test_guests_and_a_secretary_without_a_vote_are_never_in_n_nor_on_the_roll():
     secretary = Seat("thu-ky", "Secretary", "secretary", votes=False)
     case = replace(CONVENED, seats=(*CONVENED.seats, secretary))
     opened = attend(case, *members(12), "thu-ky", guests=(Guest("The press"),))
@@ -132,13 +132,13 @@ def test_guests_and_a_secretary_without_a_vote_are_never_in_n_nor_on_the_roll() 
     assert alone.times_postponed == 1, "the secretary does not help the quorum"
 
 
-def test_a_secretary_who_is_a_member_votes() -> None:
+def test_a_secretary_who_is_a_member_votes():
     seats = (replace(CONVENED.seats[0], post="secretary"), *CONVENED.seats[1:])
     opened = attend(replace(CONVENED, seats=seats), *members(12))
     assert opened.roll[0].id == "uy-vien-01"
 
 
-def test_the_seats_of_a_sitting_stay_as_they_were_when_it_was_called() -> None:
+def test_the_seats_of_a_sitting_stay_as_they_were_when_it_was_called():
     body = Council(COUNCIL, "Council", "bac-kan", "1/QĐ", CONVENED.seats)
     called = replace(CONVENED, seats=body.seats)
     later = replace(body, seats=body.seats[:10])
@@ -146,7 +146,7 @@ def test_the_seats_of_a_sitting_stay_as_they_were_when_it_was_called() -> None:
     assert attend(called, *members(12)).members == 15
 
 
-def test_a_member_may_have_a_differing_opinion_on_record_but_a_stranger_may_not() -> None:
+def test_a_member_may_have_a_differing_opinion_on_record_but_a_stranger_may_not():
     opened = attend(record(CONVENED), *members(12), "pho-15")
     item = opened.agenda[0].nomination_id
 

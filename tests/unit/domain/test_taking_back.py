@@ -1,7 +1,6 @@
 """Each act that a person does by mistake has its way back, or is said to have none."""
 
 from dataclasses import replace
-from typing import Any
 
 import pytest
 
@@ -11,7 +10,7 @@ from suyton.domain.exemplar import exemplar
 from suyton.domain.exemplar.exemplar import ExemplarAct
 from suyton.domain.nomination.nomination import PROCEDURE, NominationAct, NominationStage, step
 from suyton.domain.nomination.requests import TakeBack
-from suyton.domain.procedure import Act, Procedure
+from suyton.domain.procedure import Act
 from suyton.domain.round import bloc_round
 from suyton.domain.round.bloc_round import RoundAct
 from suyton.domain.sitting import state as sitting
@@ -36,13 +35,13 @@ FINAL = {
     [PROCEDURE, sitting.PROCEDURE, bloc_round.PROCEDURE, exemplar.PROCEDURE],
     ids=lambda one: one.noun,
 )
-def test_every_act_of_a_person_has_a_way_back(procedure: Procedure[Any, Any]) -> None:
+def test_every_act_of_a_person_has_a_way_back(procedure):
     for row in procedure.transitions:
         is_final = row.act in FINAL or row.roles == (Role.PROCESS,)
         assert (row.back is None) == is_final, row.act
 
 
-def test_an_act_that_came_in_between_is_not_undone_too() -> None:
+def test_an_act_that_came_in_between_is_not_undone_too():
     officer, rulebook = someone(Role.STANDING_OFFICER), rule_packs().packs()[-1]
     before = replace(cases.nomination(), stage=NominationStage.IN_APPRAISAL)
     returned = step(before, NominationAct.RETURN, Act("k1", officer, NOW, "Thiếu giấy tờ")).state

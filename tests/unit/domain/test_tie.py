@@ -62,9 +62,7 @@ def id_of(place: int) -> str:
         ((9, 8, 8), 0, TieRule.CASTING, "over_quota over_quota over_quota"),
     ],
 )
-def test_a_tie_at_the_last_place_ends_by_the_packs_rule(
-    votes: tuple[int, ...], quota: int, rule: TieRule, expected: str
-) -> None:
+def test_a_tie_at_the_last_place_ends_by_the_packs_rule(votes, quota, rule, expected):
     assert results(counted(votes, quota, rule)) == expected.split()
 
 
@@ -73,9 +71,7 @@ def test_a_tie_at_the_last_place_ends_by_the_packs_rule(
     st.integers(0, 7),
     st.sampled_from((TieRule.NOBODY, TieRule.CASTING)),
 )
-def test_the_count_agrees_with_one_by_one_comparison(
-    votes: list[int], quota: int, rule: TieRule
-) -> None:
+def test_the_count_agrees_with_one_by_one_comparison(votes, quota, rule):
     """Who passed is in where fewer than the quota have as many votes or more, tied where that
     many do only with their equals, and out otherwise."""
     left = "tie_open" if rule is TieRule.CASTING else "tie_lost"
@@ -99,8 +95,8 @@ def test_the_count_agrees_with_one_by_one_comparison(
     st.data(),
 )
 def test_only_a_choice_of_as_many_of_the_tied_as_there_are_places_breaks_the_tie(
-    votes: list[int], quota: int, data: st.DataObject
-) -> None:
+    votes, quota, data
+):
     tally = counted(votes, quota, TieRule.CASTING)
     chosen = data.draw(st.sets(st.sampled_from([line.nomination_id for line in tally.lines])))
     tied = {line.nomination_id for line in ties.open_ties(tally)}
@@ -118,7 +114,7 @@ def test_only_a_choice_of_as_many_of_the_tied_as_there_are_places_breaks_the_tie
             assert (line.result is LineResult.CARRIED) == (line.nomination_id in chosen)
 
 
-def test_one_who_withdrew_since_the_count_takes_no_place_and_cannot_be_chosen() -> None:
+def test_one_who_withdrew_since_the_count_takes_no_place_and_cannot_be_chosen():
     tally = counted((9, 8, 8, 8), 3, TieRule.CASTING)
     quotas: ties.Quotas = {MERIT: 3}
     assert ties.places_left(tally, quotas) == {MERIT: 2}
@@ -138,7 +134,7 @@ RULES = rulebook(award_rule(MERIT, bloc=ONE, council=ONE))
 LEADER = someone(Role.BLOC_LEADER)
 
 
-def test_a_bloc_waits_for_its_leader_to_break_the_tie_and_may_report_afterwards() -> None:
+def test_a_bloc_waits_for_its_leader_to_break_the_tie_and_may_report_afterwards():
     open_tie = year.enter_count(bloc_round(RoundStage.BALLOTING), TIED, act(PROCESS)).state
     assert open_tie.stage is RoundStage.TIED
     (task,) = year.awaited_tasks(open_tie)
@@ -167,8 +163,8 @@ def chaired(present: Sequence[int]) -> Sitting:
     ("present", "chairing"), [((1, 2, 3), (1,)), ((2, 3), (2,)), ((3,), (1,)), ((1, 3), (1,))]
 )
 def test_the_chair_breaks_a_councils_tie_and_the_vice_chair_where_the_chair_is_absent(
-    present: tuple[int, ...], chairing: tuple[int, ...]
-) -> None:
+    present, chairing
+):
     open_tie = chaired(present)
     assert open_tie.stage is SittingStage.TIED
     awaited = [task.account_id for task in council.awaited_tasks(open_tie)]
@@ -186,7 +182,7 @@ def test_the_chair_breaks_a_councils_tie_and_the_vice_chair_where_the_chair_is_a
                 done(open_tie, word, RULES)
 
 
-def test_a_tally_without_an_open_tie_concludes_at_once() -> None:
+def test_a_tally_without_an_open_tie_concludes_at_once():
     line = TallyLine("n", "A", MERIT, 3, 0, 0, 2, LineResult.CARRIED)
     tally = Tally("b", 3, 3, 2, True, (line,))
     after = council.conclude_sitting(sitting(SittingStage.VOTING), tally, act(PROCESS)).state

@@ -40,7 +40,7 @@ def merge(known: UnitHistories, unit_id: str, into: str, day: date) -> UnitHisto
     return after(known, step.state)
 
 
-def test_a_unit_bears_each_name_from_its_day_on() -> None:
+def test_a_unit_bears_each_name_from_its_day_on():
     step = unit_changes.rename_unit(TWO, "ban-dan-toc", NEW_NAME, BODY, act(STANDING))
     unit = step.state
     assert unit.name_on(RENAMED_ON - timedelta(days=1)) == "Ban Dân tộc"
@@ -58,7 +58,7 @@ def test_a_unit_bears_each_name_from_its_day_on() -> None:
     assert step.entry.chain == "unit:ban-dan-toc"
 
 
-def test_a_merged_unit_is_printed_as_the_one_that_carries_on_and_keeps_its_own_name() -> None:
+def test_a_merged_unit_is_printed_as_the_one_that_carries_on_and_keeps_its_own_name():
     known = after(TWO, unit_changes.merge_unit(TWO, "ban-dan-toc", INTO, BODY, act(STANDING)).state)
     before = MERGED_ON - timedelta(days=1)
     assert known.printed_on("ban-dan-toc", before) == "Ban Dân tộc"
@@ -70,7 +70,7 @@ def test_a_merged_unit_is_printed_as_the_one_that_carries_on_and_keeps_its_own_n
     assert refusal.value.facts["successor"] == "Sở Dân tộc Thái Nguyên"
 
 
-def test_a_dissolved_unit_has_no_successor_and_keeps_its_last_name() -> None:
+def test_a_dissolved_unit_has_no_successor_and_keeps_its_last_name():
     ending = UnitEnding(MERGED_ON, "9/QĐ-UBND", "thai-nguyen")
     step = unit_changes.dissolve_unit(TWO, "ban-dan-toc", ending, BODY, act(STANDING))
     known = after(TWO, step.state)
@@ -80,7 +80,7 @@ def test_a_dissolved_unit_has_no_successor_and_keeps_its_last_name() -> None:
         known.check_active("ban-dan-toc", MERGED_ON)
 
 
-def test_a_chain_of_mergers_is_followed_as_far_as_the_day() -> None:
+def test_a_chain_of_mergers_is_followed_as_far_as_the_day():
     known = units(*(UnitHistory(letter, letter.upper()) for letter in "abc"))
     known = merge(known, "a", "b", date(2024, 1, 1))
     known = merge(known, "b", "c", date(2025, 1, 1))
@@ -88,7 +88,7 @@ def test_a_chain_of_mergers_is_followed_as_far_as_the_day() -> None:
     assert [known.successor_on("a", day) for day in days] == ["a", "b", "b", "c"]
 
 
-def test_mergers_make_no_ring() -> None:
+def test_mergers_make_no_ring():
     known = units(*(UnitHistory(letter, letter) for letter in "abc"))
     with pytest.raises(errors.MergerCycle):
         merge(known, "a", "a", MERGED_ON)
@@ -98,20 +98,20 @@ def test_mergers_make_no_ring() -> None:
         merge(known, "c", "a", date(2025, 1, 1))
 
 
-def test_nothing_merges_into_what_has_ended_by_then() -> None:
+def test_nothing_merges_into_what_has_ended_by_then():
     known = merge(units(*(UnitHistory(one, one) for one in "abc")), "b", "c", date(2024, 1, 1))
     with pytest.raises(errors.UnitMerged):
         merge(known, "a", "b", date(2024, 1, 1))
     assert merge(known, "a", "b", date(2023, 12, 31)).successor_on("a", MERGED_ON) == "c"
 
 
-def test_a_unit_does_not_end_before_another_joined_it() -> None:
+def test_a_unit_does_not_end_before_another_joined_it():
     known = merge(units(*(UnitHistory(one, one) for one in "abc")), "a", "b", date(2024, 1, 1))
     with pytest.raises(errors.ChangeTooEarly):
         merge(known, "b", "c", date(2024, 1, 1))
 
 
-def test_changes_come_one_after_another_and_none_after_the_end() -> None:
+def test_changes_come_one_after_another_and_none_after_the_end():
     known = after(
         TWO, unit_changes.rename_unit(TWO, "ban-dan-toc", NEW_NAME, BODY, act(STANDING)).state
     )
@@ -126,7 +126,7 @@ def test_changes_come_one_after_another_and_none_after_the_end() -> None:
             change(known, "ban-dan-toc", INTO, BODY, act(STANDING))
 
 
-def test_a_change_without_its_decision_or_of_an_unknown_unit_is_refused() -> None:
+def test_a_change_without_its_decision_or_of_an_unknown_unit_is_refused():
     with pytest.raises(errors.ChangeIncomplete):
         unit_changes.rename_unit(
             TWO, "ban-dan-toc", UnitName("X", MERGED_ON, " "), BODY, act(STANDING)
@@ -165,9 +165,7 @@ def done(known: UnitHistories, wanted: tuple[str, str, str, date]) -> UnitHistor
 
 
 @given(st.lists(ACTS, max_size=25), DAYS)
-def test_whatever_is_entered_every_unit_has_a_name_and_a_chain_that_ends(
-    wanted: list[tuple[str, str, str, date]], day: date
-) -> None:
+def test_whatever_is_entered_every_unit_has_a_name_and_a_chain_that_ends(wanted, day):
     known = units(*(UnitHistory(letter, letter) for letter in "abcde"))
     for one in wanted:
         known = done(known, one)

@@ -25,21 +25,21 @@ COMMUNES = rule_packs().for_year(2027).award("exemplary_commune")
         ("Xãhội", None),
     ],
 )
-def test_a_name_proposes_a_kind(name: str, kind: UnitKind | None) -> None:
+def test_a_name_proposes_a_kind(name, kind):
     assert guess_kind(name) is kind
 
 
 @pytest.mark.parametrize("kind", [UnitKind.DEPARTMENT, None])
-def test_only_a_commune_is_put_forward_as_the_exemplary_one(kind: UnitKind | None) -> None:
+def test_only_a_commune_is_put_forward_as_the_exemplary_one(kind):
     check_is_for(COMMUNES, UnitHistory("u", "Xã Yên Thịnh", kind=UnitKind.COMMUNE), "")
     with pytest.raises(AwardForOthers):
         check_is_for(COMMUNES, UnitHistory("u", "Xã Yên Thịnh", kind=kind), "")
 
 
-def test_an_award_that_names_no_kind_is_for_any() -> None:
+def test_an_award_that_names_no_kind_is_for_any():
     flag = rule_packs().for_year(2027).award("provincial_emulation_flag")
     check_is_for(flag, UnitHistory("u", "Sở Y tế"), "Sở Y tế")
 
 
-def test_the_units_of_the_demonstration_have_their_kinds() -> None:
+def test_the_units_of_the_demonstration_have_their_kinds():
     assert all(unit.kind for unit in province_file().units)

@@ -35,12 +35,12 @@ from suyton.domain.documents import (
         ("phieu\u202efdp.pdf", "phieu-fdp.pdf"),
     ],
 )
-def test_a_name_is_kept_plain(sent: str, kept: str) -> None:
+def test_a_name_is_kept_plain(sent, kept):
     assert kept_name(sent, "pdf") == kept
 
 
 @given(st.text(max_size=300), st.sampled_from(ALLOWED), st.integers(20, 80))
-def test_every_name_becomes_one_that_any_system_takes(sent: str, kind: str, letters: int) -> None:
+def test_every_name_becomes_one_that_any_system_takes(sent, kind, letters):
     kept = kept_name(sent, kind, letters)
     stem, dot, ending = kept.rpartition(".")
     assert (dot, ending) == (".", kind)
@@ -53,12 +53,12 @@ def test_every_name_becomes_one_that_any_system_takes(sent: str, kind: str, lett
     assert kind_named(kept) == kind
 
 
-def test_a_name_that_is_a_device_is_caught_in_every_spelling() -> None:
+def test_a_name_that_is_a_device_is_caught_in_every_spelling():
     for device in ("nul", "Prn", "AUX", "lpt1", "ＣＯＮ"):
         assert kept_name(f"{device}.txt", "txt").startswith("tep-")
 
 
-def test_a_long_name_keeps_its_ending() -> None:
+def test_a_long_name_keeps_its_ending():
     kept = kept_name("Báo cáo " * 20 + ".docx", "docx")
     assert len(kept) <= NAME_LETTERS
     assert kept.endswith(".docx")
@@ -76,11 +76,11 @@ def test_a_long_name_keeps_its_ending() -> None:
         ("", ""),
     ],
 )
-def test_a_name_as_it_was_sent_loses_folders_and_tricks(given: str, kept: str) -> None:
+def test_a_name_as_it_was_sent_loses_folders_and_tricks(given, kept):
     assert clean_name(given) == kept
 
 
-def test_a_long_name_as_it_was_sent_keeps_its_ending() -> None:
+def test_a_long_name_as_it_was_sent_keeps_its_ending():
     kept = clean_name("á" * 400 + ".pdf")
     assert len(kept) == SENT_NAME_LETTERS
     assert kept.endswith(".pdf")
@@ -100,5 +100,5 @@ def test_a_long_name_as_it_was_sent_keeps_its_ending() -> None:
         ("x/../a.docm", "a.docm.txt"),
     ],
 )
-def test_a_file_is_given_under_no_name_that_would_run_it(asked: str, name: str) -> None:
+def test_a_file_is_given_under_no_name_that_would_run_it(asked, name):
     assert name_to_give(asked) == name

@@ -26,14 +26,14 @@ CASE = replace(cases.nomination(), achievement_id="lu-2023", initiatives=("sk-2"
 Stage = NominationStage
 
 
-def test_every_end_either_keeps_what_was_used_or_lets_go_of_it() -> None:
+def test_every_end_either_keeps_what_was_used_or_lets_go_of_it():
     assert not USING & LETTING_GO
     assert CLOSED <= USING | LETTING_GO
     assert {Stage.AWARDED, Stage.FORWARDED} == CLOSED & USING
     assert Stage.IN_RECOVERY in LETTING_GO
 
 
-def test_a_case_takes_when_it_passes_and_not_again_on_its_way() -> None:
+def test_a_case_takes_when_it_passes_and_not_again_on_its_way():
     assert starts_using(Stage.IN_APPRAISAL, Stage.AWAITING_COUNCIL)
     assert starts_using(Stage.IN_APPRAISAL, Stage.AWAITING_DECISION)
     assert starts_using(Stage.AWAITING_UNIT_DECISION, Stage.AWARDED)
@@ -41,7 +41,7 @@ def test_a_case_takes_when_it_passes_and_not_again_on_its_way() -> None:
     assert not starts_using(Stage.AWAITING_COUNCIL, Stage.RETURNED)
 
 
-def test_what_a_case_uses_is_named_once_and_in_one_order() -> None:
+def test_what_a_case_uses_is_named_once_and_in_one_order():
     assert uses_of(CASE) == (
         Use("achievement", f"{CASE.honoured_id}/lu-2023", "lu-2023"),
         Use("initiative", "sk-1", "sk-1"),
@@ -52,13 +52,13 @@ def test_what_a_case_uses_is_named_once_and_in_one_order() -> None:
     assert uses_of(cases.nomination()) == ()
 
 
-def test_one_deed_of_two_subjects_is_two_achievements() -> None:
+def test_one_deed_of_two_subjects_is_two_achievements():
     other = replace(CASE, subject_id="nguyen-van-a", initiatives=())
     assert uses_of(other)[0].key != uses_of(CASE)[0].key
 
 
 @pytest.mark.parametrize(("decision", "said"), [("", "–"), ("12/QĐ", "12/QĐ")])
-def test_a_refusal_names_the_other_case_and_its_decision(decision: str, said: str) -> None:
+def test_a_refusal_names_the_other_case_and_its_decision(decision, said):
     achievement, initiative, _ = uses_of(CASE)
     first, second = (already_used_error(use, "n-1", decision) for use in (achievement, initiative))
     assert isinstance(first, AchievementRewarded)
@@ -67,7 +67,7 @@ def test_a_refusal_names_the_other_case_and_its_decision(decision: str, said: st
         assert (refusal.facts["nomination"], refusal.facts["decision"]) == ("n-1", said)
 
 
-def test_an_award_is_written_once_and_marked_when_it_is_cancelled() -> None:
+def test_an_award_is_written_once_and_marked_when_it_is_cancelled():
     awarded = replace(CASE, stage=Stage.AWARDED)
     assert is_granted(Stage.IN_SIGNING, awarded)
     assert not is_granted(Stage.AWARDED, awarded)
@@ -76,7 +76,7 @@ def test_an_award_is_written_once_and_marked_when_it_is_cancelled() -> None:
     assert not is_annulled(Stage.IN_RECOVERY, recovering)
 
 
-def test_an_honour_is_of_the_day_the_unit_says_or_of_the_award_in_vietnam() -> None:
+def test_an_honour_is_of_the_day_the_unit_says_or_of_the_award_in_vietnam():
     late = Act("w1", PROCESS, cases.NOW.replace(hour=20))
     signing = replace(CASE, stage=Stage.IN_SIGNING)
     entry = step(signing, NominationAct.AWARD, late).entry

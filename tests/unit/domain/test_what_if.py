@@ -34,14 +34,14 @@ NOON = datetime(YEAR + 1, 3, 31, 5, 0, tzinfo=UTC)
 EVENING = NOON.replace(hour=12)
 
 
-def test_the_papers_are_those_of_the_dossier_and_of_the_claimed_ground() -> None:
+def test_the_papers_are_those_of_the_dossier_and_of_the_claimed_ground():
     found = foresee(UNIT, CLAIM, BOOK, NOON)
     assert found.papers == ("submission_letter", "achievement_report", "service_record")
     assert found.route[-1].station is Station.DECISION
     assert found.pack_id == BOOK.pack_id
 
 
-def test_a_dossier_is_late_from_the_close_of_business_of_its_last_day() -> None:
+def test_a_dossier_is_late_from_the_close_of_business_of_its_last_day():
     ahead, over = (foresee(UNIT, CLAIM, BOOK, now).cut_off for now in (NOON, EVENING))
     assert (ahead.code, over.code) == ("cut_off_ahead", "cut_off_over")
     assert over.source == "Art. of the last day"
@@ -53,21 +53,21 @@ def test_a_dossier_is_late_from_the_close_of_business_of_its_last_day() -> None:
     assert foresee(UNIT, sudden, any_day, EVENING).cut_off.code == "cut_off_none"
 
 
-def test_of_somebody_unknown_nothing_can_be_told() -> None:
+def test_of_somebody_unknown_nothing_can_be_told():
     assert foresee(UNIT, CLAIM, BOOK, NOON).verdict.answer is Answer.CANNOT_TELL
 
 
-def test_the_facts_asked_for_are_those_that_the_rules_look_at() -> None:
+def test_the_facts_asked_for_are_those_that_the_rules_look_at():
     wanted = (f"rating:{YEAR - 1}", f"rating:{YEAR}", f"attestation:service:{YEAR}")
     assert facts_asked(CLAIM, COLLECTIVE, BOOK) == wanted
 
 
-def test_a_kind_of_commendation_without_a_route_is_refused() -> None:
+def test_a_kind_of_commendation_without_a_route_is_refused():
     with pytest.raises(RouteUnknown):
         foresee(UNIT, replace(CLAIM, kind=CommendationKind.SUDDEN), BOOK, NOON)
 
 
-def test_facts_by_hand_are_supposed_on_top_of_the_stored_record() -> None:
+def test_facts_by_hand_are_supposed_on_top_of_the_stored_record():
     kept, supposed = Rating(YEAR - 1, RatingLevel.EXCELLENT), Rating(YEAR, RatingLevel.EXCELLENT)
     stored = record(COLLECTIVE, ratings=(kept,), known=frozenset({YEAR - 1}))
     both = supposed_on(stored, record(COLLECTIVE, ratings=(supposed,), known=frozenset({YEAR})))

@@ -35,13 +35,13 @@ def launched(at: datetime = FEBRUARY) -> BlocRound:
     return done(bloc_round(), LaunchYear(LEADER, "Kế hoạch"), RULES, at).state
 
 
-def test_a_province_may_want_a_plan_before_the_scores() -> None:
+def test_a_province_may_want_a_plan_before_the_scores():
     needing = replace(rulebook(), year_plan=YearPlan.NEEDED)
     with pytest.raises(PlanNeeded):
         done(bloc_round(), OpenRound(LEADER), needing)
 
 
-def test_a_unit_registers_for_itself_what_the_province_gives() -> None:
+def test_a_unit_registers_for_itself_what_the_province_gives():
     aims = Register(OFFICER, UNIT, (MERIT, MERIT), "100%")
     registered = done(launched(), aims, RULES, FEBRUARY).state.line(UNIT).registration
     assert registered is not None
@@ -52,7 +52,7 @@ def test_a_unit_registers_for_itself_what_the_province_gives() -> None:
         done(launched(), replace(aims, award_ids=("nobel_prize",)), RULES, FEBRUARY)
 
 
-def test_the_leader_reviews_a_year_begun_early_and_then_has_it_scored() -> None:
+def test_the_leader_reviews_a_year_begun_early_and_then_has_it_scored():
     registering = [("register", unit) for unit in UNITS]
     reviewed = done(launched(), ReviewYear(LEADER, "Đúng tiến độ"), RULES, AUGUST).state
     for case, leaders in (

@@ -41,7 +41,7 @@ def _judged(
 
 
 @every_row
-def test_the_facts_of_a_ground_suffice_for_each_kind_and_subject(row: Row) -> None:
+def test_the_facts_of_a_ground_suffice_for_each_kind_and_subject(row):
     for kind in row.kinds:
         for subject in row.subjects:
             found = _judged(row, row.facts, kind=kind, subject=subject, naming_ground=False)
@@ -50,19 +50,19 @@ def test_the_facts_of_a_ground_suffice_for_each_kind_and_subject(row: Row) -> No
 
 
 @every_row
-def test_other_facts_that_suffice(row: Row) -> None:
+def test_other_facts_that_suffice(row):
     for other in row.also:
         assert _judged(row, changed(row.facts, other)).answer is Answer.ELIGIBLE, other
 
 
 @every_row
-def test_facts_that_stand_against_it(row: Row) -> None:
+def test_facts_that_stand_against_it(row):
     for other in row.against:
         assert _judged(row, changed(row.facts, other)).answer is Answer.NOT_ELIGIBLE, other
 
 
 @every_row
-def test_no_fact_of_a_ground_may_be_missing(row: Row) -> None:
+def test_no_fact_of_a_ground_may_be_missing(row):
     for fact in row.facts:
         rest = tuple(one for one in row.facts if one != fact)
         expected = (
@@ -72,7 +72,7 @@ def test_no_fact_of_a_ground_may_be_missing(row: Row) -> None:
 
 
 @every_row
-def test_a_fact_that_may_still_come_leaves_the_answer_open(row: Row) -> None:
+def test_a_fact_that_may_still_come_leaves_the_answer_open(row):
     for fact in row.facts:
         rest = tuple(one for one in row.facts if one != fact)
         found = _judged(row, rest, known=frozenset())
@@ -81,7 +81,7 @@ def test_a_fact_that_may_still_come_leaves_the_answer_open(row: Row) -> None:
 
 
 @every_row
-def test_a_ground_is_for_its_own_subjects_and_kinds(row: Row) -> None:
+def test_a_ground_is_for_its_own_subjects_and_kinds(row):
     for subject in {kind.value for kind in SubjectKind} - set(row.subjects):
         assert _judged(row, row.facts, subject=subject).answer is Answer.NOT_ELIGIBLE, subject
     if row.ground_id == REQUIRES:
@@ -90,7 +90,7 @@ def test_a_ground_is_for_its_own_subjects_and_kinds(row: Row) -> None:
         assert _judged(row, row.facts, kind=kind).answer is Answer.NOT_ELIGIBLE, kind
 
 
-def test_every_award_of_every_pack_has_a_table() -> None:
+def test_every_award_of_every_pack_has_a_table():
     named = {(pack_id, award_id) for pack_id, award_id, _ in awards()}
     assert len(named) == len(awards())
     packs = {pack_id for pack_id, _ in named}
@@ -98,7 +98,7 @@ def test_every_award_of_every_pack_has_a_table() -> None:
     assert named == {(pack_id, one.id) for pack_id in packs for one in book(pack_id).awards}
 
 
-def test_every_ground_has_a_row_for_and_a_row_against() -> None:
+def test_every_ground_has_a_row_for_and_a_row_against():
     written = {
         (row.pack_id, row.award_id, row.ground_id) for row in ROWS if row.facts and row.against
     }
@@ -112,14 +112,14 @@ def test_every_ground_has_a_row_for_and_a_row_against() -> None:
 
 
 @every_row
-def test_no_condition_of_a_ground_could_be_dropped_from_a_pack_unseen(row: Row) -> None:
+def test_no_condition_of_a_ground_could_be_dropped_from_a_pack_unseen(row):
     grounds = {one.id: one for one in book(row.pack_id).award(row.award_id).grounds}
     if row.ground_id in grounds:
         for condition in grounds[row.ground_id].conditions:
             assert _missed(row, condition.id), condition.id
 
 
-def test_no_requirement_of_an_award_could_be_dropped_from_a_pack_unseen() -> None:
+def test_no_requirement_of_an_award_could_be_dropped_from_a_pack_unseen():
     for pack_id, award_id, _ in awards():
         its_rows = [row for row in ROWS if (row.pack_id, row.award_id) == (pack_id, award_id)]
         for condition in book(pack_id).award(award_id).requirements:

@@ -31,7 +31,7 @@ from suyton.domain.rules.terms import END_OF, Measure, Ratio, Station, SubjectKi
 from suyton.rules import RulePacks
 from tests.support.rows import each_of
 from tests.unit.domain.cases import FLAG, NOW, ballot, candidate, nomination, someone
-from tests.unit.rules_tables.table import YEAR, Row, awards, book, claim_of, record_of, rows
+from tests.unit.rules_tables.table import YEAR, awards, book, claim_of, record_of, rows
 
 OVERLAYS = ("", "bac-kan", "son-ha")
 LARGEST_BODY = 100
@@ -77,7 +77,7 @@ def _counted(rule: BallotRule, total: int, yes: int, no: int) -> Tally:
 
 
 @pytest.mark.parametrize("rule", BALLOT_RULES.values(), ids=BALLOT_RULES)
-def test_votes_and_quorum_are_exact_for_every_body_up_to_a_hundred(rule: BallotRule) -> None:
+def test_votes_and_quorum_are_exact_for_every_body_up_to_a_hundred(rule):
     for total in range(1, LARGEST_BODY + 1):
         enough, quorum = _least(rule.threshold, total), _least(rule.quorum, total)
         assert (rule.threshold.least_of(total), rule.quorum.least_of(total)) == (enough, quorum)
@@ -90,7 +90,7 @@ def test_votes_and_quorum_are_exact_for_every_body_up_to_a_hundred(rule: BallotR
         assert not _counted(rule, total, quorum - 1, 0).quorum_met
 
 
-def test_the_rules_of_the_packs_are_those_that_the_notes_name() -> None:
+def test_the_rules_of_the_packs_are_those_that_the_notes_name():
     thresholds = {str(rule.threshold) for rule in BALLOT_RULES.values()}
     quorums = {str(rule.quorum) for rule in BALLOT_RULES.values()}
     assert (thresholds, quorums) == ({"1/2", ">1/2", "4/5", "9/10"}, {"2/3", "3/4", "4/5"})
@@ -134,9 +134,7 @@ def _walk(stations: tuple[Station, ...]) -> Iterator[Nomination]:
 
 
 @on_every_route
-def test_every_route_ends_where_its_award_is_decided(
-    award: AwardRule, stations: tuple[Station, ...]
-) -> None:
+def test_every_route_ends_where_its_award_is_decided(award, stations):
     seen = [case.stage for case in _walk(stations)]
     assert len(set(seen)) == len(seen)
     assert {ENTRY[station] for station in stations} <= set(seen)
@@ -145,9 +143,7 @@ def test_every_route_ends_where_its_award_is_decided(
 
 
 @on_every_route
-def test_a_hold_stops_every_act_that_it_must_at_every_stage_of_every_route(
-    award: AwardRule, stations: tuple[Station, ...]
-) -> None:
+def test_a_hold_stops_every_act_that_it_must_at_every_stage_of_every_route(award, stations):
     stopped = set()
     for case in _walk(stations):
         held = replace(case, holds=(Hold("h1", HoldCause.INSPECTION, NOW, "a matter"),))
@@ -160,7 +156,7 @@ def test_a_hold_stops_every_act_that_it_must_at_every_stage_of_every_route(
 
 
 @each_of({str(row): (row,) for row in rows()})
-def test_a_hold_on_record_blocks_whatever_suffices(row: Row) -> None:
+def test_a_hold_on_record_blocks_whatever_suffices(row):
     general = {rule.id.value for rule in book(row.pack_id).general}
     if "hold" not in general:
         assert row.pack_id == "2017-10"  # the notes give the rule for the decrees of 2023 and 2025
@@ -184,9 +180,7 @@ ROWS_OF = {
 @pytest.mark.parametrize(("pack_id", "award_id"), ROWS_OF, ids=["/".join(one) for one in ROWS_OF])
 @given(data=st.data())
 @settings(max_examples=30)
-def test_another_qualifying_year_never_makes_a_claim_worse(
-    pack_id: str, award_id: str, data: st.DataObject
-) -> None:
+def test_another_qualifying_year_never_makes_a_claim_worse(pack_id, award_id, data):
     """Whatever part of the facts is on record, for whichever subject, on any ground or on none.
 
     Only what has rewarded the claimed year already, or one counted with it, stands against it.

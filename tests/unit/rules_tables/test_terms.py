@@ -9,7 +9,6 @@ from tests.support.rows import each_of
 from tests.unit.rules_tables.table import (
     SINCE_2024,
     YEAR,
-    Row,
     Table,
     awards,
     book,
@@ -40,9 +39,7 @@ def _award(pack_id: str, award_id: str, overlay: str = "") -> AwardRule:
 
 
 @of_every_award
-def test_it_is_for_these_subjects_and_this_office_decides(
-    pack_id: str, award_id: str, table: Table
-) -> None:
+def test_it_is_for_these_subjects_and_this_office_decides(pack_id, award_id, table):
     award = _award(pack_id, award_id)
     assert {kind.value for kind in award.subjects} == set(words(table["subjects"]))
     assert award.decided_by == _in_pack(table["decided_by"], pack_id)
@@ -52,9 +49,7 @@ def test_it_is_for_these_subjects_and_this_office_decides(
 
 
 @of_every_award
-def test_it_goes_by_these_routes_with_these_papers(
-    pack_id: str, award_id: str, table: Table
-) -> None:
+def test_it_goes_by_these_routes_with_these_papers(pack_id, award_id, table):
     award = _award(pack_id, award_id)
     routes = {_name(route): " ".join(route.stations) for route in award.routes}
     assert routes == table["routes"]
@@ -64,7 +59,7 @@ def test_it_goes_by_these_routes_with_these_papers(
 
 
 @of_every_award
-def test_it_takes_so_many_votes_and_voters(pack_id: str, award_id: str, table: Table) -> None:
+def test_it_takes_so_many_votes_and_voters(pack_id, award_id, table):
     award = _award(pack_id, award_id)
     assert award.begins_in_bloc is ("bloc" in table)
     if "bloc" in table:
@@ -83,7 +78,7 @@ def _agree(rule: BallotRule, table: Table) -> None:
 
 
 @of_every_award
-def test_it_comes_with_this_amount_of_money(pack_id: str, award_id: str, table: Table) -> None:
+def test_it_comes_with_this_amount_of_money(pack_id, award_id, table):
     rulebook = book(pack_id)
     prizes = {prize.subject.value: prize.multiple for prize in _award(pack_id, award_id).prizes}
     assert set(prizes) == set(table["prizes"])
@@ -94,13 +89,13 @@ def test_it_comes_with_this_amount_of_money(pack_id: str, award_id: str, table: 
 
 
 @of_every_award
-def test_its_dossier_is_in_time_until_this_day(pack_id: str, award_id: str, table: Table) -> None:
+def test_its_dossier_is_in_time_until_this_day(pack_id, award_id, table):
     cut_off = _award(pack_id, award_id).cut_off
     assert (cut_off and cut_off.day_of(YEAR)) == table.get("cut_off_of_2024")
 
 
 @each_of({str(row): (row,) for row in rows()})
-def test_a_ground_asks_for_these_papers_besides_the_dossier(row: Row) -> None:
+def test_a_ground_asks_for_these_papers_besides_the_dossier(row):
     award = _award(row.pack_id, row.award_id)
     assert award.evidence(row.ground_id) == row.papers
     grounds = {ground.id: ground for ground in award.grounds}
@@ -117,7 +112,7 @@ def test_a_ground_asks_for_these_papers_besides_the_dossier(row: Row) -> None:
         for one in overlays()
     }
 )
-def test_a_province_sets_its_own(pack_id: str, overlay: str, award_id: str, table: Table) -> None:
+def test_a_province_sets_its_own(pack_id, overlay, award_id, table):
     plain, ours = _award(pack_id, award_id), _award(pack_id, award_id, overlay)
     _agree(ours.council_ballot, table["council"])
     if "bloc" in table:
