@@ -24,9 +24,9 @@ from suyton.persistence.transactions import Transactions
 MOST_LINKS = 30
 MOST_READERS = 50
 """So many are shown."""
-SHORT, MOST_REASONS, LOOKED_THROUGH = 60, 3, 40
+SHORT, MOST_REASONS, LOOKED_THROUGH = 60, 3, 1_000
 """Reasons to choose from again: how many letters each may have, how many are offered, and among how
-many acts they are looked for."""
+many of a person's latest acts they are looked for."""
 KEPT = timedelta(days=60)
 """How long it can be read what came of acts on many cases."""
 
@@ -76,12 +76,18 @@ class Personal:
 
     def reasons_given(self, account_id: str, tags: Collection[str]) -> tuple[str, ...]:
         """The short reasons that a person gave last for such acts, each once and the newest first."""
-        given = (
-            select(EntryRow.reason)
-            .where(EntryRow.account_id == account_id, EntryRow.tag.in_(tags))
-            .where(func.length(EntryRow.reason).between(1, SHORT))
+        # Limited first: else all years are read for somebody who never gave one.
+        latest = (
+            select(EntryRow.at, EntryRow.tag, EntryRow.reason)
+            .where(EntryRow.account_id == account_id)
             .order_by(EntryRow.at.desc())
             .limit(LOOKED_THROUGH)
+            .subquery()
+        )
+        given = (
+            select(latest.c.reason)
+            .where(latest.c.tag.in_(tags), func.length(latest.c.reason).between(1, SHORT))
+            .order_by(latest.c.at.desc())
         )
         with self._transactions.read() as session:
             return tuple(dict.fromkeys(session.scalars(given)))[:MOST_REASONS]
