@@ -184,11 +184,16 @@ class Statistics(Queries):
             NominationFilter(is_open=True, visible_to=sight), NominationRow
         )
         row = NominationRow
-        longest = select(row.id, row.title, row.award_id, row.kind, row.stage, row.stage_since)
-        longest = longest.where(*under_way).order_by(row.stage_since, row.id).limit(NAMED_AT_MOST)
+        named = select(row.id, row.title, row.award_id, row.kind, row.stage, row.stage_since)
+        # Found first: in the order of lying, all years of closed cases come before them.
+        found = named.where(*under_way).cte().prefix_with("MATERIALIZED")
+        longest = select(found).order_by(found.c.stage_since, found.c.id).limit(NAMED_AT_MOST)
         with self._transactions.read() as session:
+            given = {one.kind for one in _count_honoured(session, honoured)}
             ways = {
-                one: _read_ways(session, replace(honoured, kind=one)) for one in CommendationKind
+                one: _read_ways(session, replace(honoured, kind=one))
+                for one in CommendationKind
+                if one in given
             }
             lying = tuple(LyingCase(*one) for one in session.execute(longest))
         kinds = (time_awards(kind, cases, rules_of) for kind, cases in ways.items() if cases)
