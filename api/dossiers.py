@@ -1,6 +1,6 @@
 """Dossiers that are kept for ever: those of a year, and which of them the archive has yet to take."""
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import date
 from functools import partial
@@ -14,7 +14,7 @@ from suyton.domain.units.centre import Handover
 from suyton.persistence.database import Database
 from suyton.persistence.lists import NominationFilter
 from suyton.persistence.register_queries import DecisionFilter
-from suyton.persistence.transactions import Page
+from suyton.persistence.transactions import fetch_all
 from suyton.ports import Rulebooks
 from suyton.rules.retention import GRANTED, retention
 
@@ -32,12 +32,12 @@ def list_ended(
     granted = NominationFilter(
         stages=GRANTED, decided=(date(year, 1, 1), date(year, 12, 31)), visible_to=sight
     )
-    decisions = _every(partial(records.decisions, wanted=issued))
+    decisions = fetch_all(partial(records.decisions, wanted=issued))
     return [
         *sorted((one for one in decisions if one.province_id == province_id), key=day_of),
         *(
             one
-            for one in _every(partial(records.nominations, granted))
+            for one in fetch_all(partial(records.nominations, granted))
             if _is_for_good(one, rulebooks)
         ),
     ]
@@ -48,15 +48,6 @@ def _is_for_good(case: Nomination, rulebooks: Rulebooks) -> bool:
         return False
     decided_by = rulebooks.of(case).award(case.award_id).decided_by
     return case.destroyed_at is None and retention().keep_until(case, decided_by) is None
-
-
-def _every(ask: Callable[..., Page[CaseT]]) -> Iterator[CaseT]:
-    cursor = ""
-    while True:
-        page = ask(cursor=cursor, limit=500)
-        yield from page.items
-        if not (cursor := page.next_cursor):
-            return
 
 
 def awaiting(

@@ -35,6 +35,10 @@ WITHOUT_FILES_MB = 1
 """JSON, or a form without files. The engine takes no message of 2 MB, and while a form is read the
 service does nothing else."""
 
+MOST_FIELDS, FIELDS_OF_A_STRANGER = 10_000, 1_000
+"""Of a page's form: a list has one for each name, a bloc's adoption three for each disputed score.
+Whoever has not signed in sends no such form."""
+
 GRACE_SECONDS = 30
 LEAST_BYTES_A_SECOND = 16 * 1024
 """How slowly a body may come: a paper of 50 MB has almost an hour, a form that stops half a minute."""

@@ -55,6 +55,7 @@ from api.pages.sent_forms import answer_form, answers_form, store_files
 from api.pages.words import Options
 from api.question import says
 from api.routing import page_router
+from api.schemas.fields import MOST_NAMES
 from api.sight import may_read, may_read_decision
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
@@ -329,10 +330,6 @@ def _wage_changed(desk: Desk, decision: Decision) -> tuple[int, int] | None:
     return (before, now) if before and before != now and not desk.on else None
 
 
-WAITING_AT_MOST = 1000
-"""In one decision, as the API has it; what is proposed later goes into the next."""
-
-
 @router.get("/new")
 def show_draft_form(
     desk: SignedIn,
@@ -346,10 +343,7 @@ def show_draft_form(
     before = desk.find_decision(sent_back) if sent_back else None
     if before:
         award_id, chosen = before.award_id, tuple(one.nomination_id for one in before.standing)
-    wanted = NominationFilter(
-        stages=(NominationStage.AWAITING_DECISION,), is_free=True, visible_to=desk.sight
-    )
-    lines = urgent_first(desk.records.lines(wanted, CaseOrder.NAME, limit=WAITING_AT_MOST).items)
+    lines = urgent_first(_list_waiting(desk, chosen))
     awards: dict[str, list[CaseLine]] = {}
     for line in lines:
         if not chosen or line.id in chosen or award_id:
@@ -370,6 +364,15 @@ def show_draft_form(
         nominations=nominations,
         signers=_signers(desk, provinces, nominations[0].id) if nominations else None,
     )
+
+
+def _list_waiting(desk: Desk, chosen: tuple[str, ...]) -> tuple[CaseLine, ...]:
+    """What awaits a decision, by name: as much as one decision takes, and whatever was chosen."""
+    stages = (NominationStage.AWAITING_DECISION,)
+    wanted = NominationFilter(stages=stages, is_free=True, visible_to=desk.sight)
+    asked = (wanted, replace(wanted, ids=chosen)) if chosen else (wanted,)
+    pages = (desk.records.lines(one, CaseOrder.NAME, limit=MOST_NAMES) for one in asked)
+    return tuple({line.id: line for page in pages for line in page.items}.values())
 
 
 def read_subject(form: Form) -> str:

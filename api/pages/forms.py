@@ -16,7 +16,7 @@ from starlette.datastructures import FormData, UploadFile
 from starlette.requests import Request
 
 from api.identity import language_of
-from api.limits import may_carry_files
+from api.limits import FIELDS_OF_A_STRANGER, MOST_FIELDS, may_carry_files
 from api.openapi import KEY_LENGTH
 from api.rendering import case_address
 from api.schemas.fields import (
@@ -303,7 +303,9 @@ async def sent_form(request: Request) -> Form:
     Raises: BodyRefused; HTTPException 400 where it cannot be read.
     """
     most = MOST_FILES if may_carry_files(request.scope) else 0
-    return Form(await request.form(max_files=most), language=language_of(request))
+    fields = MOST_FIELDS if hasattr(request.state, "actor") else FIELDS_OF_A_STRANGER
+    sent = await request.form(max_files=most, max_fields=fields)
+    return Form(sent, language=language_of(request))
 
 
 def secret_of(form: Form) -> str:

@@ -59,6 +59,7 @@ from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.sitting.minutes import minutes_of_round
 from suyton.domain.units.kinds import is_for
 from suyton.persistence.lists import NominationFilter
+from suyton.persistence.transactions import fetch_all
 
 router = page_router("/rounds")
 
@@ -170,7 +171,7 @@ def render_part(desk: Desk, round_: BlocRound, template: str, **facts: Any) -> R
     """One part of the round's page, with the acts beside it."""
     records, head, units = desk.records, head_of(desk, round_), own_units(desk, round_)
     wanted = NominationFilter(round_id=round_.id, on=desk.on)
-    nominations = records.nominations(wanted, limit=200).items
+    nominations = tuple(fetch_all(partial(records.nominations, wanted)))
     afresh = [one for one in nominations if one.stage is NominationStage.AWAITING_FRESH_BALLOT]
     acts = tuple(one for one in head["acts"] if _makes_sense(one, round_, afresh))
     forms = _forms(desk, round_, acts, units, afresh)

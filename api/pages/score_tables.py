@@ -10,7 +10,7 @@ from starlette.concurrency import run_in_threadpool
 from starlette.datastructures import FormData
 from starlette.responses import JSONResponse, Response
 
-from api.limits import takes_files
+from api.limits import MOST_FIELDS, takes_files
 from api.pages import rounds
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import PASTED, AnyReceipt, Form, FormFault, Refusal, count_of, score_of
@@ -166,7 +166,7 @@ def _total(desk: Desk, rows: Iterable[TypedCriterion]) -> Decimal:
 @router.post("/sum")
 async def sum_score_table(round_id: str, desk: SignedIn) -> Response:
     """What the maxima come to while the table is typed. Nothing is adopted."""
-    async with desk.request.form() as fields:
+    async with desk.request.form(max_fields=MOST_FIELDS) as fields:
         total = await run_in_threadpool(lambda: _total(desk, typed_rows(Form(fields))))
         return JSONResponse({"total": desk.number(total), "faults": {}})
 

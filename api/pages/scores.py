@@ -12,6 +12,7 @@ from itertools import groupby
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
+from api.limits import MOST_FIELDS
 from api.pages import rounds
 from api.pages.desk import AnyDay, Desk, SignedIn
 from api.pages.forms import AnyReceipt, Form, FormFault, Refusal, score_of
@@ -194,7 +195,7 @@ def redirect_to_scores(round_id: str, desk: SignedIn) -> Response:
 @router.post("/places")
 async def settle_another_place(round_id: str, desk: SignedIn) -> Response:
     """Another place for the conference to decide; what was typed so far stays."""
-    async with desk.request.form() as fields:
+    async with desk.request.form(max_fields=MOST_FIELDS) as fields:
         desk.refusal = Refusal("", Form(fields), 200)
         return await run_in_threadpool(_scores, desk, round_id)
 

@@ -9,7 +9,7 @@ from starlette.responses import JSONResponse, Response
 
 from api import files
 from api.exemplars import list_earned_proofs
-from api.limits import takes_files
+from api.limits import MOST_FIELDS, takes_files
 from api.pages import rounds
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import AnyReceipt, Form, FormFault, FormFaults, Refusal, score_of
@@ -239,7 +239,7 @@ def _beside(desk: Desk, error: errors.DomainError) -> FormFault:
 @router.post("/sheets/{unit_id}/sum")
 async def sum_typed_sheet(round_id: str, unit_id: str, desk: SignedIn) -> Response:
     """What the sheet comes to as it is typed, and what is wrong so far. Nothing is sent."""
-    async with desk.request.form() as fields:
+    async with desk.request.form(max_fields=MOST_FIELDS) as fields:
         return await run_in_threadpool(_reckon_total, desk, round_id, unit_id, Form(fields))
 
 

@@ -103,6 +103,7 @@ class NominationFilter:
     """``text`` also finds the cases of a unit by the names that it bore before or bears since."""
     on: date | None = None
     """As it stood at the end of this day, in Hanoi; None: as it stands."""
+    ids: tuple[str, ...] = ()
 
     @property
     def is_under_way(self) -> bool:
@@ -438,8 +439,10 @@ def accounts_of(sight: Sight) -> Select[str]:
 def _of_each(wanted: NominationFilter, row: type[NominationRow]) -> list[ColumnElement[bool]]:
     """Build the conditions that each case meets by itself."""
     wheres = nomination_contains_words(wanted.text, wanted.units, row)
-    if wanted.round_id:
-        wheres.append(row.round_id == wanted.round_id)
+    if wanted.ids:
+        wheres.append(row.id.in_(wanted.ids))
+    equal = (row.round_id, wanted.round_id), (row.occupation, wanted.occupation)
+    wheres += [column == value for column, value in equal if value]
     if wanted.is_free:
         wheres.append(~row.is_held)
     if wanted.achievement_id:
@@ -452,8 +455,6 @@ def _of_each(wanted: NominationFilter, row: type[NominationRow]) -> list[ColumnE
     if wanted.awaits is not None:
         subjects = select(TaskRow.subject).where(addressed_to(*wanted.awaits, TaskRow))
         wheres.append(literal("nomination:").concat(row.id).in_(subjects))
-    if wanted.occupation:
-        wheres.append(row.occupation == wanted.occupation)
     for line in wanted.counted:
         wheres += [getattr(row, name).in_(all_) for name, all_ in line.narrows.items()]
     if wanted.decided is not None:

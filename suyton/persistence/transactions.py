@@ -274,6 +274,16 @@ def fetch_page(
     return Page(tuple(row[0] for row in shown), following)
 
 
+def fetch_all(ask: Callable[..., Page[ItemT]]) -> Iterator[ItemT]:
+    """The items of every page of a list; ``ask`` takes a cursor and a limit."""
+    cursor = ""
+    while True:
+        page = ask(cursor=cursor, limit=500)
+        yield from page.items
+        if not (cursor := page.next_cursor):
+            return
+
+
 def _place(by: SortColumn) -> ColumnElement[Any]:
     """The column for the cursor, as it is kept: what has no limit has its place in the order too."""
     kept_as = UtcDateTime() if by.kind is datetime else by.column.type

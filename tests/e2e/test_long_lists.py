@@ -1,0 +1,72 @@
+"""A page that acts on many nominations leaves none of them out in silence."""
+
+from dataclasses import replace
+
+import pytest
+
+from suyton.domain.audit import Entry
+from suyton.domain.authority import PROCESS, Role
+from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.procedure import Step
+from tests.e2e.page_reading import open_page
+from tests.e2e.signing_in import sign_in
+from tests.e2e.told import telling
+from tests.support.in_process import build_app, visit
+
+PROPOSED = "2024.vhxh.ban-dan-toc.provincial_emulation_flag"
+MANY = 210
+
+
+def add_people(there, stage, count=MANY):
+    """So many people of one unit at this stage; their ids, in the order of the lists."""
+    like = there.database.records.nomination(PROPOSED)
+    process = (PROCESS.account_id, PROCESS.name, Role.PROCESS.value, "")
+    for number in range(count):
+        whom = {"subject_id": f"p{number:03}", "subject_name": f"Vũ Xuân {number:03}"}
+        case = replace(like, id=f"{PROPOSED}.{number:03}", stage=stage, **whom)
+        there.kept(Step(case, Entry(case.chain, "k", "test:case:put", there.now, *process, "", "")))
+        yield case.id
+
+
+async def opened(there, folder, login, address):
+    async with visit(await build_app(there.database, folder)) as visitor:
+        await sign_in(visitor, login)
+        return await open_page(visitor, address)
+
+
+async def test_all_that_awaits_the_council_is_on_the_form_that_convenes_it(there, tmp_path):
+    waiting = {*add_people(there, NominationStage.AWAITING_COUNCIL)}
+    form = (await opened(there, tmp_path, "thu-ky", "/sittings/new")).form("convene")
+    assert waiting <= {*form.untouched["nomination_id"]}
+
+
+@pytest.mark.parametrize(
+    ("page", "stage", "act"),
+    [
+        ("sittings", NominationStage.AWAITING_COUNCIL, "convene"),
+        ("decisions", NominationStage.AWAITING_DECISION, "draft"),
+    ],
+)
+async def test_what_was_ticked_in_a_list_is_ticked_on_the_form_however_much_waits_before_it(
+    there, tmp_path, monkeypatch, page, stage, act
+):
+    monkeypatch.setattr(f"api.pages.{page}.MOST_NAMES", 2)
+    *_, last = add_people(there, stage, 4)
+    read = await opened(there, tmp_path, "so-noi-vu", f"/{page}/new?nomination_id={last}")
+    assert read.form(act).untouched["nomination_id"] == [last]
+
+
+async def test_a_form_takes_as_many_names_as_the_api_does(there, tmp_path, told):
+    names = [f"{PROPOSED}.{number}" for number in range(1_000)]
+    async with visit(telling(await build_app(there.database, tmp_path), told)) as secretary:
+        await sign_in(secretary, "thu-ky")
+        form = (await open_page(secretary, "/sittings/new")).form("convene")
+        answer = await secretary.post(form.action, data=form.untouched | {"nomination_id": names})
+    assert answer.status_code == 303, answer.text
+    assert list(told.last[-1].nomination_ids) == names
+
+
+async def test_a_round_shows_all_that_was_proposed_in_it(there, tmp_path):
+    proposed = [*add_people(there, NominationStage.IN_BLOC)]
+    page = await opened(there, tmp_path, "pho-khoi", "/rounds/2024.vhxh")
+    assert {f"/nominations/{one}" for one in proposed} <= {*page.links}
