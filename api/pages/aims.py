@@ -8,9 +8,6 @@ from api.pages.desk import Desk
 from suyton.domain.round.plan import Registration
 from suyton.persistence.lists import CaseLine
 
-MOST_CASES = 400
-"""As many as one page sets beside the registrations."""
-
 
 @dataclass(frozen=True)
 class Aim:

@@ -23,7 +23,7 @@ from api.pages.acts import (
     in_the_name_of,
     with_files,
 )
-from api.pages.aims import MOST_CASES, aims_of, registering
+from api.pages.aims import aims_of, registering
 from api.pages.ballots import again_offer, before_the_vote, may_choose, tie_offer
 from api.pages.case import ProgressStep, StepStanding, Tab
 from api.pages.desk import AnyDay, Desk, SignedIn
@@ -124,7 +124,7 @@ def show_plan(round_id: str, desk: AnyDay) -> Response:
 def _plan(desk: Desk, round_: BlocRound) -> Response:
     units = tuple(line.unit_id for line in round_.scores)
     wanted = NominationFilter(year=round_.year, unit_ids=units, visible_to=desk.sight, on=desk.on)
-    cases = desk.records.lines(wanted, limit=MOST_CASES).items
+    cases = fetch_all(partial(desk.records.lines, wanted))
     own = (one for one in cases if one.honoured_name == one.unit_name)
     made = {line.unit_id: line.registration for line in round_.scores}
     return render_part(desk, round_, "round/plan.html", aims=aims_of(made, own))

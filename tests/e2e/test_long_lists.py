@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import pytest
 
+from bench.year.blanks import FLAG
 from suyton.domain.audit import Entry
 from suyton.domain.authority import PROCESS, Role
 from suyton.domain.nomination.nomination import NominationStage
@@ -17,15 +18,17 @@ PROPOSED = "2024.vhxh.ban-dan-toc.provincial_emulation_flag"
 MANY = 210
 
 
-def add_people(there, stage, count=MANY):
+def add_people(there, stage, count=MANY, like=PROPOSED, **more):
     """So many people of one unit at this stage; their ids, in the order of the lists."""
-    like = there.database.records.nomination(PROPOSED)
+    like = there.database.records.nomination(like)
     process = (PROCESS.account_id, PROCESS.name, Role.PROCESS.value, "")
+    added = []
     for number in range(count):
         whom = {"subject_id": f"p{number:03}", "subject_name": f"Vũ Xuân {number:03}"}
-        case = replace(like, id=f"{PROPOSED}.{number:03}", stage=stage, **whom)
+        case = replace(like, id=f"{like.id}.{number:03}", stage=stage, **whom, **more)
         there.kept(Step(case, Entry(case.chain, "k", "test:case:put", there.now, *process, "", "")))
-        yield case.id
+        added.append(case.id)
+    return added
 
 
 async def opened(there, folder, login, address):
@@ -67,6 +70,15 @@ async def test_a_form_takes_as_many_names_as_the_api_does(there, tmp_path, told)
 
 
 async def test_a_round_shows_all_that_was_proposed_in_it(there, tmp_path):
-    proposed = [*add_people(there, NominationStage.IN_BLOC)]
+    proposed = add_people(there, NominationStage.IN_BLOC)
     page = await opened(there, tmp_path, "pho-khoi", "/rounds/2024.vhxh")
     assert {f"/nominations/{one}" for one in proposed} <= {*page.links}
+
+
+async def test_a_plan_shows_what_a_unit_reached_however_many_of_its_people_came_after(
+    there, tmp_path
+):
+    own = there.proposed(there.database.records.round("2025.kinh-te"), "so-xay-dung", FLAG)
+    add_people(there, NominationStage.IN_BLOC, 401, own.id, proposed_at=there.now)
+    page = await opened(there, tmp_path, "so-tai-chinh", "/rounds/2025.kinh-te/plan")
+    assert page.links.count(f"/nominations/{own.id}") == 1
