@@ -33,13 +33,17 @@ from suyton.domain.nomination.incidents import (
     Hold,
     HoldCause,
     Lateness,
+    Objection,
+    Publication,
     Recovery,
 )
 from suyton.domain.nomination.requests import (
     AnswerComplaint,
     AnswerConsultation,
+    AnswerObjection,
     CloseConsultation,
     CloseHold,
+    RecordObjection,
     RecordRecovery,
     WaiveLateness,
 )
@@ -60,7 +64,7 @@ from tests.e2e.forms_asked import FORMS
 from tests.e2e.test_pages_act import opened, send
 from tests.fixtures.database import new_postgres_database
 from tests.support.not_run import needs_postgresql
-from tests.support.people import Anyone
+from tests.support.people import STANDING, Anyone
 
 TEXTS = (
     "\0",
@@ -136,9 +140,12 @@ def at_once(populated: Registrar, monkeypatch: pytest.MonkeyPatch) -> None:
         carried = await DATA_CONVERTER.encode([asked])
         (request,) = await DATA_CONVERTER.decode(carried, [type(asked)])
         case = engine.case(sending)
+        request = replace(request, actor=asked.actor)  # who may do everything does not travel
         doing = request.to_act(sending.id, populated.now)
-        populated.kept(replace(request, actor=asked.actor).step(case, doing, populated.rulebook))
-        put(populated, case)
+        populated.kept(request.step(case, doing, populated.rulebook))
+        with monkeypatch.context() as putting_back:  # an item that was set aside is still held
+            putting_back.setattr("suyton.persistence.register.reserve_nominations", lambda *_: None)
+            put(populated, case)
         receipt = populated.database.records.receipt(sending.chain, sending.id)
         assert receipt is not None
         return receipt
@@ -169,10 +176,13 @@ NOW = datetime.now(UTC)
 SOON = (NOW + timedelta(days=40)).isoformat()
 TABLE = ScoreTable((Criterion("I.1", "Nhiệm vụ", "I", Decimal(100), evidence=True),), version=1)
 ASKED = Consultation("c1", "so-y-te", "Sở Y tế", "Thuế?", NOW, NOW)
+PUBLISHED = Publication(10, NOW + timedelta(days=10), (Objection("o1", "Đơn", NOW),))
 READY: Mapping[type[Request[Any]], Callable[[Any], Any]] = {
     CloseHold: lambda case: replace(case, holds=(Hold("h1", HoldCause.PRESS, NOW, "Đơn"),)),
     AnswerConsultation: lambda case: replace(case, consultations=(ASKED,)),
     CloseConsultation: lambda case: replace(case, consultations=(ASKED,)),
+    RecordObjection: lambda case: replace(case, publication=PUBLISHED),
+    AnswerObjection: lambda case: replace(case, publication=PUBLISHED),
     WaiveLateness: lambda case: replace(case, lateness=Lateness(NOW, NOW)),
     AnswerComplaint: lambda case: replace(case, complaint=Complaint("Sai", NOW)),
     RecordRecovery: lambda case: replace(
@@ -261,7 +271,7 @@ async def test_an_act_of_a_program_is_refused_or_done(
     async def sent(case: Any, body: Json) -> str:
         """The problem's code; empty where the act was done."""
         who = somebody(case, request)
-        caller = Caller(Account(who, who, who), Anyone(who, "Người"), NOW)
+        caller = Caller(Account(who, who, who), Anyone(who, "Người", STANDING.appointments), NOW)
         monkeypatch.setattr("api.identity._caller", lambda *_: caller)
         path = operation.path.format_map(
             {"hold_id": "h1", "consultation_id": "c1", "objection_id": "o1", **fitting(case)}
@@ -279,6 +289,7 @@ async def test_an_act_of_a_program_is_refused_or_done(
         before = await sent(case, ordinary)
         if not before:
             break
+    assert before not in {"not_authorised", "unknown"}, "no worst value would reach the act"
     for body in spoilt(ordinary):
         await sent(case, body)
     assert await sent(case, ordinary) == before

@@ -10,8 +10,8 @@ LONG_AGO = datetime(2000, 1, 1, tzinfo=UTC)
 class Anyone(Actor):
     """Somebody who may do and read everything."""
 
-    def holds(self, role: Role, scope_id: str, at: datetime) -> bool:
-        return True
+    def held(self, role: Role, scope_id: str, at: datetime) -> Appointment:
+        return Appointment(role, scope_id, LONG_AGO)
 
 
 def person(account_id: str, *roles: tuple[Role, str]) -> Actor:
