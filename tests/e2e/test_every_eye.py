@@ -3,8 +3,8 @@
 axe knows the rules of WCAG by which a machine can judge; what it finds is a fault.
 """
 
-from urllib.parse import urlsplit
-from zlib import crc32
+from collections.abc import Mapping
+from typing import Literal
 
 import pytest
 from axe_playwright_python.base import AXE_SCRIPT
@@ -128,8 +128,12 @@ PAGES = {
 }
 LANGUAGES = ("vi", "en")
 WIDTHS = (1280, 360)
-THEMES = ("light", "dark")
-VIOLATIONS = "axe.run({resultTypes: ['violations']}).then(seen => seen.violations)"
+THEMES: Mapping[Literal["light", "dark"], Mapping[str, object]] = {
+    "light": {},
+    "dark": {"runOnly": ["color-contrast"]},
+}
+"""With what axe is asked for in each."""
+VIOLATIONS = "only => axe.run({resultTypes: ['violations'], ...only}).then(seen => seen.violations)"
 
 
 @pytest.mark.parametrize("login", PAGES)
@@ -148,21 +152,19 @@ async def test_pages_are_whole_for_every_eye(browser, site, login, language):
 
 
 async def faults(page: Page) -> list[str]:
-    """What a machine can find wrong with the page as it stands, in both widths and both themes.
-
-    Pages are made of the same parts: one half is light when wide, the other when narrow.
-    """
+    """What a machine can find wrong with the page as it stands, in every look."""
     found = await too_wide(page)
     await page.evaluate(AXE_SCRIPT)
-    themes = THEMES if crc32(urlsplit(page.url).path.encode()) % 2 else reversed(THEMES)
-    for width, theme in zip(WIDTHS, themes, strict=True):
+    for width in WIDTHS:
         await page.set_viewport_size({"width": width, "height": 900})
-        await page.emulate_media(color_scheme=theme)
-        found += [
-            f"{theme} {width}: {rule['id']}: {node['html'][:120]}"
-            for rule in await page.evaluate(VIOLATIONS)
-            for node in rule["nodes"]
-        ]
+        # Another theme has other colours, and all else as it was.
+        for theme, rules in THEMES.items():
+            await page.emulate_media(color_scheme=theme)
+            found += [
+                f"{theme} {width}: {rule['id']}: {node['html'][:120]}"
+                for rule in await page.evaluate(VIOLATIONS, rules)
+                for node in rule["nodes"]
+            ]
     return found
 
 
