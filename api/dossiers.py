@@ -14,7 +14,7 @@ from suyton.domain.units.centre import Handover
 from suyton.persistence.database import Database
 from suyton.persistence.lists import NominationFilter
 from suyton.persistence.register_queries import DecisionFilter
-from suyton.persistence.transactions import fetch_all
+from suyton.persistence.transactions import read_all
 from suyton.ports import Rulebooks
 from suyton.rules.retention import GRANTED, retention
 
@@ -32,12 +32,12 @@ def list_ended(
     granted = NominationFilter(
         stages=GRANTED, decided=(date(year, 1, 1), date(year, 12, 31)), visible_to=sight
     )
-    decisions = fetch_all(partial(records.decisions, wanted=issued))
+    decisions = read_all(partial(records.decisions, wanted=issued))
     return [
         *sorted((one for one in decisions if one.province_id == province_id), key=day_of),
         *(
             one
-            for one in fetch_all(partial(records.nominations, granted))
+            for one in read_all(partial(records.nominations, granted))
             if _is_for_good(one, rulebooks)
         ),
     ]

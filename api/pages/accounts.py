@@ -33,7 +33,6 @@ from api.pages.forms import (
     Refusal,
     sent_form,
 )
-from api.pages.list_files import read_pages
 from api.pages.people import from_elsewhere, let_in
 from api.pages.sent_forms import answer_form, answers_form
 from api.pages.words import in_alphabet
@@ -69,6 +68,7 @@ from suyton.domain.person import (
 from suyton.domain.request import name_of
 from suyton.persistence.accounts import Link
 from suyton.persistence.register_queries import HistoryFilter
+from suyton.persistence.transactions import read_pages
 
 router = page_router("/people")
 

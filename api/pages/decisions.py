@@ -50,12 +50,12 @@ from api.pages.forms import (
     year_of,
 )
 from api.pages.higher_decisions import asked_above, way_to_answer
-from api.pages.list_files import FileKind, as_file, read_pages
+from api.pages.list_files import FileKind, as_file
+from api.pages.nomination_filter import list_with_chosen
 from api.pages.sent_forms import answer_form, answers_form, store_files
 from api.pages.words import Options
 from api.question import says
 from api.routing import page_router
-from api.schemas.fields import MOST_NAMES
 from api.sight import may_read, may_read_decision
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
@@ -84,6 +84,7 @@ from suyton.papers.decision import (
 )
 from suyton.persistence.lists import CaseLine, CaseOrder, NominationFilter, urgent_first
 from suyton.persistence.register_queries import DecisionFilter
+from suyton.persistence.transactions import read_pages
 from suyton.spreadsheets.sheet_writing import Value
 from workflows.options import PLACED_SOON
 
@@ -367,12 +368,10 @@ def show_draft_form(
 
 
 def _list_waiting(desk: Desk, chosen: tuple[str, ...]) -> tuple[CaseLine, ...]:
-    """What awaits a decision, by name: as much as one decision takes, and whatever was chosen."""
+    """What awaits a decision, by name."""
     stages = (NominationStage.AWAITING_DECISION,)
     wanted = NominationFilter(stages=stages, is_free=True, visible_to=desk.sight)
-    asked = (wanted, replace(wanted, ids=chosen)) if chosen else (wanted,)
-    pages = (desk.records.lines(one, CaseOrder.NAME, limit=MOST_NAMES) for one in asked)
-    return tuple({line.id: line for page in pages for line in page.items}.values())
+    return list_with_chosen(partial(desk.records.lines, order=CaseOrder.NAME), wanted, chosen)
 
 
 def read_subject(form: Form) -> str:

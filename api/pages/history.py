@@ -17,7 +17,7 @@ from starlette.responses import RedirectResponse, Response
 from api.pages.called import CaseTitles
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import year_of
-from api.pages.list_files import ROWS_OF_A_FILE, FileKind, as_file, read_pages
+from api.pages.list_files import ROWS_OF_A_FILE, FileKind, as_file
 from api.question import Names, ParsedQuestion, understood
 from api.routing import page_router
 from api.schemas.fields import SEARCH_LETTERS
@@ -25,6 +25,7 @@ from suyton.domain.audit import SealedEntry, says_what_was_sealed, seal
 from suyton.domain.calendar import HANOI
 from suyton.domain.short_forms import ALSO_CALLED
 from suyton.persistence.register_queries import HistoryFilter
+from suyton.persistence.transactions import read_pages
 from suyton.spreadsheets.sheet_writing import Value
 
 router = page_router()

@@ -1,15 +1,14 @@
 """Lists to take along: what a page lists, as a workbook or as text."""
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import partial
 from tempfile import TemporaryFile
-from typing import Literal, TypeVar
+from typing import Literal
 
 from starlette.responses import Response
 
 from api.files import MEDIA_TYPE, stream_file
 from api.pages.desk import Desk
-from suyton.persistence.transactions import Page
 from suyton.spreadsheets import list_writing
 from suyton.spreadsheets.sheet_writing import Value
 
@@ -25,18 +24,6 @@ _WRITERS: Mapping[FileKind, tuple[str, Callable[..., None]]] = {
     "xlsx": (MEDIA_TYPE, list_writing.write_workbook),
     "csv": ("text/csv; charset=utf-8", list_writing.write_text),
 }
-
-
-ItemT = TypeVar("ItemT")
-
-
-def read_pages(read: Callable[[str], Page[ItemT]]) -> Iterator[tuple[ItemT, ...]]:
-    """All of a list, page by page; ``read`` gives the page at a cursor."""
-    page = read("")
-    yield page.items
-    while page.next_cursor:
-        page = read(page.next_cursor)
-        yield page.items
 
 
 def as_file(

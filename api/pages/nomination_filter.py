@@ -1,20 +1,22 @@
 """What the address of a list asks for: which nominations, in what order."""
 
-from collections.abc import Mapping
-from dataclasses import dataclass
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, replace
 from datetime import date, datetime, timedelta
+from typing import TypeVar
 
 from starlette.datastructures import QueryParams
 
 from api.pages.forms import year_of
 from api.rendering import Names
-from api.schemas.fields import SEARCH_LETTERS
+from api.schemas.fields import MOST_NAMES, SEARCH_LETTERS
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI, end_of, is_over
-from suyton.domain.nomination.nomination import CLOSED, NominationStage
+from suyton.domain.nomination.nomination import CLOSED, Nomination, NominationStage
 from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
 from suyton.domain.yearly_table import MovementSort, TableLine, YearlyTable, period_of
-from suyton.persistence.lists import CaseOrder, NominationFilter, Sight
+from suyton.persistence.lists import CaseLine, CaseOrder, NominationFilter, Sight
+from suyton.persistence.transactions import Page
 from suyton.rules.yearly_tables import yearly_tables
 
 _S = NominationStage
@@ -145,3 +147,16 @@ def order_of(given: QueryParams, usual: CaseOrder) -> SortOrder:
     said = given.get("order", "")
     by = next((one for one in CaseOrder if one == said.removeprefix("-")), None)
     return SortOrder(by, said.startswith("-")) if by else SortOrder(usual, turned=False)
+
+
+ListedT = TypeVar("ListedT", bound=Nomination | CaseLine)
+
+
+def list_with_chosen(
+    ask: Callable[..., Page[ListedT]], wanted: NominationFilter, chosen: tuple[str, ...]
+) -> tuple[ListedT, ...]:
+    """As many as one agenda or decision takes, and after them whatever else was ticked in a list."""
+    page = ask(wanted, limit=MOST_NAMES)
+    further = tuple({*chosen} - {one.id for one in page.items}) if page.next_cursor else ()
+    more = ask(replace(wanted, ids=further), limit=MOST_NAMES).items if further else ()
+    return (*page.items, *more)

@@ -8,7 +8,7 @@ from starlette.datastructures import QueryParams
 from starlette.responses import Response
 
 from api.pages.desk import Desk, SignedIn
-from api.pages.list_files import ROWS_OF_A_FILE, FileKind, as_file, read_pages
+from api.pages.list_files import ROWS_OF_A_FILE, FileKind, as_file
 from api.pages.nomination_filter import STATIONS, SortOrder, TableFigure, cell_of, order_of
 from api.routing import page_router
 from suyton.domain.authority import Role
@@ -16,7 +16,7 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.rules.terms import CommendationKind
 from suyton.persistence.lists import CaseLine, CaseOrder, Facet, NominationFilter, urgent_first
-from suyton.persistence.transactions import Page
+from suyton.persistence.transactions import Page, read_pages
 from suyton.spreadsheets.sheet_writing import Value
 
 ROWS = 100

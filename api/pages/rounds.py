@@ -59,7 +59,7 @@ from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.sitting.minutes import minutes_of_round
 from suyton.domain.units.kinds import is_for
 from suyton.persistence.lists import NominationFilter
-from suyton.persistence.transactions import fetch_all
+from suyton.persistence.transactions import read_all
 
 router = page_router("/rounds")
 
@@ -124,7 +124,7 @@ def show_plan(round_id: str, desk: AnyDay) -> Response:
 def _plan(desk: Desk, round_: BlocRound) -> Response:
     units = tuple(line.unit_id for line in round_.scores)
     wanted = NominationFilter(year=round_.year, unit_ids=units, visible_to=desk.sight, on=desk.on)
-    cases = fetch_all(partial(desk.records.lines, wanted))
+    cases = read_all(partial(desk.records.lines, wanted))
     own = (one for one in cases if one.honoured_name == one.unit_name)
     made = {line.unit_id: line.registration for line in round_.scores}
     return render_part(desk, round_, "round/plan.html", aims=aims_of(made, own))
@@ -171,7 +171,7 @@ def render_part(desk: Desk, round_: BlocRound, template: str, **facts: Any) -> R
     """One part of the round's page, with the acts beside it."""
     records, head, units = desk.records, head_of(desk, round_), own_units(desk, round_)
     wanted = NominationFilter(round_id=round_.id, on=desk.on)
-    nominations = tuple(fetch_all(partial(records.nominations, wanted)))
+    nominations = tuple(read_all(partial(records.nominations, wanted)))
     afresh = [one for one in nominations if one.stage is NominationStage.AWAITING_FRESH_BALLOT]
     acts = tuple(one for one in head["acts"] if _makes_sense(one, round_, afresh))
     forms = _forms(desk, round_, acts, units, afresh)

@@ -12,6 +12,7 @@ from contextlib import AbstractContextManager, contextmanager, nullcontext
 from contextvars import ContextVar
 from dataclasses import dataclass, replace
 from datetime import datetime
+from itertools import chain
 from typing import Any, Generic, TypeVar
 
 from sqlalchemy import (
@@ -274,14 +275,18 @@ def fetch_page(
     return Page(tuple(row[0] for row in shown), following)
 
 
-def fetch_all(ask: Callable[..., Page[ItemT]]) -> Iterator[ItemT]:
-    """The items of every page of a list; ``ask`` takes a cursor and a limit."""
-    cursor = ""
-    while True:
-        page = ask(cursor=cursor, limit=500)
-        yield from page.items
-        if not (cursor := page.next_cursor):
-            return
+def read_pages(read: Callable[[str], Page[ItemT]]) -> Iterator[tuple[ItemT, ...]]:
+    """All of a list, page by page; ``read`` gives the page at a cursor."""
+    page = read("")
+    yield page.items
+    while page.next_cursor:
+        page = read(page.next_cursor)
+        yield page.items
+
+
+def read_all(ask: Callable[..., Page[ItemT]]) -> Iterator[ItemT]:
+    """The items of all pages; ``ask`` takes a cursor and a limit."""
+    return chain.from_iterable(read_pages(lambda cursor: ask(cursor=cursor, limit=500)))
 
 
 def _place(by: SortColumn) -> ColumnElement[Any]:

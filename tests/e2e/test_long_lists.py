@@ -53,7 +53,7 @@ async def test_all_that_awaits_the_council_is_on_the_form_that_convenes_it(there
 async def test_what_was_ticked_in_a_list_is_ticked_on_the_form_however_much_waits_before_it(
     there, tmp_path, monkeypatch, page, stage, act
 ):
-    monkeypatch.setattr(f"api.pages.{page}.MOST_NAMES", 2)
+    monkeypatch.setattr("api.pages.nomination_filter.MOST_NAMES", 2)
     *_, last = add_people(there, stage, 4)
     read = await opened(there, tmp_path, "so-noi-vu", f"/{page}/new?nomination_id={last}")
     assert read.form(act).untouched["nomination_id"] == [last]
