@@ -3,15 +3,11 @@
 from datetime import timedelta
 from decimal import Decimal
 
-from suyton.client import NoAnswer, Refused
 from suyton.demo import bloc_story, council_story, score_table_story
 from suyton.demo.exemplar_story import spread_exemplar
-from suyton.demo.player import Echo, Overdue, Player, ended_by
-from suyton.demo.province import BAC_KAN
-from suyton.demo.province_file import ProvinceFile, read_province
-from suyton.demo.site import Site
+from suyton.demo.player import Player
+from suyton.demo.province_file import ProvinceFile
 from suyton.demo.story_file import CandidateScript, DecisionScript, RoundScript
-from suyton.wording import Wording
 
 YEAR = 2024
 STORY_ID = f"bac-kan-{YEAR}"
@@ -64,23 +60,11 @@ CULTURE = RoundScript(
 )
 
 
-def open_second_round(base_url: str, *, echo: Echo = print) -> int:
-    """Leave 2024 open at the service at ``base_url``; 0, or 1 with the sentence given to ``echo``.
+def leave_open(player: Player, province: ProvinceFile) -> None:
+    """Bring each bloc of the year as far as its work is to wait for people.
 
     Doing it again changes nothing, whatever people did there meanwhile.
     """
-    province = read_province(BAC_KAN)
-    try:
-        with Site(base_url, province.initial_password) as site:
-            leave_open(Player(site, STORY_ID, echo), province)
-    except (Refused, Overdue, NoAnswer) as fault:
-        echo(f"\n{ended_by(fault, Wording.load())}")
-        return 1
-    return 0
-
-
-def leave_open(player: Player, province: ProvinceFile) -> None:
-    """Bring each bloc of the year as far as its work is to wait for people."""
     player.step("next_exemplar")
     spread_exemplar(player)
     player.step("next_scoring")

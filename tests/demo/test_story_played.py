@@ -10,7 +10,9 @@ import pytest
 from suyton.client import Json
 from suyton.demo.council_story import STANDING_OFFICER
 from suyton.demo.player import Player
-from suyton.demo.second_round import open_second_round
+from suyton.demo.province import BAC_KAN
+from suyton.demo.province_file import read_province
+from suyton.demo.second_round import STORY_ID, leave_open
 from suyton.demo.site import Site
 from suyton.demo.story import STORIES, play
 from suyton.demo.story_file import Story, read_story
@@ -231,7 +233,9 @@ async def test_the_leader_of_the_first_round_is_asked_for_nothing_in_the_second(
 async def test_opening_the_second_round_again_does_nothing(played):
     before = played.database.records.chain("round:2024.vhxh")
     lines: list[str] = []
-    assert await asyncio.to_thread(open_second_round, played.base_url, echo=lines.append) == 0
+    with Site(played.base_url, PASSWORD) as site:
+        player = Player(site, STORY_ID, lines.append)
+        await asyncio.to_thread(leave_open, player, read_province(BAC_KAN))
     assert played.database.records.chain("round:2024.vhxh") == before
     assert not [line for line in lines if "✓" in line]
 
