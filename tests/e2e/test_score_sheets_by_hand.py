@@ -58,7 +58,8 @@ async def adopt_the_table(browser: Browser, site: str) -> None:
 
 async def fill_from_a_file(browser: Browser, site: str, folder: Path) -> None:
     async with hand(browser, site, UNIT) as unit:
-        await unit.follow("Tự chấm điểm")
+        # Other tests may have left it the same task for another year.
+        await unit.page.locator(f'main a[href*="{ROUND}"]', has_text="Tự chấm điểm").first.click()
         async with unit.page.expect_download() as download:
             await unit.follow("Tải phiếu (XLSX)")
         taken = folder / (await download.value).suggested_filename
