@@ -24,6 +24,7 @@ from suyton.domain.letters import ADDRESS, LetterTopic, MailWish, Rhythm
 from suyton.domain.task import Task
 from suyton.persistence.database import Database
 from suyton.persistence.letters import KEPT, Letter
+from suyton.persistence.transactions import read_all
 from suyton.ports import PostAway
 from suyton.settings import Settings
 from suyton.wording import Wording
@@ -165,13 +166,11 @@ class OfficePost:
                 ],
             )
         if LetterTopic.NEWS in wanted:
+            since = max(wish.chosen_at, now - KEPT)
+            news = read_all(partial(records.notices, person, now, since=since))
             yield (
                 LetterTopic.NEWS,
-                [
-                    say(f"notice.{one.code}", **self._told(wish, one.told))
-                    for one in records.notices(person, now).items
-                    if one.at > max(wish.chosen_at, now - KEPT)
-                ],
+                [say(f"notice.{one.code}", **self._told(wish, one.told)) for one in news],
             )
 
     def _lines(

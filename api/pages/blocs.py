@@ -26,8 +26,7 @@ router = page_router("/blocs")
 def list_blocs(desk: AnyDay) -> Response:
     """Every bloc of the province, with its latest year where this person may read it."""
     records = desk.records
-    seen = records.rounds(visible_to=desk.sight).items
-    latest = {one.bloc_id: one for one in reversed(seen)}
+    latest = records.latest_rounds(desk.sight)
     founds = ROTATION.open_acts(
         BlocYearStage.NEW, desk.acting_person, own_scopes(desk.acting_person, desk.now), desk.now
     )

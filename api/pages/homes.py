@@ -399,12 +399,11 @@ def _is_paper(one: Todo) -> bool:
 
 def _of_council(desk: Desk) -> Response:
     """Open votes, and the sittings to come."""
-    found = desk.parts.records.sittings(limit=20, visible_to=desk.sight)
-    sittings = [one for one in found.items if not one.is_closed]
+    sittings = desk.parts.records.sittings_under_way(desk.sight)
     return desk.page(
         "home/council.html",
         todos=todos(desk),
-        sittings=sorted(sittings, key=lambda one: one.meets_at),
+        sittings=sittings,
         about={
             subject: one for one in sittings for subject in (one.chain, f"ballot:{one.ballot_id}")
         },

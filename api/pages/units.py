@@ -230,7 +230,7 @@ def show_unit(unit_id: str, desk: SignedIn) -> Response:
         ],
         cases=desk.parts.records.nominations(
             NominationFilter(unit_id=unit_id, visible_to=desk.sight)
-        ).items,
+        ),
         joined=[one.unit_id for one in units.merged_into(unit_id)],
         acts=PROCEDURE.open_acts(stage_of(unit), desk.actor, where, desk.now),
         others=[

@@ -96,10 +96,17 @@ class Tasks(Queries):
             return {noun: OpenCount(tasks, late) for noun, tasks, late in session.execute(counted)}
 
     def notices(
-        self, actor: Actor, at: datetime, cursor: str = "", limit: int = 50
+        self,
+        actor: Actor,
+        at: datetime,
+        cursor: str = "",
+        limit: int = 50,
+        since: datetime | None = None,
     ) -> Page[Notice]:
         """The latest first."""
         statement = select(NoticeRow).where(addressed_to(actor, at, NoticeRow))
+        if since:
+            statement = statement.where(NoticeRow.at > since)
         with self._transactions.read() as session:
             page = fetch_page(session, statement, _NOTICES, cursor, limit)
             return page.of(lambda row: Notice(**from_columns(row, Notice)))

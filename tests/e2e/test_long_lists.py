@@ -1,6 +1,7 @@
-"""A page that acts on many nominations leaves none of them out in silence."""
+"""A page leaves nothing out of a long list in silence."""
 
 from dataclasses import replace
+from datetime import timedelta
 
 import pytest
 
@@ -9,6 +10,7 @@ from suyton.domain.audit import Entry
 from suyton.domain.authority import PROCESS, Role
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.procedure import Step
+from suyton.domain.sitting.state import SittingStage
 from tests.e2e.page_reading import open_page
 from tests.e2e.signing_in import sign_in
 from tests.e2e.told import telling
@@ -21,14 +23,19 @@ MANY = 210
 def add_people(there, stage, count=MANY, like=PROPOSED, **more):
     """So many people of one unit at this stage; their ids, in the order of the lists."""
     like = there.database.records.nomination(like)
-    process = (PROCESS.account_id, PROCESS.name, Role.PROCESS.value, "")
     added = []
     for number in range(count):
         whom = {"subject_id": f"p{number:03}", "subject_name": f"Vũ Xuân {number:03}"}
-        case = replace(like, id=f"{like.id}.{number:03}", stage=stage, **whom, **more)
-        there.kept(Step(case, Entry(case.chain, "k", "test:case:put", there.now, *process, "", "")))
-        added.append(case.id)
+        added.append(put(there, like, id=f"{like.id}.{number:03}", stage=stage, **whom, **more))
     return added
+
+
+def put(there, like, **fields):
+    """Write a new case that is like this one; its id."""
+    case = replace(like, revision=1, **fields)
+    process = (PROCESS.account_id, PROCESS.name, Role.PROCESS.value, "")
+    there.kept(Step(case, Entry(case.chain, "k", "test:case:put", there.now, *process, "", "")))
+    return case.id
 
 
 async def opened(there, folder, login, address):
@@ -82,3 +89,28 @@ async def test_a_plan_shows_what_a_unit_reached_however_many_of_its_people_came_
     add_people(there, NominationStage.IN_BLOC, 401, own.id, proposed_at=there.now)
     page = await opened(there, tmp_path, "so-tai-chinh", "/rounds/2025.kinh-te/plan")
     assert page.links.count(f"/nominations/{own.id}") == 1
+
+
+async def test_every_bloc_is_listed_with_its_latest_year_however_many_others_have(there, tmp_path):
+    like = there.database.records.round("2025.kinh-te")
+    for year in range(2026, 2080):
+        put(there, like, id=f"{year}.kinh-te", year=year)
+    page = await opened(there, tmp_path, "so-noi-vu", "/blocs")
+    rounds = {link for link in page.links if link.startswith("/rounds/")}
+    assert rounds == {"/rounds/2079.kinh-te", "/rounds/2024.vhxh", "/rounds/2024.noi-chinh"}
+
+
+async def test_a_unit_with_more_cases_than_its_page_shows_leads_to_all(there, tmp_path):
+    every = "/nominations?unit_id=ban-dan-toc"
+    assert every not in (await opened(there, tmp_path, "so-noi-vu", "/units/ban-dan-toc")).links
+    add_people(there, NominationStage.IN_BLOC, 50)
+    assert every in (await opened(there, tmp_path, "so-noi-vu", "/units/ban-dan-toc")).links
+
+
+async def test_a_member_is_shown_a_sitting_to_come_however_many_were_held_since(there, tmp_path):
+    like = there.database.records.sitting("s-0")
+    for number in range(20):
+        over = {"stage": SittingStage.CANCELLED, "stage_since": there.now + timedelta(hours=1)}
+        put(there, like, id=f"later-{number}", agenda=(), **over)
+    page = await opened(there, tmp_path, "uy-vien-02", "/tasks")
+    assert "/sittings/s-1" in page.links
