@@ -19,14 +19,19 @@ from suyton.domain.ballot.ballot import (
 )
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import Ratio
-from tests.unit.domain.cases import FLAG, MERIT, ballot, ballot_rule, candidate
+from tests.unit.domain.cases import FLAG, MERIT, ballot, ballot_rule, candidate, tally_of
+from tests.unit.domain.tied_cases import results
 
 SHARES = (Ratio(4, 5), Ratio(9, 10), Ratio(2, 3), Ratio(1, 2), Ratio(0, 1), Ratio(1, 1))
 
 
+def fraction_of(share: Ratio) -> Fraction:
+    return Fraction(share.numerator, share.denominator)
+
+
 @pytest.mark.parametrize("share", SHARES, ids=str)
 def test_the_least_number_is_exact_for_every_electorate_up_to_a_hundred(share):
-    wanted = Fraction(share.numerator, share.denominator)
+    wanted = fraction_of(share)
     for total in range(101):
         least = share.least_of(total)
         assert least >= wanted * total
@@ -57,18 +62,9 @@ def test_a_share_outside_nought_to_one_is_no_ratio(above, below):
         Ratio(above, below)
 
 
-def yes_from(voters: int, slate: tuple[Candidate, ...]) -> list[Choices]:
-    return [{item.nomination_id: Choice.YES for item in slate} for _ in range(voters)]
-
-
 def one_line(yes: int, no: int, electorate: int, rule: BallotRule) -> LineResult:
-    slate = (candidate(),)
-    papers: list[Choices] = [
-        *yes_from(yes, slate),
-        *({slate[0].nomination_id: Choice.NO} for _ in range(no)),
-    ]
-    tally = count(ballot(slate, electorate=electorate, rules={FLAG: rule}), papers)
-    return tally.lines[0].result
+    box = ballot((candidate(),), electorate=electorate, rules={FLAG: rule})
+    return tally_of(box, yes + no, [yes]).lines[0].result
 
 
 def test_an_absent_member_weighs_like_a_no_because_the_base_is_the_whole_membership():
@@ -103,18 +99,16 @@ def test_a_member_who_is_there_and_casts_no_paper_is_no_voter_for_the_quorum():
         slate, electorate=10, rules=rules, voter_role=Role.COUNCIL_MEMBER, roll=present
     )
     by_papers = replace(council, quorum_by_votes=True)
-    assert count(by_papers, yes_from(8, slate)).lines[0].result is LineResult.CARRIED
-    assert count(by_papers, yes_from(7, slate)).lines[0].result is LineResult.QUORUM_MISSED
+    assert tally_of(by_papers, 8, [8]).lines[0].result is LineResult.CARRIED
+    assert tally_of(by_papers, 7, [7]).lines[0].result is LineResult.QUORUM_MISSED
     # A count that was published before is counted again as it was then.
-    assert count(council, yes_from(7, slate)).lines[0].result is LineResult.CARRIED
+    assert tally_of(council, 7, [7]).lines[0].result is LineResult.CARRIED
 
 
 def test_the_quorum_is_that_of_the_awards_still_on_the_slate():
     strict, lenient = ballot_rule(quorum=Ratio(1, 1)), ballot_rule(quorum=Ratio(1, 2))
-    left = (candidate(award_id=MERIT),)
-    tally = count(
-        ballot(left, electorate=10, rules={FLAG: strict, MERIT: lenient}), yes_from(6, left)
-    )
+    left = ballot((candidate(award_id=MERIT),), electorate=10, rules={FLAG: strict, MERIT: lenient})
+    tally = tally_of(left, 6, [6])
     assert (tally.quorum_needed, tally.quorum_met) == (5, True)
 
 
@@ -125,16 +119,8 @@ def test_an_empty_slate_counts_to_nothing():
 
 def three(votes: tuple[int, int, int], quota: int, ranking: Ranking = ()) -> list[str]:
     slate = tuple(candidate(name, MERIT) for name in ("a", "b", "c"))
-    papers: list[Choices] = [
-        {
-            item.nomination_id: Choice.YES if voter < yes else Choice.NO
-            for item, yes in zip(slate, votes, strict=True)
-        }
-        for voter in range(10)
-    ]
     rules = {MERIT: ballot_rule(threshold=Ratio(1, 2), quota=quota)}
-    tally = count(ballot(slate, electorate=10, rules=rules), papers, ranking)
-    return [line.result.value for line in tally.lines]
+    return results(tally_of(ballot(slate, electorate=10, rules=rules), 10, votes, ranking))
 
 
 def test_over_the_quota_the_highest_votes_go_forward():
@@ -195,33 +181,22 @@ rules_drawn = st.fixed_dictionaries(
 def test_the_count_agrees_with_one_made_by_hand_on_fractions(vote, rules):
     slate, electorate, papers = vote
     tally = count(ballot(slate, electorate=electorate, rules=rules), papers)
+    turnout = Fraction(len(papers), electorate)
+    enough = all(turnout >= fraction_of(rules[item.award_id].quorum) for item in slate)
     by_name = {line.nomination_id: line for line in tally.lines}
     for item in slate:
         rule = rules[item.award_id]
         yes = sum(1 for said in papers if said[item.nomination_id] == "yes")
-        passes = Fraction(yes, electorate) >= Fraction(
-            rule.threshold.numerator, rule.threshold.denominator
-        )
+        passes = Fraction(yes, electorate) >= fraction_of(rule.threshold)
         shown = by_name[item.nomination_id]
         assert shown.yes == yes
         assert shown.yes + shown.no + shown.abstain == len(papers)
-        enough = all(
-            Fraction(len(papers), electorate)
-            >= Fraction(
-                rules[other.award_id].quorum.numerator, rules[other.award_id].quorum.denominator
-            )
-            for other in slate
-        )
         if not enough:
             assert shown.result is LineResult.QUORUM_MISSED
         elif not passes:
             assert shown.result is LineResult.BELOW_THRESHOLD
         else:
-            assert shown.result in {
-                LineResult.CARRIED,
-                LineResult.OVER_QUOTA,
-                LineResult.TIE_LOST,
-            }
+            assert shown.result in {LineResult.CARRIED, LineResult.OVER_QUOTA, LineResult.TIE_LOST}
 
 
 @given(votes(), rules_drawn, st.randoms(use_true_random=False))

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from suyton.domain.authority import PROCESS, Role
-from suyton.domain.ballot.ballot import Choice, Choices, Tally, count
+from suyton.domain.ballot.ballot import Tally
 from suyton.domain.decision import decision
 from suyton.domain.errors import NoSeats, NotForThisBody, ReasonMissing
 from suyton.domain.nomination.nomination import NominationStage
@@ -36,6 +36,7 @@ from tests.unit.domain.cases import (
     rulebook,
     sitting,
     someone,
+    tally_of,
 )
 
 SEATS = tuple(
@@ -90,12 +91,8 @@ def test_a_body_lists_only_what_the_route_gives_it(reviewed_by, sits, listed):
 
 def voted(yes: int, cast: int) -> Tally:
     """Four units vote on the flag of one candidate: quorum 3, threshold 4/5, so all four."""
-    slate = (candidate(UNIT, FLAG),)
-    papers: list[Choices] = [
-        {slate[0].nomination_id: Choice.YES if place < yes else Choice.NO} for place in range(cast)
-    ]
     rules = {FLAG: ballot_rule(threshold=Ratio(4, 5), quorum=Ratio(2, 3), quota=1)}
-    return count(ballot(slate, electorate=4, rules=rules), papers)
+    return tally_of(ballot((candidate(UNIT, FLAG),), electorate=4, rules=rules), cast, [yes])
 
 
 @pytest.mark.parametrize(

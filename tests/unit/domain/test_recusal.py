@@ -15,6 +15,7 @@ from suyton.domain.ballot.ballot import (
     own_lines,
 )
 from suyton.domain.ballot.published import (
+    PublishedCount,
     PublishedLine,
     PublishedPaper,
     arithmetic,
@@ -92,13 +93,17 @@ def test_a_paper_that_lacks_a_line_of_nobodys_own_cannot_be_counted():
 # --- what is published -------------------------------------------------------------------------
 
 
-def laid_open(asked: Ballot, cast: list[Choices]) -> list[tuple[str, ...]]:
+def publish(asked: Ballot, cast: list[Choices]) -> PublishedCount:
     opened = tuple(
         PublishedPaper(paper) if asked.secret else PublishedPaper(paper, voter.id, voter.name)
         for paper, voter in zip(cast, asked.roll, strict=False)
     )
     sums = tuple(f"{place:064}" for place in range(len(cast)))
-    laid = publish_count(asked, sums, opened, (), ())
+    return publish_count(asked, sums, opened, (), ())
+
+
+def laid_open(asked: Ballot, cast: list[Choices]) -> list[tuple[str, ...]]:
+    laid = publish(asked, cast)
     assert examine(laid).faults == ()
     assert recount(laid) == laid.tally == count(asked, cast)
     return [tuple(paper.choices) for paper in laid.papers]
@@ -120,13 +125,12 @@ def test_the_marks_of_each_line_are_sorted_so_that_no_order_ties_them_together()
         {OWN: Choice.NO, OTHER: Choice.YES},
         {OWN: Choice.ABSTAIN, OTHER: Choice.YES},
     ]
-    opened = tuple(PublishedPaper(paper) for paper in cast)
-    laid = publish_count(asked, tuple(f"{n:064}" for n in range(4)), opened, (), ())
+    laid = publish(asked, cast)
     assert laid.lines == (
         PublishedLine(OWN, (Choice.ABSTAIN, Choice.NO, Choice.YES)),
         PublishedLine(OTHER, (Choice.NO, Choice.YES, Choice.YES)),
     )
-    assert laid == publish_count(asked, laid.sealed, opened[::-1], (), ())
+    assert laid == publish(asked, cast[::-1])
 
 
 def test_an_open_ballot_names_its_voters_and_is_published_whole():
@@ -142,8 +146,7 @@ def test_with_those_withdrawn_whose_own_it_was_papers_are_whole_again():
 
 def test_a_line_that_was_tampered_with_is_found():
     asked = box(Recusal.STAYS)
-    opened = tuple(PublishedPaper(paper) for paper in papers(asked))
-    laid = publish_count(asked, tuple(f"{n:064}" for n in range(5)), opened, (), ())
+    laid = publish(asked, papers(asked))
     first, second = laid.lines
     turned = replace(first, choices=(Choice.NO, *first.choices[1:]))
     turned = replace(turned, choices=tuple(sorted(turned.choices)))

@@ -8,7 +8,7 @@ import pytest
 from suyton.domain import errors
 from suyton.domain.authority import PROCESS, Role
 from suyton.domain.ballot import ties
-from suyton.domain.ballot.ballot import Tally, count
+from suyton.domain.ballot.ballot import Tally
 from suyton.domain.ballot.ties import SecondBallot
 from suyton.domain.nomination import incidents
 from suyton.domain.procedure import Step
@@ -16,7 +16,7 @@ from suyton.domain.round import bloc_round as year
 from suyton.domain.round import outcomes
 from suyton.domain.round.bloc_round import BlocRound, RoundStage
 from suyton.domain.round.requests import BreakTie, HoldSecondBallot, ReportRound
-from suyton.domain.rules.rulebook import BallotRule, Rulebook
+from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import PaperForm, TieRule
 from tests.unit.domain.cases import (
     DAY,
@@ -31,6 +31,7 @@ from tests.unit.domain.cases import (
     done,
     rulebook,
     someone,
+    tally_of,
 )
 from tests.unit.domain.tied_cases import (
     ELECTORATE,
@@ -40,19 +41,17 @@ from tests.unit.domain.tied_cases import (
     C,
     D,
     first,
-    papers,
     results,
     rule_of,
+    second_count,
 )
 
 LEADER = someone(Role.BLOC_LEADER)
 
 
-def again(second: SecondBallot, votes: Sequence[int], cast: int = ELECTORATE) -> Tally:
+def again(second: SecondBallot, votes: Sequence[int]) -> Tally:
     """The whole count once the second ballot is in."""
-    rules = {line.award_id: line.rule for line in second.rules}
-    box = replace(ballot(second.slate, electorate=ELECTORATE, rules=rules), id="b2")
-    return ties.merge_second_ballot(second, count(box, papers(box, cast, votes)))
+    return ties.merge_second_ballot(second, second_count(second, "b2", votes))
 
 
 def call(
@@ -63,12 +62,8 @@ def call(
 
 def test_where_the_pack_allows_it_the_count_asks_for_a_second_ballot_first():
     for tie_rule in TieRule:
-        assert results(first(rule_of(1, tie_rule))) == [
-            "carried",
-            "tie_again",
-            "tie_again",
-            "below_threshold",
-        ]
+        tally = first(rule_of(1, tie_rule))
+        assert results(tally) == ["carried", "tie_again", "tie_again", "below_threshold"]
     assert results(first(rule_of(0)))[1] == "tie_open"
 
 
@@ -92,10 +87,8 @@ def test_what_the_second_ballot_says_is_put_into_the_first_count():
 
 
 def test_whoever_gets_fewer_votes_in_the_second_ballot_is_over_the_quota():
-    assert results(again(call(first(rule_of(1)), rule_of(1)), (6, 7)))[1:3] == [
-        "over_quota",
-        "carried",
-    ]
+    whole = again(call(first(rule_of(1)), rule_of(1)), (6, 7))
+    assert results(whole)[1:3] == ["over_quota", "carried"]
 
 
 @pytest.mark.parametrize(
@@ -142,7 +135,7 @@ def test_an_award_without_second_ballots_stays_with_whoever_chairs_meanwhile():
     slate = (candidate("x", FLAG), candidate("y", FLAG), *SLATE[1:3])
     rules = {FLAG: replace(rule_of(0), quota=1), MERIT: replace(rule_of(1), quota=1)}
     box = ballot(slate, electorate=ELECTORATE, rules=rules)
-    tied = count(box, papers(box, ELECTORATE, (6, 6, 7, 7)))
+    tied = tally_of(box, ELECTORATE, (6, 6, 7, 7))
     second = ties.next_second_ballot(tied, slate, rules, None)
     assert [one.nomination_id for one in second.slate] == [B, C]
     assert results(again(second, (6, 2))) == ["tie_open", "tie_open", "carried", "below_threshold"]
@@ -153,11 +146,11 @@ def test_an_award_without_second_ballots_stays_with_whoever_chairs_meanwhile():
 BOOK = rulebook(award_rule(MERIT, bloc=rule_of(1)))
 
 
-def tied_round(book: Rulebook = BOOK) -> BlocRound:
+def tied_round() -> BlocRound:
     opened = replace(
         bloc_round(RoundStage.BALLOTING), slate=SLATE, ballot_id="r.b1", ballots_held=1
     )
-    tally = first(book.award(MERIT).bloc_ballot)
+    tally = first(BOOK.award(MERIT).bloc_ballot)
     return year.enter_count(opened, tally, act(PROCESS)).state
 
 
@@ -188,11 +181,7 @@ def test_the_leader_chooses_only_once_the_second_ballot_was_held():
         done(tied_round(), BreakTie(LEADER, (B,), "better"), BOOK)
     assert due.value.facts == {"names": "Unit b, Unit c"}
     held = hold(tied_round())
-    assert held.second
-    box = replace(
-        ballot(held.second.slate, electorate=ELECTORATE), rules=held.second.rules, id=held.ballot_id
-    )
-    counted = count(box, papers(box, ELECTORATE, (6, 6)))
+    counted = second_count(held.second, held.ballot_id, (6, 6))
     still = year.enter_count(held, counted, act(PROCESS)).state
     assert still.stage is RoundStage.TIED
     assert [task.act for task in year.awaited_tasks(still)] == ["break_tie"]
@@ -211,10 +200,7 @@ def test_with_room_for_all_who_are_left_the_leader_says_so_without_a_second_ball
 
 def voted(round_: BlocRound, cast: int, votes: Sequence[int]) -> Step[BlocRound]:
     """The round once the second ballot under way is counted."""
-    assert round_.second
-    rules = {line.award_id: line.rule for line in round_.second.rules}
-    box = ballot(round_.second.slate, electorate=ELECTORATE, rules=rules)
-    tally = count(replace(box, id=round_.ballot_id), papers(box, cast, votes))
+    tally = second_count(round_.second, round_.ballot_id, votes, cast)
     return year.enter_count(round_, tally, act(PROCESS, "too few"))
 
 

@@ -24,7 +24,17 @@ from tests.unit.domain.cases import (
     sitting,
     someone,
 )
-from tests.unit.domain.tied_cases import ELECTORATE, SLATE, A, B, C, first, papers, results, rule_of
+from tests.unit.domain.tied_cases import (
+    ELECTORATE,
+    SLATE,
+    A,
+    B,
+    C,
+    first,
+    results,
+    rule_of,
+    second_count,
+)
 
 COUNCIL_BOOK = rulebook(award_rule(MERIT, council=rule_of(1)))
 CHAIR = member(1)
@@ -81,13 +91,8 @@ def test_no_item_is_set_aside_once_those_tied_are_voted_on_again():
 
 def test_the_second_ballot_concludes_the_sitting_with_the_rest_as_counted_before():
     held = hold_at(tied_sitting())
-    assert held.second
-    box = replace(
-        ballot(held.second.slate, electorate=ELECTORATE), rules=held.second.rules, id=held.ballot_id
-    )
-    over = council.conclude_sitting(
-        held, count(box, papers(box, ELECTORATE, (8, 6))), act(PROCESS)
-    ).state
+    tally = second_count(held.second, held.ballot_id, (8, 6))
+    over = council.conclude_sitting(held, tally, act(PROCESS)).state
     assert over.stage is SittingStage.CONCLUDED
     assert over.tally
     assert results(over.tally) == ["carried", "carried", "over_quota", "below_threshold"]

@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 
 from suyton.domain.authority import PROCESS, Role
 from suyton.domain.ballot import ties
-from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine, count
+from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
 from suyton.domain.errors import NotInTheChair, TieBreakWrong
 from suyton.domain.round import bloc_round as year
 from suyton.domain.round import requests as round_requests
@@ -31,8 +31,9 @@ from tests.unit.domain.cases import (
     rulebook,
     sitting,
     someone,
+    tally_of,
 )
-from tests.unit.domain.tied_cases import ELECTORATE, papers, results
+from tests.unit.domain.tied_cases import ELECTORATE, results
 
 
 def counted(votes: Sequence[int], quota: int, rule: TieRule) -> Tally:
@@ -40,7 +41,7 @@ def counted(votes: Sequence[int], quota: int, rule: TieRule) -> Tally:
     slate = tuple(candidate(f"u{place}", MERIT) for place in range(len(votes)))
     rules = {MERIT: ballot_rule(threshold=Ratio(1, 2), quota=quota, tie=rule)}
     box = ballot(slate, electorate=ELECTORATE, rules=rules)
-    return count(box, papers(box, ELECTORATE, votes))
+    return tally_of(box, ELECTORATE, votes)
 
 
 def id_of(place: int) -> str:

@@ -3,10 +3,11 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from suyton.domain.ballot.ballot import Ballot, Choice, Choices, Tally, count
+from suyton.domain.ballot.ballot import Tally
+from suyton.domain.ballot.ties import SecondBallot
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import Ratio, TieRule
-from tests.unit.domain.cases import MERIT, ballot, ballot_rule, candidate
+from tests.unit.domain.cases import MERIT, ballot, ballot_rule, candidate, tally_of
 
 ELECTORATE = 10
 SLATE = tuple(candidate(name, MERIT) for name in "abcd")
@@ -18,20 +19,19 @@ def rule_of(times: int, tie: TieRule = TieRule.CASTING) -> BallotRule:
     return replace(rule, second_ballots=times)
 
 
-def papers(box: Ballot, cast: int, votes: Sequence[int]) -> list[Choices]:
-    return [
-        {
-            one.nomination_id: Choice.YES if voter < yes else Choice.NO
-            for one, yes in zip(box.slate, votes, strict=True)
-        }
-        for voter in range(cast)
-    ]
-
-
 def first(rule: BallotRule, votes: Sequence[int] = (9, 7, 7, 4)) -> Tally:
     """By default a is in, b and c are tied for the one place left, d has too few."""
     box = ballot(SLATE, electorate=ELECTORATE, rules={MERIT: rule})
-    return count(box, papers(box, ELECTORATE, votes))
+    return tally_of(box, ELECTORATE, votes)
+
+
+def second_count(
+    second: SecondBallot | None, ballot_id: str, votes: Sequence[int], cast: int = ELECTORATE
+) -> Tally:
+    """The count of a second ballot by itself; one must be under way."""
+    assert second
+    box = replace(ballot(second.slate, electorate=ELECTORATE), rules=second.rules, id=ballot_id)
+    return tally_of(box, cast, votes)
 
 
 def results(tally: Tally) -> list[str]:

@@ -10,7 +10,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from suyton.domain.authority import PROCESS, Role
-from suyton.domain.ballot.ballot import Choice, Choices, LineResult, Tally, count
+from suyton.domain.ballot.ballot import LineResult, Tally
 from suyton.domain.errors import CaseHeld, DomainError
 from suyton.domain.nomination.incidents import Hold, HoldCause
 from suyton.domain.nomination.nomination import (
@@ -30,7 +30,7 @@ from suyton.domain.rules.rulebook import AwardRule, BallotRule
 from suyton.domain.rules.terms import END_OF, Measure, Ratio, Station, SubjectKind
 from suyton.rules import RulePacks
 from tests.support.rows import each_of
-from tests.unit.domain.cases import FLAG, NOW, ballot, candidate, nomination, someone
+from tests.unit.domain.cases import FLAG, NOW, ballot, candidate, nomination, someone, tally_of
 from tests.unit.rules_tables.table import YEAR, awards, book, claim_of, record_of, rows
 
 OVERLAYS = ("", "bac-kan", "son-ha")
@@ -69,11 +69,8 @@ def _least(share: Ratio, total: int) -> int:
 
 
 def _counted(rule: BallotRule, total: int, yes: int, no: int) -> Tally:
-    item = candidate()
-    papers: list[Choices] = [{item.nomination_id: Choice.YES}] * yes
-    papers += [{item.nomination_id: Choice.NO}] * no
-    free = replace(rule, quota=None)
-    return count(ballot((item,), electorate=total, rules={FLAG: free}), papers)
+    box = ballot((candidate(),), electorate=total, rules={FLAG: replace(rule, quota=None)})
+    return tally_of(box, yes + no, [yes])
 
 
 @pytest.mark.parametrize("rule", BALLOT_RULES.values(), ids=BALLOT_RULES)
