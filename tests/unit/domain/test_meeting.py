@@ -1,7 +1,5 @@
 """Where a vote is held and who counts: what is kept of what was typed, and what the book says."""
 
-from datetime import timedelta
-
 import pytest
 
 from suyton.domain.ballot.ballot import Meeting, meeting_facts, meeting_of
@@ -9,8 +7,9 @@ from suyton.domain.round.bloc_round import RoundStage
 from suyton.domain.round.requests import OpenBallot
 from suyton.domain.sitting.requests import RecordPresence
 from tests.unit.domain.cases import DAY, NOW, bloc_round, done, proposed
+from tests.unit.domain.sitting_cases import CONVENED, SECRETARY, members
 from tests.unit.domain.test_bloc_round import LEADER
-from tests.unit.domain.test_sitting import CONVENED, RULES, SECRETARY, names
+from tests.unit.domain.test_sitting import RULES
 
 MET = Meeting("Hội trường A", ("Nguyễn Văn Đếm", "Trần Thị Ghi"))
 
@@ -50,8 +49,7 @@ def test_a_conference_keeps_what_its_leader_says_when_the_ballot_opens():
 
 @pytest.mark.parametrize(("there", "kept"), [(12, MET), (11, None)])
 def test_a_sitting_keeps_it_with_the_presence_unless_it_is_put_off(there, kept):
-    present = names(*range(1, there + 1))
-    until = NOW + timedelta(days=2)
+    present, until = members(there), NOW + 2 * DAY
     presence = RecordPresence(
         SECRETARY, present, until, NOW + 7 * DAY, place=MET.place, tellers=MET.tellers
     )

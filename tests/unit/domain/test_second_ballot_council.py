@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from suyton.domain import errors
-from suyton.domain.authority import PROCESS, Actor, Role
+from suyton.domain.authority import PROCESS, Actor
 from suyton.domain.ballot.ballot import Choice, count
 from suyton.domain.sitting import outcomes
 from suyton.domain.sitting import requests as of_sitting
@@ -21,9 +21,8 @@ from tests.unit.domain.cases import (
     done,
     member,
     rulebook,
-    sitting,
-    someone,
 )
+from tests.unit.domain.sitting_cases import SECRETARY, VOTING
 from tests.unit.domain.tied_cases import (
     ELECTORATE,
     SLATE,
@@ -43,10 +42,8 @@ ABSENT = member(13)
 
 def tied_sitting() -> Sitting:
     """The chair and eleven others are there; one of the absent has answered in writing."""
-    there = tuple(f"uy-vien-{n:02}" for n in range(1, 13))
-    voting = replace(sitting(SittingStage.VOTING), agenda=SLATE, present=there)
-    first_seat, *others = voting.seats
-    voting = replace(voting, seats=(replace(first_seat, post="chair"), *others))
+    first_seat, *others = VOTING.seats
+    voting = replace(VOTING, agenda=SLATE, seats=(replace(first_seat, post="chair"), *others))
     whole = {one.nomination_id: Choice.YES for one in SLATE}
     voting = done(voting, of_sitting.GiveOpinion(ABSENT, whole), COUNCIL_BOOK).state
     return council.conclude_sitting(voting, first(rule_of(1)), act(PROCESS)).state
@@ -83,10 +80,7 @@ def test_the_absent_are_asked_again_on_those_tied_alone():
 def test_no_item_is_set_aside_once_those_tied_are_voted_on_again():
     held = hold_at(tied_sitting())
     with pytest.raises(errors.ItemCounted):
-        done(
-            held,
-            of_sitting.SetAsideItem(someone(Role.COUNCIL_SECRETARY), A, Aside.PUT_OFF, "later"),
-        )
+        done(held, of_sitting.SetAsideItem(SECRETARY, A, Aside.PUT_OFF, "later"))
 
 
 def test_the_second_ballot_concludes_the_sitting_with_the_rest_as_counted_before():

@@ -31,17 +31,12 @@ from tests.unit.domain.cases import (
     sitting,
     someone,
 )
+from tests.unit.domain.sitting_cases import CONVENED, EVERY_YES, SECRETARY, VOTING, members
 
-SECRETARY = someone(Role.COUNCIL_SECRETARY)
 RULES = rulebook(
     award_rule(FLAG, council=ballot_rule(Ratio(4, 5), quorum=Ratio(4, 5))),
     award_rule(MERIT, council=ballot_rule(Ratio(1, 2), quorum=Ratio(2, 3))),
 )
-CONVENED = sitting(SittingStage.CONVENED)
-VOTING = replace(
-    sitting(SittingStage.VOTING), present=tuple(f"uy-vien-{n:02}" for n in range(1, 13))
-)
-EVERY_YES = {item.nomination_id: Choice.YES for item in VOTING.agenda}
 
 
 def test_a_sitting_is_opened_on_its_day_and_not_before():
@@ -53,14 +48,9 @@ def test_a_sitting_is_opened_on_its_day_and_not_before():
     request.check_new(after_midnight, after_midnight.meets_at - HOUR / 2)
 
 
-def names(*numbers: int) -> tuple[str, ...]:
-    return tuple(f"uy-vien-{n:02}" for n in numbers)
-
-
 def presence(case: Sitting, present: tuple[str, ...]) -> Step[Sitting]:
-    return done(
-        case, of_sitting.RecordPresence(SECRETARY, present, NOW + 2 * DAY, NOW + 7 * DAY), RULES
-    )
+    request = of_sitting.RecordPresence(SECRETARY, present, NOW + 2 * DAY, NOW + 7 * DAY)
+    return done(case, request, RULES)
 
 
 def test_a_sitting_is_convened_over_a_list_at_a_time_to_come():
@@ -73,10 +63,10 @@ def test_a_sitting_is_convened_over_a_list_at_a_time_to_come():
 
 
 def test_with_the_quorum_the_vote_opens_for_those_present():
-    opened = presence(CONVENED, names(*range(1, 13))).state
+    opened = presence(CONVENED, members(12)).state
     assert (opened.stage, opened.ballot_id) == (SittingStage.VOTING, "s-1.b1")
-    assert [voter.id for voter in opened.roll] == list(names(*range(1, 13)))
-    assert [seat.account_id for seat in opened.absent] == list(names(13, 14, 15))
+    assert [voter.id for voter in opened.roll] == list(members(12))
+    assert [seat.account_id for seat in opened.absent] == ["uy-vien-13", "uy-vien-14", "uy-vien-15"]
 
 
 def test_the_strictest_award_on_the_agenda_sets_the_quorum():
@@ -86,44 +76,41 @@ def test_the_strictest_award_on_the_agenda_sets_the_quorum():
 
 
 def test_one_member_short_of_the_quorum_puts_the_sitting_off():
-    step = presence(CONVENED, names(*range(1, 12)))
+    step = presence(CONVENED, members(11))
     put_off = step.state
     assert (put_off.stage, put_off.meets_at) == (SittingStage.CONVENED, NOW + 7 * DAY)
     assert (put_off.times_postponed, put_off.stage_since) == (1, NOW)
     assert step.entry.tag == "council:sitting:quorum_missed"
     assert step.entry.facts["present"] == "11"
-    assert presence(put_off, names(*range(1, 13))).state.ballot_id == "s-1.b2"
+    assert presence(put_off, members(12)).state.ballot_id == "s-1.b2"
 
 
 def test_a_member_written_down_twice_is_there_once():
-    assert presence(CONVENED, names(*range(1, 12)) + names(1)).state.times_postponed == 1
-    opened = presence(CONVENED, names(*range(1, 13)) + names(1)).state
+    assert presence(CONVENED, members(11) + members(1)).state.times_postponed == 1
+    opened = presence(CONVENED, members(12) + members(1)).state
     assert len(opened.present) == 12
 
 
 def test_only_a_sitting_without_its_quorum_asks_when_it_meets_again():
-    def recorded(*came: int) -> Step[Sitting]:
-        return done(CONVENED, of_sitting.RecordPresence(SECRETARY, names(*came), NOW + DAY), RULES)
+    def recorded(came: int) -> Step[Sitting]:
+        return done(CONVENED, of_sitting.RecordPresence(SECRETARY, members(came), NOW + DAY), RULES)
 
-    assert recorded(*range(1, 13)).state.stage is SittingStage.VOTING
+    assert recorded(12).state.stage is SittingStage.VOTING
     with pytest.raises(errors.NewTimeMissing) as refusal:
-        recorded(1, 2, 3)
+        recorded(3)
     assert refusal.value.facts["present"] == "3"
 
 
 def test_someone_without_a_seat_cannot_be_present():
     with pytest.raises(errors.NotASeat) as refusal:
-        presence(CONVENED, (*names(*range(1, 13)), "a-guest"))
+        presence(CONVENED, (*members(12), "a-guest"))
     assert refusal.value.facts == {"names": "a-guest"}
 
 
 def test_a_stranger_is_refused_before_the_list_of_members_is_looked_at():
+    request = of_sitting.RecordPresence(member(1), ("a-guest",), NOW + DAY, NOW + DAY)
     with pytest.raises(errors.NotAuthorised):
-        done(
-            CONVENED,
-            of_sitting.RecordPresence(member(1), ("a-guest",), NOW + DAY, NOW + DAY),
-            RULES,
-        )
+        done(CONVENED, request, RULES)
 
 
 def test_a_sitting_whose_items_were_all_withdrawn_can_only_be_called_off():
@@ -131,7 +118,7 @@ def test_a_sitting_whose_items_were_all_withdrawn_can_only_be_called_off():
     for item in CONVENED.agenda:
         empty = council.take_off_agenda(empty, item.nomination_id, act(PROCESS, "withdrawn")).state
     with pytest.raises(errors.NoCandidates):
-        presence(empty, names(*range(1, 16)))
+        presence(empty, members(15))
     assert done(empty, of_sitting.Cancel(SECRETARY, "nothing left")).state.is_closed
 
 
@@ -142,7 +129,10 @@ def opine(case: Sitting, number: int, choices: dict[str, Choice]) -> Sitting:
 def test_an_absent_member_answers_in_writing_once():
     after = opine(VOTING, 13, EVERY_YES)
     assert [opinion.account_id for opinion in after.opinions] == ["uy-vien-13"]
-    assert [task.account_id for task in council.awaited_tasks(after)] == list(names(14, 15))
+    assert [task.account_id for task in council.awaited_tasks(after)] == [
+        "uy-vien-14",
+        "uy-vien-15",
+    ]
     with pytest.raises(errors.AlreadyVoted):
         opine(after, 13, EVERY_YES)
 
@@ -225,14 +215,14 @@ def test_the_secretary_is_awaited_at_the_sitting():
 
 def test_where_too_few_vote_there_is_no_result_and_the_council_votes_again():
     """Thirteen of fifteen are there, and nobody casts a paper; two agree in writing."""
-    there = replace(VOTING, present=names(*range(1, 14)))
+    there = replace(VOTING, present=members(13))
     voted = opine(opine(there, 14, EVERY_YES), 15, EVERY_YES)
     papers = tuple(opinion.choices for opinion in voted.opinions)
     tally = count(sitting_ballot.ballot(voted, RULES), papers)
     assert (tally.cast, tally.quorum_needed, tally.quorum_met) == (2, 12, False)
     missed = council.vote_again(voted, tally, act(PROCESS, "too few")).state
     assert (missed.stage, missed.tally) == (SittingStage.CONVENED, tally)
-    anew = presence(missed, names(*range(1, 14))).state
+    anew = presence(missed, members(13)).state
     assert (anew.ballot_id, anew.opinions, anew.tally) == ("s-1.b2", (), None)
 
 
@@ -251,16 +241,13 @@ def test_what_is_added_comes_last_and_no_number_changes():
     back = done(added, of_sitting.AddItems(SECRETARY, (first,), (waiting(first),)), RULES).state
     assert [item.nomination_id for item in back.agenda] == [first, second, "late"]
     assert (list(back.numbers.values()), back.set_aside) == ([1, 2, 3], ())
+    voting = presence(back, members(12)).state
     with pytest.raises(errors.ListVotedOn):
-        done(
-            presence(back, names(*range(1, 13))).state,
-            of_sitting.AddItems(SECRETARY, ("later",)),
-            RULES,
-        )
+        done(voting, of_sitting.AddItems(SECRETARY, ("later",)), RULES)
 
 
 def test_who_came_late_votes_and_who_answered_stays_away():
-    there = names(*range(1, 13))
+    there = members(12)
     voting = presence(CONVENED, there).state
     late = done(voting, of_sitting.CorrectPresence(SECRETARY, (*there, "uy-vien-13")), RULES)
     assert [seat.account_id for seat in late.state.absent] == ["uy-vien-14", "uy-vien-15"]

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from suyton.domain import errors
-from suyton.domain.authority import PROCESS, Role
+from suyton.domain.authority import PROCESS
 from suyton.domain.ballot.ballot import AwardBallotRule, LineResult, Tally, TallyLine
 from suyton.domain.nomination.incidents import HoldCause
 from suyton.domain.rules.terms import VoteBy, VotingForms
@@ -21,14 +21,9 @@ from tests.unit.domain.cases import (
     ballot_rule,
     done,
     rulebook,
-    sitting,
-    someone,
 )
+from tests.unit.domain.sitting_cases import SECRETARY, VOTING
 
-SECRETARY = someone(Role.COUNCIL_SECRETARY)
-VOTING = replace(
-    sitting(SittingStage.VOTING), present=tuple(f"uy-vien-{n:02}" for n in range(1, 13))
-)
 BY_ITEM = replace(VOTING, vote_by=VoteBy.ITEM_BY_ITEM)
 FIRST, SECOND = (item.nomination_id for item in VOTING.agenda)
 

@@ -7,7 +7,6 @@ import pytest
 
 from suyton.domain import errors
 from suyton.domain.authority import Role
-from suyton.domain.ballot.ballot import Choice
 from suyton.domain.rules.terms import StandIns
 from suyton.domain.sitting import people as sitting_people
 from suyton.domain.sitting import requests as of_sitting
@@ -21,13 +20,11 @@ from tests.unit.domain.cases import (
     member,
     paper,
     rulebook,
-    sitting,
     someone,
 )
+from tests.unit.domain.sitting_cases import CONVENED, EVERY_YES, SECRETARY, members
 
-SECRETARY = someone(Role.COUNCIL_SECRETARY)
 ALLOWED = replace(rulebook(), stand_ins=StandIns.ALLOWED)
-CONVENED = sitting(SittingStage.CONVENED)
 SENT = of_sitting.RecordStandIn(
     SECRETARY,
     "uy-vien-15",
@@ -48,18 +45,13 @@ def attend(case: Sitting, *came: str, guests: tuple[Guest, ...] = ()) -> Sitting
     return done(case, there, ALLOWED).state
 
 
-def members(count: int) -> list[str]:
-    return [f"uy-vien-{number:02}" for number in range(1, count + 1)]
-
-
 def test_a_stand_in_votes_in_the_members_place_who_then_writes_nothing():
     opened = attend(record(CONVENED), *members(12), "pho-15")
     assert [voter.id for voter in opened.roll] == [*members(12), "pho-15"]
     assert (opened.members, len(opened.present)) == (15, 12)
     assert [seat.account_id for seat in opened.absent] == ["uy-vien-13", "uy-vien-14"]
-    choices = {item.nomination_id: Choice.YES for item in opened.agenda}
     with pytest.raises(errors.NotAbsent):
-        done(opened, of_sitting.GiveOpinion(member(15), choices), ALLOWED)
+        done(opened, of_sitting.GiveOpinion(member(15), EVERY_YES), ALLOWED)
 
 
 def test_a_stand_in_who_does_not_come_leaves_the_member_to_write():
@@ -124,10 +116,9 @@ def test_guests_and_a_secretary_without_a_vote_are_never_in_n_nor_on_the_roll():
     case = replace(CONVENED, seats=(*CONVENED.seats, secretary))
     opened = attend(case, *members(12), "thu-ky", guests=(Guest("The press"),))
     assert (opened.members, len(opened.roll), len(opened.absent)) == (15, 12, 3)
-    choices = {item.nomination_id: Choice.YES for item in opened.agenda}
     who = someone(Role.COUNCIL_MEMBER, account_id="thu-ky")
     with pytest.raises(errors.NotASeat):
-        done(opened, of_sitting.GiveOpinion(who, choices), ALLOWED)
+        done(opened, of_sitting.GiveOpinion(who, EVERY_YES), ALLOWED)
     alone = attend(case, *members(9), "thu-ky")
     assert alone.times_postponed == 1, "the secretary does not help the quorum"
 
