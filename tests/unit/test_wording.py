@@ -4,6 +4,7 @@ import re
 import string
 import unicodedata
 from collections import Counter
+from collections.abc import Iterable
 from datetime import datetime
 from pathlib import Path
 
@@ -12,63 +13,20 @@ import pytest
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import BallotStage, Choice, LineResult
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.assignment import AssignmentAct, AssignmentStage
-from suyton.domain.decision.decision import DecisionAct, DecisionStage
 from suyton.domain.event import TYPES
-from suyton.domain.exemplar.exemplar import ExemplarAct, ExemplarStage
-from suyton.domain.movement.movement import MovementAct, MovementStage
-from suyton.domain.nomination.nomination import NominationAct, NominationStage
-from suyton.domain.person import PersonAct, PersonStage
-from suyton.domain.record.carrying import RecordAct, RecordStanding
-from suyton.domain.record.keeping import FactAct, FactStanding, YearAct, YearStanding
-from suyton.domain.round.bloc_round import RoundAct, RoundStage
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import Condition, Measure
-from suyton.domain.sitting.state import SittingAct, SittingStage
-from suyton.domain.subscription import SubscriptionAct, SubscriptionStage
-from suyton.domain.units.blocs import BlocAct, BlocYearStage
-from suyton.domain.units.changes import UnitAct, UnitStage
 from suyton.wording import LANGUAGES, Language, Wording
 from suyton.wording.figures import shown_clock
 from suyton.wording.wording import read_sentences
 from tests.fixtures.province import rule_packs
+from tests.unit.domain.nouns import NOUNS
 
 ROOT = Path(__file__).parent.parent.parent
 WORDING = Wording.load()
 
-STAGES = (
-    NominationStage,
-    RoundStage,
-    SittingStage,
-    DecisionStage,
-    BallotStage,
-    AssignmentStage,
-    FactStanding,
-    YearStanding,
-    RecordStanding,
-    UnitStage,
-    BlocYearStage,
-    MovementStage,
-    ExemplarStage,
-    PersonStage,
-    SubscriptionStage,
-)
-ACTS = (
-    NominationAct,
-    RoundAct,
-    SittingAct,
-    DecisionAct,
-    AssignmentAct,
-    FactAct,
-    YearAct,
-    RecordAct,
-    UnitAct,
-    BlocAct,
-    MovementAct,
-    ExemplarAct,
-    PersonAct,
-    SubscriptionAct,
-)
+STAGES = (BallotStage, *(noun.stages for noun in NOUNS.values()))
+ACTS = tuple(noun.acts for noun in NOUNS.values())
 both_languages = pytest.mark.parametrize("language", LANGUAGES)
 
 
@@ -132,6 +90,9 @@ def test_every_act_in_the_book_has_a_name(language):
     assert missing(language, {f"tag.{tag}" for tag in tags}) == set()
 
 
+AWARDS = [award for pack in rule_packs().packs() for award in pack.awards]
+
+
 def conditions(award: AwardRule) -> list[Condition]:
     """All that an award asks for, on every ground."""
     return [*award.requirements, *(one for ground in award.grounds for one in ground.conditions)]
@@ -140,7 +101,7 @@ def conditions(award: AwardRule) -> list[Condition]:
 @both_languages
 def test_every_paper_that_a_pack_asks_for_has_a_name(language):
     kinds: set[str] = set()
-    for award in (award for pack in rule_packs().packs() for award in pack.awards):
+    for award in AWARDS:
         kinds |= {*award.dossier, *(kind for route in award.routes for kind in route.dossier)}
         kinds |= {kind for ground in award.grounds for kind in ground.evidence}
         kinds |= {kind for condition in conditions(award) for kind in condition.evidence}
@@ -150,12 +111,7 @@ def test_every_paper_that_a_pack_asks_for_has_a_name(language):
 
 @both_languages
 def test_everything_that_a_pack_lets_attest_or_count_has_a_name(language):
-    asked = [
-        condition
-        for pack in rule_packs().packs()
-        for award in pack.awards
-        for condition in conditions(award)
-    ]
+    asked = [condition for award in AWARDS for condition in conditions(award)]
     named = {Measure.ATTESTED: "attestation", Measure.SHARE: "counted_share"}
     keys = {
         f"{named[one.measure]}.{code}"
@@ -167,26 +123,28 @@ def test_everything_that_a_pack_lets_attest_or_count_has_a_name(language):
     assert missing(language, keys) == set()
 
 
+def read_pages(code: Iterable[Path]) -> str:
+    """The text of all templates, and of this code."""
+    sources = [*(ROOT / "api" / "templates").rglob("*.html"), *code]
+    return "\n".join(source.read_text() for source in sources)
+
+
+def keys_in(text: str) -> set[str]:
+    keys = set(re.findall(r'"((?:page|fault)\.[a-z_.]+)"', text))
+    return keys | {f"fault.{code}" for code in re.findall(r'FormFault\(\s*"([a-z_]+)"', text)}
+
+
 @both_languages
 def test_every_key_that_pages_and_templates_use_exists(language):
-    sources = [
-        *(ROOT / "api" / "templates").rglob("*.html"),
-        *(ROOT / "api" / "pages").glob("*.py"),
-    ]
-    text = "\n".join(source.read_text() for source in sources)
-    keys = set(re.findall(r'"((?:page|fault)\.[a-z_.]+)"', text))
-    keys |= {f"fault.{code}" for code in re.findall(r'FormFault\(\s*"([a-z_]+)"', text)}
+    keys = keys_in(read_pages((ROOT / "api" / "pages").glob("*.py")))
     keys |= {f"noun.{noun}" for noun in ("nomination", "round", "ballot", "sitting", "decision")}
     assert len(keys) > 100
     assert missing(language, keys) == set()
 
 
 def test_no_page_sentence_lies_unused():
-    sources = [*(ROOT / "api" / "templates").rglob("*.html"), *(ROOT / "api").rglob("*.py")]
-    text = "\n".join(source.read_text() for source in sources)
-    used = set(re.findall(r'"((?:page|fault)\.[a-z_.]+)"', text))
-    used |= {f"fault.{code}" for code in re.findall(r'FormFault\(\s*"([a-z_]+)"', text)}
-    used |= {f"page.{noun}.title" for noun in re.findall(r'"([a-z]+)"', text)}
+    text = read_pages((ROOT / "api").rglob("*.py"))
+    used = keys_in(text) | {f"page.{noun}.title" for noun in re.findall(r'"([a-z]+)"', text)}
     written = {key for key in WORDING.sentences["vi"] if key.startswith(("page.", "fault."))}
     assert written - used == set()
 

@@ -3,123 +3,21 @@
 The expectation is the table in ``authority_table.py``, written by hand from the regulation.
 """
 
-from collections.abc import Iterator
-from enum import StrEnum
 from itertools import product
-from typing import Any
 
 import pytest
 
-from suyton.domain import subscription
 from suyton.domain.authority import BLOC_ROLES, PROCESS, Actor, Appointment, Role
-from suyton.domain.decision import assignment, certificates, decision
-from suyton.domain.decision.assignment import AssignmentAct, AssignmentStage
-from suyton.domain.decision.certificates import CertificateAct, CertificateStage
-from suyton.domain.decision.decision import DecisionAct, DecisionStage
 from suyton.domain.errors import NotAuthorised, ReasonMissing, WrongStage
-from suyton.domain.exemplar import exemplar
-from suyton.domain.exemplar.exemplar import ExemplarAct, ExemplarStage
-from suyton.domain.movement import movement
-from suyton.domain.movement.movement import MovementAct, MovementStage
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination.nomination import NominationAct, NominationStage
 from suyton.domain.nomination.requests import Refuse
-from suyton.domain.person import PROCEDURE as OF_PEOPLE
-from suyton.domain.person import PersonAct, PersonStage
-from suyton.domain.procedure import Procedure, Scopes
-from suyton.domain.record import carrying
-from suyton.domain.record import keeping as fact_keeping
-from suyton.domain.record.carrying import RecordAct, RecordStanding
-from suyton.domain.record.keeping import FactAct, FactStanding, YearAct, YearStanding
-from suyton.domain.round import bloc_round
-from suyton.domain.round.bloc_round import RoundAct, RoundStage
-from suyton.domain.sitting.state import PROCEDURE, SittingAct, SittingStage, scopes
-from suyton.domain.subscription import SubscriptionAct, SubscriptionStage
-from suyton.domain.units import blocs, centre
-from suyton.domain.units import changes as unit_changes
-from suyton.domain.units.blocs import BlocAct, BlocYearStage
-from suyton.domain.units.centre import CentreAct, CentreStage
-from suyton.domain.units.changes import UnitAct, UnitStage
 from tests.support.rows import each_of
 from tests.unit.domain import cases
 from tests.unit.domain.authority_table import TABLES
 from tests.unit.domain.cases import DAY, NOW, SCOPE_OF, UNIT, someone
+from tests.unit.domain.nouns import NOUNS
 
-AnyProcedure = Procedure[Any, Any]
-KEEPERS = unit_changes.scopes(cases.BODY, cases.PROVINCE)
-NOUNS: dict[str, tuple[AnyProcedure, type[StrEnum], type[StrEnum], Scopes]] = {
-    "nomination": (
-        nomination.PROCEDURE,
-        NominationAct,
-        NominationStage,
-        nomination.scopes(cases.nomination(), cases.AGENCY),
-    ),
-    "round": (
-        bloc_round.PROCEDURE,
-        RoundAct,
-        RoundStage,
-        bloc_round.scopes(cases.bloc_round(), UNIT),
-    ),
-    "sitting": (PROCEDURE, SittingAct, SittingStage, scopes(cases.sitting())),
-    "decision": (
-        decision.PROCEDURE,
-        DecisionAct,
-        DecisionStage,
-        decision.scopes(cases.decision()),
-    ),
-    "assignment": (
-        assignment.PROCEDURE,
-        AssignmentAct,
-        AssignmentStage,
-        assignment.scopes(cases.assignment(), "so-noi-vu"),
-    ),
-    "certificate": (
-        certificates.PROCEDURE,
-        CertificateAct,
-        CertificateStage,
-        certificates.scopes(cases.bound_certificate()),
-    ),
-    "subscription": (
-        subscription.PROCEDURE,
-        SubscriptionAct,
-        SubscriptionStage,
-        {Role.ADMINISTRATOR: cases.PROVINCE},
-    ),
-    "province": (centre.PROCEDURE, CentreAct, CentreStage, centre.scopes(cases.PROVINCE)),
-    "account": (OF_PEOPLE, PersonAct, PersonStage, SCOPE_OF),
-    "fact": (
-        fact_keeping.PROCEDURE,
-        FactAct,
-        FactStanding,
-        fact_keeping.scopes(cases.subject()),
-    ),
-    "fact_year": (
-        fact_keeping.YEARS,
-        YearAct,
-        YearStanding,
-        fact_keeping.scopes(cases.subject()),
-    ),
-    "record": (
-        carrying.PROCEDURE,
-        RecordAct,
-        RecordStanding,
-        fact_keeping.scopes(cases.subject()),
-    ),
-    "unit": (unit_changes.PROCEDURE, UnitAct, UnitStage, KEEPERS),
-    "bloc": (blocs.PROCEDURE, BlocAct, BlocYearStage, KEEPERS),
-    "exemplar": (
-        exemplar.PROCEDURE,
-        ExemplarAct,
-        ExemplarStage,
-        {Role.STANDING_OFFICER: cases.BODY, Role.UNIT_OFFICER: UNIT},
-    ),
-    "movement": (
-        movement.PROCEDURE,
-        MovementAct,
-        MovementStage,
-        {Role.STANDING_OFFICER: cases.BODY, Role.UNIT_OFFICER: UNIT},
-    ),
-}
 PEOPLE = tuple(role for role in Role if role is not Role.PROCESS)
 each_noun = each_of({noun: (noun,) for noun in NOUNS})
 each_role_at_each_noun = each_of(
@@ -131,9 +29,12 @@ def holder(role: Role) -> Actor:
     return PROCESS if role is Role.PROCESS else someone(role)
 
 
-def everything(noun: str) -> Iterator[tuple[StrEnum, StrEnum]]:
-    _, acts, stages, _ = NOUNS[noun]
-    return ((act, stage) for act in acts for stage in stages)
+def check_powerless(noun: str, actor: Actor) -> None:
+    """Every act is refused at every stage, for want of the office."""
+    procedure, acts, stages, scopes = NOUNS[noun]
+    for act, stage in product(acts, stages):
+        with pytest.raises(NotAuthorised):
+            procedure.permit(act, stage, actor, scopes, NOW, "a reason")
 
 
 def test_the_table_knows_every_act_and_no_other():
@@ -148,9 +49,9 @@ def test_the_table_knows_every_act_and_no_other():
 
 @each_role_at_each_noun
 def test_each_act_at_each_stage_is_allowed_or_refused_as_the_table_says(noun, role):
-    procedure, _, _, scopes = NOUNS[noun]
+    procedure, acts, stages, scopes = NOUNS[noun]
     actor = holder(role)
-    for act, stage in everything(noun):
+    for act, stage in product(acts, stages):
         leaves = TABLES[noun][act.value]
         leave = leaves.get(stage.value)
         if leave is not None and role.value in leave.roles:
@@ -170,13 +71,12 @@ def test_each_act_at_each_stage_is_allowed_or_refused_as_the_table_says(noun, ro
 
 @each_role_at_each_noun
 def test_an_act_that_must_be_explained_is_refused_without_a_reason(noun, role):
-    procedure, _, _, scopes = NOUNS[noun]
-    for act, stages in TABLES[noun].items():
-        for stage, leave in stages.items():
+    procedure, acts, stages, scopes = NOUNS[noun]
+    for act, leaves in TABLES[noun].items():
+        for stage, leave in leaves.items():
             if role.value not in leave.roles:
                 continue
-            _, acts, stages_known, _ = NOUNS[noun]
-            arguments = (acts(act), stages_known(stage), holder(role), scopes, NOW)
+            arguments = (acts(act), stages(stage), holder(role), scopes, NOW)
             if leave.needs_reason:
                 for nothing in ("", " \n"):
                     with pytest.raises(ReasonMissing):
@@ -202,40 +102,28 @@ WITHOUT_POWER = {
     }
 )
 def test_an_appointment_that_is_not_live_or_not_here_gives_no_power(noun, kind, role):
-    procedure, _, _, scopes = NOUNS[noun]
+    procedure, _, stages, scopes = NOUNS[noun]
     actor = WITHOUT_POWER[kind](role)
-    for act, stage in everything(noun):
-        with pytest.raises(NotAuthorised):
-            procedure.permit(act, stage, actor, scopes, NOW, "a reason")
+    check_powerless(noun, actor)
+    for stage in stages:
         assert procedure.open_acts(stage, actor, scopes, NOW) == ()
 
 
 @each_noun
 def test_nobody_appointed_to_the_role_of_the_process_becomes_the_process(noun):
-    procedure, _, _, scopes = NOUNS[noun]
     impostors = (
         Actor("x", "X", (Appointment(Role.PROCESS, "", NOW - DAY),)),
         Actor(PROCESS.account_id, "Someone", ()),
-        Actor(
-            PROCESS.account_id,
-            PROCESS.name,
-            (Appointment(Role.PROCESS, "bac-kan", NOW - DAY),),
-        ),
+        Actor(PROCESS.account_id, PROCESS.name, (Appointment(Role.PROCESS, "bac-kan", NOW - DAY),)),
     )
     for actor in impostors:
-        for act, stage in everything(noun):
-            with pytest.raises(NotAuthorised):
-                procedure.permit(act, stage, actor, scopes, NOW, "a reason")
+        check_powerless(noun, actor)
 
 
 @each_noun
 def test_someone_with_every_role_elsewhere_can_do_nothing_here(noun):
-    procedure, _, _, scopes = NOUNS[noun]
     elsewhere = tuple(Appointment(role, f"other-{SCOPE_OF[role]}", NOW - DAY) for role in PEOPLE)
-    mighty = Actor("x", "X", elsewhere)
-    for act, stage in everything(noun):
-        with pytest.raises(NotAuthorised):
-            procedure.permit(act, stage, mighty, scopes, NOW, "a reason")
+    check_powerless(noun, Actor("x", "X", elsewhere))
 
 
 @each_role_at_each_noun
