@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 from datetime import date, timedelta
+from pathlib import Path
 
 import pytest
 
@@ -17,13 +18,23 @@ from suyton.domain.units.organisation import Province
 from suyton.domain.units.own_papers import OwnBasis, OwnOffice
 from suyton.papers.office import named_after
 
+each_province = pytest.mark.parametrize(
+    "province", [file.stem for file in sorted(OFFICES.glob("*.toml"))]
+)
+OURS = (OFFICES / "bac-kan.toml").read_text("utf-8")
 
-@pytest.mark.parametrize("province", [file.stem for file in sorted(OFFICES.glob("*.toml"))])
+
+def write_own(folder: Path, text: str) -> None:
+    (folder / "offices").mkdir(exist_ok=True)
+    (folder / "offices" / "bac-kan.toml").write_text(text, "utf-8")
+
+
+@each_province
 def test_every_office_that_comes_along_can_be_read(province):
     assert read_office(province).province_id == province
 
 
-@pytest.mark.parametrize("province", [file.stem for file in sorted(OFFICES.glob("*.toml"))])
+@each_province
 def test_every_basis_says_where_it_was_read_and_one_of_each_is_named_on_every_day(
     province,
 ):
@@ -47,19 +58,14 @@ def test_what_is_not_confirmed_are_the_instruments_of_october_2026():
 
 
 def test_a_basis_of_a_provinces_own_without_a_source_counts_as_unconfirmed(tmp_path):
-    own = tmp_path / "offices" / "bac-kan.toml"
-    own.parent.mkdir()
-    lines = (OFFICES / "bac-kan.toml").read_text("utf-8").splitlines(keepends=True)
+    lines = OURS.splitlines(keepends=True)
     kept = [one for one in lines if not one.startswith(("source =", "confirmed ="))]
-    own.write_text("".join(kept), "utf-8")
+    write_own(tmp_path, "".join(kept))
     assert not any(one.confirmed or one.source for one in read_office("bac-kan", tmp_path).bases)
 
 
 def test_a_provinces_own_office_comes_before_ours(tmp_path):
-    own = tmp_path / "offices" / "bac-kan.toml"
-    own.parent.mkdir()
-    ours = (OFFICES / "bac-kan.toml").read_text("utf-8")
-    own.write_text(ours.replace("listed_up_to = 10", "listed_up_to = 3"), "utf-8")
+    write_own(tmp_path, OURS.replace("listed_up_to = 10", "listed_up_to = 3"))
     assert read_office("bac-kan", tmp_path).listed_up_to == 3
     assert read_office("son-ha", tmp_path) == read_office("son-ha")
 
@@ -77,11 +83,8 @@ def test_a_provinces_own_office_comes_before_ours(tmp_path):
     ],
 )
 def test_a_fault_is_named_with_its_key(tmp_path, before, after, key):
-    own = tmp_path / "offices" / "bac-kan.toml"
-    own.parent.mkdir()
-    ours = (OFFICES / "bac-kan.toml").read_text("utf-8")
-    assert before in ours
-    own.write_text(ours.replace(before, after), "utf-8")
+    assert before in OURS
+    write_own(tmp_path, OURS.replace(before, after))
     with pytest.raises(DataFileFault) as fault:
         read_office("bac-kan", tmp_path)
     assert fault.value.key == key
@@ -89,15 +92,12 @@ def test_a_fault_is_named_with_its_key(tmp_path, before, after, key):
 
 def test_whoever_prepares_a_paper_is_told_of_a_faulty_file_and_can_mend_it(tmp_path):
     office_of = IssuingOffices(tmp_path)
-    own = tmp_path / "offices" / "bac-kan.toml"
-    own.parent.mkdir()
-    ours = (OFFICES / "bac-kan.toml").read_text("utf-8")
-    own.write_text(ours.replace('place = "Bắc Kạn"', 'palce = "Bắc Kạn"'), "utf-8")
+    write_own(tmp_path, OURS.replace('place = "Bắc Kạn"', 'palce = "Bắc Kạn"'))
     with pytest.raises(TemplateFailed) as refusal:
         office_of("bac-kan")
     assert refusal.value.facts["template"] == "offices/bac-kan.toml"
     assert refusal.value.facts["problem"].startswith("place: ")
-    own.write_text(ours, "utf-8")
+    write_own(tmp_path, OURS)
     assert office_of("bac-kan") == read_office("bac-kan")
 
 

@@ -1,14 +1,11 @@
 """The working calendar against the days that were announced, and what a province lays over it."""
 
 from datetime import date, timedelta
-from pathlib import Path
-from shutil import copytree
 
 import pytest
 
-import suyton.rules
 from suyton.domain.calendar import is_working_day
-from suyton.rules import DataFileFault, RulePacks
+from suyton.rules import RulePacks
 
 OFF = {
     2023: "01-02 01-20 01-23 01-24 01-25 01-26 05-01 05-02 05-03 09-01 09-04",
@@ -26,11 +23,6 @@ WORKED = (date(2024, 5, 4), date(2025, 4, 26), date(2026, 1, 10), date(2026, 8, 
 
 FOUNDING = date(2026, 6, 12)
 """A Friday that the invented province of Sơn Hà has for itself."""
-
-
-@pytest.fixture
-def home(tmp_path: Path) -> Path:
-    return copytree(Path(suyton.rules.__file__).parent, tmp_path / "rules")
 
 
 def _of(year: int) -> list[date]:
@@ -68,25 +60,18 @@ def test_a_province_has_days_of_its_own_and_its_neighbour_has_not():
     assert set(theirs.days_off) - set(ours.days_off) == {FOUNDING}
 
 
-def test_a_province_may_work_on_a_day_that_others_have_off(home):
-    _write(home, "son-ha", "day = 2026-06-13", "day = 2026-08-31")
-    book = RulePacks.load(home, overlay="son-ha").packs()[-1]
+def test_a_province_may_work_on_a_day_that_others_have_off(rule_files):
+    rule_files.change("calendar/son-ha.toml", "day = 2026-06-13", "day = 2026-08-31")
+    book = rule_files.load(overlay="son-ha").packs()[-1]
     assert is_working_day(date(2026, 8, 31), book)
 
 
-def test_what_the_package_swaps_is_not_taken_from_it(home):
+def test_what_the_package_swaps_is_not_taken_from_it(rule_files):
     """A swap counts when it stands in the file with its announcement, and only then."""
-    _write(home, "vn", "off = 2024-04-29", "off = 2024-04-26")
-    book = RulePacks.load(home).packs()[-1]
+    rule_files.change("calendar/vn.toml", "off = 2024-04-29", "off = 2024-04-26")
+    book = rule_files.load().packs()[-1]
     assert is_working_day(date(2024, 4, 29), book)
     assert not is_working_day(date(2024, 4, 26), book)
-
-
-def _write(home: Path, name: str, old: str, new: str) -> None:
-    file = home / "calendar" / f"{name}.toml"
-    text = file.read_text("utf-8")
-    assert old in text
-    file.write_text(text.replace(old, new, 1), "utf-8")
 
 
 @pytest.mark.parametrize(
@@ -105,16 +90,14 @@ def _write(home: Path, name: str, old: str, new: str) -> None:
         ("son-ha", "[[day_off]]", "[[off]]", "off"),
     ],
 )
-def test_a_wrong_day_in_a_calendar_is_named(home, name, old, new, key):
-    _write(home, name, old, new)
-    with pytest.raises(DataFileFault) as refusal:
-        RulePacks.load(home, overlay="son-ha")
-    assert refusal.value.file == f"calendar/{name}.toml"
-    assert refusal.value.key == key
+def test_a_wrong_day_in_a_calendar_is_named(rule_files, name, old, new, key):
+    rule_files.change(f"calendar/{name}.toml", old, new)
+    refusal = rule_files.refusal(overlay="son-ha")
+    assert refusal.file == f"calendar/{name}.toml"
+    assert refusal.key == key
 
 
-def test_a_calendar_that_an_overlay_names_must_be_there(home):
-    (home / "calendar" / "son-ha.toml").unlink()
-    with pytest.raises(DataFileFault) as refusal:
-        RulePacks.load(home, overlay="son-ha")
-    assert refusal.value.file == "calendar/son-ha.toml"
+def test_a_calendar_that_an_overlay_names_must_be_there(rule_files):
+    (rule_files.home / "calendar" / "son-ha.toml").unlink()
+    refusal = rule_files.refusal(overlay="son-ha")
+    assert refusal.file == "calendar/son-ha.toml"

@@ -2,12 +2,9 @@
 
 from dataclasses import replace
 from datetime import UTC, date, datetime
-from pathlib import Path
-from shutil import copytree
 
 import pytest
 
-import suyton.rules
 from bench.year.blanks import FLAG
 from suyton.domain.calendar import HANOI, is_working_day, working_days_after
 from suyton.domain.errors import RulesMissing
@@ -102,14 +99,13 @@ def test_an_overlay_sets_only_what_it_names():
     assert ours.bloc_ballot.threshold == plain.bloc_ballot.threshold
 
 
-def test_the_fingerprint_tells_rules_apart_and_ignores_layout(tmp_path):
-    home = copytree(Path(suyton.rules.__file__).parent, tmp_path / "rules")
-    pack = home / "packs" / "2024-01" / "pack.toml"
-    before = RulePacks.load(home).for_year(2023).pack_sha256
+def test_the_fingerprint_tells_rules_apart_and_ignores_layout(rule_files):
+    pack = rule_files.home / "packs" / "2024-01" / "pack.toml"
+    before = rule_files.load().for_year(2023).pack_sha256
     pack.write_text("# another comment\n\n" + pack.read_text("utf-8"), "utf-8")
-    assert RulePacks.load(home).for_year(2023).pack_sha256 == before
+    assert rule_files.load().for_year(2023).pack_sha256 == before
     pack.write_text(pack.read_text("utf-8").replace('value = "4/5"', 'value = "9/10"'), "utf-8")
-    assert RulePacks.load(home).for_year(2023).pack_sha256 != before
+    assert rule_files.load().for_year(2023).pack_sha256 != before
     assert len(before) == 64
 
 

@@ -1,12 +1,9 @@
 """Packs of several files, packs on a base, routes that lead somewhere, and two provinces."""
 
 from datetime import date
-from pathlib import Path
-from shutil import copytree
 
 import pytest
 
-import suyton.rules
 from suyton.domain.authority import Role
 from suyton.domain.errors import RulesMissing
 from suyton.domain.rules.terms import (
@@ -22,18 +19,14 @@ from suyton.domain.rules.terms import (
     Unreturned,
     VotingForms,
 )
-from suyton.rules import DataFileFault, RulePacks
-from tests.unit.test_rules_strictness import refusal_after
+from suyton.rules import RulePacks
 
 FLAG, CERTIFICATE = "provincial_emulation_flag", "provincial_certificate_of_merit"
 MERIT_OF_FLAG = f"[award.{FLAG}.route.merit]\nstations = "
 STATIONS = '["bloc", "appraisal", "council", "decision"]'
 FILLED = "packs/2026-10/pack.toml"
-
-
-@pytest.fixture
-def home(tmp_path: Path) -> Path:
-    return copytree(Path(suyton.rules.__file__).parent, tmp_path / "rules")
+SON_HA = "overlays/son-ha.toml"
+CITED = 'citation = "Quy chế"\nconfirmed = false\n'
 
 
 @pytest.mark.parametrize(
@@ -50,36 +43,31 @@ def home(tmp_path: Path) -> Path:
         ("[]", "is empty"),
     ],
 )
-def test_a_route_that_leads_nowhere_is_refused(home, stations, problem):
+def test_a_route_that_leads_nowhere_is_refused(rule_files, stations, problem):
     file = "packs/2024-01/collectives.toml"
-    refusal = refusal_after(home, file, MERIT_OF_FLAG + STATIONS, MERIT_OF_FLAG + stations)
+    refusal = rule_files.refusal_after(file, MERIT_OF_FLAG + STATIONS, MERIT_OF_FLAG + stations)
     assert refusal.file == "2024-01/collectives.toml"
     assert refusal.key == f"award.{FLAG}.route.merit.stations"
     assert problem in str(refusal)
 
 
-def test_a_route_that_an_overlay_breaks_names_the_overlay(home):
-    file = home / "overlays" / "son-ha.toml"
-    text = file.read_text("utf-8").replace(
-        '"standing_committee", "decision"]', '"decision", "bloc"]'
-    )
-    file.write_text(text, "utf-8")
-    with pytest.raises(DataFileFault) as refusal:
-        RulePacks.load(home, overlay="son-ha")
-    assert refusal.value.file == "overlays/son-ha.toml"
+def test_a_route_that_an_overlay_breaks_names_the_overlay(rule_files):
+    rule_files.change(SON_HA, '"standing_committee", "decision"]', '"decision", "bloc"]')
+    refusal = rule_files.refusal(overlay="son-ha")
+    assert refusal.file == "overlays/son-ha.toml"
 
 
-def test_a_ground_for_a_kind_without_a_route_is_refused(home):
+def test_a_ground_for_a_kind_without_a_route_is_refused(rule_files):
     file = "packs/2024-01/collectives.toml"
-    refusal = refusal_after(home, file, 'kinds = ["movement"]', 'kinds = ["external"]')
+    refusal = rule_files.refusal_after(file, 'kinds = ["movement"]', 'kinds = ["external"]')
     assert refusal.key == f"award.{FLAG}.ground.movement_leader.kinds"
     assert refusal.allowed == "merit, movement"
 
 
-def test_a_condition_of_a_ground_that_is_not_there_is_refused(home):
+def test_a_condition_of_a_ground_that_is_not_there_is_refused(rule_files):
     old = f"[award.{FLAG}.ground.movement_leader.condition.leads_movement]"
     new = f"[award.{FLAG}.ground.nowhere.condition.leads_movement]"
-    refusal = refusal_after(home, "packs/2024-01/collectives.toml", old, new)
+    refusal = rule_files.refusal_after("packs/2024-01/collectives.toml", old, new)
     assert refusal.key == f"award.{FLAG}.ground.nowhere.name_vi"
 
 
@@ -101,28 +89,25 @@ def test_a_condition_of_a_ground_that_is_not_there_is_refused(home):
         ("collectives.toml", "count = 3", "least = 3", "movement_years.least"),
     ],
 )
-def test_a_wrong_term_in_any_file_of_a_pack_is_named(home, file, old, new, key):
-    refusal = refusal_after(home, f"packs/2024-01/{file}", old, new)
+def test_a_wrong_term_in_any_file_of_a_pack_is_named(rule_files, file, old, new, key):
+    refusal = rule_files.refusal_after(f"packs/2024-01/{file}", old, new)
     assert refusal.file == f"2024-01/{file}"
     assert refusal.key.endswith(key)
     assert refusal.allowed
 
 
-def test_a_cut_off_on_a_day_that_no_year_has_is_refused(home):
-    file = home / "overlays" / "son-ha.toml"
-    file.write_text(file.read_text("utf-8").replace("day = 10", "day = 32", 1), "utf-8")
-    with pytest.raises(DataFileFault) as refusal:
-        RulePacks.load(home, overlay="son-ha")
-    assert refusal.value.key == f"award.{FLAG}.cut_off.day"
+def test_a_cut_off_on_a_day_that_no_year_has_is_refused(rule_files):
+    rule_files.change(SON_HA, "day = 10", "day = 32")
+    refusal = rule_files.refusal(overlay="son-ha")
+    assert refusal.key == f"award.{FLAG}.cut_off.day"
 
 
-def test_one_path_may_stand_in_one_file_of_a_pack_only(home):
+def test_one_path_may_stand_in_one_file_of_a_pack_only(rule_files):
     twice = '[limit.score_maximum]\nvalue = 10\ncitation = "x"\nconfirmed = false\n'
-    (home / "packs" / "2024-01" / "more.toml").write_text(twice, "utf-8")
-    with pytest.raises(DataFileFault) as refusal:
-        RulePacks.load(home)
-    assert refusal.value.file == "2024-01/more.toml"
-    assert "twice" in refusal.value.problem
+    (rule_files.home / "packs" / "2024-01" / "more.toml").write_text(twice, "utf-8")
+    refusal = rule_files.refusal()
+    assert refusal.file == "2024-01/more.toml"
+    assert "twice" in refusal.problem
 
 
 def test_a_later_pack_takes_over_what_it_does_not_replace(packs):
@@ -134,18 +119,17 @@ def test_a_later_pack_takes_over_what_it_does_not_replace(packs):
     assert "152/2025" not in older.award(FLAG).council_ballot.citation.source
 
 
-def test_a_later_pack_may_leave_out_what_its_base_has(home):
-    file = home / FILLED
+def test_a_later_pack_may_leave_out_what_its_base_has(rule_files):
     gone = f'without = [\n"award.cultural_village", "award.{FLAG}.ground.movement_leader",'
-    file.write_text(file.read_text("utf-8").replace("without = [", gone, 1), "utf-8")
-    book = RulePacks.load(home).for_year(2026)
+    rule_files.change(FILLED, "without = [", gone)
+    book = rule_files.load().for_year(2026)
     assert "cultural_village" not in {award.id for award in book.awards}
     assert [ground.id for ground in book.award(FLAG).grounds] == ["bloc_leader"]
-    assert "cultural_village" in {award.id for award in RulePacks.load(home).for_year(2025).awards}
+    assert "cultural_village" in {award.id for award in rule_files.load().for_year(2025).awards}
 
 
-def test_a_pack_cannot_leave_out_what_its_base_never_had(home):
-    refusal = refusal_after(home, FILLED, "without = [", 'without = ["award.flag",')
+def test_a_pack_cannot_leave_out_what_its_base_never_had(rule_files):
+    refusal = rule_files.refusal_after(FILLED, "without = [", 'without = ["award.flag",')
     assert refusal.key == "pack.without"
     assert "award.flag" in refusal.problem
 
@@ -202,26 +186,21 @@ def test_a_second_province_overrides_quorum_route_cut_off_and_limits():
     assert ours.pack_sha256 != theirs.pack_sha256
 
 
-def test_a_raised_version_is_part_of_what_a_case_records(home):
-    pack, overlay = home / "packs" / "2024-01" / "pack.toml", home / "overlays" / "son-ha.toml"
+def test_a_raised_version_is_part_of_what_a_case_records(rule_files):
+    pack, overlay = rule_files.home / "packs" / "2024-01" / "pack.toml", rule_files.home / SON_HA
     pack.write_text(pack.read_text("utf-8").replace("version = 2", "version = 3"))
     overlay.write_text(
         overlay.read_text("utf-8").replace("province_id", "version = 3\nprovince_id")
     )
-    assert RulePacks.load(home).for_year(2024).pack_id == "2024-01.5"
-    assert RulePacks.load(home, overlay="son-ha").for_year(2024).pack_id == "2024-01.5+son-ha.3"
+    assert rule_files.load().for_year(2024).pack_id == "2024-01.5"
+    assert rule_files.load(overlay="son-ha").for_year(2024).pack_id == "2024-01.5+son-ha.3"
 
 
-def test_a_note_or_a_new_holiday_leaves_the_fingerprint_as_it_was(home):
-    before = RulePacks.load(home).for_year(2024).pack_sha256
-    for file, old, new in (
-        ("packs/2024-01/pack.toml", 'note = "', 'note = "Nay: '),
-        ("calendar/vn.toml", "worked = 2024-05-04", "worked = 2024-05-11"),
-    ):
-        path = home / file
-        assert old in path.read_text("utf-8")
-        path.write_text(path.read_text("utf-8").replace(old, new, 1), "utf-8")
-    assert RulePacks.load(home).for_year(2024).pack_sha256 == before
+def test_a_note_or_a_new_holiday_leaves_the_fingerprint_as_it_was(rule_files):
+    before = rule_files.load().for_year(2024).pack_sha256
+    rule_files.change("packs/2024-01/pack.toml", 'note = "', 'note = "Nay: ')
+    rule_files.change("calendar/vn.toml", "worked = 2024-05-04", "worked = 2024-05-11")
+    assert rule_files.load().for_year(2024).pack_sha256 == before
 
 
 @pytest.mark.parametrize(
@@ -236,23 +215,17 @@ def test_a_note_or_a_new_holiday_leaves_the_fingerprint_as_it_was(home):
         ("second_ballots", "1", "second_ballots", "stands where no quota makes a tie"),
     ],
 )
-def test_what_a_ballot_limits_by_nothing_is_refused(home, path, value, key, problem):
+def test_what_a_ballot_limits_by_nothing_is_refused(rule_files, path, value, key, problem):
     table = f"[award.state_order.bloc_ballot.{path}]\nvalue = {value}\n"
-    overlay = home / "overlays" / "son-ha.toml"
-    text = overlay.read_text("utf-8") + f'\n{table}citation = "Quy chế"\nconfirmed = false\n'
-    overlay.write_text(text, "utf-8")
-    with pytest.raises(DataFileFault) as refusal:
-        RulePacks.load(home, overlay="son-ha")
-    assert refusal.value.key == f"award.state_order.bloc_ballot.{key}"
-    assert problem in str(refusal.value)
+    rule_files.append(SON_HA, f"\n{table}{CITED}")
+    refusal = rule_files.refusal(overlay="son-ha")
+    assert refusal.key == f"award.state_order.bloc_ballot.{key}"
+    assert problem in str(refusal)
 
 
-def test_a_council_cannot_be_told_to_recuse_units(home):
+def test_a_council_cannot_be_told_to_recuse_units(rule_files):
     table = '[default.council_ballot.recusal]\nvalue = "stays"\n'
-    overlay = home / "overlays" / "son-ha.toml"
-    text = overlay.read_text("utf-8") + f'\n{table}citation = "Quy chế"\nconfirmed = false\n'
-    overlay.write_text(text, "utf-8")
-    with pytest.raises(DataFileFault) as refusal:
-        RulePacks.load(home, overlay="son-ha")
-    assert refusal.value.key.endswith("council_ballot.recusal")
-    assert refusal.value.allowed == '"none"'
+    rule_files.append(SON_HA, f"\n{table}{CITED}")
+    refusal = rule_files.refusal(overlay="son-ha")
+    assert refusal.key.endswith("council_ballot.recusal")
+    assert refusal.allowed == '"none"'

@@ -1,31 +1,14 @@
 """A wrong rule file is refused with its name, the key and what is allowed."""
 
 from pathlib import Path
-from shutil import copytree
 
 import pytest
 
-import suyton.rules
 from suyton.rules import DataFileFault, RulePacks
 
 PACK = "packs/2024-01/pack.toml"
 OVERLAY = "overlays/bac-kan.toml"
 THRESHOLD = "award.provincial_emulation_flag.council_ballot.threshold"
-
-
-@pytest.fixture
-def home(tmp_path: Path) -> Path:
-    return copytree(Path(suyton.rules.__file__).parent, tmp_path / "rules")
-
-
-def refusal_after(home: Path, file: str, old: str, new: str) -> DataFileFault:
-    path = home / file
-    text = path.read_text("utf-8")
-    assert old in text
-    path.write_text(text.replace(old, new, 1), "utf-8")
-    with pytest.raises(DataFileFault) as refusal:
-        RulePacks.load(home)
-    return refusal.value
 
 
 @pytest.mark.parametrize(
@@ -57,8 +40,8 @@ def refusal_after(home: Path, file: str, old: str, new: str) -> DataFileFault:
         ('id = "2024-01"', 'id = "2024"', "pack.id", "2024-01"),
     ],
 )
-def test_a_wrong_key_or_value_in_a_pack_is_named(home, old, new, key, allowed):
-    refusal = refusal_after(home, PACK, old, new)
+def test_a_wrong_key_or_value_in_a_pack_is_named(rule_files, old, new, key, allowed):
+    refusal = rule_files.refusal_after(PACK, old, new)
     assert refusal.file == "2024-01/pack.toml"
     assert refusal.key.endswith(key)
     assert allowed in refusal.allowed
@@ -74,12 +57,11 @@ def test_a_wrong_key_or_value_in_a_pack_is_named(home, old, new, key, allowed):
         ("general.toml", "default.bloc_ballot.secret"),
     ],
 )
-def test_a_provision_left_out_of_a_pack_is_named(home, file, path):
-    _without_table(home / "packs" / "2024-01" / file, path)
-    with pytest.raises(DataFileFault) as refusal:
-        RulePacks.load(home)
-    assert refusal.value.key.rpartition(".")[2] == path.rpartition(".")[2]
-    assert "missing" in refusal.value.problem
+def test_a_provision_left_out_of_a_pack_is_named(rule_files, file, path):
+    _without_table(rule_files.home / "packs" / "2024-01" / file, path)
+    refusal = rule_files.refusal()
+    assert refusal.key.rpartition(".")[2] == path.rpartition(".")[2]
+    assert "missing" in refusal.problem
 
 
 def _without_table(file: Path, path: str) -> None:
@@ -87,24 +69,24 @@ def _without_table(file: Path, path: str) -> None:
     file.write_text(head + tail[tail.index("\n[") + 1 :], "utf-8")
 
 
-def test_two_packs_that_begin_on_one_day_are_refused(home):
-    refusal = refusal_after(home, PACK, "valid_from = 2024-01-01", "valid_from = 2025-07-01")
+def test_two_packs_that_begin_on_one_day_are_refused(rule_files):
+    refusal = rule_files.refusal_after(PACK, "valid_from = 2024-01-01", "valid_from = 2025-07-01")
     assert refusal.file == "2025-07/pack.toml"
     assert refusal.key == "pack.valid_from"
     assert "2024-01" in refusal.problem
 
 
-def test_an_overlay_for_an_award_that_no_pack_has_is_refused(home):
-    refusal = refusal_after(home, OVERLAY, "[award.provincial_emulation_flag.", "[award.flag.")
+def test_an_overlay_for_an_award_that_no_pack_has_is_refused(rule_files):
+    refusal = rule_files.refusal_after(OVERLAY, "[award.provincial_emulation_flag.", "[award.flag.")
     assert refusal.file == "overlays/bac-kan.toml"
     assert refusal.key == "award.flag.council_ballot.quorum"
     assert "provincial_emulation_flag" in refusal.allowed
 
 
-def test_an_overlay_may_not_make_an_award(home):
+def test_an_overlay_may_not_make_an_award(rule_files):
     named = '[award.flag]\nname_vi = "Cờ"\nname_en = "Flag"\ncategory = "emulation_title"\n'
     created = '[award.flag.created_by]\ncitation = "không có"\nconfirmed = false\n\n[award'
-    refusal = refusal_after(home, OVERLAY, "[award", named + created)
+    refusal = rule_files.refusal_after(OVERLAY, "[award", named + created)
     assert refusal.key == "award.flag.name_vi"
 
 
@@ -132,52 +114,44 @@ confirmed = false
     ],
 )
 def test_a_province_may_ask_for_more_than_the_state_and_not_for_less(
-    home, text, less, more, article
+    rule_files, text, less, more, article
 ):
-    path = home / OVERLAY
-    plain = path.read_text("utf-8")
-    path.write_text(plain + text.format(share=less), "utf-8")
-    with pytest.raises(DataFileFault) as refusal:
-        RulePacks.load(home)
-    assert refusal.value.file == "overlays/bac-kan.toml"
-    assert article in refusal.value.problem
-    path.write_text(plain + text.format(share=more), "utf-8")
-    assert RulePacks.load(home)
+    rule_files.append(OVERLAY, text.format(share=less))
+    refusal = rule_files.refusal()
+    assert refusal.file == "overlays/bac-kan.toml"
+    assert article in refusal.problem
+    rule_files.change(OVERLAY, text.format(share=less), text.format(share=more))
+    assert rule_files.load()
 
 
-def test_an_invented_quotation_is_not_taken_for_checked(home):
+def test_an_invented_quotation_is_not_taken_for_checked(rule_files):
     """Only words that stand in the text of the instrument are."""
     invented = (
         'citation = "Luật 06/2022/QH15 Điều 26 khoản 1"\nphrase = "mọi tập thể đều được tặng cờ"\n'
     )
     old = 'citation = "Theo mẫu 86/2025/QĐ-UBND tỉnh Bắc Ninh Điều 8 khoản 4; quy chế của Bắc Kạn chưa đọc"\nconfirmed = false'
-    refusal = refusal_after(home, OVERLAY, old, f"{invented}confirmed = true")
+    refusal = rule_files.refusal_after(OVERLAY, old, f"{invented}confirmed = true")
     assert refusal.key.endswith("phrase")
     assert "Điều 26 khoản 1" in refusal.problem
 
 
-def test_an_overlay_that_is_not_there_is_refused(home):
-    with pytest.raises(DataFileFault) as refusal:
-        RulePacks.load(home, overlay="ha-noi")
-    assert refusal.value.file == "overlays/ha-noi.toml"
+def test_an_overlay_that_is_not_there_is_refused(rule_files):
+    refusal = rule_files.refusal(overlay="ha-noi")
+    assert refusal.file == "overlays/ha-noi.toml"
 
 
-def test_equal_totals_are_parted_by_a_group_only_where_it_is_named(home):
+def test_equal_totals_are_parted_by_a_group_only_where_it_is_named(rule_files):
     policy = '[policy.equal_scores]\nvalue = "group"\ncitation = "Quy chế"\nconfirmed = false\n\n'
     first = "[award.provincial_emulation_flag."
-    refusal = refusal_after(home, OVERLAY, first, policy + first)
-    assert (refusal.file, refusal.key) == (
-        "overlays/bac-kan.toml",
-        "policy.equal_scores_group",
-    )
+    refusal = rule_files.refusal_after(OVERLAY, first, policy + first)
+    assert (refusal.file, refusal.key) == ("overlays/bac-kan.toml", "policy.equal_scores_group")
     named = policy.replace("scores]", "scores_group]").replace('group"', 'I"')
-    path = home / OVERLAY
-    path.write_text(path.read_text("utf-8").replace(first, named + first, 1), "utf-8")
-    assert RulePacks.load(home).for_year(2024).equal_scores_group == "I"
+    rule_files.change(OVERLAY, first, named + first)
+    assert rule_files.load().for_year(2024).equal_scores_group == "I"
 
 
-def test_a_file_that_is_not_toml_is_refused_by_name(home):
-    refusal = refusal_after(home, PACK, "[pack]", "[pack")
+def test_a_file_that_is_not_toml_is_refused_by_name(rule_files):
+    refusal = rule_files.refusal_after(PACK, "[pack]", "[pack")
     assert refusal.file == "2024-01/pack.toml"
     assert "TOML" in refusal.allowed
 

@@ -1,0 +1,14 @@
+"""What several files of unit tests need."""
+
+from pathlib import Path
+from shutil import copytree
+
+import pytest
+
+import suyton.rules
+from tests.unit.rule_files import RuleFiles
+
+
+@pytest.fixture
+def rule_files(tmp_path: Path) -> RuleFiles:
+    return RuleFiles(copytree(Path(suyton.rules.__file__).parent, tmp_path / "rules"))
