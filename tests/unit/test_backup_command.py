@@ -40,12 +40,18 @@ def said(database: Path) -> list[str]:
         return [word for (word,) in connection.execute("SELECT word FROM said")]
 
 
+def back_up(home: Path, folder: Path) -> Path:
+    """The first backup in this folder."""
+    assert run(["backup", str(folder), "--var", str(home)]) == 0
+    [taken] = folder.glob("2*")
+    return taken
+
+
 def test_everything_comes_back_but_the_keys_of_ballots(home, tmp_path):
     store = FolderStore(home / "documents")
     paper = store.put(io.BytesIO(b"paper"), "", "paper", "").sha256
     with Instance.claim(home):  # while it serves
-        assert run(["backup", str(tmp_path / "backups"), "--var", str(home)]) == 0
-    [taken] = (tmp_path / "backups").glob("2*")
+        taken = back_up(home, tmp_path / "backups")
     assert sorted(file.name for file in taken.iterdir()) == ["about.txt", "engine-1", "register"]
     for name in DATABASES:
         note(home / name, "after")
@@ -58,8 +64,7 @@ def test_everything_comes_back_but_the_keys_of_ballots(home, tmp_path):
 
 
 def test_nothing_is_put_back_under_a_running_service(home, tmp_path, capsys):
-    assert run(["backup", str(tmp_path), "--var", str(home)]) == 0
-    [taken] = tmp_path.glob("2*")
+    taken = back_up(home, tmp_path)
     with Instance.claim(home):
         assert run(["restore", str(taken), "--var", str(home)]) == 2
     assert "already running" in capsys.readouterr().err
@@ -71,8 +76,7 @@ def test_half_a_backup_is_none(home, tmp_path, capsys):
 
 
 def test_a_part_that_has_no_place_here_is_not_left_out_in_silence(home, tmp_path, capsys):
-    assert run(["backup", str(tmp_path), "--var", str(home)]) == 0
-    [taken] = tmp_path.glob("2*")
+    taken = back_up(home, tmp_path)
     (taken / "engine-2").touch()
     assert run(["restore", str(taken), "--var", str(home)]) == 2
     assert "also holds engine-2" in capsys.readouterr().err
@@ -82,9 +86,7 @@ def test_a_part_that_has_no_place_here_is_not_left_out_in_silence(home, tmp_path
 def test_old_backups_go_and_documents_that_the_service_has_destroyed(home, tmp_path):
     store, folder = FolderStore(home / "documents"), tmp_path / "backups"
     kept, destroyed = (store.put(io.BytesIO(one), "", "paper", "").sha256 for one in (b"a", b"b"))
-    assert run(["backup", str(folder), "--var", str(home)]) == 0
-    [old] = folder.glob("2*")
-    old = old.rename(folder / "2020-01-01T00-00-00")
+    old = back_up(home, folder).rename(folder / "2020-01-01T00-00-00")
     (cut_off := folder / "2020-01-02T00-00-00.unfinished").mkdir()
     store.remove(destroyed)
     for place in (old, cut_off, *(folder / "documents").glob("??/*")):

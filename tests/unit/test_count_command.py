@@ -13,14 +13,13 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from suyton.__main__ import run
-from suyton.domain.ballot.published import examine
+from suyton.domain.ballot.published import PublishedCount, examine
 from suyton.sealing.count_file import CountFileFault, from_text, to_text
 from suyton.wording import LANGUAGES
 from tests.support.counts import published, sealed_sum, with_votes
 from tests.support.processes import suyton
 
 COUNT = published()
-Output = pytest.CaptureFixture[str]
 
 
 def _file(folder: Path, content: bytes) -> str:
@@ -29,12 +28,15 @@ def _file(folder: Path, content: bytes) -> str:
     return str(file)
 
 
+def _verify(folder: Path, count: PublishedCount, *options: str) -> int:
+    return run(["verify", "count", _file(folder, to_text(count).encode()), *options])
+
+
 @pytest.mark.parametrize("language", LANGUAGES)
 def test_a_true_count_is_said_to_hold_with_the_arithmetic_of_each_candidate(
     tmp_path, capsys, language
 ):
-    file = _file(tmp_path, to_text(COUNT).encode())
-    assert run(["verify", "count", file, "--lang", language]) == 0
+    assert _verify(tmp_path, COUNT, "--lang", language) == 0
     lines = capsys.readouterr().out.splitlines()
     assert not [line for line in lines if line.startswith("✗")]
     assert lines[-1] == {"vi": "Mọi điều đều khớp.", "en": "Everything agrees."}[language]
@@ -48,8 +50,7 @@ def test_a_true_count_is_said_to_hold_with_the_arithmetic_of_each_candidate(
 
 
 def test_an_altered_total_is_shown_beside_what_the_papers_come_to(tmp_path, capsys):
-    file = _file(tmp_path, to_text(with_votes(COUNT, 9)).encode())
-    assert run(["verify", "count", file]) == 1
+    assert _verify(tmp_path, with_votes(COUNT, 9)) == 1
     told = capsys.readouterr().out
     assert "công bố 9 đồng ý, 1 không đồng ý" in told
     assert "đếm lại 8 đồng ý, 1 không đồng ý" in told
@@ -57,10 +58,9 @@ def test_an_altered_total_is_shown_beside_what_the_papers_come_to(tmp_path, caps
 
 
 def test_a_receipt_is_looked_for_when_it_is_given(tmp_path, capsys):
-    file = _file(tmp_path, to_text(COUNT).encode())
-    assert run(["verify", "count", file, "--receipt", sealed_sum(2)]) == 0
+    assert _verify(tmp_path, COUNT, "--receipt", sealed_sum(2)) == 0
     assert f"✓ Phiếu có mã {sealed_sum(2)} nằm trong hòm." in capsys.readouterr().out
-    assert run(["verify", "count", file, "--receipt", sealed_sum(77)]) == 1
+    assert _verify(tmp_path, COUNT, "--receipt", sealed_sum(77)) == 1
     assert "✗ Không có phiếu nào" in capsys.readouterr().out
 
 
@@ -80,7 +80,7 @@ def test_a_broken_file_gives_one_line_that_names_the_place(tmp_path, capsys):
 def test_papers_that_do_not_answer_the_slate_are_not_counted(tmp_path, capsys):
     first, *rest = COUNT.papers
     count = replace(COUNT, papers=(replace(first, choices={}), *rest))
-    assert run(["verify", "count", _file(tmp_path, to_text(count).encode())]) == 1
+    assert _verify(tmp_path, count) == 1
     told = capsys.readouterr().out
     assert "✗ Phiếu hoặc ý kiến thứ 1 không trả lời đúng danh sách." in told
     assert "Không thể đếm lại" in told
@@ -94,12 +94,12 @@ def test_it_asks_neither_settings_nor_a_network_nor_a_database(tmp_path, capsys,
     monkeypatch.setattr("sqlite3.connect", nothing)
     monkeypatch.setenv("SUYTON_DATABASE_URL", "nonsense://")
     monkeypatch.chdir(tmp_path)
-    assert run(["verify", "count", _file(tmp_path, to_text(COUNT).encode())]) == 0
+    assert _verify(tmp_path, COUNT) == 0
 
 
 def test_a_name_in_the_file_cannot_command_the_terminal(tmp_path, capsys):
     count = replace(COUNT, ballot=replace(COUNT.ballot, title="\x1b[2Jđã xóa"))
-    assert run(["verify", "count", _file(tmp_path, to_text(count).encode())]) == 0
+    assert _verify(tmp_path, count) == 0
     assert "\x1b" not in capsys.readouterr().out
 
 

@@ -4,7 +4,6 @@ import asyncio
 import re
 from collections.abc import Awaitable
 from dataclasses import fields, replace
-from datetime import datetime
 from functools import partial
 from typing import Any
 
@@ -158,11 +157,8 @@ def sent(monkeypatch: pytest.MonkeyPatch) -> list[Notice]:
             found.append(question)
         return Turnout("b", 1, 2, (Voter("ban-dan-toc", "Ban Dân tộc"),))
 
-    def now() -> datetime:
-        return NOW
-
     monkeypatch.setattr(notices, "call_activity", done)
-    monkeypatch.setattr(workflow, "now", now)
+    monkeypatch.setattr(workflow, "now", lambda: NOW)
     return found
 
 

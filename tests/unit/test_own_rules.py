@@ -18,6 +18,7 @@ from suyton.domain.errors import (
 )
 from suyton.domain.rules.edition import Origin, differences
 from suyton.domain.rules.own import OwnDay, OwnRule, OwnRules
+from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Citation, PaperForm, Ratio, SubjectKind, TieRule
 from suyton.domain.units.centre import SetRule
 from suyton.rules import RulePacks
@@ -54,6 +55,10 @@ def proposed(*rules: OwnRule | OwnDay) -> RulePacks:
     return PACKS.proposed("", having(*rules), TODAY)
 
 
+def latest_with(*rules: OwnRule | OwnDay) -> Rulebook:
+    return proposed(*rules).packs()[-1]
+
+
 @pytest.mark.parametrize("known", SETTABLE.values(), ids=lambda known: known.rule)
 def test_what_a_pack_says_can_be_typed_as_a_rule_of_ones_own(known):
     said = {one.path: one for one in LATEST.provisions}
@@ -79,33 +84,28 @@ def test_every_rule_and_each_of_its_values_has_words(language):
 
 
 def test_a_rule_for_all_awards_holds_for_each_unless_the_state_asks_for_more():
-    book = proposed(rule("council_ballot.threshold", "4/5")).packs()[-1]
+    book = latest_with(rule("council_ballot.threshold", "4/5"))
     shares = {one.id: one.council_ballot.threshold for one in book.awards}
-    assert (shares[MERIT], shares[FLAG], shares[FIGHTER]) == (
-        Ratio(4, 5),
-        Ratio(4, 5),
-        Ratio(9, 10),
-    )
+    assert shares[MERIT] == shares[FLAG] == Ratio(4, 5)
+    assert shares[FIGHTER] == Ratio(9, 10)
 
 
 def test_one_award_may_have_a_rule_of_its_own_in_whatever_order_they_are_set():
     one = rule("council_ballot.quorum", "4/5", award_id=FLAG)
-    for rules in (
-        (one, rule("council_ballot.quorum", "3/4")),
-        (rule("council_ballot.quorum", "3/4"), one),
-    ):
-        book = proposed(*rules).packs()[-1]
+    every = rule("council_ballot.quorum", "3/4")
+    for rules in ((one, every), (every, one)):
+        book = latest_with(*rules)
         found = [book.award(award).council_ballot.quorum for award in (FLAG, MERIT)]
         assert found == [Ratio(4, 5), Ratio(3, 4)]
 
 
 def test_what_stands_beside_a_rule_goes_with_it():
     chosen = rule("bloc_ballot.form", "choose", "2")
-    ballot = proposed(chosen).packs()[-1].award(MERIT).bloc_ballot
+    ballot = latest_with(chosen).award(MERIT).bloc_ballot
     assert (ballot.form, ballot.choose_at_most) == (PaperForm.CHOOSE, 2)
-    apart = proposed(chosen, rule("bloc_ballot.form", "each", award_id=MERIT)).packs()[-1]
+    apart = latest_with(chosen, rule("bloc_ballot.form", "each", award_id=MERIT))
     assert apart.award(MERIT).bloc_ballot.marks is None
-    scores = proposed(rule("policy.equal_scores", "group", "Nhóm I")).packs()[-1]
+    scores = latest_with(rule("policy.equal_scores", "group", "Nhóm I"))
     assert scores.equal_scores_group == "Nhóm I"
 
 
@@ -184,7 +184,7 @@ def test_a_change_names_its_source_and_who_says_so():
 def test_a_day_of_the_provinces_own_has_the_last_word():
     friday, sunday = date(2027, 6, 11), date(2027, 6, 13)
     days = (OwnDay(friday, False, "Lễ", SOURCE), OwnDay(sunday, True, "Làm bù", SOURCE))
-    book = proposed(*days).packs()[-1]
+    book = latest_with(*days)
     assert [is_working_day(one, book) for one in (friday, sunday)] == [False, True]
     assert [is_working_day(one, PACKS.packs()[-1]) for one in (friday, sunday)] == [True, False]
 
@@ -212,7 +212,7 @@ def test_a_prize_is_written_with_a_comma_or_a_point():
 
 
 def test_a_prize_of_ones_own_goes_with_the_same_order():
-    book = proposed(rule("prize.collective", "20; 15; 9", award_id="state_order")).packs()[-1]
+    book = latest_with(rule("prize.collective", "20; 15; 9", award_id="state_order"))
     order = next(
         one for one in book.award("state_order").orders if one.endswith("Lao động” hạng Nhất")
     )

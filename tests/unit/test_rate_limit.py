@@ -1,5 +1,7 @@
 """Who asks too much waits, and whoever else asks does not."""
 
+from concurrent.futures import ThreadPoolExecutor
+
 import pytest
 
 from api.errors import ApiFault
@@ -33,11 +35,8 @@ def test_after_the_burst_a_caller_waits_as_long_as_told_and_no_longer():
 
 def test_one_caller_does_not_use_up_anothers_questions():
     limit = RateLimit(1, 10.0, Clock())
-    assert [refused_for(limit, one) for one in ("192.0.2.1", "192.0.2.2", "192.0.2.1")] == [
-        0,
-        0,
-        10,
-    ]
+    callers = ("192.0.2.1", "192.0.2.2", "192.0.2.1")
+    assert [refused_for(limit, one) for one in callers] == [0, 0, 10]
 
 
 def test_a_long_rest_does_not_gather_more_than_the_burst():
@@ -70,8 +69,6 @@ def test_the_addresses_of_one_line_are_one_caller(one, other, same):
 
 
 def test_questions_at_the_same_instant_are_each_counted():
-    from concurrent.futures import ThreadPoolExecutor
-
     limit = RateLimit(50, 1_000.0, Clock())
     with ThreadPoolExecutor(8) as pool:
         heard = list(pool.map(lambda _: refused_for(limit, "a") == 0, range(200)))

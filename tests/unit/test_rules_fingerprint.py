@@ -52,6 +52,10 @@ PACK = Pack(
 )
 
 
+def hash_with(provision: Provision) -> str:
+    return fingerprint(replace(PACK, provisions={"one": provision}))
+
+
 def test_this_text_has_the_hash_that_it_always_had():
     """Another way of hashing would make every pack in use look changed, and refuse every start."""
     assert fingerprint(PACK) == ("15f3266f1c918f88c73de908eb6ae7397a9d7ecf288aba7c6ec21ee6f7d7ca9d")
@@ -63,19 +67,12 @@ def test_a_field_that_a_term_gets_later_counts_only_once_it_says_something(term)
         type(term).__name__, [("later", str, field(default=""))], bases=(type(term),), frozen=True
     )
     said = {name: getattr(term, name) for name in type(term).__dataclass_fields__}  # type: ignore[attr-defined]
-
-    def with_(value: object) -> str:
-        return fingerprint(replace(PACK, provisions={"one": Provision(value, SOURCE)}))
-
-    assert with_(grown(**said)) == with_(term)
-    assert with_(grown(**said, later="more")) != with_(term)
+    before = hash_with(Provision(term, SOURCE))
+    assert hash_with(Provision(grown(**said), SOURCE)) == before
+    assert hash_with(Provision(grown(**said, later="more"), SOURCE)) != before
 
 
 def test_a_note_or_a_file_is_not_hashed_but_a_phrase_is():
     found = Provision(1, SOURCE, "phrase", "note", "file")
-
-    def with_(value: Provision) -> str:
-        return fingerprint(replace(PACK, provisions={"one": value}))
-
-    assert with_(replace(found, note="", file="")) == with_(found)
-    assert with_(replace(found, phrase="")) != with_(found)
+    assert hash_with(replace(found, note="", file="")) == hash_with(found)
+    assert hash_with(replace(found, phrase="")) != hash_with(found)

@@ -13,6 +13,12 @@ NEEDED = {
 }
 
 
+def fault_of(environment: dict[str, str]) -> str:
+    with pytest.raises(SettingsFault) as caught:
+        Settings.read(environment)
+    return str(caught.value)
+
+
 def test_what_is_needed_is_enough():
     settings = Settings.read(NEEDED)
     assert settings.temporal_namespace == "default"
@@ -28,9 +34,7 @@ def test_each_missing_setting_is_named(name):
 
 
 def test_every_fault_is_told_at_once():
-    with pytest.raises(SettingsFault) as caught:
-        Settings.read({"SUYTON_API_PORT": "eighty"})
-    assert len(str(caught.value).splitlines()) == len(NEEDED) + 1
+    assert len(fault_of({"SUYTON_API_PORT": "eighty"}).splitlines()) == len(NEEDED) + 1
 
 
 @pytest.mark.parametrize(
@@ -50,17 +54,14 @@ def test_every_fault_is_told_at_once():
     ],
 )
 def test_a_wrong_value_is_told_with_what_is_allowed(name, wrong, allowed):
-    with pytest.raises(SettingsFault) as caught:
-        Settings.read(NEEDED | {name: wrong})
-    assert name in str(caught.value)
-    assert allowed in str(caught.value)
+    told = fault_of(NEEDED | {name: wrong})
+    assert name in told
+    assert allowed in told
 
 
 def test_a_secret_in_a_wrong_setting_is_not_repeated():
     wrong = {"SUYTON_DATABASE_URL": "postgresql//suyton:hush@host/suyton"}
-    with pytest.raises(SettingsFault) as caught:
-        Settings.read(NEEDED | wrong)
-    assert "hush" not in str(caught.value)
+    assert "hush" not in fault_of(NEEDED | wrong)
 
 
 def test_a_misspelt_setting_is_told():
@@ -76,11 +77,8 @@ def test_settings_do_not_change():
 
 def test_documents_lie_in_one_place_and_in_no_second():
     bucket = {"SUYTON_STORE_URL": "s3://suyton-papers"}
-    with pytest.raises(SettingsFault) as both:
-        Settings.read(NEEDED | bucket)
-    assert "SUYTON_STORE_DIR (documents) and SUYTON_STORE_URL (s3://suyton-papers)" in str(
-        both.value
-    )
+    both = fault_of(NEEDED | bucket)
+    assert "SUYTON_STORE_DIR (documents) and SUYTON_STORE_URL (s3://suyton-papers)" in both
     with pytest.raises(SettingsFault, match="SUYTON_STORE_DIR is missing"):
         Settings.read(NEEDED | {"SUYTON_STORE_DIR": ""})
     assert Settings.read(NEEDED | bucket | {"SUYTON_STORE_DIR": ""}).store_dir is None

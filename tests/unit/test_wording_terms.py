@@ -129,6 +129,7 @@ def _text_of(draft: Path) -> str:
         return re.sub(r"<[^>]+>", "", parts.read("word/document.xml").decode())
 
 
+@cache
 def _without_quotes(text: str) -> str:
     for phrase in QUOTED:
         text = text.replace(phrase, "…")
