@@ -1,9 +1,16 @@
 """A small score table, and sheets filled by it, for the domain's tests."""
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from decimal import Decimal
 
-from suyton.domain.round.score_table import Criterion, CriterionKind, ScoreTable, SheetLine
+from suyton.domain.round.score_table import (
+    Criterion,
+    CriterionKind,
+    ScoreTable,
+    SheetLine,
+    complete_sheet,
+    total,
+)
 from tests.unit.domain.cases import paper
 
 TABLE = ScoreTable(
@@ -31,3 +38,14 @@ def sheet(
         SheetLine(code, Decimal(given), told.get(code, ""), (paper("evidence"),))
         for code, given in points.items()
     )
+
+
+def completed(
+    points: Mapping[str, str] = FULL, reasons: Mapping[str, str] | None = None
+) -> tuple[SheetLine, ...]:
+    """The sheet with a line for every criterion of the table."""
+    return complete_sheet(TABLE, sheet(points, reasons))
+
+
+def total_of(lines: Iterable[SheetLine], table: ScoreTable = TABLE) -> Decimal:
+    return total(table, [line.points for line in lines])

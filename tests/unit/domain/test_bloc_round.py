@@ -38,7 +38,7 @@ from tests.unit.domain.cases import (
 
 LEADER, DEPUTY = someone(Role.BLOC_LEADER), someone(Role.BLOC_DEPUTY)
 OFFICER, OTHER_OFFICER = someone(Role.UNIT_OFFICER), someone(Role.UNIT_OFFICER, OTHER_UNIT)
-SCORING = bloc_round(RoundStage.SCORING)
+SCORING, ADOPTED = bloc_round(RoundStage.SCORING), bloc_round(RoundStage.ADOPTED)
 
 
 def test_opening_a_year_needs_a_deadline_ahead():
@@ -53,8 +53,11 @@ def self_score(case: BlocRound, score: str, actor: Actor = OFFICER, unit: str = 
     return done(case, of_round.SubmitSelfScore(actor, unit, Decimal(score))).state
 
 
+SCORED = self_score(SCORING, "98.5")
+
+
 def test_a_unit_scores_itself_and_nobody_else():
-    assert self_score(SCORING, "98.5").line(UNIT).self_score == Decimal("98.5")
+    assert SCORED.line(UNIT).self_score == Decimal("98.5")
     with pytest.raises(errors.NotAuthorised):
         self_score(SCORING, "98.5", OTHER_OFFICER)
     with pytest.raises(errors.NotAuthorised):
@@ -72,19 +75,17 @@ def check(
 
 
 def test_another_unit_checks_a_score_and_explains_a_difference():
-    scored = self_score(SCORING, "98.5")
     with pytest.raises(errors.DifferenceUnexplained):
-        check(scored, "97.5", OTHER_UNIT, OTHER_OFFICER)
-    step = check(scored, "97.5", OTHER_UNIT, OTHER_OFFICER, "late report")
+        check(SCORED, "97.5", OTHER_UNIT, OTHER_OFFICER)
+    step = check(SCORED, "97.5", OTHER_UNIT, OTHER_OFFICER, "late report")
     assert step.state.line(UNIT).latest == Decimal("97.5")
     assert step.entry.facts == {"unit": UNIT, "score": "97.5", "by_unit": OTHER_UNIT}
     assert (step.entry.reason, step.entry.on_behalf_of) == ("late report", OTHER_UNIT)
 
 
 def test_nobody_checks_their_own_score():
-    scored = self_score(SCORING, "98.5")
     with pytest.raises(errors.OwnScore):
-        check(scored, "98.5", UNIT, OFFICER)
+        check(SCORED, "98.5", UNIT, OFFICER)
     leader_scored = self_score(SCORING, "96", someone(Role.UNIT_OFFICER, LEADER_UNIT), LEADER_UNIT)
     with pytest.raises(errors.OwnScore):
         check(leader_scored, "96", LEADER_UNIT, LEADER, unit=LEADER_UNIT)
@@ -96,19 +97,17 @@ def test_nobody_checks_their_own_score():
     ids=["leader", "deputy"],
 )
 def test_whoever_leads_checks_in_the_name_of_the_leading_unit_alone(actor, own, foreign):
-    scored = self_score(SCORING, "98.5")
-    assert check(scored, "98.5", own, actor).state.line(UNIT).cross_checked_by == own
+    assert check(SCORED, "98.5", own, actor).state.line(UNIT).cross_checked_by == own
     for borrowed in (foreign, OTHER_UNIT):
         with pytest.raises(errors.NotAuthorised):
-            check(scored, "98.5", borrowed, actor)
+            check(SCORED, "98.5", borrowed, actor)
 
 
 def test_a_checker_speaks_for_a_member_unit_of_their_own():
-    scored = self_score(SCORING, "98.5")
     with pytest.raises(errors.NotAuthorised):
-        check(scored, "98.5", OTHER_UNIT, someone(Role.UNIT_OFFICER, DEPUTY_UNIT))
+        check(SCORED, "98.5", OTHER_UNIT, someone(Role.UNIT_OFFICER, DEPUTY_UNIT))
     with pytest.raises(errors.NotAMember):
-        check(scored, "98.5", "elsewhere", someone(Role.UNIT_OFFICER, "elsewhere"))
+        check(SCORED, "98.5", "elsewhere", someone(Role.UNIT_OFFICER, "elsewhere"))
 
 
 def assigned(*pairs: tuple[str, str], to: BlocRound = SCORING) -> BlocRound:
@@ -182,37 +181,34 @@ def test_the_book_keeps_each_adopted_score_and_the_reason_of_a_change():
     assert step.entry.facts[f"{UNIT}:reason"] == "as the hall agreed"
 
 
+RANKED = bloc_round(RoundStage.ADOPTED, (line(UNIT, final="97.5"), line(OTHER_UNIT, final="96")))
+
+
 def test_for_the_flag_only_the_top_scorer_may_stand():
-    table = (line(UNIT, final="97.5"), line(OTHER_UNIT, final="96"))
-    adopted = bloc_round(RoundStage.ADOPTED, table)
-    assert year.may_stand(adopted, FLAG, UNIT, rulebook())
-    assert not year.may_stand(adopted, FLAG, OTHER_UNIT, rulebook())
-    assert year.may_stand(adopted, MERIT, OTHER_UNIT, rulebook())
+    assert year.may_stand(RANKED, FLAG, UNIT, rulebook())
+    assert not year.may_stand(RANKED, FLAG, OTHER_UNIT, rulebook())
+    assert year.may_stand(RANKED, MERIT, OTHER_UNIT, rulebook())
 
 
 def test_who_would_not_stand_is_known_with_the_reason_before_the_ballot_opens():
-    table = (line(UNIT, final="97.5"), line(OTHER_UNIT, final="96"))
-    adopted = bloc_round(RoundStage.ADOPTED, table)
     merit = replace(proposed()[0], unit_id=OTHER_UNIT, award_id=MERIT)
     flag, returned = replace(merit, award_id=FLAG), replace(merit, stage=NominationStage.RETURNED)
-    found = [round_ballot.hindrance(adopted, one, rulebook()) for one in (merit, flag, returned)]
+    found = [round_ballot.hindrance(RANKED, one, rulebook()) for one in (merit, flag, returned)]
     assert found == [None, Hindrance.NOT_TOP_SCORER, Hindrance.NOT_BEFORE_BLOC]
-    ballot, needed = round_ballot.foreseen(adopted, (merit, flag, returned), rulebook(), NOW)
+    ballot, needed = round_ballot.foreseen(RANKED, (merit, flag, returned), rulebook(), NOW)
     assert [one.award_id for one in ballot.slate] == [MERIT]
     assert (needed.cast, needed.lines[0].needed) == (0, 1)
 
 
 def test_a_ballot_needs_someone_to_vote_on_and_time_to_vote():
-    adopted = bloc_round(RoundStage.ADOPTED)
     with pytest.raises(errors.NoCandidates):
-        done(adopted, of_round.OpenBallot(LEADER, NOW + DAY, nominations=()))
+        done(ADOPTED, of_round.OpenBallot(LEADER, NOW + DAY, nominations=()))
     with pytest.raises(errors.DeadlineInPast):
-        done(adopted, of_round.OpenBallot(LEADER, NOW, nominations=proposed()))
-    opened = done(adopted, of_round.OpenBallot(LEADER, NOW + DAY, nominations=proposed())).state
+        done(ADOPTED, of_round.OpenBallot(LEADER, NOW, nominations=proposed()))
+    opened = done(ADOPTED, of_round.OpenBallot(LEADER, NOW + DAY, nominations=proposed())).state
     assert (opened.stage, opened.ballot_id) == (RoundStage.BALLOTING, "2023.vhxh.b1")
 
 
-Extend = type[of_round.ExtendScoring] | type[of_round.ExtendBallot]
 extensions = pytest.mark.parametrize(
     ("stage", "extend"),
     [(RoundStage.SCORING, of_round.ExtendScoring), (RoundStage.BALLOTING, of_round.ExtendBallot)],
@@ -261,10 +257,8 @@ def test_the_count_closes_the_vote_and_the_leader_reports_with_the_minutes():
 
 def test_a_bloc_that_puts_nobody_forward_says_why():
     with pytest.raises(errors.ReasonMissing):
-        done(bloc_round(RoundStage.ADOPTED), of_round.ReportRound(LEADER))
-    step = done(
-        bloc_round(RoundStage.ADOPTED), of_round.ReportRound(LEADER, remark="nobody proposed")
-    )
+        done(ADOPTED, of_round.ReportRound(LEADER))
+    step = done(ADOPTED, of_round.ReportRound(LEADER, remark="nobody proposed"))
     assert step.state.stage is RoundStage.REPORTED
     assert step.entry.tag == "bloc:round:reported_without_ballot"
 
@@ -281,18 +275,15 @@ def test_a_bloc_takes_nominations_until_its_ballot_opens(stage):
 
 
 def test_units_are_awaited_for_scores_and_the_leader_for_the_rest():
-    scored = self_score(SCORING, "98.5")
-    awaited = [(task.act, task.scope_id) for task in year.awaited_tasks(scored)]
+    awaited = [(task.act, task.scope_id) for task in year.awaited_tasks(SCORED)]
     assert awaited == [
         *(("submit_self_score", unit) for unit in UNITS if unit != UNIT),
         ("adopt_scores", "vhxh/2023"),
     ]
-    leaders = {RoundStage.ADOPTED: "open_ballot", RoundStage.COUNTED: "report_round"}
-    for stage in (
-        RoundStage.ADOPTED,
-        RoundStage.BALLOTING,
-        RoundStage.COUNTED,
-        RoundStage.REPORTED,
-    ):
-        acts = [task.act for task in year.awaited_tasks(bloc_round(stage))]
-        assert acts == ([leaders[stage]] if stage in leaders else [])
+    for stage, acts in {
+        RoundStage.ADOPTED: ["open_ballot"],
+        RoundStage.BALLOTING: [],
+        RoundStage.COUNTED: ["report_round"],
+        RoundStage.REPORTED: [],
+    }.items():
+        assert [task.act for task in year.awaited_tasks(bloc_round(stage))] == acts

@@ -169,17 +169,8 @@ def test_an_initiative_used_elsewhere_never_helps(record, claim, scope, day):
 
 @given(records, claims, st.randoms(use_true_random=False))
 def test_the_order_of_the_facts_does_not_matter(record, claim, chance):
-    def shuffled(facts: tuple[object, ...]) -> tuple[object, ...]:
-        return tuple(chance.sample(facts, len(facts)))  # type: ignore[attr-defined]
-
-    other = SubjectRecord(
-        record.subject_id,
-        record.kind,
-        record.name,
-        record.unit_id,
-        record.known_years,
-        *(shuffled(facts) for facts in list(vars(record).values())[5:]),  # type: ignore[arg-type]
-    )
+    facts = list(vars(record).items())[5:]
+    other = replace(record, **{name: tuple(chance.sample(kept, len(kept))) for name, kept in facts})
     assert verdict(AWARD, other, claim) == verdict(AWARD, record, claim)
 
 

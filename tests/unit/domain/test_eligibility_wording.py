@@ -9,7 +9,7 @@ from hypothesis import given
 from suyton.domain.record.eligibility import UNCHANGEABLE, change_named
 from suyton.domain.record.record import Answer, RatingLevel
 from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Measure, SubjectKind
-from suyton.wording import LANGUAGES, Language, Wording
+from suyton.wording import LANGUAGES, Wording
 from tests.unit.domain.eligibility_cases import verdict
 from tests.unit.domain.test_eligibility_properties import AWARD, claims, records
 
@@ -17,19 +17,15 @@ WORDING = Wording.load()
 UNFILLED = re.compile(r"\{[a-z_]+\}")
 
 
-def said(language: Language, key: str, facts: dict[str, str]) -> str:
-    return WORDING.say(language, key, **facts)
-
-
 @given(records, claims)
 def test_each_finding_is_said_with_its_own_facts(record, claim):
     for finding in verdict(AWARD, record, claim).findings:
         for language in LANGUAGES:
-            sentence = said(language, f"finding.{finding.code}", dict(finding.facts))
+            sentence = WORDING.say(language, f"finding.{finding.code}", **dict(finding.facts))
             assert not UNFILLED.search(sentence), sentence
             for wanted in finding.would_change:
                 head, facts = change_named(wanted)
-                assert not UNFILLED.search(said(language, f"change.{head}", facts)), wanted
+                assert not UNFILLED.search(WORDING.say(language, f"change.{head}", **facts)), wanted
 
 
 @pytest.mark.parametrize("language", LANGUAGES)

@@ -1,6 +1,5 @@
 """A fact is declared by its unit, counts once the standing body confirms it, and can be struck."""
 
-from dataclasses import replace
 from datetime import date
 
 import pytest
@@ -137,7 +136,7 @@ def test_a_fact_is_struck_with_a_reason_and_then_counts_no_more():
     sure = confirm_fact(SUBJECT, declared_fact(), act(STANDING)).state
     with pytest.raises(ReasonMissing):
         strike_fact(SUBJECT, sure, act(STANDING))
-    gone = strike_fact(SUBJECT, sure, replace(act(STANDING), reason="Nhầm năm")).state
+    gone = strike_fact(SUBJECT, sure, act(STANDING, "Nhầm năm")).state
     assert record_of(SUBJECT, [gone], (), {}).ratings == ()
     with pytest.raises(WrongStage):
         confirm_fact(SUBJECT, gone, act(STANDING))
@@ -146,7 +145,7 @@ def test_a_fact_is_struck_with_a_reason_and_then_counts_no_more():
 def test_an_honour_that_a_decision_wrote_is_not_struck_by_hand():
     honour = RecordedFact("h1", SUBJECT.id, Honour("title", 2022), FactStanding.DECIDED, "process")
     with pytest.raises(WrongStage):
-        strike_fact(SUBJECT, honour, replace(act(STANDING), reason="Nhầm"))
+        strike_fact(SUBJECT, honour, act(STANDING, "Nhầm"))
 
 
 def test_a_year_is_closed_once_it_has_begun_and_only_once():

@@ -78,6 +78,10 @@ def upheld(case: Nomination) -> Nomination:
     return done(made, AnswerComplaint(OFFICE, True, "so it was")).state
 
 
+BACK = upheld(of(UNIT, S.NOT_ACCLAIMED))
+"""Not acclaimed, and rightly complained of."""
+
+
 @pytest.fixture
 def reported() -> BlocRound:
     """One unit has the flag's only place, the other too few votes; the bloc has said so."""
@@ -86,22 +90,20 @@ def reported() -> BlocRound:
 
 
 def test_the_leader_has_the_bloc_vote_on_that_nomination_alone(reported):
-    back = upheld(of(UNIT, S.NOT_ACCLAIMED))
-    (task,) = awaited_tasks(back)
+    (task,) = awaited_tasks(BACK)
     assert (task.role, task.scope_id) == (Role.BLOC_LEADER, "vhxh/2023")
-    again = opened(reported, back, of(OTHER_UNIT, S.IN_APPRAISAL))
+    again = opened(reported, BACK, of(OTHER_UNIT, S.IN_APPRAISAL))
     assert again.stage is R.BALLOTING
-    assert [one.nomination_id for one in round_ballot.ballot(again, BOOK).slate] == [back.id]
-    on_it = heard(back, outcomes.when_placed(again, (back,)))
+    assert [one.nomination_id for one in round_ballot.ballot(again, BOOK).slate] == [BACK.id]
+    on_it = heard(BACK, outcomes.when_placed(again, (BACK,)))
     assert on_it.stage is S.IN_BALLOT
 
 
 def test_its_result_joins_the_first_one_and_goes_up_in_a_second_report(
     reported,
 ):
-    back = upheld(of(UNIT, S.NOT_ACCLAIMED))
-    again = opened(reported, back)
-    on_it = heard(back, outcomes.when_placed(again, (back,)))
+    again = opened(reported, BACK)
+    on_it = heard(BACK, outcomes.when_placed(again, (BACK,)))
     voted = counted(again)
     assert voted.tally
     assert [(one.nomination_id, one.result, one.ballot_id) for one in voted.tally.lines] == [
@@ -131,9 +133,8 @@ def test_one_that_was_kept_off_the_ballot_stands_on_it_now(reported):
 def test_without_its_quorum_the_first_result_stands_and_the_bloc_votes_once_more(
     reported,
 ):
-    back = upheld(of(UNIT, S.NOT_ACCLAIMED))
-    again = opened(reported, back)
-    on_it = heard(back, outcomes.when_placed(again, (back,)))
+    again = opened(reported, BACK)
+    on_it = heard(BACK, outcomes.when_placed(again, (BACK,)))
     void = counted(again, papers=1)
     assert (void.stage, void.tally) == (R.COUNTED, reported.tally)
     assert void.tally
@@ -141,15 +142,14 @@ def test_without_its_quorum_the_first_result_stands_and_the_bloc_votes_once_more
     assert (waits.stage, waits.outcome) == (S.AWAITING_FRESH_BALLOT, "ballot_without_quorum")
     once_more = counted(opened(void, waits))
     assert once_more.tally
-    assert once_more.tally.line(back.id).result == "carried"
+    assert once_more.tally.line(BACK.id).result == "carried"
 
 
 def test_a_word_of_the_first_vote_that_comes_late_does_not_end_it_again(
     reported,
 ):
-    back = upheld(of(UNIT, S.NOT_ACCLAIMED))
-    for words in outcomes.so_far(reported, (back,)):
-        assert heard(back, words) == back
+    for words in outcomes.so_far(reported, (BACK,)):
+        assert heard(BACK, words) == BACK
 
 
 def test_without_such_a_complaint_there_is_nothing_to_vote_on(reported):
@@ -161,13 +161,12 @@ def test_without_such_a_complaint_there_is_nothing_to_vote_on(reported):
 
 def test_where_the_bloc_never_voted_it_votes_as_it_does_first():
     silent = done(bloc_round(R.ADOPTED), ReportRound(LEADER, remark="nobody came"), BOOK).state
-    again = opened(silent, upheld(of(UNIT, S.NOT_ACCLAIMED)))
+    again = opened(silent, BACK)
     assert (again.second, len(again.slate)) == (None, 1)
     assert counted(again, papers=1).stage is R.ADOPTED
 
 
 def test_a_matter_that_is_looked_into_keeps_it_off_this_ballot_too(reported):
-    back = upheld(of(UNIT, S.NOT_ACCLAIMED))
-    held = done(back, OpenHold(OFFICE, HoldCause.PRESS, "why")).state
+    held = done(BACK, OpenHold(OFFICE, HoldCause.PRESS, "why")).state
     (task,) = awaited_tasks(held)
     assert task.act == "close_hold"

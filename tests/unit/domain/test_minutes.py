@@ -109,9 +109,7 @@ def test_whoever_broke_a_tie_stands_in_the_minutes_with_the_reason():
         for item in case.agenda
     )
     tied = council.conclude_sitting(case, Tally("b", 15, 9, 10, True, lines), act(PROCESS)).state
-    rules = rulebook()
-    rule = replace(rules.award(FLAG), council_ballot=ballot_rule(quota=1))
-    rules = replace(rules, awards=(rule,))
+    rules = rulebook(replace(rulebook().award(FLAG), council_ballot=ballot_rule(quota=1)))
     who = someone(Role.COUNCIL_MEMBER, account_id="chair-1")
     first = case.agenda[0].nomination_id
     broken = BreakTie(who, (first,), "leads the movement")

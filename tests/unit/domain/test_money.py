@@ -25,6 +25,8 @@ WAGES = (
 )
 PAID = replace(award_rule(), prizes=(Prize(UNIT, Decimal("8.0"), SOURCE),))
 BOOK = replace(rulebook(PAID), base_wages=WAGES, fund="Quỹ của tỉnh")
+DRAFT = decision(DecisionStage.IN_SIGNING)
+MIDNIGHT, AUGUST = datetime(2024, 6, 30, 17, 0, tzinfo=UTC), datetime(2024, 8, 1, tzinfo=UTC)
 
 
 @pytest.mark.parametrize(
@@ -59,7 +61,7 @@ def test_a_mixed_decision_of_sixty_names_comes_to_what_is_worked_out_by_hand():
     5,700,000: 151,800,000 + 7,590,000 + 133,000,000 + 22,800,000."""
     kinds = (*[UNIT] * 20, FIRM, *[PERSON] * 35, *[HOUSEHOLD] * 4)
     names = (Recipient(f"n-{n}", f"u-{n}", "…", subject_kind=kind) for n, kind in enumerate(kinds))
-    draft = replace(decision(DecisionStage.IN_SIGNING), award_id=MERIT, recipients=tuple(names))
+    draft = replace(DRAFT, award_id=MERIT, recipients=tuple(names))
     priced = add_prizes(draft, PACK, datetime(2026, 12, 24, 2, tzinfo=UTC))
     assert len(priced.standing) == 60
     assert priced.total_vnd == 315_190_000
@@ -75,11 +77,9 @@ def test_of_several_titles_of_one_day_the_highest_alone_is_paid_in_whatever_orde
 
 
 def test_only_the_money_of_titles_is_compared():
-    now = datetime(2024, 8, 1, tzinfo=UTC)
-    draft = decision(DecisionStage.IN_SIGNING)
     for category in AwardCategory:
         book = replace(BOOK, awards=(replace(PAID, category=category),))
-        assert add_prizes(draft, book, now).is_title is (category is AwardCategory.TITLE)
+        assert add_prizes(DRAFT, book, AUGUST).is_title is (category is AwardCategory.TITLE)
 
 
 @pytest.mark.parametrize(
@@ -114,36 +114,32 @@ def test_the_wage_of_the_day_counts_in_whatever_order_they_stand(on):
 
 
 def test_the_day_is_that_of_hanoi_and_a_struck_name_gets_nothing():
-    midnight = datetime(2024, 6, 30, 17, 0, tzinfo=UTC)
-    draft = decision(DecisionStage.IN_SIGNING)
-    one, two = draft.recipients
-    draft = replace(draft, recipients=(one, replace(two, struck="withdrawn")))
-    after = add_prizes(draft, BOOK, midnight)
+    one, two = DRAFT.recipients
+    draft = replace(DRAFT, recipients=(one, replace(two, struck="withdrawn")))
+    after = add_prizes(draft, BOOK, MIDNIGHT)
     assert [name.prize_vnd for name in after.recipients] == [18_720_000, 0]
     assert (after.total_vnd, after.fund) == (18_720_000, "Quỹ của tỉnh")
-    before = add_prizes(draft, BOOK, midnight - timedelta(seconds=1))
+    before = add_prizes(draft, BOOK, MIDNIGHT - timedelta(seconds=1))
     assert before.total_vnd == 14_400_000
 
 
 def test_what_is_signed_in_june_and_issued_in_july_is_signed_again():
-    midnight = datetime(2024, 6, 30, 17, 0, tzinfo=UTC)
-    june = add_prizes(decision(DecisionStage.IN_SIGNING), BOOK, midnight - timedelta(hours=8))
-    check_wage(june, BOOK, midnight - timedelta(seconds=1))
+    june = add_prizes(DRAFT, BOOK, MIDNIGHT - timedelta(hours=8))
+    check_wage(june, BOOK, MIDNIGHT - timedelta(seconds=1))
     with pytest.raises(DocumentNotPrepared):
-        check_wage(june, BOOK, midnight)
+        check_wage(june, BOOK, MIDNIGHT)
     with pytest.raises(WageChanged):
-        check_wage(replace(june, stage=DecisionStage.SIGNED), BOOK, midnight)
+        check_wage(replace(june, stage=DecisionStage.SIGNED), BOOK, MIDNIGHT)
 
 
 @pytest.mark.parametrize("kind", [DecisionKind.FORWARD, DecisionKind.CORRECT])
 def test_a_submission_and_a_correction_carry_no_money(kind):
-    draft = replace(decision(DecisionStage.IN_SIGNING), kind=kind)
-    after = add_prizes(draft, BOOK, datetime(2024, 8, 1, tzinfo=UTC))
+    draft = replace(DRAFT, kind=kind)
+    after = add_prizes(draft, BOOK, AUGUST)
     assert (after.total_vnd, after.fund) == (0, "")
 
 
 def test_a_cancellation_takes_back_what_was_granted_and_not_what_is_due_today():
-    draft = decision(DecisionStage.IN_SIGNING)
-    names = tuple(replace(one, prize_vnd=14_400_000) for one in draft.recipients)
-    draft = replace(draft, kind=DecisionKind.CANCEL, recipients=names)
-    assert add_prizes(draft, BOOK, datetime(2024, 8, 1, tzinfo=UTC)).total_vnd == 28_800_000
+    names = tuple(replace(one, prize_vnd=14_400_000) for one in DRAFT.recipients)
+    draft = replace(DRAFT, kind=DecisionKind.CANCEL, recipients=names)
+    assert add_prizes(draft, BOOK, AUGUST).total_vnd == 28_800_000

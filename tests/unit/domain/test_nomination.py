@@ -55,11 +55,8 @@ def test_a_proposal_enters_the_bloc_with_its_papers_and_its_time():
     assert (case.dossier, case.summary, case.proposed_at) == (papers, "Well", NOW)
     assert (case.stage_since, case.revision) == (NOW, 1)
     assert entry.chain == case.chain
-    assert (entry.tag, entry.stage_from, entry.stage_to) == (
-        "unit:nomination:proposed",
-        "new",
-        "in_bloc",
-    )
+    assert entry.tag == "unit:nomination:proposed"
+    assert (entry.stage_from, entry.stage_to) == ("new", "in_bloc")
     assert (entry.role, entry.scope_id, entry.on_behalf_of) == ("unit_officer", UNIT, UNIT)
     assert entry.attachments == papers
 

@@ -9,7 +9,7 @@ from suyton.domain.authority import Role
 from suyton.domain.errors import ObjectionOpen, PublicationNeeded, PublicationRuns, Unknown
 from suyton.domain.nomination.bodies import register_arrival
 from suyton.domain.nomination.incidents import Publication
-from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.nomination.outline import as_told
 from suyton.domain.nomination.requests import (
     AnswerObjection,
@@ -17,22 +17,13 @@ from suyton.domain.nomination.requests import (
     PassAppraisal,
     RecordObjection,
 )
-from suyton.domain.rules.rulebook import Rulebook
 from tests.unit.domain.cases import NOW, done, nomination, rulebook, someone
 
 OFFICE = someone(Role.STANDING_OFFICER)
 LATER = NOW + timedelta(days=30)
-
-
-def asking() -> Rulebook:
-    rules = rulebook()
-    awards = tuple(replace(one, publication=10) for one in rules.awards)
-    return replace(rules, awards=awards)
-
-
-def published() -> Nomination:
-    case = register_arrival(nomination(NominationStage.IN_APPRAISAL), asking(), NOW)
-    return done(case, InviteObjections(OFFICE), asking()).state
+ASKING = rulebook(*(replace(one, publication=10) for one in rulebook().awards))
+WAITING = register_arrival(nomination(NominationStage.IN_APPRAISAL), ASKING, NOW)
+PUBLISHED = done(WAITING, InviteObjections(OFFICE), ASKING).state
 
 
 def test_nothing_is_published_where_the_rules_do_not_ask_for_it():
@@ -43,21 +34,20 @@ def test_nothing_is_published_where_the_rules_do_not_ask_for_it():
 
 
 def test_a_name_goes_up_once_its_time_is_over_and_every_objection_is_answered():
-    waiting = register_arrival(nomination(NominationStage.IN_APPRAISAL), asking(), NOW)
-    assert waiting.publication == Publication(10)
+    assert WAITING.publication == Publication(10)
     with pytest.raises(PublicationNeeded):
-        done(waiting, PassAppraisal(OFFICE), asking())
+        done(WAITING, PassAppraisal(OFFICE), ASKING)
     with pytest.raises(PublicationRuns):
-        done(published(), PassAppraisal(OFFICE), asking())
-    objected = done(published(), RecordObjection(OFFICE, "Số liệu không đúng"), asking()).state
+        done(PUBLISHED, PassAppraisal(OFFICE), ASKING)
+    objected = done(PUBLISHED, RecordObjection(OFFICE, "Số liệu không đúng"), ASKING).state
     with pytest.raises(ObjectionOpen):
-        done(objected, PassAppraisal(OFFICE), asking(), LATER)
-    answered = done(objected, AnswerObjection(OFFICE, "o1", "Đã đối chiếu"), asking()).state
-    passed = done(answered, PassAppraisal(OFFICE), asking(), LATER).state
+        done(objected, PassAppraisal(OFFICE), ASKING, LATER)
+    answered = done(objected, AnswerObjection(OFFICE, "o1", "Đã đối chiếu"), ASKING).state
+    passed = done(answered, PassAppraisal(OFFICE), ASKING, LATER).state
     assert passed.stage is NominationStage.AWAITING_COUNCIL
 
 
 def test_the_unit_does_not_read_who_objects():
-    objected = done(published(), RecordObjection(OFFICE, "Ông A: …"), asking()).state
+    objected = done(PUBLISHED, RecordObjection(OFFICE, "Ông A: …"), ASKING).state
     assert objected.publication is not None
     assert as_told(objected).publication == replace(objected.publication, objections=())

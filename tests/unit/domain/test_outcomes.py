@@ -1,12 +1,13 @@
 """What a bloc's round and a council's sitting tell a nomination of each way a vote can end."""
 
+from collections.abc import Iterable
 from dataclasses import replace
 
 import pytest
 
 from suyton.domain.authority import PROCESS
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
-from suyton.domain.nomination.bodies import BodyAct, apply_body_act
+from suyton.domain.nomination.bodies import Done, apply_body_act
 from suyton.domain.nomination.incidents import Hold, HoldCause, Outcome
 from suyton.domain.nomination.nomination import Nomination, NominationStage
 from suyton.domain.procedure import Step
@@ -29,10 +30,15 @@ ROUND = bloc_round(RoundStage.COUNTED)
 SITTING = sitting(SittingStage.CONCLUDED)
 RULES = rulebook(award_rule())
 WORDING = Wording.load()
+S = NominationStage
+LISTED = replace(nomination(S.IN_COUNCIL), sitting_id=SITTING.id)
+ITEM = replace(SITTING.agenda[0], nomination_id=LISTED.id)
 
 
-def told(nomination_: Nomination, done: BodyAct) -> Step[Nomination]:
-    return apply_body_act(nomination_, done, act(PROCESS, done.reason), RULES)
+def told(case: Nomination, words: Iterable[Done]) -> Step[Nomination]:
+    """What the case makes of the one thing that is said."""
+    ((_, done),) = words
+    return apply_body_act(case, done, act(PROCESS, done.reason), RULES)
 
 
 def of_one(result: LineResult) -> Tally:
@@ -50,9 +56,6 @@ def check_named(step: Step[Nomination], outcome: Outcome, stage: NominationStage
         assert sentences[f"outcome.office.{outcome}"]
 
 
-S = NominationStage
-
-
 @pytest.mark.parametrize(
     ("result", "outcome", "stage"),
     [
@@ -64,8 +67,8 @@ S = NominationStage
     ],
 )
 def test_a_blocs_count_says_by_code_what_it_came_to(result, outcome, stage):
-    ((_, done),) = round_outcomes.when_counted(ROUND, of_one(result))
-    check_named(told(nomination(S.IN_BALLOT), done), outcome, stage)
+    words = round_outcomes.when_counted(ROUND, of_one(result))
+    check_named(told(nomination(S.IN_BALLOT), words), outcome, stage)
 
 
 @pytest.mark.parametrize(
@@ -78,46 +81,39 @@ def test_a_blocs_count_says_by_code_what_it_came_to(result, outcome, stage):
     ],
 )
 def test_a_councils_count_says_by_code_what_it_came_to(result, outcome, stage):
-    ((_, done),) = sitting_outcomes.when_counted(SITTING, of_one(result))
-    listed = replace(nomination(S.IN_COUNCIL), sitting_id=SITTING.id)
-    check_named(told(listed, done), outcome, stage)
+    words = sitting_outcomes.when_counted(SITTING, of_one(result))
+    check_named(told(LISTED, words), outcome, stage)
 
 
 def test_carried_after_a_tie_is_no_longer_called_tied():
+    carried = of_one(LineResult.CARRIED)
     tied = replace(nomination(S.IN_BALLOT), outcome=Outcome.TIE_OPEN.value)
-    ((_, done),) = round_outcomes.when_counted(ROUND, of_one(LineResult.CARRIED))
-    assert told(tied, done).state.outcome == ""
-    listed = replace(
-        nomination(S.IN_COUNCIL), sitting_id=SITTING.id, outcome=Outcome.TIE_OPEN.value
-    )
-    ((_, done),) = sitting_outcomes.when_counted(SITTING, of_one(LineResult.CARRIED))
-    assert told(listed, done).state.outcome == ""
+    assert told(tied, round_outcomes.when_counted(ROUND, carried)).state.outcome == ""
+    tied = replace(LISTED, outcome=Outcome.TIE_OPEN.value)
+    assert told(tied, sitting_outcomes.when_counted(SITTING, carried)).state.outcome == ""
 
 
 def test_who_may_not_stand_is_told_that_it_does_not_lead_the_bloc():
-    ((_, done),) = round_outcomes.when_placed(replace(ROUND, slate=()), [nomination(S.IN_BLOC)])
-    check_named(told(nomination(S.IN_BLOC), done), Outcome.NOT_TOP_SCORER, S.NOT_ACCLAIMED)
+    words = round_outcomes.when_placed(replace(ROUND, slate=()), [nomination(S.IN_BLOC)])
+    check_named(told(nomination(S.IN_BLOC), words), Outcome.NOT_TOP_SCORER, S.NOT_ACCLAIMED)
 
 
 def test_who_is_held_when_the_bloc_reports_is_told_so():
     hold = Hold("h1", HoldCause.INSPECTION, NOW, "Đang thanh tra")
     held = replace(nomination(S.IN_BLOC), holds=(hold,))
-    ((_, done),) = round_outcomes.when_reported(ROUND, [held])
-    check_named(told(held, done), Outcome.HELD_AT_REPORT, S.NOT_ACCLAIMED)
-    ((_, done),) = round_outcomes.when_reported(ROUND, [nomination(S.IN_BLOC)])
-    check_named(told(nomination(S.IN_BLOC), done), Outcome.NOT_ACCLAIMED, S.NOT_ACCLAIMED)
+    words = round_outcomes.when_reported(ROUND, [held])
+    check_named(told(held, words), Outcome.HELD_AT_REPORT, S.NOT_ACCLAIMED)
+    words = round_outcomes.when_reported(ROUND, [nomination(S.IN_BLOC)])
+    check_named(told(nomination(S.IN_BLOC), words), Outcome.NOT_ACCLAIMED, S.NOT_ACCLAIMED)
 
 
 @pytest.mark.parametrize("reason", ["", "Trùng lịch"])
 def test_a_sitting_put_off_is_said_each_time(reason):
-    once = replace(sitting(SittingStage.CONVENED), times_postponed=1)
-    item = replace(once.agenda[0], nomination_id=nomination().id)
-    twice = replace(once, agenda=(item,), times_postponed=2)
-    listed = replace(nomination(S.IN_COUNCIL), sitting_id=once.id)
-    ((_, first),) = sitting_outcomes.when_put_off(replace(once, agenda=(item,)), reason)
-    ((_, second),) = sitting_outcomes.when_put_off(twice, reason)
+    once = replace(sitting(SittingStage.CONVENED), agenda=(ITEM,), times_postponed=1)
+    ((name, first),) = sitting_outcomes.when_put_off(once, reason)
+    ((_, second),) = sitting_outcomes.when_put_off(replace(once, times_postponed=2), reason)
     assert first.key != second.key
-    check_named(told(listed, first), Outcome.SITTING_PUT_OFF, S.IN_COUNCIL)
+    check_named(told(LISTED, [(name, first)]), Outcome.SITTING_PUT_OFF, S.IN_COUNCIL)
 
 
 @pytest.mark.parametrize(
@@ -129,14 +125,10 @@ def test_a_sitting_put_off_is_said_each_time(reason):
     ],
 )
 def test_an_item_set_aside_is_told_how_and_leaves_the_sitting(way, outcome, stage):
-    case = sitting(SittingStage.VOTING)
-    item = replace(case.agenda[0], nomination_id=nomination().id)
     cause = HoldCause.PRESS if way is Aside.HELD else None
-    ((_, done),) = sitting_outcomes.when_set_aside(
-        case, [SetAside(item, way, "Chưa rõ", NOW, cause)]
-    )
-    listed = replace(nomination(S.IN_COUNCIL), sitting_id=case.id)
-    check_named(told(listed, done), outcome, stage)
-    after = told(listed, done).state
+    aside = [SetAside(ITEM, way, "Chưa rõ", NOW, cause)]
+    step = told(LISTED, sitting_outcomes.when_set_aside(sitting(SittingStage.VOTING), aside))
+    check_named(step, outcome, stage)
+    after = step.state
     assert (after.sitting_id, after.reason, after.is_held) == ("", "Chưa rõ", way is Aside.HELD)
     assert (after.due_at is None) is (way is not Aside.SENT_BACK), "only the appraisal has a limit"

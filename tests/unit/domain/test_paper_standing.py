@@ -1,10 +1,11 @@
 """What is said of a paper to whoever holds it."""
 
+from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date
 
 from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage
-from suyton.domain.decision.issue import standing_of
+from suyton.domain.decision.issue import PaperStanding, standing_of
 from tests.unit.domain.cases import decision, paper
 
 ISSUED = replace(
@@ -26,9 +27,14 @@ def change(
     )
 
 
-def test_an_issued_paper_is_told_as_it_shows_itself():
-    standing = standing_of(ISSUED, ())
+def told(issued: Decision, changes: Sequence[Decision]) -> PaperStanding:
+    standing = standing_of(issued, changes)
     assert standing is not None
+    return standing
+
+
+def test_an_issued_paper_is_told_as_it_shows_itself():
+    standing = told(ISSUED, ())
     assert standing.recipients == (FIRST.honoured_name, SECOND.honoured_name)
     assert (standing.number, standing.sha256) == ("05/QĐ-UBND", "a" * 64)
     assert not standing.is_cancelled
@@ -41,8 +47,7 @@ def test_nothing_is_said_of_what_is_not_issued():
 
 
 def test_whom_a_later_decision_cancels_is_named_and_the_rest_stands():
-    standing = standing_of(ISSUED, [change(DecisionKind.CANCEL, "n1")])
-    assert standing is not None
+    standing = told(ISSUED, [change(DecisionKind.CANCEL, "n1")])
     (later,) = standing.changes
     assert (later.number, later.names) == ("9/QĐ-UBND", (FIRST.honoured_name,))
     assert not standing.is_cancelled
@@ -50,23 +55,15 @@ def test_whom_a_later_decision_cancels_is_named_and_the_rest_stands():
 
 def test_a_paper_is_cancelled_once_everyone_on_it_is():
     both = [change(DecisionKind.CANCEL, "n1"), change(DecisionKind.CANCEL, "n2")]
-    standing = standing_of(ISSUED, both)
-    assert standing is not None
-    assert standing.is_cancelled
-    corrected = standing_of(ISSUED, [change(DecisionKind.CORRECT, "n1", "n2")])
-    assert corrected is not None
-    assert not corrected.is_cancelled
+    assert told(ISSUED, both).is_cancelled
+    assert not told(ISSUED, [change(DecisionKind.CORRECT, "n1", "n2")]).is_cancelled
 
 
 def test_a_change_that_is_a_draft_yet_is_nobodys_business():
     draft = change(DecisionKind.CANCEL, "n1", stage=DecisionStage.SIGNED)
-    standing = standing_of(ISSUED, [draft])
-    assert standing is not None
-    assert standing.changes == ()
+    assert told(ISSUED, [draft]).changes == ()
 
 
 def test_whoever_was_struck_out_is_not_on_the_paper():
     struck = (replace(FIRST, struck="withdrew"), SECOND)
-    standing = standing_of(replace(ISSUED, recipients=struck), ())
-    assert standing is not None
-    assert standing.recipients == (SECOND.honoured_name,)
+    assert told(replace(ISSUED, recipients=struck), ()).recipients == (SECOND.honoured_name,)

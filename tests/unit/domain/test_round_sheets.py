@@ -55,6 +55,10 @@ def checked(round_: BlocRound, points: dict[str, str], why: dict[str, str]) -> S
     return filled(round_, CrossCheckSheet(OTHER, UNIT, OTHER_UNIT, 1, lines, "Đã xem minh chứng"))
 
 
+SCORED = self_scored().state
+CHECKED = checked(SCORED, LOWER, WHY).state
+
+
 def test_the_bloc_adopts_its_table_for_the_year_once_and_again():
     first = done(BARE, adopting(LEADER, replace(TABLE, version=7)))
     assert first.state.table == TABLE
@@ -76,10 +80,9 @@ def test_a_table_that_misses_the_packs_maximum_is_not_adopted():
 
 
 def test_another_table_voids_the_scores_given_so_far_and_says_why():
-    scored = self_scored().state
     with pytest.raises(errors.ReasonMissing):
-        done(scored, adopting(LEADER, TABLE, "  "))
-    again = done(scored, adopting(LEADER, TABLE, "Bỏ một tiêu chí"))
+        done(SCORED, adopting(LEADER, TABLE, "  "))
+    again = done(SCORED, adopting(LEADER, TABLE, "Bỏ một tiêu chí"))
     assert [line.latest for line in again.state.scores] == [None] * 4
     assert again.entry.facts["scores_voided"] == "1"
     assert (again.entry.reason, again.state.table) == ("Bỏ một tiêu chí", replace(TABLE, version=2))
@@ -88,11 +91,10 @@ def test_another_table_voids_the_scores_given_so_far_and_says_why():
 def test_one_score_in_all_is_refused_once_there_is_a_table():
     with pytest.raises(errors.ScoredByTable):
         done(WITH_TABLE, SubmitSelfScore(OFFICER, UNIT, Decimal(98)))
-    scored = self_scored().state
     with pytest.raises(errors.ScoredByTable):
-        done(scored, CrossCheckScore(OTHER, UNIT, OTHER_UNIT, Decimal(98)))
+        done(SCORED, CrossCheckScore(OTHER, UNIT, OTHER_UNIT, Decimal(98)))
     with pytest.raises(errors.ScoredByTable):
-        done(scored, AdoptScores(LEADER, (FinalScore(UNIT, Decimal(98), "x"),)))
+        done(SCORED, AdoptScores(LEADER, (FinalScore(UNIT, Decimal(98), "x"),)))
 
 
 def test_a_sheet_is_refused_where_the_bloc_has_no_table_or_another():
@@ -126,18 +128,18 @@ def test_a_self_sheet_needs_every_criterion_and_its_evidence():
 
 
 def test_another_self_sheet_voids_the_check_of_the_old_one():
-    seen = checked(self_scored().state, LOWER, WHY).state
-    assert self_scored(seen).state.line(UNIT) == seen.line(UNIT), "the same sheet changes nothing"
-    anew = self_scored(seen, LOWER).state.line(UNIT)
+    assert self_scored(CHECKED).state.line(UNIT) == CHECKED.line(UNIT), (
+        "the same sheet changes nothing"
+    )
+    anew = self_scored(CHECKED, LOWER).state.line(UNIT)
     assert (anew.self_score, anew.cross_score, anew.cross_sheet) == (Decimal("98.5"), None, None)
 
 
 def test_a_checker_says_why_beside_each_criterion_that_changes():
-    scored = self_scored().state
     with pytest.raises(errors.CriterionUnexplained) as bare:
-        checked(scored, LOWER, {})
+        checked(SCORED, LOWER, {})
     assert bare.value.facts["criterion"] == "I.1"
-    step = checked(scored, LOWER, WHY)
+    step = checked(SCORED, LOWER, WHY)
     line = step.state.line(UNIT)
     assert (line.cross_score, line.cross_checked_by) == (Decimal("98.5"), OTHER_UNIT)
     assert step.entry.facts == {
@@ -147,17 +149,16 @@ def test_a_checker_says_why_beside_each_criterion_that_changes():
         "sheet_sha256": step.sheets[0].sha256,
         "criterion:I.1": "60.0 → 58.5: Hai chỉ tiêu chưa đạt",
     }
-    assert line.self_sheet == scored.line(UNIT).self_sheet, "the unit's own sheet is kept"
+    assert line.self_sheet == SCORED.line(UNIT).self_sheet, "the unit's own sheet is kept"
 
 
 def test_nobody_checks_their_own_sheet_nor_one_that_is_not_there():
     with pytest.raises(errors.ScoreMissing):
         checked(WITH_TABLE, FULL, {})
-    scored = self_scored().state
     with pytest.raises(errors.OwnScore):
-        filled(scored, CrossCheckSheet(OFFICER, UNIT, UNIT, 1, sheet()))
+        filled(SCORED, CrossCheckSheet(OFFICER, UNIT, UNIT, 1, sheet()))
     with pytest.raises(errors.NotAuthorised):
-        filled(scored, CrossCheckSheet(OFFICER, UNIT, OTHER_UNIT, 1, sheet()))
+        filled(SCORED, CrossCheckSheet(OFFICER, UNIT, OTHER_UNIT, 1, sheet()))
 
 
 @pytest.mark.parametrize(
@@ -167,7 +168,7 @@ def test_nobody_checks_their_own_sheet_nor_one_that_is_not_there():
 )
 def test_whoever_leads_checks_in_the_name_of_the_leading_unit_alone(actor, foreign):
     with pytest.raises(errors.NotAuthorised):
-        filled(self_scored().state, CrossCheckSheet(actor, UNIT, foreign, 1, sheet()))
+        filled(SCORED, CrossCheckSheet(actor, UNIT, foreign, 1, sheet()))
 
 
 def adopted(round_: BlocRound, *finals: FinalSheet, at: datetime = NOW + 6 * DAY) -> ScoredStep:
@@ -176,11 +177,10 @@ def adopted(round_: BlocRound, *finals: FinalSheet, at: datetime = NOW + 6 * DAY
 
 
 def test_the_conference_keeps_three_sheets_and_says_why_it_changes_points():
-    seen = checked(self_scored().state, LOWER, WHY).state
     with pytest.raises(errors.CriterionUnexplained):
-        adopted(seen, FinalSheet(UNIT, sheet({"I.1": "59"})))
+        adopted(CHECKED, FinalSheet(UNIT, sheet({"I.1": "59"})))
     final = FinalSheet(UNIT, sheet({"I.1": "59"}, {"I.1": "Đã bổ sung minh chứng"}))
-    step = adopted(seen, final)
+    step = adopted(CHECKED, final)
     line = step.state.line(UNIT)
     assert (line.self_score, line.cross_score, line.final_score) == (
         Decimal("100.0"),
@@ -199,8 +199,7 @@ def test_the_conference_keeps_three_sheets_and_says_why_it_changes_points():
 
 
 def test_sheets_are_adopted_as_they_stand_where_the_conference_changes_nothing():
-    seen = checked(self_scored().state, LOWER, WHY).state
-    line = adopted(seen, FinalSheet(UNIT)).state.line(UNIT)
+    line = adopted(CHECKED, FinalSheet(UNIT)).state.line(UNIT)
     assert line.final_sheet is not None
     assert line.cross_sheet is not None
     assert line.final_sheet.points == line.cross_sheet.points
@@ -208,12 +207,11 @@ def test_sheets_are_adopted_as_they_stand_where_the_conference_changes_nothing()
 
 
 def test_units_without_a_sheet_are_waited_for_until_the_deadline():
-    scored = self_scored().state
     with pytest.raises(errors.ScoreMissing):
-        adopted(scored, FinalSheet(UNIT), at=NOW)
+        adopted(SCORED, FinalSheet(UNIT), at=NOW)
     with pytest.raises(errors.NotAMember):
-        adopted(scored, FinalSheet("elsewhere"))
-    left = adopted(scored, FinalSheet(UNIT)).state
+        adopted(SCORED, FinalSheet("elsewhere"))
+    left = adopted(SCORED, FinalSheet(UNIT)).state
     assert left.line(OTHER_UNIT).final_score is None
 
 

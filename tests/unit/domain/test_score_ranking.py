@@ -8,13 +8,13 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from suyton.domain.round import score_table, scores
+from suyton.domain.round import scores
 from suyton.domain.round.bloc_round import may_stand
 from suyton.domain.round.score_table import KeptSheet, ScoreLine, rank_lines, tiers, top_scorers
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import EqualScores
 from tests.unit.domain.cases import FLAG, bloc_round, rulebook
-from tests.unit.domain.score_tables import TABLE, sheet
+from tests.unit.domain.score_tables import TABLE, completed, total_of
 
 SHARED = rulebook()
 BONUS = replace(SHARED, equal_scores=EqualScores.BONUS)
@@ -27,10 +27,9 @@ LOWER = {"I.1": "50", "I.2": "20", "II.1": "19", "T.1": "3"}
 
 
 def scored(unit_id: str, points: Mapping[str, str]) -> ScoreLine:
-    settled = [line.points for line in score_table.complete_sheet(TABLE, sheet(points))]
-    total = score_table.total(TABLE, settled)
-    kept = KeptSheet("0" * 64, tuple(settled))
-    return ScoreLine(unit_id, unit_id, final_score=total, final_sheet=kept)
+    lines = completed(points)
+    kept = KeptSheet("0" * 64, tuple(line.points for line in lines))
+    return ScoreLine(unit_id, unit_id, final_score=total_of(lines), final_sheet=kept)
 
 
 def placed(rules: Rulebook, *lines: ScoreLine) -> list[ScoreLine]:
@@ -38,12 +37,8 @@ def placed(rules: Rulebook, *lines: ScoreLine) -> list[ScoreLine]:
     return [replace(line, place=places.get(line.unit_id, 0)) for line in lines]
 
 
-A, B, C, UNSCORED = (
-    scored("a", PLAIN),
-    scored("b", BONUSED),
-    scored("c", LOWER),
-    ScoreLine("d", "d"),
-)
+A, B, C = scored("a", PLAIN), scored("b", BONUSED), scored("c", LOWER)
+UNSCORED = ScoreLine("d", "d")
 
 
 @pytest.mark.parametrize(
@@ -76,11 +71,7 @@ def test_the_places_decide_who_leads_and_who_may_stand_for_the_flag():
     assert tiers(shared) == (("a", "b"), ("c",))
     assert tiers(parted) == (("b",), ("a",), ("c",))
     round_ = replace(bloc_round(), scores=tuple(parted))
-    assert [may_stand(round_, FLAG, unit, BONUS) for unit in ("a", "b", "d")] == [
-        False,
-        True,
-        False,
-    ]
+    assert [unit for unit in ("a", "b", "d") if may_stand(round_, FLAG, unit, BONUS)] == ["b"]
 
 
 points = st.fixed_dictionaries(

@@ -9,7 +9,8 @@ from hypothesis import strategies as st
 
 from suyton.domain import errors
 from suyton.domain.round import score_table
-from tests.unit.domain.score_tables import FULL, TABLE, sheet
+from suyton.domain.round.score_table import CriterionKind, ScoreTable, SheetLine
+from tests.unit.domain.score_tables import FULL, TABLE, completed, sheet, total_of
 
 
 def test_a_table_whose_points_make_the_packs_maximum_is_taken():
@@ -17,7 +18,7 @@ def test_a_table_whose_points_make_the_packs_maximum_is_taken():
     assert TABLE.total_maximum == 105
 
 
-def changed(place: int, **fields: object) -> score_table.ScoreTable:
+def changed(place: int, **fields: object) -> ScoreTable:
     criteria = list(TABLE.criteria)
     criteria[place] = replace(criteria[place], **fields)  # type: ignore[arg-type]
     return replace(TABLE, criteria=tuple(criteria))
@@ -25,7 +26,7 @@ def changed(place: int, **fields: object) -> score_table.ScoreTable:
 
 def test_bonuses_and_deductions_do_not_count_towards_the_maximum():
     with pytest.raises(errors.TableSumWrong) as wrong:
-        score_table.check_table(changed(3, kind=score_table.CriterionKind.POINTS), 100)
+        score_table.check_table(changed(3, kind=CriterionKind.POINTS), 100)
     assert wrong.value.facts == {"total": "104.0", "maximum": "100"}
 
 
@@ -68,7 +69,7 @@ def test_a_table_out_of_bounds_is_refused(fields, field):
 
 def test_every_fault_of_a_sheet_is_told_with_its_criterion():
     lines = sheet({"I.1": "60.5", "I.2": "1.25", "X": "1", "T.1": "-1", "T.2": "1"})
-    twice = (*lines, score_table.SheetLine("T.2", Decimal(1)))
+    twice = (*lines, SheetLine("T.2", Decimal(1)))
     told = [(type(fault), fault.facts["criterion"]) for fault in score_table.faults(TABLE, twice)]
     assert told == [
         (errors.CriterionUnknown, "X"),
@@ -88,21 +89,16 @@ def test_what_is_no_number_of_points_is_refused_and_never_rounded(given_):
 
 
 def test_bonuses_and_deductions_left_out_count_nothing():
-    lines = score_table.complete_sheet(TABLE, sheet())
-    assert [line.code for line in lines] == [one.code for one in TABLE.criteria]
-    assert score_table.total(TABLE, [line.points for line in lines]) == 100
+    assert [line.code for line in completed()] == [one.code for one in TABLE.criteria]
+    assert total_of(completed()) == 100
 
 
 def test_bonuses_count_up_to_the_tables_cap_and_deductions_are_taken_away():
-    lines = score_table.complete_sheet(TABLE, sheet(FULL | {"T.1": "4", "T.2": "3", "P.1": "1.5"}))
-    assert score_table.total(TABLE, [line.points for line in lines]) == Decimal("103.5")
+    assert total_of(completed(FULL | {"T.1": "4", "T.2": "3", "P.1": "1.5"})) == Decimal("103.5")
 
 
 def test_a_total_never_falls_below_nothing():
-    lines = score_table.complete_sheet(
-        TABLE, sheet({"I.1": "1", "I.2": "0", "II.1": "0", "P.1": "5"})
-    )
-    assert score_table.total(TABLE, [line.points for line in lines]) == 0
+    assert total_of(completed({"I.1": "1", "I.2": "0", "II.1": "0", "P.1": "5"})) == 0
 
 
 def test_evidence_is_wanted_only_where_the_table_asks_and_points_are_claimed():
@@ -115,32 +111,23 @@ def test_evidence_is_wanted_only_where_the_table_asks_and_points_are_claimed():
 
 
 def test_each_change_has_its_reason_beside_its_criterion():
-    before = [line.points for line in score_table.complete_sheet(TABLE, sheet())]
+    before = [line.points for line in completed()]
     lower = FULL | {"I.2": "19", "P.1": "1"}
     with pytest.raises(errors.CriterionUnexplained) as bare:
-        score_table.changes(
-            TABLE, before, score_table.complete_sheet(TABLE, sheet(lower, {"I.2": "x"})), "Sở Y tế"
-        )
+        score_table.changes(TABLE, before, completed(lower, {"I.2": "x"}), "Sở Y tế")
     assert bare.value.facts == {
         "unit": "Sở Y tế",
         "criterion": "P.1",
         "before": "0.0",
         "after": "1.0",
     }
-    told = score_table.changes(
-        TABLE,
-        before,
-        score_table.complete_sheet(TABLE, sheet(lower, {"I.2": "a", "P.1": "b"})),
-        "Sở Y tế",
-    )
+    told = score_table.changes(TABLE, before, completed(lower, {"I.2": "a", "P.1": "b"}), "Sở Y tế")
     assert told == {"I.2": "20.5 → 19.0: a", "P.1": "0.0 → 1.0: b"}
 
 
 def test_a_sheet_is_named_by_everything_it_says():
-    one = score_table.ScoreSheet(
-        score_table.SheetKind.SELF, "a", "a", 1, score_table.complete_sheet(TABLE, sheet())
-    )
-    same = replace(one, lines=score_table.complete_sheet(TABLE, sheet({"II.1": "19.50"} | FULL)))
+    one = score_table.ScoreSheet(score_table.SheetKind.SELF, "a", "a", 1, completed())
+    same = replace(one, lines=completed({"II.1": "19.50"} | FULL))
     assert one.sha256 == same.sha256
     others = [
         replace(one, unit_id="b"),
@@ -153,32 +140,30 @@ def test_a_sheet_is_named_by_everything_it_says():
     assert len({sheet_.sha256 for sheet_ in (one, *others)}) == 7
 
 
-def tables(decimals: int = 1) -> st.SearchStrategy[score_table.ScoreTable]:
+def tables() -> st.SearchStrategy[ScoreTable]:
     criterion = st.tuples(
-        st.sampled_from(score_table.CriterionKind),
-        st.decimals("0.1", 50, places=decimals),
-        st.booleans(),
+        st.sampled_from(CriterionKind), st.decimals("0.1", 50, places=1), st.booleans()
     )
     return st.builds(
-        lambda rows, bonus: score_table.ScoreTable(
+        lambda rows, bonus: ScoreTable(
             tuple(
                 score_table.Criterion(f"C.{number}", "n", "g", maximum, kind, evidence)
                 for number, (kind, maximum, evidence) in enumerate(rows)
             ),
-            decimals,
-            bonus,
-            1,
+            decimals=1,
+            bonus_maximum=bonus,
+            version=1,
         ),
         st.lists(criterion, min_size=1, max_size=12),
-        st.decimals(0, 20, places=decimals),
+        st.decimals(0, 20, places=1),
     )
 
 
 @st.composite
-def filled(draw: st.DrawFn) -> tuple[score_table.ScoreTable, tuple[score_table.SheetLine, ...]]:
+def filled(draw: st.DrawFn) -> tuple[ScoreTable, tuple[SheetLine, ...]]:
     table = draw(tables())
     lines = tuple(
-        score_table.SheetLine(one.code, draw(st.decimals(0, one.maximum, places=table.decimals)))
+        SheetLine(one.code, draw(st.decimals(0, one.maximum, places=table.decimals)))
         for one in table.criteria
     )
     return table, lines
@@ -190,17 +175,12 @@ def test_the_total_is_the_sum_by_kind(
 ):
     table, lines = drawn
     kind_of = {one.code: one.kind for one in table.criteria}
-    cents = dict.fromkeys(score_table.CriterionKind, 0)
+    cents = dict.fromkeys(CriterionKind, 0)
     for line in lines:
         cents[kind_of[line.code]] += int(line.points * 10)
-    bonus = min(cents[score_table.CriterionKind.BONUS], int(table.bonus_maximum * 10))
-    expected = max(
-        0,
-        cents[score_table.CriterionKind.POINTS]
-        + bonus
-        - cents[score_table.CriterionKind.DEDUCTION],
-    )
-    found = score_table.total(table, [x.points for x in score_table.complete_sheet(table, lines)])
+    bonus = min(cents[CriterionKind.BONUS], int(table.bonus_maximum * 10))
+    expected = max(0, cents[CriterionKind.POINTS] + bonus - cents[CriterionKind.DEDUCTION])
+    found = total_of(score_table.complete_sheet(table, lines), table)
     assert found * 10 == expected
     assert found <= table.total_maximum
 

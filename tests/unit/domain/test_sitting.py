@@ -205,11 +205,8 @@ def test_a_sitting_in_its_vote_cannot_be_called_off_or_moved():
 
 def test_the_secretary_is_awaited_at_the_sitting():
     (task,) = council.awaited_tasks(CONVENED)
-    assert (task.role, task.scope_id, task.until) == (
-        Role.COUNCIL_SECRETARY,
-        COUNCIL,
-        CONVENED.meets_at,
-    )
+    assert (task.role, task.scope_id) == (Role.COUNCIL_SECRETARY, COUNCIL)
+    assert task.until == CONVENED.meets_at
     assert council.awaited_tasks(sitting(SittingStage.CONCLUDED)) == ()
 
 

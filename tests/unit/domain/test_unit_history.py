@@ -12,7 +12,7 @@ from suyton.domain.units import changes as unit_changes
 from suyton.domain.units.organisation import UnitEnding, UnitHistories, UnitHistory, UnitName
 from tests.unit.domain.cases import BODY, act, someone
 
-STANDING = someone(Role.STANDING_OFFICER)
+STANDING = act(someone(Role.STANDING_OFFICER))
 RENAMED_ON = date(2025, 3, 1)
 # That the committee for ethnic affairs became this department on this day is invented.
 NEW_NAME = UnitName("Sở Dân tộc và Tôn giáo", RENAMED_ON, "12/NQ-HĐND", "Sở DT&TG")
@@ -22,6 +22,10 @@ INTO = UnitEnding(MERGED_ON, "1683/NQ-UBTVQH15", "thai-nguyen")
 
 def units(*histories: UnitHistory) -> UnitHistories:
     return UnitHistories({one.unit_id: one for one in histories})
+
+
+def lettered(letters: str) -> UnitHistories:
+    return units(*(UnitHistory(letter, letter) for letter in letters))
 
 
 BDT = UnitHistory("ban-dan-toc", "Ban Dân tộc", founding_short_name="BDT")
@@ -34,21 +38,17 @@ def after(known: UnitHistories, changed: UnitHistory) -> UnitHistories:
 
 
 def merge(known: UnitHistories, unit_id: str, into: str, day: date) -> UnitHistories:
-    step = unit_changes.merge_unit(
-        known, unit_id, UnitEnding(day, "1/QĐ", into), BODY, act(STANDING)
-    )
+    step = unit_changes.merge_unit(known, unit_id, UnitEnding(day, "1/QĐ", into), BODY, STANDING)
     return after(known, step.state)
 
 
 def test_a_unit_bears_each_name_from_its_day_on():
-    step = unit_changes.rename_unit(TWO, "ban-dan-toc", NEW_NAME, BODY, act(STANDING))
+    step = unit_changes.rename_unit(TWO, "ban-dan-toc", NEW_NAME, BODY, STANDING)
     unit = step.state
     assert unit.name_on(RENAMED_ON - timedelta(days=1)) == "Ban Dân tộc"
     assert unit.name_on(RENAMED_ON) == "Sở Dân tộc và Tôn giáo"
-    assert (unit.short_name_on(date(2023, 1, 1)), unit.short_name_on(RENAMED_ON)) == (
-        "BDT",
-        "Sở DT&TG",
-    )
+    assert unit.short_name_on(date(2023, 1, 1)) == "BDT"
+    assert unit.short_name_on(RENAMED_ON) == "Sở DT&TG"
     assert dict(step.entry.facts) == {
         "former_name": "Ban Dân tộc",
         "new_name": "Sở Dân tộc và Tôn giáo",
@@ -59,7 +59,7 @@ def test_a_unit_bears_each_name_from_its_day_on():
 
 
 def test_a_merged_unit_is_printed_as_the_one_that_carries_on_and_keeps_its_own_name():
-    known = after(TWO, unit_changes.merge_unit(TWO, "ban-dan-toc", INTO, BODY, act(STANDING)).state)
+    known = after(TWO, unit_changes.merge_unit(TWO, "ban-dan-toc", INTO, BODY, STANDING).state)
     before = MERGED_ON - timedelta(days=1)
     assert known.printed_on("ban-dan-toc", before) == "Ban Dân tộc"
     assert known.printed_on("ban-dan-toc", MERGED_ON) == "Sở Dân tộc Thái Nguyên"
@@ -72,7 +72,7 @@ def test_a_merged_unit_is_printed_as_the_one_that_carries_on_and_keeps_its_own_n
 
 def test_a_dissolved_unit_has_no_successor_and_keeps_its_last_name():
     ending = UnitEnding(MERGED_ON, "9/QĐ-UBND", "thai-nguyen")
-    step = unit_changes.dissolve_unit(TWO, "ban-dan-toc", ending, BODY, act(STANDING))
+    step = unit_changes.dissolve_unit(TWO, "ban-dan-toc", ending, BODY, STANDING)
     known = after(TWO, step.state)
     assert known.successor_on("ban-dan-toc", MERGED_ON) == ""
     assert known.printed_on("ban-dan-toc", MERGED_ON) == "Ban Dân tộc"
@@ -89,7 +89,7 @@ def test_a_chain_of_mergers_is_followed_as_far_as_the_day():
 
 
 def test_mergers_make_no_ring():
-    known = units(*(UnitHistory(letter, letter) for letter in "abc"))
+    known = lettered("abc")
     with pytest.raises(errors.MergerCycle):
         merge(known, "a", "a", MERGED_ON)
     known = merge(known, "a", "b", date(2026, 1, 1))
@@ -99,44 +99,38 @@ def test_mergers_make_no_ring():
 
 
 def test_nothing_merges_into_what_has_ended_by_then():
-    known = merge(units(*(UnitHistory(one, one) for one in "abc")), "b", "c", date(2024, 1, 1))
+    known = merge(lettered("abc"), "b", "c", date(2024, 1, 1))
     with pytest.raises(errors.UnitMerged):
         merge(known, "a", "b", date(2024, 1, 1))
     assert merge(known, "a", "b", date(2023, 12, 31)).successor_on("a", MERGED_ON) == "c"
 
 
 def test_a_unit_does_not_end_before_another_joined_it():
-    known = merge(units(*(UnitHistory(one, one) for one in "abc")), "a", "b", date(2024, 1, 1))
+    known = merge(lettered("abc"), "a", "b", date(2024, 1, 1))
     with pytest.raises(errors.ChangeTooEarly):
         merge(known, "b", "c", date(2024, 1, 1))
 
 
 def test_changes_come_one_after_another_and_none_after_the_end():
-    known = after(
-        TWO, unit_changes.rename_unit(TWO, "ban-dan-toc", NEW_NAME, BODY, act(STANDING)).state
-    )
+    known = after(TWO, unit_changes.rename_unit(TWO, "ban-dan-toc", NEW_NAME, BODY, STANDING).state)
     for day in (RENAMED_ON, RENAMED_ON - timedelta(days=1)):
         with pytest.raises(errors.ChangeTooEarly):
             unit_changes.rename_unit(
-                known, "ban-dan-toc", UnitName("X", day, "1/QĐ"), BODY, act(STANDING)
+                known, "ban-dan-toc", UnitName("X", day, "1/QĐ"), BODY, STANDING
             )
     known = merge(known, "ban-dan-toc", "thai-nguyen", MERGED_ON)
     for change in (unit_changes.merge_unit, unit_changes.dissolve_unit):
         with pytest.raises(errors.WrongStage):
-            change(known, "ban-dan-toc", INTO, BODY, act(STANDING))
+            change(known, "ban-dan-toc", INTO, BODY, STANDING)
 
 
 def test_a_change_without_its_decision_or_of_an_unknown_unit_is_refused():
     with pytest.raises(errors.ChangeIncomplete):
-        unit_changes.rename_unit(
-            TWO, "ban-dan-toc", UnitName("X", MERGED_ON, " "), BODY, act(STANDING)
-        )
+        unit_changes.rename_unit(TWO, "ban-dan-toc", UnitName("X", MERGED_ON, " "), BODY, STANDING)
     with pytest.raises(errors.ChangeIncomplete):
-        unit_changes.dissolve_unit(
-            TWO, "ban-dan-toc", UnitEnding(MERGED_ON, ""), BODY, act(STANDING)
-        )
+        unit_changes.dissolve_unit(TWO, "ban-dan-toc", UnitEnding(MERGED_ON, ""), BODY, STANDING)
     with pytest.raises(errors.Unknown):
-        unit_changes.rename_unit(TWO, "nobody", NEW_NAME, BODY, act(STANDING))
+        unit_changes.rename_unit(TWO, "nobody", NEW_NAME, BODY, STANDING)
     with pytest.raises(errors.Unknown):
         merge(TWO, "ban-dan-toc", "nobody", MERGED_ON)
     with pytest.raises(errors.NotAuthorised):
@@ -153,12 +147,12 @@ def done(known: UnitHistories, wanted: tuple[str, str, str, date]) -> UnitHistor
     try:
         if kind == "rename":
             name = UnitName(f"{unit_id} {day}", day, "1/QĐ")
-            step = unit_changes.rename_unit(known, unit_id, name, BODY, act(STANDING))
+            step = unit_changes.rename_unit(known, unit_id, name, BODY, STANDING)
         elif kind == "merge":
             return merge(known, unit_id, other, day)
         else:
             ending = UnitEnding(day, "1/QĐ")
-            step = unit_changes.dissolve_unit(known, unit_id, ending, BODY, act(STANDING))
+            step = unit_changes.dissolve_unit(known, unit_id, ending, BODY, STANDING)
     except errors.DomainError:
         return known
     return after(known, step.state)
@@ -166,7 +160,7 @@ def done(known: UnitHistories, wanted: tuple[str, str, str, date]) -> UnitHistor
 
 @given(st.lists(ACTS, max_size=25), DAYS)
 def test_whatever_is_entered_every_unit_has_a_name_and_a_chain_that_ends(wanted, day):
-    known = units(*(UnitHistory(letter, letter) for letter in "abcde"))
+    known = lettered("abcde")
     for one in wanted:
         known = done(known, one)
     for unit_id, unit in known.by_id.items():
