@@ -35,9 +35,7 @@ def test_every_office_that_comes_along_can_be_read(province):
 
 
 @each_province
-def test_every_basis_says_where_it_was_read_and_one_of_each_is_named_on_every_day(
-    province,
-):
+def test_every_basis_says_where_it_was_read_and_one_of_each_is_named_on_every_day(province):
     office = read_office(province)
     assert all(basis.source for basis in office.bases)
     day = date(2020, 7, 1)

@@ -27,9 +27,7 @@ def test_the_internet_is_open(address):
     assert is_public(address)
 
 
-async def test_the_very_address_that_was_looked_at_is_connected_to(
-    monkeypatch,
-):
+async def test_the_very_address_that_was_looked_at_is_connected_to(monkeypatch):
     """A name that is public when it is looked up may be private a moment later."""
     asked: list[str] = []
     connected: list[str] = []

@@ -38,9 +38,7 @@ def _script(folder: Path, count: PublishedCount) -> int:
     return done.returncode
 
 
-def test_the_script_and_the_command_agree_on_a_true_count_and_on_an_altered_one(
-    tmp_path,
-):
+def test_the_script_and_the_command_agree_on_a_true_count_and_on_an_altered_one(tmp_path):
     assert _script(tmp_path, published()) == 0
     assert _script(tmp_path, with_votes(published(), 9)) == 1
 
@@ -111,9 +109,7 @@ def counts(draw: Any) -> PublishedCount:
 
 
 @given(counts())
-def test_the_script_counts_every_ballot_as_the_service_does(
-    published_count,
-):
+def test_the_script_counts_every_ballot_as_the_service_does(published_count):
     document = json.loads(to_text(published_count))
     assert COUNTED(document) == document["tally"]["lines"]
     assert not examine(from_text(to_text(published_count))).wrong

@@ -200,11 +200,7 @@ def test_the_count_agrees_with_one_made_by_hand_on_fractions(vote, rules):
 
 
 @given(votes(), rules_drawn, st.randoms(use_true_random=False))
-def test_the_order_of_the_papers_does_not_change_the_count(
-    vote,
-    rules,
-    shuffler,
-):
+def test_the_order_of_the_papers_does_not_change_the_count(vote, rules, shuffler):
     slate, electorate, papers = vote
     box = ballot(slate, electorate=electorate, rules=rules)
     mixed = list(papers)

@@ -156,9 +156,7 @@ def test_papers_lines_and_ties_come_out_as_by_hand(election):
 
 
 @given(elections())
-def test_what_is_published_counts_to_the_same_and_holds_no_paper_that_lacks_a_line(
-    election,
-):
+def test_what_is_published_counts_to_the_same_and_holds_no_paper_that_lacks_a_line(election):
     box = election.box
     papers = cast(election, box)
     sums = tuple(f"{place:064}" for place in range(len(papers)))

@@ -190,11 +190,7 @@ def spoken(found: Explanation) -> list[str]:
     days=st.integers(-3, 3),
 )
 def test_every_stage_of_every_route_names_someone_awaited_or_an_outcome(
-    route,
-    stage,
-    returned_from,
-    held,
-    days,
+    route, stage, returned_from, held, days
 ):
     case = replace(
         nomination(stage),

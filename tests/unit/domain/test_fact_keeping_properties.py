@@ -41,10 +41,7 @@ moves = st.lists(
 
 
 @given(st.lists(contents, min_size=5, max_size=5), moves)
-def test_the_record_holds_exactly_what_was_confirmed_and_never_struck(
-    given_contents,
-    given_moves,
-):
+def test_the_record_holds_exactly_what_was_confirmed_and_never_struck(given_contents, given_moves):
     facts = [
         declare_fact(SUBJECT, f"f{place}", content, None, STANDING).state
         for place, content in enumerate(given_contents)

@@ -99,9 +99,7 @@ def test_the_leader_has_the_bloc_vote_on_that_nomination_alone(reported):
     assert on_it.stage is S.IN_BALLOT
 
 
-def test_its_result_joins_the_first_one_and_goes_up_in_a_second_report(
-    reported,
-):
+def test_its_result_joins_the_first_one_and_goes_up_in_a_second_report(reported):
     again = opened(reported, BACK)
     on_it = heard(BACK, outcomes.when_placed(again, (BACK,)))
     voted = counted(again)
@@ -130,9 +128,7 @@ def test_one_that_was_kept_off_the_ballot_stands_on_it_now(reported):
     assert Candidate("n-3", "so-giao-duc", "so-giao-duc", FLAG) in voted.slate
 
 
-def test_without_its_quorum_the_first_result_stands_and_the_bloc_votes_once_more(
-    reported,
-):
+def test_without_its_quorum_the_first_result_stands_and_the_bloc_votes_once_more(reported):
     again = opened(reported, BACK)
     on_it = heard(BACK, outcomes.when_placed(again, (BACK,)))
     void = counted(again, papers=1)
@@ -145,9 +141,7 @@ def test_without_its_quorum_the_first_result_stands_and_the_bloc_votes_once_more
     assert once_more.tally.line(BACK.id).result == "carried"
 
 
-def test_a_word_of_the_first_vote_that_comes_late_does_not_end_it_again(
-    reported,
-):
+def test_a_word_of_the_first_vote_that_comes_late_does_not_end_it_again(reported):
     for words in outcomes.so_far(reported, (BACK,)):
         assert heard(BACK, words) == BACK
 

@@ -38,9 +38,7 @@ def result(case: Nomination) -> tuple[str, str]:
         (HOLD, CLEAR),
     ],
 )
-def test_a_unit_reads_why_its_dossier_came_back_whatever_happens_meanwhile(
-    since,
-):
+def test_a_unit_reads_why_its_dossier_came_back_whatever_happens_meanwhile(since):
     assert result(played(CONSULT, RETURN, *since)) == ("returned", "a copy is missing")
 
 

@@ -170,9 +170,7 @@ def filled(draw: st.DrawFn) -> tuple[ScoreTable, tuple[SheetLine, ...]]:
 
 
 @given(filled())
-def test_the_total_is_the_sum_by_kind(
-    drawn,
-):
+def test_the_total_is_the_sum_by_kind(drawn):
     table, lines = drawn
     kind_of = {one.code: one.kind for one in table.criteria}
     cents = dict.fromkeys(CriterionKind, 0)

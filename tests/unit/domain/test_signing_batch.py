@@ -34,9 +34,7 @@ def test_a_refused_decision_keeps_its_own_error_and_the_next_is_tried():
 
 
 @pytest.mark.parametrize("kind", signing_batch.FATAL)
-def test_what_every_decision_would_meet_ends_the_batch_before_a_second_try(
-    kind,
-):
+def test_what_every_decision_would_meet_ends_the_batch_before_a_second_try(kind):
     batch = signing_batch.mark_failed(BATCH, "d-1", kind(), LATER)
     assert signing_batch.next_item(batch) is None
     assert batch.standing(LATER) is BatchStanding.STOPPED
