@@ -52,7 +52,8 @@ def test_a_route_that_leads_nowhere_is_refused(rule_files, stations, problem):
 
 
 def test_a_route_that_an_overlay_breaks_names_the_overlay(rule_files):
-    rule_files.change(SON_HA, '"standing_committee", "decision"]', '"decision", "bloc"]')
+    for _ in range(2):  # both of its routes
+        rule_files.change(SON_HA, '"standing_committee", "decision"]', '"decision", "bloc"]')
     refusal = rule_files.refusal(overlay="son-ha")
     assert refusal.file == "overlays/son-ha.toml"
 
