@@ -33,8 +33,7 @@ from suyton.persistence.database import Database
 from suyton.persistence.lists import EVERYTHING, Sight
 from suyton.rules import RulePacks
 from tests.api.callers import MERIT, code, program
-from tests.e2e.page_reading import read_page
-from tests.e2e.signing_in import sign_in
+from tests.e2e.signing_in import open_as
 from tests.fixtures.service import Service
 from tests.papers.earlier_states import OF_A_PERSON, ROUND, SITTING
 from tests.papers.samples import CANCEL, CORRECT, FLAG, FORWARD, GRANT, ISSUED, RULES
@@ -181,8 +180,7 @@ async def test_a_page_leads_to_certificates_only_for_who_prints_them(played):
     page = f"/decisions/{merit.id}"
     for login, offered in (("van-thu", True), ("kiem-toan", False)):
         async with httpx.AsyncClient(base_url=played.base_url) as visitor:
-            await sign_in(visitor, login)
-            links = read_page((await visitor.get(page)).text).links
+            links = (await open_as(visitor, login, page)).links
         assert (f"{page}/papers/drawn/certificate" in links) is offered
 
 

@@ -7,7 +7,7 @@ from zipfile import ZipFile
 
 import pytest
 
-from tests.e2e.page_reading import read_page
+from tests.e2e.page_reading import open_page, read_page
 from tests.e2e.signing_in import sign_in
 from tests.spreadsheets.test_lists_of_offices import table, written
 
@@ -21,7 +21,7 @@ async def keeper(without_engine):
 
 
 async def send(keeper, content, name="don-vi.xlsx", what="units", **more):
-    form = read_page((await keeper.get(f"/lists/{what}")).text).form(f"enter_{what}")
+    form = (await open_page(keeper, f"/lists/{what}")).form(f"enter_{what}")
     files = {f"paper:{what}_list": (name, content)}
     return await keeper.post(f"/lists/{what}", data={**form.fields, **more}, files=files)
 

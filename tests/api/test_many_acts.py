@@ -3,8 +3,8 @@
 import httpx
 
 from tests.api.callers import program
-from tests.e2e.page_reading import read_page
-from tests.e2e.signing_in import sign_in
+from tests.e2e.page_reading import open_page
+from tests.e2e.signing_in import open_as, sign_in
 from tests.support.plain_papers import pdf
 
 UNITS = ("so-khoa-hoc", "bao-hiem")
@@ -20,7 +20,7 @@ async def test_many_are_returned_by_one_form_and_sending_it_twice_changes_nothin
     cases = [await proposed(caller, unit) for unit in UNITS]
     await sign_in(caller, "so-noi-vu")
     ticked = {"act": "return_for_supplement", "nomination_id": cases}
-    form = read_page((await caller.get("/many", params=ticked)).text).form("return_for_supplement")
+    form = (await open_page(caller, "/many", ticked)).form("return_for_supplement")
     sent = {**form.fields, "reason": "Thiếu biên bản bình xét"}
     results = {(await caller.post("/many", data=sent)).headers["location"] for _ in range(2)}
     assert "2 xong, 0 chưa được, 0 chưa làm" in (await caller.get(results.pop())).text
@@ -38,13 +38,9 @@ async def test_one_decision_of_a_unit_is_entered_once_for_all_whom_it_names(call
         proposal = {**wanted, "subject_name": name, "dossier": await unit.dossier()}
         answer = await unit.act("/nominations", proposal)
         cases.append(answer.headers["location"].rpartition("/")[2])
-    await sign_in(caller, "so-khoa-hoc")
-    (together,) = [
-        one
-        for one in read_page((await caller.get("/tasks")).text).links
-        if one.startswith("/many?act=record_unit_decision")
-    ]
-    form = read_page((await caller.get(together)).text).form("record_unit_decision")
+    links = (await open_as(caller, "so-khoa-hoc", "/tasks")).links
+    (together,) = [one for one in links if one.startswith("/many?act=record_unit_decision")]
+    form = (await open_page(caller, together)).form("record_unit_decision")
     assert set(cases) == set(form.fields["nomination_id"])
     named = {"nomination_id": cases[:2], "number": "12/QĐ-SKHCN", "decided_on": "2026-01-05"}
     paper = {"paper:award_decision": ("qd.pdf", pdf(), "application/pdf")}
@@ -60,7 +56,7 @@ async def test_what_is_unclear_in_many_takes_one_reason_asked_for_before(caller,
     cases = [await proposed(caller, unit, "Cứu rừng") for unit in UNITS]
     await sign_in(caller, "so-noi-vu")
     ticked = {"act": "pass_appraisal", "nomination_id": cases}
-    page = read_page((await caller.get("/many", params=ticked)).text)
+    page = await open_page(caller, "/many", ticked)
     assert "2 hồ sơ còn điều kiện chưa rõ: cần một lý do chung" in page.text
     form = page.form("pass_appraisal")
     assert (await caller.post("/many", data=form.untouched)).status_code == 422
@@ -74,7 +70,7 @@ async def test_papers_ticked_as_missing_are_what_the_unit_is_asked_to_bring(call
     case = await proposed(caller, "so-khoa-hoc", "Dập dịch")
     tax = "Xác nhận của Thuế tỉnh"
     await sign_in(caller, "so-noi-vu")
-    form = read_page((await caller.get(f"/nominations/{case}")).text).form("return_for_supplement")
+    form = (await open_page(caller, f"/nominations/{case}")).form("return_for_supplement")
     ticked = {"to_bring": ["selection_minutes", tax], "reason.phrase": ""}
     await caller.post(form.action, data={**form.fields, **ticked})
     returned = service.database.records.nomination(case)
@@ -83,8 +79,7 @@ async def test_papers_ticked_as_missing_are_what_the_unit_is_asked_to_bring(call
     sent = {"dossier": [(await unit.upload("m.pdf", "selection_minutes", pdf("mới"))).json()]}
     answer = await unit.act(f"/nominations/{case}/resubmission", sent)
     assert answer.json()["facts"]["missing"] == tax
-    await sign_in(caller, "so-khoa-hoc")
-    form = read_page((await caller.get(f"/nominations/{case}")).text).form("resubmit")
+    form = (await open_as(caller, "so-khoa-hoc", f"/nominations/{case}")).form("resubmit")
     files = {
         f"paper:{kind}": ("x.pdf", pdf(f"mới {kind}"), "application/pdf")
         for kind in returned.to_bring
@@ -102,7 +97,7 @@ async def test_agencies_are_asked_by_one_letter_and_answer_by_one_on_many_cases(
 
     async def settle(act: str, **sent: object) -> None:
         ticked = {"act": act, "nomination_id": cases, "agency_id": "Công an tỉnh"}
-        form = read_page((await caller.get("/many", params=ticked)).text).form(act)
+        form = (await open_page(caller, "/many", ticked)).form(act)
         assert (await caller.post("/many", data={**form.fields, **sent})).status_code == 303
 
     letter = {"letter": "12/SNV ngày 02/12", "question": "Có vi phạm không?", "question.phrase": ""}
@@ -110,7 +105,7 @@ async def test_agencies_are_asked_by_one_letter_and_answer_by_one_on_many_cases(
     for case in cases:
         asked = [one.agency_name for one in records.nomination(case).consultations]
         assert asked == ["Công an tỉnh", "Thanh tra tỉnh"]
-    page = read_page((await caller.get("/tasks?only=asked")).text)
+    page = await open_page(caller, "/tasks?only=asked")
     assert "Công an tỉnh trả lời (2)" in page.text
     await settle("answer_consultation", agrees="yes", remark="Không có vi phạm")
     for case in cases:

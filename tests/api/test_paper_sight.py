@@ -13,8 +13,8 @@ from suyton.domain.nomination.incidents import Consultation
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.record.record import Rating, RatingLevel
 from tests.api.callers import Json, Program, code, program
-from tests.e2e.page_reading import read_page
-from tests.e2e.signing_in import sign_in
+from tests.e2e.page_reading import send
+from tests.e2e.signing_in import open_as, sign_in
 from tests.fixtures.province import settle
 from tests.persistence.samples import (
     ASSIGNMENT,
@@ -84,12 +84,10 @@ async def test_naming_anothers_file_in_a_hidden_field_is_no_way_either(
     without_engine,
 ):
     _, reference = await handed_in(without_engine)
-    await sign_in(without_engine, "so-y-te")
-    page = read_page((await without_engine.get("/subjects/so-y-te")).text)
+    page = await open_as(without_engine, "so-y-te", "/subjects/so-y-te")
     form = next(one for one in page.forms if one.fields.get("fact_kind") == ["rating"])
-    given = {name: values[0] for name, values in form.fields.items() if "paper:" not in name}
     typed = {"fact:year": "2022", "fact:level": "excellent", "kept": json.dumps(reference)}
-    refused = await without_engine.post(form.action, data=given | typed)
+    refused = await send(without_engine, form, typed)
     assert refused.status_code == 422
     assert "Không tìm thấy tài liệu đính kèm" in refused.text
     address = ADDRESS.replace("/documents/", "/papers/")

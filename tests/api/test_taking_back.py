@@ -1,7 +1,10 @@
 """A wrong click is taken back where its receipt stands, for one case or for many."""
 
+import httpx
+
+from tests.api.callers import Json
 from tests.api.test_many_acts import UNITS, proposed
-from tests.e2e.page_reading import read_page
+from tests.e2e.page_reading import open_page, read_page
 from tests.e2e.signing_in import sign_in
 from tests.fixtures.service import Service
 
@@ -10,13 +13,16 @@ def stage_of(service: Service, case: str) -> str:
     return service.database.records.nomination(case).stage
 
 
+async def send_return(caller: httpx.AsyncClient, case: str, said: Json) -> httpx.Response:
+    """Return a case by the form on its page; the page that follows, with the receipt."""
+    form = (await open_page(caller, f"/nominations/{case}")).form("return_for_supplement")
+    return await caller.post(form.action, data=form.fields | said, follow_redirects=True)
+
+
 async def test_the_receipt_of_a_wrong_return_takes_it_back(caller, service):
     case = await proposed(caller, UNITS[0], "Cứu nạn")
     await sign_in(caller, "so-noi-vu")
-    here = f"/nominations/{case}"
-    form = read_page((await caller.get(here)).text).form("return_for_supplement")
-    sent = {**form.fields, "reason": "Thiếu biên bản"}
-    done = await caller.post(form.action, data=sent, follow_redirects=True)
+    done = await send_return(caller, case, {"reason": "Thiếu biên bản"})
     assert stage_of(service, case) == "returned"
     way_back = read_page(done.text).form("take_back")
     after = await caller.post(way_back.action, data=way_back.fields, follow_redirects=True)
@@ -29,14 +35,14 @@ async def test_many_acts_are_taken_back_together(caller, service):
     cases = [await proposed(caller, unit, "Dập cháy") for unit in UNITS]
     await sign_in(caller, "so-noi-vu")
     ticked = {"act": "return_for_supplement", "nomination_id": cases}
-    form = read_page((await caller.get("/many", params=ticked)).text).form("return_for_supplement")
+    form = (await open_page(caller, "/many", ticked)).form("return_for_supplement")
     sent = {**form.fields, "reason": "Thiếu biên bản bình xét"}
     done = await caller.post("/many", data=sent, follow_redirects=True)
     while "refresh" in done.headers:
         done = await caller.get(done.url)
     results = read_page(done.text)
     (way_back,) = [one for one in results.links if one.startswith("/many?act=take_back")]
-    review = read_page((await caller.get(way_back)).text).form("take_back")
+    review = (await open_page(caller, way_back)).form("take_back")
     await caller.post(review.action, data=review.fields, follow_redirects=True)
     assert {stage_of(service, one) for one in cases} == {"in_appraisal"}
 
@@ -44,25 +50,18 @@ async def test_many_acts_are_taken_back_together(caller, service):
 async def test_what_one_wrote_last_is_chosen_instead_of_typed(caller, service):
     first, second = [await proposed(caller, unit, "Vượt lũ") for unit in UNITS]
     await sign_in(caller, "so-noi-vu")
-    for case, said in (
-        (first, {"reason": "Thiếu chữ ký"}),
-        (second, {"reason.phrase": "Thiếu chữ ký"}),
-    ):
-        form = read_page((await caller.get(f"/nominations/{case}")).text).form(
-            "return_for_supplement"
-        )
-        sent = {**form.fields, "reason": "", **said}
-        await caller.post(form.action, data=sent, follow_redirects=True)
+    await send_return(caller, first, {"reason": "Thiếu chữ ký"})
+    page = await open_page(caller, f"/nominations/{second}")
+    assert "Thiếu chữ ký" in page.form("return_for_supplement").text  # offered to be chosen
+    await send_return(caller, second, {"reason": "", "reason.phrase": "Thiếu chữ ký"})
+    for case in (first, second):
         assert service.database.records.nomination(case).reason == "Thiếu chữ ký"
-    assert "Thiếu chữ ký" in form.text  # offered to be chosen
 
 
 async def test_a_wrong_act_is_found_among_the_last_ones_and_undone_there(caller, service):
     case = await proposed(caller, UNITS[0], "Hộ đê trong đêm")
     await sign_in(caller, "so-noi-vu")
-    form = read_page((await caller.get(f"/nominations/{case}")).text).form("return_for_supplement")
-    sent = {**form.fields, "reason": "Thiếu biên bản"}
-    await caller.post(form.action, data=sent, follow_redirects=True)  # reads the receipt
+    await send_return(caller, case, {"reason": "Thiếu biên bản"})  # reads the receipt
     recent = (await caller.get("/recent")).text
     (way_back,) = [one for one in read_page(recent).forms if f"/{case}/acts/" in one.action]
     undone = {**way_back.fields, "onward": "/recent"}

@@ -1,7 +1,9 @@
-"""Read a page as tests do: its title, headings, links, and forms with their fields."""
+"""Pages as tests read them: title, headings, links, and forms, which can be sent."""
 
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from html.parser import HTMLParser
+from typing import Any
 
 import httpx
 
@@ -21,6 +23,11 @@ class FormRead:
 
     def value(self, name: str) -> str:
         return self.fields[name][0]
+
+    @property
+    def given(self) -> dict[str, str]:
+        """The first value of each field."""
+        return {name: values[0] for name, values in self.fields.items()}
 
 
 @dataclass
@@ -67,11 +74,26 @@ def read_page(html: str) -> PageRead:
     return page
 
 
-async def open_page(visitor: httpx.AsyncClient, address: str) -> PageRead:
+async def open_page(
+    visitor: httpx.AsyncClient, address: str, params: Mapping[str, Any] | None = None
+) -> PageRead:
     """The page at this address, which must be there for this visitor."""
-    answer = await visitor.get(address)
+    answer = await visitor.get(address, params=params)
     assert answer.status_code == 200, address
     return read_page(answer.text)
+
+
+async def send(
+    visitor: httpx.AsyncClient, form: FormRead, typed: Mapping[str, Any], files: Any = None
+) -> httpx.Response:
+    """Send a form as its page gave it, with what is typed into it."""
+    data = without_papers({**form.given, **typed})
+    return await visitor.post(form.action, data=data, files=files)
+
+
+def without_papers(fields: Mapping[str, Any]) -> dict[str, Any]:
+    """All fields but those in which a file is chosen."""
+    return {name: value for name, value in fields.items() if not name.startswith("paper:")}
 
 
 async def csrf_of(visitor: httpx.AsyncClient) -> str:

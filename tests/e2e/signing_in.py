@@ -3,6 +3,7 @@
 import httpx
 from playwright.async_api import Page
 
+from tests.e2e.page_reading import PageRead, open_page
 from tests.fixtures.province import PASSWORD
 
 
@@ -13,6 +14,12 @@ async def sign_in(visitor: httpx.AsyncClient, login: str, back: str = "/tasks") 
     )
     assert answer.status_code == 303, answer.text
     return answer
+
+
+async def open_as(visitor: httpx.AsyncClient, login: str, address: str) -> PageRead:
+    """The page at this address, which must be there for this person."""
+    await sign_in(visitor, login)
+    return await open_page(visitor, address)
 
 
 async def send_password(page: Page, login: str) -> None:

@@ -1,7 +1,6 @@
 """On 4 January the year that ended is still worked on, and comes before the new one."""
 
 import re
-from collections.abc import Iterator
 from datetime import UTC, datetime
 
 import pytest
@@ -11,7 +10,7 @@ from bench.year.registrar import Registrar
 from suyton.domain.calendar import HANOI
 from suyton.domain.units.organisation import BlocYear
 from tests.e2e.page_reading import open_page
-from tests.e2e.signing_in import sign_in
+from tests.e2e.signing_in import open_as, sign_in
 
 ENDED = datetime.now(HANOI).year
 RUNS = ENDED + 1
@@ -32,12 +31,11 @@ def january(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture(autouse=True, scope="module")
-def unopened(populated: Registrar) -> Iterator[None]:
+def unopened(populated: Registrar) -> None:
     """A bloc that has leaders for both years, and has begun neither."""
     for year in (ENDED, RUNS):
         planned = BlocYear("kinh-te", year, MEMBERS[0], MEMBERS[1], MEMBERS)
         populated.database.organisation.save_bloc_year(planned)
-    return
 
 
 def years_in(found: list[str]) -> list[int]:
@@ -52,9 +50,8 @@ async def test_a_unit_is_offered_both_years(visitor):
         links = [one for one in (await open_page(visitor, address)).links if "year=" in one]
         assert years_in(links)[:2] == [ENDED, RUNS], address
     assert f"năm {ENDED}" in (await open_page(visitor, "/prospects")).text
-    (form,) = (
-        one for one in (await open_page(visitor, "/what-if")).forms if "award_id" in one.fields
-    )
+    forms = (await open_page(visitor, "/what-if")).forms
+    (form,) = (one for one in forms if "award_id" in one.fields)
     assert form.value("year") == str(ENDED)
 
 
@@ -66,10 +63,8 @@ async def test_whoever_leads_a_bloc_begins_the_year_that_ended_first(
     assert re.findall(r"(\d{4})\s+Chưa mở kỳ xét", text) == [str(ENDED), str(RUNS)]
     bloc = (await visitor.get("/blocs/kinh-te")).text
     assert re.findall(r'<option value="(\d{4})"', bloc)[:2] == [str(ENDED), str(RUNS)]
-    await sign_in(visitor, "quan-tri")
-    assert str(ENDED) in (await open_page(visitor, "/tasks")).text
+    assert str(ENDED) in (await open_as(visitor, "quan-tri", "/tasks")).text
 
 
 async def test_figures_are_those_of_the_year_that_ended(visitor):
-    await sign_in(visitor, "so-noi-vu")
-    assert f"/{ENDED}" in (await open_page(visitor, "/statistics/tables/0602")).text
+    assert f"/{ENDED}" in (await open_as(visitor, "so-noi-vu", "/statistics/tables/0602")).text

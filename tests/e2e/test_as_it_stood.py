@@ -13,8 +13,8 @@ from suyton.domain.decision.requests import SendBack
 from suyton.domain.round.requests import SubmitSelfScore
 from suyton.domain.sitting.requests import ExtendSitting
 from suyton.domain.units.organisation import Unit, UnitName
-from tests.e2e.page_reading import read_page
-from tests.e2e.signing_in import sign_in
+from tests.e2e.page_reading import open_page
+from tests.e2e.signing_in import open_as, sign_in
 
 AWARDED = f"2023.vhxh.ban-dan-toc.{FLAG}"
 OTHERS = f"2023.vhxh.so-y-te.{MERIT}"
@@ -32,9 +32,8 @@ def before(populated: Registrar) -> str:
 
 
 async def test_a_list_says_of_which_day_it_is_and_offers_no_act(visitor, then, before):
-    await sign_in(visitor, "so-noi-vu")
-    now = read_page((await visitor.get("/nominations?stage=honoured")).text)
-    past = read_page((await visitor.get(f"/nominations?stage=honoured&on={then}")).text)
+    now = await open_as(visitor, "so-noi-vu", "/nominations?stage=honoured")
+    past = await open_page(visitor, f"/nominations?stage=honoured&on={then}")
     assert "24:00" in past.text
     assert "24:00" not in now.text
     assert f"/nominations/{AWARDED}?on={then}" in past.links
@@ -46,8 +45,7 @@ async def test_a_list_says_of_which_day_it_is_and_offers_no_act(visitor, then, b
 
 
 async def test_a_figure_of_a_day_opens_the_list_of_that_day(visitor, then):
-    await sign_in(visitor, "kiem-toan")
-    page = read_page((await visitor.get(f"/statistics?on={then}")).text)
+    page = await open_as(visitor, "kiem-toan", f"/statistics?on={then}")
     behind = [one for one in page.links if one.startswith("/nominations?")]
     assert behind
     assert [one for one in behind if f"on={then}" not in one] == []
@@ -101,7 +99,7 @@ async def test_a_round_a_sitting_and_a_decision_are_shown_as_they_were_before_wh
         assert "/acts/" not in page
         assert (await visitor.get(address, params={"on": before})).status_code == 404
     for noun in ("sittings", "decisions"):
-        listed = read_page((await visitor.get(f"/{noun}?on={then}")).text)
+        listed = await open_page(visitor, f"/{noun}?on={then}")
         assert [
             one for one in listed.links if one.startswith(f"/{noun}/") and then not in one
         ] == []

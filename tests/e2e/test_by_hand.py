@@ -12,8 +12,7 @@ from playwright.async_api import Browser
 
 from suyton.demo.council_story import KEY_PASSWORD
 from tests.e2e.hands import hand, in_days
-from tests.e2e.page_reading import read_page
-from tests.e2e.signing_in import sign_in
+from tests.e2e.signing_in import open_as
 from tests.support.not_run import needs_chromium
 
 ROUND = "2024.noi-chinh"
@@ -166,8 +165,7 @@ async def send_alike(site: str, logins: Sequence[str], address: str, act: str) -
     """The same “yes” from each, through the form that their page holds."""
     for login in logins:
         async with httpx.AsyncClient(base_url=site) as visitor:
-            await sign_in(visitor, login)
-            form = read_page((await visitor.get(address)).text).form(act)
+            form = (await open_as(visitor, login, address)).form(act)
             hidden = {name: form.value(name) for name in ("csrf", "act", "key")}
             answer = await visitor.post(form.action, data=hidden | YES)
             assert answer.status_code == 303, answer.text

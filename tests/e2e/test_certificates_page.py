@@ -2,8 +2,8 @@
 
 import httpx
 
-from tests.e2e.page_reading import read_page
-from tests.e2e.signing_in import sign_in
+from tests.e2e.page_reading import open_page
+from tests.e2e.signing_in import open_as, sign_in
 from tests.support.pki import Authority
 from tests.support.plain_papers import SECRET, bind_plain, signed_by
 
@@ -13,8 +13,7 @@ async def test_a_signers_certificate_is_bound_from_its_file_and_ended(
 ):
     authority = Authority.root("CA thử nghiệm")
     issued = authority.issue("Phó Chủ tịch mới")
-    await sign_in(visitor, "quan-tri")
-    page = read_page((await visitor.get("/certificates")).text)
+    page = await open_as(visitor, "quan-tri", "/certificates")
     assert "Chữ ký số của cơ quan" in page.text
     form = page.form("bind")
     typed = form.fields | {"holder": "pho-chu-tich"}
@@ -27,7 +26,7 @@ async def test_a_signers_certificate_is_bound_from_its_file_and_ended(
     file = {"certificate": ("pho-chu-tich.cer", issued.der)}
     assert (await visitor.post(form.action, data=typed, files=file)).status_code == 303
 
-    page = read_page((await visitor.get("/certificates")).text)
+    page = await open_page(visitor, "/certificates")
     assert "Phó Chủ tịch mới" in page.text
     assert "Chưa có các nơi cấp dưới đây" in page.text
     assert "Chưa ký được" in page.text
@@ -35,12 +34,12 @@ async def test_a_signers_certificate_is_bound_from_its_file_and_ended(
     await enters(visitor, "ca.cer", authority.own.der)
     trusted = (await visitor.get(AUTHORITIES)).text
     assert "CA thử nghiệm" in trusted
-    page = read_page((await visitor.get("/certificates")).text)
+    page = await open_page(visitor, "/certificates")
     assert "Chưa ký được" not in page.text
     (ending,) = [form for form in page.forms if issued.fingerprint in form.action]
     why = ending.fields | {"reason": "Mất thiết bị"}
     assert (await visitor.post(ending.action, data=why)).status_code == 303
-    page = read_page((await visitor.get("/certificates")).text)
+    page = await open_page(visitor, "/certificates")
     assert [form for form in page.forms if issued.fingerprint in form.action] == []
 
 
@@ -49,8 +48,7 @@ async def test_signing_is_tried_on_a_page_of_no_value(visitor, populated):
     bind_plain(populated.database)
     for login, field in (("pho-chu-tich", "Signature"), ("van-thu", "Seal")):
         visitor.cookies.clear()
-        await sign_in(visitor, login)
-        page = read_page((await visitor.get("/signing/test")).text)
+        page = await open_as(visitor, login, "/signing/test")
         assert "Chưa thử ký" in page.text
         here, outside = (one for one in page.forms if "/signing/test/" in one.action)
         wrong = await visitor.post(here.action, data=here.fields | {"secret": "0"})
@@ -75,7 +73,7 @@ AUTHORITIES = "/provinces/bac-kan/authorities"
 
 async def enters(visitor: httpx.AsyncClient, name: str, content: bytes) -> None:
     """Hand in an authority's file; anything else is refused."""
-    form = read_page((await visitor.get(AUTHORITIES)).text).form("enter_authority")
+    form = (await open_page(visitor, AUTHORITIES)).form("enter_authority")
     refused = await visitor.post(form.action, data=form.fields, files={"file": (name, b"x")})
     assert f"Tệp {name} không phải chứng thư của nơi cấp" in refused.text
     done = await visitor.post(form.action, data=form.fields, files={"file": (name, content)})

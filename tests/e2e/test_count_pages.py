@@ -6,8 +6,8 @@ from bench.year.registrar import Registrar
 from suyton.domain.audit import SealedEntry
 from suyton.domain.ballot.published import CAST_TAG, examine, receipt_of
 from suyton.sealing import count_file
-from tests.e2e.page_reading import open_page, read_page
-from tests.e2e.signing_in import sign_in
+from tests.e2e.page_reading import open_page
+from tests.e2e.signing_in import open_as, sign_in
 
 BALLOT = "2023.vhxh.b1"
 COUNT = f"/ballots/{BALLOT}/count"
@@ -21,8 +21,7 @@ def casts(populated: Registrar, ballot_id: str) -> list[SealedEntry]:
 async def test_the_bloc_reads_totals_arithmetic_both_lists_and_how_to_count_again(
     visitor, populated
 ):
-    await sign_in(visitor, "ban-dan-toc")
-    page = (await open_page(visitor, COUNT)).words
+    page = (await open_as(visitor, "ban-dan-toc", COUNT)).words
     published = populated.database.box.published(BALLOT)
     voters = len(published.ballot.roll)
     assert f"{voters} đồng ý + 0 không đồng ý + 0 không có ý kiến + 0 không bỏ phiếu" in page
@@ -37,7 +36,7 @@ async def test_the_file_behind_the_page_is_the_one_that_can_be_counted_again(
     visitor,
 ):
     await sign_in(visitor, "ban-dan-toc")
-    (link,) = [one for one in read_page((await visitor.get(COUNT)).text).links if "/api/" in one]
+    (link,) = [one for one in (await open_page(visitor, COUNT)).links if "/api/" in one]
     answer = await visitor.get(link)
     assert not examine(count_file.from_bytes(answer.content)).wrong
 
@@ -45,10 +44,8 @@ async def test_the_file_behind_the_page_is_the_one_that_can_be_counted_again(
 async def test_a_voter_finds_the_paper_of_their_receipt_and_no_other(visitor, populated):
     await sign_in(visitor, "ban-dan-toc")
     paper = receipt_of(casts(populated, BALLOT)[0]).paper
-    assert (
-        f"Phiếu có mã {paper} nằm trong hòm."
-        in (await open_page(visitor, f"{COUNT}?paper={paper}")).words
-    )
+    page = await open_page(visitor, f"{COUNT}?paper={paper}")
+    assert f"Phiếu có mã {paper} nằm trong hòm." in page.words
     missing = await visitor.get(COUNT, params={"paper": "<b>ab</b>"})
     assert "Không có phiếu nào mang mã &lt;b&gt;ab&lt;/b&gt; trong hòm." in missing.text
     assert "trong hòm." not in (await visitor.get(COUNT)).text.replace("nằm trong hòm khi", "")
@@ -85,8 +82,7 @@ async def test_each_sees_their_own_receipts_and_nobody_elses(visitor, populated)
 
 @pytest.mark.parametrize("login", ["so-noi-vu", "kiem-toan", "quan-tri", "chu-tich"])
 async def test_who_has_cast_no_paper_has_no_receipt(visitor, login):
-    await sign_in(visitor, login)
-    assert "Chưa gửi phiếu nào." in (await open_page(visitor, "/receipts")).words
+    assert "Chưa gửi phiếu nào." in (await open_as(visitor, login, "/receipts")).words
     assert (await visitor.get("/api/v1/receipts")).json()["items"] == []
 
 

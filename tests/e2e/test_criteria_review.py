@@ -16,7 +16,7 @@ from suyton.domain.round.sheets import (
 from suyton.domain.units.organisation import BlocYear
 from tests.api.callers import code, program
 from tests.e2e.page_reading import read_page
-from tests.e2e.signing_in import sign_in
+from tests.e2e.signing_in import open_as
 
 POINTS = {"van-phong": (50, 28, 10), "thanh-tra": (55, 25, 10), "so-tu-phap": (40, 30, 10)}
 HERE = "/rounds/2022.noi-chinh/criteria"
@@ -57,8 +57,7 @@ async def test_each_criterion_is_weighed_by_what_it_did(visitor):
 
 
 async def test_the_next_table_begins_from_the_review(visitor):
-    await sign_in(visitor, "van-phong")
-    review = read_page((await visitor.get(HERE)).text).form("review_criteria")
+    review = (await open_as(visitor, "van-phong", HERE)).form("review_criteria")
     answer = await visitor.post(
         HERE, data=review.untouched | {"name:B": "Đúng hạn", "maximum:B": "40"}
     )

@@ -7,8 +7,8 @@ from suyton.domain.authority import PROCESS, Appointment, Role
 from suyton.domain.decision.decision import DecisionKind, strike_nomination
 from suyton.domain.decision.requests import SendBack, StrikeRecipient
 from suyton.persistence.accounts import Account
-from tests.e2e.signing_in import sign_in
-from tests.e2e.test_pages_act import opened, send
+from tests.e2e.page_reading import send
+from tests.e2e.signing_in import open_as, sign_in
 
 UNITS = ("so-giao-duc", "ban-dan-toc")
 
@@ -16,13 +16,13 @@ UNITS = ("so-giao-duc", "ban-dan-toc")
 async def test_the_signer_leaves_out_one_of_several_names(clerk, told, populated):
     names = [f"2023.vhxh.{unit}.provincial_certificate_of_merit" for unit in UNITS]
     populated.correcting("d-9", "d-0", populated.database.register.nominations_named(names))
-    page = await opened(clerk, "pho-chu-tich", "/decisions/d-9")
+    page = await open_as(clerk, "pho-chu-tich", "/decisions/d-9")
     struck = {"nomination_id": names[1], "reason": "Chờ xác minh"}
     answer = await send(clerk, page.form("strike_recipient"), struck)
     assert answer.status_code == 303, answer.text
     signer = populated.actor("pho-chu-tich")
     assert told.last == ("d-9", StrikeRecipient(signer, names[1], "Chờ xác minh"))
-    acts = (await opened(clerk, "so-noi-vu", "/decisions/d-9")).acts
+    acts = (await open_as(clerk, "so-noi-vu", "/decisions/d-9")).acts
     assert "reassign" in acts
     assert "strike_recipient" not in acts
 
@@ -56,7 +56,7 @@ async def test_a_draft_that_was_sent_back_is_read_with_its_reason_and_laid_again
         draft, kind=DecisionKind.GRANT, title="Tặng Bằng khen", proposal="Tờ trình 9"
     )
     populated.done(granting, SendBack(populated.actor("pho-chu-tich"), "Sai tên đơn vị"))
-    page = await opened(clerk, "so-noi-vu", "/decisions/d-10")
+    page = await open_as(clerk, "so-noi-vu", "/decisions/d-10")
     assert "Sai tên đơn vị" in page.text
     assert "ỦY BAN NHÂN DÂN" in page.text, "the paper itself"
     assert "/decisions/new?sent_back=d-10" in page.links

@@ -16,8 +16,8 @@ from suyton.domain.nomination.nomination import NominationAct
 from suyton.domain.sitting import sitting
 from suyton.persistence.lists import Sight
 from suyton.wording import Wording
-from tests.e2e.page_reading import read_page
-from tests.e2e.signing_in import sign_in
+from tests.e2e.page_reading import open_page
+from tests.e2e.signing_in import open_as, sign_in
 from tests.fixtures.province import rule_packs, settle
 from tests.support.paper_sources import paper_sources
 
@@ -61,14 +61,13 @@ def text_of(pdf: bytes) -> str:
     ],
 )
 async def test_a_page_leads_to_the_papers_that_there_are(visitor, page, papers):
-    await sign_in(visitor, "so-noi-vu")
-    links = set(read_page((await visitor.get(page)).text).links)
+    links = set((await open_as(visitor, "so-noi-vu", page)).links)
     for opened in [
         one
         for one in links
         if one.startswith(f"{page}?paper=") or one in {f"{page}/papers", f"{page}/minutes"}
     ]:
-        links |= set(read_page((await visitor.get(opened)).text).links)
+        links |= set((await open_page(visitor, opened)).links)
     kept = {f"{page}/papers/{stage}" for stage in ("prepared", "signed", "numbered", "issued")}
     whole = {one.partition("?page=")[0] for one in links}
     found = {one for one in whole if one.startswith(f"{page}/papers/")} - kept
@@ -208,7 +207,7 @@ async def test_the_bloc_reads_a_members_letter_and_not_the_report_of_its_record(
 async def test_the_page_of_fields_tells_what_the_program_is_told(visitor, language):
     await sign_in(visitor, "ban-dan-toc")
     visitor.cookies.set("language", language)
-    shown = read_page((await visitor.get("/drafts/fields")).text).text
+    shown = (await open_page(visitor, "/drafts/fields")).text
     for draft in ("submission_letter", "decision"):
         told = await visitor.get(
             f"{API}/drafts/{draft}/fields", headers={"Accept-Language": language}
@@ -224,7 +223,7 @@ async def test_the_page_of_fields_marks_the_bases_that_were_not_confirmed(
 ):
     await sign_in(visitor, "ban-dan-toc")
     visitor.cookies.set("language", "en")
-    shown = read_page((await visitor.get("/drafts/fields")).text).text
+    shown = (await open_page(visitor, "/drafts/fields")).text
     told = (await visitor.get(f"{API}/drafts/bases")).json()
     for basis in told:
         assert basis["text"] in shown

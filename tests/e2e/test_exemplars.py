@@ -19,8 +19,8 @@ from suyton.domain.round.score_table import Criterion
 from suyton.domain.round.sheets import AdoptScoreTable
 from suyton.domain.rules.terms import CommendationKind, Station, SubjectKind
 from tests.api.callers import API, MERIT, code, fresh_key, program
-from tests.e2e.page_reading import read_page
-from tests.e2e.signing_in import sign_in
+from tests.e2e.page_reading import open_page, read_page
+from tests.e2e.signing_in import open_as, sign_in
 from tests.support.in_process import build_app
 
 HERE = f"/exemplars/{MODEL}"
@@ -189,7 +189,7 @@ async def test_a_confirmed_result_is_offered_at_the_next_self_score(visitor, the
     sheet = f"/rounds/{BY_TABLE}/sheets/{AWAITED}"
     assert proof["sha256"] not in (await visitor.get(sheet)).text
     await done(office, f"{UPTAKE}/confirmation", {"is_confirmed": True})
-    offered = read_page((await visitor.get(sheet)).text).form("submit_self_sheet").value("kept")
+    offered = (await open_page(visitor, sheet)).form("submit_self_sheet").value("kept")
     assert json.loads(offered) == proof | {"kind": "evidence:A"}
 
 
@@ -235,7 +235,7 @@ async def test_figures_are_typed_as_the_page_writes_them(visitor, there, languag
     await sign_in(visitor, "so-noi-vu")
     visitor.cookies.set(LANGUAGE_COOKIE, language)
     for change in ({"gains.0.after": typed}, {}):
-        form = read_page((await visitor.get(f"{HERE}/edit")).text).form("correct_exemplar")
+        form = (await open_page(visitor, f"{HERE}/edit")).form("correct_exemplar")
         answer = await visitor.post(
             form.action, data=form.untouched | change | {"reason": "Sai số"}
         )
@@ -252,8 +252,7 @@ async def test_a_movement_ends_in_one_pass_and_its_model_begins_with_the_award(
         f"/movements/{MOVEMENT}/results",
         {"unit_id": "ban-dan-toc", "percent": 104, "achieved": "Đủ"},
     )
-    await sign_in(visitor, "so-noi-vu")
-    page = read_page((await visitor.get(f"/movements/{MOVEMENT}")).text)
+    page = await open_as(visitor, "so-noi-vu", f"/movements/{MOVEMENT}")
     assert "104%" in page.text
     form = page.form("review_movement")
     sent = form.untouched | {"honours": [], "findings": "Tốt", "exemplary": "ban-dan-toc"}
@@ -289,7 +288,6 @@ async def test_who_stands_out_is_suggested_to_the_centre_with_the_reason(visitor
 
 
 async def test_the_last_acts_name_their_model_and_their_movement(visitor, there):
-    await sign_in(visitor, "so-noi-vu")
-    page = read_page((await visitor.get("/recent")).text)
+    page = await open_as(visitor, "so-noi-vu", "/recent")
     assert there.database.records.exemplar(MODEL).title in page.text
     assert "Chuyển đổi số 2026-2030" in page.text

@@ -11,8 +11,8 @@ from openpyxl import load_workbook
 
 from suyton.domain.nomination.requests import Consult
 from suyton.domain.units.organisation import UnitName
-from tests.e2e.page_reading import open_page, read_page
-from tests.e2e.signing_in import sign_in
+from tests.e2e.page_reading import open_page
+from tests.e2e.signing_in import open_as, sign_in
 from tests.support.in_process import build_app, visit
 
 FLAG_OF_UNIT = "2023.vhxh.ban-dan-toc.provincial_emulation_flag"
@@ -33,24 +33,20 @@ WAITS_FOR_OFFICE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
     ],
 )
 async def test_each_role_comes_home_to_its_own_work(visitor, login, said):
-    await sign_in(visitor, login)
-    assert said in (await open_page(visitor, "/tasks")).words
+    assert said in (await open_as(visitor, login, "/tasks")).words
 
 
 async def test_a_unit_reads_why_its_dossier_came_back(visitor):
-    await sign_in(visitor, "so-y-te")
-    assert "Bị trả lại: Thiếu xác nhận thuế" in (await open_page(visitor, "/tasks")).words
+    assert "Bị trả lại: Thiếu xác nhận thuế" in (await open_as(visitor, "so-y-te", "/tasks")).words
 
 
 async def test_the_queue_is_narrowed_by_its_address_and_shows_the_case_that_it_names(
     visitor,
 ):
-    await sign_in(visitor, "so-noi-vu")
-    whole = (await open_page(visitor, "/tasks")).words
+    whole = (await open_as(visitor, "so-noi-vu", "/tasks")).words
     assert "Xác nhận thông tin" in whole
-    one = (
-        await open_page(visitor, f"/tasks?act=pass_appraisal&case=nomination:{WAITS_FOR_OFFICE}")
-    ).words
+    narrowed = f"/tasks?act=pass_appraisal&case=nomination:{WAITS_FOR_OFFICE}"
+    one = (await open_page(visitor, narrowed)).words
     beside = one[one.rindex("Đang chờ") :]
     assert "Sở Văn hóa" in one
     assert "1 giấy tờ" in beside
@@ -60,8 +56,7 @@ async def test_the_queue_is_narrowed_by_its_address_and_shows_the_case_that_it_n
 async def test_a_list_is_found_by_words_without_diacritics_and_sorted_both_ways(
     visitor,
 ):
-    await sign_in(visitor, "so-noi-vu")
-    assert "3 đề nghị" in (await open_page(visitor, "/nominations?text=dan+toc")).words
+    assert "3 đề nghị" in (await open_as(visitor, "so-noi-vu", "/nominations?text=dan+toc")).words
     rising = (await open_page(visitor, "/nominations?order=name")).words
     falling = (await open_page(visitor, "/nominations?order=-name")).words
     names = ("Ban Dân tộc, Cờ thi đua", "Trường Cao đẳng")
@@ -128,9 +123,7 @@ async def test_a_page_is_kept_under_a_name_with_a_count_and_dropped_again(
 ):
     await sign_in(visitor, "kiem-toan")
     address = "/nominations?only=open&award_id=provincial_emulation_flag"
-    form = next(
-        one for one in read_page((await visitor.get(address)).text).forms if one.action == "/links"
-    )
+    form = next(one for one in (await open_page(visitor, address)).forms if one.action == "/links")
     sent = {name: form.value(name) for name in ("csrf", "key", "address")}
     kept = await visitor.post("/links", data={**sent, "name": "Cờ đang xét"})
     assert kept.headers["location"] == address
@@ -163,8 +156,7 @@ async def test_what_waits_for_an_agency_is_not_asked_of_the_office(visitor, popu
     case = populated.database.records.nomination(WAITS_FOR_OFFICE)
     asking = Consult(populated.actor("so-noi-vu"), "so-cong-thuong", "Có vi phạm không?", "Sở CT")
     populated.done(case, asking)
-    await sign_in(visitor, "so-noi-vu")
-    page = (await open_page(visitor, "/tasks?act=pass_appraisal")).words
+    page = (await open_as(visitor, "so-noi-vu", "/tasks?act=pass_appraisal")).words
     assert "Chờ Sở Công Thương cho ý kiến" in page
     assert "Mở việc gấp nhất" not in page
     tasks = (await visitor.get("/api/v1/tasks")).json()["items"]

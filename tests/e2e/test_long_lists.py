@@ -11,13 +11,16 @@ from suyton.domain.authority import PROCESS, Role
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.procedure import Step
 from suyton.domain.sitting.state import SittingStage
-from tests.e2e.page_reading import open_page
-from tests.e2e.signing_in import sign_in
-from tests.e2e.told import telling
-from tests.support.in_process import build_app, visit
+from tests.e2e.signing_in import open_as
+from tests.support.in_process import build_app
 
 PROPOSED = "2024.vhxh.ban-dan-toc.provincial_emulation_flag"
 MANY = 210
+
+
+@pytest.fixture
+async def app(there, tmp_path):
+    return await build_app(there.database, tmp_path)
 
 
 def add_people(there, stage, count=MANY, like=PROPOSED, **more):
@@ -38,15 +41,9 @@ def put(there, like, **fields):
     return case.id
 
 
-async def opened(there, folder, login, address):
-    async with visit(await build_app(there.database, folder)) as visitor:
-        await sign_in(visitor, login)
-        return await open_page(visitor, address)
-
-
-async def test_all_that_awaits_the_council_is_on_the_form_that_convenes_it(there, tmp_path):
+async def test_all_that_awaits_the_council_is_on_the_form_that_convenes_it(there, visitor):
     waiting = {*add_people(there, NominationStage.AWAITING_COUNCIL)}
-    form = (await opened(there, tmp_path, "thu-ky", "/sittings/new")).form("convene")
+    form = (await open_as(visitor, "thu-ky", "/sittings/new")).form("convene")
     assert waiting <= {*form.untouched["nomination_id"]}
 
 
@@ -58,59 +55,57 @@ async def test_all_that_awaits_the_council_is_on_the_form_that_convenes_it(there
     ],
 )
 async def test_what_was_ticked_in_a_list_is_ticked_on_the_form_however_much_waits_before_it(
-    there, tmp_path, monkeypatch, page, stage, act
+    there, visitor, monkeypatch, page, stage, act
 ):
     monkeypatch.setattr("api.pages.nomination_filter.MOST_NAMES", 2)
     *_, last = add_people(there, stage, 4)
-    read = await opened(there, tmp_path, "so-noi-vu", f"/{page}/new?nomination_id={last}")
+    read = await open_as(visitor, "so-noi-vu", f"/{page}/new?nomination_id={last}")
     assert read.form(act).untouched["nomination_id"] == [last]
 
 
-async def test_a_form_takes_as_many_names_as_the_api_does(there, tmp_path, told):
+async def test_a_form_takes_as_many_names_as_the_api_does(clerk, told):
     names = [f"{PROPOSED}.{number}" for number in range(1_000)]
-    async with visit(telling(await build_app(there.database, tmp_path), told)) as secretary:
-        await sign_in(secretary, "thu-ky")
-        form = (await open_page(secretary, "/sittings/new")).form("convene")
-        answer = await secretary.post(form.action, data=form.untouched | {"nomination_id": names})
+    form = (await open_as(clerk, "thu-ky", "/sittings/new")).form("convene")
+    answer = await clerk.post(form.action, data=form.untouched | {"nomination_id": names})
     assert answer.status_code == 303, answer.text
     assert list(told.last[-1].nomination_ids) == names
 
 
-async def test_a_round_shows_all_that_was_proposed_in_it(there, tmp_path):
+async def test_a_round_shows_all_that_was_proposed_in_it(there, visitor):
     proposed = add_people(there, NominationStage.IN_BLOC)
-    page = await opened(there, tmp_path, "pho-khoi", "/rounds/2024.vhxh")
+    page = await open_as(visitor, "pho-khoi", "/rounds/2024.vhxh")
     assert {f"/nominations/{one}" for one in proposed} <= {*page.links}
 
 
 async def test_a_plan_shows_what_a_unit_reached_however_many_of_its_people_came_after(
-    there, tmp_path
+    there, visitor
 ):
     own = there.proposed(there.database.records.round("2025.kinh-te"), "so-xay-dung", FLAG)
     add_people(there, NominationStage.IN_BLOC, 401, own.id, proposed_at=there.now)
-    page = await opened(there, tmp_path, "so-tai-chinh", "/rounds/2025.kinh-te/plan")
+    page = await open_as(visitor, "so-tai-chinh", "/rounds/2025.kinh-te/plan")
     assert page.links.count(f"/nominations/{own.id}") == 1
 
 
-async def test_every_bloc_is_listed_with_its_latest_year_however_many_others_have(there, tmp_path):
+async def test_every_bloc_is_listed_with_its_latest_year_however_many_others_have(there, visitor):
     like = there.database.records.round("2025.kinh-te")
     for year in range(2026, 2080):
         put(there, like, id=f"{year}.kinh-te", year=year)
-    page = await opened(there, tmp_path, "so-noi-vu", "/blocs")
+    page = await open_as(visitor, "so-noi-vu", "/blocs")
     rounds = {link for link in page.links if link.startswith("/rounds/")}
     assert rounds == {"/rounds/2079.kinh-te", "/rounds/2024.vhxh", "/rounds/2024.noi-chinh"}
 
 
-async def test_a_unit_with_more_cases_than_its_page_shows_leads_to_all(there, tmp_path):
+async def test_a_unit_with_more_cases_than_its_page_shows_leads_to_all(there, visitor):
     every = "/nominations?unit_id=ban-dan-toc"
-    assert every not in (await opened(there, tmp_path, "so-noi-vu", "/units/ban-dan-toc")).links
+    assert every not in (await open_as(visitor, "so-noi-vu", "/units/ban-dan-toc")).links
     add_people(there, NominationStage.IN_BLOC, 50)
-    assert every in (await opened(there, tmp_path, "so-noi-vu", "/units/ban-dan-toc")).links
+    assert every in (await open_as(visitor, "so-noi-vu", "/units/ban-dan-toc")).links
 
 
-async def test_a_member_is_shown_a_sitting_to_come_however_many_were_held_since(there, tmp_path):
+async def test_a_member_is_shown_a_sitting_to_come_however_many_were_held_since(there, visitor):
     like = there.database.records.sitting("s-0")
     for number in range(20):
         over = {"stage": SittingStage.CANCELLED, "stage_since": there.now + timedelta(hours=1)}
         put(there, like, id=f"later-{number}", agenda=(), **over)
-    page = await opened(there, tmp_path, "uy-vien-02", "/tasks")
+    page = await open_as(visitor, "uy-vien-02", "/tasks")
     assert "/sittings/s-1" in page.links

@@ -40,6 +40,6 @@ async def test_an_operation_shows_what_it_needs_and_how_a_shell_calls_it(
 ):
     headers = {"Accept-Language": "en"}
     page = read_page((await without_engine.get(f"{API}/docs/propose", headers=headers)).text)
-    assert "award_id string Required" in " ".join(page.text.split())
+    assert "award_id string Required" in page.words
     assert """curl -H "$me" -H 'Idempotency-Key: 1' $api/nominations""" in page.text
     assert (await without_engine.get(f"{API}/docs/none")).status_code == 404

@@ -14,7 +14,7 @@ from suyton.domain.errors import IdempotencyKeyReused, ReasonMissing, Unknown
 from suyton.domain.many import ManyActs
 from suyton.domain.nomination.requests import ReturnForSupplement
 from suyton.domain.request import Request
-from tests.e2e.page_reading import read_page
+from tests.e2e.page_reading import open_page
 from tests.e2e.signing_in import sign_in
 from tests.e2e.told import Told
 
@@ -70,11 +70,8 @@ async def test_each_case_gets_its_own_result_and_sent_twice_it_is_done_once(
 
 async def test_what_cannot_be_done_is_named_before_and_left_out(clerk):
     await sign_in(clerk, "so-noi-vu")
-    back = "/nominations?text=a"
-    ticked = {"nomination_id": [OPEN, AWARDED], "back": back}
-    page = read_page(
-        (await clerk.get("/many", params={"act": "return_for_supplement", **ticked})).text
-    )
+    ticked = {"nomination_id": [OPEN, AWARDED], "back": "/nominations?text=a"}
+    page = await open_page(clerk, "/many", {"act": "return_for_supplement", **ticked})
     assert "Trả lại 1 hồ sơ" in page.headings[0]
     assert page.form("return_for_supplement").fields["nomination_id"] == [OPEN]
     assert f"/nominations/{AWARDED}" in page.links
@@ -83,12 +80,11 @@ async def test_what_cannot_be_done_is_named_before_and_left_out(clerk):
 async def test_the_refused_stay_chosen_in_the_list_that_they_came_from(clerk, told):
     await sign_in(clerk, "so-noi-vu")
     address = "/many?act=return_for_supplement&back=/nominations%3Ftext%3Dvan&nomination_id=" + OPEN
-    form = read_page((await clerk.get(address)).text).form("return_for_supplement")
-    sent = {name: values[0] for name, values in form.fields.items()}
+    form = (await open_page(clerk, address)).form("return_for_supplement")
     told.refusal = ReasonMissing(act="return_for_supplement")
-    answer = await clerk.post("/many", data={**sent, "reason": "Thiếu biên bản"})
+    answer = await clerk.post("/many", data={**form.given, "reason": "Thiếu biên bản"})
     assert answer.status_code == 303
-    page = read_page((await clerk.get(answer.headers["location"])).text)
+    page = await open_page(clerk, answer.headers["location"])
     assert "0 xong, 1 chưa được" in page.text
     again = f"/nominations?text=van&nomination_id={OPEN}"
     assert again in page.links

@@ -4,7 +4,7 @@ import pytest
 
 from api.pages.forms import LETTERS_KEPT
 from suyton.persistence.personal import MOST_LINKS
-from tests.e2e.page_reading import csrf_of, read_page
+from tests.e2e.page_reading import csrf_of, open_page
 from tests.e2e.signing_in import sign_in
 
 OWN = "2024.kinh-te.so-xay-dung.provincial_certificate_of_merit"
@@ -33,7 +33,7 @@ async def test_no_address_is_too_much(visitor, address):
 async def test_a_draft_is_no_store_for_anything(visitor):
     await sign_in(visitor, "so-xay-dung")
     here = f"/nominations/{OWN}"
-    typed = {**read_page((await visitor.get(here)).text).form("withdraw").fields, "review": "keep"}
+    typed = {**(await open_page(visitor, here)).form("withdraw").fields, "review": "keep"}
     kept = await visitor.post(f"{here}/acts/withdraw", data={**typed, "reason": "x"})
     assert kept.status_code == 303
     for more in ({"reason": "x" * LETTERS_KEPT}, {"act": "x" * 3000}):

@@ -5,8 +5,8 @@ from io import BytesIO
 import pytest
 from openpyxl import load_workbook
 
-from tests.e2e.page_reading import read_page
-from tests.e2e.test_pages_act import opened, send
+from tests.e2e.page_reading import read_page, send
+from tests.e2e.signing_in import open_as
 from tests.e2e.test_people_pages import NEW
 
 UNIT = "ban-dan-toc"
@@ -37,7 +37,7 @@ async def test_a_form_asks_whether_it_is_meant_so(
     typed,
     better,
 ):
-    form = (await opened(clerk, login, address)).form(act)
+    form = (await open_as(clerk, login, address)).form(act)
     known = {"found_unit": FOUNDED, "admit_person": NEW, "propose": PERSON}.get(act, {})
     answer = await send(clerk, form, {**known, field: typed})
     assert answer.status_code == 422, answer.text
@@ -47,13 +47,13 @@ async def test_a_form_asks_whether_it_is_meant_so(
 
 
 async def test_an_abbreviation_is_taken_as_it_is(clerk):
-    form = (await opened(clerk, "so-noi-vu", "/units")).form("found_unit")
+    form = (await open_as(clerk, "so-noi-vu", "/units")).form("found_unit")
     answer = await send(clerk, form, FOUNDED | {"name": "VNPT CMC"})
     assert answer.status_code == 303, answer.text
 
 
 async def test_a_list_names_each_cell(clerk):
-    form = (await opened(clerk, "quan-tri", "/lists/people")).form("enter_people")
+    form = (await open_as(clerk, "quan-tri", "/lists/people")).form("enter_people")
     book = load_workbook(BytesIO((await clerk.get("/lists/people.xlsx")).content))
     page = book.worksheets[0]
     page["A4"], page["C4"] = "TRẦN THỊ BÌNH", page["C4"].value or "Cán bộ đơn vị, Ban Dân tộc"
@@ -62,4 +62,4 @@ async def test_a_list_names_each_cell(clerk):
     sent = {"paper:people_list": ("people.xlsx", filled.getvalue())}
     answer = await send(clerk, form, {}, sent)
     assert answer.status_code == 422
-    assert "A4: Tên đang viết hoa toàn bộ" in " ".join(read_page(answer.text).text.split())
+    assert "A4: Tên đang viết hoa toàn bộ" in read_page(answer.text).words

@@ -299,12 +299,8 @@ async def test_what_is_on_a_units_record_is_not_told_to_its_bloc(visitor, popula
 async def test_the_history_names_no_case_out_of_sight(visitor):
     await sign_in(visitor, STRANGER)
     for noun, ids in PAIRS.items():
-        there, missing = [
-            read_page((await visitor.get(f"/history?chain={noun}:{one}")).text).text.replace(
-                one, ""
-            )
-            for one in ids
-        ]
+        texts = {one: (await visitor.get(f"/history?chain={noun}:{one}")).text for one in ids}
+        there, missing = [read_page(text).text.replace(one, "") for one, text in texts.items()]
         # These are called by the bloc or the unit whose they are.
         assert noun in {"round", "ballot", "subject"} or there == missing, noun
 

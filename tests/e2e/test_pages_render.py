@@ -8,7 +8,7 @@ import pytest
 from suyton.demo.province import BAC_KAN
 from suyton.demo.province_file import read_province
 from tests.e2e.page_reading import PageRead, read_page
-from tests.e2e.signing_in import sign_in
+from tests.e2e.signing_in import open_as, sign_in
 
 STARTS = ("/tasks", "/nominations", "/blocs", "/sittings", "/decisions", "/history", "/notices")
 LOGINS = (
@@ -155,8 +155,7 @@ async def test_the_language_is_chosen_by_a_switch_and_kept(visitor):
 
 
 async def test_no_choice_of_a_secret_paper_stands_on_any_page(visitor):
-    await sign_in(visitor, "kiem-toan")
-    text = read_page((await visitor.get("/ballots/2024.kinh-te.b1")).text).text
+    text = (await open_as(visitor, "kiem-toan", "/ballots/2024.kinh-te.b1")).text
     assert "Đang chờ 3/4 đơn vị đến " in text
     history = text[text.index("Lịch sử") :]
     assert "Đồng ý" not in history

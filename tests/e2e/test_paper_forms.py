@@ -2,7 +2,6 @@
 
 from dataclasses import replace
 
-import httpx
 import pytest
 
 from bench.year.blanks import FLAG, MERIT
@@ -25,11 +24,11 @@ from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting import sitting
 from suyton.domain.sitting.state import SittingStage
 from tests.e2e.forms_asked import SOON, SOON_UTC
-from tests.e2e.page_reading import FormRead, read_page
-from tests.e2e.signing_in import sign_in
+from tests.e2e.page_reading import read_page, send
+from tests.e2e.signing_in import open_as, sign_in
 
 UNITS = ("so-y-te", "ban-dan-toc", "so-nong-nghiep")
-PAGE = "/ballots/2024.kinh-te.forms"
+BALLOT = "2024.kinh-te.forms"
 
 
 @pytest.fixture(scope="module")
@@ -49,14 +48,9 @@ def _ballot(there: Registrar) -> Ballot:
         for award in (FLAG, MERIT)
         for unit in UNITS
     )
+    voters = (Voter("so-nong-nghiep", "Sở Nông nghiệp"),)
     return replace(
-        there.ballot(
-            PAGE.rpartition("/")[2],
-            "round:2024.kinh-te",
-            slate,
-            (Voter("so-nong-nghiep", "Sở Nông nghiệp"),),
-            Role.UNIT_OFFICER,
-        ),
+        there.ballot(BALLOT, "round:2024.kinh-te", slate, voters, Role.UNIT_OFFICER),
         rules=(AwardBallotRule(FLAG, capped), AwardBallotRule(MERIT, chosen)),
     )
 
@@ -65,7 +59,7 @@ async def test_a_paper_states_its_limits_and_a_refused_one_keeps_what_was_filled
     visitor, populated
 ):
     await sign_in(visitor, "so-nong-nghiep")
-    text = (await visitor.get(PAGE)).text
+    text = (await visitor.get(f"/ballots/{BALLOT}")).text
     assert "Mỗi phiếu đồng ý nhiều nhất 1" in text
     assert "Đánh dấu nhiều nhất 2" in text
     assert "Không bảo đảm bí mật: chỉ có 1 phiếu kín, ít hơn 3 theo quy định." in text
@@ -86,17 +80,14 @@ async def test_a_paper_states_its_limits_and_a_refused_one_keeps_what_was_filled
     greedy = flags | {f"choice:{unit}.{FLAG}": "yes" for unit in UNITS[:2]}
     refused = await visitor.post(form.action, data=given | greedy | marks)
     assert "chỉ được chọn nhiều nhất 1" in refused.text
-    assert populated.database.box.turnout(PAGE.rpartition("/")[2]).cast == 0
+    assert populated.database.box.turnout(BALLOT).cast == 0
     given |= {"key": read_page(refused.text).form("cast").value("key")}
     answer = await visitor.post(form.action, data=given | flags | marks)
     assert answer.status_code == 303
-    populated.database.box.close(PAGE.rpartition("/")[2], "close", populated.now)
-    (paper,) = populated.database.box.papers(PAGE.rpartition("/")[2]).papers
-    assert [paper.choices[f"{unit}.{MERIT}"] for unit in UNITS] == [
-        Choice.YES,
-        Choice.YES,
-        Choice.NO,
-    ]
+    populated.database.box.close(BALLOT, "close", populated.now)
+    (paper,) = populated.database.box.papers(BALLOT).papers
+    marked = [paper.choices[f"{unit}.{MERIT}"] for unit in UNITS]
+    assert marked == [Choice.YES, Choice.YES, Choice.NO]
 
 
 async def test_a_paper_sent_before_it_was_looked_at_once_more_comes_back_as_filled_in(
@@ -104,8 +95,7 @@ async def test_a_paper_sent_before_it_was_looked_at_once_more_comes_back_as_fill
 ):
     """Enter in a field presses the form's first button, which is none that casts."""
     page = "/ballots/2024.kinh-te.b1"
-    await sign_in(visitor, "so-cong-thuong")
-    form = read_page((await visitor.get(page)).text).form("cast")
+    form = (await open_as(visitor, "so-cong-thuong", page)).form("cast")
     given = {name: form.value(name) for name in ("csrf", "act", "key")}
     (candidate,) = populated.database.records.round("2024.kinh-te").slate
     said = {f"choice:{candidate.nomination_id}": "abstain"}
@@ -119,8 +109,7 @@ async def test_a_paper_sent_before_it_was_looked_at_once_more_comes_back_as_fill
 
 
 async def test_a_line_left_blank_is_named_and_the_page_leads_there(visitor, populated):
-    await sign_in(visitor, "so-cong-thuong")
-    form = read_page((await visitor.get("/ballots/2024.kinh-te.b1")).text).form("cast")
+    form = (await open_as(visitor, "so-cong-thuong", "/ballots/2024.kinh-te.b1")).form("cast")
     given = {name: form.value(name) for name in ("csrf", "act", "key")}
     answer = await visitor.post(form.action, data=given)
     (candidate,) = populated.database.records.round("2024.kinh-te").slate
@@ -132,8 +121,7 @@ async def test_a_line_left_blank_is_named_and_the_page_leads_there(visitor, popu
 
 
 async def test_a_counted_ballot_says_how_it_adds_up(visitor):
-    await sign_in(visitor, "ban-dan-toc")
-    text = read_page((await visitor.get("/ballots/2023.vhxh.b1")).text).text
+    text = (await open_as(visitor, "ban-dan-toc", "/ballots/2023.vhxh.b1")).text
     assert "Cách tính" in text
     assert "phiếu đồng ý; được" in text
 
@@ -144,12 +132,12 @@ async def test_with_a_second_ballot_due_the_leader_is_offered_it_and_no_choice(
     round_ = populated.database.records.round("2024.kinh-te")
     again = _to_be_voted_on_again(round_.slate)
     populated.kept(bloc_round.enter_count(round_, again, populated.act(PROCESS)))
-    await sign_in(clerk, "so-tai-chinh")
-    page = read_page((await clerk.get("/rounds/2024.kinh-te")).text)
+    page = await open_as(clerk, "so-tai-chinh", "/rounds/2024.kinh-te")
     assert "Chỉ bỏ phiếu lại những đề nghị có số phiếu bằng nhau" in page.text
     assert f"Chỉ có {len(round_.scores)} phiếu kín" in page.text
     assert "break_tie" not in page.acts
-    await _send(clerk, page.form("hold_second_ballot"))
+    answer = await send(clerk, page.form("hold_second_ballot"), {"closes_at": SOON})
+    assert answer.status_code == 303
     leader = populated.actor("so-tai-chinh")
     assert told.last == (round_.id, of_round.HoldSecondBallot(leader, SOON_UTC))
 
@@ -163,11 +151,11 @@ async def test_with_a_second_ballot_due_only_whoever_chairs_the_sitting_is_offer
     again = _to_be_voted_on_again(meeting.agenda)
     populated.kept(sitting.conclude_sitting(meeting, again, populated.act(PROCESS)))
     for login, offered in (("uy-vien-06", False), ("uy-vien-01", True)):
-        await sign_in(clerk, login)
-        page = read_page((await clerk.get("/sittings/s-2")).text)
+        page = await open_as(clerk, login, "/sittings/s-2")
         assert ("hold_second_ballot" in page.acts) is offered
         assert "break_tie" not in page.acts
-    await _send(clerk, page.form("hold_second_ballot"))
+    answer = await send(clerk, page.form("hold_second_ballot"), {"closes_at": SOON})
+    assert answer.status_code == 303
     chair = populated.actor("uy-vien-01")
     assert told.last == ("s-2", of_sitting.HoldSecondBallot(chair, SOON_UTC))
 
@@ -178,9 +166,3 @@ def _to_be_voted_on_again(items: tuple[Candidate, ...]) -> Tally:
         for one in items
     )
     return Tally("b", 5, 5, 1, True, tuple(lines))
-
-
-async def _send(clerk: httpx.AsyncClient, form: FormRead) -> None:
-    given = {name: values[0] for name, values in form.fields.items()}
-    answer = await clerk.post(form.action, data=given | {"closes_at": SOON})
-    assert answer.status_code == 303

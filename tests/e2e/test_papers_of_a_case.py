@@ -6,8 +6,7 @@ import pypdf
 
 from bench.year.blanks import FLAG, MERIT
 from suyton.domain.nomination.nomination import NominationAct
-from tests.e2e.page_reading import read_page
-from tests.e2e.signing_in import sign_in
+from tests.e2e.signing_in import open_as, sign_in
 
 AWARDED = f"2023.vhxh.ban-dan-toc.{FLAG}"
 REPORT = f"/api/v1/nominations/{AWARDED}/papers/achievement_report"
@@ -33,8 +32,7 @@ async def test_the_report_that_the_unit_handed_in_is_open_first(visitor, app, po
     sent = populated.act(populated.actor("so-y-te"), "", report)
     dossier = (*returned.dossier, report)
     populated.moved(returned, NominationAct.RESUBMIT, sent, dossier=dossier)
-    await sign_in(visitor, "so-noi-vu")
-    page = read_page((await visitor.get(f"/nominations/{returned.id}")).text)
+    page = await open_as(visitor, "so-noi-vu", f"/nominations/{returned.id}")
     assert said in page.text
     opened = [one for one in page.links if "?paper=" in one]
     assert opened[0].endswith(f"?paper={report.sha256[:12]}")

@@ -6,8 +6,8 @@ from urllib.parse import urlsplit
 import httpx
 
 from suyton.domain.calendar import HANOI
-from tests.e2e.page_reading import read_page
-from tests.e2e.signing_in import sign_in
+from tests.e2e.page_reading import open_page, read_page
+from tests.e2e.signing_in import open_as, sign_in
 from tests.fixtures.province import PASSWORD
 
 CHOSEN = "con mèo ngủ trên mái nhà"
@@ -23,8 +23,7 @@ HOA = NEW | {"login": "tran.thi.hoa", "name": "Trần Thị Hoa", "office": "cha
 async def test_somebody_is_added_and_joins_by_the_link_on_their_page(
     visitor,
 ):
-    await sign_in(visitor, "quan-tri")
-    form = read_page((await visitor.get("/people")).text).form("admit_person")
+    form = (await open_as(visitor, "quan-tri", "/people")).form("admit_person")
     answer = await visitor.post(form.action, data=form.fields | NEW)
     assert answer.headers["location"] == "/people/nguyen.thi.lan", answer.text
     page = (await visitor.get("/people/nguyen.thi.lan")).text
@@ -32,12 +31,12 @@ async def test_somebody_is_added_and_joins_by_the_link_on_their_page(
     assert "Cán bộ đơn vị, Sở Y tế" in read_page(page).text
     assert "Nguyễn Thị Lan" in (await visitor.get("/people?only=waiting")).text
     for letters in ("/people/invitations?of=nguyen.thi.lan", "/people/invitations/letters"):
-        invited = read_page((await visitor.get(letters)).text).text
+        invited = (await open_page(visitor, letters)).text
         assert "Kính gửi: Nguyễn Thị Lan, Cán bộ đơn vị, Sở Y tế" in invited
         assert address in invited
 
     visitor.cookies.clear()
-    joining = read_page((await visitor.get(address)).text).form("join")
+    joining = (await open_page(visitor, address)).form("join")
     typed = joining.fields | {"password": CHOSEN, "again": "khác"}
     refused = await visitor.post(joining.action, data=typed)
     assert refused.status_code == 422
@@ -53,8 +52,7 @@ async def test_somebody_is_added_and_joins_by_the_link_on_their_page(
 async def test_nobody_becomes_chairman_unless_chosen_and_looked_at(
     visitor,
 ):
-    await sign_in(visitor, "quan-tri")
-    form = read_page((await visitor.get("/people")).text).form("admit_person")
+    form = (await open_as(visitor, "quan-tri", "/people")).form("admit_person")
     assert form.fields["office"] == [""], "nobody is given an office by default"
     refused = await visitor.post(form.action, data=form.fields | HOA | {"office": ""})
     assert refused.status_code == 422
@@ -69,8 +67,7 @@ async def test_nobody_becomes_chairman_unless_chosen_and_looked_at(
 async def test_the_leaving_page_lists_what_waits_in_each_office(
     visitor,
 ):
-    await sign_in(visitor, "quan-tri")
-    page = read_page((await visitor.get("/people/so-noi-vu/leaving")).text)
+    page = await open_as(visitor, "quan-tri", "/people/so-noi-vu/leaving")
     form = page.form("dismiss_person")
     office = next(name for name in form.fields if name.startswith("successor:"))
     typed = form.fields | {office: "van-thu", "reason": "Nghỉ hưu"}
@@ -85,8 +82,7 @@ async def test_one_changes_ones_password_and_is_signed_out_elsewhere(
     await sign_in(visitor, "van-thu")
     elsewhere = dict(visitor.cookies)
     visitor.cookies.clear()
-    await sign_in(visitor, "van-thu")
-    page = read_page((await visitor.get("/account")).text)
+    page = await open_as(visitor, "van-thu", "/account")
     assert "Nơi khác" in page.text
     form = page.form("change_password")
     typed = form.fields | {"secret": "sai", "password": CHOSEN, "again": CHOSEN}
@@ -97,7 +93,7 @@ async def test_one_changes_ones_password_and_is_signed_out_elsewhere(
     typed = form.fields | {"secret": PASSWORD, "password": CHOSEN, "again": CHOSEN}
     answer = await visitor.post(form.action, data=typed)
     assert answer.status_code == 303, answer.text
-    page = read_page((await visitor.get(answer.headers["location"])).text)
+    page = await open_page(visitor, answer.headers["location"])
     assert "Đã đổi mật khẩu" in page.text
     assert "Nơi khác" not in page.text
     visitor.cookies = httpx.Cookies(elsewhere)
@@ -114,8 +110,7 @@ async def test_a_link_that_never_was_says_what_to_do(visitor):
 async def test_people_get_all_that_is_kept_of_them_and_nothing_of_others(
     visitor,
 ):
-    await sign_in(visitor, "so-y-te")
-    page = read_page((await visitor.get("/account")).text)
+    page = await open_as(visitor, "so-y-te", "/account")
     form = page.form("choose_mail")
     await visitor.post(form.action, data=form.fields | {"address": "lan@example.vn"})
     kept = (await visitor.get("/account/data.json")).json()

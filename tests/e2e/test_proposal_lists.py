@@ -14,7 +14,7 @@ from openpyxl.worksheet.worksheet import Worksheet
 from suyton.domain.nomination.nomination import Candidature
 from suyton.domain.nomination.particulars import Honorific, Particulars
 from suyton.domain.nomination.requests import Propose
-from tests.e2e.page_reading import PageRead, read_page
+from tests.e2e.page_reading import PageRead, open_page, read_page, without_papers
 from tests.e2e.signing_in import sign_in
 from tests.e2e.told import Told
 from tests.support.plain_papers import pdf
@@ -72,11 +72,10 @@ def forty(page: Worksheet) -> None:
 
 async def looked_at(clerk: httpx.AsyncClient, content: bytes, *papers: str) -> PageRead:
     """What the page says of a list that was sent with these papers."""
-    form = read_page((await clerk.get(LIST)).text).form("propose")
-    kept = {name: value for name, value in form.fields.items() if not name.startswith("paper:")}
+    form = (await open_page(clerk, LIST)).form("propose")
     files = {f"paper:{one}": (f"{one}.pdf", pdf(), "application/pdf") for one in papers}
     files["paper:proposal_list"] = ("danh-sach.xlsx", content, XLSX)
-    data: dict[str, Any] = {**kept, "review": "first"}
+    data = without_papers(form.fields) | {"review": "first"}
     return read_page((await clerk.post(form.action, data=data, files=files)).text)
 
 
@@ -93,8 +92,7 @@ async def test_forty_people_are_proposed_with_one_set_of_papers_and_sent_twice_o
     assert "Gửi 40 đề nghị" in shown.text
     assert not told.sent
 
-    data: dict[str, Any] = dict(shown.form("propose").fields)
-    data = {name: value for name, value in data.items() if not name.startswith("paper:")}
+    data = without_papers(shown.form("propose").fields)
     results = {(await clerk.post("/proposals/list", data=data)).headers["location"] for _ in "12"}
     assert sorted(told.sent) == sorted(NAMES)
     assert len(told.keys) == len(set(told.keys)) == len(NAMES)
@@ -119,7 +117,6 @@ async def test_every_fault_is_named_by_its_cell_and_nobody_is_proposed(clerk, to
     shown = await looked_at(clerk, await filled(clerk, wrong), "submission_letter")
     for cell in ("D5", "E6", "C11", "A8", "D9", "E10"):
         assert re.search(rf"!{cell}[:;]", shown.text), cell
-    data: dict[str, Any] = dict(shown.form("propose").fields)
-    again = await clerk.post("/proposals/list", data=data)
+    again = await clerk.post("/proposals/list", data=shown.form("propose").fields)
     assert "Chưa gửi gì" in again.text
     assert not told.sent

@@ -10,8 +10,8 @@ from suyton.domain.record.record import Fact, Honour, Rating, RatingLevel
 from suyton.domain.rules.terms import SubjectKind
 from suyton.persistence.tables.records import SubjectRow
 from suyton.persistence.transactions import Transactions
-from tests.e2e.page_reading import read_page
-from tests.e2e.signing_in import sign_in
+from tests.e2e.page_reading import open_page
+from tests.e2e.signing_in import open_as, sign_in
 from tests.fixtures.province import rule_packs
 
 UNIT, PERSON = "so-y-te", "bac-si-lan"
@@ -47,14 +47,13 @@ def history(populated: Registrar) -> None:
 async def test_a_unit_sees_what_it_and_its_people_are_due_for_and_what_lacks(
     visitor,
 ):
-    await sign_in(visitor, UNIT)
-    page = read_page((await visitor.get("/prospects")).text)
+    page = await open_as(visitor, UNIT, "/prospects")
     assert "Bác sĩ Lan" in page.text
     assert "Sở Y tế" in page.text
     assert "sáng kiến" in page.text
     fighter = f"/proposals?year={YEAR}&unit_id={UNIT}&award_id=provincial_emulation_fighter"
     (address,) = (link for link in page.links if link.startswith(fighter))
-    form = read_page((await visitor.get(address)).text).form("propose")
+    form = (await open_page(visitor, address)).form("propose")
     assert form.value("subject_name") == "Bác sĩ Lan"
 
 
@@ -76,8 +75,7 @@ async def test_programs_are_told_the_same(visitor):
 async def test_the_standing_body_sees_every_unit_and_then_its_people(
     visitor,
 ):
-    await sign_in(visitor, "so-noi-vu")
-    every = read_page((await visitor.get("/prospects")).text)
+    every = await open_as(visitor, "so-noi-vu", "/prospects")
     assert "Sở Y tế" in every.text
     assert "Bác sĩ Lan" not in every.text
     assert "unit_id" in every.forms[-1].fields or "unit_id" in str(every.forms)
@@ -96,7 +94,7 @@ async def test_whoever_has_waited_longest_for_an_award_stands_first(
     await sign_in(visitor, "so-noi-vu")
     assert "Ai chưa được khen?" in (await visitor.get("/units")).text
     asked = f"/honours?unit_id={UNIT}&award_id=grassroots_emulation_fighter&since={YEAR - 1}"
-    text = read_page((await visitor.get(asked)).text).text
+    text = (await open_page(visitor, asked)).text
     lacking, _, others = text.partition("Đã có, lâu nhất xếp trước")
     assert "Chưa có từ năm" in lacking
     assert "Bác sĩ Lan" in others

@@ -2,18 +2,11 @@
 
 from datetime import date
 
-import httpx
-
 from suyton.domain.record.record import Discipline
 from tests.e2e.page_reading import FormRead, PageRead, read_page
-from tests.e2e.signing_in import sign_in
+from tests.e2e.signing_in import open_as, sign_in
 
 RECORD = "/subjects/ban-dan-toc"
-
-
-async def opened(visitor: httpx.AsyncClient, login: str, address: str = RECORD) -> PageRead:
-    await sign_in(visitor, login)
-    return read_page((await visitor.get(address)).text)
 
 
 def judging(page: PageRead) -> list[FormRead]:
@@ -24,7 +17,7 @@ def judging(page: PageRead) -> list[FormRead]:
 async def test_a_unit_sees_what_it_declared_and_may_only_declare_more(
     visitor,
 ):
-    page = await opened(visitor, "ban-dan-toc")
+    page = await open_as(visitor, "ban-dan-toc", RECORD)
     for said in ("21/30", "hoàn thành xuất sắc nhiệm vụ", "Đã gạch", "Năm đã chốt", "2022"):
         assert said in page.text
     assert judging(page) == []
@@ -33,7 +26,7 @@ async def test_a_unit_sees_what_it_declared_and_may_only_declare_more(
 
 
 async def test_the_standing_body_may_confirm_strike_and_close(visitor):
-    page = await opened(visitor, "so-noi-vu")
+    page = await open_as(visitor, "so-noi-vu", RECORD)
     acts = {form.action.removeprefix(RECORD) for form in judging(page)}
     assert acts == {"/facts/f-2/confirm", "/facts/f-2/strike", "/facts/f-0/strike"}
     assert f"{RECORD}/closed-years" in {form.action for form in page.forms}
@@ -54,7 +47,7 @@ async def test_the_case_of_a_unit_shows_it_the_verdict_and_leads_to_its_record(
     visitor,
 ):
     case = "/nominations/2024.vhxh.ban-dan-toc.provincial_emulation_flag"
-    page = await opened(visitor, "ban-dan-toc", f"{case}/eligibility")
+    page = await open_as(visitor, "ban-dan-toc", f"{case}/eligibility")
     assert "điều kiện chưa rõ" in page.text
     assert RECORD in page.links
 
@@ -65,8 +58,8 @@ async def test_whoever_reads_of_a_disciplinary_measure_is_named_to_the_unit(visi
     subject, measure = "so-tu-phap", Discipline("reprimand", since)
     database.subject_records.declare(subject, "f-9", measure, None, office, "k", populated.now)
     for reader in ("kiem-toan", subject):
-        await opened(visitor, reader, f"/subjects/{subject}")
-    page = await opened(visitor, subject, f"/subjects/{subject}")
+        await open_as(visitor, reader, f"/subjects/{subject}")
+    page = await open_as(visitor, subject, f"/subjects/{subject}")
     readers = page.text.partition("Người ngoài đơn vị đã xem mục kỷ luật")[2]
     assert "Mạc Văn Lâm" in readers
     assert "Huỳnh Thanh Tâm" not in readers.partition("Khai")[0]

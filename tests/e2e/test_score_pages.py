@@ -11,8 +11,8 @@ from bench.year.populated import AWAITED, CHECKED, FILLED, LEADER
 from bench.year.populated import BY_TABLE as ROUND
 from bench.year.sheets import TABLE, lines, own
 from suyton.domain.round.score_table import SheetLine
-from tests.e2e.page_reading import read_page
-from tests.e2e.signing_in import sign_in
+from tests.e2e.page_reading import open_page, read_page, send
+from tests.e2e.signing_in import open_as, sign_in
 from tests.persistence import samples
 
 
@@ -35,16 +35,14 @@ async def test_a_nomination_shows_its_units_points_by_criterion(visitor, populat
     rules = populated.database.records.round(ROUND)
     case = replace(case, pack_id=rules.pack_id, pack_sha256=rules.pack_sha256)
     populated.database.register.record_nomination(replace(proposed, state=case))
-    await sign_in(visitor, CHECKED)
-    text = read_page((await visitor.get(f"/nominations/{case.id}/scores")).text).text
+    text = (await open_as(visitor, CHECKED, f"/nominations/{case.id}/scores")).text
     assert "Một chỉ tiêu chậm 60 58 57,5" in " ".join(text.split())
 
 
 async def test_the_round_says_for_whom_the_first_place_decides_and_how_equals_are_placed(
     visitor,
 ):
-    await sign_in(visitor, LEADER)
-    text = read_page((await visitor.get(f"/rounds/{ROUND}/scores")).text).text
+    text = (await open_as(visitor, LEADER, f"/rounds/{ROUND}/scores")).text
     assert "Cờ thi đua của Ủy ban nhân dân tỉnh: chỉ đơn vị đứng đầu bảng điểm" in text
     assert "vì theo Luật 06/2022/QH15 Điều 26 khoản 1" in text
     assert "Khi bằng tổng điểm: đồng hạng." in text
@@ -57,7 +55,7 @@ async def test_the_conference_finds_each_difference_with_its_reason_and_adopts_t
     for earlier in ("adoption", "sheet-adoption"):
         answer = await visitor.get(f"/rounds/{ROUND}/{earlier}")
         assert answer.headers["location"] == f"/rounds/{ROUND}/scores#decide"
-    page = read_page((await visitor.get(f"/rounds/{ROUND}/scores")).text)
+    page = await open_page(visitor, f"/rounds/{ROUND}/scores")
     assert "Một chỉ tiêu chậm" in page.text
     form = page.form("adopt_sheets")
     assert form.value("table_version") == "1"
@@ -89,8 +87,7 @@ async def test_the_big_screen_shows_what_differs_and_offers_nothing(
     ],
 )
 async def test_only_who_may_fill_or_check_a_sheet_is_offered_to(visitor, login, unit, forms):
-    await sign_in(visitor, login)
-    page = read_page((await visitor.get(f"/rounds/{ROUND}/sheets/{unit}")).text)
+    page = await open_as(visitor, login, f"/rounds/{ROUND}/sheets/{unit}")
     assert {form.value("act") for form in page.forms if "/rounds/" in form.action} == forms
 
 
@@ -103,7 +100,7 @@ async def test_a_file_taken_and_filled_stands_in_the_form_and_nothing_is_sent(cl
     workbook.worksheets[0]["E5"] = 19.5
     out = BytesIO()
     workbook.save(out)
-    form = read_page((await clerk.get(here)).text).form("read_sheet")
+    form = (await open_page(clerk, here)).form("read_sheet")
     data = {name: values[0] for name, values in form.fields.items() if name != "file"}
     files = {"file": ("phieu.xlsx", out.getvalue())}
     answer = await clerk.post(form.action, data=data, files=files)
@@ -112,8 +109,7 @@ async def test_a_file_taken_and_filled_stands_in_the_form_and_nothing_is_sent(cl
     assert (filled.value("points:I.1"), filled.value("points:I.2")) == ("58", "19,5")
     assert "minh-chung.pdf" in filled.value("kept")
     assert not told.last
-    sent = {name: values[0] for name, values in filled.fields.items() if "paper:" not in name}
-    assert (await clerk.post(filled.action, data=sent)).status_code == 303
+    assert (await send(clerk, filled, {})).status_code == 303
     request = told.last[1]
     assert request.table_version == 1
     expected = lines(own(0) | {"I.2": "19.5", "P.1": "0"})
@@ -131,8 +127,7 @@ async def test_a_faulty_file_is_answered_with_every_fault_and_fills_nothing(
     clerk,
 ):
     here = f"/rounds/{ROUND}/sheets/{CHECKED}"
-    await sign_in(clerk, CHECKED)
-    form = read_page((await clerk.get(here)).text).form("read_sheet")
+    form = (await open_as(clerk, CHECKED, here)).form("read_sheet")
     data = {name: values[0] for name, values in form.fields.items() if name != "file"}
     files = {"file": ("phieu.xlsx", b"%PDF-1.7")}
     answer = await clerk.post(form.action, data=data, files=files)

@@ -1,18 +1,16 @@
 """What script adds for whoever has it: keys, and word of what changed while a page was open."""
 
 from collections.abc import AsyncIterator
-from pathlib import Path
 
 import pytest
+from fastapi import FastAPI
 from playwright.async_api import Browser, Page, expect
 
-from bench.year.registrar import Registrar
 from suyton.domain.nomination.nomination import NominationAct
-from tests.e2e.page_reading import read_page
-from tests.e2e.signing_in import enter, sign_in
-from tests.e2e.told import telling
+from tests.e2e.page_reading import read_page, send
+from tests.e2e.signing_in import enter, open_as, sign_in
 from tests.fixtures.browser import served, window
-from tests.support.in_process import build_app, visit
+from tests.support.in_process import build_app
 from tests.support.not_run import needs_chromium
 
 CASE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
@@ -20,9 +18,13 @@ CASE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
 
 
 @pytest.fixture
-async def page(browser: Browser, there: Registrar, tmp_path: Path) -> AsyncIterator[Page]:
+async def app(there, tmp_path):
+    return await build_app(there.database, tmp_path)
+
+
+@pytest.fixture
+async def page(browser: Browser, app: FastAPI) -> AsyncIterator[Page]:
     """A window with script, in which the standing body has signed in."""
-    app = await build_app(there.database, tmp_path)
     async with served(app) as site, window(browser, site, script=True) as opened:
         await enter(opened, "so-noi-vu")
         yield opened
@@ -85,23 +87,15 @@ async def test_nobody_is_told_of_a_case_out_of_sight(visitor):
         assert answer.status_code == 404, hidden
 
 
-async def test_without_script_the_form_says_first_what_happened_meanwhile(there, tmp_path, told):
-    app = await build_app(there.database, tmp_path)
-    async with visit(telling(app, told)) as officer:
-        await sign_in(officer, "so-noi-vu")
-        address = f"/nominations/{CASE}"
-        page = read_page((await officer.get(address)).text)
-        there.moved(
-            there.database.records.nomination(CASE),
-            NominationAct.PASS_APPRAISAL,
-            there.act(there.actor("so-noi-vu")),
-        )
-        for status, is_told in ((422, False), (303, True)):
-            form = page.form("return_for_supplement")
-            sent = {name: values[0] for name, values in form.fields.items()}
-            answer = await officer.post(form.action, data=sent | {"reason": "Thiếu biên bản"})
-            assert (answer.status_code, bool(told.keys)) == (status, is_told)
-            if status == 422:
-                page = read_page(answer.text)
-                assert "Thẩm định đạt" in page.text
-                assert "Thiếu biên bản" in page.text
+async def test_without_script_the_form_says_first_what_happened_meanwhile(there, clerk, told):
+    page = await open_as(clerk, "so-noi-vu", f"/nominations/{CASE}")
+    case = there.database.records.nomination(CASE)
+    there.moved(case, NominationAct.PASS_APPRAISAL, there.act(there.actor("so-noi-vu")))
+    typed = {"reason": "Thiếu biên bản"}
+    answer = await send(clerk, page.form("return_for_supplement"), typed)
+    assert (answer.status_code, told.keys) == (422, [])
+    page = read_page(answer.text)
+    assert "Thẩm định đạt" in page.text
+    assert "Thiếu biên bản" in page.text
+    answer = await send(clerk, page.form("return_for_supplement"), typed)
+    assert (answer.status_code, bool(told.keys)) == (303, True)

@@ -10,15 +10,14 @@ from suyton.domain.sitting.requests import Postpone, RecordPresence
 from suyton.domain.sitting.state import Guest
 from tests.e2e.forms_asked import SOON, SOON_UTC
 from tests.e2e.page_reading import read_page
-from tests.e2e.signing_in import sign_in
+from tests.e2e.signing_in import open_as, sign_in
 
 WAITING = "2023.vhxh.so-lao-dong.provincial_certificate_of_merit"
 """Awaits the council, on no list yet."""
 
 
 async def test_everyone_is_present_but_those_ticked(clerk, told, populated):
-    await sign_in(clerk, "thu-ky")
-    form = read_page((await clerk.get("/sittings/s-3")).text).form("record_presence")
+    form = (await open_as(clerk, "thu-ky", "/sittings/s-3")).form("record_presence")
     typed = {"absent": ["uy-vien-14", "uy-vien-15"], "closes_at": SOON, "postpone_to": SOON}
     typed |= {"guests": "Bà Khách, Báo tỉnh", "place": "Phòng họp số 1", "tellers": "Lê Văn Xem"}
     answer = await clerk.post(form.action, data=form.fields | typed)
@@ -37,8 +36,7 @@ async def test_everyone_is_present_but_those_ticked(clerk, told, populated):
 
 async def test_nothing_needs_to_be_typed_where_all_are_present(clerk, told):
     """The form comes filled in, so that it is sent as it is."""
-    await sign_in(clerk, "thu-ky")
-    form = read_page((await clerk.get("/sittings/s-3")).text).form("record_presence")
+    form = (await open_as(clerk, "thu-ky", "/sittings/s-3")).form("record_presence")
     given = {name: value for name, value in form.fields.items() if name != "absent"}
     assert (await clerk.post(form.action, data=given)).status_code == 303
     _, request = told.last
@@ -86,8 +84,7 @@ async def test_nobody_is_asked_who_came_before_the_day_of_the_sitting(visitor, p
     meeting = populated.database.records.sitting("s-3")
     secretary, in_three_days = populated.actor("thu-ky"), populated.now + timedelta(days=3)
     populated.done(meeting, Postpone(secretary, in_three_days, "Chờ đủ hồ sơ"))
-    await sign_in(visitor, "thu-ky")
-    page = read_page((await visitor.get("/sittings/s-3")).text)
+    page = await open_as(visitor, "thu-ky", "/sittings/s-3")
     assert "Muốn họp sớm hơn, hãy đổi lịch" in page.text
     offered = {form.action.rpartition("/")[2] for form in page.forms}
     assert "postpone" in offered

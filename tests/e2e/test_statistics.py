@@ -7,7 +7,7 @@ from io import BytesIO, StringIO
 import pytest
 from openpyxl import load_workbook
 
-from tests.e2e.page_reading import read_page
+from tests.e2e.page_reading import open_page
 from tests.e2e.signing_in import sign_in
 
 FIGURE = re.compile(r'<a href="(/nominations\?[^"]+)"[^>]*>(\d+)</a>')
@@ -20,7 +20,7 @@ async def test_every_figure_opens_the_list_that_it_counts(visitor, asked):
     figures = dict(FIGURE.findall(page))
     assert len(figures) > 5
     for address, count in figures.items():
-        listed = read_page((await visitor.get(address.replace("&amp;", "&"))).text).text
+        listed = (await open_page(visitor, address.replace("&amp;", "&"))).text
         assert f"{count} đề nghị" in listed, address
 
 

@@ -7,7 +7,7 @@ import pytest
 
 from suyton.domain.ballot.ballot import Choice
 from tests.e2e.page_reading import open_page, read_page
-from tests.e2e.signing_in import sign_in
+from tests.e2e.signing_in import open_as, sign_in
 
 BLOC_BALLOT = "/ballots/2024.kinh-te.b1"
 COUNTED = {"tied", "concluded", "reported"}
@@ -23,10 +23,8 @@ async def test_the_bloc_reads_how_many_units_are_awaited_and_until_when(visitor,
 
 
 async def test_the_council_reads_how_many_members_are_awaited(visitor):
-    await sign_in(visitor, "thu-ky")
-    assert re.search(
-        r"Đang chờ 13/13 thành viên đến ", (await open_page(visitor, "/sittings/s-1")).words
-    )
+    page = await open_as(visitor, "thu-ky", "/sittings/s-1")
+    assert "Đang chờ 13/13 thành viên đến " in page.words
 
 
 async def test_the_live_page_loads_itself_anew_and_bears_no_paper(
@@ -56,8 +54,7 @@ async def test_a_strangers_turnout_does_not_exist(visitor):
 async def test_what_a_written_opinion_says_is_not_shown_while_the_box_is_open(
     visitor,
 ):
-    await sign_in(visitor, "thu-ky")
-    page = (await open_page(visitor, "/sittings/s-1")).words
+    page = (await open_as(visitor, "thu-ky", "/sittings/s-1")).words
     assert "nội dung được công bố khi kiểm phiếu" in page
     assert not [said for said in ("Đồng ý", "Nhất trí") if said in page]
     voting, counted = [
@@ -98,7 +95,6 @@ async def test_no_answer_holds_a_choice_or_a_partial_total_while_the_box_is_open
 async def test_a_sitting_voted_item_by_item_leads_to_the_count_of_each(
     visitor,
 ):
-    await sign_in(visitor, "thu-ky")
-    page = read_page((await visitor.get("/sittings/s-6")).text)
+    page = await open_as(visitor, "thu-ky", "/sittings/s-6")
     (address,) = [link for link in page.links if re.fullmatch(r"/ballots/s-6.*/count", link)]
     assert "Mọi điều đều khớp" in (await open_page(visitor, address)).words

@@ -3,7 +3,7 @@
 import pytest
 
 from api.limits import PublicLimits, RateLimit
-from tests.e2e.page_reading import read_page
+from tests.e2e.page_reading import open_page, read_page
 
 ISSUED, DRAFT = "7K3M9QXT24N0", "7K3M9QXT24N1"
 NOTHING = "7K3M9QXT24NZ"
@@ -68,7 +68,7 @@ async def test_a_form_without_a_file_says_what_is_missing(visitor):
 async def test_what_was_published_is_listed_and_nothing_else(visitor):
     listed = (await visitor.get(f"{API}/published")).json()["items"]
     assert [one["code"] for one in listed] == [ISSUED]
-    page = read_page((await visitor.get("/published")).text)
+    page = await open_page(visitor, "/published")
     assert f"/verify/{ISSUED}" in page.links
     assert (await visitor.get(f"{API}/published/{DRAFT}/paper")).status_code == 404
 

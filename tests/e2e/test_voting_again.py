@@ -15,8 +15,8 @@ from suyton.domain.round import bloc_round
 from suyton.domain.round import requests as of_round
 from suyton.domain.round.bloc_round import BlocRound, RoundStage
 from tests.e2e.forms_asked import SOON, SOON_UTC
-from tests.e2e.page_reading import read_page
-from tests.e2e.signing_in import sign_in
+from tests.e2e.page_reading import open_page, send
+from tests.e2e.signing_in import open_as
 
 REPORTED = "/rounds/2023.vhxh"
 
@@ -42,8 +42,7 @@ async def test_after_a_second_ballot_without_its_quorum_the_leader_holds_it_agai
     tied = replace(tally, lines=(one, other))
     round_ = replace(round_, slate=(*round_.slate, decision.candidate(also)))
     round_ = there.kept(bloc_round.enter_count(round_, tied, there.act(PROCESS)))
-    await sign_in(clerk, "so-tai-chinh")
-    page = read_page((await clerk.get("/rounds/2024.kinh-te")).text)
+    page = await open_as(clerk, "so-tai-chinh", "/rounds/2024.kinh-te")
     assert "report_round" not in page.acts
     quota = replace(there.rulebook.award(MERIT).bloc_ballot, quota=1, second_ballots=1)
     award = replace(there.rulebook.award(MERIT), bloc_ballot=quota)
@@ -51,12 +50,10 @@ async def test_after_a_second_ballot_without_its_quorum_the_leader_holds_it_agai
     hold = of_round.HoldSecondBallot(leader, there.now)
     held = there.kept(hold.step(round_, there.act(leader), book))
     voided(there, held)
-    page = read_page((await clerk.get("/rounds/2024.kinh-te")).text)
+    page = await open_page(clerk, "/rounds/2024.kinh-te")
     assert "Cuộc bỏ phiếu không có giá trị: chỉ có 1/" in page.text
     assert "report_round" in page.acts
-    form = page.form("hold_second_ballot")
-    given = {name: values[0] for name, values in form.fields.items()}
-    answer = await clerk.post(form.action, data=given | {"closes_at": SOON})
+    answer = await send(clerk, page.form("hold_second_ballot"), {"closes_at": SOON})
     assert answer.status_code == 303
     assert told.last == ("2024.kinh-te", of_round.HoldSecondBallot(leader, SOON_UTC))
 
@@ -65,8 +62,7 @@ async def test_after_an_upheld_complaint_the_leader_has_the_bloc_vote_afresh(
     clerk, populated, told
 ):
     there, leader = populated, populated.actor("so-giao-duc")
-    await sign_in(clerk, "so-giao-duc")
-    assert "open_ballot" not in read_page((await clerk.get(REPORTED)).text).acts
+    assert "open_ballot" not in (await open_as(clerk, "so-giao-duc", REPORTED)).acts
     round_ = there.database.records.round("2023.vhxh")
     lost = there.proposed(round_, "so-khoa-hoc", FLAG)
     lost = there.process(lost, NominationAct.NOT_ACCLAIM)
@@ -76,11 +72,9 @@ async def test_after_an_upheld_complaint_the_leader_has_the_bloc_vote_afresh(
     home = (await clerk.get("/tasks")).text
     assert f'href="{REPORTED}"' in home
     assert "Bỏ phiếu lại sau khiếu nại" in home
-    page = read_page((await clerk.get(REPORTED)).text)
+    page = await open_page(clerk, REPORTED)
     assert f"Khối bỏ phiếu lại riêng về {back.title}" in page.text
-    form = page.form("open_ballot")
-    given = {name: values[0] for name, values in form.fields.items()}
-    answer = await clerk.post(form.action, data=given | {"closes_at": SOON})
+    answer = await send(clerk, page.form("open_ballot"), {"closes_at": SOON})
     assert answer.status_code == 303
     assert told.last is not None
     case_id, request = told.last
@@ -91,6 +85,6 @@ async def test_after_an_upheld_complaint_the_leader_has_the_bloc_vote_afresh(
         assert (await clerk.get(f"{REPORTED}{address}")).status_code == 200
     void = voided(there, opened)
     assert (void.stage, void.tally) == (RoundStage.COUNTED, round_.tally)
-    page = read_page((await clerk.get(REPORTED)).text)
+    page = await open_page(clerk, REPORTED)
     assert "Cuộc bỏ phiếu không có giá trị: chỉ có 1/" in page.text
     assert {"open_ballot", "report_round"} <= {*page.acts}

@@ -6,7 +6,7 @@ import pytest
 from bench.year.blanks import FLAG, MERIT
 from suyton.persistence.register_queries import HistoryFilter
 from tests.api.callers import Json, program
-from tests.e2e.page_reading import read_page
+from tests.e2e.page_reading import open_page
 from tests.e2e.signing_in import sign_in
 from tests.support.statements import sent_to
 
@@ -42,7 +42,7 @@ async def test_programs_hear_who_signed_for_whom_and_under_which_number(
 async def test_the_page_says_so_in_one_line(visitor, language, said):
     await sign_in(visitor, "kiem-toan")
     await visitor.post("/language", data={"language": language, "next": "/"})
-    page = read_page((await visitor.get(f"/nominations/{AWARDED}/history")).text)
+    page = await open_page(visitor, f"/nominations/{AWARDED}/history")
     assert said in page.text
 
 

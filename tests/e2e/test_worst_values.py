@@ -61,7 +61,8 @@ from suyton.persistence.lists import NominationFilter
 from tests.api.callers import API, Json, fresh_key
 from tests.e2e.filling import filled
 from tests.e2e.forms_asked import FORMS
-from tests.e2e.test_pages_act import opened, send
+from tests.e2e.page_reading import send
+from tests.e2e.signing_in import open_as
 from tests.fixtures.database import new_postgres_database
 from tests.support.not_run import needs_postgresql
 from tests.support.people import STANDING, Anyone
@@ -162,7 +163,7 @@ def at_once(populated: Registrar, monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.mark.usefixtures("at_once")
 @pytest.mark.parametrize(("login", "page", "typed", "asked"), [one for one in FORMS if one[2]])
 async def test_an_act_of_a_person_is_refused_or_done(visitor, login, page, typed, asked):
-    form = (await opened(visitor, login, page)).form(name_of(type(asked)))
+    form = (await open_as(visitor, login, page)).form(name_of(type(asked)))
     for worst in (*TEXTS, *TIMES, *POINTS):
         sent = worst.encode(errors="surrogatepass")
         answer = await send(visitor, form, dict.fromkeys(typed, sent) | {"key": fresh_key()})

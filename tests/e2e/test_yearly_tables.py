@@ -10,7 +10,7 @@ from openpyxl import load_workbook
 from suyton.domain.calendar import HANOI
 from suyton.domain.yearly_table import Length, length_of
 from suyton.rules.yearly_tables import yearly_tables
-from tests.e2e.page_reading import read_page
+from tests.e2e.page_reading import open_page
 from tests.e2e.signing_in import sign_in
 from tests.fixtures.province import rule_packs
 
@@ -25,7 +25,7 @@ async def test_every_figure_opens_the_cases_that_it_counts(visitor):
     figures = FIGURE.findall((await visitor.get(PROVINCE)).text)
     assert len(figures) > 5
     for address, count in figures:
-        listed = read_page((await visitor.get(address)).text).text
+        listed = (await open_page(visitor, address)).text
         assert f"{count} đề nghị" in listed, address
 
 
