@@ -33,6 +33,7 @@ from suyton.persistence.database import Database
 from suyton.persistence.lists import EVERYTHING, Sight
 from suyton.rules import RulePacks
 from tests.api.callers import MERIT, code, program
+from tests.e2e.files import text_of
 from tests.e2e.signing_in import open_as
 from tests.fixtures.service import Service
 from tests.papers.earlier_states import OF_A_PERSON, ROUND, SITTING
@@ -79,8 +80,7 @@ def sources_of(
 
 
 def told(answer: Response) -> str:
-    pages = pypdf.PdfReader(io.BytesIO(bytes(answer.body))).pages
-    return " ".join(" ".join(page.extract_text() for page in pages).split())
+    return text_of(bytes(answer.body))
 
 
 def pictures_said(answer: Response) -> str:

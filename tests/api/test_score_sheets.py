@@ -2,7 +2,6 @@
 
 from collections.abc import AsyncIterator
 from io import BytesIO
-from typing import Any, cast
 
 import httpx
 import pytest
@@ -10,6 +9,7 @@ from openpyxl import load_workbook
 
 from suyton.domain.units.organisation import BlocYear
 from tests.api.callers import Json, Program, code, fresh_key, in_days, program
+from tests.e2e.files import saved
 from tests.fixtures.service import Service
 from tests.support.plain_papers import pdf
 
@@ -85,14 +85,12 @@ async def the_unit_sends_a_file(unit: Program, other: Program, proof: Json) -> N
     taken = await unit.ask(f"{ROUND}/self-sheets/{UNIT}/file")
     assert taken.headers["content-type"].endswith("spreadsheetml.sheet")
     workbook = load_workbook(BytesIO(taken.content))
-    points, evidence = cast(list[Any], workbook.worksheets)
+    points, evidence = workbook.worksheets
     points["E4"], points["E5"] = 61, "nhiều"
 
     async def send(person: Program, language: str = "vi", key: str = "") -> httpx.Response:
-        out = BytesIO()
-        workbook.save(out)
         headers = {"Idempotency-Key": key or fresh_key(), "Accept-Language": language}
-        files = {"file": ("phieu.xlsx", out.getvalue())}
+        files = {"file": ("phieu.xlsx", saved(workbook))}
         return await unit.client.post(where, files=files, headers=person.headers | headers)
 
     faulty = await send(unit)

@@ -1,15 +1,14 @@
 """A wage that is entered later reaches every draft, and nothing that is signed."""
 
 import asyncio
-import io
 from datetime import date, datetime
 
 import httpx
 import pytest
-from pypdf import PdfReader
 
 from suyton.domain.calendar import HANOI
 from tests.api.callers import MERIT, Json, Program, code, fresh_key, program
+from tests.e2e.files import text_of
 from tests.e2e.page_reading import FormRead, PageRead, open_page
 from tests.e2e.signing_in import sign_in
 from tests.fixtures.service import running
@@ -76,7 +75,7 @@ async def test_a_mixed_list_is_paid_by_the_wage_of_the_day_until_they_are_signed
         paid = (await office.ask(draft)).json()
         assert paid["total_vnd"] == 43_330_000
         table = await office.ask(f"{draft}/drawn/money_table")
-        told = " ".join(one.extract_text() for one in PdfReader(io.BytesIO(table.content)).pages)
+        told = text_of(table.content)
         for sum_vnd in ("8.250.000", "4.130.000", "6.190.000", "43.330.000", "2.750.000"):
             assert sum_vnd in told
 

@@ -4,7 +4,6 @@ import io
 from datetime import UTC, datetime
 
 import docx
-import pypdf
 import pytest
 
 from api import case_papers
@@ -16,6 +15,7 @@ from suyton.domain.nomination.nomination import NominationAct
 from suyton.domain.sitting import sitting
 from suyton.persistence.lists import Sight
 from suyton.wording import Wording
+from tests.e2e.files import text_of
 from tests.e2e.page_reading import open_page
 from tests.e2e.signing_in import open_as, sign_in
 from tests.fixtures.province import rule_packs, settle
@@ -29,11 +29,6 @@ FLAG_OF = "2023.vhxh.ban-dan-toc.provincial_emulation_flag"
 CONCLUDED, TIED, VOTING = "s-6", "s-2", "s-1"
 ISSUED, DRAFT = "d-0", "d-1"
 FILES = {PDF: b"%PDF-", DOCX: b"PK"}
-
-
-def text_of(pdf: bytes) -> str:
-    pages = pypdf.PdfReader(io.BytesIO(pdf)).pages
-    return " ".join(" ".join(page.extract_text() for page in pages).split())
 
 
 @pytest.mark.parametrize(

@@ -5,6 +5,7 @@ from io import BytesIO
 import pytest
 from openpyxl import load_workbook
 
+from tests.e2e.files import saved
 from tests.e2e.page_reading import read_page, send
 from tests.e2e.signing_in import open_as
 from tests.e2e.test_people_pages import NEW
@@ -57,9 +58,7 @@ async def test_a_list_names_each_cell(clerk):
     book = load_workbook(BytesIO((await clerk.get("/lists/people.xlsx")).content))
     page = book.worksheets[0]
     page["A4"], page["C4"] = "TRẦN THỊ BÌNH", page["C4"].value or "Cán bộ đơn vị, Ban Dân tộc"
-    filled = BytesIO()
-    book.save(filled)
-    sent = {"paper:people_list": ("people.xlsx", filled.getvalue())}
+    sent = {"paper:people_list": ("people.xlsx", saved(book))}
     answer = await send(clerk, form, {}, sent)
     assert answer.status_code == 422
     assert "A4: Tên đang viết hoa toàn bộ" in read_page(answer.text).words

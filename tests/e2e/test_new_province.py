@@ -10,6 +10,7 @@ from playwright.async_api import Page
 
 from api.pages.people_lists import SEATS
 from suyton.persistence.database import Database
+from tests.e2e.files import saved
 from tests.e2e.hands import Hand, in_days
 from tests.fixtures.browser import window
 from tests.fixtures.service import running
@@ -48,11 +49,9 @@ async def send_list(
     for at, row in enumerate(rows(last), start=4):
         for column, said in enumerate(row, start=1):
             page.cell(at, column).value = said or None
-    filled = BytesIO()
-    book.save(filled)
     await keeper.open(f"/lists/{what}")
     form = keeper.page.locator(f"form#enter_{what}")
-    sent = {"name": f"{what}.xlsx", "mimeType": XLSX, "buffer": filled.getvalue()}
+    sent = {"name": f"{what}.xlsx", "mimeType": XLSX, "buffer": saved(book)}
     await form.locator("[type=file]").set_input_files(sent)  # type: ignore[arg-type]
     await form.locator("button").click()
     if seen:

@@ -8,12 +8,13 @@ from typing import Any
 import httpx
 import pytest
 from fastapi import FastAPI
-from openpyxl import Workbook, load_workbook
+from openpyxl import load_workbook
 from openpyxl.worksheet.worksheet import Worksheet
 
 from suyton.domain.nomination.nomination import Candidature
 from suyton.domain.nomination.particulars import Honorific, Particulars
 from suyton.domain.nomination.requests import Propose
+from tests.e2e.files import saved
 from tests.e2e.page_reading import PageRead, open_page, read_page, without_papers
 from tests.e2e.signing_in import sign_in
 from tests.e2e.told import Told
@@ -52,11 +53,9 @@ def told(app: FastAPI) -> Proposed:
 async def filled(clerk: httpx.AsyncClient, fill: Callable[[Worksheet], None]) -> bytes:
     """The unit's own list with something written into it."""
     answer = await clerk.get(LIST.replace("list?", "list.xlsx?"))
-    workbook: Workbook = load_workbook(BytesIO(answer.content))
+    workbook = load_workbook(BytesIO(answer.content))
     fill(workbook.worksheets[0])
-    out = BytesIO()
-    workbook.save(out)
-    return out.getvalue()
+    return saved(workbook)
 
 
 def forty(page: Worksheet) -> None:

@@ -11,6 +11,7 @@ from bench.year.populated import AWAITED, CHECKED, FILLED, LEADER
 from bench.year.populated import BY_TABLE as ROUND
 from bench.year.sheets import TABLE, lines, own
 from suyton.domain.round.score_table import SheetLine
+from tests.e2e.files import saved
 from tests.e2e.page_reading import open_page, read_page, send
 from tests.e2e.signing_in import open_as, sign_in
 from tests.persistence import samples
@@ -98,11 +99,9 @@ async def test_a_file_taken_and_filled_stands_in_the_form_and_nothing_is_sent(cl
     assert taken.headers["content-type"] == MEDIA_TYPE
     workbook = load_workbook(BytesIO(taken.content))
     workbook.worksheets[0]["E5"] = 19.5
-    out = BytesIO()
-    workbook.save(out)
     form = (await open_page(clerk, here)).form("read_sheet")
     data = {name: values[0] for name, values in form.fields.items() if name != "file"}
-    files = {"file": ("phieu.xlsx", out.getvalue())}
+    files = {"file": ("phieu.xlsx", saved(workbook))}
     answer = await clerk.post(form.action, data=data, files=files)
     assert answer.status_code == 200
     filled = read_page(answer.text).form("submit_self_sheet")

@@ -1,15 +1,14 @@
 """A bloc's scores by its table, by hand, in a real browser: read and filled from files, checked."""
 
 from collections.abc import Mapping
-from io import BytesIO
 from pathlib import Path
-from typing import Any, cast
 
 import pytest
 from openpyxl import load_workbook
 from playwright.async_api import Browser
 
 from suyton.domain.units.organisation import BlocYear
+from tests.e2e.files import saved
 from tests.e2e.hands import Hand, hand, in_days
 from tests.support.not_run import needs_chromium
 
@@ -90,12 +89,9 @@ async def choose(unit: Hand, content: bytes) -> None:
 def filled(taken: Path, cells: Mapping[str, object]) -> bytes:
     """The file as someone would fill it in a spreadsheet."""
     workbook = load_workbook(taken)
-    page = cast(Any, workbook.worksheets[0])
     for place, value in cells.items():
-        page[place] = value
-    out = BytesIO()
-    workbook.save(out)
-    return out.getvalue()
+        workbook.worksheets[0][place] = value
+    return saved(workbook)
 
 
 async def check(browser: Browser, site: str) -> None:

@@ -1,0 +1,17 @@
+"""Files as people read them and hand them back."""
+
+from io import BytesIO
+
+from openpyxl import Workbook
+from pypdf import PdfReader
+
+
+def text_of(pdf: bytes) -> str:
+    """What stands on all pages, with one blank between any two words."""
+    return " ".join(" ".join(page.extract_text() for page in PdfReader(BytesIO(pdf)).pages).split())
+
+
+def saved(workbook: Workbook) -> bytes:
+    file = BytesIO()
+    workbook.save(file)
+    return file.getvalue()
