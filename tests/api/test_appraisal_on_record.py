@@ -4,8 +4,7 @@ from datetime import datetime
 from unicodedata import normalize
 
 from suyton.domain.calendar import HANOI
-from tests.api.callers import MERIT, Program, code, program
-from tests.support.plain_papers import pdf
+from tests.api.callers import Program, code, program
 
 UNIT = "so-thong-tin"
 TODAY = datetime.now(HANOI).date()
@@ -35,14 +34,11 @@ async def test_a_matter_under_way_on_record_stops_an_appraisal_until_it_is_struc
     unit, body = await program(caller, UNIT), await program(caller, "so-noi-vu")
     where = await proposed(unit, "Cứu hộ trong lũ")
     matter = {"kind": "hold", "content": {"cause": "inspection", "since": TODAY.isoformat()}}
-    assert (await unit.act(f"{RECORD}/facts", matter)).status_code == 201
-    (fact,) = [
-        one["id"]
-        for one in (await body.ask(RECORD)).json()["facts"]
-        if one["standing"] == "declared"
-    ]
+    await unit.do(f"{RECORD}/facts", matter, 201)
+    facts = (await body.read(RECORD))["facts"]
+    (fact,) = [one["id"] for one in facts if one["standing"] == "declared"]
     await body.act(f"{RECORD}/facts/{fact}/confirm", {})
-    assert (await unit.ask(f"{where}/eligibility")).json()["answer"] == "not_eligible"
+    assert (await unit.read(f"{where}/eligibility"))["answer"] == "not_eligible"
     refused = await body.act(f"{where}/appraisal", {}, language="vi")
     assert code(refused) == (409, "not_eligible")
     assert "thanh tra" in refused.json()["detail"]
@@ -53,17 +49,11 @@ async def test_a_matter_under_way_on_record_stops_an_appraisal_until_it_is_struc
 
 async def test_one_deed_typed_otherwise_is_the_same_deed(caller):
     unit = await program(caller, UNIT)
-    proof = await unit.upload("xac-nhan.pdf", "achievement_confirmation", pdf())
-    proposal = {
-        "unit_id": UNIT,
-        "award_id": MERIT,
-        "year": TODAY.year,
-        "kind": "sudden",
-        "dossier": [*await unit.dossier(), proof.json()],
-    }
+    proposal = await unit.sudden_proposal(UNIT, "Chữa cháy rừng")
+    deed = proposal.pop("achievement")
     unknown = await unit.act("/nominations", {**proposal, "achievement_id": "chay-rung"})
     assert code(unknown) == (422, "achievement_unknown")
-    await unit.do("/nominations", {**proposal, "achievement": "Chữa cháy rừng"}, 201)
+    await unit.do("/nominations", {**proposal, "achievement": deed}, 201)
     for again in (
         {"achievement": normalize("NFD", "CHỮA  cháy rừng ")},
         {"achievement_id": "chua-chay-rung"},

@@ -27,13 +27,10 @@ async def test_only_the_chairman_gives_and_ends_an_assignment_each_once(
     sqlite_database.accounts.appoint("lan", signs)
     elsewhere = await chairman.act("/assignments", WANTED | {"signer_id": "lan"})
     assert code(elsewhere) == (404, "unknown"), "as if there were no such account"
-    before = len((await chairman.ask("/assignments")).json()["items"])
-    key = fresh_key()
-    given = await chairman.act("/assignments", WANTED, key=key)
-    again = await chairman.act("/assignments", WANTED, key=key)
-    assert (given.status_code, again.json()) == (201, given.json())
-    assert len((await chairman.ask("/assignments")).json()["items"]) == before + 1
-    address = f"/assignments/{given.json()['chain'].removeprefix('assignment:')}/revocation"
+    before = len(await chairman.read_list("/assignments"))
+    given = await chairman.do_twice("/assignments", WANTED, 201)
+    assert len(await chairman.read_list("/assignments")) == before + 1
+    address = f"/assignments/{given['chain'].removeprefix('assignment:')}/revocation"
     why = {"reason": "Đi học dài hạn"}
     other = await program(without_engine, "pho-chu-tich")
     assert code(await other.act(address, why)) == (403, "not_authorised")
@@ -46,8 +43,7 @@ async def test_programs_of_before_end_one_without_a_reason(
     without_engine,
 ):
     chairman = await program(without_engine, "chu-tich")
-    given = await chairman.act("/assignments", WANTED)
-    address = f"{API}/assignments/{given.json()['chain'].removeprefix('assignment:')}"
+    address = f"{API}/assignments/{await chairman.open_case('/assignments', WANTED)}"
     headers = chairman.headers | {"Idempotency-Key": fresh_key()}
     ended = await without_engine.delete(address, headers=headers)
     assert (ended.status_code, ended.json()["stage"]) == (200, "revoked")
@@ -66,10 +62,9 @@ async def test_the_office_enters_what_the_chairman_has_signed_on_paper(
     clerk = await program(without_engine, "van-thu")
     ahead = wanted | {"paper": paper | {"decided_on": in_days(3)[:10]}}
     assert code(await clerk.act("/assignments", ahead)) == (422, "day_ahead")
-    assert (await clerk.act("/assignments", wanted)).status_code == 201
-    given = await clerk.act("/assignments", WANTED | {"paper": paper})
-    id_ = given.json()["chain"].removeprefix("assignment:")
-    kept = (await clerk.ask("/assignments")).json()["items"]
+    await clerk.do("/assignments", wanted, 201)
+    id_ = await clerk.open_case("/assignments", WANTED | {"paper": paper})
+    kept = await clerk.read_list("/assignments")
     entered = next(one for one in kept if one["id"] == id_)
     assert (entered["chairman_id"], entered["paper"]["number"]) == ("chu-tich", "15/QĐ-UBND")
     standing = await program(without_engine, "so-noi-vu")

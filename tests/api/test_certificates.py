@@ -6,7 +6,7 @@ from pathlib import Path
 from cryptography.hazmat.primitives.serialization import Encoding
 
 from suyton.demo import province
-from tests.api.callers import code, fresh_key, program
+from tests.api.callers import code, program
 from tests.support.pki import Authority, Issued
 
 
@@ -37,25 +37,22 @@ async def test_only_the_administrator_binds_and_ends_a_certificate_each_once(
         assert code(await person.act("/certificates", wanted)) == (403, "not_authorised"), login
         nobody = wanted | {"holder": "nobody"}
         assert code(await person.act("/certificates", nobody)) == (403, "not_authorised"), login
-        assert (await person.ask("/certificates")).json()["items"] == []
+        assert await person.read_list("/certificates") == []
     keeper = await program(without_engine, "quan-tri")
     assert code(await keeper.act("/certificates", wanted | {"holder": "nobody"}))[0] == 404
     unread = wanted | {"certificate": "-----BEGIN CERTIFICATE-----"}
     assert code(await keeper.act("/certificates", unread)) == (422, "certificate_unreadable")
-    key = fresh_key()
-    bound = await keeper.act("/certificates", wanted, key=key)
-    assert bound.status_code == 201, bound.text
-    assert (await keeper.act("/certificates", wanted, key=key)).json() == bound.json()
+    await keeper.do_twice("/certificates", wanted, 201)
     taken = await keeper.act("/certificates", wanted)
     assert code(taken) == (409, "certificate_taken")
     assert taken.json()["facts"]["holder"] == "pho-chu-tich"
     assert "pho-chu-tich" not in taken.json()["detail"], "people have names"
-    listed = (await keeper.ask("/certificates")).json()["items"]
+    listed = await keeper.read_list("/certificates")
     assert issued.fingerprint in {one["certificate"]["fingerprint"] for one in listed}
 
     why = {"reason": "Mất thiết bị"}
     signer = await program(without_engine, "pho-chu-tich")
     assert code(await signer.act(ending, why)) == (403, "not_authorised")
     assert code(await keeper.act(ending, {"reason": " "})) == (422, "reason_missing")
-    assert (await keeper.act(ending, why)).status_code == 200
+    await keeper.do(ending, why)
     assert code(await keeper.act(ending, why)) == (409, "wrong_stage")

@@ -137,7 +137,7 @@ async def test_a_body_is_only_convened_over_what_its_route_gives_it(played, call
 
 async def test_a_counted_ballot_shows_its_arithmetic_and_takes_no_paper(played, caller):
     unit = await program(caller, "ban-dan-toc")
-    ballot = (await unit.ask("/ballots/2023.vhxh.b1")).json()
+    ballot = await unit.read("/ballots/2023.vhxh.b1")
     assert (ballot["stage"], ballot["secret"]) == ("counted", True)
     assert ballot["tally"]["cast"] == ballot["turnout"]["cast"]
     paper = {"choices": {one["nomination_id"]: "yes" for one in ballot["slate"]}}
@@ -151,7 +151,7 @@ async def test_a_counted_ballot_shows_its_arithmetic_and_takes_no_paper(played, 
 async def test_sittings_and_drafts_are_the_centres_own(played, caller):
     known = await ids(played)
     unit = await program(caller, "ban-dan-toc")
-    assert (await unit.ask("/sittings")).json()["items"] == []
+    assert await unit.read_list("/sittings") == []
     assert code(await unit.ask(f"/sittings/{known['sitting']}")) == (404, "unknown")
     issued = await unit.ask(f"/decisions/{known['decision']}")
     assert (issued.status_code, issued.json()["stage"]) == (200, "issued")

@@ -10,11 +10,12 @@ from tests.api.callers import Program, code, fresh_key, in_days, program
 from tests.support.plain_papers import SECRET, pdf
 
 STRANGERS = ("ban-dan-toc", "truong-khoi", "quan-tri", "uy-vien-01")
+MISPRINT = {"title": "Sửa đổi", "reason": "In sai tên"}
 
 
 async def issued(office: Program) -> dict[str, Any]:
     """A decision of the played story."""
-    items = (await office.ask("/decisions")).json()["items"]
+    items = await office.read_list("/decisions")
     return next(one for one in items if one["stage"] == "issued" and one["kind"] == "grant")
 
 
@@ -44,18 +45,10 @@ async def test_a_correction_is_a_draft_that_may_change_hands_and_be_sent_back(pl
     office = await program(caller, "so-noi-vu")
     decision = await issued(office)
     named = decision["recipients"][0]["nomination_id"]
-    wanted = {
-        "title": "Sửa đổi",
-        "reason": "In sai tên",
-        "signer_id": "pho-chu-tich",
-        "names": {named: "Tên đúng"},
-    }
-    key = fresh_key()
-    laid = await office.act(f"/decisions/{decision['id']}/corrections", wanted, key=key)
-    again = await office.act(f"/decisions/{decision['id']}/corrections", wanted, key=key)
-    assert (laid.status_code, again.json()) == (201, laid.json())
-    here = f"/decisions/{laid.json()['chain'].removeprefix('decision:')}"
-    draft = (await office.ask(here)).json()
+    wanted = MISPRINT | {"signer_id": "pho-chu-tich", "names": {named: "Tên đúng"}}
+    laid = await office.do_twice(f"/decisions/{decision['id']}/corrections", wanted, 201)
+    here = f"/decisions/{laid['chain'].removeprefix('decision:')}"
+    draft = await office.read(here)
     assert (draft["kind"], draft["refers_to_number"]) == ("correct", decision["number"])
     leave_out = {"nomination_id": named, "reason": "Chưa rõ"}
     to_chairman = {"signer_id": "chu-tich", "reason": "Đi công tác"}
@@ -70,11 +63,11 @@ async def test_a_correction_is_a_draft_that_may_change_hands_and_be_sent_back(pl
             assert code(await person.act(f"{here}/{path}", act)) == refusal, login
     vice = await program(caller, "pho-chu-tich")
     assert code(await vice.act(f"{here}/strikes", leave_out)) == (409, "last_recipient")
-    assert (await office.act(f"{here}/reassignment", to_chairman)).status_code == 200
+    await office.do(f"{here}/reassignment", to_chairman)
     assert code(await office.act(f"{here}/reassignment", to_chairman)) == (409, "same_signer")
     chairman = await program(caller, "chu-tich")
     await chairman.do(f"{here}/sending-back", {"reason": "Không cần"})
-    assert (await office.ask(f"/nominations/{named}")).json()["stage"] == "awarded"
+    assert (await office.read(f"/nominations/{named}"))["stage"] == "awarded"
 
 
 async def test_what_is_signed_or_issued_while_it_is_sent_again_does_not_stand_in_its_own_way(
@@ -82,28 +75,21 @@ async def test_what_is_signed_or_issued_while_it_is_sent_again_does_not_stand_in
 ):
     office = await program(caller, "so-noi-vu")
     decision = await issued(office)
-    wanted = {
-        "title": "Sửa đổi",
-        "reason": "In sai tên",
-        "signer_id": "chu-tich",
-        "names": {decision["recipients"][0]["nomination_id"]: "Tên in đúng"},
-    }
-    laid = await office.act(f"/decisions/{decision['id']}/corrections", wanted)
-    draft = laid.json()["chain"].removeprefix("decision:")
+    names = {decision["recipients"][0]["nomination_id"]: "Tên in đúng"}
+    wanted = MISPRINT | {"signer_id": "chu-tich", "names": names}
+    draft = await office.open_case(f"/decisions/{decision['id']}/corrections", wanted)
     records = played.database.records
     for login, act in (("chu-tich", "signature"), ("van-thu", "issue")):
         person, path, key = await program(caller, login), f"/decisions/{draft}/{act}", fresh_key()
         before = records.decision(draft)
-        done = await person.act(path, {"secret": SECRET}, key=key)
-        assert done.status_code == 200, done.text
+        receipt = await person.do(path, {"secret": SECRET}, key=key)
         with monkeypatch.context() as patch:
             # Written as soon as anything has been asked: that one answer is from before.
             early = iter([True])
             for name, answer in (("receipt", None), ("decision", before)):
                 ask = getattr(records, name)
                 patch.setattr(records, name, partial(_asked, early, answer, ask))
-            again = await person.act(path, {"secret": SECRET}, key=key)
-        assert (again.status_code, again.json()) == (200, done.json()), again.text
+            assert await person.do(path, {"secret": SECRET}, key=key) == receipt
 
 
 def _asked(early: Iterator[bool], before: object, ask: Callable[..., object], *of: str) -> object:
@@ -113,14 +99,10 @@ def _asked(early: Iterator[bool], before: object, ask: Callable[..., object], *o
 async def test_a_correction_that_was_signed_by_hand_is_issued_with_its_scan(played, caller):
     office, clerk = await program(caller, "so-noi-vu"), await program(caller, "van-thu")
     decision = await issued(office)
-    wanted = {
-        "title": "Sửa đổi",
-        "reason": "In sai tên",
-        "signer_id": "pho-chu-tich",
-        "corrections": {decision["recipients"][0]["nomination_id"]: {"merit": "Đã cứu người"}},
-    }
-    laid = await office.act(f"/decisions/{decision['id']}/corrections", wanted)
-    here = f"/decisions/{laid.json()['chain'].removeprefix('decision:')}"
+    corrections = {decision["recipients"][0]["nomination_id"]: {"merit": "Đã cứu người"}}
+    wanted = MISPRINT | {"signer_id": "pho-chu-tich", "corrections": corrections}
+    draft = await office.open_case(f"/decisions/{decision['id']}/corrections", wanted)
+    here = f"/decisions/{draft}"
     scan = (await clerk.upload("quet.pdf", "paper_original", pdf("scan"))).json()
     entry = {"number": 4127, "signed_on": f"{datetime.now(HANOI):%Y-%m-%d}", "scan": scan}
     assert code(await office.act(f"{here}/paper-original", entry)) == (403, "not_authorised")
@@ -131,13 +113,10 @@ async def test_a_correction_that_was_signed_by_hand_is_issued_with_its_scan(play
         ({"number": int(decision["number"].partition("/")[0])}, (409, "number_taken")),
     ):
         assert code(await clerk.act(f"{here}/paper-original", entry | wrong)) == refusal
-    key = fresh_key()
-    done = await clerk.act(f"{here}/paper-original", entry, key=key)
-    again = await clerk.act(f"{here}/paper-original", entry, key=key)
-    assert (done.status_code, again.json()) == (200, done.json()), done.text
+    await clerk.do_twice(f"{here}/paper-original", entry)
     right = entry | {"number": 4128, "scan": None, "reason": "Gõ nhầm số"}
     await clerk.do(f"{here}/paper-original/correction", right)
-    stored = played.database.records.decision(here.rpartition("/")[2])
+    stored = played.database.records.decision(draft)
     said = (await caller.get(f"/api/v1/verify/{stored.code}")).json()
     assert (said["number"], said["sha256"]) == ("4128/QĐ-UBND", scan["sha256"])
     assert said["is_on_paper"] is True

@@ -26,7 +26,7 @@ def case(without_engine: httpx.AsyncClient, sqlite_database: Database) -> str:
 async def test_the_unit_and_the_centre_read_every_rule_with_its_source(without_engine, case):
     for login in ("ban-dan-toc", "so-noi-vu", "kiem-toan"):
         reader = await program(without_engine, login)
-        shown = (await reader.ask(case)).json()
+        shown = await reader.read(case)
         assert shown["answer"] in {"eligible", "not_eligible", "cannot_tell"}
         assert shown["findings"]
         assert all(one["source"] and one["sentence"] for one in shown["findings"])
@@ -38,13 +38,13 @@ async def test_a_confirmed_fact_is_used_and_a_declared_one_is_not(without_engine
     rated = "rating 2023: excellent"
 
     async def used() -> list[str]:
-        findings = (await unit.ask(case)).json()["findings"]
+        findings = (await unit.read(case))["findings"]
         return [fact for one in findings for fact in one["used"]]
 
     before = await used()
     await unit.act("/subjects/ban-dan-toc/facts", RATING)
     assert await used() == before
-    facts = (await unit.ask("/subjects/ban-dan-toc")).json()["facts"]
+    facts = (await unit.read("/subjects/ban-dan-toc"))["facts"]
     waiting = [one["id"] for one in facts if one["standing"] == "declared"]
     await body.act(f"/subjects/ban-dan-toc/facts/{waiting[0]}/confirm", {})
     assert rated in await used()
@@ -92,7 +92,7 @@ async def test_a_unit_is_not_told_that_somebody_has_denounced_it(without_engine,
     body = await program(without_engine, "so-noi-vu")
     matter = {"kind": "hold", "content": {"cause": "complaint", "since": "2023-05-01"}}
     await body.act(f"{record}/facts", matter)
-    (fact,) = [one for one in (await body.ask(record)).json()["facts"] if one["kind"] == "hold"]
+    (fact,) = [one for one in (await body.read(record))["facts"] if one["kind"] == "hold"]
     await body.act(f"{record}/facts/{fact['id']}/confirm", {})
     for login, is_told in (("ban-dan-toc", False), ("so-noi-vu", True)):
         reader = await program(without_engine, login)

@@ -37,11 +37,9 @@ async def test_an_act_that_could_not_be_confirmed_is_done_once_when_sent_again(
         leader = await program(client, "so-tai-chinh")
         assert code(await leader.act("/rounds", opening, key=key)) == (503, "engine_away")
         back = await program(caller, "so-tai-chinh")
-        done = await back.act("/rounds", opening, key=key)
-        assert done.status_code == 201, done.text
+        receipt = await back.do("/rounds", opening, 201, key=key)
         # The book alone is enough to answer an act that was done.
-        again = await leader.act("/rounds", opening, key=key)
-        assert (again.status_code, again.json()) == (201, done.json())
+        assert await leader.do("/rounds", opening, 201, key=key) == receipt
     assert len(service.database.records.chain(f"round:{round_id('kinh-te', 2024)}")) == 1
 
 
@@ -56,15 +54,13 @@ async def test_the_latest_act_is_answered_from_the_book_only_once_others_have_fo
     app = await build_app(service.database, tmp_path)
     async with visit(app) as client:
         leader, back = await program(client, units[0]), await program(caller, units[0])
-        opened = await back.act("/rounds", OPENING | {"bloc_id": "kinh-te", "year": YEAR})
+        await back.do("/rounds", OPENING | {"bloc_id": "kinh-te", "year": YEAR}, 201)
         path = f"/rounds/{round_id('kinh-te', YEAR)}/scoring-extension"
         more_time, key = {"until": in_days(6), "reason": "Chờ hai đơn vị"}, fresh_key()
-        done = await back.act(path, more_time, key=key)
-        assert (opened.status_code, done.status_code) == (201, 200), done.text
+        receipt = await back.do(path, more_time, key=key)
         # It stands in the book, and for all that is known here its workflow has forgotten it.
         again = await leader.act(path, more_time, key=key)
         assert code(again) == (503, "entered_untold")
         assert int(again.headers["retry-after"]) > 0
         await back.do(path, more_time | {"until": in_days(7)})
-        again = await leader.act(path, more_time, key=key)
-        assert (again.status_code, again.json()) == (200, done.json())
+        assert await leader.do(path, more_time, key=key) == receipt

@@ -26,7 +26,7 @@ async def followed(caller: Program, after: int = 0, **wanted: object) -> tuple[l
     events: list[Json] = []
     reached = after
     while True:
-        heard = (await caller.ask("/events", after=reached, **wanted)).json()
+        heard = await caller.read("/events", after=reached, **wanted)
         events += heard["items"]
         if heard["reached"] == reached:
             return events, reached
@@ -56,11 +56,11 @@ async def test_what_is_out_of_sight_is_passed_over_like_in_the_history(
         samples.propose(sqlite_database, unit)
     caller = await program(without_engine, UNITS[1])
     events, reached = await followed(caller)
-    seen = {sealed["entry"]["chain"] for sealed in (await caller.ask("/history")).json()["items"]}
+    seen = {sealed["entry"]["chain"] for sealed in await caller.read_list("/history")}
     assert {event["case"] for event in events} == seen
     assert [event["place"] for event in events] == [reached - 1]
     (link,) = (event["link"].partition(API)[2] for event in events)
-    assert (await caller.ask(link)).json()["entry"]["chain"] in seen
+    assert (await caller.read(link))["entry"]["chain"] in seen
     assert code(await caller.ask(f"/events/{reached}")) == (404, "unknown")
 
 
@@ -90,7 +90,7 @@ async def test_a_register_that_was_put_back_tells_no_place_twice(
         assert back.json()["facts"]["reached"] == str(kept)
         (event,), reached = await followed(auditor, after=kept)
         assert event["place"] == reached > lost
-        linked = (await auditor.ask(event["link"].partition(API)[2])).json()
+        linked = await auditor.read(event["link"].partition(API)[2])
         assert linked["entry"]["chain"] == event["case"]
         events.append(event)
         kept, lost = reached, reached + 5

@@ -39,9 +39,7 @@ def paper(hall: Hall, choice: Choice = Choice.YES) -> Json:
 
 async def own(voter: Program, hall: Hall) -> list[Json]:
     """The voter's receipts as they can fetch them at any time."""
-    answer = await voter.ask("/receipts", ballot_id=hall.ballot.id)
-    items: list[Json] = answer.json()["items"]
-    return items
+    return await voter.read_list("/receipts", ballot_id=hall.ballot.id)
 
 
 async def test_a_paper_sent_again_is_the_same_paper(hall, client):
@@ -175,12 +173,10 @@ async def test_an_opening_that_is_written_while_it_is_sent_again_does_not_stand_
     records = service.database.records
     for path, asked in (("/rounds", opening), ("/nominations", proposal)):
         key = fresh_key()
-        first = await unit.act(path, asked, key=key)
-        assert first.status_code == 201, first.text
+        receipt = await unit.do(path, asked, 201, key=key)
         written_meanwhile = Mock(wraps=records.receipt, side_effect=[None, DEFAULT])
         with patch.object(records, "receipt", written_meanwhile):
-            again = await unit.act(path, asked, key=key)
-        assert (again.status_code, again.json()) == (201, first.json()), again.text
+            assert await unit.do(path, asked, 201, key=key) == receipt
 
 
 def _request(voter: Program, path: str, body: Json, key: str) -> bytes:

@@ -2,7 +2,6 @@
 
 from datetime import datetime
 
-import httpx
 import pytest
 
 from suyton.domain.calendar import HANOI
@@ -65,35 +64,30 @@ async def test_who_speaks_for_no_unit_is_asked_for_which(without_engine):
     assert answer.json()["concerns"] == ["unit_id"]
 
 
-async def test_an_award_and_its_papers_are_enough(service):
+async def test_an_award_and_its_papers_are_enough(caller):
     """As one form; sent again, in whichever form, it is the same act."""
-    async with httpx.AsyncClient(base_url=service.base_url, timeout=30) as client:
-        unit = await program(client, "so-giao-duc")
-        papers = {kind: (f"{kind}.pdf", pdf(kind)) for kind in KINDS}
-        key = {"Idempotency-Key": fresh_key()}
-        first, again = [
-            await client.post(
-                f"{API}/nominations",
-                data={"award_id": LABOUR},
-                files=papers,
-                headers=unit.headers | key,
-            )
-            for _ in range(2)
-        ]
-        assert first.status_code == 201, first.text
-        assert again.json() == first.json()
-        case = (await client.get(first.headers["location"], headers=unit.headers)).json()
-        assert case["id"] == f"{YEAR}.so-giao-duc.{LABOUR}"
-        assert {one["kind"] for one in case["dossier"]} == set(KINDS)
+    unit = await program(caller, "so-giao-duc")
+    papers = {kind: (f"{kind}.pdf", pdf(kind)) for kind in KINDS}
+    headers = unit.headers | {"Idempotency-Key": fresh_key()}
+    first, again = [
+        await caller.post(
+            f"{API}/nominations", data={"award_id": LABOUR}, files=papers, headers=headers
+        )
+        for _ in range(2)
+    ]
+    assert first.status_code == 201, first.text
+    assert again.json() == first.json()
+    case = (await caller.get(first.headers["location"], headers=unit.headers)).json()
+    assert case["id"] == f"{YEAR}.so-giao-duc.{LABOUR}"
+    assert {one["kind"] for one in case["dossier"]} == set(KINDS)
 
 
-async def test_a_person_is_put_forward_by_name(service):
-    async with httpx.AsyncClient(base_url=service.base_url, timeout=30) as client:
-        unit = await program(client, "so-giao-duc")
-        printed = {"honorific": "mr", "post": "Bác sĩ", "address": "Bệnh viện tỉnh"}
-        proposed = {"award_id": "advanced_worker", "subject_name": "Nguyễn Văn A", **printed}
-        sent = await unit.act("/nominations", proposed | {"dossier": await unit.dossier()})
-        assert sent.status_code == 201, sent.text
-        case = (await client.get(sent.headers["location"], headers=unit.headers)).json()
-        assert (case["subject_kind"], case["subject_name"]) == ("individual", "Nguyễn Văn A")
-        assert case["particulars"].items() >= printed.items()
+async def test_a_person_is_put_forward_by_name(caller):
+    unit = await program(caller, "so-giao-duc")
+    printed = {"honorific": "mr", "post": "Bác sĩ", "address": "Bệnh viện tỉnh"}
+    proposed = {"award_id": "advanced_worker", "subject_name": "Nguyễn Văn A", **printed}
+    sent = await unit.act("/nominations", proposed | {"dossier": await unit.dossier()})
+    assert sent.status_code == 201, sent.text
+    case = (await caller.get(sent.headers["location"], headers=unit.headers)).json()
+    assert (case["subject_kind"], case["subject_name"]) == ("individual", "Nguyễn Văn A")
+    assert case["particulars"].items() >= printed.items()

@@ -24,14 +24,14 @@ ARCHIVE = "/provinces/bac-kan/archive"
 
 def sent_to_the_state(database: Database, unit_id: str) -> Nomination:
     """A case of 2025 that the province has sent to the Government."""
-    step = samples.proposed(unit_id, 2025)
+    step, rules = samples.proposed(unit_id, 2025), rule_packs().for_year(2025)
     state = replace(
         step.state,
         award_id=STATE_AWARD,
         stage=NominationStage.FORWARDED,
         decided_at=ENDED,
-        pack_id=rule_packs().for_year(2025).pack_id,
-        pack_sha256=rule_packs().for_year(2025).pack_sha256,
+        pack_id=rules.pack_id,
+        pack_sha256=rules.pack_sha256,
     )
     database.register.record_nomination(replace(step, state=state))
     return state
@@ -47,7 +47,7 @@ async def test_what_ended_in_a_year_is_packed_checked_and_taken(
     clerk = await program(without_engine, "van-thu")
     unit = await program(without_engine, "ban-dan-toc")
 
-    awaited = (await clerk.ask(ARCHIVE, year=2025)).json()["items"]
+    awaited = await clerk.read_list(ARCHIVE, year=2025)
     assert [one["chain"] for one in awaited] == [decision.chain, case.chain]
     assert "achievement_report" in awaited[1]["lacks"]
     keeper = await program(without_engine, "quan-tri")
@@ -71,10 +71,8 @@ async def test_what_ended_in_a_year_is_packed_checked_and_taken(
     receipt = {"year": 2025, "receipt": "15/BB-LTLS", "received_on": "2026-03-02"}
     receipt |= {"not_taken": [decision.id]}
     assert code(await unit.act("/provinces/bac-kan/handovers", receipt)) == (403, "not_authorised")
-    first = await clerk.act("/provinces/bac-kan/handovers", receipt, key="handed")
-    again = await clerk.act("/provinces/bac-kan/handovers", receipt, key="handed")
-    assert (first.status_code, again.json()) == (200, first.json()), first.text
-    (left,) = (await clerk.ask(ARCHIVE, year=2025)).json()["items"]
+    await clerk.do_twice("/provinces/bac-kan/handovers", receipt)
+    (left,) = await clerk.read_list(ARCHIVE, year=2025)
     assert left["chain"] == decision.chain
     other = await clerk.act("/provinces/bac-kan/handovers", receipt)
     assert code(other) == (409, "nothing_to_hand_over")

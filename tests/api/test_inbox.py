@@ -6,10 +6,9 @@ from datetime import UTC, datetime
 import httpx
 import pytest
 
-from tests.api.callers import API, MERIT, Json, Program, code, fresh_key, program
+from tests.api.callers import API, Json, Program, code, fresh_key, program
 from tests.e2e.signing_in import sign_in
 from tests.fixtures.service import Service
-from tests.support.plain_papers import pdf
 
 UNIT = "so-tu-phap"
 RATING = {"kind": "rating", "content": {"year": 2024, "level": "excellent"}}
@@ -27,7 +26,7 @@ async def joined(client: httpx.AsyncClient, login: str, office: str, **wanted: s
     today = datetime.now(UTC).date().isoformat()
     person = {"login": login, "name": "Phần mềm quản lý cán bộ", "office": office}
     await keeper.do("/people", person | {"begins_on": today}, 201)
-    link = (await keeper.ask(f"/people/{login}/link")).json()["address"]
+    link = (await keeper.read(f"/people/{login}/link"))["address"]
     given = await client.post(
         f"{API}/tokens/of-programs", json={"link": link, "name": "máy chủ", **wanted}
     )
@@ -62,7 +61,7 @@ async def test_a_rating_is_told_once_and_keeps_where_it_came_from(client, staff)
     assert first.status_code == 200, first.text
     assert (await tell(staff, "unit:fact:declared", "2024-1", rating)).json() == first.json()
     reader = await program(client, "so-noi-vu")
-    (fact,) = (await reader.ask(f"/subjects/{UNIT}")).json()["facts"]
+    (fact,) = (await reader.read(f"/subjects/{UNIT}"))["facts"]
     assert (fact["source"], fact["standing"]) == ("/can-bo 2024-1", "declared")
     async with httpx.AsyncClient(base_url=client.base_url, timeout=30) as browser:
         await sign_in(browser, "so-noi-vu")
@@ -105,23 +104,12 @@ async def test_nobody_signs_in_where_a_program_has_its_account(client, staff):
 
 async def test_a_system_opens_and_closes_a_hold_and_strikes_what_it_told(client, office):
     unit = await program(client, UNIT)
-    proof = await unit.upload("xac-nhan.pdf", "achievement_confirmation", pdf())
-    proposal = {
-        "unit_id": UNIT,
-        "award_id": MERIT,
-        "year": datetime.now(UTC).year,
-        "kind": "sudden",
-        "achievement": "Bắt cướp",
-        "dossier": [*await unit.dossier(), proof.json()],
-    }
-    proposed = await unit.act("/nominations", proposal)
-    case = {"nomination_id": proposed.headers["location"].rpartition("/")[2]}
-    reason = {"reason": "Đang xem xét kỷ luật."}
-    opened = await tell(
-        office, "standing:hold:opened", "kl-1", case | reason | {"cause": "discipline"}
-    )
+    proposal = await unit.sudden_proposal(UNIT, "Bắt cướp")
+    case = {"nomination_id": await unit.open_case("/nominations", proposal)}
+    held = {"cause": "discipline", "reason": "Đang xem xét kỷ luật."}
+    opened = await tell(office, "standing:hold:opened", "kl-1", case | held)
     assert opened.status_code == 200, opened.text
-    (hold,) = (await unit.ask(f"/nominations/{case['nomination_id']}")).json()["holds"]
+    (hold,) = (await unit.read(f"/nominations/{case['nomination_id']}"))["holds"]
     ended = {"hold_id": hold["id"], "conclusion": "no_fault", "reason": "Không có vi phạm."}
     closed = await tell(office, "standing:hold:closed", "kl-2", case | ended)
     assert closed.status_code == 200, closed.text
@@ -130,5 +118,5 @@ async def test_a_system_opens_and_closes_a_hold_and_strikes_what_it_told(client,
     assert (await tell(office, "unit:fact:declared", "kl-3", fact)).status_code == 200
     struck = {"subject_id": UNIT, "fact_id": "kl-3", "reason": "Đã hết thời hạn kỷ luật."}
     assert (await tell(office, "standing:fact:struck", "kl-4", struck)).status_code == 200
-    facts = (await office.ask(f"/subjects/{UNIT}")).json()["facts"]
+    facts = (await office.read(f"/subjects/{UNIT}"))["facts"]
     assert [one["standing"] for one in facts if one["kind"] == "discipline"] == ["struck"]

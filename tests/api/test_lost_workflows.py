@@ -77,12 +77,10 @@ async def test_a_case_that_the_engine_has_put_back_does_not_deny_what_it_has_for
     path = f"/rounds/{await opened(service, leader, 2020)}"
     for unit in UNITS:
         score = {"unit_id": unit, "score": "90"}
-        given = await (await program(caller, unit)).act(f"{path}/self-scores", score)
-        assert given.status_code == 200, given.text
+        await (await program(caller, unit)).do(f"{path}/self-scores", score)
     await put_back(service.client, f"round:{path.rpartition('/')[2]}")
     finals = {"finals": [{"unit_id": unit, "score": "90"} for unit in UNITS]}
-    adopted = await leader.act(f"{path}/adoption", finals)
-    assert adopted.status_code == 200, adopted.text
+    await leader.do(f"{path}/adoption", finals)
 
 
 async def test_a_refusal_by_a_state_that_the_case_has_left_is_none(service, caller):

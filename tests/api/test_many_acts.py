@@ -36,8 +36,7 @@ async def test_one_decision_of_a_unit_is_entered_once_for_all_whom_it_names(call
     cases = []
     for name in ("Lê Văn An", "Ma Thị Bình", "Vi Văn Cường"):
         proposal = {**wanted, "subject_name": name, "dossier": await unit.dossier()}
-        answer = await unit.act("/nominations", proposal)
-        cases.append(answer.headers["location"].rpartition("/")[2])
+        cases.append(await unit.open_case("/nominations", proposal))
     links = (await open_as(caller, "so-khoa-hoc", "/tasks")).links
     (together,) = [one for one in links if one.startswith("/many?act=record_unit_decision")]
     form = (await open_page(caller, together)).form("record_unit_decision")

@@ -1,6 +1,6 @@
 """A thematic movement from its launch to its review, as programs see it."""
 
-from tests.api.callers import MERIT, code, fresh_key, program
+from tests.api.callers import MERIT, code, program
 
 LAUNCH = {
     "name": "Chuyển đổi số 2026-2030",
@@ -20,22 +20,17 @@ async def test_the_standing_body_launches_a_movement_and_units_join_it(
     office = await program(without_engine, "so-noi-vu")
     reversed_ = {**LAUNCH, "ends_on": "2025-12-31"}
     assert code(await office.act("/movements", reversed_)) == (422, "period_reversed")
-    key = fresh_key()
-    launched = await office.act("/movements", LAUNCH, key=key)
-    assert launched.status_code == 201, launched.text
-    assert (await office.act("/movements", LAUNCH, key=key)).json() == launched.json()
+    await office.do_twice("/movements", LAUNCH, 201)
     assert code(await office.act("/movements", LAUNCH)) == (409, "wrong_stage")
     for told in ("ban-dan-toc", "so-y-te"):
-        notices = (await (await program(without_engine, told)).ask("/notices")).json()["items"]
+        notices = await (await program(without_engine, told)).read_list("/notices")
         assert [one["code"] for one in notices] == ["movement_launched"], "each unit, once"
 
     assert code(await office.act(f"{HERE}/registrations", AIMS)) == (403, "not_authorised")
-    unit = await program(without_engine, "ban-dan-toc")
-    assert (await unit.act(f"{HERE}/registrations", AIMS)).status_code == 200
-    (movement,) = (await unit.ask("/movements")).json()["items"]
+    await unit.do(f"{HERE}/registrations", AIMS)
+    (movement,) = await unit.read_list("/movements")
     assert movement["registrations"]["ban-dan-toc"]["targets"] == AIMS["targets"]
 
-    office = await program(without_engine, "so-noi-vu")
     reviewed = await office.act(f"{HERE}/review", {"findings": "Ba mươi đơn vị đạt chỉ tiêu."})
     assert reviewed.json()["stage"] == "reviewed"
     assert list(sqlite_database.records.broken_links()) == []

@@ -42,8 +42,8 @@ async def test_a_proposal_sent_twice_is_one_act_with_one_receipt(client, service
     assert first.json() == second.json()
     where = first.headers["location"].removeprefix("/api/v1")
     assert where == f"/nominations/{ROUND}.so-y-te.{FLAG}"
-    assert (await unit.ask(where)).json()["stage"] == "in_bloc"
-    history = (await unit.ask(f"{where}/history")).json()["items"]
+    assert (await unit.read(where))["stage"] == "in_bloc"
+    history = await unit.read_list(f"{where}/history")
     assert [one["entry"]["tag"] for one in history] == ["unit:nomination:proposed"]
     assert history[0]["hash"] == first.json()["hash"]
     other_key = await unit.act("/nominations", body, language="vi")
@@ -82,7 +82,7 @@ async def test_a_key_used_for_another_act_on_the_case_is_refused(
     where = f"/nominations/{ROUND}.ban-dan-toc.{MERIT}"
     reused = await unit.act(f"{where}/withdrawal", {"reason": "Nhầm"}, key=key)
     assert code(reused) == (409, "idempotency_key_reused")
-    assert (await unit.ask(where)).json()["stage"] == "in_bloc"
+    assert (await unit.read(where))["stage"] == "in_bloc"
 
 
 async def test_a_key_used_again_with_other_content_is_refused_and_nothing_is_dropped_in_silence(
@@ -130,7 +130,7 @@ async def test_a_withdrawn_nomination_says_so_and_may_be_proposed_again(
     # A late repetition of the first withdrawal must not withdraw the new proposal.
     late = await unit.act(f"{where}/withdrawal", withdrawal, key=withdrawing)
     assert late.json() == gone.json()
-    now = (await unit.ask(where)).json()
+    now = await unit.read(where)
     assert (now["stage"], now["ground_id"]) == ("in_bloc", "collective_contribution")
     second = await unit.act(f"{where}/withdrawal", withdrawal)
     assert (second.status_code, second.json()["sequence"]) == (200, 4)
@@ -163,7 +163,7 @@ async def test_a_paper_that_was_never_handed_in_is_refused(client):
 async def test_only_those_who_are_in_sight_of_a_case_read_it(client):
     unit = await program(client, "so-khoa-hoc")
     body = await proposal(unit, "so-khoa-hoc")
-    assert (await unit.act("/nominations", body)).status_code == 201
+    await unit.do("/nominations", body, 201)
     where = f"/nominations/{ROUND}.so-khoa-hoc.{MERIT}"
     for login in ("so-y-te", "kiem-toan", "so-noi-vu", "chu-tich"):
         assert (await (await program(client, login)).ask(where)).status_code == 200, login
@@ -171,20 +171,20 @@ async def test_only_those_who_are_in_sight_of_a_case_read_it(client):
     assert code(await stranger.ask(where)) == (404, "unknown")
     assert code(await stranger.ask(f"{where}/history")) == (404, "unknown")
     assert code(await stranger.ask(f"/rounds/{ROUND}")) == (404, "unknown")
-    found = (await stranger.ask("/nominations", round_id=ROUND)).json()["items"]
+    found = await stranger.read_list("/nominations", round_id=ROUND)
     assert found == []
     chain = f"nomination:{ROUND}.so-khoa-hoc.{MERIT}"
-    assert (await stranger.ask("/history", chain=chain)).json()["items"] == []
-    assert (await unit.ask("/history", chain=chain)).json()["items"] != []
+    assert await stranger.read_list("/history", chain=chain) == []
+    assert await unit.read_list("/history", chain=chain) != []
 
 
 async def test_a_list_is_given_in_pages_that_miss_nothing(client):
     reader = await program(client, "kiem-toan")
-    whole = (await reader.ask("/history")).json()["items"]
+    whole = await reader.read_list("/history")
     assert len(whole) > 3
     cursor, seen = "", []
     while True:
-        page = (await reader.ask("/history", cursor=cursor, limit=3)).json()
+        page = await reader.read("/history", cursor=cursor, limit=3)
         seen += [(one["entry"]["chain"], one["sequence"]) for one in page["items"]]
         cursor = page["next_cursor"]
         if not cursor or len(seen) >= len(whole):
@@ -204,9 +204,8 @@ async def test_scores_are_refused_by_name(client):
         ({"unit_id": "ban-dan-toc", "score": "9", "sorce": 1}, (422, "request_invalid")),
     ):
         assert code(await unit.act(address, body)) == expected, body
-    done = await unit.act(address, {"unit_id": "ban-dan-toc", "score": "96.5"})
-    assert done.status_code == 200
-    lines = (await unit.ask(f"/rounds/{ROUND}")).json()["scores"]
+    await unit.do(address, {"unit_id": "ban-dan-toc", "score": "96.5"})
+    lines = (await unit.read(f"/rounds/{ROUND}"))["scores"]
     assert {"96.5"} == {one["self_score"] for one in lines if one["unit_id"] == "ban-dan-toc"}
 
 
@@ -222,12 +221,12 @@ async def test_the_workflow_of_a_case_tells_where_it_stands(client):
     unit, stranger = await program(client, "bao-hiem"), await program(client, "so-tai-chinh")
     sent = await unit.act("/nominations", await proposal(unit, "bao-hiem"))
     where = f"{sent.headers['location'].removeprefix(API)}/workflow"
-    found = (await unit.ask(where)).json()
+    found = await unit.read(where)
     assert found["workflow_id"] == sent.json()["chain"]
     assert found["is_running"]
     assert found["run_id"]
     assert found["status"]["stage"] == "in_bloc"
     assert found["status"]["last_act"]["hash"] == sent.json()["hash"]
     assert code(await stranger.ask(where)) == (404, "unknown")
-    bloc = (await unit.ask(f"/rounds/{ROUND}/workflow")).json()
+    bloc = await unit.read(f"/rounds/{ROUND}/workflow")
     assert bloc["status"]["stage"] == "scoring"

@@ -2,15 +2,13 @@
 
 from dataclasses import replace
 
-import httpx
-
 from api.acts.unsaid import whom
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.nomination.requests import proposed_before
 from suyton.domain.round.bloc_round import RoundStage
 from suyton.domain.rules.terms import SubjectKind
 from suyton.wording import Wording
-from tests.api.callers import Json, code, fresh_key, program
+from tests.api.callers import code, program
 from tests.fixtures.province import rule_packs, settle
 from tests.persistence import samples
 from tests.persistence.samples import store
@@ -48,39 +46,29 @@ async def test_units_and_blocs_are_known_by_either_spelling_and_never_taken_for_
     without_engine,
 ):
     office = await program(without_engine, "so-noi-vu")
-
-    async def found(name: str, where: str = "/units", **said: str) -> httpx.Response:
-        body: Json = {"name": name, **said}
-        return await office.act(
-            where, body | ({} if where == "/blocs" else {"decision_number": "1"})
-        )
-
-    first = await found("Xã Đông Hoà")
-    assert (first.status_code, first.json()["chain"]) == (201, "unit:xa-dong-hoa")
-    assert code(await found("XÃ ĐÔNG HÒA")) == (409, "name_taken")
-    other = {"name": "Xã Đồng Hòa", "decision_number": "1"}
-    key = fresh_key()
-    answers = [await office.act("/units", other, key=key) for _ in range(2)]
-    assert [one.status_code for one in answers] == [201, 201]
-    assert answers[0].json() == answers[1].json()
-    assert (await found("Khối Văn hoá – Xã hội", "/blocs")).status_code == 201
-    assert code(await found("Khối Văn hóa - Xã hội", "/blocs")) == (409, "name_taken")
+    founded = {"decision_number": "1"}
+    first = await office.do("/units", founded | {"name": "Xã Đông Hoà"}, 201)
+    assert first["chain"] == "unit:xa-dong-hoa"
+    again = await office.act("/units", founded | {"name": "XÃ ĐÔNG HÒA"})
+    assert code(again) == (409, "name_taken")
+    await office.do_twice("/units", founded | {"name": "Xã Đồng Hòa"}, 201)
+    await office.do("/blocs", {"name": "Khối Văn hoá – Xã hội"}, 201)
+    again = await office.act("/blocs", {"name": "Khối Văn hóa - Xã hội"})
+    assert code(again) == (409, "name_taken")
 
 
 async def test_a_unit_has_a_kind_that_whoever_keeps_units_says(
     without_engine,
 ):
-    office, unit = (
-        await program(without_engine, "so-noi-vu"),
-        await program(without_engine, "so-y-te"),
-    )
+    office = await program(without_engine, "so-noi-vu")
+    unit = await program(without_engine, "so-y-te")
     title = {"award_id": "exemplary_commune"}
     refused = await unit.act("/nominations", title)
     assert code(refused) == (422, "award_for_others")
     assert refused.json()["facts"]["kind"] == "department"
     assert code(await unit.act("/units/so-y-te/kind", {"kind": "commune"}))[0] == 403
-    assert (await office.act("/units/so-y-te/kind", {"kind": "commune"})).status_code == 200
-    assert (await office.ask("/units/so-y-te")).json()["kind"] == "commune"
+    await office.do("/units/so-y-te/kind", {"kind": "commune"})
+    assert (await office.read("/units/so-y-te"))["kind"] == "commune"
     assert code(await unit.act("/nominations", title)) == (422, "dossier_incomplete")
 
 
@@ -88,11 +76,9 @@ async def test_two_units_at_work_have_two_abbreviations(without_engine):
     office = await program(without_engine, "so-noi-vu")
     school = {"name": "Trường Chuyên", "short_name": "sở y tế", "decision_number": "1"}
     refused = await office.act("/units", school)
-    assert (code(refused), refused.json()["concerns"]) == (
-        (409, "short_name_taken"),
-        ["short_name"],
-    )
-    assert (await office.act("/units", {**school, "short_name": "THPT C"})).status_code == 201
+    assert code(refused) == (409, "short_name_taken")
+    assert refused.json()["concerns"] == ["short_name"]
+    await office.do("/units", {**school, "short_name": "THPT C"}, 201)
 
 
 async def test_a_unit_aims_at_what_its_kind_is_given(without_engine, sqlite_database):

@@ -7,7 +7,7 @@ import pytest
 from suyton.demo import province
 from suyton.demo.province_file import read_province
 from suyton.domain.authority import Role
-from tests.api.callers import Json, code, fresh_key, program
+from tests.api.callers import Json, code, program
 from tests.api.test_merged_provinces import CAO_BANG
 
 HERE = "/provinces/bac-kan"
@@ -39,22 +39,19 @@ HELD = {
 
 
 async def test_a_rule_is_set_once_however_often_it_is_sent_and_taken_back(keeper, sqlite_database):
-    plain = [one["id"] for one in (await keeper.ask("/rules")).json()["items"]]
-    key = fresh_key()
-    receipt = await keeper.act(f"{HERE}/rules", QUORUM, key=key)
-    assert receipt.status_code == 200, receipt.text
-    assert (await keeper.act(f"{HERE}/rules", QUORUM, key=key)).json() == receipt.json()
+    plain = [one["id"] for one in await keeper.read_list("/rules")]
+    await keeper.do_twice(f"{HERE}/rules", QUORUM)
     assert code(await keeper.act(f"{HERE}/rules", QUORUM)) == (409, "already_so")
-    assert (await keeper.act(f"{HERE}/days", DAY)).status_code == 200
-    own = (await keeper.ask(f"{HERE}/rules")).json()
+    await keeper.do(f"{HERE}/days", DAY)
+    own = await keeper.read(f"{HERE}/rules")
     assert [one["value"] for one in own["rules"]] == [["3/4"]]
     assert [one["day"] for one in own["days"]] == [DAY["day"]]
-    now = (await keeper.ask("/rules")).json()["items"][-1]["id"]
-    found = (await keeper.ask("/rules/diff", a=plain[-1], b=now)).json()["items"]
+    now = (await keeper.read_list("/rules"))[-1]["id"]
+    found = await keeper.read_list("/rules/diff", a=plain[-1], b=now)
     assert {one["after"]["facts"][0][1] for one in found} == {"3/4"}
     for path in ("/rules/end", "/days/end"):
-        assert (await keeper.act(HERE + path, ACTS[path])).status_code == 200
-    assert [one["id"] for one in (await keeper.ask("/rules")).json()["items"]] == plain
+        await keeper.do(HERE + path, ACTS[path])
+    assert [one["id"] for one in await keeper.read_list("/rules")] == plain
     assert list(sqlite_database.records.broken_links()) == []
 
 
@@ -77,7 +74,7 @@ async def test_no_other_role_sets_rules_and_each_may_read_them(
     someone = await program(without_engine, HELD[role])
     for path, body in ACTS.items():
         assert code(await someone.act(HERE + path, body)) == (403, "not_authorised"), path
-    assert (await someone.ask(f"{HERE}/rules")).json()["edition"] == 0
+    assert (await someone.read(f"{HERE}/rules"))["edition"] == 0
     assert not sqlite_database.records.chain("province:bac-kan")
 
 
@@ -87,10 +84,10 @@ async def test_a_neighbours_administrator_sets_rules_for_the_neighbour_alone(
     province.load(sqlite_database, path=CAO_BANG)
     neighbour = await program(without_engine, "cb-moi-viec")
     assert code(await neighbour.act(f"{HERE}/rules", QUORUM)) == (403, "not_authorised")
-    assert (await neighbour.act("/provinces/cao-bang/rules", QUORUM)).status_code == 200
+    await neighbour.do("/provinces/cao-bang/rules", QUORUM)
     year = datetime.now(UTC).year
     asked = [
-        (await who.ask("/awards", year=year)).json()["pack_id"]
+        (await who.read("/awards", year=year))["pack_id"]
         for who in (neighbour, await program(without_engine, "ban-dan-toc"))
     ]
     assert asked[0] != asked[1]

@@ -10,7 +10,7 @@ from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.names import code_of
 from suyton.domain.person import midnight
-from tests.api.callers import API, Json, Program, code, fresh_key, program
+from tests.api.callers import API, Program, code, program
 
 LAN = {
     "login": "nguyen.thi.lan",
@@ -36,22 +36,18 @@ async def token(client: httpx.AsyncClient, password: str) -> httpx.Response:
     return await client.post(f"{API}/tokens", json=asked)
 
 
-async def link(keeper: Program) -> Json:
-    found: Json = (await keeper.ask(f"{HERE}/link")).json()
-    return found
+async def link(keeper: Program) -> str:
+    return (await keeper.read(f"{HERE}/link"))["address"]
 
 
 async def test_somebody_new_chooses_a_password_and_acts_in_the_office_given(
     without_engine, keeper, sqlite_database
 ):
-    key = fresh_key()
-    admitted = await keeper.act("/people", LAN, key=key)
-    assert admitted.status_code == 201, admitted.text
-    assert (await keeper.act("/people", LAN, key=key)).json() == admitted.json()
+    await keeper.do_twice("/people", LAN, 201)
     assert code(await keeper.act("/people", LAN)) == (409, "login_taken")
     assert (await token(without_engine, "")).status_code == 401
 
-    address = (await link(keeper))["address"]
+    address = await link(keeper)
     assert await joins(without_engine, address, "ngắn quá") == 422
     assert await joins(without_engine, address) == 303
     path = address[address.index("/join/") :]
@@ -60,44 +56,44 @@ async def test_somebody_new_chooses_a_password_and_acts_in_the_office_given(
     assert code(await keeper.ask(f"{HERE}/link")) == (404, "unknown")
 
     without_engine.cookies.clear()
-    me = Program(without_engine, (await token(without_engine, PASSWORD)).json()["token"])
-    (office,) = (await me.ask("/me")).json()["appointments"]
+    me = await program(without_engine, LAN["login"], PASSWORD)
+    (office,) = (await me.read("/me"))["appointments"]
     assert (office["role"], office["scope_id"]) == ("unit_officer", "ban-dan-toc")
     assert list(sqlite_database.records.broken_links()) == []
 
 
 async def test_a_renewed_password_ends_the_old_one_and_every_session(without_engine, keeper):
     await keeper.act("/people", LAN)
-    await joins(without_engine, (await link(keeper))["address"])
+    await joins(without_engine, await link(keeper))
     without_engine.cookies.clear()
-    me = Program(without_engine, (await token(without_engine, PASSWORD)).json()["token"])
-    assert (await keeper.act(f"{HERE}/access", WHY)).status_code == 200
+    me = await program(without_engine, LAN["login"], PASSWORD)
+    await keeper.do(f"{HERE}/access", WHY)
     assert code(await me.ask("/me")) == (401, "not_signed_in")
     assert code(await token(without_engine, PASSWORD)) == (401, "sign_in_refused")
-    assert await joins(without_engine, (await link(keeper))["address"], PASSWORD + " mới") == 303
+    assert await joins(without_engine, await link(keeper), PASSWORD + " mới") == 303
 
 
 async def test_offices_are_given_and_end_and_who_has_left_does_nothing(without_engine, keeper):
     await keeper.act("/people", LAN)
     clerk = {"office": "records_clerk/bac-kan", "begins_on": "2026-01-01"}
-    assert (await keeper.act(f"{HERE}/offices", clerk)).status_code == 200
+    await keeper.do(f"{HERE}/offices", clerk)
     assert code(await keeper.act(f"{HERE}/offices", clerk)) == (409, "office_held")
     unknown = {**clerk, "office": "records_clerk/ca-mau"}
     assert code(await keeper.act(f"{HERE}/offices", unknown)) == (422, "office_unknown")
     process = {**clerk, "office": "process/bac-kan"}
     assert code(await keeper.act(f"{HERE}/offices", process)) == (422, "office_unknown")
     ended = {"office": clerk["office"], **WHY}
-    assert (await keeper.act(f"{HERE}/relief", ended)).status_code == 200
+    await keeper.do(f"{HERE}/relief", ended)
     assert code(await keeper.act(f"{HERE}/relief", ended)) == (409, "office_not_held")
 
-    await joins(without_engine, (await link(keeper))["address"])
+    await joins(without_engine, await link(keeper))
     without_engine.cookies.clear()
-    me = Program(without_engine, (await token(without_engine, PASSWORD)).json()["token"])
+    me = await program(without_engine, LAN["login"], PASSWORD)
     assert (await keeper.act(f"{HERE}/dismissal", WHY)).json()["stage"] == "gone"
     assert code(await me.ask("/me")) == (401, "not_signed_in")
     assert code(await keeper.act(f"{HERE}/offices", clerk)) == (409, "wrong_stage")
     assert (await keeper.act(f"{HERE}/return", WHY)).json()["stage"] == "at_work"
-    people = (await keeper.ask("/people")).json()["items"]
+    people = await keeper.read_list("/people")
     (lan,) = (one for one in people if one["id"] == LAN["login"])
     assert not lan["has_password"]
 
@@ -113,15 +109,11 @@ async def test_whoever_leaves_on_a_day_hands_each_office_over_to_somebody(keeper
     assert code(await keeper.act(f"{HERE}/dismissal", foreign)) == (404, "unknown")
     not_theirs = {**leaves, "successors": [{**heir, "office": "chairman/bac-kan"}]}
     assert code(await keeper.act(f"{HERE}/dismissal", not_theirs)) == (409, "office_not_held")
-    key = fresh_key()
-    done = await keeper.act(f"{HERE}/dismissal", leaves, key=key)
-    assert done.is_success, done.text
-    assert (await keeper.act(f"{HERE}/dismissal", leaves, key=key)).json() == done.json()
+    await keeper.do_twice(f"{HERE}/dismissal", leaves)
 
     def holds(account_id: str, at: datetime) -> bool:
-        return sqlite_database.accounts.actor(account_id).holds(
-            Role.UNIT_OFFICER, "ban-dan-toc", at
-        )
+        actor = sqlite_database.accounts.actor(account_id)
+        return actor.holds(Role.UNIT_OFFICER, "ban-dan-toc", at)
 
     assert [holds(one, now) for one in (LAN["login"], "van-thu")] == [True, False]
     assert [holds(one, after) for one in (LAN["login"], "van-thu")] == [False, True]
@@ -134,7 +126,7 @@ async def test_whoever_leaves_on_a_day_hands_each_office_over_to_somebody(keeper
 async def test_a_new_chairman_takes_the_place_of_the_one_before(keeper, sqlite_database):
     today = datetime.now(HANOI).date()
     chairs = {**LAN, "office": "chairman/bac-kan", "begins_on": f"{today}", "replaces": "chu-tich"}
-    assert (await keeper.act("/people", chairs)).status_code == 201
+    await keeper.do("/people", chairs, 201)
     held = sqlite_database.accounts.holders({Role.CHAIRMAN}, "bac-kan", datetime.now(UTC))
     assert [account.id for account, _ in held] == [LAN["login"]]
 
@@ -177,8 +169,7 @@ async def test_one_changes_ones_own_password_with_the_present_one(
     await unit.do("/me/password", {**present, "new_password": PASSWORD}, 204)
     assert code(await stolen.ask("/me")) == (401, "not_signed_in")
     assert (await unit.ask("/me")).status_code == 200, "whoever changes it goes on"
-    asked = {"login": "ban-dan-toc", "password": PASSWORD, "name": "t", "days": 1}
-    assert (await without_engine.post(f"{API}/tokens", json=asked)).status_code == 201
+    await program(without_engine, "ban-dan-toc", PASSWORD)  # the new one opens
 
 
 async def test_a_new_bloc_of_new_units_opens_its_first_year_without_a_file(
@@ -192,13 +183,13 @@ async def test_a_new_bloc_of_new_units_opens_its_first_year_without_a_file(
         await office.do("/units", founded, 201)
         assert code(await office.act("/units", founded)) == (409, "name_taken")
     bloc = {"name": "Khối thi đua các xã"}
-    assert (await office.act("/blocs", bloc)).status_code == 201
+    await office.do("/blocs", bloc, 201)
     assert code(await office.act("/blocs", bloc)) == (409, "name_taken")
     ids = [code_of(name) for name in communes]
     leaders = {"leader_unit_id": ids[0], "deputy_unit_id": ids[1], "member_unit_ids": ids}
     path = "/blocs/khoi-thi-dua-cac-xa/years/2026/leaders"
     taken = {**leaders, "member_unit_ids": [*ids, "ban-dan-toc"]}
-    assert (await office.act(path, leaders)).status_code == 200
+    await office.do(path, leaders)
     assert code(await office.act(path.replace("2026", "2023"), taken)) == (409, "member_elsewhere")
 
     assert (await keeper.act("/people", {**LAN, "office": f"unit_officer/{ids[0]}"})).is_success
@@ -231,6 +222,6 @@ async def test_a_name_that_nobody_can_read_is_refused(without_engine, keeper):
             await office.act("/units", {"name": name, "decision_number": "1"}),
         ]
         assert [code(one) for one in answers] == [(422, "request_invalid")] * 3
-    assert (await keeper.act("/people/van-thu/name", {"name": " Lan\u202e "})).status_code == 200
-    people = (await keeper.ask("/people")).json()["items"]
+    await keeper.do("/people/van-thu/name", {"name": " Lan\u202e "})
+    people = await keeper.read_list("/people")
     assert "Lan" in {one["name"] for one in people}

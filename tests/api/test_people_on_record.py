@@ -21,7 +21,7 @@ async def test_a_person_put_forward_has_a_record_that_their_unit_keeps(
     assert code(await unit.ask(f"/subjects/{PERSON}")) == (404, "unknown")
     proposed = await unit.act("/nominations", await proposal(unit, "bao-hiem"))
     assert proposed.status_code == 201, proposed.text
-    listed = (await unit.ask("/subjects", unit_id="bao-hiem")).json()["items"]
+    listed = await unit.read_list("/subjects", unit_id="bao-hiem")
     assert [one["id"] for one in listed] == ["bao-hiem", PERSON]
     initiative = {
         "kind": "initiative",
@@ -32,9 +32,9 @@ async def test_a_person_put_forward_has_a_record_that_their_unit_keeps(
             "recognised_on": f"{YEAR - 1}-06-01",
         },
     }
-    assert (await unit.act(f"/subjects/{PERSON}/facts", initiative)).status_code == 201
+    await unit.do(f"/subjects/{PERSON}/facts", initiative, 201)
     where = proposed.headers["location"].removeprefix("/api/v1")
-    rules = {one["rule"] for one in (await unit.ask(f"{where}/eligibility")).json()["findings"]}
+    rules = {one["rule"] for one in (await unit.read(f"{where}/eligibility"))["findings"]}
     assert {"subject", "one_reward"} <= rules
     refused = await other.act("/nominations", await proposal(other, "cao-dang"))
     assert code(refused) == (404, "unknown")

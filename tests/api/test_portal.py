@@ -1,11 +1,9 @@
 """Dossiers that came from the public-service portal, and what it is told of them and of others."""
 
 import asyncio
-from collections.abc import AsyncIterator
-from datetime import UTC, datetime, timedelta
+from datetime import timedelta
 from pathlib import Path
 
-import httpx
 import pytest
 
 from api.portal_intake import PortalIntake
@@ -14,9 +12,8 @@ from suyton.domain.units.organisation import Unit
 from suyton.portal.interface import SOURCE, Access
 from suyton.portal.telling import PublicServicePortal
 from suyton.ports import PortalAway
-from tests.api.callers import API, KINDS, MERIT, Json, Program, program
+from tests.api.callers import API, KINDS, program
 from tests.fixtures.browser import served
-from tests.fixtures.service import Service
 from tests.support.plain_papers import pdf
 from tests.support.small_portal import SmallPortal
 
@@ -40,29 +37,11 @@ provincial_certificate_of_merit = "1.000898"
 """
 
 
-@pytest.fixture
-async def client(service: Service) -> AsyncIterator[httpx.AsyncClient]:
-    async with httpx.AsyncClient(base_url=service.base_url, timeout=30) as client:
-        yield client
-
-
 def access(folder: Path, address: str) -> Access:
     password, file = folder / "password", folder / "portal.toml"
     password.write_text("secret\n", "utf-8")
     file.write_text(FILE.format(address=address, password=password), "utf-8")
     return Access.read(file, "https://t.vn")
-
-
-async def proposal(unit: Program, deed: str) -> Json:
-    proof = await unit.upload("xac-nhan.pdf", "achievement_confirmation", pdf())
-    return {
-        "unit_id": UNIT,
-        "award_id": MERIT,
-        "year": datetime.now(UTC).year,
-        "kind": "sudden",
-        "achievement": deed,
-        "dossier": [*await unit.dossier(), proof.json()],
-    }
 
 
 async def told(portal: PublicServicePortal, place: int = 0) -> int:
@@ -73,24 +52,23 @@ async def told(portal: PublicServicePortal, place: int = 0) -> int:
 
 
 async def test_the_portal_hears_of_each_move_of_its_own_dossiers_and_of_ours(
-    service, client, tmp_path, monkeypatch
+    service, caller, tmp_path, monkeypatch
 ):
-    unit, office = await program(client, UNIT), await program(client, STANDING)
+    unit, office = await program(caller, UNIT), await program(caller, STANDING)
     filed = {
         "specversion": "1.0",
         "source": "dichvucong.gov.vn",
         "id": NUMBER,
         "type": "unit:nomination:proposed",
-        "data": await proposal(unit, "Chữa cháy chợ"),
+        "data": await unit.sudden_proposal(UNIT, "Chữa cháy chợ"),
     }
-    taken = await client.post(f"{API}/inbox", json=filed, headers=unit.headers)
+    taken = await caller.post(f"{API}/inbox", json=filed, headers=unit.headers)
     assert taken.status_code == 200, taken.text
-    own = await unit.act("/nominations", await proposal(unit, "Cứu đập"))
-    assert own.status_code == 201, own.text
+    await unit.do("/nominations", await unit.sudden_proposal(UNIT, "Cứu đập"), 201)
     case = taken.json()["chain"].removeprefix("nomination:")
     where = f"/nominations/{case}"
     held = {"cause": "discipline", "reason": "Đang xem xét kỷ luật."}
-    assert (await office.act(f"{where}/holds", held)).status_code == 200
+    await office.do(f"{where}/holds", held)
     small = SmallPortal()
     async with served(small.app) as address:
         portal = PublicServicePortal(service.database, access(tmp_path, address))
@@ -110,7 +88,7 @@ async def test_the_portal_hears_of_each_move_of_its_own_dossiers_and_of_ours(
         ours = [one for one in small.dossiers.values() if one["ChuHoSo"] == "Sở Công Thương"]
         assert len(ours) == 2
         back = {"reason": "Thiếu số liệu về thiệt hại."}
-        assert (await office.act(f"{where}/return", back)).status_code == 200
+        await office.do(f"{where}/return", back)
         await told(portal, place)
         assert small.dossiers[NUMBER]["TrangThaiHoSo"] == "5"
     heard = [one for one in small.progress if one["MaHoSo"] == NUMBER]
@@ -122,9 +100,9 @@ async def test_the_portal_hears_of_each_move_of_its_own_dossiers_and_of_ours(
 
 
 async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(
-    service, client, tmp_path
+    service, caller, tmp_path
 ):
-    small, parts, office = SmallPortal(), service.app.state.parts, await program(client, STANDING)
+    small, parts, office = SmallPortal(), service.app.state.parts, await program(caller, STANDING)
     # In no bloc, so that none takes its proposals, whatever other tests have begun.
     service.database.organisation.save_unit(
         Unit("ban-quan-ly", "Ban Quản lý dự án", province_id="bac-kan")
@@ -159,8 +137,7 @@ async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(
         assert desk.waiting == waits
 
         case = entry.chain.removeprefix("nomination:")
-        back = await office.act(f"/nominations/{case}/return", {"reason": "Thiếu số liệu."})
-        assert back.status_code == 200, back.text
+        await office.do(f"/nominations/{case}/return", {"reason": "Thiếu số liệu."})
         place = await told(portal, place)
         small.file("H03-1", "G22.1", *KINDS, person="Nguyễn Thị Hoa", content=pdf("more"))
         for _ in range(2):

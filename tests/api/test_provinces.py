@@ -9,7 +9,7 @@ from docx import Document
 from suyton.domain.calendar import HANOI
 from suyton.persistence.signing import Series, give_number
 from suyton.persistence.transactions import Transactions
-from tests.api.callers import Json, code, fresh_key, program
+from tests.api.callers import Json, code, program
 from tests.support.in_process import build_app, visit
 
 NEW = {
@@ -37,12 +37,9 @@ async def test_whoever_has_the_first_link_begins_the_province_once(sqlite_databa
     app = await build_app(sqlite_database, tmp_path)
     async with visit(app) as client:
         first = await program(client, "quan-tri", "con mèo ngủ trên mái nhà")
-        key = fresh_key()
-        begun = await first.act("/provinces", NEW, key=key)
-        assert begun.status_code == 201, begun.text
-        assert (await first.act("/provinces", NEW, key=key)).json() == begun.json()
+        await first.do_twice("/provinces", NEW, 201)
         assert code(await first.act("/provinces", NEW | {"name": "Tỉnh Khác"}))[0] == 403
-        (office,) = (await first.ask("/me")).json()["appointments"]
+        (office,) = (await first.read("/me"))["appointments"]
         assert (office["role"], office["scope_id"]) == ("administrator", "tinh-son-ha")
     assert sqlite_database.accounts.first_link(now) is None
     assert list(sqlite_database.records.broken_links()) == []
@@ -53,20 +50,18 @@ async def test_nobody_begins_a_second_province(keeper):
 
 
 async def test_posts_go_to_members_and_are_lost_with_the_seat(keeper):
-    assert code(await keeper.act(COUNCIL, POSTS | {"chair": "van-thu"})) == (
-        422,
-        "not_a_council_member",
-    )
-    assert (await keeper.act(COUNCIL, POSTS)).status_code == 200
-    seats = (await keeper.ask("/councils/hoi-dong-tdkt")).json()["seats"]
+    outsider = POSTS | {"chair": "van-thu"}
+    assert code(await keeper.act(COUNCIL, outsider)) == (422, "not_a_council_member")
+    await keeper.do(COUNCIL, POSTS)
+    seats = (await keeper.read("/councils/hoi-dong-tdkt"))["seats"]
     assert [(one["account_id"], one["post"]) for one in seats[:2]] == [
         ("uy-vien-03", "chair"),
         ("uy-vien-01", "vice_chair"),
     ]
     assert [one["account_id"] for one in seats if one["on_committee"]] == ["uy-vien-03"]
     leaves = {"office": "council_member/hoi-dong-tdkt", "reason": "Nghỉ hưu"}
-    assert (await keeper.act("/people/uy-vien-03/relief", leaves)).status_code == 200
-    left = (await keeper.ask("/councils/hoi-dong-tdkt")).json()["seats"]
+    await keeper.do("/people/uy-vien-03/relief", leaves)
+    left = (await keeper.read("/councils/hoi-dong-tdkt"))["seats"]
     assert "uy-vien-03" not in {one["account_id"] for one in left}
     assert len(left) == len(seats) - 1
 
@@ -84,13 +79,10 @@ ACTS: dict[str, Json] = {
 
 
 async def test_an_administrator_says_what_stands_on_papers(keeper, sqlite_database):
-    before = (await keeper.ask(OFFICE)).json()
+    before = await keeper.read(OFFICE)
     assert (before["today"]["standing_name"], before["own"]["standing_name"]) == ("Sở Nội vụ", "")
-    key = fresh_key()
-    entered = await keeper.act(OFFICE, NAMED, key=key)
-    assert entered.status_code == 200, entered.text
-    assert (await keeper.act(OFFICE, NAMED, key=key)).json() == entered.json(), "done once"
-    after = (await keeper.ask(OFFICE)).json()
+    await keeper.do_twice(OFFICE, NAMED)
+    after = await keeper.read(OFFICE)
     assert after["own"] == before["own"] | NAMED
     assert after["today"]["standing_symbol"] == "BTĐKT"
     for wrong, why in (
@@ -98,21 +90,21 @@ async def test_an_administrator_says_what_stands_on_papers(keeper, sqlite_databa
         ({"standing_name": "Sở 漢"}, "sign_unprintable"),
     ):
         assert code(await keeper.act(OFFICE, wrong)) == (422, why)
-    assert (await keeper.ask(OFFICE)).json() == after
+    assert await keeper.read(OFFICE) == after
     assert list(sqlite_database.records.broken_links()) == []
 
 
 async def test_a_series_goes_on_from_the_register_on_paper(keeper, sqlite_database):
-    assert (await keeper.ask(NUMBERS)).json()["QĐ-UBND"] == 1
+    assert (await keeper.read(NUMBERS))["QĐ-UBND"] == 1
     assert code(await keeper.act(NUMBERS, CONTINUED | {"reason": ""})) == (422, "reason_missing")
     assert code(await keeper.act(NUMBERS, CONTINUED | {"symbol": "QĐ-CT"})) == (404, "unknown")
-    assert (await keeper.act(NUMBERS, CONTINUED)).status_code == 200
-    assert (await keeper.ask(NUMBERS)).json() == {"QĐ-UBND": 948, "TTr-UBND": 1, "Sổ vàng": 1}
+    await keeper.do(NUMBERS, CONTINUED)
+    assert await keeper.read(NUMBERS) == {"QĐ-UBND": 948, "TTr-UBND": 1, "Sổ vàng": 1}
     given = Series("bac-kan", datetime.now(HANOI).year, "QĐ-UBND")
     with Transactions(sqlite_database.engine).write() as session:
         assert [give_number(session, given, one) for one in ("d-1", "d-2")] == [948, 949]
     assert code(await keeper.act(NUMBERS, CONTINUED)) == (409, "number_taken")
-    assert (await keeper.act(NUMBERS, CONTINUED | {"number": 947})).status_code == 200
+    await keeper.do(NUMBERS, CONTINUED | {"number": 947})
     with Transactions(sqlite_database.engine).write() as session:
         assert [give_number(session, given, one) for one in ("d-3", "d-4")] == [947, 950]
 
@@ -137,9 +129,9 @@ async def test_drafts_are_made_from_the_provinces_own_template(keeper):
     document.save(made)
     stored = await keeper.upload("mau.docx", "draft_template", made.getvalue())
     wanted = {"draft": "submission_letter", "template": stored.json()}
-    assert (await keeper.act(TEMPLATES, wanted)).status_code == 200
+    await keeper.do(TEMPLATES, wanted)
     # A decision has no summary: the same file is no template for it.
     refused = await keeper.act(TEMPLATES, wanted | {"draft": "decision"})
     assert code(refused) == (409, "template_failed")
     assert "summary" in refused.json()["facts"]["problem"]
-    assert (await keeper.act(f"{TEMPLATES}/end", {"draft": "submission_letter"})).status_code == 200
+    await keeper.do(f"{TEMPLATES}/end", {"draft": "submission_letter"})

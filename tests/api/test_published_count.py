@@ -28,10 +28,7 @@ async def counted(hall: Hall, client: httpx.AsyncClient) -> None:
     """Three voters say three different things; then the box is counted."""
     for voter, choice in zip(hall.voters, Choice, strict=False):
         paper = {one.nomination_id: choice for one in hall.ballot.slate}
-        answer = await (await program(client, voter)).act(
-            f"{hall.address}/papers", {"choices": paper}
-        )
-        assert answer.status_code == 200
+        await (await program(client, voter)).do(f"{hall.address}/papers", {"choices": paper})
     hall.close()
     box = hall.database.box
     opened = box.papers(hall.ballot.id)
@@ -62,8 +59,8 @@ async def test_every_receipt_stands_in_the_published_list_and_every_sum_is_a_rec
     held = []
     for voter in hall.voters:
         caller = await program(client, voter)
-        held += (await caller.ask("/receipts")).json()["items"]
-    sealed = (await caller.ask(f"{hall.address}/count")).json()["sealed"]
+        held += await caller.read_list("/receipts")
+    sealed = (await caller.read(f"{hall.address}/count"))["sealed"]
     assert sorted(one["paper"] for one in held) == sealed
     assert len(sealed) == 3
 

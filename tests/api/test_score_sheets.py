@@ -37,8 +37,8 @@ async def client(service: Service) -> AsyncIterator[httpx.AsyncClient]:
         yield client
 
 
-def sheet(proof: Json | None, points: str = "58", **changed: str) -> list[Json]:
-    given = {"I.1": points, "I.2": "39.5"} | changed
+def sheet(proof: Json | None, points: str = "58") -> list[Json]:
+    given = {"I.1": points, "I.2": "39.5"}
     return [
         {"code": name, "points": value, "evidence": [proof] if proof and name == "I.1" else []}
         for name, value in given.items()
@@ -49,16 +49,11 @@ PROOF = pdf("sheets")
 """Handed in by nobody else."""
 
 
-async def proof_of(unit: Program) -> Json:
-    stored: Json = (await unit.upload("minh-chung.pdf", "evidence", PROOF)).json()
-    return stored
-
-
 async def test_a_year_is_scored_by_the_table_from_adoption_to_the_conference(
     client,
 ):
     leader, unit, other = [await program(client, one) for one in (LEADER, UNIT, OTHER)]
-    proof = await proof_of(unit)
+    proof = (await unit.upload("minh-chung.pdf", "evidence", PROOF)).json()
     await the_table_is_adopted(leader, unit, proof)
     await the_unit_sends_a_file(unit, other, proof)
     await the_unit_scores_itself(unit, other, proof)
@@ -74,10 +69,7 @@ async def the_table_is_adopted(leader: Program, unit: Program, proof: Json) -> N
     short = {**TABLE, "criteria": CRITERIA[1:]}
     assert code(await leader.act(f"{ROUND}/score-table", short)) == (422, "table_sum_wrong")
     assert code(await unit.act(f"{ROUND}/score-table", TABLE)) == (403, "not_authorised")
-    key = fresh_key()
-    first = await leader.act(f"{ROUND}/score-table", TABLE, key=key)
-    assert first.status_code == 200, first.text
-    assert (await leader.act(f"{ROUND}/score-table", TABLE, key=key)).json() == first.json()
+    await leader.do_twice(f"{ROUND}/score-table", TABLE)
 
 
 async def the_unit_sends_a_file(unit: Program, other: Program, proof: Json) -> None:
@@ -100,7 +92,7 @@ async def the_unit_sends_a_file(unit: Program, other: Program, proof: Json) -> N
     assert "!E4: Tiêu chí I.1 nhận điểm từ 0 đến 60" in detail
     assert "!E5: “nhiều” không phải là số" in detail
     assert "!E5: “nhiều” is not a number" in (await send(unit, "en")).json()["detail"]
-    assert (await unit.ask(f"{ROUND}/sheets")).json() == [], "nothing was taken"
+    assert await unit.read(f"{ROUND}/sheets") == [], "nothing was taken"
     points["E4"], points["E5"] = 58.5, "39,5"
     assert code(await send(unit)) == (422, "evidence_missing")
     reference = ("I.1", proof["sha256"], proof["size"], proof["media_type"], proof["name"])
@@ -113,7 +105,7 @@ async def the_unit_sends_a_file(unit: Program, other: Program, proof: Json) -> N
     first = await send(unit, key=key)
     assert first.status_code == 200, first.text
     assert (await send(unit, key=key)).json() == first.json()
-    (sheet_,) = (await unit.ask(f"{ROUND}/sheets")).json()
+    (sheet_,) = await unit.read(f"{ROUND}/sheets")
     assert sheet_["lines"][0]["points"] == "58.5"
     assert sheet_["lines"][0]["evidence"][0]["sha256"] == proof["sha256"]
 
@@ -136,7 +128,7 @@ async def the_unit_scores_itself(unit: Program, other: Program, proof: Json) -> 
     lost = {**proof, "sha256": "0" * 64}
     gone = await unit.act(f"{ROUND}/self-sheets", {**own, "lines": sheet(lost)})
     assert code(gone) == (422, "document_missing")
-    assert (await unit.act(f"{ROUND}/self-sheets", own)).status_code == 200
+    await unit.do(f"{ROUND}/self-sheets", own)
 
 
 async def another_unit_checks(other: Program) -> None:
@@ -154,7 +146,7 @@ async def another_unit_checks(other: Program) -> None:
     assert code(await other.act(f"{ROUND}/sheet-checks", stale)) == (409, "other_table")
     own_check = {**check, "unit_id": OTHER}
     assert code(await other.act(f"{ROUND}/sheet-checks", own_check)) == (403, "own_score")
-    assert (await other.act(f"{ROUND}/sheet-checks", check)).status_code == 200
+    await other.do(f"{ROUND}/sheet-checks", check)
 
 
 async def the_conference_adopts(leader: Program, other: Program) -> None:
@@ -163,21 +155,17 @@ async def the_conference_adopts(leader: Program, other: Program) -> None:
     assert code(await other.act(f"{ROUND}/sheet-adoption", finals)) == (403, "not_authorised")
     whole = {"lines": sheet(None, "50"), "reason": "Khối chấm thay"}
     finals["finals"] += [{"unit_id": one, **whole} for one in (LEADER, DEPUTY, OTHER)]
-    adopted = await leader.act(f"{ROUND}/sheet-adoption", finals)
-    assert adopted.status_code == 200, adopted.text
+    await leader.do(f"{ROUND}/sheet-adoption", finals)
     late = await leader.act(f"{ROUND}/score-table", {**TABLE, "reason": "Muộn"})
     assert code(late) == (409, "wrong_stage")
 
 
 async def three_sheets_are_shown(unit: Program, proof: Json) -> None:
-    round_ = (await unit.ask(ROUND)).json()
+    round_ = await unit.read(ROUND)
     line = next(one for one in round_["scores"] if one["unit_id"] == UNIT)
-    assert (line["self_score"], line["cross_score"], line["final_score"]) == (
-        "97.5",
-        "96.5",
-        "96.5",
-    )
-    sheets = (await unit.ask(f"{ROUND}/sheets")).json()
+    scores = line["self_score"], line["cross_score"], line["final_score"]
+    assert scores == ("97.5", "96.5", "96.5")
+    sheets = await unit.read(f"{ROUND}/sheets")
     mine = {one["kind"]: one for one in sheets if one["unit_id"] == UNIT}
     assert set(mine) == {"self", "cross", "final"}
     assert mine["self"]["lines"][0]["evidence"][0]["sha256"] == proof["sha256"]

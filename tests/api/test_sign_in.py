@@ -70,7 +70,7 @@ async def test_a_token_admits_a_program_until_it_is_given_back(
     without_engine,
 ):
     unit = await program(without_engine, "ban-dan-toc")
-    known = (await unit.ask("/tokens")).json()["items"]
+    known = await unit.read_list("/tokens")
     assert [one["name"] for one in known] == ["test"]
     assert "token" not in known[0]
     address = f"{API}/tokens/{known[0]['id']}"
@@ -82,7 +82,7 @@ async def test_a_token_admits_a_program_until_it_is_given_back(
 async def test_nobody_gives_back_another_persons_token(without_engine):
     unit = await program(without_engine, "ban-dan-toc")
     other = await program(without_engine, "so-y-te")
-    token_id = (await unit.ask("/tokens")).json()["items"][0]["id"]
+    token_id = (await unit.read_list("/tokens"))[0]["id"]
     address = f"{API}/tokens/{token_id}"
     answer = await without_engine.delete(address, headers=other.headers)
     assert code(answer) == (404, "unknown")
@@ -236,7 +236,7 @@ async def test_a_token_that_only_reads_does_no_act(without_engine):
     reader = Program(without_engine, answer.json()["token"])
     assert (await reader.ask("/me")).status_code == 200
     assert code(await reader.act("/movements", {})) == (403, "token_reads_only")
-    (token,) = (await reader.ask("/tokens")).json()["items"]
+    (token,) = await reader.read_list("/tokens")
     assert token["used_at"], "its owner sees when it was last used"
 
 

@@ -14,7 +14,7 @@ from tests.support.plain_papers import SECRET
 async def drafted(caller: httpx.AsyncClient, *signers: str) -> list[str]:
     """One draft before each of these signers: corrections of what the story issued."""
     office = await program(caller, "so-noi-vu")
-    items = (await office.ask("/decisions")).json()["items"]
+    items = await office.read_list("/decisions")
     granted = [one for one in items if one["stage"] == "issued" and one["kind"] == "grant"]
     first_named = {one["id"]: one["recipients"][0]["nomination_id"] for one in granted}
     decision_id, named = [one for one in first_named.items() if one[1].startswith("2023.")][-1]
@@ -26,9 +26,7 @@ async def drafted(caller: httpx.AsyncClient, *signers: str) -> list[str]:
             "signer_id": signer,
             "names": {named: f"Tên đúng {fresh_key()}"},
         }
-        laid = await office.act(f"/decisions/{decision_id}/corrections", wanted)
-        assert laid.status_code == 201, laid.text
-        ids.append(laid.json()["chain"].removeprefix("decision:"))
+        ids.append(await office.open_case(f"/decisions/{decision_id}/corrections", wanted))
     return ids
 
 
@@ -39,10 +37,10 @@ async def desks_left_empty(caller: httpx.AsyncClient, played: Service) -> AsyncI
     chairman = await program(caller, "chu-tich")
     for login in ("chu-tich", "pho-chu-tich", "van-thu"):
         person = await program(caller, login)
-        for task in (await person.ask("/tasks")).json()["items"]:
+        for task in await person.read_list("/tasks"):
             if task["act"] in ("sign", "issue"):
                 here = f"/decisions/{task['subject'].removeprefix('decision:')}/sending-back"
-                assert (await chairman.act(here, {"reason": "Thử xong"})).status_code == 200
+                await chairman.do(here, {"reason": "Thử xong"})
 
 
 def batch_of(ids: list[str], act: str = "sign", secret: str = SECRET, **more: bool) -> Json:
@@ -55,23 +53,16 @@ async def ended(person: Program, batch: Json) -> Json:
         if batch["standing"] not in ("running", "stopping"):
             break
         await asyncio.sleep(0.05)
-        batch = (await person.ask(f"/signing-batches/{batch['id']}")).json()
+        batch = await person.read(f"/signing-batches/{batch['id']}")
     return batch
 
 
 async def run(person: Program, wanted: Json) -> Json:
-    begun = await person.act("/signing-batches", wanted)
-    assert begun.status_code == 202, begun.text
-    return await ended(person, begun.json())
+    return await ended(person, await person.do("/signing-batches", wanted, 202))
 
 
 def results(batch: Json) -> list[tuple[str, str]]:
     return [(one["standing"], one["error"]) for one in batch["items"]]
-
-
-async def decision(person: Program, decision_id: str) -> Json:
-    found: Json = (await person.ask(f"/decisions/{decision_id}")).json()
-    return found
 
 
 async def test_a_list_is_signed_and_issued_and_each_refusal_is_its_own(played, caller):
@@ -85,10 +76,10 @@ async def test_a_list_is_signed_and_issued_and_each_refusal_is_its_own(played, c
         ("failed", "unknown"),
         ("done", ""),
     ]
-    assert (await decision(chairman, other))["stage"] == "in_signing"
+    assert (await chairman.read(f"/decisions/{other}"))["stage"] == "in_signing"
     batch = await run(clerk, batch_of([last, other, first], "issue", publish=True))
     assert results(batch) == [("done", ""), ("failed", "wrong_stage"), ("done", "")]
-    stored = [await decision(clerk, one) for one in (last, first)]
+    stored = [await clerk.read(f"/decisions/{one}") for one in (last, first)]
     numbers = [int(one["number"].partition("/")[0]) for one in stored]
     assert numbers[1] == numbers[0] + 1
     assert all(one["published_at"] for one in stored)
@@ -126,7 +117,8 @@ async def test_a_batch_gives_nobody_an_authority_they_lack(played, caller, act):
         batch = await run(await program(caller, login), batch_of([draft], act))
         assert results(batch)[0][0] == "failed", login
         assert results(batch)[0][1] in ("not_authorised", "wrong_stage", "unknown"), login
-    assert (await decision(await program(caller, "chu-tich"), draft))["stage"] == "in_signing"
+    chairman = await program(caller, "chu-tich")
+    assert (await chairman.read(f"/decisions/{draft}"))["stage"] == "in_signing"
 
 
 async def test_a_wrong_secret_signs_nothing_and_is_not_tried_again(played, caller):
@@ -135,7 +127,7 @@ async def test_a_wrong_secret_signs_nothing_and_is_not_tried_again(played, calle
     batch = await run(chairman, batch_of(drafts, secret="0000"))
     assert batch["standing"] == "stopped"
     assert results(batch) == [("failed", "wrong_secret"), ("waiting", "")]
-    assert (await decision(chairman, drafts[0]))["stage"] == "in_signing"
+    assert (await chairman.read(f"/decisions/{drafts[0]}"))["stage"] == "in_signing"
 
 
 async def test_what_is_sent_is_looked_at_before_a_batch_begins(played, caller):

@@ -2,8 +2,6 @@
 
 from datetime import UTC, datetime, timedelta
 
-import httpx
-
 from suyton.domain.calendar import HANOI
 from tests.api.callers import Json, Program, code, program
 
@@ -23,8 +21,7 @@ MOVEMENT = {
 
 
 async def offices(person: Program) -> list[Json]:
-    found: list[Json] = (await person.ask("/me")).json()["appointments"]
-    return found
+    return (await person.read("/me"))["appointments"]
 
 
 async def test_a_substitute_acts_under_both_names_until_the_other_is_back(without_engine, keeper):
@@ -33,40 +30,33 @@ async def test_a_substitute_acts_under_both_names_until_the_other_is_back(withou
     assert code(await other.act("/movements", MOVEMENT)) == (403, "not_authorised")
     await office.do("/people/so-noi-vu/absences", AWAY)
 
-    launched = await other.act("/movements", MOVEMENT)
-    assert launched.status_code == 201, launched.text
-    chain = launched.json()["chain"]
-    (entry,) = (await history_of(without_engine, chain))["items"]
+    launched = await other.do("/movements", MOVEMENT, 201)
+    auditor = await program(without_engine, "kiem-toan")
+    (entry,) = await auditor.read_list("/history", chain=launched["chain"])
     assert entry["entry"]["account_id"] == "so-y-te"
     assert entry["entry"]["facts"]["in_place_of"] == "so-noi-vu"
 
-    assert (await office.act("/people/so-noi-vu/absences/end", {})).status_code == 200
+    await office.do("/people/so-noi-vu/absences/end", {})
     again = MOVEMENT | {"name": "Cải cách hành chính"}
     assert code(await other.act("/movements", again)) == (403, "not_authorised")
-
-
-async def history_of(client: httpx.AsyncClient, chain: str) -> Json:
-    auditor = await program(client, "kiem-toan")
-    found: Json = (await auditor.ask("/history", chain=chain)).json()
-    return found
 
 
 async def test_nobody_gains_what_the_absent_person_lacks_or_must_do_alone(without_engine, keeper):
     for alone in ("chu-tich", "pho-chu-tich", "uy-vien-06", "kiem-toan"):
         refused = await keeper.act(f"/people/{alone}/absences", AWAY)
         assert code(refused) == (409, "nothing_to_pass_on"), alone
-    assert (await keeper.act("/people/van-thu/absences", AWAY)).status_code == 200
+    await keeper.do("/people/van-thu/absences", AWAY)
     other = await program(without_engine, "so-y-te")
     lent = {"role": "records_clerk", "scope_id": "bac-kan", "in_place_of": "van-thu"}
     assert any(lent.items() <= one.items() for one in await offices(other))
 
     handed_on = AWAY | {"substitute": "ban-dan-toc"}
-    assert (await other.act("/people/so-y-te/absences", handed_on)).status_code == 200
+    await other.do("/people/so-y-te/absences", handed_on)
     third = await offices(await program(without_engine, "ban-dan-toc"))
     assert "records_clerk" not in {one["role"] for one in third}, "what is lent is not lent on"
 
     leaves = {"office": "records_clerk/bac-kan", "reason": "Chuyển công tác"}
-    assert (await keeper.act("/people/van-thu/relief", leaves)).status_code == 200
+    await keeper.do("/people/van-thu/relief", leaves)
     assert "records_clerk" not in {one["role"] for one in await offices(other)}
 
 

@@ -13,7 +13,7 @@ async def test_a_unit_declares_and_the_standing_body_confirms_each_once(
 ):
     unit = await program(without_engine, "ban-dan-toc")
     body = await program(without_engine, "so-noi-vu")
-    before = (await unit.ask(UNIT)).json()["facts"]
+    before = (await unit.read(UNIT))["facts"]
     key = fresh_key()
     declared = await unit.act(f"{UNIT}/facts", RATING, key=key)
     again = await unit.act(f"{UNIT}/facts", RATING, key=key)
@@ -21,7 +21,7 @@ async def test_a_unit_declares_and_the_standing_body_confirms_each_once(
     other = RATING | {"content": {"year": 2021, "level": "good"}}
     refused = await unit.act(f"{UNIT}/facts", other, key=key)
     assert code(refused) == (409, "idempotency_key_reused")
-    facts = (await unit.ask(UNIT)).json()["facts"]
+    facts = (await unit.read(UNIT))["facts"]
     (fact,) = [one for one in facts if one not in before]
     assert (fact["standing"], fact["content"]["level"]) == ("declared", "excellent")
     address = f"{UNIT}/facts/{fact['id']}"
@@ -98,5 +98,5 @@ async def test_a_subject_a_fact_and_a_paper_must_be_there(
 
 async def test_a_unit_finds_its_own_subjects(without_engine):
     unit = await program(without_engine, "ban-dan-toc")
-    (own,) = (await unit.ask("/subjects", unit_id="ban-dan-toc")).json()["items"]
+    (own,) = await unit.read_list("/subjects", unit_id="ban-dan-toc")
     assert (own["id"], own["kind"]) == ("ban-dan-toc", "collective")

@@ -29,11 +29,11 @@ async def test_administrators_alone_keep_subscriptions(without_engine, sqlite_da
     assert begun.status_code == 201, begun.text
     assert (await keeper.act("/subscriptions", WANTED, key=key)).json() == begun.json()
     here = begun.headers["location"].removeprefix("/api/v1")
-    (shown,) = (await keeper.ask("/subscriptions")).json()["items"]
-    assert (await keeper.ask(here)).json() == shown
+    (shown,) = await keeper.read_list("/subscriptions")
+    assert await keeper.read(here) == shown
     assert shown["stage"] == "unproved"
     assert "whsk_" not in str(shown), "what signs never leaves the service"
-    (secret,) = (await keeper.ask(f"{here}/secrets")).json()["items"]
+    (secret,) = await keeper.read_list(f"{here}/secrets")
     assert secret.startswith("whsec_")
     assert secret not in str(shown), "whoever may only read learns no secret"
     await without_engine.post("/sign-in", data={"login": "quan-tri", "password": PASSWORD})
@@ -44,8 +44,8 @@ async def test_administrators_alone_keep_subscriptions(without_engine, sqlite_da
         assert code(await auditor.ask(path)) == (404, "unknown")
     assert code(await auditor.act(f"{here}/key", {})) == (404, "unknown")
 
-    assert (await keeper.act(f"{here}/key", {})).status_code == 200
-    assert (await keeper.ask(here)).json()["keys"][1:] == shown["keys"]
+    await keeper.do(f"{here}/key", {})
+    assert (await keeper.read(here))["keys"][1:] == shown["keys"]
     ended = await keeper.act(f"{here}/end", {"reason": "Ngừng dùng"})
     assert ended.json()["stage"] == "ended"
     assert list(sqlite_database.records.broken_links()) == []
@@ -61,18 +61,18 @@ async def test_what_has_not_arrived_is_searched_and_sent_again(without_engine, s
         kept.not_arrived(id_, lost, "500", now)
     kept.keep_back(id_, OrderedLine(8, "unit:nomination:withdrawn", now, "nomination:x"), now)
 
-    found = (await keeper.ask(f"{here}/unsent", case="nomination:x")).json()["items"]
+    found = await keeper.read_list(f"{here}/unsent", case="nomination:x")
     assert [(one["place"], one["answer"], one["tries"]) for one in found] == [
         (7, "500", 10),
         (8, "", 0),
     ]
     assert found[0]["due_at"] is None
-    (task,) = (await keeper.ask("/tasks")).json()["items"]
+    (task,) = await keeper.read_list("/tasks")
     assert (task["act"], task["subject"]) == ("send_again", begun["chain"])
 
-    assert (await keeper.act(f"{here}/unsent/retry", {})).status_code == 200
-    (again,) = (await keeper.ask(f"{here}/unsent", tag="unit:nomination:proposed")).json()["items"]
+    await keeper.do(f"{here}/unsent/retry", {})
+    (again,) = await keeper.read_list(f"{here}/unsent", tag="unit:nomination:proposed")
     assert again["due_at"] is not None
-    assert (await keeper.ask("/tasks")).json()["items"] == []
+    assert await keeper.read_list("/tasks") == []
     due = kept.due(id_, datetime.now(UTC))
     assert [one.place for one in due] == [0, 7], "the next of the case waits behind the first"

@@ -59,6 +59,9 @@ class Counter:
     async def act(self, who: Program, act: str, secret: str, key: str) -> httpx.Response:
         return await who.act(f"/decisions/{self.decision_id}/{act}", {"secret": secret}, key=key)
 
+    async def do(self, who: Program, act: str, key: str) -> Json:
+        return await who.do(f"/decisions/{self.decision_id}/{act}", {"secret": PIN}, key=key)
+
 
 @pytest.fixture
 async def counter(
@@ -125,9 +128,9 @@ async def test_a_key_out_of_reach_signs_nothing_and_spends_no_number(counter, mo
     key = fresh_key()
     await refused_twice(counter, signer, "signature", key)
     assert counter.stands == (DecisionStage.IN_SIGNING, "")
-    receipt = await done(counter, signer, "signature", key)
+    receipt = await counter.do(signer, "signature", key)
     assert counter.stands == (DecisionStage.SIGNED, "")
-    assert await done(counter, signer, "signature", key) == receipt
+    assert await counter.do(signer, "signature", key) == receipt
 
     key = fresh_key()
     await refused_twice(counter, clerk, "issue", key)
@@ -138,12 +141,5 @@ async def test_a_key_out_of_reach_signs_nothing_and_spends_no_number(counter, mo
     # Numbered in the book, and not on its paper: the same form makes that good.
     assert code(full) == (503, "unsettled")
     assert counter.stands == (DecisionStage.NUMBERED, "01/QĐ-UBND")
-    await done(counter, clerk, "issue", key)
+    await counter.do(clerk, "issue", key)
     assert counter.stands == (DecisionStage.ISSUED, "01/QĐ-UBND")
-
-
-async def done(counter: Counter, who: Program, act: str, key: str) -> Json:
-    answer = await counter.act(who, act, PIN, key)
-    assert answer.status_code == 200, answer.text
-    receipt: Json = answer.json()
-    return receipt

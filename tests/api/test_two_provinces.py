@@ -29,18 +29,18 @@ async def keeper(without_engine: httpx.AsyncClient, sqlite_database: Database) -
 async def test_a_centre_reads_who_was_given_which_office_and_nobody_elses(
     without_engine, keeper, sqlite_database
 ):
-    assert (await keeper.act("/people", NEW)).status_code == 201
+    await keeper.do("/people", NEW, 201)
     seated = {"founding_decision": "12/QĐ-UBND", "chair": "uy-vien-03"}
-    assert (await keeper.act("/provinces/bac-kan/council", seated)).status_code == 200
+    await keeper.do("/provinces/bac-kan/council", seated)
 
     async def told(login: str) -> set[str]:
         reader = await program(without_engine, login)
         lines = [
             line["entry"]["chain"]
             for noun in ("account", "province")
-            for line in (await reader.ask("/history", noun=noun)).json()["items"]
+            for line in await reader.read_list("/history", noun=noun)
         ]
-        events = (await reader.ask("/events")).json()["items"]
+        events = await reader.read_list("/events")
         assert {one["case"] for one in events} >= set(lines)
         return set(lines)
 
@@ -65,5 +65,5 @@ async def test_each_province_has_its_own_names_of_units_and_blocs(
     bloc = {"name": next(ours).name}
     for path, wanted in (("/units", unit), ("/blocs", bloc)):
         assert code(await keeper.act(path, wanted)) == (409, "name_taken")
-        assert (await neighbour.act(path, wanted)).status_code == 201
+        await neighbour.do(path, wanted, 201)
         assert code(await neighbour.act(path, wanted)) == (409, "name_taken")

@@ -79,16 +79,13 @@ async def test_a_renamed_unit_is_shown_under_the_name_of_the_day_with_all_its_na
 ):
     office = await program(without_engine, "so-noi-vu")
     await office.act("/units/ban-dan-toc/names", NAME)
-    later = {
-        **NAME,
-        "name": "Sở của ngày mai",
-        "valid_from": (TODAY + timedelta(days=9)).isoformat(),
-    }
+    ahead = (TODAY + timedelta(days=9)).isoformat()
+    later = {**NAME, "name": "Sở của ngày mai", "valid_from": ahead}
     await office.act("/units/ban-dan-toc/names", later)
-    shown = (await office.ask("/units/ban-dan-toc")).json()
+    shown = await office.read("/units/ban-dan-toc")
     assert (shown["name"], shown["founding_name"]) == ("Sở Dân tộc và Tôn giáo", "Ban Dân tộc")
     assert [one["name"] for one in shown["names"]] == [NAME["name"], "Sở của ngày mai"]
-    listed = {one["id"]: one["name"] for one in (await office.ask("/units")).json()["items"]}
+    listed = {one["id"]: one["name"] for one in await office.read_list("/units")}
     assert listed["ban-dan-toc"] == "Sở Dân tộc và Tôn giáo"
 
 
@@ -118,10 +115,8 @@ async def test_an_ended_unit_proposes_nothing_new_and_is_told_who_carries_on(
     office = await program(without_engine, "so-noi-vu")
     await office.act("/units/ban-dan-toc/merger", MERGER)
     await office.act("/units/cao-dang/dissolution", DISSOLUTION)
-    merged, dissolved = (
-        await program(without_engine, "ban-dan-toc"),
-        await program(without_engine, "cao-dang"),
-    )
+    merged = await program(without_engine, "ban-dan-toc")
+    dissolved = await program(without_engine, "cao-dang")
     sudden = {"kind": "sudden", "achievement": "Bão lũ", "ground_id": "collective_sudden"}
     refused = await merged.act("/nominations", await proposal(merged, **sudden))
     assert code(refused) == (409, "unit_merged")
@@ -133,10 +128,8 @@ async def test_an_ended_unit_proposes_nothing_new_and_is_told_who_carries_on(
 async def test_a_years_round_is_opened_by_that_years_leaders_alone(
     without_engine,
 ):
-    last, this = (
-        await program(without_engine, "truong-khoi"),
-        await program(without_engine, "pho-khoi"),
-    )
+    last = await program(without_engine, "truong-khoi")
+    this = await program(without_engine, "pho-khoi")
     wanted = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": in_days(9)}
     assert code(await last.act("/rounds", wanted)) == (403, "not_authorised")
     # Whoever may do it gets as far as the engine, which is away here.
@@ -160,8 +153,8 @@ async def test_the_next_year_takes_over_the_members_that_still_are(
     assert code(await office.act(address, ended)) == (409, "unit_dissolved")
     foreign = {"leader_unit_id": "so-y-te", "deputy_unit_id": "so-tai-chinh"}
     assert code(await office.act(address, foreign)) == (422, "not_a_member")
-    assert (await office.act(address, LEADERS)).status_code == 200
-    years = {one["year"]: one for one in (await office.ask("/blocs/vhxh")).json()["years"]}
+    await office.do(address, LEADERS)
+    years = {one["year"]: one for one in (await office.read("/blocs/vhxh"))["years"]}
     assert years[2025]["leader_unit_id"] == "so-lao-dong"
     assert "cao-dang" not in years[2025]["member_unit_ids"]
     assert "cao-dang" in years[2024]["member_unit_ids"]

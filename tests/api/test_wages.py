@@ -1,7 +1,7 @@
 """A wage that is entered later reaches every draft, and nothing that is signed."""
 
 import asyncio
-from datetime import date, datetime
+from datetime import datetime
 
 import httpx
 import pytest
@@ -13,7 +13,7 @@ from tests.e2e.page_reading import FormRead, PageRead, open_page
 from tests.e2e.signing_in import sign_in
 from tests.fixtures.service import running
 from tests.fixtures.temporal import running_dev_server
-from tests.support.plain_papers import SECRET, pdf
+from tests.support.plain_papers import SECRET
 
 KINDS = ["collective"] * 2 + ["enterprise"] + ["individual"] * 3 + ["household"]
 PAPERS = ("submission_letter", "achievement_report", "achievement_confirmation")
@@ -39,21 +39,17 @@ async def test_a_mixed_list_is_paid_by_the_wage_of_the_day_until_they_are_signed
         await enter_wage(keeper, "2530000")
         cases = await propose(await program(client, "so-y-te"))
         for case in cases:
-            passed = await done(office, f"/nominations/{case}/appraisal", {"remark": "Đủ hồ sơ"})
-            assert passed.status_code == 200, passed.text
+            await settled(office, f"/nominations/{case}/appraisal", {"remark": "Đủ hồ sơ"})
         wanted = {"title": "Tặng Bằng khen", "award_id": MERIT, "signer_id": "chu-tich"}
-        laid = await done(office, "/decisions", wanted | {"nomination_ids": cases})
-        assert laid.status_code == 201, laid.text
+        laid = await settled(office, "/decisions", wanted | {"nomination_ids": cases}, 201)
         draft = "/decisions/" + laid.json()["chain"].removeprefix("decision:")
 
         await sign_in(browser, "chu-tich")
-        prepared = await done(signer, f"{draft}/preparation", {})
-        assert prepared.status_code == 200, prepared.text
+        await settled(signer, f"{draft}/preparation", {})
         id_ = draft.rpartition("/")[2]
         form = (await open_page(browser, "/signing")).form("sign")
         assert "39.870.000 đ" in read_words(form)
-        noted = await browser.post(f"/signing/papers/{id_}/reading?act=sign", data=shown(form))
-        assert noted.status_code == 303, noted.text
+        await note_read(browser, id_, form)
         assert (await open_page(browser, "/signing")).form("sign").value("decision_id") == id_
 
         await enter_wage(keeper, "2750000")
@@ -61,18 +57,15 @@ async def test_a_mixed_list_is_paid_by_the_wage_of_the_day_until_they_are_signed
         assert "mức lương cơ sở đổi từ 2.530.000 thành 2.750.000 đồng" in read_words(page)
         assert page.form("sign").value("decision_id") == "", "it is read again"
         assert "43.330.000 đ" in read_words(page.form("sign"))
-        refused = await done(signer, f"{draft}/signature", {"secret": SECRET})
+        refused = await settled(signer, f"{draft}/signature", {"secret": SECRET}, 409)
         assert code(refused) == (409, "read_otherwise")
         form = (await open_page(browser, "/signing")).form("sign")
-        noted = await browser.post(f"/signing/papers/{id_}/reading?act=sign", data=shown(form))
-        assert noted.status_code == 303, noted.text
-        signed = await done(signer, f"{draft}/signature", {"secret": SECRET})
-        assert signed.status_code == 200, signed.text
+        await note_read(browser, id_, form)
+        await settled(signer, f"{draft}/signature", {"secret": SECRET})
 
         await enter_wage(keeper, "2900000")
-        issued = await done(clerk, f"{draft}/issue", {"secret": SECRET})
-        assert issued.status_code == 200, issued.text
-        paid = (await office.ask(draft)).json()
+        await settled(clerk, f"{draft}/issue", {"secret": SECRET})
+        paid = await office.read(draft)
         assert paid["total_vnd"] == 43_330_000
         table = await office.ask(f"{draft}/drawn/money_table")
         told = text_of(table.content)
@@ -80,7 +73,7 @@ async def test_a_mixed_list_is_paid_by_the_wage_of_the_day_until_they_are_signed
             assert sum_vnd in told
 
 
-async def done(person: Program, path: str, body: Json) -> httpx.Response:
+async def settled(person: Program, path: str, body: Json, status: int = 200) -> httpx.Response:
     """The answer to an act, which is sent again as long as its result is still being recorded."""
     key = fresh_key()
     for _ in range(60):
@@ -88,6 +81,7 @@ async def done(person: Program, path: str, body: Json) -> httpx.Response:
         if answer.status_code != 503:
             break
         await asyncio.sleep(0.5)
+    assert answer.status_code == status, answer.text
     return answer
 
 
@@ -95,16 +89,17 @@ def read_words(part: PageRead | FormRead) -> str:
     return " ".join(part.text.split())
 
 
-def shown(form: FormRead) -> dict[str, str]:
-    """What the form says of the paper that lies open, for whoever has read it."""
-    return {name: values[0] for name, values in form.fields.items() if values}
+async def note_read(browser: httpx.AsyncClient, decision_id: str, form: FormRead) -> None:
+    """Send what the form says of the paper that lies open, as whoever has read it does."""
+    noted = await browser.post(f"/signing/papers/{decision_id}/reading?act=sign", data=form.given)
+    assert noted.status_code == 303, noted.text
 
 
 async def enter_wage(keeper: Program, vnd: str) -> None:
     today = datetime.now(HANOI).date()
     wage: Json = {
         "rule": "money.base_wage",
-        "value": [vnd, date(today.year, today.month, today.day).isoformat()],
+        "value": [vnd, today.isoformat()],
         "source": "Nghị định về mức lương cơ sở",
         "is_checked": False,
     }
@@ -114,7 +109,7 @@ async def enter_wage(keeper: Program, vnd: str) -> None:
 
 async def propose(unit: Program) -> list[str]:
     """Everyone of the list, each for a deed of their own."""
-    dossier = [(await unit.upload(f"{one}.pdf", one, pdf(one))).json() for one in PAPERS]
+    dossier = [await unit.hand_in(one) for one in PAPERS]
     cases = []
     for number, kind in enumerate(KINDS):
         wanted = {
@@ -126,7 +121,6 @@ async def propose(unit: Program) -> list[str]:
             "summary": "Cứu hộ trong lũ.",
             "dossier": dossier,
         }
-        answer = await done(unit, "/nominations", wanted)
-        assert answer.status_code == 201, answer.text
+        answer = await settled(unit, "/nominations", wanted, 201)
         cases.append(answer.json()["chain"].removeprefix("nomination:"))
     return cases

@@ -79,8 +79,8 @@ def test_no_stage_is_forgotten():
 async def test_somebody_is_awaited_at_every_stage(visitor, cases, stage):
     auditor = await program(visitor, "kiem-toan")
     where = f"/nominations/{cases[stage]}"
-    assert (await auditor.ask(where)).json()["stage"] == stage
-    awaited = (await auditor.ask(f"{where}/awaited")).json()["items"]
+    assert (await auditor.read(where))["stage"] == stage
+    awaited = await auditor.read_list(f"{where}/awaited")
     assert OPEN[stage] in {one["act"] for one in awaited}
 
 

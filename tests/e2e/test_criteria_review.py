@@ -47,7 +47,7 @@ def adopted(populated):
 
 
 async def test_each_criterion_is_weighed_by_what_it_did(visitor):
-    parting, argued, alike = (await (await program(visitor, "thanh-tra")).ask(HERE)).json()
+    parting, argued, alike = await (await program(visitor, "thanh-tra")).read(HERE)
     assert [one["advice"] for one in (parting, argued, alike)] == ["keep", "change", "drop"]
     assert (parting["lowest"], parting["highest"], alike["moves"]) == ("40", "55", [])
     assert [(one["place"], one["without"]) for one in parting["moves"]] == [(1, 3), (3, 1)]

@@ -18,7 +18,7 @@ from suyton.domain.nomination.requests import DestroyDossier
 from suyton.domain.round.score_table import Criterion
 from suyton.domain.round.sheets import AdoptScoreTable
 from suyton.domain.rules.terms import CommendationKind, Station, SubjectKind
-from tests.api.callers import API, MERIT, code, fresh_key, program
+from tests.api.callers import API, MERIT, code, program
 from tests.e2e.page_reading import open_page, read_page
 from tests.e2e.signing_in import open_as, sign_in
 from tests.support.in_process import build_app
@@ -49,16 +49,9 @@ async def taker(visitor):
     return await program(visitor, AWAITED)
 
 
-async def done(who, path, body=None):
-    answer = await who.act(path, body or {})
-    assert answer.is_success, answer.text
-    return answer.json()
-
-
 async def publish(office, here=HERE):
-    return await office.act(
-        f"{here}/publication", {"revision": (await office.ask(here)).json()["revision"]}
-    )
+    revision = (await office.read(here))["revision"]
+    return await office.act(f"{here}/publication", {"revision": revision})
 
 
 def awaited(there, chain=f"exemplar:{MODEL}"):
@@ -83,30 +76,25 @@ def awarded(there, **fields):
 )  # fmt: skip
 async def test_anybody_finds_a_model_by_field_year_unit_and_words(visitor, asked, is_found):
     assert (HERE in (await visitor.get(f"/exemplars?{asked}")).text) is is_found
-    assert (
-        len((await visitor.get(f"{API}/exemplars/published?{asked}")).json()["items"]) == is_found
-    )
+    listed = (await visitor.get(f"{API}/exemplars/published?{asked}")).json()["items"]
+    assert len(listed) == is_found
 
 
 async def test_withdrawn_consent_hides_the_model_until_the_person_is_gone(
     visitor, there, office, unit
 ):
-    await done(unit, f"{HERE}/consents/end", {"person": "hà thị na"})
+    await unit.do(f"{HERE}/consents/end", {"person": "hà thị na"})
     assert [(await visitor.get(one)).status_code for one in (HERE, PUBLIC)] == [404, 404]
     assert awaited(there) == {("write_exemplar", "ban-dan-toc")}
-    await done(unit, f"{HERE}/method", METHOD | {"people": ["Hà Thị Na"]})
+    await unit.do(f"{HERE}/method", METHOD | {"people": ["Hà Thị Na"]})
     assert code(await publish(office)) == (409, "consent_missing")
-    await done(unit, f"{HERE}/method", METHOD | {"people": []})
-    assert code(await office.act(f"{HERE}/publication", {"revision": 7})) == (
-        409,
-        "exemplar_changed",
-    )
+    await unit.do(f"{HERE}/method", METHOD | {"people": []})
+    refused = await office.act(f"{HERE}/publication", {"revision": 7})
+    assert code(refused) == (409, "exemplar_changed")
     assert code(await publish(unit)) == (403, "not_authorised")
     assert (await publish(office)).is_success
-    assert code(await office.act(f"{HERE}/correction", METHOD | {"reason": "Thêm"})) == (
-        409,
-        "consent_missing",
-    )
+    refused = await office.act(f"{HERE}/correction", METHOD | {"reason": "Thêm"})
+    assert code(refused) == (409, "consent_missing")
     assert "1.240" in (await visitor.get(HERE)).text
 
 
@@ -114,19 +102,15 @@ async def test_an_honoured_person_is_asked_though_the_unit_names_nobody(there, o
     case = awarded(
         there, subject_kind=SubjectKind.INDIVIDUAL, subject_id="mai", subject_name=PERSON
     )
-    opening, key = NAMED | {"nomination_id": case.id}, fresh_key()
+    opening = NAMED | {"nomination_id": case.id}
     assert code(await unit.act("/exemplars", opening)) == (403, "not_authorised")
-    first, again = [(await office.act("/exemplars", opening, key=key)).json() for _ in range(2)]
+    assert (await office.do_twice("/exemplars", opening, 201))["stage"] == "to_write"
     here = f"/exemplars/{exemplar_id(case.id)}"
-    assert (first, first["stage"]) == (again, "to_write")
-    assert (
-        code(await taker.ask(here))
-        == code(await taker.act(f"{here}/method", METHOD))
-        == (404, "unknown")
-    )
-    await done(unit, f"{here}/method", METHOD | {"people": []})
+    assert code(await taker.ask(here)) == (404, "unknown")
+    assert code(await taker.act(f"{here}/method", METHOD)) == (404, "unknown")
+    await unit.do(f"{here}/method", METHOD | {"people": []})
     assert code(await publish(office, here)) == (409, "consent_missing")
-    await done(unit, f"{here}/consents", {"person": PERSON, "paper": await unit.hand_in("consent")})
+    await unit.do(f"{here}/consents", {"person": PERSON, "paper": await unit.hand_in("consent")})
     assert (await publish(office, here)).is_success
 
 
@@ -136,15 +120,13 @@ async def test_a_model_is_corrected_and_withdrawn_with_its_award(visitor, there,
     assert (await visitor.get(PUBLIC)).json()["award"]["decision_number"] == "77/QĐ-UBND"
     there.process(case, NominationAct.CANCEL)
     assert ((await visitor.get(PUBLIC)).status_code, awaited(there)) == (404, set())
-    events = (await office.ask("/events", case=f"exemplar:{MODEL}")).json()["items"]
+    events = await office.read_list("/events", case=f"exemplar:{MODEL}")
     assert [one["type"] for one in events[-2:]] == [
         "decision:exemplar:corrected",
         "decision:exemplar:withdrawn",
     ]
-    assert code(await office.act("/exemplars", NAMED | {"nomination_id": AWARDED})) == (
-        409,
-        "not_awarded",
-    )
+    refused = await office.act("/exemplars", NAMED | {"nomination_id": AWARDED})
+    assert code(refused) == (409, "not_awarded")
 
 
 async def test_a_result_is_public_and_counts_once_it_is_confirmed(
@@ -152,29 +134,24 @@ async def test_a_result_is_public_and_counts_once_it_is_confirmed(
 ):
     async def public_and_counted():
         year = there.database.records.exemplar(MODEL).published_on.year
-        counts = (await office.ask("/statistics/exemplars", year=year)).json()
+        counts = await office.read("/statistics/exemplars", year=year)
         assert (counts["found"], counts["taken_up"]) == (1, 1)
-        return (await visitor.get(PUBLIC)).json()["uptakes"][0]["reached"], counts[
-            "carried_through"
-        ]
+        reached = (await visitor.get(PUBLIC)).json()["uptakes"][0]["reached"]
+        return reached, counts["carried_through"]
 
     result = {"reached": "6", "proof": await taker.hand_in("uptake_proof")}
-    assert code(await taker.act(f"{UPTAKE}/result", {"reached": "6"})) == (
-        422,
-        "dossier_incomplete",
-    )
-    await done(taker, f"{UPTAKE}/result", result)
+    refused = await taker.act(f"{UPTAKE}/result", {"reached": "6"})
+    assert code(refused) == (422, "dossier_incomplete")
+    await taker.do(f"{UPTAKE}/result", result)
     assert await public_and_counted() == (None, 0)
-    assert (await unit.ask(HERE)).json()["uptakes"] == {}
-    assert code(await taker.act(f"{UPTAKE}/confirmation", {"is_confirmed": True})) == (
-        403,
-        "not_authorised",
-    )
-    await done(office, f"{UPTAKE}/confirmation", {"is_confirmed": True})
+    assert (await unit.read(HERE))["uptakes"] == {}
+    refused = await taker.act(f"{UPTAKE}/confirmation", {"is_confirmed": True})
+    assert code(refused) == (403, "not_authorised")
+    await office.do(f"{UPTAKE}/confirmation", {"is_confirmed": True})
     assert await public_and_counted() == ("6", 1)
     assert code(await taker.act(f"{UPTAKE}/result", result)) == (409, "uptake_confirmed")
     assert (await visitor.get(f"{HERE}/papers/{result['proof']['sha256']}")).status_code == 404
-    await done(office, f"{UPTAKE}/confirmation", {"is_confirmed": False, "reason": "Bấm nhầm"})
+    await office.do(f"{UPTAKE}/confirmation", {"is_confirmed": False, "reason": "Bấm nhầm"})
     assert await public_and_counted() == (None, 0)
     assert awaited(there) == {("report_uptake", AWAITED)}
 
@@ -184,11 +161,11 @@ async def test_a_confirmed_result_is_offered_at_the_next_self_score(visitor, the
     table = AdoptScoreTable(there.actor(LEADER), criteria, 1, Decimal(0), "Sửa")
     there.done(there.database.records.round(BY_TABLE), table)
     proof = await taker.hand_in("uptake_proof")
-    await done(taker, f"{UPTAKE}/result", {"reached": "6", "proof": proof})
+    await taker.do(f"{UPTAKE}/result", {"reached": "6", "proof": proof})
     await sign_in(visitor, AWAITED)
     sheet = f"/rounds/{BY_TABLE}/sheets/{AWAITED}"
     assert proof["sha256"] not in (await visitor.get(sheet)).text
-    await done(office, f"{UPTAKE}/confirmation", {"is_confirmed": True})
+    await office.do(f"{UPTAKE}/confirmation", {"is_confirmed": True})
     offered = (await open_page(visitor, sheet)).form("submit_self_sheet").value("kept")
     assert json.loads(offered) == proof | {"kind": "evidence:A"}
 
@@ -208,15 +185,14 @@ async def test_forgetting_leaves_no_word_name_or_file(visitor, app, there, offic
     place[0x010E] = "where it was taken"
     Image.new("RGB", (80, 60)).save(photo, "JPEG", exif=place)
     picture = (await office.upload("anh.jpg", "picture", photo.getvalue())).json()
-    await done(
-        office, f"{HERE}/correction", METHOD | {"people": [], "papers": [picture], "reason": "Ảnh"}
-    )
+    pictured = METHOD | {"people": [], "papers": [picture], "reason": "Ảnh"}
+    await office.do(f"{HERE}/correction", pictured)
     shown = await visitor.get(f"{HERE}/papers/{picture['sha256']}")
     assert (shown.headers["content-type"], b"was taken" in shown.content) == ("image/jpeg", False)
     records, store = there.database.records, app.state.parts.store
     if way == "on request":
-        await done(office, f"{HERE}/end", {"reason": "Bà Hà Thị Na đề nghị"})
-        await done(office, f"{HERE}/destruction")
+        await office.do(f"{HERE}/end", {"reason": "Bà Hà Thị Na đề nghị"})
+        await office.do(f"{HERE}/destruction", {})
     else:
         destroy = DestroyDossier(there.actor("van-thu"), "Hết hạn", date(2020, 1, 1))
         there.done(records.nomination(AWARDED), destroy)
@@ -247,11 +223,8 @@ async def test_figures_are_typed_as_the_page_writes_them(visitor, there, languag
 async def test_a_movement_ends_in_one_pass_and_its_model_begins_with_the_award(
     visitor, there, unit
 ):
-    await done(
-        unit,
-        f"/movements/{MOVEMENT}/results",
-        {"unit_id": "ban-dan-toc", "percent": 104, "achieved": "Đủ"},
-    )
+    result = {"unit_id": "ban-dan-toc", "percent": 104, "achieved": "Đủ"}
+    await unit.do(f"/movements/{MOVEMENT}/results", result)
     page = await open_as(visitor, "so-noi-vu", f"/movements/{MOVEMENT}")
     assert "104%" in page.text
     form = page.form("review_movement")
@@ -275,14 +248,11 @@ async def test_a_movement_ends_in_one_pass_and_its_model_begins_with_the_award(
 async def test_who_stands_out_is_suggested_to_the_centre_with_the_reason(visitor, there, office):
     case = there.database.records.nomination(f"2023.vhxh.so-giao-duc.{MERIT}")
     there.process(case, NominationAct.AWARD, decision_number="9/QĐ-UBND", decided_at=there.now)
-    [found] = (await office.ask("/exemplars/suggestions", year=2023)).json()["items"]
-    assert (found["nomination_id"], found["unanimous"], found["points_ahead"]) == (
-        case.id,
-        ["bloc", "council"],
-        "4.5",
-    )
+    [found] = await office.read_list("/exemplars/suggestions", year=2023)
+    assert found["nomination_id"] == case.id
+    assert (found["unanimous"], found["points_ahead"]) == (["bloc", "council"], "4.5")
     own = await program(visitor, "so-giao-duc")
-    assert (await own.ask("/exemplars/suggestions", year=2023)).json()["items"] == []
+    assert await own.read_list("/exemplars/suggestions", year=2023) == []
     await sign_in(visitor, "so-noi-vu")
     assert "hơn mức trung bình 4,5 điểm" in (await visitor.get("/exemplars/new?year=2023")).text
 

@@ -32,9 +32,7 @@ def test_a_stay_is_late_by_its_limit_unless_the_case_was_held(populated):
 
 async def test_only_cases_within_sight_are_timed(visitor):
     for login, timed in (("so-noi-vu", [1]), ("so-tai-chinh", [])):
-        told = (
-            await (await program(visitor, login)).ask("/statistics/timeliness", year=2023)
-        ).json()
+        told = await (await program(visitor, login)).read("/statistics/timeliness", year=2023)
         assert [one["cases"] for one in told["kinds"]] == timed
         assert any("vhxh" in one["id"] for one in told["longest"]) == bool(timed)
 

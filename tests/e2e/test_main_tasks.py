@@ -68,30 +68,28 @@ async def site(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Servic
     async with running_dev_server() as engine, running(engine.client, folder) as service:
         year = BlocYear("kinh-te", 2022, LEADER, CHECKER, (LEADER, CHECKER, SCORED, PROPOSER))
         service.database.organisation.save_bloc_year(year)
-        async with calling(service) as caller:
-            leader = await program(caller, LEADER)
-            opened = {"bloc_id": "kinh-te", "year": 2022, "scores_due_at": in_days(9)}
-            await done(leader, "/rounds", opened)
+        opened = {"bloc_id": "kinh-te", "year": 2022, "scores_due_at": in_days(9)}
+        await done(service, LEADER, "/rounds", opened)
         yield service
 
 
 @asynccontextmanager
-async def calling(site: Service) -> AsyncIterator[httpx.AsyncClient]:
+async def calling(site: Service, login: str) -> AsyncIterator[Program]:
     async with httpx.AsyncClient(base_url=site.base_url, timeout=30) as caller:
-        yield caller
+        yield await program(caller, login)
 
 
-async def done(person: Program, path: str, body: Json) -> str:
+async def done(site: Service, login: str, path: str, body: Json) -> str:
     """An act done before the task begins; the id of its case."""
-    answer = await person.act(path, body)
+    async with calling(site, login) as person:
+        answer = await person.act(path, body)
     assert answer.is_success, answer.text
     return str(answer.json()["chain"]).partition(":")[2]
 
 
 async def proposed(site: Service, unit: str, kind: str, names: Sequence[str]) -> list[str]:
     """Dossiers of these people of a unit, as they reach the standing body."""
-    async with calling(site) as caller:
-        officer = await program(caller, unit)
+    async with calling(site, unit) as officer:
         papers = [
             (await officer.upload(f"{name}.txt", name, name.encode())).json()
             for name in ("submission_letter", "achievement_report", "selection_minutes")
@@ -102,23 +100,19 @@ async def proposed(site: Service, unit: str, kind: str, names: Sequence[str]) ->
         asked |= {"achieved_from": f"{YEAR - 5}-01-01", "achieved_to": f"{YEAR}-01-01"}
         asked |= {"dossier": [*papers, *([confirmed.json()] if kind == "sudden" else ())]}
         people = [{"subject_name": name, "subject_id": f"{unit}-{fresh_key()}"} for name in names]
-        return [await done(officer, "/nominations", asked | one) for one in people]
+        return [await officer.open_case("/nominations", asked | one) for one in people]
 
 
 async def appraised(site: Service, unit: str, kind: str, name: str) -> str:
     (case,) = await proposed(site, unit, kind, [name])
-    async with calling(site) as caller:
-        office = await program(caller, "so-noi-vu")
-        return await done(office, f"/nominations/{case}/appraisal", {"remark": "Đủ hồ sơ"})
+    return await done(site, "so-noi-vu", f"/nominations/{case}/appraisal", {"remark": "Đủ hồ sơ"})
 
 
 async def drafted(site: Service, unit: str, name: str) -> str:
     """A decision before the vice-chairman."""
     case = await appraised(site, unit, "sudden", name)
-    async with calling(site) as caller:
-        office = await program(caller, "so-noi-vu")
-        asked = {"award_id": MERIT, "title": f"Tặng Bằng khen {name}", "nomination_ids": [case]}
-        return await done(office, "/decisions", asked | {"signer_id": "pho-chu-tich"})
+    asked = {"award_id": MERIT, "title": f"Tặng Bằng khen {name}", "nomination_ids": [case]}
+    return await done(site, "so-noi-vu", "/decisions", asked | {"signer_id": "pho-chu-tich"})
 
 
 async def test_a_unit_proposes_itself_in_3_clicks(browser, site):
@@ -138,11 +132,9 @@ async def test_a_unit_proposes_itself_in_3_clicks(browser, site):
 
 
 async def test_another_units_score_is_checked_in_2_clicks(browser, site):
-    async with calling(site) as caller:
-        unit, leader = await program(caller, SCORED), await program(caller, LEADER)
-        await done(unit, f"/rounds/{ROUND}/self-scores", {"unit_id": SCORED, "score": "97"})
-        asked = {"checks": [{"unit_id": SCORED, "by_unit_id": CHECKER}]}
-        await done(leader, f"/rounds/{ROUND}/checks", asked)
+    await done(site, SCORED, f"/rounds/{ROUND}/self-scores", {"unit_id": SCORED, "score": "97"})
+    asked = {"checks": [{"unit_id": SCORED, "by_unit_id": CHECKER}]}
+    await done(site, LEADER, f"/rounds/{ROUND}/checks", asked)
     async with hand(browser, site.base_url, CHECKER) as checker:
         mouse = Mouse(checker)
         await mouse.click(checker.page.locator('main a[href*="cross_check_score"]'))
@@ -169,10 +161,8 @@ async def test_a_sitting_is_convened_in_2_clicks(browser, site):
 
 async def test_attendance_with_two_absent_is_recorded_in_4_clicks(browser, site):
     case = await appraised(site, "so-giao-duc", "movement", "Lý Văn Minh")
-    async with calling(site) as caller:
-        convened = {"council_id": "hoi-dong-tdkt", "nomination_ids": [case]}
-        secretary_of_old = await program(caller, "thu-ky")
-        sitting = await done(secretary_of_old, "/sittings", convened | {"meets_at": in_days(0.01)})
+    convened = {"council_id": "hoi-dong-tdkt", "nomination_ids": [case]}
+    sitting = await done(site, "thu-ky", "/sittings", convened | {"meets_at": in_days(0.01)})
     async with hand(browser, site.base_url, "thu-ky") as secretary:
         mouse = Mouse(secretary)
         await mouse.click(secretary.page.locator(f'main a[href*="{sitting}#"]'))
@@ -189,12 +179,10 @@ async def test_a_council_member_agrees_to_all_but_two_in_5_taps(browser, site):
         for unit in ("so-y-te", "so-giao-duc", "so-van-hoa")
     ]
     everyone = [f"uy-vien-{number:02}" for number in range(1, 16)]
-    async with calling(site) as caller:
-        secretary = await program(caller, "thu-ky")
-        convened = {"council_id": "hoi-dong-tdkt", "nomination_ids": cases}
-        sitting = await done(secretary, "/sittings", convened | {"meets_at": in_days(0.01)})
-        opened = {"present": everyone, "closes_at": in_days(1)}
-        await done(secretary, f"/sittings/{sitting}/presence", opened)
+    convened = {"council_id": "hoi-dong-tdkt", "nomination_ids": cases}
+    sitting = await done(site, "thu-ky", "/sittings", convened | {"meets_at": in_days(0.01)})
+    opened = {"present": everyone, "closes_at": in_days(1)}
+    await done(site, "thu-ky", f"/sittings/{sitting}/presence", opened)
     async with hand(browser, site.base_url, everyone[2]) as member:
         mouse = Mouse(member)
         await mouse.click(member.page.locator(f'main a[href*="{sitting}"]'))
@@ -208,9 +196,7 @@ async def test_a_council_member_agrees_to_all_but_two_in_5_taps(browser, site):
 
 async def test_a_dossier_refused_by_mistake_is_brought_back_in_2_clicks(browser, site):
     (case,) = await proposed(site, "so-tu-phap", "movement", ["Nông Văn Lành"])
-    async with calling(site) as caller:
-        office = await program(caller, "so-noi-vu")
-        await done(office, f"/nominations/{case}/refusal", {"reason": "Nhầm hồ sơ"})
+    await done(site, "so-noi-vu", f"/nominations/{case}/refusal", {"reason": "Nhầm hồ sơ"})
     async with hand(browser, site.base_url, "so-noi-vu") as clerk:
         mouse = Mouse(clerk)
         await mouse.click(clerk.page.get_by_role("link", name="Việc vừa làm"))
@@ -218,19 +204,17 @@ async def test_a_dossier_refused_by_mistake_is_brought_back_in_2_clicks(browser,
         await mouse.click(row.get_by_role("button", name="Rút lại"))
     assert mouse.clicks == 2
     assert site.database.records.nomination(case).stage is NominationStage.IN_APPRAISAL
-    async with calling(site) as caller:  # the clerk's desk is left empty for the next test
-        unit = await program(caller, "so-tu-phap")
-        await done(unit, f"/nominations/{case}/withdrawal", {"reason": "Để năm sau"})
+    # The clerk's desk is left empty for the next test.
+    await done(site, "so-tu-phap", f"/nominations/{case}/withdrawal", {"reason": "Để năm sau"})
 
 
 async def test_a_unit_enters_one_decision_for_all_whom_it_names_in_2_clicks(browser, site):
     wanted = {"award_id": "advanced_worker", "subject_kind": "individual", "occupation": "worker"}
-    async with calling(site) as caller:
-        unit = await program(caller, "so-khoa-hoc")
+    async with calling(site, "so-khoa-hoc") as unit:
+        wanted |= {"dossier": await unit.dossier()}
         cases = [
-            await done(unit, "/nominations", wanted | {"subject_name": one, "dossier": papers})
+            await unit.open_case("/nominations", wanted | {"subject_name": one})
             for one in PEOPLE[:3]
-            if (papers := await unit.dossier())
         ]
     async with hand(browser, site.base_url, "so-khoa-hoc") as officer:
         mouse = Mouse(officer)
@@ -261,10 +245,9 @@ async def test_a_decision_is_read_and_signed_in_2_clicks(browser, site):
 async def test_the_auditor_has_each_answer_in_1_click(browser, site):
     decision = await drafted(site, "ban-dan-toc", "Triệu Văn Nam")
     (returned,) = await proposed(site, "bao-hiem", "movement", ["Bế Thị Tâm"])
-    async with calling(site) as caller:
-        signer, office = await program(caller, "pho-chu-tich"), await program(caller, "so-noi-vu")
-        await done(signer, f"/decisions/{decision}/signature", {"secret": SECRET})
-        await done(office, f"/nominations/{returned}/return", {"reason": "Thiếu xác nhận thuế"})
+    await done(site, "pho-chu-tich", f"/decisions/{decision}/signature", {"secret": SECRET})
+    why = {"reason": "Thiếu xác nhận thuế"}
+    await done(site, "so-noi-vu", f"/nominations/{returned}/return", why)
     async with hand(browser, site.base_url, "kiem-toan") as auditor:
         mouse = Mouse(auditor)
         question = f"Ai đã ký cho Ban Dân tộc năm {YEAR}, thay mặt ai?"

@@ -8,6 +8,7 @@ import pytest
 from bench.year.blanks import MERIT
 from suyton.domain.record.record import Answer
 from suyton.wording import Language, Wording
+from tests.api.callers import Json, program
 from tests.e2e.page_reading import read_page
 from tests.e2e.signing_in import sign_in
 from tests.e2e.test_pages_render import check
@@ -40,15 +41,12 @@ BODY: dict[str, Any] = {
     "facts": FACTS,
 }
 
-Json = dict[str, Any]
 WORDING = Wording.load()
 
 
 async def asked(visitor: httpx.AsyncClient, body: Json) -> httpx.Response:
     """The question put by a program with its own token."""
-    wanted = {"login": "ban-dan-toc", "password": "suyton-demo", "name": "test", "days": 1}
-    token = (await visitor.post("/api/v1/tokens", json=wanted)).json()["token"]
-    headers = {"Authorization": f"Bearer {token}"}
+    headers = (await program(visitor, "ban-dan-toc")).headers
     return await visitor.post("/api/v1/what-if", json=body, headers=headers)
 
 

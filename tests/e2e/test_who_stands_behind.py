@@ -17,7 +17,7 @@ SIGNER = "Vi Thị Hoài An"
 async def causes(visitor: httpx.AsyncClient, login: str, case: str = AWARDED) -> dict[str, Json]:
     """What the lines of a case's history follow from, by their tags."""
     reader = await program(visitor, login)
-    lines = (await reader.ask(f"/nominations/{case}/history")).json()["items"]
+    lines = await reader.read_list(f"/nominations/{case}/history")
     return {one["entry"]["tag"]: one["caused_by"] for one in lines}
 
 
