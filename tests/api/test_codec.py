@@ -72,9 +72,8 @@ async def test_how_members_voted_in_writing_is_not_said(site, keys):
     headers = (await program(site, "kiem-toan")).headers
     for held in (sitting, opinion, {"ballot": "b-1", "opinions": [{"n-1": "no"}]}):
         asked = await closed(keys, held)
-        (opened,) = (await site.post("/codec/decode", json=asked, headers=headers)).json()[
-            "payloads"
-        ]
+        answer = await site.post("/codec/decode", json=asked, headers=headers)
+        (opened,) = answer.json()["payloads"]
         assert set(said(opened)) == set(held)
         assert not {"no", SECRET} & set(re.findall(r'"([^"]*)"', json.dumps(said(opened))))
 

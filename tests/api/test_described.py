@@ -1,7 +1,6 @@
 """The description of the API is complete: examples, problems, sign-in."""
 
 from collections.abc import Iterator
-from typing import Any
 
 import jsonschema
 import pytest
@@ -9,10 +8,9 @@ import pytest
 from api.errors import FAULTS, REFUSALS
 from suyton.domain.event import TYPES
 from suyton.persistence.database import Database
-from tests.api.callers import API
-from tests.fixtures.service import NO_SERVER, application, settings_for
-from tests.support.in_process import visit
-from workflows.connection import connect
+from tests.api.callers import API, Json
+from tests.fixtures.service import settings_for
+from tests.support.in_process import build_app, visit
 
 METHODS = ("get", "post", "delete", "put", "patch")
 
@@ -41,20 +39,16 @@ FILES = {
 }
 """Answered by bytes."""
 
-Json = dict[str, Any]
-
 
 @pytest.fixture(scope="module")
 async def described(tmp_path_factory: pytest.TempPathFactory) -> Json:
     """What the API says of itself, asked once: to write it takes the service a second."""
-    settings = settings_for(tmp_path_factory.mktemp("described"))
-    with Database.connect(settings.database_url) as database:
-        app = application(settings, database, await connect(NO_SERVER, lazy=True))
-        async with visit(app) as client:
+    folder = tmp_path_factory.mktemp("described")
+    with Database.connect(settings_for(folder).database_url) as database:
+        async with visit(await build_app(database, folder)) as client:
             answer = await client.get(f"{API}/openapi.json")
     assert answer.status_code == 200
-    document: Json = answer.json()
-    return document
+    return answer.json()
 
 
 def operations(document: Json) -> Iterator[tuple[str, Json]]:
@@ -128,18 +122,9 @@ def test_every_problem_is_documented_somewhere(described):
     by_page = {"key_refused"}  # programs have none
     at_the_portal = {"bloc_takes_none"}  # where whoever filed there reads it
     as_template_failed = {"word_template_faulty", "word_template_unfit"}
-    undocumented = {
-        code
-        for code in {*REFUSALS, *FAULTS}
-        - everywhere
-        - at_the_count
-        - by_command
-        - by_page
-        - at_the_portal
-        - as_template_failed
-        if f"problem:{code}'" not in text
-    }
-    assert undocumented == set()
+    exempt = everywhere | at_the_count | by_command | by_page | at_the_portal | as_template_failed
+    wanted = {*REFUSALS, *FAULTS} - exempt
+    assert {code for code in wanted if f"problem:{code}'" not in text} == set()
 
 
 def test_every_event_is_described_and_the_example_is_one(described):

@@ -2,28 +2,18 @@
 
 import hashlib
 from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
-from dataclasses import replace
-from pathlib import Path
 from urllib.parse import quote
 
-import httpx
-
-from suyton.persistence.database import Database
 from tests.api.callers import API, code, program
 from tests.fixtures.province import settle
-from tests.fixtures.service import NO_SERVER, UPLOAD_LIMIT_MB, application, settings_for
-from tests.support.in_process import visit
+from tests.fixtures.service import NO_SERVER, UPLOAD_LIMIT_MB
+from tests.support.in_process import build_app, visit
 from tests.support.plain_papers import pdf
-from workflows.connection import connect
 
 MEGABYTE = 1024 * 1024
 
 
-async def test_a_document_comes_back_as_it_was_sent_and_never_as_a_page(
-    without_engine,
-):
-    unit = await program(without_engine, "ban-dan-toc")
+async def test_a_document_comes_back_as_it_was_sent_and_never_as_a_page(without_engine, unit):
     content = "Báo cáo thành tích".encode()
     stored = await unit.upload("../../Báo cáo.TXT", "achievement_report", content)
     assert stored.status_code == 201, stored.text
@@ -39,10 +29,7 @@ async def test_a_document_comes_back_as_it_was_sent_and_never_as_a_page(
     assert fetched.headers["x-content-type-options"] == "nosniff"
 
 
-async def test_a_page_under_the_name_of_a_paper_is_refused_for_what_it_is(
-    without_engine,
-):
-    unit = await program(without_engine, "ban-dan-toc")
+async def test_a_page_under_the_name_of_a_paper_is_refused_for_what_it_is(unit):
     content = b"<html><script>alert(1)</script>"
     refused = await unit.upload("bao-cao.pdf", "achievement_report", content)
     assert code(refused) == (422, "file_kind_refused")
@@ -54,8 +41,7 @@ async def test_a_page_under_the_name_of_a_paper_is_refused_for_what_it_is(
     assert code(misnamed) == (422, "file_misnamed")
 
 
-async def test_a_document_over_the_limit_is_refused(without_engine):
-    unit = await program(without_engine, "ban-dan-toc")
+async def test_a_document_over_the_limit_is_refused(unit):
     fits = await unit.upload("a.pdf", "other", pdf(size=UPLOAD_LIMIT_MB * MEGABYTE))
     assert fits.status_code == 201
     longer = await unit.upload("a.pdf", "other", pdf(size=UPLOAD_LIMIT_MB * MEGABYTE + 1))
@@ -76,30 +62,17 @@ async def test_a_body_far_over_the_limit_is_cut_off_while_it_arrives(
     assert code(answer) == (413, "request_too_large")
 
 
-async def test_documents_are_for_those_who_have_signed_in(
-    without_engine,
-):
+async def test_documents_are_for_those_who_have_signed_in(without_engine, unit):
     address = f"{API}/documents/{'0' * 64}"
     assert code(await without_engine.get(address)) == (401, "not_signed_in")
-    unit = await program(without_engine, "ban-dan-toc")
     assert code(await unit.ask(f"/documents/{'0' * 64}")) == (404, "unknown")
     assert code(await unit.ask("/documents/..%2F..%2Fetc%2Fpasswd"))[0] == 404
 
 
-@asynccontextmanager
-async def set_to(
-    database: Database, folder: Path, **settings: object
-) -> AsyncIterator[httpx.AsyncClient]:
-    """A client of a service with other settings."""
-    settle(database)
-    chosen = replace(settings_for(folder), **settings)  # type: ignore[arg-type]
-    app = application(chosen, database, await connect(NO_SERVER, lazy=True))
-    async with visit(app) as client:
-        yield client
-
-
 async def test_while_the_virus_scanner_is_away_nothing_is_taken_in(sqlite_database, tmp_path):
-    async with set_to(sqlite_database, tmp_path, clamav_address=NO_SERVER) as client:
+    settle(sqlite_database)
+    app = await build_app(sqlite_database, tmp_path, clamav_address=NO_SERVER)
+    async with visit(app) as client:
         unit = await program(client, "ban-dan-toc")
         answer = await unit.upload("a.pdf", "other", pdf())
     assert code(answer) == (503, "scanner_away")
@@ -109,7 +82,9 @@ async def test_while_the_virus_scanner_is_away_nothing_is_taken_in(sqlite_databa
 
 async def test_an_account_hands_in_so_much_until_cases_use_it(sqlite_database, tmp_path):
     half = pdf(size=MEGABYTE // 2)
-    async with set_to(sqlite_database, tmp_path, upload_unused_mb=1) as client:
+    settle(sqlite_database)
+    app = await build_app(sqlite_database, tmp_path, upload_unused_mb=1)
+    async with visit(app) as client:
         unit, other = await program(client, "ban-dan-toc"), await program(client, "so-y-te")
         proof = (await unit.upload("a.pdf", "evidence", half)).json()
         assert code(await unit.upload("b.pdf", "other", half + b"b")) == (413, "files_unused")

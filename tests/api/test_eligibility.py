@@ -32,9 +32,7 @@ async def test_the_unit_and_the_centre_read_every_rule_with_its_source(without_e
         assert all(one["source"] and one["sentence"] for one in shown["findings"])
 
 
-async def test_a_confirmed_fact_is_used_and_a_declared_one_is_not(without_engine, case):
-    unit = await program(without_engine, "ban-dan-toc")
-    body = await program(without_engine, "so-noi-vu")
+async def test_a_confirmed_fact_is_used_and_a_declared_one_is_not(unit, office, case):
     rated = "rating 2023: excellent"
 
     async def used() -> list[str]:
@@ -46,7 +44,7 @@ async def test_a_confirmed_fact_is_used_and_a_declared_one_is_not(without_engine
     assert await used() == before
     facts = (await unit.read("/subjects/ban-dan-toc"))["facts"]
     waiting = [one["id"] for one in facts if one["standing"] == "declared"]
-    await body.act(f"/subjects/ban-dan-toc/facts/{waiting[0]}/confirm", {})
+    await office.act(f"/subjects/ban-dan-toc/facts/{waiting[0]}/confirm", {})
     assert rated in await used()
 
 
@@ -87,13 +85,12 @@ def test_a_fact_that_a_rule_looked_at_is_said_in_the_readers_words(used):
     assert SAID[used] in used_said(Wording.load(), "vi", used)
 
 
-async def test_a_unit_is_not_told_that_somebody_has_denounced_it(without_engine, case):
+async def test_a_unit_is_not_told_that_somebody_has_denounced_it(without_engine, office, case):
     record = "/subjects/ban-dan-toc"
-    body = await program(without_engine, "so-noi-vu")
     matter = {"kind": "hold", "content": {"cause": "complaint", "since": "2023-05-01"}}
-    await body.act(f"{record}/facts", matter)
-    (fact,) = [one for one in (await body.read(record))["facts"] if one["kind"] == "hold"]
-    await body.act(f"{record}/facts/{fact['id']}/confirm", {})
+    await office.act(f"{record}/facts", matter)
+    (fact,) = [one for one in (await office.read(record))["facts"] if one["kind"] == "hold"]
+    await office.act(f"{record}/facts/{fact['id']}/confirm", {})
     for login, is_told in (("ban-dan-toc", False), ("so-noi-vu", True)):
         reader = await program(without_engine, login)
         for address in (record, case):

@@ -33,12 +33,9 @@ async def followed(caller: Program, after: int = 0, **wanted: object) -> tuple[l
         reached = heard["reached"]
 
 
-async def test_a_follower_from_nothing_has_all_that_the_register_has(
-    without_engine, sqlite_database
-):
+async def test_a_follower_from_nothing_has_all_that_the_register_has(auditor, sqlite_database):
     for unit in UNITS:
         samples.propose(sqlite_database, unit)
-    auditor = await program(without_engine, "kiem-toan")
     events, reached = await followed(auditor, limit=2)
     placed = sqlite_database.order.after(0, 100)
     assert [(event["place"], event["type"], event["case"]) for event in events] == [
@@ -64,21 +61,17 @@ async def test_what_is_out_of_sight_is_passed_over_like_in_the_history(
     assert code(await caller.ask(f"/events/{reached}")) == (404, "unknown")
 
 
-async def test_events_are_asked_for_by_type_and_by_case(without_engine, sqlite_database):
+async def test_events_are_asked_for_by_type_and_by_case(auditor, sqlite_database):
     for unit in UNITS:
         samples.propose(sqlite_database, unit)
-    auditor = await program(without_engine, "kiem-toan")
     (*_, last), reached = await followed(auditor)
     assert await followed(auditor, case=last["case"]) == ([last], reached)
     assert await followed(auditor, type="clerk:decision:issued") == ([], reached)
 
 
 @pytest.mark.parametrize("told_of", ["last", "nobody"])
-async def test_a_register_that_was_put_back_tells_no_place_twice(
-    without_engine, sqlite_database, told_of
-):
+async def test_a_register_that_was_put_back_tells_no_place_twice(auditor, sqlite_database, told_of):
     samples.propose(sqlite_database, UNITS[0])
-    auditor = await program(without_engine, "kiem-toan")
     events, kept = await followed(auditor)
     lost = kept + 5
     """Others heard of so many more, which the backup does not have."""
@@ -99,44 +92,44 @@ async def test_a_register_that_was_put_back_tells_no_place_twice(
 
 
 @pytest.fixture
-async def auditor(sqlite_database: Database, tmp_path: Path) -> AsyncIterator[Program]:
-    """Of a service that really serves, since waiting and streams take turns with what runs beside."""
+async def follower(sqlite_database: Database, tmp_path: Path) -> AsyncIterator[Program]:
+    """An auditor at a service that really serves: waiting and streams take turns with what runs beside."""
     settle(sqlite_database)
     app = await build_app(sqlite_database, tmp_path)
     async with served(app) as address, httpx.AsyncClient(base_url=address, timeout=30) as caller:
         yield await program(caller, "kiem-toan")
 
 
-async def test_many_wait_without_a_connection_and_hear_at_once(auditor, sqlite_database):
+async def test_many_wait_without_a_connection_and_hear_at_once(follower, sqlite_database):
     before = sqlite_database.order.last()
     waiting = [
-        asyncio.create_task(auditor.ask("/events", after=before, wait=30))
+        asyncio.create_task(follower.ask("/events", after=before, wait=30))
         for _ in range(MOST_PAGES)
     ]
     await asyncio.sleep(1)
-    assert (await auditor.ask("/me")).status_code == 200, "they hold no connection"
+    assert (await follower.ask("/me")).status_code == 200, "they hold no connection"
     assert not any(one.done() for one in waiting)
     assert sqlite_database.connections < MOST_PAGES
-    once_more = await auditor.ask("/events", after=before, wait=30)
+    once_more = await follower.ask("/events", after=before, wait=30)
     assert code(once_more) == (429, "too_many_requests")
     samples.propose(sqlite_database, UNITS[0])
     heard = [answer.json() for answer in await asyncio.gather(*waiting)]
     assert {one["reached"] for one in heard} == {before + 1}
     assert all(len(one["items"]) == 1 for one in heard)
-    nothing = await auditor.ask("/events", after=before + 1, wait=1)
+    nothing = await follower.ask("/events", after=before + 1, wait=1)
     assert nothing.json() == {"items": [], "reached": before + 1}
 
 
-async def test_a_stream_that_broke_off_goes_on_where_it_was(auditor, sqlite_database):
+async def test_a_stream_that_broke_off_goes_on_where_it_was(follower, sqlite_database):
     before = sqlite_database.order.last()
     samples.propose(sqlite_database, UNITS[0])
-    *_, first = await streamed(auditor, before + 1)
+    *_, first = await streamed(follower, before + 1)
     samples.propose(sqlite_database, UNITS[1])
     samples.propose(sqlite_database, UNITS[2])
-    more = await streamed(auditor, 2, **{"Last-Event-ID": str(first["place"])})
+    more = await streamed(follower, 2, **{"Last-Event-ID": str(first["place"])})
     assert [event["place"] - before for event in (first, *more)] == [1, 2, 3]
-    lost = await auditor.client.get(
-        f"{API}/events/stream", headers={**auditor.headers, "Last-Event-ID": "99"}
+    lost = await follower.client.get(
+        f"{API}/events/stream", headers={**follower.headers, "Last-Event-ID": "99"}
     )
     assert code(lost) == (404, "unknown")
 

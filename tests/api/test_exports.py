@@ -8,7 +8,7 @@ from fastapi import FastAPI
 
 from api.limits import EXPORTS_AT_ONCE
 from api.parts import Parts
-from tests.api.callers import API, code, program
+from tests.api.callers import API, code
 from tests.fixtures.province import PASSWORD
 
 
@@ -28,10 +28,7 @@ async def test_an_export_too_many_is_told_to_come_back(without_engine):
         assert (await without_engine.get(address)).status_code == 200
 
 
-async def test_a_year_of_the_archive_is_one_that_there_can_be(
-    without_engine,
-):
-    auditor = await program(without_engine, "kiem-toan")
+async def test_a_year_of_the_archive_is_one_that_there_can_be(without_engine, auditor):
     for path in ("/provinces/bac-kan/archive", "/provinces/bac-kan/archive/package"):
         for year in (0, -1):
             assert code(await auditor.ask(path, year=year)) == (422, "request_invalid")

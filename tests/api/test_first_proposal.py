@@ -57,8 +57,7 @@ async def test_each_refusal_names_what_lacks(without_engine, sent, refused, told
     assert told in answer.text  # the sentence says names, the facts beside it the codes to send
 
 
-async def test_who_speaks_for_no_unit_is_asked_for_which(without_engine):
-    office = await program(without_engine, "so-noi-vu")
+async def test_who_speaks_for_no_unit_is_asked_for_which(office):
     answer = await office.act("/nominations", {"award_id": LABOUR})
     assert code(answer) == (422, "unit_needed")
     assert answer.json()["concerns"] == ["unit_id"]

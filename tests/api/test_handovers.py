@@ -38,19 +38,17 @@ def sent_to_the_state(database: Database, unit_id: str) -> Nomination:
 
 
 async def test_what_ended_in_a_year_is_packed_checked_and_taken(
-    without_engine, sqlite_database, tmp_path
+    without_engine, unit, keeper, sqlite_database, tmp_path
 ):
     there = Registrar(sqlite_database, rule_packs().for_year(2025), ENDED)
     ready = samples.store(sqlite_database, NominationStage.AWAITING_DECISION)
     decision = there.issued(there.decision("d-1", (ready,)))
     case = sent_to_the_state(sqlite_database, "so-y-te")
     clerk = await program(without_engine, "van-thu")
-    unit = await program(without_engine, "ban-dan-toc")
 
     awaited = await clerk.read_list(ARCHIVE, year=2025)
     assert [one["chain"] for one in awaited] == [decision.chain, case.chain]
     assert "achievement_report" in awaited[1]["lacks"]
-    keeper = await program(without_engine, "quan-tri")
     for stranger in (unit, keeper):  # an administrator keeps accounts, and reads no dossier
         for asked in (ARCHIVE, f"{ARCHIVE}/package"):
             assert code(await stranger.ask(asked, year=2025)) == (404, "unknown")

@@ -10,7 +10,7 @@ import pytest
 
 from suyton.persistence.accounts import Accounts
 from suyton.persistence.database import Database
-from tests.api.callers import API, program
+from tests.api.callers import API
 from tests.fixtures.province import PASSWORD, settle
 from tests.fixtures.service import NO_SERVER, application, settings_for
 from tests.support.plain_papers import pdf
@@ -30,10 +30,7 @@ async def over_https(sqlite_database: Database, tmp_path: Path) -> AsyncIterator
         yield browser
 
 
-async def test_nothing_but_styles_and_scripts_is_kept_by_a_browser_or_a_proxy(
-    without_engine,
-):
-    unit = await program(without_engine, "ban-dan-toc")
+async def test_nothing_but_styles_and_scripts_is_kept_by_a_browser_or_a_proxy(without_engine, unit):
     paper = await unit.upload("a.pdf", "other", pdf())
     answers = [await unit.ask(path) for path in ("/me", "/tasks", "/nominations", "/history")]
     answers += [paper, await unit.ask(f"/documents/{paper.json()['sha256']}")]
@@ -98,8 +95,7 @@ async def test_head_is_answered_as_get_is_without_the_body(without_engine, path)
     assert head.headers["content-length"] == asked.headers["content-length"]
 
 
-async def test_the_head_of_a_stream_is_not_kept_open(without_engine):
-    unit = await program(without_engine, "ban-dan-toc")
+async def test_the_head_of_a_stream_is_not_kept_open(without_engine, unit):
     async with asyncio.timeout(5):
         head = await without_engine.head(f"{API}/events/stream", headers=unit.headers)
     assert head.headers["content-type"].startswith("text/event-stream")

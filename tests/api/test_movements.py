@@ -13,11 +13,9 @@ AIMS = {"unit_id": "ban-dan-toc", "award_ids": [MERIT], "targets": "100% h·ªì s∆
 
 
 async def test_the_standing_body_launches_a_movement_and_units_join_it(
-    without_engine, sqlite_database
+    without_engine, unit, office, sqlite_database
 ):
-    unit = await program(without_engine, "ban-dan-toc")
     assert code(await unit.act("/movements", LAUNCH)) == (403, "not_authorised")
-    office = await program(without_engine, "so-noi-vu")
     reversed_ = {**LAUNCH, "ends_on": "2025-12-31"}
     assert code(await office.act("/movements", reversed_)) == (422, "period_reversed")
     await office.do_twice("/movements", LAUNCH, 201)
@@ -36,8 +34,7 @@ async def test_the_standing_body_launches_a_movement_and_units_join_it(
     assert list(sqlite_database.records.broken_links()) == []
 
 
-async def test_a_unit_is_put_forward_for_a_movement_by_its_name(without_engine, sqlite_database):
-    office = await program(without_engine, "so-noi-vu")
+async def test_a_unit_is_put_forward_for_a_movement_by_its_name(office, sqlite_database):
     await office.act("/movements", LAUNCH)
     (deed,) = sqlite_database.records.achievements_of("ban-dan-toc")
     assert (deed.id, deed.name) == ("chuyen-doi-so-2026-2030", LAUNCH["name"])

@@ -42,10 +42,7 @@ def test_nobody_is_told_to_withdraw_somebody_elses_nomination(sqlite_database):
     assert ["rút" in one for one in said] == [False, True]
 
 
-async def test_units_and_blocs_are_known_by_either_spelling_and_never_taken_for_another(
-    without_engine,
-):
-    office = await program(without_engine, "so-noi-vu")
+async def test_units_and_blocs_are_known_by_either_spelling_and_never_taken_for_another(office):
     founded = {"decision_number": "1"}
     first = await office.do("/units", founded | {"name": "Xã Đông Hoà"}, 201)
     assert first["chain"] == "unit:xa-dong-hoa"
@@ -57,10 +54,7 @@ async def test_units_and_blocs_are_known_by_either_spelling_and_never_taken_for_
     assert code(again) == (409, "name_taken")
 
 
-async def test_a_unit_has_a_kind_that_whoever_keeps_units_says(
-    without_engine,
-):
-    office = await program(without_engine, "so-noi-vu")
+async def test_a_unit_has_a_kind_that_whoever_keeps_units_says(without_engine, office):
     unit = await program(without_engine, "so-y-te")
     title = {"award_id": "exemplary_commune"}
     refused = await unit.act("/nominations", title)
@@ -72,8 +66,7 @@ async def test_a_unit_has_a_kind_that_whoever_keeps_units_says(
     assert code(await unit.act("/nominations", title)) == (422, "dossier_incomplete")
 
 
-async def test_two_units_at_work_have_two_abbreviations(without_engine):
-    office = await program(without_engine, "so-noi-vu")
+async def test_two_units_at_work_have_two_abbreviations(office):
     school = {"name": "Trường Chuyên", "short_name": "sở y tế", "decision_number": "1"}
     refused = await office.act("/units", school)
     assert code(refused) == (409, "short_name_taken")
@@ -81,13 +74,12 @@ async def test_two_units_at_work_have_two_abbreviations(without_engine):
     await office.do("/units", {**school, "short_name": "THPT C"}, 201)
 
 
-async def test_a_unit_aims_at_what_its_kind_is_given(without_engine, sqlite_database):
+async def test_a_unit_aims_at_what_its_kind_is_given(unit, sqlite_database):
     step = samples.opened_round(2023)
     rules, line = rule_packs().for_year(2023), replace(step.state.scores[0], unit_id="ban-dan-toc")
     kept_by = {"pack_id": rules.pack_id, "pack_sha256": rules.pack_sha256}
     launched = replace(step.state, stage=RoundStage.LAUNCHED, scores=(line,), **kept_by)
     sqlite_database.register.record_round(replace(step, state=launched))
-    unit = await program(without_engine, "ban-dan-toc")
     aims = {"unit_id": "ban-dan-toc", "award_ids": ["exemplary_commune"], "targets": "Dẫn đầu"}
     where = f"/rounds/{launched.id}/registrations"
     refused = await unit.act(where, aims)

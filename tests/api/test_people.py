@@ -157,10 +157,7 @@ async def test_only_an_administrator_keeps_accounts(without_engine, keeper, logi
     assert code(await other.act(f"{HERE}/access", WHY)) == (404, "unknown")
 
 
-async def test_one_changes_ones_own_password_with_the_present_one(
-    without_engine,
-):
-    unit = await program(without_engine, "ban-dan-toc")
+async def test_one_changes_ones_own_password_with_the_present_one(without_engine, unit):
     wrong = {"password": "không phải", "new_password": PASSWORD}
     assert code(await unit.act("/me/password", wrong)) == (401, "sign_in_refused")
     present = {"password": "suyton-demo", "new_password": "ban-dan-toc-2026"}
@@ -173,10 +170,9 @@ async def test_one_changes_ones_own_password_with_the_present_one(
 
 
 async def test_a_new_bloc_of_new_units_opens_its_first_year_without_a_file(
-    without_engine, keeper, sqlite_database
+    unit, office, keeper, sqlite_database
 ):
     """Units, bloc, members, leaders and the leader's officer are all entered through the API."""
-    office = await program(without_engine, "so-noi-vu")
     communes = [f"Ủy ban nhân dân xã {name}" for name in ("Ba Bể", "Chợ Rã", "Nam Mẫu")]
     for name in communes:
         founded = {"name": name, "decision_number": "1654/NQ-UBTVQH15"}
@@ -195,7 +191,6 @@ async def test_a_new_bloc_of_new_units_opens_its_first_year_without_a_file(
     assert (await keeper.act("/people", {**LAN, "office": f"unit_officer/{ids[0]}"})).is_success
     lan = sqlite_database.accounts.actor(LAN["login"])
     assert lan.holds(Role.BLOC_LEADER, "khoi-thi-dua-cac-xa/2026", datetime.now(UTC))
-    unit = await program(without_engine, "ban-dan-toc")
     assert code(await unit.act("/units", {"name": "x", "decision_number": "1"}))[0] == 403
     assert code(await unit.act("/blocs", {"name": "x"}))[0] == 403
 
@@ -213,8 +208,7 @@ async def test_the_only_administrator_who_lost_everything_gets_in_by_a_command(
     await joins(without_engine, f"/join/{code_}")
 
 
-async def test_a_name_that_nobody_can_read_is_refused(without_engine, keeper):
-    office = await program(without_engine, "so-noi-vu")
+async def test_a_name_that_nobody_can_read_is_refused(office, keeper):
     for name in (" ", "\u2028", "\u200b\ufeff", "\u202e"):
         answers = [
             await keeper.act("/people/van-thu/name", {"name": name}),

@@ -24,14 +24,14 @@ async def offices(person: Program) -> list[Json]:
     return (await person.read("/me"))["appointments"]
 
 
-async def test_a_substitute_acts_under_both_names_until_the_other_is_back(without_engine, keeper):
-    office = await program(without_engine, "so-noi-vu")
+async def test_a_substitute_acts_under_both_names_until_the_other_is_back(
+    without_engine, office, auditor, keeper
+):
     other = await program(without_engine, "so-y-te")
     assert code(await other.act("/movements", MOVEMENT)) == (403, "not_authorised")
     await office.do("/people/so-noi-vu/absences", AWAY)
 
     launched = await other.do("/movements", MOVEMENT, 201)
-    auditor = await program(without_engine, "kiem-toan")
     (entry,) = await auditor.read_list("/history", chain=launched["chain"])
     assert entry["entry"]["account_id"] == "so-y-te"
     assert entry["entry"]["facts"]["in_place_of"] == "so-noi-vu"

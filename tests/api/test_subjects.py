@@ -8,11 +8,7 @@ UNIT = "/subjects/ban-dan-toc"
 RATING: Json = {"kind": "rating", "content": {"year": 2022, "level": "excellent"}}
 
 
-async def test_a_unit_declares_and_the_standing_body_confirms_each_once(
-    without_engine,
-):
-    unit = await program(without_engine, "ban-dan-toc")
-    body = await program(without_engine, "so-noi-vu")
+async def test_a_unit_declares_and_the_standing_body_confirms_each_once(unit, office):
     before = (await unit.read(UNIT))["facts"]
     key = fresh_key()
     declared = await unit.act(f"{UNIT}/facts", RATING, key=key)
@@ -26,25 +22,21 @@ async def test_a_unit_declares_and_the_standing_body_confirms_each_once(
     assert (fact["standing"], fact["content"]["level"]) == ("declared", "excellent")
     address = f"{UNIT}/facts/{fact['id']}"
     assert code(await unit.act(f"{address}/confirm", {})) == (403, "not_authorised")
-    confirmed = await body.act(f"{address}/confirm", {})
+    confirmed = await office.act(f"{address}/confirm", {})
     assert confirmed.json()["stage"] == "confirmed"
-    assert code(await body.act(f"{address}/confirm", {})) == (409, "wrong_stage")
-    assert code(await body.act(f"{address}/strike", {"reason": " "})) == (422, "reason_missing")
-    struck = await body.act(f"{address}/strike", {"reason": "Nhầm năm"})
+    assert code(await office.act(f"{address}/confirm", {})) == (409, "wrong_stage")
+    assert code(await office.act(f"{address}/strike", {"reason": " "})) == (422, "reason_missing")
+    struck = await office.act(f"{address}/strike", {"reason": "Nhầm năm"})
     assert struck.json()["stage"] == "struck"
 
 
-async def test_only_the_standing_body_closes_a_year_and_only_once(
-    without_engine,
-):
-    unit = await program(without_engine, "ban-dan-toc")
-    body = await program(without_engine, "so-noi-vu")
+async def test_only_the_standing_body_closes_a_year_and_only_once(unit, office):
     address = f"{UNIT}/years/2019/close"
     assert code(await unit.act(address, {})) == (403, "not_authorised")
-    assert (await body.act(address, {})).json()["stage"] == "year_closed"
-    assert code(await body.act(address, {})) == (409, "wrong_stage")
-    assert code(await body.act(f"{UNIT}/years/1800/close", {})) == (422, "fact_invalid")
-    assert code(await body.act(f"{UNIT}/years/{10**25}/close", {})) == (422, "unrecordable")
+    assert (await office.act(address, {})).json()["stage"] == "year_closed"
+    assert code(await office.act(address, {})) == (409, "wrong_stage")
+    assert code(await office.act(f"{UNIT}/years/1800/close", {})) == (422, "fact_invalid")
+    assert code(await office.act(f"{UNIT}/years/{10**25}/close", {})) == (422, "unrecordable")
 
 
 IMPOSSIBLE: dict[str, Json] = {
@@ -67,8 +59,7 @@ IMPOSSIBLE: dict[str, Json] = {
 
 
 @pytest.mark.parametrize("field", IMPOSSIBLE)
-async def test_what_cannot_be_said_is_refused_by_its_field(without_engine, field):
-    unit = await program(without_engine, "ban-dan-toc")
+async def test_what_cannot_be_said_is_refused_by_its_field(unit, field):
     refused = await unit.act(f"{UNIT}/facts", IMPOSSIBLE[field])
     assert code(refused) == (422, "fact_invalid")
     assert refused.json()["facts"]["field"] == field
@@ -84,19 +75,15 @@ async def test_nobody_speaks_for_another_unit_or_reads_its_record(
         assert code(await stranger.ask("/subjects", unit_id="ban-dan-toc")) == (404, "unknown")
 
 
-async def test_a_subject_a_fact_and_a_paper_must_be_there(
-    without_engine,
-):
-    body = await program(without_engine, "so-noi-vu")
-    assert code(await body.ask("/subjects/nobody")) == (404, "unknown")
-    assert code(await body.act("/subjects/nobody/facts", RATING)) == (404, "unknown")
-    assert code(await body.act(f"{UNIT}/facts/f-0/confirm", {})) == (404, "unknown")
+async def test_a_subject_a_fact_and_a_paper_must_be_there(office):
+    assert code(await office.ask("/subjects/nobody")) == (404, "unknown")
+    assert code(await office.act("/subjects/nobody/facts", RATING)) == (404, "unknown")
+    assert code(await office.act(f"{UNIT}/facts/f-0/confirm", {})) == (404, "unknown")
     paper = {"sha256": "ab" * 32, "size": 1, "media_type": "application/pdf"}
-    missing = await body.act(f"{UNIT}/facts", RATING | {"evidence": paper})
+    missing = await office.act(f"{UNIT}/facts", RATING | {"evidence": paper})
     assert code(missing) == (422, "document_missing")
 
 
-async def test_a_unit_finds_its_own_subjects(without_engine):
-    unit = await program(without_engine, "ban-dan-toc")
+async def test_a_unit_finds_its_own_subjects(unit):
     (own,) = await unit.read_list("/subjects", unit_id="ban-dan-toc")
     assert (own["id"], own["kind"]) == ("ban-dan-toc", "collective")

@@ -3,16 +3,16 @@
 from datetime import UTC, datetime
 
 from suyton.persistence.book_order import OrderedLine
-from tests.api.callers import code, fresh_key, program
+from tests.api.callers import code, fresh_key
 from tests.fixtures.province import PASSWORD
 
 WANTED = {"name": "Phần mềm văn thư", "address": "https://vanthu.example.vn/suyton"}
 
 
-async def test_administrators_alone_keep_subscriptions(without_engine, sqlite_database):
-    auditor = await program(without_engine, "kiem-toan")
+async def test_administrators_alone_keep_subscriptions(
+    without_engine, auditor, keeper, sqlite_database
+):
     assert code(await auditor.act("/subscriptions", WANTED)) == (403, "not_authorised")
-    keeper = await program(without_engine, "quan-tri")
     for address in (
         "vanthu.example.vn",
         "ftp://vanthu.example.vn",
@@ -51,8 +51,8 @@ async def test_administrators_alone_keep_subscriptions(without_engine, sqlite_da
     assert list(sqlite_database.records.broken_links()) == []
 
 
-async def test_what_has_not_arrived_is_searched_and_sent_again(without_engine, sqlite_database):
-    keeper, now = await program(without_engine, "quan-tri"), datetime.now(UTC)
+async def test_what_has_not_arrived_is_searched_and_sent_again(keeper, sqlite_database):
+    now = datetime.now(UTC)
     begun = (await keeper.act("/subscriptions", WANTED)).json()
     id_ = begun["chain"].partition(":")[2]
     here, kept = f"/subscriptions/{id_}", sqlite_database.subscriptions

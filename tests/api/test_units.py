@@ -37,8 +37,7 @@ async def proposal(person: Program, **changed: str) -> dict[str, object]:
     return {**wanted, "dossier": await person.dossier(), **changed}
 
 
-async def test_a_mistyped_name_is_mended_without_a_decision(without_engine, sqlite_database):
-    keeper, office = [await program(without_engine, one) for one in ("quan-tri", "so-noi-vu")]
+async def test_a_mistyped_name_is_mended_without_a_decision(office, keeper, sqlite_database):
     address, mended = "/units/so-y-te/spelling", {"name": "Sở Y tế tỉnh", "short_name": "SYT"}
     assert (await keeper.act(address, mended)).is_success
     assert (await office.act("/units/so-y-te/names", NAME)).is_success
@@ -61,12 +60,11 @@ async def test_a_mistyped_name_is_mended_without_a_decision(without_engine, sqli
     ],
 )
 async def test_only_the_standing_body_enters_a_change_and_each_once(
-    without_engine, address, body, strangers
+    without_engine, office, address, body, strangers
 ):
     for login in sorted(strangers):
         person = await program(without_engine, login)
         assert code(await person.act(address, body)) == (403, "not_authorised"), login
-    office = await program(without_engine, "so-noi-vu")
     key = fresh_key()
     entered = await office.act(address, body, key=key)
     again = await office.act(address, body, key=key)
@@ -74,10 +72,7 @@ async def test_only_the_standing_body_enters_a_change_and_each_once(
     assert again.json() == entered.json()
 
 
-async def test_a_renamed_unit_is_shown_under_the_name_of_the_day_with_all_its_names(
-    without_engine,
-):
-    office = await program(without_engine, "so-noi-vu")
+async def test_a_renamed_unit_is_shown_under_the_name_of_the_day_with_all_its_names(office):
     await office.act("/units/ban-dan-toc/names", NAME)
     ahead = (TODAY + timedelta(days=9)).isoformat()
     later = {**NAME, "name": "Sở của ngày mai", "valid_from": ahead}
@@ -89,10 +84,7 @@ async def test_a_renamed_unit_is_shown_under_the_name_of_the_day_with_all_its_na
     assert listed["ban-dan-toc"] == "Sở Dân tộc và Tôn giáo"
 
 
-async def test_changes_that_cannot_be_are_refused_by_name(
-    without_engine,
-):
-    office = await program(without_engine, "so-noi-vu")
+async def test_changes_that_cannot_be_are_refused_by_name(office):
     here = "/units/ban-dan-toc"
     itself = {**MERGER, "successor_id": "ban-dan-toc"}
     assert code(await office.act(f"{here}/merger", itself)) == (422, "merger_cycle")
@@ -110,9 +102,8 @@ async def test_changes_that_cannot_be_are_refused_by_name(
 
 
 async def test_an_ended_unit_proposes_nothing_new_and_is_told_who_carries_on(
-    without_engine,
+    without_engine, office
 ):
-    office = await program(without_engine, "so-noi-vu")
     await office.act("/units/ban-dan-toc/merger", MERGER)
     await office.act("/units/cao-dang/dissolution", DISSOLUTION)
     merged = await program(without_engine, "ban-dan-toc")
@@ -125,26 +116,20 @@ async def test_an_ended_unit_proposes_nothing_new_and_is_told_who_carries_on(
     assert code(await dissolved.act("/nominations", ended)) == (409, "unit_dissolved")
 
 
-async def test_a_years_round_is_opened_by_that_years_leaders_alone(
-    without_engine,
-):
+async def test_a_years_round_is_opened_by_that_years_leaders_alone(without_engine, office):
     last = await program(without_engine, "truong-khoi")
     this = await program(without_engine, "pho-khoi")
     wanted = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": in_days(9)}
     assert code(await last.act("/rounds", wanted)) == (403, "not_authorised")
     # Whoever may do it gets as far as the engine, which is away here.
     assert code(await this.act("/rounds", wanted)) == (503, "engine_away")
-    office = await program(without_engine, "so-noi-vu")
     rotated = {"leader_unit_id": "so-giao-duc", "deputy_unit_id": "so-y-te"}
     await office.act("/blocs/vhxh/years/2024/leaders", rotated)
     assert code(await this.act("/rounds", wanted)) == (403, "not_authorised")
     assert code(await last.act("/rounds", wanted)) == (503, "engine_away")
 
 
-async def test_the_next_year_takes_over_the_members_that_still_are(
-    without_engine,
-):
-    office = await program(without_engine, "so-noi-vu")
+async def test_the_next_year_takes_over_the_members_that_still_are(office):
     await office.act("/units/cao-dang/dissolution", DISSOLUTION)
     address = "/blocs/vhxh/years/2025/leaders"
     alike = {"leader_unit_id": "so-y-te", "deputy_unit_id": "so-y-te"}

@@ -24,10 +24,8 @@ ROUND = "rounds/2023.vhxh"
 
 
 @pytest.fixture
-async def visitor_of_own(
-    populated: Registrar, tmp_path: Path
-) -> AsyncIterator[tuple[httpx.AsyncClient, Path]]:
-    """A browser at a service whose province keeps templates of its own, all of them faulty."""
+def own(tmp_path: Path) -> Path:
+    """The folder of a province that keeps templates of its own, all of them faulty."""
     own = tmp_path / "templates"
     (own / "offices").mkdir(parents=True)
     (own / "bloc_minutes.typ").write_text(
@@ -36,6 +34,14 @@ async def visitor_of_own(
     letter = docx.Document()
     letter.add_paragraph("Kính gửi {{ addresee }}")
     letter.save(str(own / "submission_letter.docx"))
+    return own
+
+
+@pytest.fixture
+async def visitor(
+    populated: Registrar, own: Path, tmp_path: Path
+) -> AsyncIterator[httpx.AsyncClient]:
+    """The standing body's browser at a service that draws by them."""
     settings = Settings.read(
         {
             "SUYTON_DATABASE_URL": "sqlite://",
@@ -54,7 +60,7 @@ async def visitor_of_own(
     )
     async with visit(app) as visitor:
         await sign_in(visitor, "so-noi-vu")
-        yield visitor, own
+        yield visitor
 
 
 @pytest.mark.parametrize(
@@ -77,14 +83,13 @@ async def visitor_of_own(
     ],
 )
 async def test_a_template_that_fails_is_named_with_its_line_and_field(
-    visitor_of_own,
+    visitor,
     address,
     page,
     template,
     line,
     problem,
 ):
-    visitor, _ = visitor_of_own
     answer = await visitor.get(f"{API}/{address}")
     told = answer.json()
     assert (answer.status_code, told["code"]) == (409, "template_failed")
@@ -96,17 +101,13 @@ async def test_a_template_that_fails_is_named_with_its_line_and_field(
 
 
 async def test_the_other_papers_are_drawn_by_our_templates(
-    visitor_of_own,
+    visitor,
 ):
-    visitor, _ = visitor_of_own
     assert (await visitor.get(f"{API}/{ROUND}/papers/vote_count_record")).status_code == 200
     assert (await visitor.get(f"{API}/decisions/d-1/drafts/decision")).status_code == 200
 
 
-async def test_an_office_that_cannot_be_read_is_named_with_its_key(
-    visitor_of_own,
-):
-    visitor, own = visitor_of_own
+async def test_an_office_that_cannot_be_read_is_named_with_its_key(visitor, own):
     (own / "offices" / "bac-kan.toml").write_text('province_id = "bac-kan"', "utf-8")
     told = (await visitor.get(f"{API}/{ROUND}/papers/vote_count_record")).json()
     assert told["code"] == "template_failed"

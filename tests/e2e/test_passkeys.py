@@ -13,9 +13,8 @@ from suyton.persistence.database import Database
 from tests.e2e.signing_in import send_password
 from tests.fixtures.browser import served, window
 from tests.fixtures.province import PASSWORD, settle
-from tests.fixtures.service import NO_SERVER, application, settings_for
+from tests.support.in_process import build_app
 from tests.support.not_run import needs_chromium
-from workflows.connection import connect
 
 pytestmark = needs_chromium
 
@@ -33,8 +32,8 @@ DEVICE = {
 async def site(sqlite_database: Database, tmp_path: Path) -> AsyncIterator[str]:
     """A service reached by a name: a key is bound to one."""
     settle(sqlite_database)
-    settings = settings_for(tmp_path)
-    app = application(settings, sqlite_database, await connect(NO_SERVER, lazy=True))
+    app = await build_app(sqlite_database, tmp_path)
+    settings = app.state.parts.settings
     async with served(app) as address:
         named = address.replace("127.0.0.1", "localhost")
         app.state.parts = replace(app.state.parts, settings=replace(settings, public_url=named))
