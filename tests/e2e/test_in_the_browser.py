@@ -11,68 +11,54 @@ pytestmark = needs_chromium
 
 PHONE = 360
 
-PAGES = (
-    ("ban-dan-toc", "/tasks"),
-    ("ban-dan-toc", "/nominations/2024.vhxh.ban-dan-toc.provincial_emulation_flag"),
-    (
-        "ban-dan-toc",
+PAGES = {
+    "ban-dan-toc": (
+        "/tasks",
+        "/nominations/2024.vhxh.ban-dan-toc.provincial_emulation_flag",
         "/rounds/2024.vhxh/proposal?unit_id=ban-dan-toc&award_id=provincial_emulation_flag",
+        "/nominations/2024.vhxh.ban-dan-toc.provincial_emulation_flag/history",
+        "/rules",
+        "/rules/2024-01/awards/provincial_emulation_flag",
+        "/rules/diff?a=2024-01&b=2025-07",
+        "/what-if?award_id=provincial_emulation_flag&year=2024&judge=yes",
     ),
-    ("pho-khoi", "/rounds/2024.vhxh/scores"),
-    ("truong-khoi", "/rounds/2023.vhxh"),
-    ("van-phong", "/rounds/2023.noi-chinh/sheets/van-phong"),
-    ("van-phong", "/rounds/2023.noi-chinh/score-table"),
-    ("van-phong", "/rounds/2023.noi-chinh/scores"),
-    ("van-phong", "/rounds/2023.noi-chinh/scores?wall=1"),
-    ("van-phong", "/rounds/2023.noi-chinh/checks"),
-    ("van-phong", "/blocs/noi-chinh"),
-    ("truong-khoi", "/rounds/2023.vhxh/ballots"),
-    ("so-cong-thuong", "/ballots/2024.kinh-te.b1"),
-    ("so-cong-thuong", "/ballots/2024.kinh-te.b1/turnout"),
-    ("so-noi-vu", "/tasks"),
-    ("so-noi-vu", "/nominations"),
-    ("so-noi-vu", "/search?q=dan+toc"),
-    (
-        "so-noi-vu",
+    "pho-khoi": ("/rounds/2024.vhxh/scores",),
+    "truong-khoi": ("/rounds/2023.vhxh", "/rounds/2023.vhxh/ballots"),
+    "van-phong": (
+        "/rounds/2023.noi-chinh/sheets/van-phong",
+        "/rounds/2023.noi-chinh/score-table",
+        "/rounds/2023.noi-chinh/scores",
+        "/rounds/2023.noi-chinh/scores?wall=1",
+        "/rounds/2023.noi-chinh/checks",
+        "/blocs/noi-chinh",
+    ),
+    "so-cong-thuong": ("/ballots/2024.kinh-te.b1", "/ballots/2024.kinh-te.b1/turnout"),
+    "so-noi-vu": (
+        "/tasks",
+        "/nominations",
+        "/search?q=dan+toc",
         "/many?act=return_for_supplement"
         "&nomination_id=2023.vhxh.so-van-hoa.provincial_certificate_of_merit",
+        "/decisions/new?award_id=provincial_certificate_of_merit",
+        "/units/ban-dan-toc",
+        "/blocs/vhxh",
+        "/subjects/ban-dan-toc",
     ),
-    ("pho-chu-tich", "/tasks"),
-    ("uy-vien-02", "/tasks"),
-    ("kiem-toan", "/tasks"),
-    ("kiem-toan", "/notices"),
-    ("so-noi-vu", "/decisions/new?award_id=provincial_certificate_of_merit"),
-    ("thu-ky", "/sittings/s-1"),
-    ("thu-ky", "/sittings/s-2"),
-    ("thu-ky", "/sittings/s-3"),
-    ("thu-ky", "/sittings/s-5"),
-    ("pho-chu-tich", "/decisions/d-1"),
-    ("pho-chu-tich", "/signing"),
-    ("pho-chu-tich", "/signing/running"),
-    ("pho-chu-tich", "/signing/ended"),
-    ("van-thu", "/signing"),
-    ("chu-tich", "/assignments"),
-    ("so-noi-vu", "/units/ban-dan-toc"),
-    ("so-noi-vu", "/blocs/vhxh"),
-    ("kiem-toan", "/history"),
-    ("so-noi-vu", "/subjects/ban-dan-toc"),
-    (
-        "ban-dan-toc",
-        "/nominations/2024.vhxh.ban-dan-toc.provincial_emulation_flag/history",
-    ),
-    ("ban-dan-toc", "/rules"),
-    ("ban-dan-toc", "/rules/2024-01/awards/provincial_emulation_flag"),
-    ("ban-dan-toc", "/rules/diff?a=2024-01&b=2025-07"),
-    ("ban-dan-toc", "/what-if?award_id=provincial_emulation_flag&year=2024&judge=yes"),
-)
+    "pho-chu-tich": ("/tasks", "/decisions/d-1", "/signing", "/signing/running", "/signing/ended"),
+    "uy-vien-02": ("/tasks",),
+    "kiem-toan": ("/tasks", "/notices", "/history"),
+    "thu-ky": ("/sittings/s-1", "/sittings/s-2", "/sittings/s-3", "/sittings/s-5"),
+    "van-thu": ("/signing",),
+    "chu-tich": ("/assignments",),
+}
 
 
-@pytest.mark.parametrize("login", dict(PAGES))
+@pytest.mark.parametrize("login", PAGES)
 async def test_pages_can_be_read_on_a_phone(browser, site, login):
     """No sideways scrolling, and every text stands out from its ground."""
     async with window(browser, site, width=PHONE, height=740) as page:
         await enter(page, login)
-        for address in (address for reader, address in PAGES if reader == login):
+        for address in PAGES[login]:
             await page.goto(address)
             assert await page.evaluate("document.documentElement.scrollWidth") <= PHONE, address
             assert await page.evaluate(FAINT_TEXTS) == [], address
