@@ -17,9 +17,7 @@ async def proposed(unit: Program, deed: str) -> str:
     return f"/nominations/{case}"
 
 
-async def test_only_an_agency_with_somebody_to_answer_is_consulted(
-    caller,
-):
+async def test_only_an_agency_with_somebody_to_answer_is_consulted(caller):
     where = await proposed(await program(caller, UNIT), "Chữa cháy")
     body = await program(caller, "so-noi-vu")
     asked = {"question": "Đã nộp đủ chưa?"}
@@ -28,9 +26,7 @@ async def test_only_an_agency_with_somebody_to_answer_is_consulted(
     await body.do(f"{where}/consultations", asked | {"agency_id": "bao-hiem"})
 
 
-async def test_a_matter_under_way_on_record_stops_an_appraisal_until_it_is_struck(
-    caller,
-):
+async def test_a_matter_under_way_on_record_stops_an_appraisal_until_it_is_struck(caller):
     unit, body = await program(caller, UNIT), await program(caller, "so-noi-vu")
     where = await proposed(unit, "Cứu hộ trong lũ")
     matter = {"kind": "hold", "content": {"cause": "inspection", "since": TODAY.isoformat()}}

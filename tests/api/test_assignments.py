@@ -39,9 +39,7 @@ async def test_only_the_chairman_gives_and_ends_an_assignment_each_once(
     assert code(await chairman.act(address, why)) == (409, "wrong_stage")
 
 
-async def test_programs_of_before_end_one_without_a_reason(
-    without_engine,
-):
+async def test_programs_of_before_end_one_without_a_reason(without_engine):
     chairman = await program(without_engine, "chu-tich")
     address = f"{API}/assignments/{await chairman.open_case('/assignments', WANTED)}"
     headers = chairman.headers | {"Idempotency-Key": fresh_key()}
@@ -50,9 +48,7 @@ async def test_programs_of_before_end_one_without_a_reason(
     assert (await without_engine.delete(address, headers=headers)).json() == ended.json()
 
 
-async def test_the_office_enters_what_the_chairman_has_signed_on_paper(
-    without_engine,
-):
+async def test_the_office_enters_what_the_chairman_has_signed_on_paper(without_engine):
     paper = {"number": "15/QĐ-UBND", "decided_on": in_days(-40)[:10]}
     past = {"valid_from": in_days(-40), "valid_to": in_days(-10)}
     wanted = WANTED | past | {"paper": paper}

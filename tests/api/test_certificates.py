@@ -26,9 +26,7 @@ async def test_nobody_is_given_a_key_by_the_administrator_of_another_province(
         assert sqlite_database.certificates.bound_to(holder, datetime.now(UTC)) == ()
 
 
-async def test_only_the_administrator_binds_and_ends_a_certificate_each_once(
-    without_engine,
-):
+async def test_only_the_administrator_binds_and_ends_a_certificate_each_once(without_engine):
     issued = Authority.root("CA thử nghiệm").issue("Người ký mới")
     wanted = {"holder": "pho-chu-tich", "certificate": _pem(issued)}
     ending = f"/certificates/{issued.fingerprint}/end"

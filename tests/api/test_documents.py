@@ -49,9 +49,7 @@ async def test_a_document_over_the_limit_is_refused(unit):
     assert longer.json()["facts"] == {"limit": str(UPLOAD_LIMIT_MB)}
 
 
-async def test_a_body_far_over_the_limit_is_cut_off_while_it_arrives(
-    without_engine,
-):
+async def test_a_body_far_over_the_limit_is_cut_off_while_it_arrives(without_engine):
     # No file, so that the store's own limit is not what answers; and no word of its length.
     async def body() -> AsyncIterator[bytes]:
         for _ in range(UPLOAD_LIMIT_MB * 6):

@@ -9,9 +9,7 @@ YEAR = 2021
 OPENING = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": in_days(5)}
 
 
-async def test_questions_are_answered_and_acts_are_told_to_come_back(
-    without_engine,
-):
+async def test_questions_are_answered_and_acts_are_told_to_come_back(without_engine):
     leader = await program(without_engine, "pho-khoi")
     for path in ("/me", "/units", "/blocs/vhxh", "/nominations", "/rounds", "/tasks", "/history"):
         assert (await leader.ask(path)).status_code == 200, path
@@ -20,9 +18,7 @@ async def test_questions_are_answered_and_acts_are_told_to_come_back(
     assert int(answer.headers["retry-after"]) > 0
 
 
-async def test_a_refusal_is_given_even_while_the_engine_is_away(
-    without_engine,
-):
+async def test_a_refusal_is_given_even_while_the_engine_is_away(without_engine):
     stranger = await program(without_engine, "ban-dan-toc")
     assert code(await stranger.act("/rounds", OPENING)) == (403, "not_authorised")
 

@@ -15,9 +15,7 @@ LABOUR = "excellent_labour_collective"
 SIGN_IN = {"login": "so-y-te", "password": PASSWORD}
 
 
-async def test_the_way_to_a_token_is_told_by_those_who_ask_for_one(
-    without_engine,
-):
+async def test_the_way_to_a_token_is_told_by_those_who_ask_for_one(without_engine):
     stranger = await without_engine.post(f"{API}/nominations", headers=ENGLISH)
     assert code(stranger) == (401, "not_signed_in")
     assert "POST /api/v1/tokens" in stranger.json()["detail"]

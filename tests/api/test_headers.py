@@ -43,9 +43,7 @@ async def test_nothing_but_styles_and_scripts_is_kept_by_a_browser_or_a_proxy(wi
     assert "max-age=31536000" in kept
 
 
-async def test_over_https_the_session_is_kept_under_a_name_no_other_host_can_set(
-    over_https,
-):
+async def test_over_https_the_session_is_kept_under_a_name_no_other_host_can_set(over_https):
     opened = await over_https.post("/sign-in", data=CHAIRMAN)
     assert "max-age=" in opened.headers["strict-transport-security"]
     for cookie in opened.headers.get_list("set-cookie"):

@@ -72,9 +72,7 @@ async def test_a_refusal_names_what_there_is_in_words(client, given, refusal, wo
     assert not [one for one in codes.split(", ") if one in problem["detail"]]
 
 
-async def test_a_key_used_for_another_act_on_the_case_is_refused(
-    client,
-):
+async def test_a_key_used_for_another_act_on_the_case_is_refused(client):
     unit = await program(client, "ban-dan-toc")
     key = fresh_key()
     body = await proposal(unit, "ban-dan-toc")
@@ -111,9 +109,7 @@ async def test_an_act_without_a_key_is_not_done(client):
     assert code(missing) == (404, "unknown")
 
 
-async def test_a_withdrawn_nomination_says_so_and_may_be_proposed_again(
-    client,
-):
+async def test_a_withdrawn_nomination_says_so_and_may_be_proposed_again(client):
     unit = await program(client, "so-lao-dong")
     body, key = await proposal(unit, "so-lao-dong"), fresh_key()
     first = await unit.act("/nominations", body, key=key)

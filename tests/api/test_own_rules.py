@@ -55,9 +55,7 @@ async def test_a_rule_is_set_once_however_often_it_is_sent_and_taken_back(keeper
     assert list(sqlite_database.records.broken_links()) == []
 
 
-async def test_less_than_the_law_is_refused_with_the_clause_in_either_language(
-    keeper,
-):
+async def test_less_than_the_law_is_refused_with_the_clause_in_either_language(keeper):
     below = QUORUM | {"value": ["1/2"]}
     for language, words in (("vi", "không được thấp hơn"), ("en", "not for less")):
         answer = await keeper.act(f"{HERE}/rules", below, language=language)

@@ -47,9 +47,7 @@ async def handed_in(client: httpx.AsyncClient) -> tuple[Program, Json]:
     return unit, (await unit.upload("Quyết định.pdf", "evidence", PROOF)).json()
 
 
-async def test_until_a_case_names_it_a_file_is_for_its_sender_and_auditors(
-    without_engine,
-):
+async def test_until_a_case_names_it_a_file_is_for_its_sender_and_auditors(without_engine):
     unit, _ = await handed_in(without_engine)
     assert (await unit.ask(ADDRESS)).content == PROOF
     assert (await (await program(without_engine, "kiem-toan")).ask(ADDRESS)).content == PROOF
@@ -58,9 +56,7 @@ async def test_until_a_case_names_it_a_file_is_for_its_sender_and_auditors(
         assert code(await stranger.ask(ADDRESS)) == (404, "unknown"), login
 
 
-async def test_once_a_record_names_it_a_file_is_for_those_who_read_the_record(
-    without_engine,
-):
+async def test_once_a_record_names_it_a_file_is_for_those_who_read_the_record(without_engine):
     unit, reference = await handed_in(without_engine)
     await unit.do(f"{UNIT}/facts", RATING | {"evidence": reference}, 201)
     assert (await (await program(without_engine, "so-noi-vu")).ask(ADDRESS)).content == PROOF
@@ -70,9 +66,7 @@ async def test_once_a_record_names_it_a_file_is_for_those_who_read_the_record(
         assert code(await stranger.ask(ADDRESS)) == (404, "unknown"), login
 
 
-async def test_naming_anothers_file_is_no_way_to_read_it(
-    without_engine,
-):
+async def test_naming_anothers_file_is_no_way_to_read_it(without_engine):
     _, reference = await handed_in(without_engine)
     thief = await program(without_engine, "so-y-te")
     named = await thief.act("/subjects/so-y-te/facts", RATING | {"evidence": reference})
@@ -80,9 +74,7 @@ async def test_naming_anothers_file_is_no_way_to_read_it(
     assert code(await thief.ask(ADDRESS)) == (404, "unknown")
 
 
-async def test_naming_anothers_file_in_a_hidden_field_is_no_way_either(
-    without_engine,
-):
+async def test_naming_anothers_file_in_a_hidden_field_is_no_way_either(without_engine):
     _, reference = await handed_in(without_engine)
     page = await open_as(without_engine, "so-y-te", "/subjects/so-y-te")
     form = next(one for one in page.forms if one.fields.get("fact_kind") == ["rating"])
@@ -94,9 +86,7 @@ async def test_naming_anothers_file_in_a_hidden_field_is_no_way_either(
     assert (await without_engine.get(address)).status_code == 404
 
 
-async def test_a_page_gives_a_file_to_nobody_else_either(
-    without_engine,
-):
+async def test_a_page_gives_a_file_to_nobody_else_either(without_engine):
     await handed_in(without_engine)
     address = ADDRESS.replace("/documents/", "/papers/")
     await sign_in(without_engine, "ban-dan-toc")
@@ -136,9 +126,7 @@ def test_a_dossier_is_for_those_who_read_the_nomination(sqlite_database, reader,
     assert sight.may_fetch(reader, PAPER.sha256, NOW) is may
 
 
-def test_the_paper_of_a_decision_is_for_everyone_with_an_account_once_it_is_issued(
-    sqlite_database,
-):
+def test_the_paper_of_a_decision_is_for_everyone_with_an_account_once_it_is_issued(sqlite_database):
     settle(sqlite_database)
     register, unit = sqlite_database.register, officer("so-tai-chinh")
     sight = FileSight(HeldFiles(), sqlite_database)

@@ -17,9 +17,7 @@ def text_of(word: bytes) -> str:
     return "\n".join(one.text for one in docx.Document(io.BytesIO(word)).paragraphs)
 
 
-async def test_the_form_gives_the_letter_and_the_report_of_what_is_typed(
-    caller,
-):
+async def test_the_form_gives_the_letter_and_the_report_of_what_is_typed(caller):
     await sign_in(caller, "so-khoa-hoc")
     asked = {name: WANTED[name] for name in ("award_id", "unit_id", "kind")}
     page = (await caller.get("/proposals", params=asked)).text

@@ -196,10 +196,7 @@ async def test_a_new_bloc_of_new_units_opens_its_first_year_without_a_file(
 
 
 async def test_the_only_administrator_who_lost_everything_gets_in_by_a_command(
-    without_engine,
-    sqlite_url,
-    tmp_path,
-    capsys,
+    without_engine, sqlite_url, tmp_path, capsys
 ):
     asked = {"SUYTON_DATABASE_URL": sqlite_url, "SUYTON_STORE_DIR": str(tmp_path)}
     assert renew_access(asked, tmp_path, "nobody", "Mất điện thoại") == 2

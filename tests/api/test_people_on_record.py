@@ -14,9 +14,7 @@ async def proposal(unit: Program, unit_id: str) -> Json:
     return await unit.sudden_proposal(unit_id, "Cứu người") | person
 
 
-async def test_a_person_put_forward_has_a_record_that_their_unit_keeps(
-    caller,
-):
+async def test_a_person_put_forward_has_a_record_that_their_unit_keeps(caller):
     unit, other = await program(caller, "bao-hiem"), await program(caller, "cao-dang")
     assert code(await unit.ask(f"/subjects/{PERSON}")) == (404, "unknown")
     proposed = await unit.act("/nominations", await proposal(unit, "bao-hiem"))

@@ -137,9 +137,7 @@ async def test_an_act_asks_for_the_key_on_its_page_as_it_does_by_the_api(visitor
             assert answers == (asked, asked), (name_of(one.request), by_program.text)
 
 
-async def test_a_link_to_choose_a_password_is_shown_to_who_may_act_alone(
-    visitor,
-):
+async def test_a_link_to_choose_a_password_is_shown_to_who_may_act_alone(visitor):
     visitor.showed_it(timedelta(0))
     assert (await visitor.act("/people", NEW)).status_code == 201
     address = f"{API}/people/{NEW['login']}/link"

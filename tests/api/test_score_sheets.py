@@ -49,9 +49,7 @@ PROOF = pdf("sheets")
 """Handed in by nobody else."""
 
 
-async def test_a_year_is_scored_by_the_table_from_adoption_to_the_conference(
-    client,
-):
+async def test_a_year_is_scored_by_the_table_from_adoption_to_the_conference(client):
     leader, unit, other = [await program(client, one) for one in (LEADER, UNIT, OTHER)]
     proof = (await unit.upload("minh-chung.pdf", "evidence", PROOF)).json()
     await the_table_is_adopted(leader, unit, proof)
@@ -172,8 +170,6 @@ async def three_sheets_are_shown(unit: Program, proof: Json) -> None:
     assert mine["cross"]["lines"][0]["reason"] == "Một chỉ tiêu chậm"
 
 
-async def test_the_sheets_of_another_bloc_are_as_if_they_did_not_exist(
-    client,
-):
+async def test_the_sheets_of_another_bloc_are_as_if_they_did_not_exist(client):
     stranger = await program(client, "so-y-te")
     assert code(await stranger.ask(f"{ROUND}/sheets")) == (404, "unknown")

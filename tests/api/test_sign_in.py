@@ -15,9 +15,7 @@ UNIT = {"login": "ban-dan-toc", "password": PASSWORD}
 ASSIGNMENT = {"signer_id": "pho-chu-tich", "valid_from": in_days(-1)}
 
 
-async def test_a_session_reads_by_its_cookie_and_acts_only_with_its_csrf_token(
-    without_engine,
-):
+async def test_a_session_reads_by_its_cookie_and_acts_only_with_its_csrf_token(without_engine):
     wanted = {"login": "chu-tich", "password": PASSWORD}
     opened = await without_engine.post(f"{API}/session", json=wanted)
     assert opened.status_code == 201
@@ -39,9 +37,7 @@ async def test_a_session_reads_by_its_cookie_and_acts_only_with_its_csrf_token(
     assert done.status_code == 201, done.text
 
 
-async def test_signing_out_ends_the_session_in_the_records_too(
-    without_engine,
-):
+async def test_signing_out_ends_the_session_in_the_records_too(without_engine):
     opened = await without_engine.post(f"{API}/session", json=UNIT)
     cookie = without_engine.cookies["suyton_session"]
     headers = {"X-CSRF-Token": opened.json()["csrf"]}
@@ -56,9 +52,7 @@ async def test_a_login_opens_in_capitals_too(without_engine, login):
     assert opened.status_code == 201
 
 
-async def test_a_wrong_login_and_a_wrong_password_are_answered_alike(
-    without_engine,
-):
+async def test_a_wrong_login_and_a_wrong_password_are_answered_alike(without_engine):
     address = f"{API}/session"
     wrong = await without_engine.post(address, json=UNIT | {"password": "no"})
     nobody = await without_engine.post(address, json=UNIT | {"login": "nobody"})
@@ -66,9 +60,7 @@ async def test_a_wrong_login_and_a_wrong_password_are_answered_alike(
     assert wrong.json() == nobody.json()
 
 
-async def test_a_token_admits_a_program_until_it_is_given_back(
-    without_engine,
-):
+async def test_a_token_admits_a_program_until_it_is_given_back(without_engine):
     unit = await program(without_engine, "ban-dan-toc")
     known = await unit.read_list("/tokens")
     assert [one["name"] for one in known] == ["test"]
@@ -108,9 +100,7 @@ async def guessed(browser: httpx.AsyncClient, times: int = 1) -> Counter[int]:
     return Counter([answer.status_code for answer in await asyncio.gather(*tries)])
 
 
-async def test_after_some_wrong_passwords_even_the_right_one_must_wait(
-    without_engine,
-):
+async def test_after_some_wrong_passwords_even_the_right_one_must_wait(without_engine):
     assert await guessed(without_engine, HEARD) == {401: HEARD}
     answer = await without_engine.post(f"{API}/session", json=UNIT)
     assert code(answer) == (429, "too_many_attempts")
@@ -121,9 +111,7 @@ async def test_after_some_wrong_passwords_even_the_right_one_must_wait(
     assert (await without_engine.post(f"{API}/session", json=other)).status_code == 201
 
 
-async def test_guesses_at_the_same_instant_are_no_more_than_one_after_another(
-    without_engine,
-):
+async def test_guesses_at_the_same_instant_are_no_more_than_one_after_another(without_engine):
     assert await guessed(without_engine, 60) == {401: HEARD, 429: 60 - HEARD}
 
 
@@ -163,17 +151,13 @@ async def test_guessing_here_locks_nobody_out_elsewhere(without_engine):
     assert (await elsewhere.post("/sign-in", data=UNIT)).status_code == 303
 
 
-async def test_the_addresses_of_one_ipv6_line_guess_as_one(
-    without_engine,
-):
+async def test_the_addresses_of_one_ipv6_line_guess_as_one(without_engine):
     neighbours = [someone_at(f"2001:db8::{one:x}", without_engine) for one in range(HEARD + 1)]
     heard = [await guessed(one) for one in neighbours]
     assert heard == [{401: 1}] * HEARD + [{429: 1}]
 
 
-async def test_guesses_from_everywhere_are_stopped_and_a_known_browser_is_let_in(
-    without_engine,
-):
+async def test_guesses_from_everywhere_are_stopped_and_a_known_browser_is_let_in(without_engine):
     own = someone_at("203.0.113.1", without_engine)
     assert (await own.post("/sign-in", data=UNIT)).status_code == 303
     many = [someone_at(f"198.51.100.{one}", without_engine) for one in range(12)]
@@ -188,9 +172,7 @@ async def test_guesses_from_everywhere_are_stopped_and_a_known_browser_is_let_in
     )
 
 
-async def test_a_browser_is_known_for_its_own_account_alone(
-    without_engine,
-):
+async def test_a_browser_is_known_for_its_own_account_alone(without_engine):
     assert (await without_engine.post("/sign-in", data=UNIT)).status_code == 303
     chairman = {"login": "chu-tich", "password": "no"}
     for one in range(5):
@@ -200,17 +182,13 @@ async def test_a_browser_is_known_for_its_own_account_alone(
     assert (await without_engine.post(f"{API}/session", json=chairman)).status_code == 429
 
 
-async def test_one_address_does_not_try_everybodys_password(
-    without_engine,
-):
+async def test_one_address_does_not_try_everybodys_password(without_engine):
     names = [{"login": f"nobody-{one}", "password": "no"} for one in range(41)]
     answers = [await without_engine.post(f"{API}/session", json=one) for one in names]
     assert [one.status_code for one in answers] == [401] * 40 + [429]
 
 
-async def test_another_site_cannot_use_up_a_browsers_guesses(
-    without_engine,
-):
+async def test_another_site_cannot_use_up_a_browsers_guesses(without_engine):
     sent = {"sec-fetch-site": "cross-site"}
     for _ in range(HEARD + 1):
         answer = await without_engine.post("/sign-in", data=WRONG, headers=sent)
@@ -240,9 +218,7 @@ async def test_a_token_that_only_reads_does_no_act(without_engine):
     assert token["used_at"], "its owner sees when it was last used"
 
 
-async def test_a_token_that_only_reads_asks_what_would_be(
-    without_engine,
-):
+async def test_a_token_that_only_reads_asks_what_would_be(without_engine):
     """The question is posted, being long, and changes nothing."""
     wanted = {"login": "so-y-te", "password": PASSWORD, "name": "t", "reads_only": True}
     answer = await without_engine.post(f"{API}/tokens", json=wanted)

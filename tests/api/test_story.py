@@ -8,9 +8,7 @@ from suyton.demo.story import play
 
 
 @pytest.mark.timeout(300)
-async def test_the_story_comes_out_as_the_article_says_and_playing_it_again_does_nothing(
-    played,
-):
+async def test_the_story_comes_out_as_the_article_says_and_playing_it_again_does_nothing(played):
     entries = len(list(played.database.records.chain("round:2023.vhxh")))
     again: list[str] = []
     assert await asyncio.to_thread(play, played.base_url, echo=again.append) == 0, "\n".join(again)

@@ -65,9 +65,7 @@ async def test_what_cannot_be_said_is_refused_by_its_field(unit, field):
     assert refused.json()["facts"]["field"] == field
 
 
-async def test_nobody_speaks_for_another_unit_or_reads_its_record(
-    without_engine,
-):
+async def test_nobody_speaks_for_another_unit_or_reads_its_record(without_engine):
     for login in ("so-y-te", "truong-khoi", "quan-tri"):
         stranger = await program(without_engine, login)
         assert code(await stranger.act(f"{UNIT}/facts", RATING)) == (404, "unknown"), login

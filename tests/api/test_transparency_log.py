@@ -35,9 +35,7 @@ async def test_a_stranger_sees_the_log_grow_and_keeps_what_it_saw(service, book,
     assert (tmp_path / "witness").stat().st_mode & 0o077 == 0
 
 
-async def test_tiles_are_kept_for_good_and_the_checkpoint_for_seconds(
-    caller,
-):
+async def test_tiles_are_kept_for_good_and_the_checkpoint_for_seconds(caller):
     answer = await caller.get("/log/checkpoint")
     assert answer.headers["content-type"] == "text/plain; charset=utf-8"
     assert answer.headers["cache-control"] == "public, max-age=5"

@@ -55,9 +55,7 @@ async def test_a_unit_is_offered_both_years(visitor):
     assert form.value("year") == str(ENDED)
 
 
-async def test_whoever_leads_a_bloc_begins_the_year_that_ended_first(
-    visitor,
-):
+async def test_whoever_leads_a_bloc_begins_the_year_that_ended_first(visitor):
     await sign_in(visitor, MEMBERS[0])
     text = (await open_page(visitor, "/tasks")).text
     assert re.findall(r"(\d{4})\s+Chưa mở kỳ xét", text) == [str(ENDED), str(RUNS)]

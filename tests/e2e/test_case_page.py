@@ -27,9 +27,7 @@ async def text(visitor: httpx.AsyncClient, login: str, address: str) -> str:
     return answer.text
 
 
-async def test_the_unit_reads_why_its_case_came_back_and_is_led_to_mend_it(
-    visitor,
-):
+async def test_the_unit_reads_why_its_case_came_back_and_is_led_to_mend_it(visitor):
     page = read_page(await text(visitor, "so-y-te", RETURNED))
     assert "Thiếu xác nhận thuế" in page.text
     assert page.form("resubmit").action == f"{RETURNED}/acts/resubmit"
@@ -74,9 +72,7 @@ async def test_a_file_handed_in_is_seen_as_our_picture_and_given_as_a_file_alone
     assert (await visitor.get(f"/papers/{paper.sha256}?page=1")).status_code == 404
 
 
-async def test_a_paper_that_cannot_be_opened_leaves_the_page_whole(
-    visitor,
-):
+async def test_a_paper_that_cannot_be_opened_leaves_the_page_whole(visitor):
     page = read_page(await text(visitor, "so-noi-vu", RETURNED))
     handed_in = next(one for one in page.links if one.startswith(f"{RETURNED}?paper=abab"))
     assert "không mở được để xem" in await text(visitor, "so-noi-vu", handed_in)

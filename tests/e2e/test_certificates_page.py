@@ -8,9 +8,7 @@ from tests.support.pki import Authority
 from tests.support.plain_papers import SECRET, bind_plain, signed_by
 
 
-async def test_a_signers_certificate_is_bound_from_its_file_and_ended(
-    visitor,
-):
+async def test_a_signers_certificate_is_bound_from_its_file_and_ended(visitor):
     authority = Authority.root("CA thử nghiệm")
     issued = authority.issue("Phó Chủ tịch mới")
     page = await open_as(visitor, "quan-tri", "/certificates")

@@ -7,9 +7,7 @@ from sqlalchemy import text
 from tests.e2e.signing_in import sign_in
 
 
-async def test_auditors_and_administrators_find_it_and_nobody_else_does(
-    visitor,
-):
+async def test_auditors_and_administrators_find_it_and_nobody_else_does(visitor):
     for login, sees in {"kiem-toan": True, "quan-tri": True, "so-noi-vu": False}.items():
         visitor.cookies.clear()
         await sign_in(visitor, login)

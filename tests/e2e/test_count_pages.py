@@ -32,9 +32,7 @@ async def test_the_bloc_reads_totals_arithmetic_both_lists_and_how_to_count_agai
     assert count_file.sum_of(count_file.to_text(published)) in page
 
 
-async def test_the_file_behind_the_page_is_the_one_that_can_be_counted_again(
-    visitor,
-):
+async def test_the_file_behind_the_page_is_the_one_that_can_be_counted_again(visitor):
     await sign_in(visitor, "ban-dan-toc")
     (link,) = [one for one in (await open_page(visitor, COUNT)).links if "/api/" in one]
     answer = await visitor.get(link)
@@ -86,8 +84,6 @@ async def test_who_has_cast_no_paper_has_no_receipt(visitor, login):
     assert (await visitor.get("/api/v1/receipts")).json()["items"] == []
 
 
-async def test_receipts_are_shown_to_nobody_who_has_not_signed_in(
-    visitor,
-):
+async def test_receipts_are_shown_to_nobody_who_has_not_signed_in(visitor):
     assert (await visitor.get("/api/v1/receipts")).status_code == 401
     assert (await visitor.get("/receipts")).status_code == 303

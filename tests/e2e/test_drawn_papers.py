@@ -189,9 +189,7 @@ async def test_a_paper_that_there_is_not_yet_is_called_by_its_name(visitor, addr
     assert WORDING.term("vi", "drawn", code) in answer.json()["detail"]
 
 
-async def test_the_bloc_reads_a_members_letter_and_not_the_report_of_its_record(
-    visitor,
-):
+async def test_the_bloc_reads_a_members_letter_and_not_the_report_of_its_record(visitor):
     await sign_in(visitor, "truong-khoi")
     case = f"{API}/nominations/{FLAG_OF}/papers"
     assert (await visitor.get(f"{case}/submission_letter")).status_code == 200
@@ -213,9 +211,7 @@ async def test_the_page_of_fields_tells_what_the_program_is_told(visitor, langua
             assert all(line in shown for line in field["written"].splitlines())
 
 
-async def test_the_page_of_fields_marks_the_bases_that_were_not_confirmed(
-    visitor,
-):
+async def test_the_page_of_fields_marks_the_bases_that_were_not_confirmed(visitor):
     await sign_in(visitor, "ban-dan-toc")
     visitor.cookies.set("language", "en")
     shown = (await open_page(visitor, "/drafts/fields")).text
@@ -227,9 +223,7 @@ async def test_the_page_of_fields_marks_the_bases_that_were_not_confirmed(
     assert shown.count("not checked against the text") == len(open_ones) > 0
 
 
-async def test_the_template_in_use_is_there_to_begin_another_from(
-    visitor,
-):
+async def test_the_template_in_use_is_there_to_begin_another_from(visitor):
     await sign_in(visitor, "ban-dan-toc")
     for address in (f"{API}/drafts/decision/template", "/drafts/decision/papers/template"):
         answer = await visitor.get(address)
@@ -268,9 +262,7 @@ def test_what_a_sitting_recommends_is_laid_before_the_chairman(sqlite_database):
         assert "93,33%" in told
 
 
-async def test_an_office_sees_its_papers_before_anybody_is_awarded(
-    visitor,
-):
+async def test_an_office_sees_its_papers_before_anybody_is_awarded(visitor):
     await sign_in(visitor, "quan-tri")
     page = (await visitor.get("/provinces/bac-kan/templates")).text
     for kind in ("decision", "certificate", "money_table"):

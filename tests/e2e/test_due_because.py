@@ -15,9 +15,7 @@ async def test_the_case_beside_the_queue_says_why_it_is_due(visitor):
     assert f"theo {APPRAISAL}" in await text(visitor, "so-noi-vu", "/tasks?act=pass_appraisal")
 
 
-async def test_a_returned_case_says_until_when_and_that_its_clock_stands_still(
-    visitor,
-):
+async def test_a_returned_case_says_until_when_and_that_its_clock_stands_still(visitor):
     page = await text(visitor, "so-noi-vu", f"/nominations/{RETURNED}/history")
     assert "theo mức chung của Suy Tôn, vì tỉnh chưa đặt riêng" in page
     assert "Thời hạn của cơ quan xét đang dừng vì hồ sơ đã trả lại" in page

@@ -44,9 +44,7 @@ async def test_what_was_returned_and_why(visitor):
     assert "Thẩm định đạt" not in lines
 
 
-async def test_a_unit_learns_who_signed_its_award_and_nothing_of_others(
-    visitor,
-):
+async def test_a_unit_learns_who_signed_its_award_and_nothing_of_others(visitor):
     await sign_in(visitor, "ban-dan-toc")
     _, page = await asked(visitor, "Ai ký cho Ban Dân tộc năm 2023")
     assert "Vi Thị Hoài An ký" in page
@@ -88,9 +86,7 @@ def test_every_deed_is_made_of_lines_that_the_book_knows():
     assert {tag for tags in DEEDS.values() for tag in tags} - known == set()
 
 
-async def test_a_decision_is_found_by_its_number_as_it_is_printed(
-    visitor,
-):
+async def test_a_decision_is_found_by_its_number_as_it_is_printed(visitor):
     await sign_in(visitor, "kiem-toan")
     address, page = await asked(visitor, "Ai ký Quyết định số 1/QĐ–UBND?")
     assert address["chain"][0].startswith("decision:")

@@ -40,9 +40,7 @@ async def test_a_unit_reads_why_its_dossier_came_back(visitor):
     assert "Bị trả lại: Thiếu xác nhận thuế" in (await open_as(visitor, "so-y-te", "/tasks")).words
 
 
-async def test_the_queue_is_narrowed_by_its_address_and_shows_the_case_that_it_names(
-    visitor,
-):
+async def test_the_queue_is_narrowed_by_its_address_and_shows_the_case_that_it_names(visitor):
     whole = (await open_as(visitor, "so-noi-vu", "/tasks")).words
     assert "Xác nhận thông tin" in whole
     narrowed = f"/tasks?act=pass_appraisal&case=nomination:{WAITS_FOR_OFFICE}"
@@ -53,9 +51,7 @@ async def test_the_queue_is_narrowed_by_its_address_and_shows_the_case_that_it_n
     assert len(re.findall("Chọn Sở", (await visitor.get("/tasks?act=pass_appraisal")).text)) == 1
 
 
-async def test_a_list_is_found_by_words_without_diacritics_and_sorted_both_ways(
-    visitor,
-):
+async def test_a_list_is_found_by_words_without_diacritics_and_sorted_both_ways(visitor):
     assert "3 đề nghị" in (await open_as(visitor, "so-noi-vu", "/nominations?text=dan+toc")).words
     rising = (await open_page(visitor, "/nominations?order=name")).words
     falling = (await open_page(visitor, "/nominations?order=-name")).words
@@ -118,9 +114,7 @@ async def test_who_mistyped_an_address_is_told_what_there_is(visitor):
     assert stranger.status_code == 404
 
 
-async def test_a_page_is_kept_under_a_name_with_a_count_and_dropped_again(
-    visitor,
-):
+async def test_a_page_is_kept_under_a_name_with_a_count_and_dropped_again(visitor):
     await sign_in(visitor, "kiem-toan")
     address = "/nominations?only=open&award_id=provincial_emulation_flag"
     form = next(one for one in (await open_page(visitor, address)).forms if one.action == "/links")

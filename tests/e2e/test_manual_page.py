@@ -9,9 +9,7 @@ from tests.e2e.page_reading import read_page
 HEAVIEST = 250_000
 
 
-async def test_every_operation_stands_in_the_group_that_its_tag_names(
-    without_engine,
-):
+async def test_every_operation_stands_in_the_group_that_its_tag_names(without_engine):
     document = (await without_engine.get(f"{API}/openapi.json")).json()
     described = {told["operationId"] for one in document["paths"].values() for told in one.values()}
     shown: list[str] = []
@@ -35,9 +33,7 @@ async def test_what_is_looked_for_is_found_without_script(without_engine, langua
     assert not [one for one in read_page(none.text).links if "#nominations" in one]
 
 
-async def test_an_operation_shows_what_it_needs_and_how_a_shell_calls_it(
-    without_engine,
-):
+async def test_an_operation_shows_what_it_needs_and_how_a_shell_calls_it(without_engine):
     headers = {"Accept-Language": "en"}
     page = read_page((await without_engine.get(f"{API}/docs/propose", headers=headers)).text)
     assert "award_id string Required" in page.words

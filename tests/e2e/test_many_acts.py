@@ -44,9 +44,7 @@ def asked(*case_ids: str) -> ManyActs:
     return ManyActs("m1", "so-noi-vu", "return_for_supplement", case_ids, "/nominations", NOW)
 
 
-async def test_each_case_gets_its_own_result_and_sent_twice_it_is_done_once(
-    database,
-):
+async def test_each_case_gets_its_own_result_and_sent_twice_it_is_done_once(database):
     desk = Desk()
     doer = ManyActsRunner(database.personal)
 

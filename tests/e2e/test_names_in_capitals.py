@@ -29,15 +29,7 @@ FOUNDED = {"decision_number": "1/QĐ-UBND", "kind": "department"}
         (UNIT, MEDAL, "propose", "subject_name", "NGUYỄN VĂN AN", "Nguyễn Văn An"),
     ],
 )
-async def test_a_form_asks_whether_it_is_meant_so(
-    clerk,
-    login,
-    address,
-    act,
-    field,
-    typed,
-    better,
-):
+async def test_a_form_asks_whether_it_is_meant_so(clerk, login, address, act, field, typed, better):
     form = (await open_as(clerk, login, address)).form(act)
     known = {"found_unit": FOUNDED, "admit_person": NEW, "propose": PERSON}.get(act, {})
     answer = await send(clerk, form, {**known, field: typed})

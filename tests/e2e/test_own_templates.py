@@ -83,12 +83,7 @@ async def visitor(
     ],
 )
 async def test_a_template_that_fails_is_named_with_its_line_and_field(
-    visitor,
-    address,
-    page,
-    template,
-    line,
-    problem,
+    visitor, address, page, template, line, problem
 ):
     answer = await visitor.get(f"{API}/{address}")
     told = answer.json()
@@ -100,9 +95,7 @@ async def test_a_template_that_fails_is_named_with_its_line_and_field(
     assert template in read_page(shown.text).text
 
 
-async def test_the_other_papers_are_drawn_by_our_templates(
-    visitor,
-):
+async def test_the_other_papers_are_drawn_by_our_templates(visitor):
     assert (await visitor.get(f"{API}/{ROUND}/papers/vote_count_record")).status_code == 200
     assert (await visitor.get(f"{API}/decisions/d-1/drafts/decision")).status_code == 200
 

@@ -120,9 +120,7 @@ def check(page: PageRead, address: str) -> None:
             assert len(form.value("key")) == 32, f"{address}: {form.action} lacks its key"
 
 
-async def test_what_is_out_of_sight_is_answered_as_if_it_did_not_exist(
-    visitor,
-):
+async def test_what_is_out_of_sight_is_answered_as_if_it_did_not_exist(visitor):
     await sign_in(visitor, "so-cong-thuong")
     for hidden in (
         "/nominations/2023.vhxh.ban-dan-toc.provincial_emulation_flag",
@@ -137,9 +135,7 @@ async def test_what_is_out_of_sight_is_answered_as_if_it_did_not_exist(
         assert read_page(answer.text).headings
 
 
-async def test_a_page_asked_for_without_signing_in_leads_to_the_door_and_back(
-    visitor,
-):
+async def test_a_page_asked_for_without_signing_in_leads_to_the_door_and_back(visitor):
     answer = await visitor.get("/rounds/2024.vhxh")
     assert answer.status_code == 303
     assert answer.headers["location"] == "/sign-in?next=/rounds/2024.vhxh"

@@ -20,9 +20,7 @@ NEW = {
 HOA = NEW | {"login": "tran.thi.hoa", "name": "Trần Thị Hoa", "office": "chairman/bac-kan"}
 
 
-async def test_somebody_is_added_and_joins_by_the_link_on_their_page(
-    visitor,
-):
+async def test_somebody_is_added_and_joins_by_the_link_on_their_page(visitor):
     form = (await open_as(visitor, "quan-tri", "/people")).form("admit_person")
     answer = await visitor.post(form.action, data=form.fields | NEW)
     assert answer.headers["location"] == "/people/nguyen.thi.lan", answer.text
@@ -49,9 +47,7 @@ async def test_somebody_is_added_and_joins_by_the_link_on_their_page(
     assert (await visitor.get(address)).status_code == 409
 
 
-async def test_nobody_becomes_chairman_unless_chosen_and_looked_at(
-    visitor,
-):
+async def test_nobody_becomes_chairman_unless_chosen_and_looked_at(visitor):
     form = (await open_as(visitor, "quan-tri", "/people")).form("admit_person")
     assert form.fields["office"] == [""], "nobody is given an office by default"
     refused = await visitor.post(form.action, data=form.fields | HOA | {"office": ""})
@@ -64,9 +60,7 @@ async def test_nobody_becomes_chairman_unless_chosen_and_looked_at(
     assert "Chưa có vai trò nào" in (await visitor.get("/people/chu-tich")).text
 
 
-async def test_the_leaving_page_lists_what_waits_in_each_office(
-    visitor,
-):
+async def test_the_leaving_page_lists_what_waits_in_each_office(visitor):
     page = await open_as(visitor, "quan-tri", "/people/so-noi-vu/leaving")
     form = page.form("dismiss_person")
     office = next(name for name in form.fields if name.startswith("successor:"))
@@ -76,9 +70,7 @@ async def test_the_leaving_page_lists_what_waits_in_each_office(
     assert "Cán bộ cơ quan thường trực" in (await visitor.get("/people/van-thu")).text
 
 
-async def test_one_changes_ones_password_and_is_signed_out_elsewhere(
-    visitor,
-):
+async def test_one_changes_ones_password_and_is_signed_out_elsewhere(visitor):
     await sign_in(visitor, "van-thu")
     elsewhere = dict(visitor.cookies)
     visitor.cookies.clear()
@@ -107,9 +99,7 @@ async def test_a_link_that_never_was_says_what_to_do(visitor):
         assert "Hãy nhờ người quản trị cấp liên kết mới" in answer.text
 
 
-async def test_people_get_all_that_is_kept_of_them_and_nothing_of_others(
-    visitor,
-):
+async def test_people_get_all_that_is_kept_of_them_and_nothing_of_others(visitor):
     page = await open_as(visitor, "so-y-te", "/account")
     form = page.form("choose_mail")
     await visitor.post(form.action, data=form.fields | {"address": "lan@example.vn"})

@@ -44,9 +44,7 @@ def history(populated: Registrar) -> None:
         records.confirm(subject, name, body, f"c-{name}", populated.now)
 
 
-async def test_a_unit_sees_what_it_and_its_people_are_due_for_and_what_lacks(
-    visitor,
-):
+async def test_a_unit_sees_what_it_and_its_people_are_due_for_and_what_lacks(visitor):
     page = await open_as(visitor, UNIT, "/prospects")
     assert "Bác sĩ Lan" in page.text
     assert "Sở Y tế" in page.text
@@ -72,9 +70,7 @@ async def test_programs_are_told_the_same(visitor):
     assert answer.json()["items"] == []
 
 
-async def test_the_standing_body_sees_every_unit_and_then_its_people(
-    visitor,
-):
+async def test_the_standing_body_sees_every_unit_and_then_its_people(visitor):
     every = await open_as(visitor, "so-noi-vu", "/prospects")
     assert "Sở Y tế" in every.text
     assert "Bác sĩ Lan" not in every.text
@@ -87,9 +83,7 @@ async def test_nobody_sees_whom_another_unit_might_put_forward(visitor):
     assert "Bác sĩ Lan" not in (await visitor.get(f"/prospects?unit_id={UNIT}")).text
 
 
-async def test_whoever_has_waited_longest_for_an_award_stands_first(
-    visitor,
-):
+async def test_whoever_has_waited_longest_for_an_award_stands_first(visitor):
     """Of a unit with its people; the table can be taken along."""
     await sign_in(visitor, "so-noi-vu")
     assert "Ai chưa được khen?" in (await visitor.get("/units")).text

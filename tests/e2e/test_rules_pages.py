@@ -35,9 +35,7 @@ async def test_every_award_of_every_pack_answers_as_json(visitor):
         assert all(one["source"] for one in answer.json()["provisions"]), address
 
 
-async def test_a_provision_shows_its_source_and_that_nobody_checked_it(
-    visitor,
-):
+async def test_a_provision_shows_its_source_and_that_nobody_checked_it(visitor):
     await sign_in(visitor, "ban-dan-toc")
     address = f"/rules/{EDITIONS[1].id}/awards/provincial_emulation_flag"
     page = (await visitor.get(address)).text
@@ -73,9 +71,7 @@ async def test_two_packs_are_compared_provision_by_provision(visitor):
     assert all(one["before"] != one["after"] for one in found)
 
 
-async def test_whoever_keeps_the_province_is_offered_its_own_rules_and_nobody_else(
-    visitor,
-):
+async def test_whoever_keeps_the_province_is_offered_its_own_rules_and_nobody_else(visitor):
     for login, status in (("quan-tri", 200), ("so-noi-vu", 404), ("chu-tich", 404)):
         await sign_in(visitor, login)
         for address in ("/rules/own", "/rules/own/council_ballot.quorum"):

@@ -17,9 +17,7 @@ from tests.e2e.signing_in import open_as, sign_in
 from tests.persistence import samples
 
 
-async def test_three_sheets_stand_side_by_side_with_reasons_and_evidence(
-    visitor,
-):
+async def test_three_sheets_stand_side_by_side_with_reasons_and_evidence(visitor):
     await sign_in(visitor, CHECKED)
     answer = await visitor.get(f"/rounds/{ROUND}/sheets/{CHECKED}")
     text = read_page(answer.text).text
@@ -40,18 +38,14 @@ async def test_a_nomination_shows_its_units_points_by_criterion(visitor, populat
     assert "Một chỉ tiêu chậm 60 58 57,5" in " ".join(text.split())
 
 
-async def test_the_round_says_for_whom_the_first_place_decides_and_how_equals_are_placed(
-    visitor,
-):
+async def test_the_round_says_for_whom_the_first_place_decides_and_how_equals_are_placed(visitor):
     text = (await open_as(visitor, LEADER, f"/rounds/{ROUND}/scores")).text
     assert "Cờ thi đua của Ủy ban nhân dân tỉnh: chỉ đơn vị đứng đầu bảng điểm" in text
     assert "vì theo Luật 06/2022/QH15 Điều 26 khoản 1" in text
     assert "Khi bằng tổng điểm: đồng hạng." in text
 
 
-async def test_the_conference_finds_each_difference_with_its_reason_and_adopts_there(
-    visitor,
-):
+async def test_the_conference_finds_each_difference_with_its_reason_and_adopts_there(visitor):
     await sign_in(visitor, LEADER)
     for earlier in ("adoption", "sheet-adoption"):
         answer = await visitor.get(f"/rounds/{ROUND}/{earlier}")
@@ -65,9 +59,7 @@ async def test_the_conference_finds_each_difference_with_its_reason_and_adopts_t
     )
 
 
-async def test_the_big_screen_shows_what_differs_and_offers_nothing(
-    visitor,
-):
+async def test_the_big_screen_shows_what_differs_and_offers_nothing(visitor):
     await sign_in(visitor, LEADER)
     answer = await visitor.get(f"/rounds/{ROUND}/scores?wall=1")
     page = read_page(answer.text)
@@ -122,9 +114,7 @@ def _in_order(given: tuple[SheetLine, ...]) -> list[SheetLine]:
     return [by_code[one.code] for one in TABLE.criteria]
 
 
-async def test_a_faulty_file_is_answered_with_every_fault_and_fills_nothing(
-    clerk,
-):
+async def test_a_faulty_file_is_answered_with_every_fault_and_fills_nothing(clerk):
     here = f"/rounds/{ROUND}/sheets/{CHECKED}"
     form = (await open_as(clerk, CHECKED, here)).form("read_sheet")
     data = {name: values[0] for name, values in form.fields.items() if name != "file"}

@@ -23,9 +23,7 @@ async def test_each_person_is_given_what_lies_before_them(clerk):
     assert "Không có văn bản nào chờ ký" in page.text
 
 
-async def test_the_paper_is_on_the_desk_with_whom_how_much_and_on_whose_behalf(
-    clerk,
-):
+async def test_the_paper_is_on_the_desk_with_whom_how_much_and_on_whose_behalf(clerk):
     page = await open_as(clerk, "pho-chu-tich", "/signing?act=sign&decision_id=d-1")
     assert "/decisions/d-1/papers/drawn/draft" in page.links
     picture = await clerk.get("/decisions/d-1/papers/drawn/draft?page=1")
@@ -66,9 +64,7 @@ async def test_only_what_its_reader_says_is_read(clerk, populated):
     assert "xem lại trước" not in (await open_page(clerk, "/signing")).text
 
 
-async def test_what_has_changed_on_the_open_page_is_neither_read_nor_signed(
-    clerk,
-):
+async def test_what_has_changed_on_the_open_page_is_neither_read_nor_signed(clerk):
     form = (await open_as(clerk, "pho-chu-tich", "/signing")).form("sign")
     typed = {"which": "this", "secret": "x", "words": "0" * 64}
     answer = await send(clerk, form, typed)
@@ -103,9 +99,7 @@ async def test_without_a_paper_or_the_right_pin_nothing_begins_and_the_desk_says
     assert app.state.parts.database.signing_batches.latest("pho-chu-tich") == before
 
 
-async def test_a_batch_under_way_looks_again_by_itself_and_an_ended_one_does_not(
-    clerk,
-):
+async def test_a_batch_under_way_looks_again_by_itself_and_an_ended_one_does_not(clerk):
     await sign_in(clerk, "pho-chu-tich")
     running = await clerk.get("/signing/running")
     assert running.headers["refresh"] == "2"
@@ -117,9 +111,7 @@ async def test_a_batch_under_way_looks_again_by_itself_and_an_ended_one_does_not
     assert "Việc này chỉ làm được ở bước" in ended.text
 
 
-async def test_another_s_batch_is_answered_as_if_it_did_not_exist(
-    visitor,
-):
+async def test_another_s_batch_is_answered_as_if_it_did_not_exist(visitor):
     form = (await open_as(visitor, "pho-chu-tich", "/signing/running")).form("stop")
     await sign_in(visitor, "chu-tich")
     assert (await visitor.get("/signing/running")).status_code == 404
@@ -138,9 +130,7 @@ async def test_the_title_of_what_is_out_of_sight_is_not_told(visitor, app):
     assert page.text.count("Văn bản ngoài phạm vi được xem") == 1
 
 
-async def test_the_administrator_reads_what_waits_for_a_signer_before_dismissing_them(
-    visitor,
-):
+async def test_the_administrator_reads_what_waits_for_a_signer_before_dismissing_them(visitor):
     page = await open_as(visitor, "quan-tri", "/people/pho-chu-tich/leaving")
     assert "Đang chờ chính người này: Ký quyết định (" in page.form("dismiss_person").text
 

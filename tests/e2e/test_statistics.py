@@ -34,9 +34,7 @@ async def test_the_honours_can_be_taken_along(visitor):
     assert [str(cell) for cell in list(book.worksheets[0].values)[1]] == row
 
 
-async def test_programs_get_the_same_figures_within_their_sight(
-    visitor,
-):
+async def test_programs_get_the_same_figures_within_their_sight(visitor):
     await sign_in(visitor, "ban-dan-toc")
     own = (await visitor.get("/api/v1/statistics?year=2023")).json()
     assert [one["unit_id"] for one in own["honoured"]] == ["ban-dan-toc"]

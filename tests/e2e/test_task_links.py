@@ -31,9 +31,7 @@ async def test_every_task_leads_to_its_form(visitor, populated, login):
         assert not place or place in read_page(answer.text).ids, f"{address} for {task.act}"
 
 
-async def test_once_the_bloc_has_a_table_a_unit_is_led_to_its_sheet(
-    visitor,
-):
+async def test_once_the_bloc_has_a_table_a_unit_is_led_to_its_sheet(visitor):
     await sign_in(visitor, AWAITED)
     address, answer = await followed(visitor, f"/rounds/{BY_TABLE}/mine/submit_self_score")
     assert address == f"/rounds/{BY_TABLE}/sheets/{AWAITED}"

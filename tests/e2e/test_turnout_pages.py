@@ -27,9 +27,7 @@ async def test_the_council_reads_how_many_members_are_awaited(visitor):
     assert "Đang chờ 13/13 thành viên đến " in page.words
 
 
-async def test_the_live_page_loads_itself_anew_and_bears_no_paper(
-    visitor,
-):
+async def test_the_live_page_loads_itself_anew_and_bears_no_paper(visitor):
     await sign_in(visitor, "so-cong-thuong")
     live = await visitor.get(f"{BLOC_BALLOT}/turnout")
     assert live.headers["refresh"] == "15"
@@ -51,9 +49,7 @@ async def test_a_strangers_turnout_does_not_exist(visitor):
     assert (await visitor.get("/ballots/none/turnout")).status_code == 404
 
 
-async def test_what_a_written_opinion_says_is_not_shown_while_the_box_is_open(
-    visitor,
-):
+async def test_what_a_written_opinion_says_is_not_shown_while_the_box_is_open(visitor):
     page = (await open_as(visitor, "thu-ky", "/sittings/s-1")).words
     assert "nội dung được công bố khi kiểm phiếu" in page
     assert not [said for said in ("Đồng ý", "Nhất trí") if said in page]
@@ -92,9 +88,7 @@ async def test_no_answer_holds_a_choice_or_a_partial_total_while_the_box_is_open
         assert not set(re.findall(r'"([^"]*)"', json.dumps(one))) & {*Choice}
 
 
-async def test_a_sitting_voted_item_by_item_leads_to_the_count_of_each(
-    visitor,
-):
+async def test_a_sitting_voted_item_by_item_leads_to_the_count_of_each(visitor):
     page = await open_as(visitor, "thu-ky", "/sittings/s-6")
     (address,) = [link for link in page.links if re.fullmatch(r"/ballots/s-6.*/count", link)]
     assert "Mọi điều đều khớp" in (await open_page(visitor, address)).words

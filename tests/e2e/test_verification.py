@@ -10,9 +10,7 @@ NOTHING = "7K3M9QXT24NZ"
 API = "/api/v1"
 
 
-async def test_the_code_of_an_issued_paper_tells_what_the_paper_says(
-    visitor,
-):
+async def test_the_code_of_an_issued_paper_tells_what_the_paper_says(visitor):
     page = await visitor.get(f"/verify/{ISSUED}")
     assert page.status_code == 200
     told = read_page(page.text).text

@@ -64,9 +64,7 @@ async def test_a_claim_whose_facts_all_hold_is_eligible_with_its_pack_way_and_pa
     assert populated.database.records.chains() == before
 
 
-async def test_a_missing_fact_leaves_the_answer_open_and_names_what_would_change_it(
-    visitor,
-):
+async def test_a_missing_fact_leaves_the_answer_open_and_names_what_would_change_it(visitor):
     body = {**BODY, "facts": {**FACTS, "ratings": FACTS["ratings"][:1]}}
     verdict = (await asked(visitor, body)).json()["verdict"]
     assert verdict["answer"] == "cannot_tell"

@@ -21,9 +21,7 @@ async def causes(visitor: httpx.AsyncClient, login: str, case: str = AWARDED) ->
     return {one["entry"]["tag"]: one["caused_by"] for one in lines}
 
 
-async def test_programs_hear_who_signed_for_whom_and_under_which_number(
-    visitor,
-):
+async def test_programs_hear_who_signed_for_whom_and_under_which_number(visitor):
     found = await causes(visitor, "kiem-toan")
     signed = found["decision:nomination:awarded"]
     assert signed["tag"] == "signer:decision:signed"

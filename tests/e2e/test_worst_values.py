@@ -261,12 +261,7 @@ OPERATIONS = (*table.NOMINATIONS, *table.ROUNDS, *table.SHEETS, *table.SITTINGS,
     [one for one in OPERATIONS if one.example and not isinstance(one, OpeningOperation)],
     ids=lambda one: f"{one.request.procedure.noun}-{name_of(one.request)}",
 )
-async def test_an_act_of_a_program_is_refused_or_done(
-    operation,
-    visitor,
-    populated,
-    monkeypatch,
-):
+async def test_an_act_of_a_program_is_refused_or_done(operation, visitor, populated, monkeypatch):
     request, noun = operation.request, operation.request.procedure.noun
 
     async def sent(case: Any, body: Json) -> str:

@@ -29,9 +29,7 @@ async def test_every_figure_opens_the_cases_that_it_counts(visitor):
         assert f"{count} đề nghị" in listed, address
 
 
-async def test_movements_are_counted_with_the_years_that_blocs_launched(
-    visitor,
-):
+async def test_movements_are_counted_with_the_years_that_blocs_launched(visitor):
     await sign_in(visitor, "so-noi-vu")
     for year, row, name in ((2026, "09", "Chuyển đổi số 2026-2030"), (2025, "04", "kinh-te")):
         page = (await visitor.get(f"/statistics/tables/0601?year={year}")).text
