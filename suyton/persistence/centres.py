@@ -25,7 +25,7 @@ from suyton.domain.units.centre import (
 from suyton.domain.units.organisation import Province
 from suyton.domain.units.own_papers import OwnPapers
 from suyton.persistence.book import NOBODY, append_entry, find_receipt_by_key, lock_chain
-from suyton.persistence.mapping import from_columns, to_columns
+from suyton.persistence.mapping import from_row, to_row
 from suyton.persistence.register_queries import read_provinces
 from suyton.persistence.rulebooks import own_rules
 from suyton.persistence.signing import Series, continue_from, next_number
@@ -51,9 +51,7 @@ class Centres(Queries):
         wanted = select(ProvinceRow, OwnPapersRow.said).outerjoin(OwnPapersRow, said)
         with self._transactions.read() as session:
             found = session.execute(wanted.where(ProvinceRow.id == province_id)).one_or_none()
-            return (
-                (Province(**from_columns(found[0], Province)), found[1]) if found else (None, None)
-            )
+            return (from_row(found[0], Province), found[1]) if found else (None, None)
 
     def laid_files(self) -> Mapping[str, DocumentReference]:
         """Find the files that every machine of the service needs, each by its place."""
@@ -83,7 +81,7 @@ class Centres(Queries):
             taken = taken.where(HandoverRow.province_id == province_id)
         with self._transactions.read() as session:
             rows = session.scalars(taken.order_by(HandoverRow.received_on.desc()))
-            return tuple(Handover(**from_columns(row, Handover)) for row in rows)
+            return tuple(from_row(row, Handover) for row in rows)
 
     def handover_of(self, chain: str) -> Handover | None:
         """Find the handover by which the archive took a dossier, whoever made it, or None."""
@@ -107,8 +105,7 @@ class Centres(Queries):
                 request, act = replace(request, actor=founder), replace(act, actor=founder)
                 account.name = founder.name
                 (held,) = founder.appointments
-                held_row = to_columns(held, AppointmentRow)
-                session.add(AppointmentRow(account_id=account.id, **held_row))
+                session.add(to_row(held, AppointmentRow, account_id=account.id))
             # As they are now that nobody else writes them.
             own = session.get(OwnPapersRow, case.province.id)
             case = replace(case, papers=own.said if own else None)
@@ -121,11 +118,10 @@ class Centres(Queries):
                 session.merge(OwnPapersRow(province_id=case.province.id, said=step.state.papers))
             if isinstance(request, FoundProvince | SeatCouncil | DemandKeys):
                 province, council = step.state.province, step.state.council
-                session.merge(ProvinceRow(**to_columns(province, ProvinceRow)))
-                session.merge(CouncilRow(**to_columns(council, CouncilRow)))
+                session.merge(to_row(province, ProvinceRow))
+                session.merge(to_row(council, CouncilRow))
             if taken := step.state.handover:
-                columns = to_columns(taken, HandoverRow)
-                session.add(HandoverRow(province_id=case.province.id, key=key, **columns))
+                session.add(to_row(taken, HandoverRow, province_id=case.province.id, key=key))
             if step.state.rules != case.rules:
                 _keep_rules(session, case.province.id, case.rules, step.state.rules)
             return append_entry(session, head, step.entry, NOBODY)

@@ -6,7 +6,7 @@ from sqlalchemy import func, select, tuple_
 
 from suyton.domain.audit import Entry
 from suyton.domain.task import Task
-from suyton.persistence.book import sealed_from, task_from
+from suyton.persistence.mapping import from_row
 from suyton.persistence.tables.book import ChainRow, EntryRow, TaskRow
 from suyton.persistence.transactions import Transactions
 
@@ -35,14 +35,14 @@ class ChangeQueries:
             .limit(MOST)
         )
         with self._transactions.read() as session:
-            return tuple(sealed_from(row).entry for row in session.scalars(asked))
+            return tuple(from_row(row, Entry) for row in session.scalars(asked))
 
     def written_at(self, places: Collection[tuple[str, int]]) -> Mapping[tuple[str, int], Entry]:
         """Find the lines at these places of their cases; one that is not written yet is left out."""
         asked = select(EntryRow).where(tuple_(EntryRow.chain, EntryRow.sequence).in_(places))
         with self._transactions.read() as session:
             return {
-                (row.chain, row.sequence): sealed_from(row).entry for row in session.scalars(asked)
+                (row.chain, row.sequence): from_row(row, Entry) for row in session.scalars(asked)
             }
 
     def latest_task(self) -> int:
@@ -54,4 +54,4 @@ class ChangeQueries:
         """Tasks given after that one, by their numbers."""
         asked = select(TaskRow).where(TaskRow.id > number).order_by(TaskRow.id).limit(MOST)
         with self._transactions.read() as session:
-            return {row.id: task_from(row) for row in session.scalars(asked)}
+            return {row.id: from_row(row, Task) for row in session.scalars(asked)}

@@ -7,7 +7,7 @@ from sqlalchemy import delete, select, update
 
 from suyton.domain.documents import DocumentReference
 from suyton.persistence.book import insert_unless_there
-from suyton.persistence.mapping import from_columns, to_columns
+from suyton.persistence.mapping import from_row, to_columns
 from suyton.persistence.tables.documents import FormDraftRow, Typed
 from suyton.persistence.transactions import Transactions
 
@@ -68,4 +68,4 @@ class FormDrafts:
             wanted = wanted.where(FormDraftRow.place == place)
         with self._transactions.read() as session:
             rows = session.scalars(wanted.order_by(FormDraftRow.saved_at.desc()))
-            return tuple(FormDraft(**from_columns(row, FormDraft)) for row in rows)
+            return tuple(from_row(row, FormDraft) for row in rows)

@@ -6,7 +6,7 @@ from datetime import date, datetime, timedelta
 from sqlalchemy import delete, or_, select
 
 from suyton.domain.letters import LetterTopic, MailWish, Rhythm
-from suyton.persistence.mapping import from_columns, to_columns
+from suyton.persistence.mapping import from_row, to_row
 from suyton.persistence.tables.bodies import AccountRow
 from suyton.persistence.tables.personal import LetterRow, MailWishRow
 from suyton.persistence.transactions import Queries
@@ -40,13 +40,13 @@ class Letters(Queries):
         """Return which letters the person wants. None where they want none."""
         with self._transactions.read() as session:
             row = session.get(MailWishRow, account_id)
-            return MailWish(**from_columns(row, MailWish)) if row else None
+            return from_row(row, MailWish) if row else None
 
     def choose(self, wish: MailWish) -> None:
         """Write there from now on; nowhere, where the address is empty."""
         with self._transactions.write() as session:
             if wish.address:
-                session.merge(MailWishRow(**to_columns(wish, MailWishRow)))
+                session.merge(to_row(wish, MailWishRow))
             else:
                 of_theirs = MailWishRow.account_id == wish.account_id
                 session.execute(delete(MailWishRow).where(of_theirs))
@@ -61,14 +61,14 @@ class Letters(Queries):
             .order_by(MailWishRow.account_id)
         )
         with self._transactions.read() as session:
-            return tuple(MailWish(**from_columns(row, MailWish)) for row in session.scalars(found))
+            return tuple(from_row(row, MailWish) for row in session.scalars(found))
 
     def written(self, account_id: str) -> tuple[Letter, ...]:
         """List the letters that went out to this person in the last weeks, the latest first."""
         theirs = select(LetterRow).where(LetterRow.account_id == account_id)
         with self._transactions.read() as session:
             rows = session.scalars(theirs.order_by(LetterRow.sent_at.desc()))
-            return tuple(Letter(**from_columns(row, Letter)) for row in rows)
+            return tuple(from_row(row, Letter) for row in rows)
 
     def put_off(self, day: date) -> tuple[tuple[Letter, MailWish], ...]:
         """List the letters of this day that are to be tried again, each with where it goes now."""
@@ -81,7 +81,7 @@ class Letters(Queries):
         )
         with self._transactions.read() as session:
             return tuple(
-                (Letter(**from_columns(one, Letter)), MailWish(**from_columns(wish, MailWish)))
+                (from_row(one, Letter), from_row(wish, MailWish))
                 for one, wish in session.execute(found)
             )
 
@@ -89,5 +89,5 @@ class Letters(Queries):
         """Keep a letter that went out. The person's older ones go after a month."""
         old = (LetterRow.account_id == letter.account_id, LetterRow.day < letter.day - KEPT)
         with self._transactions.write() as session:
-            session.merge(LetterRow(**to_columns(letter, LetterRow)))
+            session.merge(to_row(letter, LetterRow))
             session.execute(delete(LetterRow).where(*old))

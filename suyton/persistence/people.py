@@ -31,7 +31,7 @@ from suyton.persistence.book import (
     insert_unless_there,
     lock_chain,
 )
-from suyton.persistence.mapping import from_columns, to_columns
+from suyton.persistence.mapping import from_row, to_columns, to_row
 from suyton.persistence.passwords import NOT_CHOSEN, no_password
 from suyton.persistence.register_queries import (
     carried_by,
@@ -138,10 +138,7 @@ def _keep(session: Session, after: Person, *, ends_access: bool, at: datetime) -
     session.flush()
     session.execute(delete(AppointmentRow).where(AppointmentRow.account_id == after.id))
     session.execute(delete(AppointmentRow).where(AppointmentRow.in_place_of == after.id))
-    session.add_all(
-        AppointmentRow(account_id=after.id, **to_columns(one, AppointmentRow))
-        for one in after.offices
-    )
+    session.add_all(to_row(one, AppointmentRow, account_id=after.id) for one in after.offices)
     for one in after.stand_ins:
         held = {"account_id": one.account_id, **to_columns(one.held, AppointmentRow)}
         # Whoever holds it themselves from that very moment stands in for nobody.
@@ -177,10 +174,10 @@ def _people(session: Session, rows: Iterable[AccountRow]) -> list[Person]:
         .order_by(AppointmentRow.valid_from, AppointmentRow.role, AppointmentRow.scope_id)
     )
     for one in found:
-        held[one.account_id].append(Appointment(**from_columns(one, Appointment)))
+        held[one.account_id].append(from_row(one, Appointment))
     stand_ins: dict[str, list[Substitute]] = {account_id: [] for account_id in ids}
     for one in session.scalars(select(AppointmentRow).where(AppointmentRow.in_place_of.in_(ids))):
-        there = Substitute(one.account_id, Appointment(**from_columns(one, Appointment)))
+        there = Substitute(one.account_id, from_row(one, Appointment))
         stand_ins[one.in_place_of].append(there)
     every, homes = read_provinces(session), _homes(session)
     chains = select(ChainRow.chain, ChainRow.length).where(

@@ -10,6 +10,7 @@ from suyton.domain.authority import Actor
 from suyton.domain.errors import IdempotencyKeyReused
 from suyton.domain.many import ManyActs
 from suyton.persistence.book import insert_unless_there
+from suyton.persistence.mapping import from_row
 from suyton.persistence.register_queries import require_found
 from suyton.persistence.tables.book import EntryRow, NoticeRow
 from suyton.persistence.tables.personal import (
@@ -71,7 +72,7 @@ class Personal:
         )
         with self._transactions.read() as session:
             rows = session.scalars(wanted.order_by(KeptLinkRow.id).limit(MOST_LINKS))
-            links = tuple(KeptLink(row.id, row.name, row.address) for row in rows)
+            links = tuple(from_row(row, KeptLink) for row in rows)
             return Sidebar(links, session.scalar(unseen) or 0)
 
     def reasons_given(self, account_id: str, tags: Collection[str]) -> tuple[str, ...]:

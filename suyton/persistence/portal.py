@@ -6,7 +6,7 @@ from datetime import datetime
 
 from sqlalchemy import delete, select
 
-from suyton.persistence.mapping import from_columns
+from suyton.persistence.mapping import from_row
 from suyton.persistence.tables.subscriptions import UntoldRow
 from suyton.persistence.transactions import Queries
 
@@ -28,9 +28,7 @@ class PortalBacklog(Queries):
         """List by chain all dossiers that wait aside. They are few."""
         with self._transactions.read() as session:
             rows = session.scalars(select(UntoldRow).order_by(UntoldRow.place))
-            return {
-                row.chain: PortalBacklogItem(**from_columns(row, PortalBacklogItem)) for row in rows
-            }
+            return {row.chain: from_row(row, PortalBacklogItem) for row in rows}
 
     def keep(self, one: PortalBacklogItem) -> None:
         with self._transactions.write() as session:

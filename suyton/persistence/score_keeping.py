@@ -9,7 +9,7 @@ from suyton.domain.audit import BrokenLink, Entry, SealedEntry
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.score_table import ScoreSheet
 from suyton.persistence.book import insert_unless_there, note_uses
-from suyton.persistence.mapping import from_columns, to_columns
+from suyton.persistence.mapping import from_row, to_columns, to_row
 from suyton.persistence.tables.cases import ScoreSheetRow, ScoreTableRow
 
 
@@ -18,8 +18,8 @@ def keep_table(session: Session, round_: BlocRound) -> None:
     session.flush()  # what is kept refers to the round's row
     table = round_.table
     if table and not session.get(ScoreTableRow, (round_.id, table.version)):
-        values = to_columns(table, ScoreTableRow) | {"sha256": table.sha256}
-        session.add(ScoreTableRow(round_id=round_.id, content=table, **values))
+        row = to_row(table, ScoreTableRow, round_id=round_.id, sha256=table.sha256, content=table)
+        session.add(row)
 
 
 def keep_sheets(session: Session, round_id: str, sheets: Sequence[ScoreSheet]) -> None:
@@ -44,7 +44,7 @@ def sheets_of(session: Session, round_: BlocRound) -> Mapping[str, ScoreSheet]:
             ScoreSheetRow.round_id == round_.id, ScoreSheetRow.sha256.in_(standing)
         )
     )
-    return {row.sha256: _sheet(row) for row in rows}
+    return {row.sha256: from_row(row, ScoreSheet) for row in rows}
 
 
 def broken_sheet(session: Session, chain: str, entries: Sequence[SealedEntry]) -> BrokenLink | None:
@@ -53,7 +53,7 @@ def broken_sheet(session: Session, chain: str, entries: Sequence[SealedEntry]) -
     if noun != "round":
         return None
     rows = session.scalars(select(ScoreSheetRow).where(ScoreSheetRow.round_id == round_id))
-    whole = {row.sha256 for row in rows if _sheet(row).sha256 == row.sha256}
+    whole = {row.sha256 for row in rows if from_row(row, ScoreSheet).sha256 == row.sha256}
     for sealed in entries:
         if not _list_sheets(sealed.entry) <= whole:
             return BrokenLink(chain, sealed.sequence, "a sheet that it names is gone or altered")
@@ -67,7 +67,3 @@ def _list_sheets(entry: Entry) -> set[str]:
         for name, sha256 in entry.facts.items()
         if name == "sheet_sha256" or name.endswith(":sheet")
     }
-
-
-def _sheet(row: ScoreSheetRow) -> ScoreSheet:
-    return ScoreSheet(**from_columns(row, ScoreSheet))

@@ -46,7 +46,7 @@ from suyton.persistence.book import (
     insert_unless_there,
     lock_chain,
 )
-from suyton.persistence.mapping import from_columns, to_columns
+from suyton.persistence.mapping import from_row, to_columns, to_row
 from suyton.persistence.tables.bodies import AssignmentRow, OwnPapersRow
 from suyton.persistence.tables.cases import (
     DecisionNumberRow,
@@ -137,7 +137,8 @@ def _check_assignment(session: Session, decision: Decision, at: datetime) -> Non
     row = session.scalars(
         select(AssignmentRow).where(AssignmentRow.id == decision.assignment_id).with_for_update()
     ).one_or_none()
-    if row is None or row.signer_id != decision.signer_id or not assignment_from(row).is_live(at):
+    given = from_row(row, Assignment) if row else None
+    if given is None or given.signer_id != decision.signer_id or not given.is_live(at):
         raise NoLiveAssignment(signer=decision.signer_name)
 
 
@@ -145,7 +146,7 @@ def _check_assigned_on(session: Session, decision: Decision) -> None:
     """The same of what was signed by hand, on the day that the paper bears."""
     row = session.get(AssignmentRow, decision.assignment_id, with_for_update=True)
     if decision.assignment_id and not (
-        row and is_assigned_on(assignment_from(row), decision, day_of(decision))
+        row and is_assigned_on(from_row(row, Assignment), decision, day_of(decision))
     ):
         raise NoLiveAssignment(signer=decision.signer_name)
 
@@ -286,7 +287,8 @@ def live_assignment(
         .where(AssignmentRow.signer_id == signer_id, AssignmentRow.province_id == province_id)
         .order_by(AssignmentRow.valid_from.desc(), AssignmentRow.id)
     )
-    return next((found for row in rows if (found := assignment_from(row)).is_live(at)), None)
+    given = (from_row(row, Assignment) for row in rows)
+    return next((one for one in given if one.is_live(at)), None)
 
 
 def assignment_on(session: Session, decision: Decision, day: date) -> Assignment | None:
@@ -296,13 +298,8 @@ def assignment_on(session: Session, decision: Decision, day: date) -> Assignment
         .where(AssignmentRow.signer_id == decision.signer_id)
         .order_by(AssignmentRow.valid_from.desc(), AssignmentRow.id)
     )
-    given = map(assignment_from, rows)
+    given = (from_row(row, Assignment) for row in rows)
     return next((one for one in given if is_assigned_on(one, decision, day)), None)
-
-
-def assignment_from(row: AssignmentRow) -> Assignment:
-    """The assignment as it was stored."""
-    return Assignment(**from_columns(row, Assignment))
 
 
 class SqlCertificates:
@@ -375,8 +372,9 @@ def _in_order(rows: Iterable[CertificateRow]) -> tuple[BoundCertificate, ...]:
 
 
 def _row_of(bound: BoundCertificate) -> CertificateRow:
-    return CertificateRow(
-        **to_columns(bound.certificate, CertificateRow),
+    return to_row(
+        bound.certificate,
+        CertificateRow,
         holder=bound.holder,
         province_id=bound.province_id,
         bound_at=bound.bound_at,
@@ -385,14 +383,7 @@ def _row_of(bound: BoundCertificate) -> CertificateRow:
 
 
 def _bound_from(row: CertificateRow) -> BoundCertificate:
-    return BoundCertificate(
-        row.holder,
-        row.province_id,
-        Certificate(**from_columns(row, Certificate)),
-        row.bound_at,
-        row.unbound_at,
-        row.tried_at,
-    )
+    return from_row(row, BoundCertificate, certificate=from_row(row, Certificate))
 
 
 def named_on(session: Session, recipients: Sequence[Recipient], day: date) -> tuple[Recipient, ...]:
@@ -557,7 +548,5 @@ def _with_items(session: Session, rows: Iterable[SigningBatchRow]) -> tuple[Sign
     )
     items: dict[str, list[BatchItem]] = defaultdict(list)
     for row in session.scalars(wanted):
-        items[row.batch_id].append(BatchItem(**from_columns(row, BatchItem)))
-    return tuple(
-        SigningBatch(**from_columns(row, SigningBatch), items=tuple(items[row.id])) for row in rows
-    )
+        items[row.batch_id].append(from_row(row, BatchItem))
+    return tuple(from_row(row, SigningBatch, items=tuple(items[row.id])) for row in rows)

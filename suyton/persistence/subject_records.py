@@ -46,7 +46,12 @@ from suyton.persistence.book import (
     lock_chain,
     replace_tasks,
 )
-from suyton.persistence.mapping import fact_from, fact_row, from_columns, to_columns
+from suyton.persistence.mapping import (
+    fact_from,
+    fact_row,
+    from_row,
+    to_row,
+)
 from suyton.persistence.register_queries import province_of
 from suyton.persistence.tables.bodies import UnitRow
 from suyton.persistence.tables.book import ChainRow
@@ -117,7 +122,7 @@ class SqlSubjectRecords:
             if session.get(FactRow, fact_id) is not None:
                 raise IdempotencyKeyReused(key=key)
             # A unit becomes a row with its first fact; people have theirs from a nomination.
-            session.merge(subject_row(subject))
+            session.merge(to_row(subject, SubjectRow))
             session.add(fact_row(step.state, at))
             _await(session, subject)
             return append_entry(session, head, step.entry, Concern(unit_id=subject.unit_id))
@@ -146,7 +151,7 @@ class SqlSubjectRecords:
             closed = session.get(ClosedYearRow, (subject_id, year)) is not None
             standing = YearStanding.CLOSED if closed else YearStanding.OPEN
             step = fact_keeping.year_closed(subject, year, standing, act)
-            session.merge(subject_row(subject))
+            session.merge(to_row(subject, SubjectRow))
             session.add(
                 ClosedYearRow(subject_id=subject.id, year=year, closed_by=step.state.closed_by)
             )
@@ -194,7 +199,7 @@ class SqlSubjectRecords:
 
 
 def _join(session: Session, step: Step[Subject], head: ChainRow) -> Receipt:
-    session.merge(subject_row(step.state))
+    session.merge(to_row(step.state, SubjectRow))
     return append_entry(session, head, step.entry, Concern(unit_id=step.state.unit_id))
 
 
@@ -227,18 +232,13 @@ def read_subject(session: Session, subject_id: str) -> Subject:
     """A subject that is there, or a unit that has no fact yet; raises Unknown."""
     row = session.get(SubjectRow, subject_id)
     if row is not None:
-        return Subject(**from_columns(row, Subject))
+        return from_row(row, Subject)
     unit = session.get(UnitRow, subject_id)
     province = province_of(session, unit.province_id) if unit else None
     if unit is None or province is None:
         raise Unknown(noun="subject", id=subject_id)
     body_id = province.standing_body_id
     return Subject(unit.id, SubjectKind.COLLECTIVE, unit.name, unit.id, body_id)
-
-
-def subject_row(subject_: Subject) -> SubjectRow:
-    """The row that stands for a subject."""
-    return SubjectRow(**to_columns(subject_, SubjectRow))
 
 
 def subjects_of(session: Session, unit_id: str) -> tuple[Subject, ...]:
@@ -251,7 +251,7 @@ def _by_name(rows: Iterable[SubjectRow]) -> list[Subject]:
     def place(one: Subject) -> tuple[str, str]:
         return place_in_alphabet(one.name, is_person=one.kind is SubjectKind.INDIVIDUAL), one.id
 
-    return sorted((Subject(**from_columns(row, Subject)) for row in rows), key=place)
+    return sorted((from_row(row, Subject) for row in rows), key=place)
 
 
 def read_file(session: Session, subject_id: str) -> SubjectFile:
@@ -277,7 +277,7 @@ def _files(
         .where(ClosedYearRow.subject_id.in_(ids))
         .order_by(ClosedYearRow.year.desc())
     ):
-        closed[year.subject_id].append(ClosedYear(**from_columns(year, ClosedYear)))
+        closed[year.subject_id].append(from_row(year, ClosedYear))
     return [
         SubjectFile(
             one,

@@ -32,7 +32,7 @@ from suyton.persistence.book import (
     replace_tasks,
 )
 from suyton.persistence.book_order import OrderedLine, ToldPlaces
-from suyton.persistence.mapping import from_columns
+from suyton.persistence.mapping import from_row
 from suyton.persistence.register_queries import require_found
 from suyton.persistence.tables.book import PlaceRow
 from suyton.persistence.tables.subscriptions import SubscriptionRow, UnsentRow
@@ -169,7 +169,7 @@ class Subscriptions(Queries):
             .order_by(UnsentRow.place)
         )
         with self._transactions.read() as session:
-            return tuple(map(_unsent, session.scalars(found)))
+            return tuple(from_row(row, Unsent) for row in session.scalars(found))
 
     def held_up(self, subscription_id: str) -> Mapping[str, int]:
         """The cases of which something has not arrived, each with how much."""
@@ -192,7 +192,7 @@ class Subscriptions(Queries):
         )
         with self._transactions.read() as session:
             page = fetch_page(session, found, (SortColumn(UnsentRow.place, int),), cursor, limit)
-            return page.of(_unsent)
+            return page.of(lambda row: from_row(row, Unsent))
 
     def arrived(self, subscription_id: str, place: int, at: datetime) -> None:
         """The receiver has taken the event of this place. So it is there again, and whatever failed
@@ -260,7 +260,3 @@ def _pass(session: Session, subscription_id: str, place: int) -> None:
     row = SubscriptionRow
     moved = update(row).where(row.id == subscription_id, row.reached < place)
     session.execute(moved.values(reached=place))
-
-
-def _unsent(row: UnsentRow) -> Unsent:
-    return Unsent(**from_columns(row, Unsent))

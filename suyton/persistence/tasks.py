@@ -10,7 +10,7 @@ from sqlalchemy.orm import InstrumentedAttribute
 
 from suyton.domain.authority import BLOC_ROLES, Actor, Role, bloc_of
 from suyton.domain.task import SETTLED_TOGETHER, Task
-from suyton.persistence.mapping import columns_of, from_columns
+from suyton.persistence.mapping import columns_of, from_row
 from suyton.persistence.tables.bodies import AppointmentRow
 from suyton.persistence.tables.book import NoticeRow, TaskRow
 from suyton.persistence.transactions import Page, Queries, SortColumn, fetch_page
@@ -109,7 +109,7 @@ class Tasks(Queries):
             statement = statement.where(NoticeRow.at > since)
         with self._transactions.read() as session:
             page = fetch_page(session, statement, _NOTICES, cursor, limit)
-            return page.of(lambda row: Notice(**from_columns(row, Notice)))
+            return page.of(lambda row: from_row(row, Notice))
 
 
 _NOUNS = (

@@ -30,7 +30,7 @@ from suyton.domain.units.organisation import (
     UnitName,
 )
 from suyton.persistence.book import Concern, append_entry, find_receipt_by_key, lock_chain
-from suyton.persistence.mapping import from_columns, to_columns
+from suyton.persistence.mapping import from_row, to_row
 from suyton.persistence.register_queries import province_of, read_provinces, units_under
 from suyton.persistence.tables.base import Base
 from suyton.persistence.tables.bodies import (
@@ -67,7 +67,7 @@ class Units:
             rows = session.scalars(
                 select(BlocYearRow).order_by(BlocYearRow.year.desc(), BlocYearRow.bloc_id)
             )
-            return tuple(BlocYear(**from_columns(row, BlocYear)) for row in rows)
+            return tuple(from_row(row, BlocYear) for row in rows)
 
     def found(
         self, units: Sequence[Unit], decision_number: str, actor: Actor, key: str, at: datetime
@@ -76,7 +76,7 @@ class Units:
 
         Raises as :func:`unit_changes.found_unit` does, and enters none.
         """
-        rows = [UnitRow(**to_columns(unit, UnitRow)) for unit in units]
+        rows = [to_row(unit, UnitRow) for unit in units]
         receipts = []
         with self._transactions.write() as session:
             province = _province(session, rows[0])
@@ -103,14 +103,14 @@ class Units:
         """Enter a new bloc on chain ``bloc:<id>``; raises as :func:`blocs.founded` does."""
         chain, act = blocs.chain_of(bloc.id), Act(key, actor, at, asked=sum_of(bloc))
         with self._transactions.write() as session:
-            row = BlocRow(**to_columns(bloc, BlocRow))
+            row = to_row(bloc, BlocRow)
             province = _province(session, row)
             head = lock_chain(session, chain)
             if receipt := find_receipt_by_key(session, chain, blocs.FOUNDED, act):
                 return receipt
             own = units_under(session, read_provinces(session), province.id, BlocRow)
             ours = select(BlocRow).where(BlocRow.id.in_([bloc.id, *own]))
-            known = [Bloc(**from_columns(one, Bloc)) for one in session.scalars(ours)]
+            known = [from_row(one, Bloc) for one in session.scalars(ours)]
             step = blocs.found_bloc(bloc, known, province.standing_body_id, act)
             session.add(row)
             return append_entry(session, head, step.entry, Concern(bloc_id=bloc.id))
@@ -161,7 +161,7 @@ class Units:
         def change(units: UnitHistories, body_id: str, act: Act) -> Step[UnitHistory]:
             return unit_changes.rename_unit(units, unit_id, name, body_id, act)
 
-        row = UnitNameRow(unit_id=unit_id, **to_columns(name, UnitNameRow))
+        row = to_row(name, UnitNameRow, unit_id=unit_id)
         act = Act(key, actor, at, asked=sum_of(name))
         return self._change(unit_id, unit_changes.RENAMED, change, row, act)
 
@@ -182,7 +182,7 @@ class Units:
         def change(units: UnitHistories, body_id: str, act: Act) -> Step[UnitHistory]:
             return end(units, unit_id, ending, body_id, act)
 
-        row = UnitEndingRow(unit_id=unit_id, **to_columns(ending, UnitEndingRow))
+        row = to_row(ending, UnitEndingRow, unit_id=unit_id)
         act = Act(key, actor, at, asked=sum_of(ending))
         return self._change(unit_id, tag, change, row, act)
 
@@ -246,7 +246,7 @@ def _rotate_bloc(
     if session.get(BlocRow, bloc_id) is None:
         raise Unknown(noun="bloc", id=bloc_id)
     rows = session.scalars(select(BlocYearRow).where(BlocYearRow.bloc_id == bloc_id))
-    years, units = [BlocYear(**from_columns(row, BlocYear)) for row in rows], histories(session)
+    years, units = [from_row(row, BlocYear) for row in rows], histories(session)
     plan = blocs.plan_bloc_year(bloc_id, year, years, units, act.at.astimezone(HANOI).date())
     leader_unit_id, deputy_unit_id = leaders
     wanted = replace(
@@ -266,7 +266,7 @@ def _rotate_bloc(
 
 def _keep_year(session: Session, year: BlocYear) -> None:
     """Write a bloc's year, and its members where they are found by their unit."""
-    session.merge(BlocYearRow(**to_columns(year, BlocYearRow)))
+    session.merge(to_row(year, BlocYearRow))
     member, of_year = BlocMemberRow, {"bloc_id": year.bloc_id, "year": year.year}
     session.execute(delete(member).filter_by(**of_year))
     session.add_all(member(unit_id=unit_id, **of_year) for unit_id in year.member_unit_ids)
@@ -291,20 +291,20 @@ class Organisation:
         self._transactions = transactions
 
     def save_province(self, province: Province) -> None:
-        self._save(ProvinceRow(**to_columns(province, ProvinceRow)))
+        self._save(to_row(province, ProvinceRow))
 
     def save_unit(self, unit: Unit) -> None:
-        self._save(UnitRow(**to_columns(unit, UnitRow)))
+        self._save(to_row(unit, UnitRow))
 
     def save_bloc(self, bloc: Bloc) -> None:
-        self._save(BlocRow(**to_columns(bloc, BlocRow)))
+        self._save(to_row(bloc, BlocRow))
 
     def save_bloc_year(self, year: BlocYear) -> None:
         with self._transactions.write() as session:
             _keep_year(session, year)
 
     def save_council(self, council: Council) -> None:
-        self._save(CouncilRow(**to_columns(council, CouncilRow)))
+        self._save(to_row(council, CouncilRow))
 
     def _save(self, row: Base) -> None:
         with self._transactions.write() as session:

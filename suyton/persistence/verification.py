@@ -33,7 +33,7 @@ from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.sitting.state import Sitting
 from suyton.persistence.ballot_box import papers_in
 from suyton.persistence.book import read_chain
-from suyton.persistence.mapping import from_columns
+from suyton.persistence.mapping import from_row
 from suyton.persistence.past import KEPT_WHOLE, evenings
 from suyton.persistence.score_keeping import broken_sheet
 from suyton.persistence.state_sums import SUBJECTS, state_sums, subjects_of, sum_over
@@ -296,7 +296,7 @@ def _broken_absence(chain: Chain) -> BrokenLink | None:
     own = {(one.role, one.scope_id) for one in chain.held if not one.in_place_of}
     entries = [sealed.entry for sealed in chain.entries]
     for one in chain.held:
-        there = Substitute(one.account_id, Appointment(**from_columns(one, Appointment)))
+        there = Substitute(one.account_id, from_row(one, Appointment))
         is_own = (one.role, one.scope_id) in own
         if one.in_place_of and not (is_own and was_entered(there, entries)):
             return _report_end(chain.entries, f"nobody entered that {one.account_id} stands in")

@@ -11,7 +11,7 @@ from suyton.domain.audit import BrokenLink, Verification
 from suyton.domain.errors import StoreAway
 from suyton.persistence.book import insert_unless_there
 from suyton.persistence.forgetting import FILES_TO_DESTROY
-from suyton.persistence.mapping import from_columns
+from suyton.persistence.mapping import from_row
 from suyton.persistence.marks import Marks
 from suyton.persistence.register_queries import RegisterQueries
 from suyton.persistence.tables.book import VerificationRow
@@ -68,12 +68,12 @@ class SqlVerifications:
         """List the results of the last walks, the latest first."""
         wanted = select(VerificationRow).order_by(VerificationRow.ended_at.desc()).limit(limit)
         with self._transactions.read() as session:
-            return tuple(map(_of, session.scalars(wanted)))
+            return tuple(from_row(row, Verification) for row in session.scalars(wanted))
 
     def _kept(self, key: str) -> Verification | None:
         with self._transactions.read() as session:
             row = session.get(VerificationRow, key)
-            return None if row is None else _of(row)
+            return None if row is None else from_row(row, Verification)
 
     def _walked(self, key: str, documents: DocumentStore | None, before: str) -> Verification:
         began_at = datetime.now(UTC)
@@ -105,7 +105,3 @@ class SqlVerifications:
                     documents.remove(sha256)
                 except (OSError, StoreAway):
                     yield f"{chain}: {sha256}"
-
-
-def _of(row: VerificationRow) -> Verification:
-    return Verification(**from_columns(row, Verification))
