@@ -57,7 +57,7 @@ from suyton.persistence.mapping import turnout_from
 from suyton.persistence.tables.ballots import BallotRow, CountRow, PaperRow, RollRow, TurnoutRow
 from suyton.persistence.tables.book import ChainRow
 from suyton.persistence.tables.cases import RoundRow
-from suyton.persistence.transactions import Transactions
+from suyton.persistence.transactions import Queries, Transactions
 from suyton.ports import BallotKeys, OpenedBox
 from suyton.sealing import count_file, paper
 from suyton.sealing.sealed_box import seal, sum_of
@@ -545,19 +545,15 @@ def voters_concern(box: OpenBox, voter: Voter) -> Concern:
     return Concern(unit_id=unit_id, bloc_id=box.bloc_id)
 
 
-class TurnoutOutbox:
+class TurnoutOutbox(Queries):
     """Turnout that workflows have not heard of yet: counts, not names. Emptied by the relay."""
 
-    def __init__(self, transactions: Transactions) -> None:
-        self._transactions = transactions
-
     def pending(self, limit: int) -> tuple[TurnoutWord, ...]:
-        with self._transactions.read() as session:
-            rows = session.scalars(select(TurnoutRow).order_by(TurnoutRow.id).limit(limit))
-            return tuple(
-                TurnoutWord(row.id, row.workflow_id, Turnout(row.ballot_id, row.cast, row.roll))
-                for row in rows
-            )
+        rows = self._list(select(TurnoutRow).order_by(TurnoutRow.id).limit(limit))
+        return tuple(
+            TurnoutWord(row.id, row.workflow_id, Turnout(row.ballot_id, row.cast, row.roll))
+            for row in rows
+        )
 
     def sent(self, ids: Sequence[int]) -> None:
         with self._transactions.write() as session:

@@ -28,7 +28,7 @@ from suyton.persistence.register_queries import (
     require_found,
 )
 from suyton.persistence.tables.book import EntryRow, PlaceRow, RestoreRow
-from suyton.persistence.transactions import Transactions, take_turns
+from suyton.persistence.transactions import Queries, take_turns
 
 _LOCK = 0x5375594F72646572
 """Who gives places does so alone; any fixed number will do."""
@@ -109,12 +109,9 @@ class OrderedLines:
     reached: int
 
 
-class BookOrder:
+class BookOrder(Queries):
     """The one order of all entries. Whoever asks for it gives places first, so nothing has to run
     beside the service."""
-
-    def __init__(self, transactions: Transactions) -> None:
-        self._transactions = transactions
 
     def last(self) -> int:
         """The last place, once every entry that was written has its own; 0 for an empty book.
@@ -123,8 +120,7 @@ class BookOrder:
         """
         while self._is_awaited():
             self._give_places()
-        with self._transactions.read() as session:
-            return session.scalar(select(func.max(PlaceRow.place))) or 0
+        return self._find(select(func.max(PlaceRow.place))) or 0
 
     def last_told(self) -> int:
         """The same as others know it."""
@@ -149,8 +145,7 @@ class BookOrder:
                 session.merge(RestoreRow(place=last, skipped=told - last))
 
     def _is_awaited(self) -> bool:
-        with self._transactions.read() as session:
-            return session.scalar(_AWAITED.limit(1)) is not None
+        return self._find(_AWAITED.limit(1)) is not None
 
     def _give_places(self) -> None:
         with self._transactions.write() as session:
@@ -174,10 +169,9 @@ class BookOrder:
             .order_by(PlaceRow.place)
             .limit(limit)
         )
-        with self._transactions.read() as session:
-            return tuple(
-                PlacedEntry(number, sealed_from(row)) for number, row in session.execute(asked)
-            )
+        return tuple(
+            PlacedEntry(number, sealed_from(row)) for number, row in self._list_rows(asked)
+        )
 
     def seen(self, place: int, wanted: HistoryFilter, limit: int) -> OrderedLines:
         """The next entries past this place that this reader may see and asks for, and how far they
@@ -200,11 +194,10 @@ class BookOrder:
             .order_by(PlaceRow.place)
             .limit(limit)
         )
-        with self._transactions.read() as session:
-            lines = tuple(
-                OrderedLine(places.told(own), tag, at, chain)
-                for own, tag, at, chain in session.execute(asked)
-            )
+        lines = tuple(
+            OrderedLine(places.told(own), tag, at, chain)
+            for own, tag, at, chain in self._list_rows(asked)
+        )
         if len(lines) == limit:
             return OrderedLines(lines, lines[-1].place)
         return OrderedLines(lines, places.told(min(place + AT_ONCE, last)))

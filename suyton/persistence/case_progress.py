@@ -105,8 +105,7 @@ class ProgressQueries(Queries):
             .join(NominationRow, NominationRow.id == ReservationRow.nomination_id)
             .where(ReservationRow.nomination_id == nomination_id, ReservationRow.noun.in_(LISTED))
         )
-        with self._transactions.read() as session:
-            return any(stage is LISTED[noun][0] for noun, stage in session.execute(taken))
+        return any(stage is LISTED[noun][0] for noun, stage in self._list_rows(taken))
 
     def _is_counting(self, named: Select[BlocRound] | Select[Sitting]) -> bool:
         with self._transactions.read() as session:

@@ -55,9 +55,8 @@ class Centres(Queries):
 
     def laid_files(self) -> Mapping[str, DocumentReference]:
         """Find the files that every machine of the service needs, each by its place."""
-        with self._transactions.read() as session:
-            every = session.scalars(select(OwnPapersRow.said).order_by(OwnPapersRow.province_id))
-            return {place: file for said in every for place, file in said.files.items()}
+        every = self._list(select(OwnPapersRow.said).order_by(OwnPapersRow.province_id))
+        return {place: file for said in every for place, file in said.files.items()}
 
     def next_numbers(
         self, province_id: str, year: int, symbols: Iterable[str]
@@ -70,8 +69,7 @@ class Centres(Queries):
     def has_numbers(self, province_id: str) -> bool:
         """Whether a series of numbers was ever begun."""
         begun = select(DecisionNumberRow.year).filter_by(province_id=province_id).limit(1)
-        with self._transactions.read() as session:
-            return session.scalar(begun) is not None
+        return self._find(begun) is not None
 
     def handovers(self, province_id: str = "") -> tuple[Handover, ...]:
         """List what the historical archive has taken, the latest first; of one province, if
@@ -79,9 +77,7 @@ class Centres(Queries):
         taken = select(HandoverRow)
         if province_id:
             taken = taken.where(HandoverRow.province_id == province_id)
-        with self._transactions.read() as session:
-            rows = session.scalars(taken.order_by(HandoverRow.received_on.desc()))
-            return tuple(from_row(row, Handover) for row in rows)
+        return self._list_as(Handover, taken.order_by(HandoverRow.received_on.desc()))
 
     def handover_of(self, chain: str) -> Handover | None:
         """Find the handover by which the archive took a dossier, whoever made it, or None."""

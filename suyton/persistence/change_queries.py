@@ -8,23 +8,19 @@ from suyton.domain.audit import Entry
 from suyton.domain.task import Task
 from suyton.persistence.mapping import from_row
 from suyton.persistence.tables.book import ChainRow, EntryRow, TaskRow
-from suyton.persistence.transactions import Transactions
+from suyton.persistence.transactions import Queries
 
 MOST = 200
 """More than one look at a page has to catch up with; who is told of so many reads the page anew."""
 
 
-class ChangeQueries:
+class ChangeQueries(Queries):
     """Questions that are asked every second; each is one look into an index."""
-
-    def __init__(self, transactions: Transactions) -> None:
-        self._transactions = transactions
 
     def lengths(self, chains: Collection[str]) -> Mapping[str, int]:
         """How many lines the book has on each of these cases; one that is not there is left out."""
         asked = select(ChainRow.chain, ChainRow.length).where(ChainRow.chain.in_(chains))
-        with self._transactions.read() as session:
-            return {row.chain: row.length for row in session.execute(asked)}
+        return dict(self._list_rows(asked))
 
     def since(self, chain: str, length: int) -> tuple[Entry, ...]:
         """List what was written about a case after its first ``length`` lines, in its order."""
@@ -34,24 +30,18 @@ class ChangeQueries:
             .order_by(EntryRow.sequence)
             .limit(MOST)
         )
-        with self._transactions.read() as session:
-            return tuple(from_row(row, Entry) for row in session.scalars(asked))
+        return self._list_as(Entry, asked)
 
     def written_at(self, places: Collection[tuple[str, int]]) -> Mapping[tuple[str, int], Entry]:
         """Find the lines at these places of their cases; one that is not written yet is left out."""
         asked = select(EntryRow).where(tuple_(EntryRow.chain, EntryRow.sequence).in_(places))
-        with self._transactions.read() as session:
-            return {
-                (row.chain, row.sequence): from_row(row, Entry) for row in session.scalars(asked)
-            }
+        return {(row.chain, row.sequence): from_row(row, Entry) for row in self._list(asked)}
 
     def latest_task(self) -> int:
         """The number of the task that was given last; 0 where none waits."""
-        with self._transactions.read() as session:
-            return session.scalar(select(func.max(TaskRow.id))) or 0
+        return self._find(select(func.max(TaskRow.id))) or 0
 
     def tasks_after(self, number: int) -> Mapping[int, Task]:
         """Tasks given after that one, by their numbers."""
         asked = select(TaskRow).where(TaskRow.id > number).order_by(TaskRow.id).limit(MOST)
-        with self._transactions.read() as session:
-            return {row.id: from_row(row, Task) for row in session.scalars(asked)}
+        return {row.id: from_row(row, Task) for row in self._list(asked)}

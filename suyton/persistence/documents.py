@@ -7,14 +7,11 @@ from sqlalchemy import exists, func, select
 from suyton.domain.documents import DocumentReference
 from suyton.persistence.book import insert_unless_there
 from suyton.persistence.tables.documents import DocumentUseRow, HandedInRow
-from suyton.persistence.transactions import Transactions
+from suyton.persistence.transactions import Queries
 
 
-class HandedIn:
+class HandedIn(Queries):
     """Who handed which file in, and where files are named: what decides who may fetch one."""
-
-    def __init__(self, transactions: Transactions) -> None:
-        self._transactions = transactions
 
     def note(self, file: DocumentReference, account_id: str, name: str, at: datetime) -> None:
         """``account_id`` handed it in, as ``name``. Noting the same again keeps the first."""
@@ -26,8 +23,7 @@ class HandedIn:
         """How many bytes this account has handed in since then that no case names yet."""
         is_used = exists().where(DocumentUseRow.sha256 == HandedInRow.sha256)
         own = (HandedInRow.account_id == account_id, HandedInRow.at >= since, ~is_used)
-        with self._transactions.read() as session:
-            return int(session.scalar(select(func.sum(HandedInRow.size)).where(*own)) or 0)
+        return int(self._find(select(func.sum(HandedInRow.size)).where(*own)) or 0)
 
     def is_from(self, sha256: str, account_id: str) -> bool:
         with self._transactions.read() as session:
@@ -40,8 +36,7 @@ class HandedIn:
             .where(HandedInRow.sha256 == sha256)
             .order_by(HandedInRow.at, HandedInRow.account_id)
         )
-        with self._transactions.read() as session:
-            return tuple(dict.fromkeys(session.scalars(names)))
+        return tuple(dict.fromkeys(self._list(names)))
 
     def chains_naming(self, sha256: str) -> tuple[str, ...]:
         """The chains of whatever names it, such as ``nomination:2023.vhxh.ban-dan-toc``."""
@@ -50,5 +45,4 @@ class HandedIn:
             .where(DocumentUseRow.sha256 == sha256)
             .order_by(DocumentUseRow.chain)
         )
-        with self._transactions.read() as session:
-            return tuple(session.scalars(chains))
+        return self._list(chains)

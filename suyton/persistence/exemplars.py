@@ -59,8 +59,7 @@ class Exemplars(Queries):
 
     def every(self, stage: ExemplarStage | None = None) -> tuple[Exemplar, ...]:
         wanted = select(ExemplarRow.state).where(*([ExemplarRow.stage == stage] if stage else []))
-        with self._transactions.read() as session:
-            return tuple(session.scalars(wanted.order_by(ExemplarRow.id)))
+        return self._list(wanted.order_by(ExemplarRow.id))
 
     def suggestions(self, year: int, sight: Sight) -> list[ExemplarSuggestion]:
         """The year's honoured cases that stand out and have no model, those with most reasons first.

@@ -7,9 +7,9 @@ from sqlalchemy import delete, select, update
 
 from suyton.domain.documents import DocumentReference
 from suyton.persistence.book import insert_unless_there
-from suyton.persistence.mapping import from_row, to_columns
+from suyton.persistence.mapping import to_columns
 from suyton.persistence.tables.documents import FormDraftRow, Typed
-from suyton.persistence.transactions import Transactions
+from suyton.persistence.transactions import Queries
 
 KEPT = timedelta(days=60)
 MOST = 50
@@ -31,11 +31,8 @@ class FormDraft:
     saved_at: datetime
 
 
-class FormDrafts:
+class FormDrafts(Queries):
     """Keeps forms that are half typed. Each person's are their own; nobody else reads them."""
-
-    def __init__(self, transactions: Transactions) -> None:
-        self._transactions = transactions
 
     def keep(self, draft: FormDraft) -> None:
         """Keep a draft in the place of what was typed there before. What has grown old goes,
@@ -66,6 +63,4 @@ class FormDrafts:
         )
         if place:
             wanted = wanted.where(FormDraftRow.place == place)
-        with self._transactions.read() as session:
-            rows = session.scalars(wanted.order_by(FormDraftRow.saved_at.desc()))
-            return tuple(from_row(row, FormDraft) for row in rows)
+        return self._list_as(FormDraft, wanted.order_by(FormDraftRow.saved_at.desc()))

@@ -60,15 +60,12 @@ class Letters(Queries):
             .where(AccountRow.active, or_(*(one == rhythm for one in columns)))
             .order_by(MailWishRow.account_id)
         )
-        with self._transactions.read() as session:
-            return tuple(from_row(row, MailWish) for row in session.scalars(found))
+        return self._list_as(MailWish, found)
 
     def written(self, account_id: str) -> tuple[Letter, ...]:
         """List the letters that went out to this person in the last weeks, the latest first."""
         theirs = select(LetterRow).where(LetterRow.account_id == account_id)
-        with self._transactions.read() as session:
-            rows = session.scalars(theirs.order_by(LetterRow.sent_at.desc()))
-            return tuple(from_row(row, Letter) for row in rows)
+        return self._list_as(Letter, theirs.order_by(LetterRow.sent_at.desc()))
 
     def put_off(self, day: date) -> tuple[tuple[Letter, MailWish], ...]:
         """List the letters of this day that are to be tried again, each with where it goes now."""
@@ -79,11 +76,10 @@ class Letters(Queries):
             .where(AccountRow.active, LetterRow.day == day, LetterRow.refusal.startswith("4"))
             .order_by(LetterRow.sent_at)
         )
-        with self._transactions.read() as session:
-            return tuple(
-                (from_row(one, Letter), from_row(wish, MailWish))
-                for one, wish in session.execute(found)
-            )
+        return tuple(
+            (from_row(one, Letter), from_row(wish, MailWish))
+            for one, wish in self._list_rows(found)
+        )
 
     def note(self, letter: Letter) -> None:
         """Keep a letter that went out. The person's older ones go after a month."""

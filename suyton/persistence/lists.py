@@ -236,8 +236,7 @@ class CaseLists(Queries):
     def lines_by_id(self, ids: Iterable[str], sight: Sight) -> dict[str, CaseLine]:
         """Find these nominations by id. Those unknown or out of sight are left out."""
         statement = select(LINE).where(NominationRow.id.in_(tuple(ids)), *visible_rows(sight))
-        with self._transactions.read() as session:
-            return {row.id: line_of(row) for row in session.scalars(statement)}
+        return {row.id: line_of(row) for row in self._list(statement)}
 
     def nominations(
         self, wanted: NominationFilter, cursor: str = "", limit: int = 50

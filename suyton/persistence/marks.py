@@ -11,7 +11,7 @@ from collections.abc import Container
 from sqlalchemy import func, insert, select
 
 from suyton.persistence.tables.book import ChainRow, MarkRow
-from suyton.persistence.transactions import Transactions, take_turns
+from suyton.persistence.transactions import Queries, take_turns
 
 _LOCK = 0x5375594D61726B
 """Two checks that end together must mark one after the other; any fixed number will do."""
@@ -19,11 +19,8 @@ _LOCK = 0x5375594D61726B
 AT_ONCE = 10_000
 
 
-class Marks:
+class Marks(Queries):
     """Sets marks, and says what they come to."""
-
-    def __init__(self, transactions: Transactions) -> None:
-        self._transactions = transactions
 
     def set(self, *, without: Container[str] = ()) -> str:
         """Mark the end of each chain that has grown since its last mark; the :meth:`sum` then.

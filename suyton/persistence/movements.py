@@ -85,15 +85,12 @@ class Movements(Queries):
     def every(self, on: date | None = None) -> tuple[Movement, ...]:
         """List all movements, the latest to end first; as they stood at the end of a day, if
         given."""
-        with self._transactions.read() as session:
-            found = session.scalars(past_state_query(MovementRow, on))
-            return tuple(sorted(found, key=lambda one: (one.ends_on, one.id), reverse=True))
+        found = self._list(past_state_query(MovementRow, on))
+        return tuple(sorted(found, key=lambda one: (one.ends_on, one.id), reverse=True))
 
     def movement(self, movement_id: str, on: date | None = None) -> Movement:
         wanted = past_state_query(MovementRow, on).where(MovementRow.id == movement_id)
-        with self._transactions.read() as session:
-            found: Movement | None = session.scalar(wanted)
-            return require_found(found, "movement", movement_id)
+        return require_found(self._find(wanted), "movement", movement_id)
 
     def do(
         self, case: Movement, request: OnMovement, key: str, at: datetime, rulebook: Rulebook

@@ -73,8 +73,7 @@ class People(Queries):
     def entered(self) -> frozenset[str]:
         """The accounts of which the book says something: an administrator keeps them."""
         chains = select(ChainRow.chain).where(ChainRow.chain.startswith(chain_of("")))
-        with self._transactions.read() as session:
-            return frozenset(one.removeprefix(chain_of("")) for one in session.scalars(chains))
+        return frozenset(one.removeprefix(chain_of("")) for one in self._list(chains))
 
     def do(
         self, case: Person, request: OnPerson, key: str, at: datetime, rulebook: Rulebook

@@ -20,7 +20,7 @@ from suyton.persistence.tables.personal import (
     RecordReaderRow,
 )
 from suyton.persistence.tasks import addressed_to
-from suyton.persistence.transactions import Transactions
+from suyton.persistence.transactions import Queries
 
 MOST_LINKS = 30
 MOST_READERS = 50
@@ -51,12 +51,9 @@ class Sidebar:
     """How many notices came since the person last looked at them."""
 
 
-class Personal:
+class Personal(Queries):
     """Keeps links, notices and readers. Each question is asked for one account, and tells nothing
     of any other."""
-
-    def __init__(self, transactions: Transactions) -> None:
-        self._transactions = transactions
 
     def beside(self, actor: Actor, at: datetime) -> Sidebar:
         """Read kept links and the count of new notices in one question, since every page asks
@@ -90,8 +87,7 @@ class Personal:
             .where(latest.c.tag.in_(tags), func.length(latest.c.reason).between(1, SHORT))
             .order_by(latest.c.at.desc())
         )
-        with self._transactions.read() as session:
-            return tuple(dict.fromkeys(session.scalars(given)))[:MOST_REASONS]
+        return tuple(dict.fromkeys(self._list(given)))[:MOST_REASONS]
 
     def keep(self, account_id: str, name: str, address: str) -> bool:
         """Keep a page; one that is kept already takes the new name. False where there are enough."""
@@ -127,19 +123,14 @@ class Personal:
         """List who read of this subject's disciplinary measures, by day, the latest first."""
         found = select(RecordReaderRow.day, RecordReaderRow.account_id)
         of_subject = found.where(RecordReaderRow.subject_id == subject_id)
-        with self._transactions.read() as session:
-            rows = session.execute(
-                of_subject.order_by(RecordReaderRow.day.desc()).limit(MOST_READERS)
-            )
-            return tuple((day, account_id) for day, account_id in rows)
+        rows = self._list_rows(of_subject.order_by(RecordReaderRow.day.desc()).limit(MOST_READERS))
+        return tuple((day, account_id) for day, account_id in rows)
 
     # --- notices ----------------------------------------------------------------------------------
 
     def seen_at(self, account_id: str) -> datetime | None:
         """When this person last looked at their notices."""
-        seen = select(NoticesSeenRow.at).where(NoticesSeenRow.account_id == account_id)
-        with self._transactions.read() as session:
-            return session.scalar(seen)
+        return self._find(select(NoticesSeenRow.at).where(NoticesSeenRow.account_id == account_id))
 
     def mark_notices_seen(self, account_id: str, at: datetime) -> None:
         """Note that a person looks at their notices now."""
@@ -175,6 +166,5 @@ class Personal:
     def find_many_acts(self, account_id: str, many_id: str) -> ManyActs:
         """Raises Unknown, also for what somebody else asked for."""
         wanted = (ManyActsRow.id == many_id, ManyActsRow.account_id == account_id)
-        with self._transactions.read() as session:
-            found = session.scalar(select(ManyActsRow.state).where(*wanted))
-            return require_found(found, "many_acts", many_id)
+        found = self._find(select(ManyActsRow.state).where(*wanted))
+        return require_found(found, "many_acts", many_id)

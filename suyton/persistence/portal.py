@@ -6,7 +6,6 @@ from datetime import datetime
 
 from sqlalchemy import delete, select
 
-from suyton.persistence.mapping import from_row
 from suyton.persistence.tables.subscriptions import UntoldRow
 from suyton.persistence.transactions import Queries
 
@@ -26,9 +25,8 @@ class PortalBacklogItem:
 class PortalBacklog(Queries):
     def all(self) -> Mapping[str, PortalBacklogItem]:
         """List by chain all dossiers that wait aside. They are few."""
-        with self._transactions.read() as session:
-            rows = session.scalars(select(UntoldRow).order_by(UntoldRow.place))
-            return {row.chain: from_row(row, PortalBacklogItem) for row in rows}
+        waiting = self._list_as(PortalBacklogItem, select(UntoldRow).order_by(UntoldRow.place))
+        return {one.chain: one for one in waiting}
 
     def keep(self, one: PortalBacklogItem) -> None:
         with self._transactions.write() as session:

@@ -60,18 +60,15 @@ class SqlRulebookArchive(Queries):
                 insert_unless_there(session, CarriedRulesRow, sha256=sha256, content=content)
 
     def carried(self, sha256: str) -> str | None:
-        with self._transactions.read() as session:
-            return session.scalar(select(CarriedRulesRow.content).filter_by(sha256=sha256))
+        return self._find(select(CarriedRulesRow.content).filter_by(sha256=sha256))
 
     def edition(self, edition_id: str) -> Edition | None:
         named = select(RuleEditionRow.content).where(RuleEditionRow.id == edition_id)
-        with self._transactions.read() as session:
-            return session.scalar(named.order_by(RuleEditionRow.kept_at.desc()).limit(1))
+        return self._find(named.order_by(RuleEditionRow.kept_at.desc()).limit(1))
 
     def newest(self) -> Rulebook | None:
         latest = select(RulebookRow.content).order_by(RulebookRow.kept_at.desc()).limit(1)
-        with self._transactions.read() as session:
-            return session.scalar(latest)
+        return self._find(latest)
 
     def in_use(self) -> frozenset[tuple[str, str]]:
         with self._transactions.read() as session:

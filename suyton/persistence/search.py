@@ -72,12 +72,11 @@ class Search(Queries):
         digits, _, symbol = number.partition("/")
         begun = (DecisionRow.number.startswith(f"{int(digits):{form}}/") for form in ("", "02"))
         named = select(DecisionRow).where(or_(*begun), *visible_rows(sight, DecisionRow))
-        with self._transactions.read() as session:
-            rows = [
-                row
-                for row in session.scalars(named)
-                if fold_for_search(row.number.partition("/")[2]) == fold_for_search(symbol)
-            ]
+        rows = [
+            row
+            for row in self._list(named)
+            if fold_for_search(row.number.partition("/")[2]) == fold_for_search(symbol)
+        ]
         of_year = [
             row for row in rows if (row.dated_on or row.drafted_at.astimezone(HANOI)).year == year
         ]
@@ -95,8 +94,7 @@ class Search(Queries):
             for noun, (row, shown) in _SHOWN.items():
                 if noun in ids:
                     named = select(row).where(row.id.in_(ids[noun]), *visible_rows(sight, row))
-                    rows = session.scalars(named)
-                    found += map(shown, rows)
+                    found += map(shown, session.scalars(named))
         return {one.subject: one for one in found}
 
 

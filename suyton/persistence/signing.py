@@ -60,7 +60,7 @@ from suyton.persistence.tables.signing import (
     SigningBatchItemRow,
     SigningBatchRow,
 )
-from suyton.persistence.transactions import Transactions
+from suyton.persistence.transactions import Queries
 from suyton.persistence.unit_histories import histories
 
 
@@ -302,11 +302,8 @@ def assignment_on(session: Session, decision: Decision, day: date) -> Assignment
     return next((one for one in given if is_assigned_on(one, decision, day)), None)
 
 
-class SqlCertificates:
+class SqlCertificates(Queries):
     """The Certificates port on SQLAlchemy."""
-
-    def __init__(self, transactions: Transactions) -> None:
-        self._transactions = transactions
 
     def bind(self, bound: BoundCertificate, actor: Actor, key: str, at: datetime) -> Receipt:
         fingerprint = bound.certificate.fingerprint
@@ -355,15 +352,13 @@ class SqlCertificates:
             return append_entry(session, head, step.entry, NOBODY)
 
     def bound_to(self, holder: str, at: datetime) -> tuple[BoundCertificate, ...]:
-        with self._transactions.read() as session:
-            wanted = select(CertificateRow).where(CertificateRow.holder == holder)
-            found = _in_order(session.scalars(wanted))
-            return tuple(bound for bound in found if bound.is_live(at))
+        wanted = select(CertificateRow).where(CertificateRow.holder == holder)
+        found = _in_order(self._list(wanted))
+        return tuple(bound for bound in found if bound.is_live(at))
 
     def all_bound(self, province_id: str) -> tuple[BoundCertificate, ...]:
-        with self._transactions.read() as session:
-            wanted = select(CertificateRow).where(CertificateRow.province_id == province_id)
-            return _in_order(session.scalars(wanted))
+        wanted = select(CertificateRow).where(CertificateRow.province_id == province_id)
+        return _in_order(self._list(wanted))
 
 
 def _in_order(rows: Iterable[CertificateRow]) -> tuple[BoundCertificate, ...]:
@@ -411,11 +406,8 @@ def _name_recipient(
     )
 
 
-class SigningBatches:
+class SigningBatches(Queries):
     """Lists signed on one confirmation. A missing batch raises Unknown. Each writer changes only the columns that are its own."""
-
-    def __init__(self, transactions: Transactions) -> None:
-        self._transactions = transactions
 
     def begin(self, batch: SigningBatch) -> bool:
         """Keep a new batch; False where it was begun before.
@@ -484,11 +476,8 @@ class SigningBatches:
             session.execute(still_open.values(beat_at=at, ended_at=at))
 
 
-class ReadPapers:
+class ReadPapers(Queries):
     """Which papers each person has read at the signing desk, and which they left for later."""
-
-    def __init__(self, transactions: Transactions) -> None:
-        self._transactions = transactions
 
     def note(self, account_id: str, decision: Decision, sha256: str) -> None:
         """Note that a person has read this file, as the decision stands now; once is enough."""
@@ -510,11 +499,10 @@ class ReadPapers:
         wanted = select(ReadPaperRow).where(
             ReadPaperRow.account_id == account_id, ReadPaperRow.decision_id.in_(tuple(decision_ids))
         )
-        with self._transactions.read() as session:
-            return {
-                row.decision_id: OpenedPaper(row.words, row.is_left, row.sha256)
-                for row in session.scalars(wanted)
-            }
+        return {
+            row.decision_id: OpenedPaper(row.words, row.is_left, row.sha256)
+            for row in self._list(wanted)
+        }
 
     def _keep(self, account_id: str, decision_id: str, **changed: object) -> None:
         key = {"account_id": account_id, "decision_id": decision_id}

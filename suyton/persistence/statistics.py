@@ -169,11 +169,10 @@ class Statistics(Queries):
         counted = (
             select(*sort, func.count()).where(*nomination_conditions(wanted, row)).group_by(*sort)
         )
-        with self._transactions.read() as session:
-            return {
-                Sort(award, kind, subject, occupation): cases
-                for award, kind, subject, occupation, cases in session.execute(counted)
-            }
+        return {
+            Sort(award, kind, subject, occupation): cases
+            for award, kind, subject, occupation, cases in self._list_rows(counted)
+        }
 
     def timeliness(
         self, year: int, sight: Sight, rules_of: Callable[[Nomination], Rulebook]

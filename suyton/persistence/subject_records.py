@@ -57,7 +57,7 @@ from suyton.persistence.tables.bodies import UnitRow
 from suyton.persistence.tables.book import ChainRow
 from suyton.persistence.tables.cases import RoundRow
 from suyton.persistence.tables.records import ClosedYearRow, FactRow, SubjectRow, UseRow
-from suyton.persistence.transactions import Transactions
+from suyton.persistence.transactions import Queries
 from suyton.ports.register import SubjectFile
 
 KeptT = TypeVar("KeptT", RecordedFact, ClosedYear)
@@ -65,14 +65,11 @@ _TAGS = {row.act: row.tag for row in fact_keeping.PROCEDURE.transitions}
 _CLOSED_TAG = next(row.tag for row in fact_keeping.YEARS.transitions if row.act is YearAct.CLOSE)
 
 
-class SqlSubjectRecords:
+class SqlSubjectRecords(Queries):
     """The SubjectRecords port on SQLAlchemy.
 
     Every act first takes the lock on the subject's chain, as the register does for cases.
     """
-
-    def __init__(self, transactions: Transactions) -> None:
-        self._transactions = transactions
 
     def subject(self, subject_id: str) -> Subject:
         with self._transactions.read() as session:

@@ -78,21 +78,18 @@ class Subscriptions(Queries):
     def of_provinces(self, province_ids: Collection[str]) -> tuple[Subscription, ...]:
         """List the subscriptions of these provinces, the newest first, ended ones included."""
         row = SubscriptionRow
-        with self._transactions.read() as session:
-            found = session.scalars(select(row.state).where(row.province_id.in_(province_ids)))
-            return tuple(sorted(found, key=lambda one: one.stage_since, reverse=True))
+        found = self._list(select(row.state).where(row.province_id.in_(province_ids)))
+        return tuple(sorted(found, key=lambda one: one.stage_since, reverse=True))
 
     def subscription(self, subscription_id: str) -> Subscription:
-        with self._transactions.read() as session:
-            found = select(SubscriptionRow.state).where(SubscriptionRow.id == subscription_id)
-            return require_found(session.scalar(found), "subscription", subscription_id)
+        found = select(SubscriptionRow.state).where(SubscriptionRow.id == subscription_id)
+        return require_found(self._find(found), "subscription", subscription_id)
 
     def going_on(self) -> tuple[str, ...]:
         """The chain of each that has not ended."""
         row = SubscriptionRow
-        with self._transactions.read() as session:
-            found = session.scalars(select(row.state).where(~row.is_closed))
-            return tuple(one.chain for one in found)
+        found = self._list(select(row.state).where(~row.is_closed))
+        return tuple(one.chain for one in found)
 
     def receiver(self, subscription_id: str) -> Receiver:
         row = SubscriptionRow
@@ -168,17 +165,14 @@ class Subscriptions(Queries):
             .where(UnsentRow.subscription_id == subscription_id, UnsentRow.due_at <= at, is_first)
             .order_by(UnsentRow.place)
         )
-        with self._transactions.read() as session:
-            return tuple(from_row(row, Unsent) for row in session.scalars(found))
+        return self._list_as(Unsent, found)
 
     def held_up(self, subscription_id: str) -> Mapping[str, int]:
         """The cases of which something has not arrived, each with how much."""
         theirs = select(UnsentRow.chain, func.count()).where(
             UnsentRow.subscription_id == subscription_id
         )
-        with self._transactions.read() as session:
-            counted = session.execute(theirs.group_by(UnsentRow.chain))
-            return dict(counted.all())
+        return dict(self._list_rows(theirs.group_by(UnsentRow.chain)))
 
     def unsent(
         self, subscription_id: str, case: str = "", tag: str = "", cursor: str = "", limit: int = 50

@@ -66,10 +66,9 @@ class Tasks(Queries):
             TaskRow.role == Role.COUNCIL_MEMBER, TaskRow.account_id != "", ~serves
         )
         vain: dict[str, set[str]] = {}
-        with self._transactions.read() as session:
-            for subject, scope_id, account_id in session.execute(found):
-                sitting = subject if subject.startswith("sitting:") else scope_id
-                vain.setdefault(sitting, set()).add(account_id)
+        for subject, scope_id, account_id in self._list_rows(found):
+            sitting = subject if subject.startswith("sitting:") else scope_id
+            vain.setdefault(sitting, set()).add(account_id)
         return {sitting: tuple(sorted(names)) for sitting, names in vain.items()}
 
     def _tasks(self, where: ColumnElement[bool]) -> tuple[Task, ...]:
@@ -79,8 +78,7 @@ class Tasks(Queries):
             .where(where)
             .order_by(TaskRow.until.asc().nulls_last(), TaskRow.since, TaskRow.id)
         )
-        with self._transactions.read() as session:
-            return tuple(map(task_of, session.scalars(found)))
+        return tuple(map(task_of, self._list(found)))
 
     def open_counts(self, actor: Actor, at: datetime) -> Mapping[str, OpenCount]:
         """How much waits for this actor on each noun; one on which nothing waits is left out."""
@@ -92,8 +90,7 @@ class Tasks(Queries):
             .where(addressed_to(actor, at, TaskRow))
             .group_by(noun)
         )
-        with self._transactions.read() as session:
-            return {noun: OpenCount(tasks, late) for noun, tasks, late in session.execute(counted)}
+        return {noun: OpenCount(tasks, late) for noun, tasks, late in self._list_rows(counted)}
 
     def notices(
         self,

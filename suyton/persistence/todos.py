@@ -136,13 +136,12 @@ class Todos(Queries):
         labelled = [one.label(f"sort_{number}") for number, one in enumerate(sort)]
         each = _with_cases(select(*labelled)).where(addressed_to(actor, at, TaskRow)).subquery()
         counted = select(*each.c, func.count()).group_by(*each.c)
-        with self._transactions.read() as session:
-            return Counter(
-                {
-                    TodoSort(act, award_id, *map(bool, flags)): count
-                    for act, award_id, *flags, count in session.execute(counted)
-                }
-            )
+        return Counter(
+            {
+                TodoSort(act, award_id, *map(bool, flags)): count
+                for act, award_id, *flags, count in self._list_rows(counted)
+            }
+        )
 
 
 def _with_cases(statement: Select[Any]) -> Select[Any]:

@@ -13,13 +13,14 @@ from contextvars import ContextVar
 from dataclasses import dataclass, replace
 from datetime import datetime
 from itertools import chain
-from typing import Any, Generic, TypeVar
+from typing import Any, Generic, TypeVar, TypeVarTuple
 
 from sqlalchemy import (
     URL,
     ColumnElement,
     Connection,
     Engine,
+    Row,
     Select,
     and_,
     create_engine,
@@ -36,10 +37,12 @@ from sqlalchemy.exc import DataError, DBAPIError, StatementError
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from suyton.domain.errors import Unknown, Unrecordable
+from suyton.persistence.mapping import from_row
 from suyton.persistence.tables.base import UtcDateTime
 
 T = TypeVar("T")
 OtherT = TypeVar("OtherT")
+ColumnsT = TypeVarTuple("ColumnsT")
 
 
 @dataclass(frozen=True)
@@ -230,10 +233,33 @@ class _Moment:
 
 
 class Queries:
-    """Questions asked of one database; each sees one moment of it."""
+    """Questions asked of one database; each sees one moment of it.
+
+    A question of several statements opens its transaction itself, so that all see the same.
+    """
 
     def __init__(self, transactions: Transactions) -> None:
         self._transactions = transactions
+
+    def _find(self, statement: Select[T]) -> T | None:
+        """The first value that a statement selects, if any."""
+        with self._transactions.read() as session:
+            return session.scalar(statement)
+
+    def _list(self, statement: Select[T]) -> tuple[T, ...]:
+        """All values that a statement of one column selects."""
+        with self._transactions.read() as session:
+            return tuple(session.scalars(statement))
+
+    def _list_as(self, kind: type[T], statement: Select[Any]) -> tuple[T, ...]:
+        """The rows that a statement selects of one table, each as the dataclass that it stands for."""
+        with self._transactions.read() as session:
+            return tuple(from_row(row, kind) for row in session.scalars(statement))
+
+    def _list_rows(self, statement: Select[*ColumnsT]) -> Sequence[Row[*ColumnsT]]:
+        """All that a statement of several columns selects."""
+        with self._transactions.read() as session:
+            return session.execute(statement).all()
 
 
 ItemT = TypeVar("ItemT")

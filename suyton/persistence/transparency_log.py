@@ -22,7 +22,7 @@ from suyton.persistence.book_order import BookOrder
 from suyton.persistence.lists import EVERYTHING
 from suyton.persistence.register_queries import lines_for
 from suyton.persistence.tables.book import CheckpointRow, EntryRow, PlaceRow, TileRow
-from suyton.persistence.transactions import Transactions, take_turns
+from suyton.persistence.transactions import Queries, Transactions, take_turns
 from suyton.transparency.notes import Checkpoint, Verifier
 from suyton.transparency.proofs import LoggedEntry, Proof
 from suyton.transparency.tree import (
@@ -49,12 +49,12 @@ LASTS = timedelta(minutes=1)
 log = logging.getLogger("suyton.log")
 
 
-class TransparencyLog:
+class TransparencyLog(Queries):
     """Signs the order of all entries and proves it. Without keys nothing is signed: there are no
     checkpoints then, and no proofs."""
 
     def __init__(self, transactions: Transactions, order: BookOrder, keys: LogKeys | None) -> None:
-        self._transactions = transactions
+        super().__init__(transactions)
         self._order = order
         self._keys = keys
 
@@ -117,8 +117,7 @@ class TransparencyLog:
 
     def newest(self) -> Checkpoint | None:
         """Return the last checkpoint for strangers, or a new one where that is a while ago."""
-        with self._transactions.read() as session:
-            at = session.scalar(select(func.max(CheckpointRow.at)))
+        at = self._find(select(func.max(CheckpointRow.at)))
         return self.last() if at and datetime.now(UTC) - at < LASTS else self.checkpoint()
 
     def checkpoint(self) -> Checkpoint | None:
@@ -197,8 +196,7 @@ class TransparencyLog:
 
     def standing(self, proof: Proof) -> LoggedEntry:
         """Find where an entry stood by this proof, which outlives its key. Raises ProofFault."""
-        with self._transactions.read() as session:
-            keys = session.scalars(select(CheckpointRow.key).distinct()).all()
+        keys = self._list(select(CheckpointRow.key).distinct())
         witnesses = self._keys.witnesses if self._keys else ()
         return proof.check(map(Verifier.read, keys), (one.key for one in witnesses))
 

@@ -44,30 +44,24 @@ from suyton.persistence.tables.bodies import (
     UnitRow,
 )
 from suyton.persistence.tables.cases import RoundRow
-from suyton.persistence.transactions import Transactions
+from suyton.persistence.transactions import Queries
 from suyton.persistence.unit_histories import histories
 
 Changing = Callable[[UnitHistories, str, Act], Step[UnitHistory]]
 """Units as they are, the standing body, the act: what it comes to."""
 
 
-class Units:
+class Units(Queries):
     """What happens to units and to the lead of blocs.
 
     Each act is one transaction with its line in the book; the same key again does nothing and
     gives the same receipt.
     """
 
-    def __init__(self, transactions: Transactions) -> None:
-        self._transactions = transactions
-
     def bloc_years(self) -> tuple[BlocYear, ...]:
         """Every year of every bloc with its members, the latest first."""
-        with self._transactions.read() as session:
-            rows = session.scalars(
-                select(BlocYearRow).order_by(BlocYearRow.year.desc(), BlocYearRow.bloc_id)
-            )
-            return tuple(from_row(row, BlocYear) for row in rows)
+        years = select(BlocYearRow).order_by(BlocYearRow.year.desc(), BlocYearRow.bloc_id)
+        return self._list_as(BlocYear, years)
 
     def found(
         self, units: Sequence[Unit], decision_number: str, actor: Actor, key: str, at: datetime
@@ -284,11 +278,8 @@ def _province(session: Session, of: UnitRow | BlocRow | None) -> Province:
     return province_of(session, of.province_id if of else "") or _NOWHERE
 
 
-class Organisation:
+class Organisation(Queries):
     """Sets up a province's bodies; repeating changes nothing."""
-
-    def __init__(self, transactions: Transactions) -> None:
-        self._transactions = transactions
 
     def save_province(self, province: Province) -> None:
         self._save(to_row(province, ProvinceRow))

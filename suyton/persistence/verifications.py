@@ -15,7 +15,7 @@ from suyton.persistence.mapping import from_row
 from suyton.persistence.marks import Marks
 from suyton.persistence.register_queries import RegisterQueries
 from suyton.persistence.tables.book import VerificationRow
-from suyton.persistence.transactions import Transactions
+from suyton.persistence.transactions import Queries, Transactions
 from suyton.persistence.transparency_log import TransparencyLog
 from suyton.ports import DocumentStore
 from suyton.transparency.notes import Checkpoint
@@ -24,7 +24,7 @@ LINKS_KEPT = 100
 """Enough to see what happened; ``suyton verify`` names them all."""
 
 
-class SqlVerifications:
+class SqlVerifications(Queries):
     """The port ``Verifications``, and what pages ask of it."""
 
     def __init__(
@@ -34,8 +34,8 @@ class SqlVerifications:
         marks: Marks,
         log: TransparencyLog,
     ) -> None:
+        super().__init__(transactions)
         self._log = log
-        self._transactions = transactions
         self._records = records
         self._marks = marks
 
@@ -67,8 +67,7 @@ class SqlVerifications:
     def latest(self, limit: int = 1) -> tuple[Verification, ...]:
         """List the results of the last walks, the latest first."""
         wanted = select(VerificationRow).order_by(VerificationRow.ended_at.desc()).limit(limit)
-        with self._transactions.read() as session:
-            return tuple(from_row(row, Verification) for row in session.scalars(wanted))
+        return self._list_as(Verification, wanted)
 
     def _kept(self, key: str) -> Verification | None:
         with self._transactions.read() as session:
@@ -97,9 +96,7 @@ class SqlVerifications:
     def _destroy_what_is_left(self, documents: DocumentStore | None) -> Iterator[str]:
         """Destroy the files of destroyed dossiers that are there again, as after a restore; names
         those that stay."""
-        with self._transactions.read() as session:
-            files = session.execute(FILES_TO_DESTROY).all()
-        for chain, sha256 in files:
+        for chain, sha256 in self._list_rows(FILES_TO_DESTROY):
             if documents and documents.has(sha256):
                 try:
                     documents.remove(sha256)
