@@ -120,9 +120,7 @@ class SqlBallotBox:
                 raise BallotClosed(ballot=ballot_id)
             row.state = replace(row.state, closes_at=closes_at)
             move_tasks(session, entry.chain, closes_at)
-            append_entry(
-                session, lock_chain(session, entry.chain), entry, owners_concern(session, row.owner)
-            )
+            _append(session, row, entry)
 
     def change_roll(self, ballot: Ballot, act_key: str, at: datetime) -> None:
         with self._transactions.write() as session:
@@ -153,8 +151,7 @@ class SqlBallotBox:
             row.paper_bytes = max(row.paper_bytes, paper.size_for(ballot))
             awaited = tuple(wanted[one.voter_id] for one in row.roll if not one.has_voted)
             replace_tasks(session, entry.chain, voting_tasks(replace(ballot, roll=awaited)))
-            head = lock_chain(session, entry.chain)
-            append_entry(session, head, entry, owners_concern(session, row.owner))
+            _append(session, row, entry)
 
     def call_off(self, ballot_id: str, act_key: str, at: datetime) -> None:
         with self._transactions.write() as session:
@@ -165,8 +162,7 @@ class SqlBallotBox:
                 row.stage = BallotStage.VOID
                 entry = _entry(ballot_id, "called_off", act_key, at, (_OPEN, _VOID), {})
                 replace_tasks(session, entry.chain, ())
-                head = lock_chain(session, entry.chain)
-                append_entry(session, head, entry, owners_concern(session, row.owner))
+                _append(session, row, entry)
         self._keys.destroy(ballot_id)
 
     def cast(
@@ -206,9 +202,7 @@ class SqlBallotBox:
             replace_tasks(session, ballot_chain(ballot_id), ())
             facts = {"cast": str(turnout.cast), "roll": str(turnout.roll)}
             entry = _entry(ballot_id, "closed", act_key, at, (_OPEN, _CLOSED), facts)
-            append_entry(
-                session, lock_chain(session, entry.chain), entry, owners_concern(session, row.owner)
-            )
+            _append(session, row, entry)
             return turnout
 
     def papers(self, ballot_id: str) -> OpenedBox:
@@ -237,9 +231,7 @@ class SqlBallotBox:
             facts = {"cast": str(tally.cast), "quorum": str(tally.quorum_needed)} | tally.facts()
             facts |= {PUBLISHED_FACT: count_file.sum_of(text)}
             entry = _entry(row.id, "counted", act_key, at, (_CLOSED, _COUNTED), facts)
-            append_entry(
-                session, lock_chain(session, entry.chain), entry, owners_concern(session, row.owner)
-            )
+            _append(session, row, entry)
 
     def tally(self, ballot_id: str) -> Tally | None:
         with self._transactions.read() as session:
@@ -259,8 +251,7 @@ class SqlBallotBox:
                 row.stage = BallotStage.VOID
                 take_papers_out(session, ballot_id)
                 entry = _entry(ballot_id, "voided", act_key, at, (_CLOSED, _VOID), {})
-                concern = owners_concern(session, row.owner)
-                append_entry(session, lock_chain(session, entry.chain), entry, concern)
+                _append(session, row, entry)
         self._keys.destroy(ballot_id)
         return tally
 
@@ -292,14 +283,19 @@ def _published_paper(ballot_id: str, content: bytes) -> PublishedPaper:
 
 
 def _lock_ballot(session: Session, ballot_id: str) -> BallotRow:
-    statement = select(BallotRow).where(BallotRow.id == ballot_id).with_for_update()
-    return _require_ballot(session.scalars(statement).one_or_none(), ballot_id)
+    return _require_ballot(session.get(BallotRow, ballot_id, with_for_update=True), ballot_id)
 
 
 def _require_ballot(row: BallotRow | None, ballot_id: str) -> BallotRow:
     if row is None:
         raise Unknown(noun="ballot", id=ballot_id)
     return row
+
+
+def _append(session: Session, row: BallotRow, entry: Entry) -> None:
+    """Seal an entry of the process onto the chain of a ballot whose row is held."""
+    head = lock_chain(session, entry.chain)
+    append_entry(session, head, entry, owners_concern(session, row.owner))
 
 
 def _entry(
@@ -365,7 +361,7 @@ class OpenBoxes:
 
     def locked(self, session: Session, ballot_id: str) -> OpenBox:
         """The box, locked until the transaction ends; raises Unknown."""
-        chain = f"ballot:{ballot_id}"
+        chain = ballot_chain(ballot_id)
         found = session.connection().execute(_LOCK, {"ballot": ballot_id, "chain": chain}).first()
         if found is None:
             raise Unknown(noun="ballot", id=ballot_id)

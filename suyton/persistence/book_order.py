@@ -38,6 +38,7 @@ AT_ONCE = 5_000
 _PLACE = cast("InstrumentedAttribute[int]", PlaceRow.place)
 """Where only entries are asked for that have their place."""
 
+LAST_PLACE = select(func.max(PlaceRow.place))
 _GIVE = (
     update(PlaceRow)
     .where(PlaceRow.entry_id == bindparam("of_entry"))
@@ -120,7 +121,7 @@ class BookOrder(Queries):
         """
         while self._is_awaited():
             self._give_places()
-        return self._find(select(func.max(PlaceRow.place))) or 0
+        return self._find(LAST_PLACE) or 0
 
     def last_told(self) -> int:
         """The same as others know it."""
@@ -135,7 +136,7 @@ class BookOrder(Queries):
         since the last entry.
         """
         with self._transactions.write() as session:
-            last = session.scalar(select(func.max(PlaceRow.place))) or 0
+            last = session.scalar(LAST_PLACE) or 0
             here = ToldPlaces.read(session).told(last + 1)
             if told is None:
                 latest = session.scalar(select(func.max(EntryRow.at))) or datetime.now(UTC)
@@ -150,7 +151,7 @@ class BookOrder(Queries):
     def _give_places(self) -> None:
         with self._transactions.write() as session:
             take_turns(session.connection(), _LOCK)
-            last = session.scalar(select(func.max(PlaceRow.place))) or 0
+            last = session.scalar(LAST_PLACE) or 0
             awaited: Iterable[int] = session.scalars(_AWAITED)
             given = [
                 {"of_entry": entry, "given": place}

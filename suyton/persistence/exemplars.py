@@ -82,10 +82,8 @@ class Exemplars(Queries):
             there = set(session.scalars(select(ExemplarRow.id)))
             for case in session.scalars(honoured).all():
                 if exemplar_id(case.id) not in there and not case.destroyed_at:
-                    round_, sitting = (
-                        read(RoundRow, case.round_id),
-                        read(SittingRow, case.sitting_id),
-                    )
+                    round_ = read(RoundRow, case.round_id)
+                    sitting = read(SittingRow, case.sitting_id)
                     found.append(suggest_exemplar(case, round_, sitting and sitting.tally))
         return sorted(filter(None, found), key=lambda one: -one.praises - bool(one.points_ahead))
 

@@ -407,9 +407,7 @@ def visible_rows(
         return [SittingRow.province_id.in_(sight.province_ids)]
     if row is DecisionRow:
         is_central = DecisionRow.province_id.in_(sight.province_ids)
-        is_issued = DecisionRow.stage == DecisionStage.ISSUED
-        if stage is not None:
-            is_issued = stage == DecisionStage.ISSUED
+        is_issued = (DecisionRow.stage if stage is None else stage) == DecisionStage.ISSUED
         return [or_(is_issued, is_central)]
     if row is NominationCountRow:
         of_round = tuple_(NominationCountRow.year, NominationCountRow.bloc_id).in_(

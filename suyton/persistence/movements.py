@@ -90,7 +90,8 @@ class Movements(Queries):
 
     def movement(self, movement_id: str, on: date | None = None) -> Movement:
         wanted = past_state_query(MovementRow, on).where(MovementRow.id == movement_id)
-        return require_found(self._find(wanted), "movement", movement_id)
+        found: Movement | None = self._find(wanted)
+        return require_found(found, "movement", movement_id)
 
     def do(
         self, case: Movement, request: OnMovement, key: str, at: datetime, rulebook: Rulebook

@@ -2,9 +2,8 @@
 
 from collections.abc import Iterable, Mapping
 from datetime import UTC, datetime
-from typing import TypeVar
 
-from sqlalchemy import Select, delete, select
+from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 
 from suyton.domain.alphabet import place_in_alphabet
@@ -24,6 +23,7 @@ from suyton.domain.person import (
 )
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.units.organisation import Province
+from suyton.persistence.accounts import require_account
 from suyton.persistence.book import (
     NOBODY,
     append_entry,
@@ -51,8 +51,6 @@ from suyton.persistence.tables.bodies import (
 from suyton.persistence.tables.book import ChainRow
 from suyton.persistence.transactions import Queries
 
-ValueT = TypeVar("ValueT")
-
 
 class People(Queries):
     """Keeps the people of provinces. The same key again does nothing and gives the same receipt."""
@@ -66,9 +64,7 @@ class People(Queries):
 
     def person(self, account_id: str) -> Person:
         with self._transactions.read() as session:
-            return _person(
-                session, require_found(session.get(AccountRow, account_id), "account", account_id)
-            )
+            return _person(session, require_account(session, account_id))
 
     def entered(self) -> frozenset[str]:
         """The accounts of which the book says something: an administrator keeps them."""
@@ -91,8 +87,7 @@ class People(Queries):
                 lock_chain(session, chain)
             receipt = _do_one(session, case, request, key, at, rulebook)
             for account_id, following in request.follow(case, at):
-                row = session.get(AccountRow, account_id)
-                other = _person(session, require_found(row, "account", account_id))
+                other = _person(session, require_account(session, account_id))
                 if other.province_id != case.province_id:
                     raise Unknown(noun="account", id=account_id)
                 _do_one(session, other, following.with_content_sum(), key, at, rulebook)
@@ -182,7 +177,7 @@ def _people(session: Session, rows: Iterable[AccountRow]) -> list[Person]:
     chains = select(ChainRow.chain, ChainRow.length).where(
         ChainRow.chain.in_([chain_of(one) for one in ids])
     )
-    lengths, now = _pairs(session, chains), datetime.now(UTC)
+    lengths, now = dict(session.execute(chains).all()), datetime.now(UTC)
     return [
         Person(
             id=row.id,
@@ -205,14 +200,10 @@ def _people(session: Session, rows: Iterable[AccountRow]) -> list[Person]:
 
 def _homes(session: Session) -> Mapping[str, str]:
     """The province of each body that an office may be held at."""
-    units = _pairs(session, select(UnitRow.id, UnitRow.province_id))
-    blocs = _pairs(session, select(BlocRow.id, BlocRow.province_id))
+    units = dict(session.execute(select(UnitRow.id, UnitRow.province_id)).all())
+    blocs = dict(session.execute(select(BlocRow.id, BlocRow.province_id)).all())
     centres = {body: one.id for one in read_provinces(session).values() for body in one.centre}
     return {**units, **blocs, **centres}
-
-
-def _pairs(session: Session, wanted: Select[str, ValueT]) -> dict[str, ValueT]:
-    return {key: value for key, value in session.execute(wanted)}  # noqa: C416 (rows, not pairs)
 
 
 def _home(

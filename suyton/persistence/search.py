@@ -17,6 +17,7 @@ from suyton.persistence.lists import (
     nomination_contains_words,
     visible_rows,
 )
+from suyton.persistence.state_sums import subjects_of
 from suyton.persistence.tables.bodies import AccountRow, BlocRow
 from suyton.persistence.tables.cases import (
     CaseRow,
@@ -59,10 +60,7 @@ class Search(Queries):
                 *_units(units, words),
                 *_find_named(session, "bloc", BlocRow, words),
                 *(_people(session, words, sight) if sight.is_central else ()),
-                *_rounds(session, words, sight, limit),
-                *_decisions(session, words, sight, limit),
-                *_sittings(session, words, sight, limit),
-                *_nominations(session, words, units, sight, limit),
+                *_find_cases(session, words, units, sight, limit),
             ]
         return tuple(sorted(found, key=lambda one: _distance(one, words))[:limit])
 
@@ -86,9 +84,7 @@ class Search(Queries):
         """Nominations, sittings and decisions (``noun:id``) as a search shows them, so that the
         rows of a list can name them: one question a kind, however many there are. What is out of
         sight is left out, as what is not there."""
-        ids: dict[str, list[str]] = {}
-        for noun, _, subject_id in (one.partition(":") for one in subjects):
-            ids.setdefault(noun, []).append(subject_id)
+        ids = subjects_of(subjects)
         found: list[Found] = []
         with self._transactions.read() as session:
             for noun, (row, shown) in _SHOWN.items():
@@ -143,32 +139,27 @@ def _find_named(
             yield Found(noun, subject_id, name)
 
 
-def _matching(
-    session: Session,
-    row: type[CaseRow],
-    said: Iterable[ColumnElement[bool]],
-    newest: InstrumentedAttribute[Any],
-    sight: Sight,
-    limit: int,
-) -> Any:
-    return session.scalars(
-        select(row)
-        .where(*said, *visible_rows(sight, row))
-        .order_by(newest.desc(), row.id)
-        .limit(limit)
-    )
+def _find_cases(
+    session: Session, words: str, units: UnitHistories, sight: Sight, limit: int
+) -> Iterator[Found]:
+    """Find of each kind of case the newest that have the words."""
+
+    def newest(row: type[CaseRow], by: InstrumentedAttribute[Any]) -> Iterable[Any]:
+        if row is NominationRow:
+            said = nomination_contains_words(words, units)
+        else:
+            said = contains_words(row.search_text, words)
+        found = select(row).where(*said, *visible_rows(sight, row))
+        return session.scalars(found.order_by(by.desc(), row.id).limit(limit))
+
+    yield from map(_round, newest(RoundRow, RoundRow.year))
+    yield from map(_decision, newest(DecisionRow, DecisionRow.drafted_at))
+    yield from map(_sitting, newest(SittingRow, SittingRow.meets_at))
+    yield from map(_nomination, newest(NominationRow, NominationRow.proposed_at))
 
 
-def _rounds(session: Session, words: str, sight: Sight, limit: int) -> Iterator[Found]:
-    said = contains_words(RoundRow.search_text, words)
-    for row in _matching(session, RoundRow, said, RoundRow.year, sight, limit):
-        yield Found("round", row.id, row.bloc_name, {"year": row.year})
-
-
-def _decisions(session: Session, words: str, sight: Sight, limit: int) -> Iterator[Found]:
-    said = contains_words(DecisionRow.search_text, words)
-    for row in _matching(session, DecisionRow, said, DecisionRow.drafted_at, sight, limit):
-        yield _decision(row)
+def _round(row: RoundRow) -> Found:
+    return Found("round", row.id, row.bloc_name, {"year": row.year})
 
 
 def _decision(row: DecisionRow) -> Found:
@@ -176,22 +167,8 @@ def _decision(row: DecisionRow) -> Found:
     return Found("decision", row.id, row.title, facts)
 
 
-def _sittings(session: Session, words: str, sight: Sight, limit: int) -> Iterator[Found]:
-    said = contains_words(SittingRow.search_text, words)
-    for row in _matching(session, SittingRow, said, SittingRow.meets_at, sight, limit):
-        yield _sitting(row)
-
-
 def _sitting(row: SittingRow) -> Found:
     return Found("sitting", row.id, row.council_name, {"meets_at": row.meets_at})
-
-
-def _nominations(
-    session: Session, words: str, units: UnitHistories, sight: Sight, limit: int
-) -> Iterator[Found]:
-    said, newest = nomination_contains_words(words, units), NominationRow.proposed_at
-    for row in _matching(session, NominationRow, said, newest, sight, limit):
-        yield _nomination(row)
 
 
 def _nomination(row: NominationRow) -> Found:

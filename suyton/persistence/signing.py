@@ -134,9 +134,7 @@ def paid_by_other_titles(
 
 def _check_assignment(session: Session, decision: Decision, at: datetime) -> None:
     # Locked, so that a revocation is either before this signature or after it.
-    row = session.scalars(
-        select(AssignmentRow).where(AssignmentRow.id == decision.assignment_id).with_for_update()
-    ).one_or_none()
+    row = session.get(AssignmentRow, decision.assignment_id, with_for_update=True)
     given = from_row(row, Assignment) if row else None
     if given is None or given.signer_id != decision.signer_id or not given.is_live(at):
         raise NoLiveAssignment(signer=decision.signer_name)
@@ -307,10 +305,8 @@ class SqlCertificates(Queries):
 
     def bind(self, bound: BoundCertificate, actor: Actor, key: str, at: datetime) -> Receipt:
         fingerprint = bound.certificate.fingerprint
-        chain, act = (
-            certificates.chain_of(fingerprint),
-            Act(key, actor, at, asked=sum_of(bound.holder)),
-        )
+        chain = certificates.chain_of(fingerprint)
+        act = Act(key, actor, at, asked=sum_of(bound.holder))
         with self._transactions.write() as session:
             head = lock_chain(session, chain)
             if receipt := find_receipt_by_key(session, chain, certificates.BOUND, act):
@@ -506,13 +502,9 @@ class ReadPapers(Queries):
 
     def _keep(self, account_id: str, decision_id: str, **changed: object) -> None:
         key = {"account_id": account_id, "decision_id": decision_id}
+        first = {"words": "", "sha256": "", "is_left": False} | changed
         with self._transactions.write() as session:
-            if not insert_unless_there(
-                session,
-                ReadPaperRow,
-                **key,
-                **{"words": "", "sha256": "", "is_left": False, **changed},
-            ):
+            if not insert_unless_there(session, ReadPaperRow, **key, **first):
                 session.execute(update(ReadPaperRow).filter_by(**key).values(**changed))
 
 

@@ -179,9 +179,7 @@ class Statistics(Queries):
     ) -> Timeliness:
         """Time the year's latest awards of each kind, and name the open cases that lie longest."""
         honoured = NominationFilter(year=year, stages=HONOURED, visible_to=sight)
-        under_way = nomination_conditions(
-            NominationFilter(is_open=True, visible_to=sight), NominationRow
-        )
+        under_way = nomination_conditions(NominationFilter(is_open=True, visible_to=sight))
         row = NominationRow
         named = select(row.id, row.title, row.award_id, row.kind, row.stage, row.stage_since)
         # Found first: in the order of lying, all years of closed cases come before them.
@@ -281,7 +279,7 @@ def _years(session: Session, wanted: NominationFilter) -> dict[int, int]:
     row, cases, wheres = counting(wanted)
     counted = select(row.year, cases).where(*wheres).group_by(row.year)
     found = session.execute(counted.having(cases > 0).order_by(row.year.desc()))
-    return {year: count for year, count in found}  # noqa: C416 (rows, not pairs)
+    return dict(found.all())
 
 
 def _working(session: Session, wanted: NominationFilter) -> tuple[Working, ...]:
@@ -364,7 +362,7 @@ def _pace(session: Session, wanted: NominationFilter) -> Pace:
 def _read_ways(session: Session, wanted: NominationFilter) -> list[tuple[Nomination, Arrivals]]:
     latest = (
         select(NominationRow.state)
-        .where(*nomination_conditions(wanted, NominationRow))
+        .where(*nomination_conditions(wanted))
         .order_by(NominationRow.proposed_at.desc())
         .limit(TIMED_AT_MOST)
     )

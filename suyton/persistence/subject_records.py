@@ -81,11 +81,11 @@ class SqlSubjectRecords(Queries):
 
     def file(self, subject_id: str) -> SubjectFile:
         with self._transactions.read() as session:
-            return read_file(session, subject_id)
+            return _files(session, [read_subject(session, subject_id)])[0]
 
     def record(self, subject_id: str, until: datetime | None = None) -> SubjectRecord:
         with self._transactions.read() as session:
-            return read_records(session, [read_subject(session, subject_id)], until)[0]
+            return read_record(session, subject_id, until)
 
     def records(self, unit_ids: Collection[str], *, with_people: bool) -> tuple[SubjectRecord, ...]:
         wanted = select(SubjectRow).where(SubjectRow.unit_id.in_(unit_ids))
@@ -113,7 +113,7 @@ class SqlSubjectRecords(Queries):
         with self._transactions.write() as session:
             subject = read_subject(session, subject_id)
             head = lock_chain(session, subject.chain)
-            if receipt := _find_done(session, subject, FactAct.DECLARE, act):
+            if receipt := find_receipt_by_key(session, subject.chain, _TAGS[FactAct.DECLARE], act):
                 return receipt
             step = fact_keeping.declare_fact(subject, fact_id, content, evidence, act, source)
             if session.get(FactRow, fact_id) is not None:
@@ -184,7 +184,7 @@ class SqlSubjectRecords(Queries):
         with self._transactions.write() as session:
             subject = read_subject(session, subject_id)
             head = lock_chain(session, subject.chain)
-            if receipt := _find_done(session, subject, what, act):
+            if receipt := find_receipt_by_key(session, subject.chain, _TAGS[what], act):
                 return receipt
             row = session.get(FactRow, fact_id)
             if row is None or row.subject_id != subject_id:
@@ -208,10 +208,6 @@ def _at_unit(session: Session, unit_id: str, person: Subject) -> Subject:
             return one
     id_ = carrying.new_subject_id(unit_id, person.name)
     return Subject(id_, person.kind, person.name, unit_id, itself.standing_body_id)
-
-
-def _find_done(session: Session, subject: Subject, what: FactAct, act: Act) -> Receipt | None:
-    return find_receipt_by_key(session, subject.chain, _TAGS[what], act)
 
 
 def _await(session: Session, subject: Subject) -> None:
@@ -249,11 +245,6 @@ def _by_name(rows: Iterable[SubjectRow]) -> list[Subject]:
         return place_in_alphabet(one.name, is_person=one.kind is SubjectKind.INDIVIDUAL), one.id
 
     return sorted((from_row(row, Subject) for row in rows), key=place)
-
-
-def read_file(session: Session, subject_id: str) -> SubjectFile:
-    """Everything kept of a subject; raises Unknown."""
-    return _files(session, [read_subject(session, subject_id)])[0]
 
 
 def _files(
@@ -299,9 +290,9 @@ def _records_of(session: Session, subject: Subject) -> list[str]:
     return ids
 
 
-def read_record(session: Session, subject_id: str) -> SubjectRecord:
+def read_record(session: Session, subject_id: str, until: datetime | None = None) -> SubjectRecord:
     """Read the facts that count of a subject. Raises Unknown."""
-    return read_records(session, [read_subject(session, subject_id)])[0]
+    return read_records(session, [read_subject(session, subject_id)], until)[0]
 
 
 def read_records(
@@ -316,7 +307,7 @@ def read_records(
             UseRow.what == "initiative", UseRow.key.in_(own)
         )
     )
-    used_by = {row.key: row.nomination_id for row in used}
+    used_by = dict(used.all())
     records = (
         record_of(file.subject, file.facts, (one.year for one in file.closed_years), used_by)
         for file in files

@@ -31,10 +31,9 @@ from suyton.persistence.book import (
     lock_chain,
     replace_tasks,
 )
-from suyton.persistence.book_order import OrderedLine, ToldPlaces
+from suyton.persistence.book_order import LAST_PLACE, OrderedLine, ToldPlaces
 from suyton.persistence.mapping import from_row
 from suyton.persistence.register_queries import require_found
-from suyton.persistence.tables.book import PlaceRow
 from suyton.persistence.tables.subscriptions import SubscriptionRow, UnsentRow
 from suyton.persistence.transactions import Page, Queries, SortColumn, fetch_page
 
@@ -113,7 +112,7 @@ class Subscriptions(Queries):
             step = request.step(row.state if row else case, act, rules)
             if row is None:
                 # Its receiver hears of what happens from now on. What was before stands in the feed.
-                last = session.scalar(select(func.max(PlaceRow.place))) or 0
+                last = session.scalar(LAST_PLACE) or 0
                 reached = ToldPlaces.read(session).told(last)
                 row = SubscriptionRow(state=step.state, reached=reached, signing_keys={})
                 asked = Unsent(0, tag, at, case.chain, due_at=at)

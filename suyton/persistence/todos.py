@@ -121,17 +121,11 @@ class Todos(Queries):
 
     def todo_sorts(self, actor: Actor, at: datetime) -> Counter[TodoSort]:
         """How many tasks of each sort wait for this person."""
+        flags = TaskRow.until < at, TaskRow.account_id == actor.account_id, _ASKED
         sort: tuple[Any, ...] = (
             TaskRow.act,
             func.coalesce(NominationRow.award_id, ""),
-            *(
-                case((condition, 1), else_=0)
-                for condition in (
-                    TaskRow.until < at,
-                    TaskRow.account_id == actor.account_id,
-                    _ASKED,
-                )
-            ),
+            *(case((flag, 1), else_=0) for flag in flags),
         )
         labelled = [one.label(f"sort_{number}") for number, one in enumerate(sort)]
         each = _with_cases(select(*labelled)).where(addressed_to(actor, at, TaskRow)).subquery()

@@ -213,16 +213,14 @@ class Units(Queries):
 
         Raises as :func:`blocs.rotate_leaders` does, and Unknown for the bloc.
         """
-        chain, act = (
-            blocs.chain_of(bloc_id),
-            Act(key, actor, at, asked=sum_of(year, leaders, *members)),
-        )
+        chain = blocs.chain_of(bloc_id)
+        act = Act(key, actor, at, asked=sum_of(year, leaders, *members))
         with self._transactions.write() as session:
             province = _province(session, session.get(BlocRow, bloc_id))
             if receipt := find_receipt_by_key(session, chain, blocs.ROTATED, act):
                 return receipt
             where = scopes(province.standing_body_id, province.id)
-            step = _rotate_bloc(session, (bloc_id, year), leaders, members, where, act)
+            step = _rotate_bloc(session, bloc_id, year, leaders, members, where, act)
             head = lock_chain(session, chain)
             _keep_year(session, step.state)
             return append_entry(session, head, step.entry, Concern(bloc_id=bloc_id))
@@ -230,13 +228,13 @@ class Units(Queries):
 
 def _rotate_bloc(
     session: Session,
-    of: tuple[str, int],
+    bloc_id: str,
+    year: int,
     leaders: tuple[str, str],
     members: tuple[str, ...],
     where: Scopes,
     act: Act,
 ) -> Step[BlocYear]:
-    bloc_id, year = of
     if session.get(BlocRow, bloc_id) is None:
         raise Unknown(noun="bloc", id=bloc_id)
     rows = session.scalars(select(BlocYearRow).where(BlocYearRow.bloc_id == bloc_id))

@@ -135,7 +135,7 @@ def _read_chains(session: Session, names: Sequence[str]) -> Iterator[Chain]:
         .where(or_(EntryRow.hash.is_(None), EntryRow.hash != MarkRow.hash))
         .group_by(MarkRow.chain)
     )
-    unlike = {chain: length for chain, length in session.execute(differing)}  # noqa: C416 (rows)
+    unlike = dict(session.execute(differing).all())
     sums, subjects = state_sums(session, names), subjects_of(names)
     people = subjects.get("account", ())
     ours = AppointmentRow.account_id.in_(people), AppointmentRow.in_place_of.in_(people)
@@ -148,7 +148,7 @@ def _read_chains(session: Session, names: Sequence[str]) -> Iterator[Chain]:
             cases |= {f"{noun}:{row.id}": (row, state) for row, state in session.execute(rows)}
     stood: defaultdict[str, list[StoodRow]] = defaultdict(list)
     past = select(StoodRow).order_by(StoodRow.since)
-    nominations = subjects_of(names).get("nomination", [])
+    nominations = subjects.get("nomination", [])
     for row in session.scalars(past.where(StoodRow.nomination_id.in_(nominations))):
         stood[f"nomination:{row.nomination_id}"].append(row)
     whole: defaultdict[str, dict[date, str]] = defaultdict(dict)
