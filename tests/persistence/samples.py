@@ -22,7 +22,7 @@ from suyton.domain.decision.decision import Decision, Recipient
 from suyton.domain.decision.requests import Draft, DrawnPaper, Issue, Number, Prepare, Sign
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination import nomination
-from suyton.domain.nomination.nomination import Nomination, NominationAct, NominationStage
+from suyton.domain.nomination.nomination import Clock, Nomination, NominationAct, NominationStage
 from suyton.domain.procedure import Act, CaseT, Step
 from suyton.domain.request import Request
 from suyton.domain.round.bloc_round import BlocRound
@@ -73,6 +73,16 @@ def done(case: CaseT, request: Request[CaseT], key: str, at: datetime = NOW) -> 
     return request.step(case, act_of(request, at, key), rulebook())
 
 
+def altered(step: Step[CaseT], **changes: Any) -> Step[CaseT]:
+    """The same step, leaving its case otherwise."""
+    return replace(step, state=replace(step.state, **changes))
+
+
+def dated(step: Step[CaseT], at: datetime) -> Step[CaseT]:
+    """The same step, entered at another moment."""
+    return replace(step, entry=replace(step.entry, at=at))
+
+
 def new_nomination(unit_id: str = "ban-dan-toc", year: int = 2023) -> Nomination:
     name = "Ban Dân tộc" if unit_id == "ban-dan-toc" else f"Đơn vị {unit_id}"
     summary = "Dẫn đầu phong trào thi đua"
@@ -88,8 +98,7 @@ def proposed(unit_id: str = "ban-dan-toc", year: int = 2023, key: str = "k1") ->
 
 def at_stage(stage: NominationStage, unit_id: str = "ban-dan-toc") -> Step[Nomination]:
     """A first step that leaves the nomination at ``stage``, for tests of what comes after."""
-    step = proposed(unit_id)
-    return replace(step, state=replace(step.state, stage=stage))
+    return altered(proposed(unit_id), stage=stage)
 
 
 def store(
@@ -107,11 +116,21 @@ def propose(database: Database, unit_id: str = "ban-dan-toc") -> Nomination:
     return store(database, NominationStage.IN_BLOC, unit_id)
 
 
-def send_back(database: Database, case: Nomination) -> Nomination:
-    """The same once its bloc's leader has returned it."""
-    step = nomination.step(case, NominationAct.RETURN, act("back", LEADER, reason="Thiếu"))
+def move(
+    database: Database, case: Nomination, what: NominationAct, by: Act, clock: Clock = Clock()
+) -> Nomination:
+    """A case as it stands in the register after one more act."""
+    step = nomination.step(case, what, by, clock=clock)
     database.register.record_nomination(step)
     return step.state
+
+
+def send_back(
+    database: Database, case: Nomination, at: datetime = NOW, due_at: datetime | None = None
+) -> Nomination:
+    """The same once its bloc's leader has returned it."""
+    back = act("back", LEADER, at, "Thiếu")
+    return move(database, case, NominationAct.RETURN, back, Clock(due_at))
 
 
 def candidate(nominated: Nomination) -> Candidate:
@@ -134,7 +153,7 @@ def scored(round_: BlocRound, unit_id: str, score: str, key: str) -> Step[BlocRo
         for line in round_.scores
     )
     step = done(round_, ExtendScoring(LEADER, later(days=20), "Chờ điểm"), key)
-    return replace(step, state=replace(step.state, scores=lines))
+    return altered(step, scores=lines)
 
 
 def new_sitting(items: tuple[Nomination, ...], sitting_id: str = "s-1") -> Sitting:

@@ -11,6 +11,7 @@ from suyton.domain.authority import Appointment, Role
 from suyton.domain.errors import Unknown
 from suyton.persistence.accounts import Account
 from suyton.persistence.database import Database
+from tests.persistence.plain_sql import read_column
 from tests.persistence.samples import (
     LONG_AGO,
     NOW,
@@ -52,17 +53,15 @@ def test_an_unknown_login_costs_the_same_work_as_a_known_one(known, database_url
 
 
 def test_a_password_is_stored_as_an_argon2id_hash(known):
-    with known.engine.connect() as connection:
-        stored = connection.scalar(text("SELECT password_hash FROM accounts"))
-    assert str(stored).startswith("$argon2id$")
-    assert "mật khẩu" not in str(stored)
+    (stored,) = read_column(known, "SELECT password_hash FROM accounts")
+    assert stored.startswith("$argon2id$")
+    assert "mật khẩu" not in stored
 
 
 def test_a_hash_made_with_weaker_parameters_is_renewed_at_sign_in(known, database_url):
     with Database.connect(database_url) as strict:
         assert strict.accounts.check_password("ban-dan-toc", "mật khẩu", NOW) == ACCOUNT
-        with strict.engine.connect() as connection:
-            stored = str(connection.scalar(text("SELECT password_hash FROM accounts")))
+        (stored,) = read_column(strict, "SELECT password_hash FROM accounts")
     assert "m=65536" in stored
     assert known.accounts.check_password("ban-dan-toc", "mật khẩu", NOW) == ACCOUNT
 
@@ -105,8 +104,7 @@ def test_sessions_differ_in_secret_and_csrf(known):
 def test_expired_sessions_are_swept_out_at_the_next_sign_in(known):
     known.accounts.open_session("ban-dan-toc", NOW, later(hours=8))
     known.accounts.open_session("ban-dan-toc", later(hours=9), later(hours=17))
-    with known.engine.connect() as connection:
-        assert connection.scalar(text("SELECT count(*) FROM sessions")) == 1
+    assert read_column(known, "SELECT count(*) FROM sessions") == [1]
 
 
 def test_a_token_works_until_it_expires_or_is_revoked(known):

@@ -2,19 +2,17 @@
 
 from collections.abc import Iterator
 from dataclasses import replace
-from datetime import date, timedelta
+from datetime import date
 from itertools import cycle
 from random import Random
 
 import pytest
-from sqlalchemy import text
 
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import DecisionStage
 from suyton.domain.errors import Unknown
 from suyton.domain.movement.movement import LaunchMovement, ReviewMovement
-from suyton.domain.nomination import nomination
 from suyton.domain.nomination.nomination import Clock, Nomination
 from suyton.domain.nomination.nomination import NominationAct as Do
 from suyton.domain.nomination.nomination import NominationStage as Stage
@@ -25,6 +23,7 @@ from suyton.persistence.lists import CaseOrder, Facet, NominationFilter, Sight
 from suyton.persistence.register_queries import DecisionFilter, RegisterQueries
 from tests.fixtures.province import rule_packs
 from tests.persistence import samples
+from tests.persistence.plain_sql import run_sql
 from tests.persistence.samples import (
     ASSIGNMENT,
     CHAIRMAN,
@@ -100,17 +99,14 @@ def test_a_list_as_of_a_day_says_what_it_said_on_that_day(database, seed):
         who = LEADER if what is Do.RETURN else officer(unit)
         done = Act(f"k{number}", who, later(days=day, minutes=number), "Lý do", (PAPER,))
         clock = Clock(later(days=chance.randrange(9))) if what is Do.RETURN else Clock()
-        step = nomination.step(cases[unit], what, done, clock=clock)
-        database.register.record_nomination(step)
-        cases[unit] = step.state
+        cases[unit] = samples.move(database, cases[unit], what, done, clock)
     for over, then in said.items():
         assert _said(database, _day(over)) == then, over
     assert _said(database, _day(DAYS)) == _said(database, None)
     assert database.records.lines(NominationFilter(on=_day(-1))).items == ()
 
     stages = [database.records.facets(NominationFilter(on=_day(day)), Facet.STAGE) for day in said]
-    with database.engine.begin() as connection:
-        connection.execute(text("DELETE FROM nominations_stood"))
+    run_sql(database, "DELETE FROM nominations_stood")
     database.migrate()
     assert stages == [
         database.records.facets(NominationFilter(on=_day(day)), Facet.STAGE) for day in said
@@ -137,20 +133,17 @@ def _whole(records: RegisterQueries) -> list[object]:
 def test_rounds_sittings_and_decisions_are_told_whole_as_of_a_day(database):
     register, box, records = database.register, database.box, database.records
     database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", NOW)
-    case = samples.at_stage(Stage.AWAITING_DECISION)
-    to_review = samples.at_stage(Stage.AWAITING_COUNCIL, "so-y-te")
-    for one in (case, to_review):
-        register.record_nomination(one)
+    case = samples.store(database, Stage.AWAITING_DECISION)
+    to_review = samples.store(database, Stage.AWAITING_COUNCIL, "so-y-te")
     register.record_round(step := samples.opened_round())
-    register.record_sitting(called := samples.convened((to_review.state,)))
+    register.record_sitting(called := samples.convened((to_review,)))
     said = [_whole(records)]
 
     scored = samples.scored(step.state, "u1", "95.5", "score")
-    register.record_round(replace(scored, entry=replace(scored.entry, at=later(days=1))))
-    laid = samples.drafted((case.state,)).state
-    for drafted in (samples.drafted((case.state,)), samples.prepared(laid)):
-        entry = replace(drafted.entry, at=later(days=1))
-        laid = register.record_decision(replace(drafted, entry=entry)).decision
+    register.record_round(samples.dated(scored, later(days=1)))
+    laid = samples.drafted((case,)).state
+    for drafted in (samples.drafted((case,)), samples.prepared(laid)):
+        laid = register.record_decision(samples.dated(drafted, later(days=1))).decision
     box.open(BALLOT, "open", later(days=1))
     yes = {one.nomination_id: Choice.YES for one in BALLOT.slate}
     box.cast(BALLOT.id, officer("u1"), yes, "cast-1", later(days=1))
@@ -184,12 +177,8 @@ def test_a_movement_is_told_as_of_a_day(database):
     assert list(database.records.broken_links()) == []
 
 
-def test_what_is_dated_before_the_line_it_follows_counts_from_that_ones_day(
-    database,
-):
-    case = samples.propose(database)
-    back = samples.act("back", LEADER, NOW - timedelta(days=3), "Thiếu")
-    database.register.record_nomination(nomination.step(case, Do.RETURN, back))
+def test_what_is_dated_before_the_line_it_follows_counts_from_that_ones_day(database):
+    samples.send_back(database, samples.propose(database), later(days=-3))
     (there,) = database.records.lines(NominationFilter(on=_day(0))).items
     assert there.stage is Stage.RETURNED
     assert database.records.lines(NominationFilter(on=_day(-1))).items == ()
@@ -198,7 +187,6 @@ def test_what_is_dated_before_the_line_it_follows_counts_from_that_ones_day(
 def test_a_check_of_the_book_finds_a_past_that_was_changed(database):
     database.register.record_nomination(samples.proposed())
     assert list(database.records.broken_links()) == []
-    with database.engine.begin() as connection:
-        connection.execute(text("UPDATE nominations_stood SET stage = 'in_council'"))
+    run_sql(database, "UPDATE nominations_stood SET stage = 'in_council'")
     (broken,) = database.records.broken_links()
     assert "past" in broken.fault

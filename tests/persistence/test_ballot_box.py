@@ -263,9 +263,7 @@ def test_a_ballots_own_rules_are_kept_with_it(marking):
     assert marking.records.ballot(BALLOT.id).ballot == CHOSEN
 
 
-def test_a_paper_with_too_many_marks_leaves_the_voter_free_to_send_another(
-    marking,
-):
+def test_a_paper_with_too_many_marks_leaves_the_voter_free_to_send_another(marking):
     first, second = YES
     with pytest.raises(TooManyMarks):
         marking.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", NOW)

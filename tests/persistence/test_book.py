@@ -3,15 +3,14 @@
 from dataclasses import replace
 
 import pytest
-from sqlalchemy import text
 from sqlalchemy.exc import DatabaseError
 
 from suyton.domain.audit import GENESIS
-from suyton.domain.nomination import nomination
 from suyton.domain.nomination.nomination import NominationAct
 from suyton.persistence.database import Database
 from tests.persistence import samples
-from tests.persistence.samples import LEADER, act
+from tests.persistence.plain_sql import run_sql
+from tests.persistence.samples import act
 from tests.support.tampering import tamper
 
 CHAIN = samples.new_nomination().chain
@@ -20,13 +19,8 @@ CHAIN = samples.new_nomination().chain
 @pytest.fixture
 def with_three_entries(database: Database) -> Database:
     """A nomination that was proposed, returned and sent in again."""
-    step = samples.proposed()
-    database.register.record_nomination(step)
-    step = nomination.step(step.state, NominationAct.RETURN, act("k2", LEADER, reason="Thiếu"))
-    database.register.record_nomination(step)
-    unit = samples.officer("ban-dan-toc")
-    step = nomination.step(step.state, NominationAct.RESUBMIT, act("k3", unit))
-    database.register.record_nomination(step)
+    back = samples.send_back(database, samples.propose(database))
+    samples.move(database, back, NominationAct.RESUBMIT, act("k3", samples.officer("ban-dan-toc")))
     database.register.record_nomination(samples.proposed("so-y-te"))
     return database
 
@@ -59,11 +53,8 @@ def test_entries_hang_together(with_three_entries):
     ],
 )
 def test_the_database_refuses_to_change_an_entry(with_three_entries, statement):
-    with (
-        pytest.raises(DatabaseError, match="append-only"),
-        with_three_entries.engine.begin() as connection,
-    ):
-        connection.execute(text(statement))
+    with pytest.raises(DatabaseError, match="append-only"):
+        run_sql(with_three_entries, statement)
     assert len(with_three_entries.records.chain(CHAIN)) == 3
 
 
@@ -72,43 +63,35 @@ def test_the_database_refuses_the_ways_around_its_triggers(with_three_entries):
         "sqlite": "INSERT OR REPLACE INTO audit_entries SELECT * FROM audit_entries WHERE id = 1",
         "postgresql": "TRUNCATE audit_entries",
     }
-    with (
-        pytest.raises(DatabaseError, match="append-only"),
-        with_three_entries.engine.begin() as connection,
-    ):
-        connection.execute(text(ways[with_three_entries.engine.dialect.name]))
+    with pytest.raises(DatabaseError, match="append-only"):
+        run_sql(with_three_entries, ways[with_three_entries.engine.dialect.name])
 
 
-BROKEN: list[tuple[str, list[str], int]] = [
-    (
-        "a changed reason",
-        ["UPDATE audit_entries SET reason = 'khác' WHERE chain = :chain AND sequence = 2"],
+BROKEN = {
+    "a changed reason": (
+        "UPDATE audit_entries SET reason = 'khác' WHERE chain = :chain AND sequence = 2",
         2,
     ),
-    (
-        "a changed time",
-        [
-            "UPDATE audit_entries SET at = (SELECT at FROM audit_entries WHERE chain <> :chain)"
-            ", account_id = account_id || '.' WHERE chain = :chain AND sequence = 3"
-        ],
+    "a changed time": (
+        "UPDATE audit_entries SET at = (SELECT at FROM audit_entries WHERE chain <> :chain)"
+        ", account_id = account_id || '.' WHERE chain = :chain AND sequence = 3",
         3,
     ),
-    ("a removed entry", ["DELETE FROM audit_entries WHERE chain = :chain AND sequence = 1"], 1),
-    ("a removed end", ["DELETE FROM audit_entries WHERE chain = :chain AND sequence = 3"], 3),
-    ("a removed chain", ["DELETE FROM audit_entries WHERE chain = :chain"], 1),
-    ("a removed head", ["DELETE FROM audit_chains WHERE chain = :chain"], 1),
-    ("another head", ["UPDATE audit_chains SET hash = 'x' WHERE chain = :chain"], 3),
-    ("a shortened head", ["UPDATE audit_chains SET length = 2 WHERE chain = :chain"], 3),
-    (
-        "a change without an entry",
-        ["UPDATE nominations SET revision = 4 WHERE unit_id <> 'so-y-te'"],
+    "a removed entry": ("DELETE FROM audit_entries WHERE chain = :chain AND sequence = 1", 1),
+    "a removed end": ("DELETE FROM audit_entries WHERE chain = :chain AND sequence = 3", 3),
+    "a removed chain": ("DELETE FROM audit_entries WHERE chain = :chain", 1),
+    "a removed head": ("DELETE FROM audit_chains WHERE chain = :chain", 1),
+    "another head": ("UPDATE audit_chains SET hash = 'x' WHERE chain = :chain", 3),
+    "a shortened head": ("UPDATE audit_chains SET length = 2 WHERE chain = :chain", 3),
+    "a change without an entry": (
+        "UPDATE nominations SET revision = 4 WHERE unit_id <> 'so-y-te'",
         3,
     ),
-]
+}
 
 
-@pytest.mark.parametrize(("statements", "place"), [pytest.param(b, c, id=a) for a, b, c in BROKEN])
-def test_tampering_is_found_at_its_place(with_three_entries, statements, place):
-    tamper(with_three_entries, *statements, chain=CHAIN)
+@pytest.mark.parametrize(("statement", "place"), BROKEN.values(), ids=BROKEN)
+def test_tampering_is_found_at_its_place(with_three_entries, statement, place):
+    tamper(with_three_entries, statement, chain=CHAIN)
     found = list(with_three_entries.records.broken_links())
     assert [(link.chain, link.sequence) for link in found] == [(CHAIN, place)]

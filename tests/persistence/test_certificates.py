@@ -1,6 +1,7 @@
 """A certificate is bound once, to one holder, and one that has ended never signs again."""
 
 from dataclasses import replace
+from functools import partial
 
 import pytest
 
@@ -44,22 +45,16 @@ def test_each_holder_has_their_own(database):
 
 def test_it_signs_from_when_it_is_bound_until_it_is_ended(database):
     database.certificates.bind(BOUND, ADMINISTRATOR, "bind", NOW)
-    ended = database.certificates.unbind(
-        OWN.fingerprint, ADMINISTRATOR, "end", later(hours=2), "lost token"
-    )
-    again = database.certificates.unbind(
-        OWN.fingerprint, ADMINISTRATOR, "end", later(hours=3), "lost token"
-    )
-    assert again == ended
+    end = partial(database.certificates.unbind, OWN.fingerprint, ADMINISTRATOR)
+    ended = end("end", later(hours=2), "lost token")
+    assert end("end", later(hours=3), "lost token") == ended
     signs = [
         bool(database.certificates.bound_to(SIGNER.account_id, later(hours=hours)))
         for hours in (-1, 0, 1, 2)
     ]
     assert signs == [False, True, True, False]
     with pytest.raises(WrongStage):
-        database.certificates.unbind(
-            OWN.fingerprint, ADMINISTRATOR, "end again", later(hours=3), "x"
-        )
+        end("end again", later(hours=3), "x")
 
 
 def test_a_certificate_signs_for_one_holder_and_never_again_once_ended(database):

@@ -1,7 +1,5 @@
 """A nomination is on one agenda, and in one draft, at a time, until it has heard that it is free."""
 
-from dataclasses import replace
-
 import pytest
 
 from suyton.domain.authority import PROCESS
@@ -18,7 +16,7 @@ from suyton.domain.nomination.requests import (
     Resubmit,
     ReturnForSupplement,
 )
-from suyton.domain.procedure import Act, Step
+from suyton.domain.procedure import Act
 from suyton.domain.sitting.requests import Cancel
 from suyton.persistence.database import Database
 from tests.persistence import samples
@@ -26,9 +24,7 @@ from tests.persistence.samples import NOW, SIGNER, STANDING, act, done
 
 
 def _hears(database: Database, before: Nomination, what: NominationAct, key: str) -> Nomination:
-    step = nomination.step(before, what, Act(key, PROCESS, NOW, reason="Theo danh sách"))
-    database.register.record_nomination(step)
-    return step.state
+    return samples.move(database, before, what, Act(key, PROCESS, NOW, reason="Theo danh sách"))
 
 
 def test_an_agenda_lists_only_nominations_that_await_the_council(database):
@@ -93,10 +89,9 @@ def test_a_withdrawn_nomination_is_free_when_it_is_put_forward_again(database):
     item = samples.store(database, NominationStage.AWAITING_COUNCIL)
     database.register.record_sitting(samples.convened((item,)))
     unit = samples.officer(item.unit_id)
-    gone = nomination.step(item, NominationAct.WITHDRAW, act("out", unit, reason="Xin rút"))
-    database.register.record_nomination(gone)
-    back: Step[Nomination] = nomination.step(gone.state, NominationAct.PROPOSE, act("in", unit))
-    ready = replace(back, state=replace(back.state, stage=NominationStage.AWAITING_COUNCIL))
+    gone = samples.move(database, item, NominationAct.WITHDRAW, act("out", unit, reason="Xin rút"))
+    back = nomination.step(gone, NominationAct.PROPOSE, act("in", unit))
+    ready = samples.altered(back, stage=NominationStage.AWAITING_COUNCIL)
     database.register.record_nomination(ready)
     database.register.record_sitting(samples.convened((ready.state,), "s-2"))
 
@@ -129,9 +124,7 @@ def test_what_was_held_before_it_heard_of_a_draft_is_free_for_another(database):
     database.register.record_decision(samples.drafted((free,), "d-2"))
 
 
-def test_what_was_returned_before_it_heard_of_an_agenda_is_free_for_another(
-    database,
-):
+def test_what_was_returned_before_it_heard_of_an_agenda_is_free_for_another(database):
     item = samples.store(database, NominationStage.AWAITING_COUNCIL)
     database.register.record_sitting(samples.convened((item,)))
     unit = samples.officer(item.unit_id)

@@ -23,8 +23,7 @@ def _signed(database: Database, place: int, kind: DecisionKind) -> Step[Decision
     item = samples.store(database, NominationStage.AWAITING_DECISION, f"unit-{place}")
     name = f"d-{place}"
     draft = replace(samples.new_decision((item,), name), kind=kind)
-    laid = done(draft, Draft(STANDING), f"{name}:draft")
-    return to_be_numbered(database, laid)
+    return to_be_numbered(database, done(draft, Draft(STANDING), f"{name}:draft"))
 
 
 def test_two_series_are_each_without_a_gap_whoever_numbers_at_once(database):
@@ -56,8 +55,7 @@ def _cancelling(database: Database, name: str, kind: DecisionKind) -> Step[Decis
         explanation="Kết luận",
         ground=CancellationGround.FORGED_EVIDENCE,
     )
-    laid = done(draft, Draft(STANDING), f"{name}:draft")
-    return to_be_numbered(database, laid)
+    return to_be_numbered(database, done(draft, Draft(STANDING), f"{name}:draft"))
 
 
 def test_an_award_is_cancelled_once_whoever_numbers_at_once(database):

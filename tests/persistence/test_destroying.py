@@ -19,6 +19,7 @@ from suyton.domain.record.record import Discipline
 from suyton.persistence.database import Database
 from suyton.rules.retention import retention
 from tests.persistence import samples
+from tests.persistence.plain_sql import run_sql
 from tests.persistence.samples import NOW, done
 from tests.support.people import person
 
@@ -68,8 +69,8 @@ def test_only_what_was_granted_above_the_province_is_kept_for_ever():
 @pytest.mark.parametrize("change", ["reason = ''", "salt = ''", "reason = 'khác', salt = ''"])
 def test_nothing_less_and_nothing_else_can_be_taken_out(database, change):
     database.register.record_nomination(samples.proposed())
-    with pytest.raises(DatabaseError, match="append-only"), database.engine.begin() as connection:
-        connection.execute(text(f"UPDATE audit_entries SET {change}"))
+    with pytest.raises(DatabaseError, match="append-only"):
+        run_sql(database, f"UPDATE audit_entries SET {change}")
 
 
 def test_the_name_of_whoever_was_refused_is_nowhere_afterwards(sqlite_database):
@@ -80,7 +81,7 @@ def test_the_name_of_whoever_was_refused_is_nowhere_afterwards(sqlite_database):
     sqlite_database.handed_in.note(paper, officer.account_id, paper.name, NOW)
     proposing = Act("k1", officer, NOW, attachments=(paper,))
     step = nomination.step(case, NominationAct.PROPOSE, proposing)
-    refused = replace(step, state=replace(step.state, stage=NominationStage.REFUSED))
+    refused = samples.altered(step, stage=NominationStage.REFUSED)
     register.record_nomination(refused)
     measure = Discipline("warning", date(2022, 3, 4))
     proof = replace(paper, sha256="ef" * 32)

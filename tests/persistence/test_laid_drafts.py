@@ -10,8 +10,6 @@ from suyton.persistence.database import Database
 from tests.persistence import samples
 from tests.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, SIGNER, STANDING, later
 
-LISTED = samples.at_stage(NominationStage.AWAITING_DECISION, "u1")
-
 
 def waits_for(database: Database) -> list[tuple[str, Role]]:
     return [(one.act, one.role) for one in database.records.awaited("decision:d-1")]
@@ -22,8 +20,8 @@ def test_a_draft_goes_back_while_its_signer_cannot_sign(database):
     (office,) = SIGNER.appointments
     database.accounts.appoint(SIGNER.account_id, office)
     database.accounts.assign(ASSIGNMENT, CHAIRMAN, "give", NOW)
-    database.register.record_nomination(LISTED)
-    database.register.record_decision(samples.drafted((LISTED.state,)))
+    listed = samples.store(database, NominationStage.AWAITING_DECISION, "u1")
+    database.register.record_decision(samples.drafted((listed,)))
     sign, reassign = ("sign", Role.VICE_CHAIRMAN), ("reassign", Role.STANDING_OFFICER)
     database.laid_drafts.hand_back(NOW)
     assert waits_for(database) == [sign]

@@ -1,35 +1,36 @@
 """Rows of lists: what they show, how they are sorted, counted and found again."""
 
-from dataclasses import replace
 from datetime import timedelta
+from functools import partial
 
 import pytest
-from sqlalchemy import text
 
 from suyton.domain.alphabet import place_in_alphabet
-from suyton.domain.nomination import nomination
-from suyton.domain.nomination.nomination import Clock, NominationAct, NominationStage
+from suyton.domain.nomination.nomination import NominationAct, NominationStage
 from suyton.domain.rules.terms import SubjectKind
 from suyton.persistence.database import Database
-from suyton.persistence.lists import CaseOrder, Facet, NominationFilter, Sight, StageCount
+from suyton.persistence.lists import (
+    EVERYTHING,
+    CaseOrder,
+    Facet,
+    NominationFilter,
+    StageCount,
+)
+from suyton.persistence.transactions import read_pages
 from tests.persistence import samples
-from tests.persistence.samples import LEADER, NOW, STANDING, act, later, officer
-
-EVERYTHING = Sight(everything=True)
+from tests.persistence.plain_sql import run_sql
+from tests.persistence.samples import NOW, STANDING, act, later, officer
 
 
 @pytest.fixture
 def filled(database: Database) -> Database:
     """Five returned dossiers, due at different times, two without a limit."""
     for number, days in enumerate((3, None, 1, 2, None)):
-        proposed = samples.proposed(f"u{number}")
-        later_on = replace(proposed.state, proposed_at=later(minutes=number))
-        database.register.record_nomination(replace(proposed, state=later_on))
-        due = Clock(later(days=days)) if days is not None else Clock()
-        back = act("back", LEADER, later(hours=10 - number), "Thiếu báo cáo")
-        database.register.record_nomination(
-            nomination.step(later_on, NominationAct.RETURN, back, clock=due)
+        case = samples.store(
+            database, NominationStage.IN_BLOC, f"u{number}", proposed_at=later(minutes=number)
         )
+        due_at = later(days=days) if days is not None else None
+        samples.send_back(database, case, later(hours=10 - number), due_at)
     return database
 
 
@@ -61,13 +62,8 @@ def test_a_line_says_of_a_case_what_its_state_says(filled):
 @pytest.mark.parametrize("turned", [False, True])
 @pytest.mark.parametrize("limit", [1, 2, 5])
 def test_a_list_is_sorted_and_paged_both_ways(filled, order, units, turned, limit):
-    shown, cursor = "", "start"
-    while cursor:
-        page = filled.records.lines(
-            NominationFilter(), order, "" if cursor == "start" else cursor, limit, turned=turned
-        )
-        shown += "".join(line.unit_id[1:] for line in page.items)
-        cursor = page.next_cursor
+    lines = partial(filled.records.lines, NominationFilter(), order, limit=limit, turned=turned)
+    shown = "".join(line.unit_id[1:] for page in read_pages(lines) for line in page)
     assert shown == (units[::-1] if turned else units)
 
 
@@ -76,15 +72,19 @@ def _units(database: Database, wanted: NominationFilter) -> str:
     return "".join(line.unit_id[1:] for line in found)
 
 
+def _withdraw(database: Database, unit_id: str) -> None:
+    case = database.records.nomination(samples.new_nomination(unit_id).id)
+    out = act("out", officer(unit_id), later(hours=20), "Xin rút")
+    samples.move(database, case, NominationAct.WITHDRAW, out)
+
+
 def test_lists_are_narrowed_by_what_is_late_open_or_waits_for_somebody(filled):
     assert _units(filled, NominationFilter(late=later(days=2, minutes=1))) == "23"
     assert _units(filled, NominationFilter(unit_ids=("u1", "u4"))) == "14"
     assert _units(filled, NominationFilter(subject_kind=SubjectKind.HOUSEHOLD)) == ""
     assert _units(filled, NominationFilter(awaits=(officer("u3"), NOW))) == "3"
     assert _units(filled, NominationFilter(awaits=(STANDING, NOW))) == ""
-    state = filled.records.nomination(samples.new_nomination("u3").id)
-    out = act("out", officer("u3"), later(hours=20), "Xin rút")
-    filled.register.record_nomination(nomination.step(state, NominationAct.WITHDRAW, out))
+    _withdraw(filled, "u3")
     assert _units(filled, NominationFilter(is_open=True)) == "0124"
     assert _units(filled, NominationFilter(late=later(days=9))) == "02"
 
@@ -106,15 +106,12 @@ def test_stages_and_facets_are_counted(filled):
 
 
 def test_counts_keep_step_with_whatever_is_written(filled):
-    state = filled.records.nomination(samples.new_nomination("u3").id)
-    out = act("out", officer("u3"), later(hours=20), "Xin rút")
-    filled.register.record_nomination(nomination.step(state, NominationAct.WITHDRAW, out))
+    _withdraw(filled, "u3")
     by_stage = filled.records.facets(NominationFilter(), Facet.STAGE)
     assert by_stage == {NominationStage.RETURNED: 4, NominationStage.WITHDRAWN: 1}
     still_open = NominationFilter(is_open=True)
     assert filled.records.facets(still_open, Facet.STAGE) == {NominationStage.RETURNED: 4}
-    with filled.engine.begin() as connection:
-        connection.execute(text("DELETE FROM nominations WHERE unit_id = 'u3'"))
+    run_sql(filled, "DELETE FROM nominations WHERE unit_id = 'u3'")
     assert filled.records.facets(NominationFilter(), Facet.STAGE) == {NominationStage.RETURNED: 4}
 
 

@@ -54,19 +54,16 @@ def test_a_sitting_is_stored_with_seats_agenda_and_opinions(database):
     assert database.register.record_sitting(step) == first
     moved = done(step.state, Postpone(STANDING, later(days=9), "Bão"), "move")
     opinion = Opinion("uv-4", "Ủy viên 4", {items[0].id: Choice.YES}, later(hours=1), "Đồng ý")
-    full = replace(
+    full = samples.altered(
         moved,
-        state=replace(
-            moved.state,
-            present=("uv-3", "uv-0"),
-            opinions=(opinion,),
-            ballot_id="s-1.b1",
-            closes_at=later(days=4),
-            tally=samples.tally("s-1.b1"),
-            minutes=(samples.PAPER,),
-            second=samples.second_ballot(),
-            first_opinions=(replace(opinion, remark="Lần đầu"),),
-        ),
+        present=("uv-3", "uv-0"),
+        opinions=(opinion,),
+        ballot_id="s-1.b1",
+        closes_at=later(days=4),
+        tally=samples.tally("s-1.b1"),
+        minutes=(samples.PAPER,),
+        second=samples.second_ballot(),
+        first_opinions=(replace(opinion, remark="Lần đầu"),),
     )
     database.register.record_sitting(full)
     assert database.records.sitting("s-1") == full.state
@@ -129,38 +126,33 @@ def test_the_clerk_gives_the_number_in_the_decision_and_in_the_book(database):
     assert database.records.decision("d-1") == recorded.decision
     assert database.records.chain("decision:d-1")[-1].entry.facts["number"] == "01/QĐ-UBND"
     assert database.register.record_decision(step) == recorded
-    assert (
-        database.register.record_decision(_numbering(database, 2)).decision.number == "02/QĐ-UBND"
-    )
+    second = database.register.record_decision(_numbering(database, 2))
+    assert second.decision.number == "02/QĐ-UBND"
 
 
 def test_the_clerk_takes_numbers_from_the_offices_own_register(database):
     database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
 
-    def numbered(
-        place: int, number: int | None = None, golden: int | None = None
-    ) -> Step[Decision]:
-        signed = database.register.record_decision(_signing(database, place, NOW)).decision
-        return samples.done(
-            signed, Number(samples.CLERK, number, golden), f"{signed.id}:number", NOW
-        )
+    def give(place: int, number: int | None = None, golden: int | None = None) -> Decision:
+        signed = database.register.record_decision(_signing(database, place)).decision
+        step = done(signed, Number(samples.CLERK, number, golden), f"{signed.id}:number")
+        return database.register.record_decision(step).decision
 
-    first = database.register.record_decision(numbered(1, 2051, 340))
+    first = give(1, 2051, 340)
     facts = database.records.chain("decision:d-1")[-1].entry.facts
     assert (facts["number"], facts["passed_over"]) == ("2051/QĐ-UBND", "1 - 2050")
     assert facts["golden_number"] == "340"
-    assert database.records.next_number(first.decision, NOW.year) == "2052/QĐ-UBND"
-    then = database.register.record_decision(numbered(2)).decision
+    assert database.records.next_number(first, NOW.year) == "2052/QĐ-UBND"
+    then = give(2)
     assert then.number == "2052/QĐ-UBND"
     assert "passed_over" not in database.records.chain("decision:d-2")[-1].entry.facts
-    golden = [one.golden_number for one in (*first.decision.standing, *then.standing)]
+    golden = [one.golden_number for one in (*first.standing, *then.standing)]
     assert golden == list(range(340, 340 + len(golden))), "the golden book goes on too"
     with pytest.raises(NumberTaken):
-        database.register.record_decision(numbered(3, 2051))
+        give(3, 2051)
     # Mistyped too high: the next one goes back, and passes what is given by then.
-    back = database.register.record_decision(numbered(4, 2050)).decision
-    assert back.number == "2050/QĐ-UBND"
-    assert database.register.record_decision(numbered(5)).decision.number == "2053/QĐ-UBND"
+    assert give(4, 2050).number == "2050/QĐ-UBND"
+    assert give(5).number == "2053/QĐ-UBND"
 
 
 def test_a_mistyped_number_is_put_right_and_free_again(database):
@@ -183,9 +175,7 @@ def test_a_mistyped_number_is_put_right_and_free_again(database):
     assert database.records.decision(first.id).number == "3128/QĐ-UBND"
 
 
-def test_no_number_is_taken_by_itself_where_other_papers_share_the_register(
-    database,
-):
+def test_no_number_is_taken_by_itself_where_other_papers_share_the_register(database):
     database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
     with Session(database.engine) as session, session.begin():
         shared = OwnPapers(is_register_shared=True)
@@ -219,7 +209,7 @@ def test_a_signature_under_a_revoked_assignment_is_not_recorded(database):
         database.register.record_decision(step)
     assert database.records.decision("d-1").stage is DecisionStage.IN_SIGNING
     database.accounts.assign(replace(ASSIGNMENT, id="a2"), CHAIRMAN, "again", NOW)
-    signed = replace(step, state=replace(step.state, assignment_id="a2"))
+    signed = samples.altered(step, assignment_id="a2")
     assert database.register.record_decision(signed).decision.stage is DecisionStage.SIGNED
 
 

@@ -25,6 +25,7 @@ from suyton.persistence.tables.cases import NominationRow
 from suyton.process import CannotStart
 from tests.fixtures.database import new_postgres_database
 from tests.persistence import samples
+from tests.persistence.plain_sql import run_sql
 from tests.support.not_run import needs_postgresql
 
 ONLY_POSTGRESQL = ("ix_nominations_words", "ix_nominations_stood_under_way")
@@ -46,8 +47,7 @@ def test_a_migrated_database_is_ready_and_migrating_again_is_harmless(database):
 
 
 def test_a_database_at_another_revision_is_not_ready(database):
-    with database.engine.begin() as connection:
-        connection.execute(text("UPDATE alembic_version SET version_num = '0000'"))
+    run_sql(database, "UPDATE alembic_version SET version_num = '0000'")
     assert not database.records.is_ready()
     with pytest.raises(CannotStart, match="made by another version"):
         database.migrate()
@@ -140,9 +140,7 @@ def test_a_round_of_before_is_known_whole_from_its_last_day_on(blank_url, monkey
     with Database.connect(blank_url) as old:
         migrate(old.engine, "0024")
         old.register.record_round(opened)
-        old.register.record_round(
-            replace(scored, entry=replace(scored.entry, at=samples.later(days=1)))
-        )
+        old.register.record_round(samples.dated(scored, samples.later(days=1)))
         old.migrate()
         first, last = (samples.later(days=day).date() for day in (0, 1))
         assert old.records.as_of(last).round(scored.state.id) == scored.state

@@ -5,11 +5,11 @@ from collections.abc import Callable
 from functools import partial
 
 import pytest
-from sqlalchemy import text
 from sqlalchemy.exc import DatabaseError
 
 from suyton.persistence.database import Database
 from tests.persistence import samples
+from tests.persistence.plain_sql import run_sql
 from tests.persistence.racing import race
 
 UNITS = [f"u{n}" for n in range(6)]
@@ -51,5 +51,5 @@ def test_who_reads_on_finds_what_came_since(database):
 def test_a_place_is_given_once(database, change):
     _proposed_and_returned(database, UNITS[0])
     database.order.last()
-    with pytest.raises(DatabaseError, match="given once"), database.engine.begin() as connection:
-        connection.execute(text(change))
+    with pytest.raises(DatabaseError, match="given once"):
+        run_sql(database, change)

@@ -116,12 +116,7 @@ def test_two_administrators_at_once_lose_nothing(database):
     assert (own.edition, len(own.rules), len(own.days)) == (2, 1, 1)
 
 
-def test_the_command_tells_them_from_the_register(
-    database,
-    database_url,
-    monkeypatch,
-    capsys,
-):
+def test_the_command_tells_them_from_the_register(database, database_url, monkeypatch, capsys):
     set_by(database, QUORUM, "k1")
     monkeypatch.setenv("SUYTON_DATABASE_URL", database_url)
     assert run(["rules", "diff", "2026-10", "2026-10", "--province", PROVINCE.id]) == 0

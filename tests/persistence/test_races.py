@@ -1,6 +1,5 @@
 """Two at once: one wins, and nothing is lost, doubled or left out."""
 
-from dataclasses import replace
 from functools import partial
 
 import pytest
@@ -31,12 +30,8 @@ def test_of_two_writers_at_one_revision_one_wins(database):
 
 def test_of_two_writers_at_a_later_revision_one_wins(database):
     case = samples.propose(database)
-    returns = [
-        nomination.step(
-            case, NominationAct.RETURN, act(f"back-{n}", samples.LEADER, reason="Thiếu")
-        )
-        for n in range(6)
-    ]
+    acts = (act(f"back-{n}", samples.LEADER, reason="Thiếu") for n in range(6))
+    returns = [nomination.step(case, NominationAct.RETURN, one) for one in acts]
     done, faults = race([partial(database.register.record_nomination, one) for one in returns])
     assert len(done) == 1
     assert [type(fault) for fault in faults] == [StaleRevision] * 5
@@ -102,30 +97,15 @@ def test_the_last_word_of_the_outbox_tells_the_whole_turnout(database):
 
 @pytest.mark.parametrize("noun", ["sitting", "decision"])
 def test_of_two_lists_that_take_up_one_nomination_one_wins(database, noun):
-    wanted = {
-        "sitting": NominationStage.AWAITING_COUNCIL,
-        "decision": NominationStage.AWAITING_DECISION,
+    register = database.register
+    wanted, listing, record = {
+        "sitting": (NominationStage.AWAITING_COUNCIL, samples.convened, register.record_sitting),
+        "decision": (NominationStage.AWAITING_DECISION, samples.drafted, register.record_decision),
     }[noun]
-    items = []
-    for unit_id in ("a", "b", "c"):
-        case = samples.store(database, wanted, unit_id)
-        items.append(case)
+    items = tuple(samples.store(database, wanted, unit_id) for unit_id in ("a", "b", "c"))
     # The two lists name them in opposite order, which is how two writers come to a deadlock.
-    one, two = tuple(items), tuple(reversed(items))
-    if noun == "sitting":
-        done, faults = race(
-            [
-                lambda: database.register.record_sitting(samples.convened(one, "s-1")).key,
-                lambda: database.register.record_sitting(samples.convened(two, "s-2")).key,
-            ]
-        )
-    else:
-        done, faults = race(
-            [
-                lambda: database.register.record_decision(samples.drafted(one, "d-1")).receipt.key,
-                lambda: database.register.record_decision(samples.drafted(two, "d-2")).receipt.key,
-            ]
-        )
+    lists = listing(items, "first"), listing(items[::-1], "second")
+    done, faults = race([partial(record, step) for step in lists])
     assert len(done) == 1
     assert [type(fault) for fault in faults] == [NominationNotReady]
 
@@ -140,10 +120,8 @@ def test_numbers_are_given_without_a_gap_whoever_numbers_at_once(database):
     database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
     numberings = [_signed(database, place) for place in range(48)]
     # Every sixth cannot be recorded: its number, if it got one, must go to the next.
-    spoilt = {place for place in range(48) if place % 6 == 5}
-    for place in spoilt:
-        state = numberings[place].state
-        numberings[place] = replace(numberings[place], state=replace(state, revision=99))
+    for place in range(5, 48, 6):
+        numberings[place] = samples.altered(numberings[place], revision=99)
 
     def number_some(thread: int) -> list[str]:
         numbers = []

@@ -36,9 +36,7 @@ def test_what_is_left_for_later_stays_left_while_it_is_read_again(database):
     assert not read.of(WHO, [DRAFT.id])[DRAFT.id].is_left
 
 
-def test_a_file_that_a_program_fetched_is_unread_but_no_other_is_signed(
-    database,
-):
+def test_a_file_that_a_program_fetched_is_unread_but_no_other_is_signed(database):
     read, drawn = database.read_papers, DocumentReference("b" * 64, 9, "application/pdf")
     read.note(WHO, DRAFT, "a" * 64)
     read.note_fetched(WHO, DRAFT.id, "a" * 64)

@@ -1,22 +1,20 @@
 """Lists, filters and pages."""
 
-from dataclasses import replace
-from datetime import datetime
+from functools import partial
 
 import pytest
 
-from suyton.domain.audit import SealedEntry
 from suyton.domain.decision.decision import Decision, DecisionStage
 from suyton.domain.errors import Unknown
-from suyton.domain.nomination import nomination
 from suyton.domain.nomination.nomination import NominationAct, NominationStage
 from suyton.domain.sitting.state import Sitting
 from suyton.persistence.database import Database
 from suyton.persistence.lists import NominationFilter, Sight
 from suyton.persistence.register_queries import DecisionFilter, DecisionLine, HistoryFilter
-from suyton.persistence.transactions import Page
+from suyton.persistence.transactions import Page, read_pages
 from tests.persistence import samples
 from tests.persistence.samples import act, later, officer
+from tests.persistence.signing_walk import to_be_signed
 
 
 @pytest.fixture
@@ -24,17 +22,12 @@ def filled(database: Database) -> Database:
     """Seven nominations of 2023 and three of 2024, in two blocs; one is withdrawn."""
     for number in range(10):
         year = 2023 if number < 7 else 2024
-        step = samples.proposed(f"u{number}", year)
         bloc_id = "vhxh" if number % 2 == 0 else "kinh-te"
-        step = replace(step, state=replace(step.state, bloc_id=bloc_id))
+        step = samples.altered(samples.proposed(f"u{number}", year), bloc_id=bloc_id)
         database.register.record_nomination(step)
         if number == 3:
-            gone = nomination.step(
-                step.state,
-                NominationAct.WITHDRAW,
-                act("out", officer("u3"), later(hours=1), "Xin rút"),
-            )
-            database.register.record_nomination(gone)
+            out = act("out", officer("u3"), later(hours=1), "Xin rút")
+            samples.move(database, step.state, NominationAct.WITHDRAW, out)
     return database
 
 
@@ -81,14 +74,9 @@ def test_sight_limits_what_is_read(filled):
 
 @pytest.mark.parametrize("limit", [1, 3, 10, 11])
 def test_paging_shows_every_nomination_once(filled, limit):
-    shown: list[str] = []
-    cursor, pages = "", 0
-    while pages == 0 or cursor:
-        page = filled.records.nominations(NominationFilter(), cursor, limit)
-        shown.extend(item.unit_id for item in page.items)
-        cursor, pages = page.next_cursor, pages + 1
-    assert shown == _units(filled)
-    assert pages == -(-10 // limit)
+    pages = list(read_pages(partial(filled.records.nominations, NominationFilter(), limit=limit)))
+    assert [item.unit_id for page in pages for item in page] == _units(filled)
+    assert len(pages) == -(-10 // limit)
 
 
 def test_nominations_are_found_by_their_ids_in_one_question(filled):
@@ -129,14 +117,11 @@ def test_history_is_filtered_by_each_field(filled):
 def test_the_history_tells_who_acted_for_whom_on_a_units_cases(database):
     database.accounts.assign(samples.ASSIGNMENT, samples.CHAIRMAN, "assign", samples.LONG_AGO)
     for unit in ("u1", "u2"):
-        signing = samples.at_stage(NominationStage.AWAITING_DECISION, unit)
-        draft = samples.drafted((signing.state,), f"d-{unit}")
-        listed = replace(signing.state, decision_id=f"d-{unit}")
-        database.register.record_nomination(replace(signing, state=listed))
-        database.register.record_decision(draft)
-        ready = samples.prepared(draft.state)
-        database.register.record_decision(ready)
-        database.register.record_decision(samples.signed(ready.state))
+        listed = samples.store(
+            database, NominationStage.AWAITING_DECISION, unit, decision_id=f"d-{unit}"
+        )
+        draft = samples.drafted((listed,), f"d-{unit}")
+        database.register.record_decision(to_be_signed(database, draft))
     signed = _keys(database, for_another=True, cases_of=("u1", 2023))
     assert signed == [(samples.SIGNER.account_id, "d-u1:sign")]
     assert len(_keys(database, for_another=True)) == 2
@@ -160,12 +145,8 @@ def test_sight_limits_the_history_too(filled):
 @pytest.mark.parametrize("chain", ["", samples.new_nomination("u3").chain])
 def test_paging_shows_every_entry_once(filled, chain):
     wanted = HistoryFilter(chain=chain)
-    shown: list[SealedEntry] = []
-    cursor = "start"
-    while cursor:
-        page = filled.records.history(wanted, "" if cursor == "start" else cursor, 1)
-        shown.extend(page.items)
-        cursor = page.next_cursor
+    pages = read_pages(partial(filled.records.history, wanted, limit=1))
+    shown = [sealed for page in pages for sealed in page]
     assert tuple(shown) == filled.records.history(wanted).items
     assert len({sealed.hash for sealed in shown}) == (2 if chain else 11)
 
@@ -196,15 +177,12 @@ def _ids(page: Page[Sitting] | Page[Decision] | Page[DecisionLine]) -> list[str]
 
 def test_sittings_and_decisions_are_paged_from_the_latest(database):
     for number in range(3):
-        council = samples.at_stage(NominationStage.AWAITING_COUNCIL, f"c{number}")
-        signing = samples.at_stage(NominationStage.AWAITING_DECISION, f"d{number}")
-        database.register.record_nomination(council)
-        database.register.record_nomination(signing)
-        at: datetime = later(minutes=number)
-        sitting = samples.convened((council.state,), f"s-{number}")
-        database.register.record_sitting(replace(sitting, entry=replace(sitting.entry, at=at)))
-        draft = samples.drafted((signing.state,), f"d-{number}")
-        database.register.record_decision(replace(draft, entry=replace(draft.entry, at=at)))
+        council = samples.store(database, NominationStage.AWAITING_COUNCIL, f"c{number}")
+        signing = samples.store(database, NominationStage.AWAITING_DECISION, f"d{number}")
+        sitting = samples.convened((council,), f"s-{number}")
+        database.register.record_sitting(samples.dated(sitting, later(minutes=number)))
+        draft = samples.drafted((signing,), f"d-{number}")
+        database.register.record_decision(samples.dated(draft, later(minutes=number)))
     sittings = database.records.sittings(limit=2)
     assert _ids(sittings) == ["s-2", "s-1"]
     assert _ids(database.records.sittings(sittings.next_cursor, 2)) == ["s-0"]

@@ -18,18 +18,15 @@ from tests.persistence.samples import LEADER, NOW, act, done, later
 
 def test_a_nomination_is_stored_with_its_dossier_its_entry_and_no_blank(database):
     step = samples.proposed()
-    full = replace(
+    full = samples.altered(
         step,
-        state=replace(
-            step.state,
-            reason="Lý do",
-            returned_from=NominationStage.IN_APPRAISAL,
-            due_at=later(days=5),
-            sitting_id="s-1",
-            decision_id="d-1",
-            decision_number="7/QĐ-UBND",
-            dossier=(samples.PAPER, replace(samples.PAPER, kind="achievement_report", name="b")),
-        ),
+        reason="Lý do",
+        returned_from=NominationStage.IN_APPRAISAL,
+        due_at=later(days=5),
+        sitting_id="s-1",
+        decision_id="d-1",
+        decision_number="7/QĐ-UBND",
+        dossier=(samples.PAPER, replace(samples.PAPER, kind="achievement_report", name="b")),
     )
     receipt = database.register.record_nomination(full)
     assert database.register.nomination(full.state.id) == full.state
@@ -49,13 +46,9 @@ def test_a_nomination_delivered_twice_is_recorded_once(database):
 
 def test_a_key_used_for_another_act_is_refused(database):
     case = samples.propose(database)
-    other = nomination.step(
-        case,
-        NominationAct.WITHDRAW,
-        act("k1", samples.officer("ban-dan-toc"), reason="Xin rút"),
-    )
+    other = act("k1", samples.officer("ban-dan-toc"), reason="Xin rút")
     with pytest.raises(IdempotencyKeyReused):
-        database.register.record_nomination(other)
+        samples.move(database, case, NominationAct.WITHDRAW, other)
 
 
 def test_a_step_that_does_not_follow_the_stored_state_is_refused(database):
@@ -69,7 +62,7 @@ def test_papers_that_leave_a_dossier_leave_the_table(database):
     case = samples.propose(database)
     back = nomination.step(case, NominationAct.RETURN, act("k2", LEADER, reason="Thiếu"))
     other_paper = replace(samples.PAPER, sha256="ef" * 32)
-    after = replace(back, state=replace(back.state, dossier=(other_paper,)))
+    after = samples.altered(back, dossier=(other_paper,))
     database.register.record_nomination(after)
     stored = database.register.nomination(case.id)
     assert stored == after.state
@@ -79,19 +72,16 @@ def test_a_round_is_stored_with_scores_slate_and_tally(database):
     step = samples.opened_round()
     database.register.record_round(step)
     next_step = samples.scored(step.state, "u1", "98.50", "score")
-    full = replace(
+    full = samples.altered(
         next_step,
-        state=replace(
-            next_step.state,
-            slate=samples.unit_ballot().slate,
-            tally=samples.tally(),
-            minutes=(samples.PAPER,),
-            ballot_id="2023.vhxh.b1",
-            ballots_held=1,
-            ballot_closes_at=later(days=2),
-            second=samples.second_ballot(),
-            meeting=Meeting("Phòng họp số 1", ("Nguyễn Văn Đếm",)),
-        ),
+        slate=samples.unit_ballot().slate,
+        tally=samples.tally(),
+        minutes=(samples.PAPER,),
+        ballot_id="2023.vhxh.b1",
+        ballots_held=1,
+        ballot_closes_at=later(days=2),
+        second=samples.second_ballot(),
+        meeting=Meeting("Phòng họp số 1", ("Nguyễn Văn Đếm",)),
     )
     receipt = database.register.record_round(full)
     assert database.register.record_round(full) == receipt
@@ -104,17 +94,15 @@ def test_a_second_ballot_replaces_the_slate_of_the_first(database):
     database.register.record_round(step)
     both = samples.unit_ballot().slate
     first = samples.scored(step.state, "u1", "90", "one")
-    first = replace(first, state=replace(first.state, slate=both))
+    first = samples.altered(first, slate=both)
     database.register.record_round(first)
     again = done(first.state, ExtendScoring(LEADER, later(days=40), "Bầu lại"), "two")
-    again = replace(again, state=replace(again.state, slate=both[1:], tally=None))
+    again = samples.altered(again, slate=both[1:], tally=None)
     database.register.record_round(again)
     assert database.records.round(step.state.id).slate == both[1:]
 
 
-def test_a_score_is_found_in_the_history_of_its_unit(
-    database,
-):
+def test_a_score_is_found_in_the_history_of_its_unit(database):
     opened = samples.opened_round()
     database.register.record_round(opened)
     scored = samples.scored(opened.state, "u1", "98.5", "score")

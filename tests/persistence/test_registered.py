@@ -6,7 +6,15 @@ from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.procedure import Step
 from suyton.domain.round.bloc_round import BlocRound, RoundStage
 from suyton.persistence.database import Database
-from tests.persistence.samples import NOW, at_stage, drafted, later, opened_round, unit_ballot
+from tests.persistence.samples import (
+    NOW,
+    at_stage,
+    drafted,
+    later,
+    opened_round,
+    store,
+    unit_ballot,
+)
 
 
 def on(database: Database, changed: BlocRound) -> BlocRound:
@@ -17,27 +25,21 @@ def on(database: Database, changed: BlocRound) -> BlocRound:
     return after
 
 
-def test_a_round_that_is_over_still_owes_its_word_to_whoever_waits_in_it(
-    database,
-):
-    waiting = at_stage(NominationStage.ACCLAIMED)
-    told = at_stage(NominationStage.IN_APPRAISAL, "so-y-te")
-    for step in (waiting, told):
-        database.register.record_nomination(step)
+def test_a_round_that_is_over_still_owes_its_word_to_whoever_waits_in_it(database):
+    waiting = store(database, NominationStage.ACCLAIMED)
+    told = store(database, NominationStage.IN_APPRAISAL, "so-y-te")
     registered, opened = database.registered, opened_round()
     database.register.record_round(opened)
     assert registered.unheard_lists() == ()
     over = on(database, replace(opened.state, stage=RoundStage.REPORTED))
     assert registered.unheard_lists() == (over.chain,)
-    assert registered.unheard_lists(waiting.state.id) == (over.chain,)
-    assert registered.unheard_lists(told.state.id) == ()
-    assert registered.is_moving(waiting.state.chain)
-    assert not registered.is_moving(told.state.chain)
+    assert registered.unheard_lists(waiting.id) == (over.chain,)
+    assert registered.unheard_lists(told.id) == ()
+    assert registered.is_moving(waiting.chain)
+    assert not registered.is_moving(told.chain)
 
 
-def test_a_round_moves_by_itself_once_its_ballot_is_closed_until_it_is_counted(
-    database,
-):
+def test_a_round_moves_by_itself_once_its_ballot_is_closed_until_it_is_counted(database):
     opened, ballot = opened_round(), unit_ballot()
     database.register.record_round(opened)
     voting = replace(opened.state, stage=RoundStage.BALLOTING, ballot_id=ballot.id)
@@ -50,9 +52,7 @@ def test_a_round_moves_by_itself_once_its_ballot_is_closed_until_it_is_counted(
     assert not database.registered.is_moving(voting.chain)
 
 
-def test_a_nomination_moves_by_itself_once_a_list_has_taken_it_until_it_hears_so(
-    database,
-):
+def test_a_nomination_moves_by_itself_once_a_list_has_taken_it_until_it_hears_so(database):
     waiting = at_stage(NominationStage.AWAITING_DECISION)
     database.register.record_nomination(waiting)
     assert not database.registered.is_moving(waiting.state.chain)

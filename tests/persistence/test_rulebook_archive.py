@@ -18,7 +18,7 @@ from suyton.domain.rules.terms import CommendationKind, Ratio
 from suyton.persistence.database import Database
 from suyton.process import CannotStart
 from suyton.rules import RulePacks
-from suyton.rules.keeping import keep_rulebooks
+from suyton.rules.keeping import KeptRulebooks, keep_rulebooks
 from tests.fixtures.province import rule_packs
 from tests.persistence.samples import FLAG, NOW, opened_round, store
 
@@ -34,6 +34,11 @@ def _write(home: Path, file: str, old: str, new: str) -> None:
     text = (home / file).read_text("utf-8")
     assert old in text
     (home / file).write_text(text.replace(old, new, 1), "utf-8")
+
+
+def _start(database: Database, home: Path) -> KeptRulebooks:
+    """The rules of a process that starts with the packs as they are in this folder now."""
+    return keep_rulebooks(RulePacks.load(home), database.rulebooks)
 
 
 def _opened_under(database: Database, book: Rulebook) -> Nomination:
@@ -68,7 +73,7 @@ def test_the_rulebooks_in_use_are_those_of_cases_and_of_rounds(database):
 
 
 def test_a_pack_that_changed_under_a_case_is_refused_with_what_to_do(database, home):
-    before = keep_rulebooks(RulePacks.load(home), database.rulebooks).in_force("").for_year(2023)
+    before = _start(database, home).in_force("").for_year(2023)
     _opened_under(database, before)
     _write(home, HEAD, 'value = "4/5"', 'value = "9/10"')
     changed = RulePacks.load(home)
@@ -83,11 +88,11 @@ def test_a_pack_that_changed_under_a_case_is_refused_with_what_to_do(database, h
 
 
 def test_a_raised_version_starts_and_each_case_keeps_its_own_rules(database, home):
-    before = keep_rulebooks(RulePacks.load(home), database.rulebooks).in_force("").for_year(2023)
+    before = _start(database, home).in_force("").for_year(2023)
     old_case = _opened_under(database, before)
     _write(home, HEAD, 'value = "4/5"', 'value = "9/10"')
     _write(home, HEAD, "version =", "version = 9 #")
-    books = keep_rulebooks(RulePacks.load(home), database.rulebooks)
+    books = _start(database, home)
     after = books.in_force("").for_year(2023)
     assert after.pack_id == "2024-01.9"
     assert books.of(old_case) == before
@@ -97,14 +102,11 @@ def test_a_raised_version_starts_and_each_case_keeps_its_own_rules(database, hom
 
 
 def test_a_case_outlives_the_pack_that_judges_it(database, home):
-    before = (
-        keep_rulebooks(RulePacks.load(home), database.rulebooks)
-        .in_force("")
-        .for_case(CommendationKind.SUDDEN, 2026, date(2026, 11, 2))
-    )
+    in_force = _start(database, home).in_force("")
+    before = in_force.for_case(CommendationKind.SUDDEN, 2026, date(2026, 11, 2))
     case = _opened_under(database, before)
     (home / "packs" / "2026-10" / "pack.toml").unlink()
-    books = keep_rulebooks(RulePacks.load(home), database.rulebooks)
+    books = _start(database, home)
     assert "2026-10.5" not in {book.pack_id for book in books.packs()}
     assert books.of(case) == before
     with pytest.raises(RulesMissing):
@@ -118,15 +120,15 @@ def test_a_kept_rulebook_counts_working_days_by_the_present_calendar(database, h
         _opened_under(database, replace(book, pack_sha256="ab" * 32)), pack_reason="then"
     )
     _write(home, HEAD, "version =", "version = 9 #")
-    books = keep_rulebooks(RulePacks.load(home), database.rulebooks)
+    books = _start(database, home)
     assert books.of(case).days_off == book.days_off
     assert books.of(case).chosen_because == "then"
 
 
 def test_a_pack_that_no_case_uses_may_change_freely(database, home):
-    keep_rulebooks(RulePacks.load(home), database.rulebooks)
+    _start(database, home)
     _write(home, HEAD, 'value = "4/5"', 'value = "9/10"')
-    changed = keep_rulebooks(RulePacks.load(home), database.rulebooks).in_force("").for_year(2023)
+    changed = _start(database, home).in_force("").for_year(2023)
     assert changed.award(FLAG).council_ballot.threshold == Ratio(9, 10)
 
 
@@ -140,11 +142,7 @@ def _settings(url: str, tmp_path: Path) -> dict[str, str]:
 
 @pytest.mark.parametrize("command", ["migrate", "api"])
 def test_no_process_starts_on_a_pack_that_changed(
-    database,
-    database_url,
-    tmp_path,
-    capsys,
-    command,
+    database, database_url, tmp_path, capsys, command
 ):
     book = replace(rule_packs().for_year(2023), pack_sha256="ab" * 32)
     _opened_under(database, book)

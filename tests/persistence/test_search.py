@@ -1,55 +1,41 @@
 """One search finds units, people, cases and decisions, however it is typed."""
 
 import unicodedata
-from dataclasses import replace
 from datetime import date
 
 import pytest
 
 from suyton.domain.nomination.nomination import NominationStage
-from suyton.domain.units.organisation import Province, UnitEnding
+from suyton.domain.units.organisation import Bloc, Province, Unit, UnitEnding, UnitName
 from suyton.persistence.accounts import Account
 from suyton.persistence.database import Database
-from suyton.persistence.lists import Sight
-from suyton.persistence.tables.bodies import BlocRow, UnitNameRow, UnitRow
+from suyton.persistence.lists import EVERYTHING, Sight
+from suyton.persistence.mapping import to_row
+from suyton.persistence.tables.bodies import UnitNameRow
 from suyton.persistence.transactions import Transactions
 from tests.persistence import samples
-
-ALL = Sight(everything=True)
 
 
 @pytest.fixture
 def filled(database: Database) -> Database:
     """A unit with two names, a bloc, a person, and one of each kind of case."""
+    database.organisation.save_unit(Unit("ban-dan-toc", "Ban Dân tộc", "BDT"))
+    database.organisation.save_unit(Unit("so-y-te", "Sở Y tế", "SYT"))
+    database.organisation.save_bloc(Bloc("vhxh", "Khối Văn hóa - Xã hội", "bac-kan"))
+    name = UnitName("Sở Dân tộc và Tôn giáo", date(2025, 3, 1), "1/QĐ", "SDTTG")
     with Transactions(database.engine).write() as session:
-        session.add(UnitRow(id="ban-dan-toc", name="Ban Dân tộc", short_name="BDT", province_id=""))
-        session.add(UnitRow(id="so-y-te", name="Sở Y tế", short_name="SYT", province_id=""))
-        session.add(BlocRow(id="vhxh", name="Khối Văn hóa - Xã hội", province_id="bac-kan"))
-        session.flush()
-        session.add(
-            UnitNameRow(
-                unit_id="ban-dan-toc",
-                valid_from=date(2025, 3, 1),
-                name="Sở Dân tộc và Tôn giáo",
-                short_name="SDTTG",
-                decision_number="1/QĐ",
-            )
-        )
+        session.add(to_row(name, UnitNameRow, unit_id="ban-dan-toc"))
     database.accounts.save_account(Account("hanh", "hanh", "Nguyễn Thị Hạnh"), None)
-    council = samples.at_stage(NominationStage.AWAITING_COUNCIL)
-    signing = samples.at_stage(NominationStage.AWAITING_DECISION, "so-y-te")
     database.register.record_round(samples.opened_round())
-    database.register.record_nomination(council)
-    database.register.record_nomination(signing)
-    database.register.record_sitting(samples.convened((council.state,)))
-    draft = samples.drafted((signing.state,))
-    database.register.record_decision(
-        replace(draft, state=replace(draft.state, number="02/QĐ-UBND"))
-    )
+    council = samples.store(database, NominationStage.AWAITING_COUNCIL)
+    signing = samples.store(database, NominationStage.AWAITING_DECISION, "so-y-te")
+    database.register.record_sitting(samples.convened((council,)))
+    draft = samples.drafted((signing,))
+    database.register.record_decision(samples.altered(draft, number="02/QĐ-UBND"))
     return database
 
 
-def found(database: Database, text: str, sight: Sight = ALL) -> list[str]:
+def found(database: Database, text: str, sight: Sight = EVERYTHING) -> list[str]:
     return [one.subject for one in database.records.find(text, sight)]
 
 
@@ -72,10 +58,10 @@ def test_each_kind_is_found_by_what_people_call_it(filled):
 
 
 def test_a_unit_is_found_by_its_old_name_and_says_so(filled):
-    unit = filled.records.find("ban dân", ALL)[0]
+    unit = filled.records.find("ban dân", EVERYTHING)[0]
     assert (unit.noun, unit.title) == ("unit", "Sở Dân tộc và Tôn giáo")
     assert unit.facts == {"before": "Ban Dân tộc"}
-    assert filled.records.find("tôn giáo", ALL)[0].facts == {}
+    assert filled.records.find("tôn giáo", EVERYTHING)[0].facts == {}
 
 
 @pytest.mark.parametrize(

@@ -7,7 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from sqlalchemy import Connection, inspect, text
+from sqlalchemy import inspect, text
 from sqlalchemy.exc import OperationalError
 
 from activities.ballots import BallotActivities, BallotCount
@@ -15,6 +15,7 @@ from suyton.domain.ballot.ballot import Ballot, BallotReceipt, Choice, Choices, 
 from suyton.persistence.database import Database
 from suyton.sealing.sealed_box import sum_of
 from tests.persistence import samples
+from tests.persistence.plain_sql import read_column
 from tests.persistence.samples import NOW, officer
 
 VOTERS = 40
@@ -41,19 +42,21 @@ def _count(database: Database, ballot: Ballot = BALLOT) -> None:
     BallotActivities(database.box).count_box(BallotCount(ballot, (), (), "count", NOW))
 
 
-def _rows(connection: Connection, *, without: tuple[str, ...] = ()) -> Iterator[str]:
-    for table in inspect(connection).get_table_names():
-        if table not in without:
-            for row in connection.execute(text(f"SELECT * FROM {table}")):
-                yield json.dumps([_shown(value) for value in row], default=str)
+def _rows(database: Database, without: tuple[str, ...]) -> Iterator[str]:
+    with database.engine.connect() as connection:
+        for table in inspect(connection).get_table_names():
+            if table not in without:
+                for row in connection.execute(text(f"SELECT * FROM {table}")):
+                    yield json.dumps([_shown(value) for value in row], default=str)
 
 
 def _shown(value: object) -> object:
     return bytes(value).decode("latin-1") if isinstance(value, bytes | memoryview) else value
 
 
-def _choices_in(rows: Iterator[str]) -> list[str]:
+def _choices_in(database: Database, *, without: tuple[str, ...] = ()) -> list[str]:
     """Rows that hold what a paper says; the words as names of a tally's totals are another thing."""
+    rows = _rows(database, without)
     return [row for row in rows if re.search(r'"(yes|no|abstain)\\*"(?! *:)', row)]
 
 
@@ -64,15 +67,13 @@ def test_a_paper_has_no_column_for_voter_time_or_choice(database):
 
 def test_a_dump_of_the_open_ballot_holds_no_choice(database):
     _cast_all(database)
-    with database.engine.connect() as connection:
-        assert _choices_in(_rows(connection)) == []
+    assert _choices_in(database) == []
 
 
 def test_the_dump_would_show_a_choice_that_was_not_sealed(database):
     _cast_all(database)
     _count(database)
-    with database.engine.connect() as connection:
-        assert len(_choices_in(_rows(connection))) == 1  # what is published of the count
+    assert len(_choices_in(database)) == 1  # what is published of the count
 
 
 def test_the_file_of_an_open_ballot_holds_no_choice(sqlite_database, sqlite_url):
@@ -112,17 +113,13 @@ def test_two_papers_that_say_the_same_are_sealed_to_different_texts(database):
 def test_papers_stand_in_no_order_of_casting_once_the_box_is_closed(database):
     _cast_all(database)
     database.box.close(BALLOT.id, "close", NOW)
-    with database.engine.connect() as connection:
-        stored = [row[0] for row in connection.execute(text("SELECT id FROM ballot_papers"))]
+    stored = read_column(database, "SELECT id FROM ballot_papers")
     assert stored == sorted(stored)
 
 
 def test_sqlite_does_not_number_the_papers_as_they_come(sqlite_database):
-    with (
-        pytest.raises(OperationalError, match="no such column: rowid"),
-        sqlite_database.engine.connect() as connection,
-    ):
-        connection.execute(text("SELECT rowid FROM ballot_papers"))
+    with pytest.raises(OperationalError, match="no such column: rowid"):
+        read_column(sqlite_database, "SELECT rowid FROM ballot_papers")
 
 
 def test_the_same_papers_are_opened_in_another_order_each_time(database):
@@ -148,18 +145,14 @@ def test_after_the_count_nothing_ties_a_choice_to_a_voter(database):
     published = database.box.published(BALLOT.id)
     assert {(paper.voter_id, paper.voter_name) for paper in published.papers} == {("", "")}
     assert list(published.sealed) == sorted(receipt.paper for receipt in receipts)
-    with database.engine.connect() as connection:
-        assert _choices_in(_rows(connection, without=("ballot_counts",))) == []
+    assert _choices_in(database, without=("ballot_counts",)) == []
 
 
-def test_an_open_ballot_hides_its_votes_until_the_count_and_names_them_then(
-    database,
-):
+def test_an_open_ballot_hides_its_votes_until_the_count_and_names_them_then(database):
     roll = tuple(Voter(f"u{n}", f"Đơn vị {'ừ' * n}") for n in range(4))
     by_name = replace(BALLOT, secret=False, roll=roll, electorate=4)
     _cast_all(database, by_name)
-    with database.engine.connect() as connection:
-        assert _choices_in(_rows(connection)) == []
+    assert _choices_in(database) == []
     assert len({len(sealed) for sealed in _sealed(database).values()}) == 1
     _count(database, by_name)
     published = database.box.published(by_name.id)

@@ -4,7 +4,6 @@ from collections.abc import Iterator
 
 import pytest
 from psycopg.errors import InsufficientPrivilege
-from sqlalchemy import text
 from sqlalchemy.exc import ProgrammingError
 
 from suyton.commands.backup import Stores, backup, restore
@@ -12,6 +11,7 @@ from suyton.persistence.database import Database
 from suyton.persistence.migrating import let_serve
 from suyton.sealing.key_folder import FolderKeys
 from tests.persistence import samples
+from tests.persistence.plain_sql import run_sql
 from tests.persistence.test_past_kept import fill, found
 from tests.support.machine import service_address
 from tests.support.not_run import needs_postgresql
@@ -65,6 +65,6 @@ def test_it_works_on_in_a_register_that_was_put_back(service, postgres_url, tmp_
     ],
 )
 def test_it_is_refused_whatever_would_change_the_past(service, statement):
-    with pytest.raises(ProgrammingError) as refused, service.engine.begin() as connection:
-        connection.execute(text(statement))
+    with pytest.raises(ProgrammingError) as refused:
+        run_sql(service, statement)
     assert isinstance(refused.value.orig, InsufficientPrivilege)

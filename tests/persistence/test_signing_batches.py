@@ -26,9 +26,7 @@ def test_a_batch_is_given_back_as_it_was_begun(database):
     assert database.signing_batches.batch(batch.id) == batch
 
 
-def test_the_same_confirmation_begins_one_batch_and_another_under_its_key_is_refused(
-    database,
-):
+def test_the_same_confirmation_begins_one_batch_and_another_under_its_key_is_refused(database):
     first = wanted()
     assert database.signing_batches.begin(first) is True
     database.signing_batches.mark(first.id, REFUSED, NOW)

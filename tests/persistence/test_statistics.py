@@ -1,20 +1,18 @@
 """Figures say what the register holds: honours by sort, open cases by age, days at each stage."""
 
-from dataclasses import replace
 from datetime import UTC, date, datetime, timedelta
 
 from suyton.domain.nomination import nomination
-from suyton.domain.nomination.nomination import Clock, NominationAct, NominationStage
+from suyton.domain.nomination.nomination import NominationAct, NominationStage
 from suyton.persistence.lists import NominationFilter, Sight
 from tests.persistence import samples
-from tests.persistence.samples import LEADER, NOW, act, later
+from tests.persistence.samples import NOW, act, later
 
 
 def test_honours_are_counted_by_sort_and_year(database):
     for unit, year in (("u1", 2023), ("u2", 2023), ("u1", 2022)):
-        step = samples.proposed(unit, year)
-        awarded = replace(step.state, stage=NominationStage.AWARDED)
-        database.register.record_nomination(replace(step, state=awarded))
+        awarded = samples.altered(samples.proposed(unit, year), stage=NominationStage.AWARDED)
+        database.register.record_nomination(awarded)
     database.register.record_nomination(samples.proposed("u3"))
     samples.store(database, NominationStage.FORWARDED, "u4")
     figures = database.records.figures(NominationFilter(year=2023), NOW)
@@ -29,16 +27,8 @@ def test_honours_are_counted_by_sort_and_year(database):
 
 def test_open_cases_are_counted_by_age_and_late_ones_by_month(database):
     for number, (since, due) in enumerate(((0, 10), (40, 45), (100, 400))):
-        step = samples.proposed(f"u{number}")
-        back = act("back", LEADER, NOW - timedelta(days=since), "Thiếu")
-        returned = nomination.step(
-            step.state,
-            NominationAct.RETURN,
-            back,
-            clock=Clock(NOW - timedelta(days=due)),
-        )
-        database.register.record_nomination(step)
-        database.register.record_nomination(returned)
+        case = samples.propose(database, f"u{number}")
+        samples.send_back(database, case, later(days=-since), later(days=-due))
     figures = database.records.figures(NominationFilter(year=1999), NOW + timedelta(hours=1))
     (waiting,) = figures.open
     assert (waiting.under_a_month, waiting.under_three, waiting.longer) == (1, 1, 1)
@@ -49,28 +39,20 @@ def test_open_cases_are_counted_by_age_and_late_ones_by_month(database):
 
 
 def test_the_days_at_each_stage_come_from_the_book(database):
-    case = samples.propose(database)
-    back = act("back", LEADER, later(days=4), "Thiếu")
-    returned = nomination.step(case, NominationAct.RETURN, back)
-    database.register.record_nomination(returned)
+    returned = samples.send_back(database, samples.propose(database), later(days=4))
     last = act("again", samples.officer("ban-dan-toc"), later(days=5))
-    again = nomination.step(returned.state, NominationAct.RESUBMIT, last)
-    awarded = replace(again.state, stage=NominationStage.AWARDED)
-    database.register.record_nomination(replace(again, state=awarded))
+    again = nomination.step(returned, NominationAct.RESUBMIT, last)
+    database.register.record_nomination(samples.altered(again, stage=NominationStage.AWARDED))
     pace = database.records.figures(NominationFilter(), datetime.now(UTC)).pace
     assert pace.cases == 1
     assert pace.days == {NominationStage.IN_BLOC: 4, NominationStage.RETURNED: 1}
 
 
 def test_what_a_province_has_on_hand_is_told_in_numbers(database):
-    step = samples.proposed()
-    for recorded in (step, samples.proposed("u2"), samples.proposed("u3", 2022)):
+    samples.send_back(database, samples.propose(database), due_at=later(days=5))
+    for recorded in (samples.proposed("u2"), samples.proposed("u3", 2022)):
         database.register.record_nomination(recorded)
-    back = act("back", LEADER, NOW, "Thiếu")
-    late = nomination.step(step.state, NominationAct.RETURN, back, clock=Clock(later(days=5)))
-    database.register.record_nomination(late)
-    awarded = replace(samples.proposed("u4").state, stage=NominationStage.AWARDED)
-    database.register.record_nomination(replace(samples.proposed("u4"), state=awarded))
+    samples.store(database, NominationStage.AWARDED, "u4")
     database.register.record_round(samples.opened_round())
     heard = samples.store(database, NominationStage.AWAITING_COUNCIL, "u5")
     database.register.record_sitting(samples.convened((heard,)))

@@ -58,12 +58,8 @@ def test_each_act_delivered_twice_is_done_once(database):
     for _ in range(2):
         closed = records.close_year(UNIT, 2022, STANDING, "k4", later(hours=3))
     chain = database.records.chain(CHAIN)
-    assert [one.hash for one in chain] == [
-        declared.hash,
-        confirmed.hash,
-        struck.hash,
-        closed.hash,
-    ]
+    receipts = declared, confirmed, struck, closed
+    assert [one.hash for one in chain] == [one.hash for one in receipts]
     assert records.record(UNIT).ratings == ()
     assert records.record(UNIT).known_years == {2022}
     assert list(database.records.broken_links()) == []

@@ -5,18 +5,16 @@ from functools import partial
 
 import pytest
 from sqlalchemy import select
-from sqlalchemy.orm import Session
 
-from suyton.domain.decision.decision import Decision
 from suyton.domain.errors import StaleRevision
 from suyton.persistence.signing import Series, give_number
 from suyton.persistence.tables.cases import DecisionNumberRow, NumberGivenRow
 from suyton.persistence.transactions import Transactions, make_engine
-from tests.persistence import samples
 from tests.persistence.racing import race
 from tests.support.not_run import needs_postgresql
 
-WANTED, THREADS, YEAR = 10_000, 8, 2023
+WANTED, THREADS = 10_000, 8
+SERIES = Series("bac-kan", 2023, "QĐ-UBND")
 SPOILT_EACH = 7
 """Every so many-th transaction takes its number and then fails, as one that meets a fault does."""
 
@@ -33,15 +31,13 @@ def services(postgres_url: str) -> Iterator[tuple[Transactions, ...]]:
 @needs_postgresql
 @pytest.mark.timeout(120)
 def test_ten_thousand_numbers_leave_no_gap_and_no_twin(services):
-    plain = samples.new_decision(())
-
     def take(thread: int) -> list[int]:
         given = []
         for place in range(thread, WANTED, THREADS):
             if place % SPOILT_EACH == 0:
                 with pytest.raises(StaleRevision):
-                    _spoil(services[thread % 2], plain, f"spoilt-{place}")
-            given.append(_give(services[thread % 2], plain, f"d-{place}"))
+                    _spoil(services[thread % 2], f"spoilt-{place}")
+            given.append(_give(services[thread % 2], f"d-{place}"))
         return given
 
     done, faults = race([partial(take, thread) for thread in range(THREADS)])
@@ -56,18 +52,13 @@ def test_ten_thousand_numbers_leave_no_gap_and_no_twin(services):
         assert session.scalars(select(DecisionNumberRow.last)).one() == WANTED
 
 
-def _taken(session: Session, plain: Decision, name: str) -> int:
-    series = Series(plain.province_id, YEAR, plain.symbol)
-    return give_number(session, series, name)
-
-
-def _give(service: Transactions, plain: Decision, name: str) -> int:
+def _give(service: Transactions, name: str) -> int:
     with service.write() as session:
-        return _taken(session, plain, name)
+        return give_number(session, SERIES, name)
 
 
-def _spoil(service: Transactions, plain: Decision, name: str) -> None:
+def _spoil(service: Transactions, name: str) -> None:
     with service.write() as session:
-        _taken(session, plain, name)
+        give_number(session, SERIES, name)
         session.flush()
         raise StaleRevision(subject=name)

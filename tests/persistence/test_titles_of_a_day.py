@@ -17,14 +17,11 @@ from tests.persistence.signing_walk import to_be_signed
 
 def title(database: Database, name: str, prize: int, year: int = 2023) -> Step[Decision]:
     """The draft that gives one unit a title with so much money."""
-    step = samples.at_stage(NominationStage.AWAITING_DECISION)
-    case = replace(step.state, id=name, year=year)
-    entry = replace(step.entry, chain=case.chain, key=name)
-    database.register.record_nomination(replace(step, state=case, entry=entry))
+    case = samples.store(database, NominationStage.AWAITING_DECISION, id=name, year=year)
     draft = samples.drafted((case,), name)
     (one,) = draft.state.recipients
     names = (replace(one, prize_vnd=prize),)
-    return replace(draft, state=replace(draft.state, is_title=True, recipients=names))
+    return samples.altered(draft, is_title=True, recipients=names)
 
 
 @pytest.mark.parametrize(

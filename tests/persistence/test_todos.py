@@ -1,6 +1,5 @@
 """A queue of tasks is shown a page at a time, and its parts are counted without reading it all."""
 
-from dataclasses import replace
 from datetime import timedelta
 
 import pytest
@@ -20,21 +19,17 @@ APPRAISE = "pass_appraisal"
 @pytest.fixture
 def filled(database: Database) -> Database:
     """Three appraisals, the second late and with an agency asked; then one to put on a list."""
+    asked = Consultation("c1", "so-thue", "Thuế", "Có nợ thuế?", NOW, later(days=9))
     for number, due in enumerate((3, -1, 2)):
-        step = samples.at_stage(NominationStage.IN_APPRAISAL, f"u{number}")
-        asked = (
-            Consultation("c1", "so-thue", "Thuế", "Có nợ thuế?", NOW, later(days=9))
-            if number == 1
-            else None
-        )
-        state = replace(
-            step.state,
+        samples.store(
+            database,
+            NominationStage.IN_APPRAISAL,
+            f"u{number}",
             due_at=later(days=due),
             stage_since=later(hours=-number),
-            consultations=(asked,) if asked else (),
+            consultations=(asked,) if number == 1 else (),
         )
-        database.register.record_nomination(replace(step, state=state))
-    database.register.record_nomination(samples.at_stage(NominationStage.AWAITING_COUNCIL, "u3"))
+    samples.store(database, NominationStage.AWAITING_COUNCIL, "u3")
     return database
 
 

@@ -13,6 +13,7 @@ from suyton.transparency.tree import TILE, ProofFault, check_consistency
 from suyton.transparency.witnessing import WitnessBook
 from tests.persistence import samples
 from tests.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, PAPER
+from tests.persistence.signing_walk import to_be_signed
 from tests.support.tampering import copy_of, put_back, seal_anew, tamper
 
 KEY = LOG_KEYS.own
@@ -24,10 +25,7 @@ def logged(database: Database) -> Database:
     """A register with a signed decision in it."""
     database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", NOW)
     named = samples.store(database, NominationStage.AWAITING_DECISION)
-    drafted = samples.drafted((named,))
-    prepared = samples.prepared(drafted.state)
-    for step in (drafted, prepared, samples.signed(prepared.state)):
-        database.register.record_decision(step)
+    database.register.record_decision(to_be_signed(database, samples.drafted((named,))))
     return database
 
 

@@ -26,6 +26,7 @@ from tests.persistence.racing import race
 from tests.persistence.samples import CHAIRMAN, LONG_AGO, NOW, STANDING, later
 
 NAME = UnitName("Sở Dân tộc và Tôn giáo", date(2023, 12, 1), "12/NQ-HĐND", "Sở DT&TG")
+NEXT_YEARS_NAME = replace(NAME, valid_from=date(2024, 1, 10))
 INTO_HEALTH = UnitEnding(date(2023, 12, 1), "7/NQ-HĐND", "so-y-te")
 
 
@@ -103,9 +104,7 @@ def test_an_end_is_entered_once_and_nothing_after_it(province):
     assert (units.of("x").ending, units.successor_on("x", date(2025, 1, 1))) == (dissolution, "")
 
 
-def test_officers_of_the_successor_act_for_the_merged_unit_from_that_day(
-    province,
-):
+def test_officers_of_the_successor_act_for_the_merged_unit_from_that_day(province):
     officer_of(province, "so-y-te")
     province.units.end("ban-dan-toc", INTO_HEALTH, STANDING, "k1", NOW)
     officer = province.accounts.actor("so-y-te")
@@ -148,9 +147,7 @@ def test_a_year_whose_round_is_open_keeps_its_leaders(province):
         province.units.rotate("vhxh", 2023, ("x", "so-y-te"), STANDING, "k1", NOW)
 
 
-def test_tasks_of_a_year_reach_its_leaders_and_whoever_leads_every_year(
-    province,
-):
+def test_tasks_of_a_year_reach_its_leaders_and_whoever_leads_every_year(province):
     step = samples.opened_round()
     province.register.record_round(step)
     leader, everywhere = officer_of(province, "so-y-te"), samples.LEADER
@@ -161,40 +158,31 @@ def test_tasks_of_a_year_reach_its_leaders_and_whoever_leads_every_year(
         assert ("adopt_scores" in acts) is awaited, actor.account_id
 
 
-def signed_on(database: Database, at: datetime, key: str = "sign") -> Decision:
-    """A decision over the unit's case, drafted before whatever befell it and signed at ``at``."""
+def prepared_on(database: Database, at: datetime) -> Decision:
+    """A decision over the unit's case, drafted before whatever befell it and prepared at ``at``."""
     ready = samples.store(database, NominationStage.AWAITING_DECISION)
-    draft = samples.drafted((ready,))
-    database.register.record_decision(draft)
+    draft = database.register.record_decision(samples.drafted((ready,))).decision
     database.accounts.assign(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
-    prepared = samples.prepared(draft.state, at, database.register.recipients_on(draft.state, at))
-    database.register.record_decision(prepared)
-    return database.register.record_decision(samples.signed(prepared.state, at)).decision
+    prepared = samples.prepared(draft, at, database.register.recipients_on(draft, at))
+    return database.register.record_decision(prepared).decision
+
+
+def signed_on(database: Database, at: datetime) -> Decision:
+    """The same, signed at once."""
+    return database.register.record_decision(samples.signed(prepared_on(database, at), at)).decision
 
 
 def test_a_paper_that_says_a_name_of_before_is_not_signed(province):
-    ready = samples.store(province, NominationStage.AWAITING_DECISION)
-    draft = samples.drafted((ready,))
-    province.register.record_decision(draft)
-    province.accounts.assign(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
-    prepared = samples.prepared(
-        draft.state, names=province.register.recipients_on(draft.state, NOW)
-    )
-    province.register.record_decision(prepared)
-    renamed = replace(NAME, valid_from=date(2024, 1, 10))
-    province.units.rename("ban-dan-toc", renamed, STANDING, "k", NOW)
+    prepared = prepared_on(province, NOW)
+    province.units.rename("ban-dan-toc", NEXT_YEARS_NAME, STANDING, "k", NOW)
     afterwards = datetime(2030, 1, 1, tzinfo=UTC)
     with pytest.raises(DocumentNotPrepared):
-        province.register.record_decision(samples.signed(prepared.state, afterwards))
-    assert province.records.decision(draft.state.id).stage is DecisionStage.IN_SIGNING
+        province.register.record_decision(samples.signed(prepared, afterwards))
+    assert province.records.decision(prepared.id).stage is DecisionStage.IN_SIGNING
 
 
-def test_a_decision_prints_the_name_of_the_day_it_is_signed_and_keeps_the_earlier(
-    province,
-):
-    province.units.rename(
-        "ban-dan-toc", replace(NAME, valid_from=date(2024, 1, 10)), STANDING, "k", NOW
-    )
+def test_a_decision_prints_the_name_of_the_day_it_is_signed_and_keeps_the_earlier(province):
+    province.units.rename("ban-dan-toc", NEXT_YEARS_NAME, STANDING, "k", NOW)
     issued = signed_on(province, datetime(2024, 1, 9, 17, tzinfo=UTC))
     (recipient,) = issued.recipients
     assert recipient.unit_name == "Sở Dân tộc và Tôn giáo"
@@ -206,23 +194,16 @@ def test_a_decision_prints_the_name_of_the_day_it_is_signed_and_keeps_the_earlie
     assert province.records.nomination(recipient.nomination_id).unit_name == "Ban Dân tộc"
 
 
-def test_a_merged_units_award_is_printed_under_the_unit_that_carries_on(
-    province,
-):
+def test_a_merged_units_award_is_printed_under_the_unit_that_carries_on(province):
     into = replace(INTO_HEALTH, ended_on=date(2024, 1, 10))
     province.units.end("ban-dan-toc", into, STANDING, "k", NOW)
     (recipient,) = signed_on(province, datetime(2024, 1, 11, tzinfo=UTC)).recipients
-    assert (recipient.unit_id, recipient.unit_name, recipient.name_at_achievement) == (
-        "ban-dan-toc",
-        "Sở Y tế",
-        "Ban Dân tộc",
-    )
+    assert (recipient.unit_id, recipient.unit_name) == ("ban-dan-toc", "Sở Y tế")
+    assert recipient.name_at_achievement == "Ban Dân tộc"
 
 
 def test_a_change_that_is_still_ahead_leaves_the_name_as_it_is(province):
-    province.units.rename(
-        "ban-dan-toc", replace(NAME, valid_from=date(2024, 1, 10)), STANDING, "k", NOW
-    )
+    province.units.rename("ban-dan-toc", NEXT_YEARS_NAME, STANDING, "k", NOW)
     issued = signed_on(province, datetime(2024, 1, 9, 16, tzinfo=UTC))
     assert [(one.unit_name, one.name_at_achievement) for one in issued.recipients] == [
         ("Ban Dân tộc", "")

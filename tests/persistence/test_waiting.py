@@ -3,32 +3,20 @@
 from dataclasses import replace
 
 from suyton.domain.authority import Appointment, Role
-from suyton.domain.nomination import nomination
-from suyton.domain.nomination.nomination import Clock, NominationAct
+from suyton.domain.nomination.nomination import NominationAct
 from suyton.ports import Notice
 from tests.persistence import samples
-from tests.persistence.samples import LEADER, LONG_AGO, NOW, act, later, officer, someone
+from tests.persistence.samples import LONG_AGO, NOW, act, later, officer, someone
 
 
 def test_tasks_come_and_go_with_the_state(database):
     case = samples.propose(database)
     assert database.records.awaited(case.chain) == ()
-    back = nomination.step(
-        case,
-        NominationAct.RETURN,
-        act("k2", LEADER, reason="Thiếu báo cáo"),
-        clock=Clock(later(days=5)),
-    )
-    database.register.record_nomination(back)
+    back = samples.send_back(database, case, due_at=later(days=5))
     (task,) = database.records.awaited(case.chain)
-    assert (task.act, task.role, task.scope_id) == (
-        "resubmit",
-        Role.UNIT_OFFICER,
-        "ban-dan-toc",
-    )
+    assert (task.act, task.role, task.scope_id) == ("resubmit", Role.UNIT_OFFICER, "ban-dan-toc")
     assert (task.since, task.until, task.title) == (NOW, later(days=5), "Ban Dân tộc")
-    again = nomination.step(back.state, NominationAct.RESUBMIT, act("k3", officer("ban-dan-toc")))
-    database.register.record_nomination(again)
+    samples.move(database, back, NominationAct.RESUBMIT, act("k3", officer("ban-dan-toc")))
     assert database.records.awaited(case.chain) == ()
 
 
@@ -36,7 +24,7 @@ def test_who_has_waited_goes_on_waiting_since_then(database):
     step = samples.opened_round()
     database.register.record_round(step)
     after = samples.scored(step.state, "u1", "90", "k2")
-    later_on = replace(after, state=replace(after.state, stage_since=later(days=1)))
+    later_on = samples.altered(after, stage_since=later(days=1))
     database.register.record_round(later_on)
     scores = [
         task
@@ -72,10 +60,7 @@ def test_near_a_case_are_the_tasks_for_the_acts_that_it_awaits(database):
     for year in (2023, 2024):
         proposed = samples.proposed("u1", year)
         database.register.record_nomination(proposed)
-        because = act("k2", LEADER, reason="Thiếu báo cáo")
-        back = nomination.step(proposed.state, NominationAct.RETURN, because)
-        database.register.record_nomination(back)
-        returned.append(back.state.chain)
+        returned.append(samples.send_back(database, proposed.state).chain)
 
     def near(*cases: str) -> list[str]:
         found = database.records.tasks_near(cases, officer("u1"), NOW)
