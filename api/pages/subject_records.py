@@ -1,6 +1,6 @@
 """Records of units and people: what is declared, what counts, and what more would bring."""
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, fields, replace
 from datetime import date, datetime
 from functools import partial
@@ -21,7 +21,6 @@ from api.schemas.subject_records import fact_of
 from api.sight import note_reader, stored_file, stored_record
 from api.spoken import used_said
 from suyton.domain.authority import Actor, Role
-from suyton.domain.calendar import HANOI
 from suyton.domain.errors import DomainError
 from suyton.domain.names import code_of
 from suyton.domain.nomination.explanation import Foresight, facts_asked, foresee, supposed_on
@@ -57,7 +56,7 @@ from suyton.domain.record.record import (
     Share,
     SubjectRecord,
 )
-from suyton.domain.rules.rulebook import AwardRule, Rulebook
+from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import CommendationKind, Ratio, SubjectKind
 from workflows.addresses import update_id
 
@@ -171,93 +170,75 @@ MOST_INITIATIVES = 20
 SUPPOSED = "supposed"
 """Stands for the paper of a fact given by hand."""
 
-Both = tuple[SubjectRecord, Claim]
 
-
-def read_facts(given: Mapping[str, str], subject: SubjectKind, claim: Claim) -> Both:
+def read_facts(
+    given: Mapping[str, str], subject: SubjectKind, claim: Claim
+) -> tuple[SubjectRecord, Claim]:
     """The record and the completed claim; raises FormFault naming the field that is wrong."""
-    both = SubjectRecord("", subject, "", ""), claim
+    record = SubjectRecord("", subject, "", "")
     for name, value in given.items():
-        head, parts = change_named(name)
-        if value and head in _READ:
-            try:
-                both = _READ[head](both, value, parts)
-            except (ValueError, KeyError, ZeroDivisionError):
-                raise FormFault("fact_unreadable", name=name, given=value) from None
-    record, claim = both
+        try:
+            if value:
+                record = _suppose_fact(record, claim.year, name, value)
+                claim = _complete_claim(claim, name, value)
+        except (ValueError, KeyError, ZeroDivisionError):
+            raise FormFault("fact_unreadable", name=name, given=value) from None
     if given.get("complete") == YES:
         years = {year for name in given for part in name.split(":") if (year := year_of(part))}
         record = replace(record, known_years=frozenset({claim.year, *years}))
     return record, claim
 
 
-def _rating(both: Both, value: str, parts: dict[str, str]) -> Both:
-    rating = Rating(int(parts["year"]), RatingLevel(value))
-    return replace(both[0], ratings=(*both[0].ratings, rating)), both[1]
+def _suppose_fact(record: SubjectRecord, claimed: int, name: str, value: str) -> SubjectRecord:
+    """The record with what one field says of it; ``claimed`` is the year of the claim."""
+    head, parts = change_named(name)
+    first, last = date(claimed, 1, 1), date(claimed, 12, 31)
+    match head:
+        case "rating":
+            rating = Rating(int(parts["year"]), RatingLevel(value))
+            return replace(record, ratings=(*record.ratings, rating))
+        case "honour" if _yes(value):
+            honour = Honour(parts["what"], int(parts["year"]))
+            return replace(record, honours=(*record.honours, honour))
+        case "attestation":  # with the paper that proves it supposed to be there
+            attested = Attestation(int(parts["year"]), parts["what"], _yes(value), SUPPOSED)
+            return replace(record, attestations=(*record.attestations, attested))
+        case "initiative":  # so many of one scope, taken as recognised in the year claimed
+            numbers = range(1, _count_initiatives(value) + 1)
+            found = (Initiative(f"{parts['what']}-{n}", "", parts["what"], last) for n in numbers)
+            return replace(record, initiatives=(*record.initiatives, *found))
+        case "share":
+            some, _, all_ = value.partition("/")
+            share = Share(int(parts["year"]), parts["what"], Ratio(int(some), int(all_)))
+            return replace(record, shares=(*record.shares, share))
+        case "member_honours":
+            members = MemberHonours(int(parts["year"]), parts["what"], int(value))
+            return replace(record, member_honours=(*record.member_honours, members))
+        case "known_year" if _yes(value):  # asked where nobody may have been disciplined in it
+            return replace(record, known_years=record.known_years | {int(parts["year"])})
+        case "hold":  # a matter under way all through the year
+            hold = RecordedHold(HoldCause(value).value, first)
+            return replace(record, holds=(*record.holds, hold))
+        case "discipline":  # a measure in force all through the year
+            measure = Discipline(value, first, last)
+            return replace(record, disciplines=(*record.disciplines, measure))
+    return record
 
 
-def _honour(both: Both, value: str, parts: dict[str, str]) -> Both:
-    if not _yes(value):
-        return both
-    honour = Honour(parts["what"], int(parts["year"]))
-    return replace(both[0], honours=(*both[0].honours, honour)), both[1]
+def _complete_claim(claim: Claim, name: str, value: str) -> Claim:
+    """The claim with what one field says of it."""
+    match change_named(name)[0]:
+        case "scores":
+            return replace(claim, leads_bloc=_yes(value))
+        case "movement_years":
+            return replace(claim, movement_years=int(value))
+    return claim
 
 
-def _attestation(both: Both, value: str, parts: dict[str, str]) -> Both:
-    """Attested, and the paper that proves it supposed to be there."""
-    one = Attestation(int(parts["year"]), parts["what"], _yes(value), SUPPOSED)
-    return replace(both[0], attestations=(*both[0].attestations, one)), both[1]
-
-
-def _initiative(both: Both, value: str, parts: dict[str, str]) -> Both:
-    """So many initiatives of one scope, taken as recognised in the year claimed."""
-    record, claim = both
+def _count_initiatives(value: str) -> int:
     if not 0 <= int(value) <= MOST_INITIATIVES:
         raise ValueError(value)
-    day = date(claim.year, 12, 31)
-    found = tuple(
-        Initiative(f"{parts['what']}-{number}", "", parts["what"], day)
-        for number in range(1, int(value) + 1)
-    )
-    return replace(record, initiatives=(*record.initiatives, *found)), claim
-
-
-def _share(both: Both, value: str, parts: dict[str, str]) -> Both:
-    some, _, all_ = value.partition("/")
-    share = Share(int(parts["year"]), parts["what"], Ratio(int(some), int(all_)))
-    return replace(both[0], shares=(*both[0].shares, share)), both[1]
-
-
-def _members(both: Both, value: str, parts: dict[str, str]) -> Both:
-    one = MemberHonours(int(parts["year"]), parts["what"], int(value))
-    return replace(both[0], member_honours=(*both[0].member_honours, one)), both[1]
-
-
-def _known_year(both: Both, value: str, parts: dict[str, str]) -> Both:
-    """Asked for where nobody may have been disciplined: yes, the year is known to be free of it."""
-    known = {int(parts["year"])} if _yes(value) else set()
-    return replace(both[0], known_years=both[0].known_years | known), both[1]
-
-
-def _scores(both: Both, value: str, _: dict[str, str]) -> Both:
-    return both[0], replace(both[1], leads_bloc=_yes(value))
-
-
-def _movement_years(both: Both, value: str, _: dict[str, str]) -> Both:
-    return both[0], replace(both[1], movement_years=int(value))
-
-
-def _hold(both: Both, value: str, _: dict[str, str]) -> Both:
-    """A matter under way all through the year."""
-    hold = RecordedHold(HoldCause(value).value, date(both[1].year, 1, 1))
-    return replace(both[0], holds=(*both[0].holds, hold)), both[1]
-
-
-def _discipline(both: Both, value: str, _: dict[str, str]) -> Both:
-    """A measure in force all through the year claimed."""
-    year = both[1].year
-    one = Discipline(value, date(year, 1, 1), date(year, 12, 31))
-    return replace(both[0], disciplines=(*both[0].disciplines, one)), both[1]
+    return int(value)
 
 
 def _yes(value: str) -> bool:
@@ -265,20 +246,6 @@ def _yes(value: str) -> bool:
         raise ValueError(value)
     return value == YES
 
-
-_READ: dict[str, Callable[[Both, str, dict[str, str]], Both]] = {
-    "rating": _rating,
-    "honour": _honour,
-    "attestation": _attestation,
-    "initiative": _initiative,
-    "share": _share,
-    "member_honours": _members,
-    "known_year": _known_year,
-    "scores": _scores,
-    "movement_years": _movement_years,
-    "hold": _hold,
-    "discipline": _discipline,
-}
 
 what_if_router = page_router("/what-if")
 
@@ -298,7 +265,7 @@ class WhatIfTrial:
 @what_if_router.get("")
 def show_what_if(desk: SignedIn) -> Response:
     """The choice of award and subject, then the facts that its rules ask for, then the verdict."""
-    given = {name: value.strip() for name, value in desk.request.query_params.items()}
+    given = {name: value.strip() for name, value in desk.asked.items()}
     tried = WhatIfTrial()
     try:
         tried = _try_claim(desk, given)
@@ -327,14 +294,16 @@ def _try_claim(desk: Desk, given: dict[str, str], *, without_facts: bool = False
     if not given.get("award_id"):
         return WhatIfTrial()
     kind = find_choice(CommendationKind, given.get("kind")) or CommendationKind.MERIT
-    stored = _find_record(desk, given.get("subject_id", ""))
+    records, subject_id = desk.parts.database.subject_records, given.get("subject_id", "")
+    stored = stored_record(records, subject_id, desk.sight) if subject_id else None
     chosen = find_choice(SubjectKind, given.get("subject_kind")) or SubjectKind.COLLECTIVE
     subject = stored.kind if stored else chosen
-    rulebook = _rulebook(desk, given, kind, without_facts)
+    year = _year(desk, given, without_facts)
+    rulebook = desk.rules.for_case(kind, year, desk.today)
     rule = rulebook.award(given["award_id"])
     claim = Claim(
         award_id=rule.id,
-        year=_year(desk, given, without_facts),
+        year=year,
         kind=kind,
         ground_id=given.get("ground_id", ""),
         achievement_id=given.get("achievement_id", ""),
@@ -348,13 +317,6 @@ def _try_claim(desk: Desk, given: dict[str, str], *, without_facts: bool = False
     return WhatIfTrial(rule, claim, asked, foresee(record, whole, rulebook, desk.now))
 
 
-def _find_record(desk: Desk, subject_id: str) -> SubjectRecord | None:
-    """The record that the try starts from, where one was chosen."""
-    if not subject_id:
-        return None
-    return stored_record(desk.parts.database.subject_records, subject_id, desk.sight)
-
-
 def _subjects(desk: Desk, chosen: str) -> list[tuple[str, str]]:
     """List whose record this person may start from: whom their units put forward, and
     ``chosen``."""
@@ -364,13 +326,6 @@ def _subjects(desk: Desk, chosen: str) -> list[tuple[str, str]]:
     if chosen and chosen not in found:
         found[chosen] = stored_record(records, chosen, desk.sight).name
     return list(found.items())
-
-
-def _rulebook(
-    desk: Desk, given: dict[str, str], kind: CommendationKind, without_facts: bool
-) -> Rulebook:
-    today = desk.now.astimezone(HANOI).date()
-    return desk.rules.for_case(kind, _year(desk, given, without_facts), today)
 
 
 def _year(desk: Desk, given: dict[str, str], without_facts: bool) -> int:
@@ -393,7 +348,7 @@ def _name_field(desk: Desk, fault: FormFault) -> dict[str, str]:
 
 
 def _refuse_trial(desk: Desk, sentence: str, status: int) -> Refusal:
-    return Refusal(sentence, Form(FormData(dict(desk.request.query_params))), status)
+    return Refusal(sentence, Form(FormData(dict(desk.asked))), status)
 
 
 router = page_router("/subjects")
