@@ -49,6 +49,7 @@ from api.pages.forms import (
     sent_form,
     year_of,
 )
+from api.pages.grouping import group_by
 from api.pages.higher_decisions import asked_above, way_to_answer
 from api.pages.list_files import FileKind, as_file
 from api.pages.nomination_filter import list_with_chosen
@@ -345,10 +346,8 @@ def show_draft_form(
     if before:
         award_id, chosen = before.award_id, tuple(one.nomination_id for one in before.standing)
     lines = urgent_first(_list_waiting(desk, chosen))
-    awards: dict[str, list[CaseLine]] = {}
-    for line in lines:
-        if not chosen or line.id in chosen or award_id:
-            awards.setdefault(line.award_id, []).append(line)
+    listed = (one for one in lines if not chosen or one.id in chosen or award_id)
+    awards = group_by(listed, lambda one: one.award_id)
     if chosen and len(awards) == 1:
         award_id = next(iter(awards))
     nominations = [one for one in lines if one.award_id == award_id]

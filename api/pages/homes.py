@@ -15,6 +15,7 @@ from api.pages.acts import list_agencies
 from api.pages.candidates import CandidateProfile, known_of
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import count_of
+from api.pages.grouping import group_by
 from api.pages.list_files import FileKind, as_file
 from api.pages.nomination_filter import STATIONS, STATIONS_HERE, order_of
 from api.pages.nomination_list import ROWS, acts_for
@@ -305,13 +306,11 @@ def _of_unit(desk: Desk) -> Response:
     cases = records.lines(under_way, limit=MOST_READ).items if units else ()
     led = [(one, _next_step(desk, one)) for one in rounds if _leads(desk, one)]
     waiting = [one for one in todos(desk) if one.task not in {task for _, task in led}]
-    pieces: dict[object, Todo] = {}
-    for one in waiting:
-        pieces.setdefault(one.task.piece, one)
+    pieces = group_by(waiting, lambda one: one.task.piece)
     return desk.page(
         "home/unit.html",
         units=units,
-        todos=list(pieces.values()),
+        todos=[first for first, *_ in pieces.values()],
         together=Counter(one.task.piece for one in waiting),
         led=led,
         unopened=_list_unopened(desk),
@@ -326,9 +325,9 @@ def _of_unit(desk: Desk) -> Response:
 
 def _alike_cases(cases: Sequence[CaseLine]) -> list[tuple[CaseLine, int]]:
     """Cases with how many are alike: many people for one award at one stage are one row."""
-    found: dict[tuple[str, str, str, bool], list[CaseLine]] = {}
-    for one in urgent_first(cases):
-        found.setdefault((one.award_id, one.stage, one.subject_kind, one.is_urgent), []).append(one)
+    found = group_by(
+        urgent_first(cases), lambda one: (one.award_id, one.stage, one.subject_kind, one.is_urgent)
+    )
     return [
         row
         for ones in found.values()

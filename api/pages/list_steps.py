@@ -7,6 +7,7 @@ from typing import Any
 
 from api.pages.desk import Desk
 from api.pages.forms import Form
+from api.pages.grouping import group_by
 from suyton.domain.audit import Receipt, sum_of
 from suyton.domain.names import KnownNames, write_small
 from suyton.spreadsheets.choice_lists import ListEntry
@@ -117,8 +118,8 @@ def tell_steps(desk: Desk, outcome: ListOutcome) -> Iterator[tuple[str, str]]:
 
 def tell_passed(desk: Desk, passed: Sequence[PassedRow]) -> Iterator[tuple[str, str]]:
     """The rows that were taken for no part of the list, and for what instead."""
-    for why in dict.fromkeys(one.why for one in passed):
-        rows = [f"{one.place} “{one.text[:ROW_TOLD]}”" for one in passed if one.why == why]
+    for why, alike in group_by(passed, lambda one: one.why).items():
+        rows = [f"{one.place} “{one.text[:ROW_TOLD]}”" for one in alike]
         yield desk.say(f"passed_as.{why}", count=len(rows)), _shorten(desk, rows, NAMES_TOLD)
 
 

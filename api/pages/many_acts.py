@@ -3,6 +3,7 @@
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import UTC, datetime
+from functools import partial
 from typing import Any
 from urllib.parse import urlencode
 from uuid import NAMESPACE_URL, uuid5
@@ -24,6 +25,7 @@ from api.pages.acts import (
 )
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import Form, FormFault, local_path
+from api.pages.grouping import group_by
 from api.pages.sent_forms import answers_form, store_files
 from api.routing import page_router
 from api.sight import may_read_nomination
@@ -122,7 +124,7 @@ def _review(desk: Desk, act: str, ids: list[str], back: str) -> Response:
         ),
         fit=fit,
         unclear=unclear,
-        groups=_group_cases(desk, fit),
+        groups=group_by(sorted(fit, key=lambda one: not one.open), partial(_name_group, desk)),
         unfit=[one for one in chosen if one.refusal],
         back=back,
     )
@@ -188,13 +190,9 @@ def _check_explained(desk: Desk, ids: tuple[str, ...]) -> None:
         raise FormFault("missing", "remark")
 
 
-def _group_cases(desk: Desk, fit: list[ChosenCase]) -> Mapping[str, list[ChosenCase]]:
-    """Cases by what tells them apart: whether something is unclear, then by award."""
-    groups: dict[str, list[ChosenCase]] = {}
-    for one in sorted(fit, key=lambda one: not one.open):
-        name = desk.say("page.many.unclear") if one.open else desk.term("award", one.case.award_id)
-        groups.setdefault(name, []).append(one)
-    return groups
+def _name_group(desk: Desk, one: ChosenCase) -> str:
+    """What tells cases apart: whether something is unclear, then the award."""
+    return desk.say("page.many.unclear") if one.open else desk.term("award", one.case.award_id)
 
 
 def _review_again(desk: Desk) -> Response:

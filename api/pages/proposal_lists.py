@@ -23,6 +23,7 @@ from api.limits import takes_files
 from api.pages import proposals
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import ConfirmationNeeded, Form, FormFault, Refusal, sent_form
+from api.pages.grouping import group_by
 from api.pages.list_steps import group_faults, tell_passed
 from api.pages.sent_forms import answer_form, store_files
 from api.routing import page_router
@@ -93,10 +94,7 @@ class Offered:
 
 def list_offers(desk: Desk) -> tuple[Offered, ...]:
     """Every list that this person may send today."""
-    found: dict[tuple[str, int, CommendationKind], tuple[proposals.OpenAwards, ...]] = {}
-    for one in proposals.openings(desk):
-        key = (one.unit_id, one.year, one.kind)
-        found[key] = (*found.get(key, ()), one)
+    found = group_by(proposals.openings(desk), lambda one: (one.unit_id, one.year, one.kind))
     return tuple(Offered(*key, every) for key, every in found.items())
 
 

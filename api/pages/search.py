@@ -1,22 +1,18 @@
 """One search over everything that has a page."""
 
-from collections.abc import Mapping
-
 from starlette.responses import RedirectResponse, Response
 
 from api.pages.desk import SignedIn
+from api.pages.grouping import group_by
 from api.pages.history import answered_at, asked_by
 from api.question import cut_number, year_in
 from api.rendering import case_address
 from api.routing import page_router
 from api.schemas.fields import SEARCH_LETTERS
-from suyton.persistence.search import Found
 
 router = page_router()
 
 MOST = 60
-GROUPS = ("unit", "bloc", "account", "nomination", "decision", "round", "sitting")
-"""The order of the groups where all fit alike; the best find is always in the first."""
 
 
 @router.get("/search")
@@ -32,12 +28,5 @@ def show_search_results(desk: SignedIn, q: str = "") -> Response:
     found = records.find(text, desk.sight, MOST) if text else ()
     if text and not found and (asked := asked_by(desk, text)):
         return RedirectResponse(answered_at(text, asked), 303)
-    return desk.page("search.html", q=text, groups=_group_found(found), most=MOST, found=found)
-
-
-def _group_found(found: tuple[Found, ...]) -> Mapping[str, list[Found]]:
-    """Group what was found by kind, in the order in which the best of each kind was found."""
-    groups: dict[str, list[Found]] = {}
-    for one in found:
-        groups.setdefault(one.noun, []).append(one)
-    return groups
+    groups = group_by(found, lambda one: one.noun)
+    return desk.page("search.html", q=text, groups=groups, most=MOST, found=found)

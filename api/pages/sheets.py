@@ -13,6 +13,7 @@ from api.limits import MOST_FIELDS, takes_files
 from api.pages import rounds
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import AnyReceipt, Form, FormFault, FormFaults, Refusal, score_of
+from api.pages.grouping import group_by
 from api.pages.scores import POINTS, REASON, ScoreCell, grid_of
 from api.pages.sent_forms import answers_form, store_files
 from api.routing import page_router
@@ -175,7 +176,8 @@ def typed_sheet(
     papers: Iterable[DocumentReference] = (),
 ) -> TypedSheet:
     """The lines as typed; a criterion left blank is left out."""
-    table, reasons, evidence = table_of(round_), form.starting(REASON), _by_criterion(papers)
+    table, reasons = table_of(round_), form.starting(REASON)
+    evidence = group_by(papers, lambda one: one.kind.removeprefix(EVIDENCE))
     lines, faults = [], []
     for code, typed in form.starting(POINTS).items():
         try:
@@ -196,16 +198,6 @@ def typed_sheet(
         )
     )
     return TypedSheet(tuple(lines), tuple(faults))
-
-
-def _by_criterion(
-    papers: Iterable[DocumentReference],
-) -> dict[str, tuple[DocumentReference, ...]]:
-    found: dict[str, tuple[DocumentReference, ...]] = {}
-    for paper in papers:
-        code = paper.kind.removeprefix(EVIDENCE)
-        found[code] = (*found.get(code, ()), paper)
-    return found
 
 
 def _against(
