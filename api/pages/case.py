@@ -1,6 +1,6 @@
 """What the page of every case is made of: its way, its parts, and its place among one's tasks."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from datetime import datetime
 from enum import StrEnum
@@ -31,6 +31,20 @@ class ProgressStep:
     said: str = ""
     """A day or a limit, already in words."""
     is_late: bool = False
+
+
+def mark_steps(
+    way: Iterable[tuple[str, str, str]], now: int, *, is_late: bool
+) -> Iterator[ProgressStep]:
+    """The steps of a way on which a case stands at the place ``now``. Each is given by its name, what
+    is said of it once it is done, and what while it is awaited."""
+    for place, (name, done, awaited) in enumerate(way):
+        if place < now:
+            yield ProgressStep(name, StepStanding.DONE, done)
+        elif place == now:
+            yield ProgressStep(name, StepStanding.NOW, awaited, is_late)
+        else:
+            yield ProgressStep(name, StepStanding.TO_COME)
 
 
 @dataclass(frozen=True)

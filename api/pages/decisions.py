@@ -37,7 +37,7 @@ from api.pages.acts import (
     read_opening,
     with_files,
 )
-from api.pages.case import ProgressStep, StepStanding, Tab
+from api.pages.case import ProgressStep, StepStanding, Tab, mark_steps
 from api.pages.desk import AnyDay, Desk, SignedIn
 from api.pages.forms import (
     AnyReceipt,
@@ -568,23 +568,15 @@ def _steps(desk: Desk, decision: Decision, drafted_at: datetime) -> tuple[Progre
         ended = "taken_back" if decision.is_taken_back else decision.stage
         return drafted, ProgressStep(desk.term("stage.office", ended), StepStanding.NOW, since)
     dated = datetime.combine(decision.dated_on, time(), HANOI) if decision.dated_on else None
-    reached_at = decision.signed_at, dated, decision.issued_at
-    days = [desk.due(at).day if at else "" for at in reached_at]
-    names = [desk.term("decision_step", one) for one in ("signed", "numbered", "issued")]
-    reached = _WAY.index(decision.stage)
-    steps = [drafted]
-    for place, (name, day) in enumerate(zip(names, days, strict=True)):
-        if place < reached:
-            steps.append(ProgressStep(name, StepStanding.DONE, day))
-        elif place > reached:
-            steps.append(ProgressStep(name, StepStanding.TO_COME))
-        else:
-            until = decision.due_at
-            said = desk.distance(until) if until else desk.term("decision_step", "waiting")
-            steps.append(
-                ProgressStep(name, StepStanding.NOW, said, bool(until and until < desk.moment))
-            )
-    return tuple(steps)
+    reached_at = {"signed": decision.signed_at, "numbered": dated, "issued": decision.issued_at}
+    until = decision.due_at
+    awaited = desk.distance(until) if until else desk.term("decision_step", "waiting")
+    way = (
+        (desk.term("decision_step", name), desk.due(at).day if at else "", awaited)
+        for name, at in reached_at.items()
+    )
+    is_late = until is not None and until < desk.moment
+    return drafted, *mark_steps(way, _WAY.index(decision.stage), is_late=is_late)
 
 
 def _acts(desk: Desk, decision: Decision) -> list[DecisionAct]:

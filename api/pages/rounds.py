@@ -25,7 +25,7 @@ from api.pages.acts import (
 )
 from api.pages.aims import aims_of, registering
 from api.pages.ballots import again_offer, before_the_vote, may_choose, tie_offer
-from api.pages.case import ProgressStep, StepStanding, Tab
+from api.pages.case import ProgressStep, Tab, mark_steps
 from api.pages.desk import AnyDay, Desk, SignedIn
 from api.routing import page_router
 from suyton.domain.audit import SealedEntry
@@ -266,19 +266,8 @@ def progress_steps(
         ("ballot", last.get("bloc:ballot:counted", ""), _of_ballot(desk, round_)),
         ("report", last.get("bloc:round:reported", ""), desk.say("page.round.way.to_report")),
     )
-    return [
-        ProgressStep(
-            desk.term("round_step", name),
-            StepStanding.DONE
-            if place < now
-            else StepStanding.NOW
-            if place == now
-            else StepStanding.TO_COME,
-            awaited if place == now else done if place < now else "",
-            is_late and place == now,
-        )
-        for place, (name, done, awaited) in enumerate(said)
-    ]
+    way = ((desk.term("round_step", name), done, awaited) for name, done, awaited in said)
+    return list(mark_steps(way, now, is_late=is_late))
 
 
 def _scoring_step(own: int, checked: int, every: int) -> int:
