@@ -41,7 +41,7 @@ from api.rendering import case_address
 from api.routing import page_router
 from api.schemas.fields import SEARCH_LETTERS
 from api.schemas.people import LinkShown
-from api.sight import check_sight, check_staffed, staffed_province
+from api.sight import check_sight, check_staffed
 from suyton.domain.alphabet import place_in_alphabet
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.errors import PasswordKnown, PasswordShort
@@ -105,22 +105,21 @@ NARROWED: Mapping[str, Callable[[PersonLine], bool]] = {
 @router.get("")
 def list_people(desk: SignedIn) -> Response:
     """Everyone who works for the province, for whoever works at its centre."""
-    province_id = staffed_province(desk.names.provinces.values(), desk.actor, desk.now)
+    province_id = desk.find_staffed_province()
     found = desk.parts.database.people.every(province_id)
     people = sorted(found, key=lambda one: place_in_alphabet(one.name, is_person=True))
     lines = [_line(one, desk.now) for one in people]
     only, q = desk.asked.get("only", ""), desk.asked.get("q", "")[:SEARCH_LETTERS]
     shown = filter(NARROWED.get(only, NARROWED[""]), lines)
-    forms = _admitting(desk, province_id)
+    admits = desk.actor.holds(Role.ADMINISTRATOR, province_id, desk.now)
     waiting = [one.person.id for one in lines if NARROWED["waiting"](one)]
-    links = desk.parts.database.accounts.links(waiting) if forms and only == "waiting" else {}
+    links = desk.parts.database.accounts.links(waiting) if admits and only == "waiting" else {}
     return desk.page(
         "people/list.html",
         people=[one for one in shown if says(f"{one.person.name} {one.person.login}", q)],
         counts={name: sum(map(meant, lines)) for name, meant in NARROWED.items()},
-        only=only,
         q=q,
-        forms=forms,
+        forms=[build_form(desk, AdmitPerson, _offer_offices(desk))] if admits else [],
         links={one: show_link(desk, link) for one, link in links.items()},
     )
 
@@ -137,19 +136,16 @@ def _line(person: Person, at: datetime) -> PersonLine:
     return PersonLine(person, held, min(ends, default=None))
 
 
-def _admitting(desk: Desk, province_id: str) -> list[object]:
-    if not desk.actor.holds(Role.ADMINISTRATOR, province_id, desk.now):
-        return []
-    offer = Offer({"office": _offices(desk, province_id)}, hidden=["replaces"])
-    return [build_form(desk, AdmitPerson, offer)]
+def list_offices(desk: Desk) -> list[Office]:
+    """Every office that may be given in this person's province; those at units by the unit's name."""
+    province = desk.names.provinces[desk.find_staffed_province()]
+    kept = in_alphabet(desk.names.to_choose(desk.parts.records.units_kept(province.id)))
+    return list(offices(province, (one for one, _ in kept if desk.names.is_active(one))))
 
 
-def _offices(desk: Desk, province_id: str) -> Options:
-    """Every office that may be given, in words; those at units by the unit's name."""
-    kept = in_alphabet(desk.names.to_choose(desk.parts.records.units_kept(province_id)))
-    units = [one for one, _ in kept if desk.names.is_active(one)]
-    province = desk.names.provinces[province_id]
-    return [(str(one), desk.office(one)) for one in offices(province, units)]
+def _offer_offices(desk: Desk) -> Offer:
+    given = [(str(one), desk.office(one)) for one in list_offices(desk)]
+    return Offer({"office": given}, hidden=["replaces"])
 
 
 @router.post("/acts/admit_person")
@@ -165,8 +161,8 @@ def _question_replacing(desk: Desk, form: Form, wanted: GivenT, account_id: str)
     """Where one person alone holds such an office, whoever gives it to another is shown first whom
     they replace: raises ConfirmationNeeded until that is confirmed."""
     office = office_of(wanted.office)
-    province_id = staffed_province(desk.names.provinces.values(), desk.actor, desk.now)
-    if office.role not in SOLE or not province_id:
+    province_id = desk.find_staffed_province()
+    if office.role not in SOLE:
         return wanted
     begins = midnight(wanted.begins_on)
     for one in desk.parts.database.people.every(province_id):
@@ -191,7 +187,7 @@ def show_person(account_id: str, desk: SignedIn) -> Response:
     given = dict.fromkeys(Office(one.role, one.scope_id) for one in held)
     waiting = _waiting(desk, person)
     offers: Offers = {
-        Appoint: Offer({"office": _offices(desk, person.province_id)}, hidden=["replaces"]),
+        Appoint: _offer_offices(desk),
         Relieve: Offer({"office": [(str(one), desk.office(one)) for one in given]}, lead=waiting),
         EnterAbsence: Offer({"substitute": _colleagues(desk, person)}),
     }
@@ -291,7 +287,7 @@ def show_own_account(desk: SignedIn) -> Response:
     offers: Offers = {EnterAbsence: Offer({"substitute": _colleagues(desk, person)})}
     return desk.page(
         "people/account.html",
-        held=[one for one in desk.actor.appointments if one.is_live(desk.now)],
+        held=desk.appointments,
         sessions=accounts.sessions(
             account_id,
             own_secret(desk.request),
@@ -304,8 +300,8 @@ def show_own_account(desk: SignedIn) -> Response:
         keys=desk.parts.database.passkeys.of(account_id),
         wish=desk.parts.database.letters.wish(account_id),
         letter=next(iter(desk.parts.database.letters.written(account_id)), None),
-        told=[(one.value, desk.term("told", one)) for one in LetterTopic],
-        rhythms=[(one.value, desk.term("rhythm", one)) for one in Rhythm],
+        told=desk.worded("told", LetterTopic),
+        rhythms=desk.worded("rhythm", Rhythm),
     )
 
 
@@ -401,7 +397,7 @@ async def join_by_link(code: str, desk: AnyDesk) -> Response:
         wanted, accounts = _typed_twice(form), desk.parts.database.accounts
         account = await run_in_threadpool(accounts.choose_password, code, wanted, desk.now)
     except FormFault as fault:
-        wrong = FieldFault(desk.say(f"fault.{fault.code}"), fault.field)
+        wrong = FieldFault(desk.say_fault(fault), fault.field)
     except (PasswordShort, PasswordKnown) as error:
         wrong = FieldFault(desk.refused(error), "password")
     else:

@@ -6,7 +6,6 @@ from functools import cached_property
 from api.pages.forms import year_of
 from api.pages.words import Words
 from api.sight import may_read
-from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import DecisionKind
 from suyton.persistence.lists import Sight
 
@@ -49,8 +48,7 @@ class CaseTitles:
                 key = _DECISIONS[facts["kind"] == DecisionKind.FORWARD, bool(facts["number"])]
                 return say(key, title=self._found[chain].title, **facts)
             case "sitting" if facts:
-                day = facts["meets_at"].astimezone(HANOI).date()
-                return say("page.history.sitting", day=day)
+                return say("page.history.sitting", day=self._words.day_of(facts["meets_at"]))
             case "round":
                 year, _, bloc_id = subject.partition(".")
                 return say("page.history.round", year=year, bloc=names.bloc(bloc_id))

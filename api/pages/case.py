@@ -2,14 +2,10 @@
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
-from datetime import datetime
 from enum import StrEnum
 
 from api.rendering import task_address
-from suyton.domain.calendar import HANOI
 from suyton.domain.task import Task
-from suyton.wording import Language
-from suyton.wording.figures import shown_day, shown_near_day
 
 
 class StepStanding(StrEnum):
@@ -82,26 +78,3 @@ def queue_of(tasks: Iterable[Task], subject: str, act: str = "") -> Queue | None
         return Queue(1, 1, "", "")
     around = alike[place - 1], alike[(place + 1) % len(alike)]
     return Queue(place + 1, len(alike), *(task_address(task) for task in around))
-
-
-@dataclass(frozen=True)
-class Due:
-    """A limit as people look at it: the day, and how far off it is."""
-
-    at: datetime
-    day: str
-    days: int
-    """Days of the calendar from today; negative once it has passed."""
-    is_late: bool
-
-
-def due(at: datetime, now: datetime, language: Language = "vi") -> Due:
-    """How a limit stands to now, by the calendar of Vietnam."""
-    there, today = at.astimezone(HANOI).date(), now.astimezone(HANOI).date()
-    days = (there - today).days
-    shown = shown_near_day if abs(days) < HALF_A_YEAR else shown_day
-    return Due(at, shown(there, language), days, at < now)
-
-
-HALF_A_YEAR = 183
-"""Beyond it a day without its year could be mistaken."""

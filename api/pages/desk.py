@@ -48,9 +48,10 @@ from api.sight import (
     may_read_nomination,
     province_for,
     sight_of,
+    staffed_province,
 )
 from suyton.domain.audit import SealedEntry
-from suyton.domain.authority import Actor, Role
+from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.decision.decision import Decision
 from suyton.domain.documents import is_list
 from suyton.domain.errors import Unknown
@@ -187,6 +188,10 @@ class Desk(Words):
     def find_decision(self, decision_id: str) -> Decision:
         return find_decision(self.records, self.sight, decision_id)
 
+    def find_staffed_province(self) -> str:
+        """The province at whose centre the person works; raises Unknown for all others."""
+        return staffed_province(self.names.provinces.values(), self.actor, self.now)
+
     def list_provinces_for(
         self, procedure: Procedure[Any, Any], act: StrEnum, stage: StrEnum
     ) -> tuple[Province, ...]:
@@ -268,22 +273,21 @@ class Desk(Words):
         return KeptPage(link, sum(one.cases for one in found), is_late=given["only"] == "late")
 
     @property
+    def appointments(self) -> list[Appointment]:
+        """What the person holds now; the first is the one of their home."""
+        return [one for one in self.actor.appointments if one.is_live(self.now)]
+
+    @property
     def capacity(self) -> tuple[str, str]:
         """In which role the person mostly works here, and where: the first one they hold."""
-        held = [one for one in self.actor.appointments if one.is_live(self.now)]
-        if not held:
+        if not (held := self.appointments):
             return "", ""
         return self.term("role", held[0].role), self.names.scope(held[0].role, held[0].scope_id)
 
     @property
     def roles(self) -> tuple[str, ...]:
-        """Every role that the person holds now, with where; the first is the one of their home."""
-        held = (one for one in self.actor.appointments if one.is_live(self.now))
-        said = (
-            f"{self.term('role', one.role)}, {self.names.scope(one.role, one.scope_id)}"
-            for one in held
-        )
-        return tuple(dict.fromkeys(said))
+        """Every role that the person holds now, with where."""
+        return tuple(dict.fromkeys(map(self.office, self.appointments)))
 
     def retold(self, kept: str) -> str:
         """A sentence that a process left in the book, in this person's language."""

@@ -144,7 +144,7 @@ def _rows(desk: Desk, kind: FileKind) -> Iterator[tuple[Value, ...]]:
                 desk.term("tag", entry.tag),
                 called.name(entry.chain),
                 desk.names.scope(by.role, by.on_behalf_of) if by.on_behalf_of else "",
-                desk.parts.wording.retold(desk.language, entry.reason),
+                desk.retold(entry.reason),
                 one.sequence,
             )
 

@@ -49,10 +49,9 @@ def todos(desk: Desk) -> tuple[Todo, ...]:
 @router.get("/tasks")
 def show_home(desk: SignedIn) -> Response:
     """The home of the first role that the person holds, with the tasks of all of them."""
-    held = [one.role for one in desk.actor.appointments if one.is_live(desk.now)]
-    if not held:
+    if not desk.appointments:
         return _without_office(desk)
-    return _HOMES.get(held[0], _of_unit)(desk)
+    return _HOMES.get(desk.appointments[0].role, _of_unit)(desk)
 
 
 # --- the standing body: a queue ------------------------------------------------------------------
@@ -283,8 +282,8 @@ def _row(desk: Desk, one: Todo) -> tuple[Value, ...]:
         one.title,
         desk.term("award", one.award_id) if one.award_id else "",
         desk.todo(one.task.act),
-        one.task.since.astimezone(HANOI).date(),
-        one.task.until.astimezone(HANOI).date() if one.task.until else None,
+        desk.day_of(one.task.since),
+        desk.day_of(one.task.until) if one.task.until else None,
     )
 
 

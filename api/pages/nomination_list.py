@@ -12,7 +12,6 @@ from api.pages.list_files import ROWS_OF_A_FILE, FileKind, as_file
 from api.pages.nomination_filter import STATIONS, SortOrder, TableFigure, cell_of, order_of
 from api.routing import page_router
 from suyton.domain.authority import Role
-from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.rules.terms import CommendationKind
 from suyton.persistence.lists import CaseLine, CaseOrder, Facet, NominationFilter, urgent_first
@@ -123,7 +122,7 @@ def _row(desk: Desk, one: CaseLine) -> tuple[Value, ...]:
         desk.term("award", one.award_id),
         one.year,
         desk.term("stage.office", one.stage),
-        one.stage_since.astimezone(HANOI).date(),
-        one.due_at.astimezone(HANOI).date() if one.due_at else None,
+        desk.day_of(one.stage_since),
+        desk.day_of(one.due_at) if one.due_at else None,
         one.decision_number,
     )

@@ -4,15 +4,14 @@ from collections.abc import Iterator, Sequence
 from datetime import datetime
 from functools import partial
 
+from api.pages.accounts import list_offices
 from api.pages.desk import Desk
 from api.pages.forms import Form
 from api.pages.list_steps import ListOutcome, ListStep, find_capitals
 from api.pages.proposal_lists import NAMES
-from api.pages.unit_lists import choose_own_units
-from api.sight import staffed_province
 from suyton.domain.authority import Role
 from suyton.domain.names import code_of
-from suyton.domain.person import LOGIN, AdmitPerson, Appoint, Office, Person, offices
+from suyton.domain.person import LOGIN, AdmitPerson, Appoint, Office, Person
 from suyton.domain.units.centre import NEEDED
 from suyton.spreadsheets.choice_lists import Column, ListEntry
 from suyton.spreadsheets.sheet_reading import CellFault
@@ -27,23 +26,13 @@ def ask_for_people(desk: Desk, *languages: Language) -> list[Column]:
     given = {
         _name_office(desk, one, language): str(one)
         for language in languages
-        for one in _list_offices(desk)
+        for one in list_offices(desk)
     }
     return [
         Column("name", desk.say("page.people.name"), 36, is_needed=True, also_headed=NAMES),
         Column("login", desk.say("field.login"), 24, also_headed=("Tài khoản", "Tên tài khoản")),
         Column("office", desk.say("field.office"), 70, given, is_needed=True),
     ]
-
-
-def _list_offices(desk: Desk) -> list[Office]:
-    province = desk.names.provinces[_province_id(desk)]
-    units = (one for one, _ in choose_own_units(desk) if desk.names.is_active(one))
-    return list(offices(province, units))
-
-
-def _province_id(desk: Desk) -> str:
-    return staffed_province(desk.names.provinces.values(), desk.actor, desk.now)
 
 
 def _name_office(desk: Desk, office: Office, language: Language) -> str:
@@ -53,9 +42,9 @@ def _name_office(desk: Desk, office: Office, language: Language) -> str:
 
 def list_empty_offices(desk: Desk) -> Iterator[dict[str, str]]:
     """Every office that somebody must hold and nobody does."""
-    people = desk.parts.database.people.every(_province_id(desk))
+    people = desk.parts.database.people.every(desk.find_staffed_province())
     held = {Office(one.role, one.scope_id) for person in people for one in person.held(desk.now)}
-    for one in _list_offices(desk):
+    for one in list_offices(desk):
         if one.role in {*NEEDED, Role.UNIT_OFFICER} and one not in held:
             for _ in range(SEATS if one.role is Role.COUNCIL_MEMBER else 1):
                 yield {"office": _name_office(desk, one, desk.language)}
@@ -69,7 +58,9 @@ def _make_login(name: str) -> str:
 def plan_people(desk: Desk, rows: Sequence[ListEntry], form: Form) -> ListOutcome:
     """Who is new signs in from today; who is known is given the office."""
     outcome, acts = ListOutcome(), desk.parts.acts
-    known = {one.login: one for one in desk.parts.database.people.every(_province_id(desk))}
+    known = {
+        one.login: one for one in desk.parts.database.people.every(desk.find_staffed_province())
+    }
     new: set[str] = set()
     for row in rows:
         name, login, office = (row.values[one] for one in ("name", "login", "office"))

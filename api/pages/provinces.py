@@ -19,7 +19,7 @@ from api.pages.forms import AnyReceipt, Form
 from api.pages.sent_forms import answers_form
 from api.pages.words import in_alphabet
 from api.routing import page_router
-from api.sight import check_centre, check_sight, staffed_province
+from api.sight import check_centre, check_sight
 from suyton.domain.authority import Role
 from suyton.domain.decision.certificates import BoundCertificate
 from suyton.domain.decision.decision import format_number
@@ -81,7 +81,7 @@ class SetupPart:
 
 def set_up(desk: Desk) -> Response:
     """The administrator's home: what there is, and what is missing before a round can open."""
-    province_id = staffed_province(desk.names.provinces.values(), desk.actor, desk.now)
+    province_id = desk.find_staffed_province()
     province = desk.names.provinces[province_id]
     parts = list(_parts(desk, province, desk.parts.database.people.every(province_id)))
     done = sum(one.is_done for one in parts)

@@ -148,7 +148,7 @@ def render_table(
         earlier=earlier,
         may_review=earlier and may_read_round(desk.sight, earlier),
         passed=[*tell_passed(desk, passed)],
-        kinds=[(kind.value, desk.term("criterion_kind", kind)) for kind in CriterionKind],
+        kinds=desk.worded("criterion_kind", CriterionKind),
         adopting=RoundAct.ADOPT_SCORE_TABLE in head["acts"],
         voided=any(line.self_score is not None for line in round_.scores),
     )
@@ -198,8 +198,7 @@ def _change_rows(desk: Desk, round_id: str, form: Form) -> Response:
     try:
         read = read_rows(desk, form)
     except FormFault as fault:
-        sentence = desk.say(f"fault.{fault.code}", **fault.facts)
-        desk.refusal = Refusal(sentence, form, 422)
+        desk.refusal = Refusal(desk.say_fault(fault), form, 422)
         return render_table(desk, round_id)
     rows = move_row(read.rows, how, -1 if place is None else place)
     # What was pasted stands in rows now, and is not to be added again.

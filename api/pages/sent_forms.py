@@ -120,10 +120,7 @@ async def _answer(
         return Refusal("", form, 200, form.text("key"), tuple(form.stored), review=review)
     except FormFault as fault:
         note_refusal(desk.request, fault.code)
-        faults = tuple(
-            FieldFault(desk.say(f"fault.{one.code}", **one.facts), one.field)
-            for one in fault.faults
-        )
+        faults = tuple(FieldFault(desk.say_fault(one), one.field) for one in fault.faults)
         return Refusal(faults[0].sentence, form, 422, papers=tuple(form.stored), faults=faults)
     except KeyNeeded:
         with suppress(FormFault):  # what was typed waits where the form stands

@@ -55,7 +55,7 @@ def _show_file(desk: Desk, round_id: str, unit_id: str, form: Form) -> Response:
         sheet = files.sheet_to_fill(desk.parts.records, desk.find_round(round_id), unit_id)
         found = ReadFile(sheet_reading.read_sheet(upload.file, sheet))
     except FormFault as fault:
-        refused = replace(refused, sentence=desk.say(f"fault.{fault.code}", **fault.facts))
+        refused = replace(refused, sentence=desk.say_fault(fault))
     except errors.SheetFileFaulty as faulty:
         said = cells_said(desk.parts.wording, desk.language, faulty.facts["cells"])
         found = ReadFile(faults=tuple(said))
@@ -244,7 +244,7 @@ def _reckon_total(desk: Desk, round_id: str, unit_id: str, form: Form) -> Respon
     round_ = desk.find_round(round_id)
     table, typed = table_of(round_), typed_sheet(desk, form, round_, unit_id)
     faults = {
-        one.field: desk.say(f"fault.{one.code}", **one.facts)
+        one.field: desk.say_fault(one)
         for one in typed.faults
         if form.text(one.field.replace(REASON, POINTS, 1))  # what is still blank is no fault yet
     }

@@ -9,7 +9,7 @@ from api.pages.blocs import year_to_plan
 from api.pages.desk import Desk
 from api.pages.forms import Form
 from api.pages.list_steps import ListOutcome, ListStep, Recognition, find_capitals
-from api.pages.words import Options, in_alphabet
+from api.pages.words import in_alphabet
 from suyton.domain.names import KnownNames
 from suyton.domain.rules.terms import UnitKind
 from suyton.domain.units.kinds import guess_kind
@@ -50,7 +50,7 @@ def list_known_units(desk: Desk) -> Iterator[dict[str, str]]:
     """List the units at work, each with its bloc of the year for which blocs are set up."""
     now = year_to_plan(desk)
     year = [one for one in desk.parts.database.units.bloc_years() if one.year == now]
-    for unit_id, name in choose_own_units(desk):
+    for unit_id, name in in_alphabet(desk.names.to_choose(_own_units(desk))):
         unit = desk.names.histories.of(unit_id)
         row = {"name": name, "short_name": unit.short_name_on(desk.today)}
         if kind := unit.kind or guess_kind(name):
@@ -63,11 +63,6 @@ def list_known_units(desk: Desk) -> Iterator[dict[str, str]]:
                     row["place"] = desk.say(f"page.bloc_page.{place}")
         if desk.names.is_active(unit_id):
             yield row
-
-
-def choose_own_units(desk: Desk) -> Options:
-    """The units of the province that the list is of, each with its name, by the alphabet."""
-    return in_alphabet(desk.names.to_choose(_own_units(desk)))
 
 
 def _own_units(desk: Desk) -> dict[str, UnitHistory]:

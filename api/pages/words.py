@@ -2,16 +2,13 @@
 
 import re
 from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass
 from datetime import date, datetime, timedelta
 from decimal import Decimal
 from functools import cached_property, partial
 
 from api.case_names import name_cases
-from api.pages.case import Due, due
-from api.pages.forms import (
-    PAPER_FIELD,
-    FieldFault,
-)
+from api.pages.forms import PAPER_FIELD, FieldFault, FormFault
 from api.parts import Parts
 from api.rendering import Names
 from api.spoken import cause_said, change_said, word_facts
@@ -32,7 +29,7 @@ from suyton.domain.yearly_table import TableLine, YearlyTable
 from suyton.persistence.register_queries import DecisionLine
 from suyton.ports import Notice
 from suyton.wording import Language
-from suyton.wording.figures import shown_day, shown_number, shown_time
+from suyton.wording.figures import shown_day, shown_near_day, shown_number, shown_time
 
 Options = list[tuple[str, str]]
 """What can be chosen: value and words."""
@@ -85,6 +82,21 @@ _COUNT = re.compile(r"(\d+/\d+) ([a-z_]+)")
 """A line of a count, such as ``9/7 carried``."""
 
 
+HALF_A_YEAR = 183
+"""Beyond it a day without its year could be mistaken."""
+
+
+@dataclass(frozen=True)
+class Due:
+    """A limit as people look at it: the day, and how far off it is."""
+
+    at: datetime
+    day: str
+    days: int
+    """Days of the calendar from today; negative once it has passed."""
+    is_late: bool
+
+
 class Words:
     """How a page speaks to its reader. A desk is this, and knows who the reader is."""
 
@@ -99,7 +111,7 @@ class Words:
     @property
     def today(self) -> date:
         """The day in Hanoi."""
-        return self.now.astimezone(HANOI).date()
+        return self.day_of(self.now)
 
     @staticmethod
     def day_of(at: datetime) -> date:
@@ -121,6 +133,11 @@ class Words:
     def term(self, vocabulary: str, code: object) -> str:
         return self.parts.wording.term(self.language, vocabulary, str(code))
 
+    def _find_term(self, vocabularies: Iterable[str], code: str) -> str:
+        """A code in the words of the first vocabulary that has it; empty where none has."""
+        worded = (self.term(vocabulary, code) for vocabulary in vocabularies)
+        return next((label for label in worded if label != code), "")
+
     def field(self, act: str, name: str) -> str:
         """What a field of an act's form is called."""
         own = f"field_of.{act}.{name}"
@@ -139,13 +156,11 @@ class Words:
 
     def button(self, act: str) -> str:
         """What the button says that does an act: what comes of it, or the act's name."""
-        own = self.term("button", act)
-        return own if own != act else self.term("act", act)
+        return self._find_term(("button", "act"), act) or act
 
     def todo(self, act: str) -> str:
         """An act as a short thing to do, for lists of tasks."""
-        short = self.term("todo", act)
-        return short if short != act else self.term("act", act)
+        return self._find_term(("todo", "act"), act) or act
 
     def hint(self, name: str) -> str:
         """What helps to fill in a field; empty where nothing is needed."""
@@ -164,8 +179,10 @@ class Words:
         return end_of(self.on) if self.on else self.now
 
     def due(self, at: datetime) -> Due:
-        """How a limit stands to the moment that is shown."""
-        return due(at, self.moment, self.language)
+        """How a limit stands to the moment that is shown, by the calendar of Vietnam."""
+        days = (self.day_of(at) - self.day_of(self.moment)).days
+        shown = shown_near_day if abs(days) < HALF_A_YEAR else shown_day
+        return Due(at, shown(self.day_of(at), self.language), days, at < self.moment)
 
     def distance(self, at: datetime) -> str:
         """How far off a limit is, in words: “còn 3 ngày”, “hôm nay”, “quá 2 ngày”."""
@@ -250,6 +267,10 @@ class Words:
         """What stands in the way, in words."""
         return self.why_not(error.code, error.facts)
 
+    def say_fault(self, fault: FormFault) -> str:
+        """What cannot be read of a form, in words."""
+        return self.say(f"fault.{fault.code}", **fault.facts)
+
     def why_not(self, code: str, facts: Mapping[str, str]) -> str:
         """Say what stood in the way, of a refusal that was kept by its code and facts."""
         parts, language = self.parts, self.language
@@ -299,7 +320,7 @@ class Words:
     def award_choices(self) -> list[tuple[str, str]]:
         """Every award of every pack, by id and name."""
         ids = dict.fromkeys(a.id for pack in self.parts.rulebooks.packs() for a in pack.awards)
-        return [(award_id, self.term("award", award_id)) for award_id in ids]
+        return self.worded("award", ids)
 
     @property
     def bloc_choices(self) -> list[tuple[str, str]]:
@@ -319,20 +340,17 @@ class Words:
 
     def fact_name(self, name: str) -> str:
         """The label of a fact; one kept by unit or by nomination is called by those names."""
-        explained = _REASON_OF.fullmatch(name)
-        if explained:
+        if explained := _REASON_OF.fullmatch(name):
             return f"{self.named(explained[1])} ({self.say('page.reason').lower()})"
         if opinion := _OPINION.fullmatch(name):
             remark = opinion[2] == "remark"
             said = self.say("page.remark") if remark else self.term("choice", opinion[2])
             return f"{self.named(opinion[1])}: {said.lower()}"
-        sheet = _OF_A_SHEET.fullmatch(name)
-        if sheet:
+        if sheet := _OF_A_SHEET.fullmatch(name):
             unit, what, code = sheet.groups(default="")
             said = self.say(f"sheet_fact.{what}", code=code)
             return f"{self.named(unit)}: {said}" if unit else said
-        worded = (self.term(vocabulary, name) for vocabulary in ("fact", "field"))
-        return next((label for label in worded if label != name), self.named(name))
+        return self._find_term(("fact", "field"), name) or self.named(name)
 
     def fact_value(self, name: str, value: str) -> str:
         """A value for people: times in Vietnam time, codes and ids by their names."""
@@ -340,11 +358,9 @@ class Words:
             return say(value)
         if (opinion := _OPINION.fullmatch(name)) and opinion[2] != "remark":
             return "; ".join(self.named(one) for one in value.split(", "))
-        counted = _COUNT.fullmatch(value)
-        if counted:
+        if counted := _COUNT.fullmatch(value):
             return f"{counted[1]}, {self.term('result', counted[2])}"
-        worded = (self.term(vocabulary, value) for vocabulary in CODED)
-        return next((label for label in worded if label != value), self.named(value))
+        return self._find_term(CODED, value) or self.named(value)
 
     @cached_property
     def _facts(self) -> Mapping[str, Callable[[str], str]]:
@@ -381,8 +397,7 @@ class Words:
 
     def _own_value(self, code: str) -> str:
         """Part of a rule's value, such as ``3/4`` or ``casting``."""
-        worded = (self.term(vocabulary, code) for vocabulary in OF_RULES)
-        return next((label for label in worded if label != code), code)
+        return self._find_term(OF_RULES, code) or code
 
     def _ground(self, ground_id: str) -> str:
         awards = (award for pack in self.parts.rulebooks.packs() for award in pack.awards)
@@ -401,10 +416,10 @@ class Words:
 
     def period(self, held: Appointment) -> str:
         """The days of an office, the last one included."""
-        first = self.day(held.valid_from.astimezone(HANOI).date())
+        first = self.day(self.day_of(held.valid_from))
         if held.valid_to is None:
             return self.say("page.people.since", first=first)
-        last = self.day((held.valid_to - timedelta(microseconds=1)).astimezone(HANOI).date())
+        last = self.day(self.day_of(held.valid_to - timedelta(microseconds=1)))
         return self.say("page.people.period", first=first, last=last)
 
     def named(self, subject: str) -> str:
