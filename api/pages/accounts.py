@@ -17,7 +17,6 @@ from api.identity import change_password, own_secret
 from api.pages.acts import (
     Offer,
     Offers,
-    Options,
     build_form,
     build_forms,
     do_act,
@@ -31,11 +30,12 @@ from api.pages.forms import (
     Form,
     FormFault,
     Refusal,
+    secret_of,
     sent_form,
 )
 from api.pages.people import from_elsewhere, let_in
 from api.pages.sent_forms import answer_form, answers_form
-from api.pages.words import in_alphabet
+from api.pages.words import Options, in_alphabet
 from api.question import says
 from api.rendering import case_address
 from api.routing import page_router
@@ -346,7 +346,7 @@ async def do_own_act(name: str, desk: SignedIn) -> Response:
 @answers_form(show_own_account, "/account?changed=yes")
 async def change_own_password(desk: SignedIn, form: Form) -> None:
     """Another password; every other session ends, and every token."""
-    present, wanted = _read_password(form, "secret"), _typed_twice(form)
+    present, wanted = secret_of(form, fault="missing"), _typed_twice(form)
     account = await run_in_threadpool(desk.parts.database.accounts.account, desk.actor.account_id)
     try:
         await change_password(desk.request, account, present, wanted, desk.now)
@@ -406,16 +406,8 @@ async def join_by_link(code: str, desk: AnyDesk) -> Response:
     return await run_in_threadpool(show_join, code, desk)
 
 
-def _read_password(form: Form, name: str) -> str:
-    """A password as typed: blanks at its ends may belong to it."""
-    given = form.fields.get(name)
-    if not isinstance(given, str) or not given:
-        raise FormFault("missing", name)
-    return given
-
-
 def _typed_twice(form: Form) -> str:
-    wanted = _read_password(form, "password")
+    wanted = secret_of(form, "password", fault="missing")
     if form.fields.get("again") != wanted:
         raise FormFault("password_differs", "again")
     return wanted

@@ -17,6 +17,7 @@ from fastapi import HTTPException
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
+from api.limits import Endpoint, takes_files_with
 from api.pages.desk import Desk
 from api.pages.forms import (
     CHOICE_FIELD,
@@ -26,6 +27,7 @@ from api.pages.forms import (
     read_all,
 )
 from api.pages.sent_forms import ShowPage, answer_form, store_files
+from api.pages.words import Options
 from api.rendering import case_address
 from suyton.domain.authority import Actor, Role
 from suyton.domain.ballot.ballot import Choice
@@ -44,10 +46,6 @@ from suyton.domain.units.own_papers import OwnBasis
 
 OpeningT = TypeVar("OpeningT", bound=Opening)
 RequestT = TypeVar("RequestT", bound=Request[Any])
-
-Options = Sequence[tuple[str, str]]
-"""What can be chosen: value and words."""
-
 
 Outlook = Sequence[tuple[str, str]]
 """What will come of an act: names with their values, read before a grave one is recorded."""
@@ -230,9 +228,18 @@ def _bare(hint: Any) -> Any:
     return hint
 
 
-def with_files(requests: Iterable[type[Request[Any]]]) -> frozenset[str]:
-    """The names of those that take papers."""
-    return frozenset(name_of(one) for one in requests if {"file", "files"} & {*kinds(one).values()})
+def takes_papers_of(requests: Iterable[type[Request[Any]]]) -> Callable[[Endpoint], Endpoint]:
+    """Mark the route of these acts: the forms of those that take papers may carry files."""
+    taking = (one for one in requests if {"file", "files"} & {*kinds(one).values()})
+    return takes_files_with(frozenset(map(name_of, taking)))
+
+
+def require_request(requests: Iterable[type[RequestT]], name: str) -> type[RequestT]:
+    """The one of them that an address names; raises HTTPException 404."""
+    for one in requests:
+        if name_of(one) == name:
+            return one
+    raise HTTPException(404)
 
 
 async def do_act(
@@ -249,9 +256,7 @@ async def do_act(
 
     ``completed`` adds what the form leaves to the page.
     """
-    kind = next((one for one in requests if name_of(one) == name), None)
-    if kind is None:
-        raise HTTPException(404)
+    kind = require_request(requests, name)
 
     async def doing(form: Form) -> AnyReceipt:
         papers = await store_files(desk, form)

@@ -26,7 +26,7 @@ from api.case_papers import (
 )
 from api.dossiers import find_archived
 from api.files import decision_file
-from api.limits import takes_files, takes_files_with
+from api.limits import takes_files
 from api.pages.acts import (
     ActForm,
     FileField,
@@ -35,7 +35,7 @@ from api.pages.acts import (
     build_forms,
     do_act,
     read_opening,
-    with_files,
+    takes_papers_of,
 )
 from api.pages.case import ProgressStep, StepStanding, Tab, mark_steps
 from api.pages.desk import AnyDay, Desk, SignedIn
@@ -697,7 +697,7 @@ def _province(desk: Desk, decision: Decision) -> Province:
 
 
 @router.post("/{decision_id}/acts/{name}")
-@takes_files_with(with_files(of_decision.REQUESTS))
+@takes_papers_of(of_decision.REQUESTS)
 async def do_decision_act(decision_id: str, name: str, desk: SignedIn) -> Response:
     """One form of the decision's page."""
     again = partial(show_decision, decision_id, desk)

@@ -6,7 +6,6 @@ from itertools import count, islice
 from starlette.responses import Response
 
 from api.exemplars import find_exemplar, list_own_exemplars, with_own_uptakes
-from api.limits import takes_files_with
 from api.pages.acts import (
     ActForm,
     FileField,
@@ -16,7 +15,7 @@ from api.pages.acts import (
     build_forms,
     do_act,
     read_act,
-    with_files,
+    takes_papers_of,
 )
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import AnyReceipt, Form, year_of
@@ -137,7 +136,7 @@ def _offer_to_makers(desk: Desk, model: Exemplar, acts: tuple[ExemplarAct, ...])
 
 
 @router.post("/{exemplar_id}/edit/acts/{name}")
-@takes_files_with(with_files(OF_MAKERS))
+@takes_papers_of(OF_MAKERS)
 async def do_exemplar_act(exemplar_id: str, name: str, desk: SignedIn) -> Response:
     """One form of that page."""
     again, desk.place = partial(edit_exemplar, exemplar_id, desk), f"/exemplars/{exemplar_id}/edit"
@@ -197,7 +196,7 @@ def _offer_to_taker(desk: Desk, model: Exemplar, unit_id: str) -> list[ActForm]:
 
 
 @router.post("/{exemplar_id}/uptake/acts/{name}")
-@takes_files_with(with_files(OF_TAKERS))
+@takes_papers_of(OF_TAKERS)
 async def do_uptake_act(exemplar_id: str, name: str, desk: SignedIn) -> Response:
     """One form of that page."""
     again, desk.place = partial(show_uptake, exemplar_id, desk), f"/exemplars/{exemplar_id}/uptake"

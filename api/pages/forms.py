@@ -240,10 +240,8 @@ class Form:
     def figure(self, name: str) -> Decimal:
         """Something measured, such as ``12,5`` or ``1.240``, its thousands set apart as the form's
         language does it. Raises FormFault."""
-        given, (apart, point) = (
-            self.text(name),
-            ((".", ",") if self.language == "vi" else (",", ".")),
-        )
+        given = self.text(name)
+        apart, point = (".", ",") if self.language == "vi" else (",", ".")
         if re.fullmatch(rf"-?[1-9]\d{{0,2}}([{apart}]\d{{3}})+([{point}]\d+)?", given):
             given = given.replace(apart, "")
         try:
@@ -308,11 +306,11 @@ async def sent_form(request: Request) -> Form:
     return Form(sent, language=language_of(request))
 
 
-def secret_of(form: Form) -> str:
+def secret_of(form: Form, name: str = "secret", fault: str = "secret_missing") -> str:
     """The password or PIN as typed: blanks at its ends may belong to it; raises FormFault."""
-    given = form.fields.get("secret")
+    given = form.fields.get(name)
     if not isinstance(given, str) or not given:
-        raise FormFault("secret_missing", "secret")
+        raise FormFault(fault, name)
     return given
 
 
@@ -342,6 +340,14 @@ def score_of(text: str, field: str = "") -> Decimal:
     if not re.fullmatch(r"[+-]?(\d{1,12}(\.\d{0,8})?|\.\d{1,8})", written):
         raise FormFault("score_unreadable", field, given=text)
     return Decimal(written)
+
+
+def points_of(text: str, criterion: str, field: str = "") -> Decimal:
+    """The same for the points of a criterion; its FormFault names that."""
+    try:
+        return score_of(text)
+    except FormFault:
+        raise FormFault("points_unreadable", field, criterion=criterion, given=text) from None
 
 
 def find_choice(choices: Iterable[EnumT], text: str | None) -> EnumT | None:

@@ -7,7 +7,7 @@ from typing import TypeVar
 
 from starlette.datastructures import QueryParams
 
-from api.pages.forms import year_of
+from api.pages.forms import find_choice, year_of
 from api.rendering import Names
 from api.schemas.fields import MOST_NAMES, SEARCH_LETTERS
 from suyton.domain.authority import Actor
@@ -47,8 +47,7 @@ def read_filter(
     given: QueryParams, sight: Sight, actor: Actor, now: datetime, names: Names
 ) -> NominationFilter:
     """What an address asks of nominations; what cannot be read does not filter."""
-    stage, kind = given.get("stage", ""), given.get("kind", "")
-    subject_kind, only = given.get("subject_kind", ""), given.get("only", "")
+    stage, only = given.get("stage", ""), given.get("only", "")
     due_from, due_before = _month(given.get("due", ""))
     on = day_over(given.get("on", ""), now)
     moment = end_of(on) if on else now
@@ -60,9 +59,9 @@ def read_filter(
         year=year_of(given.get("year", "")),
         stages=STATIONS.get("honoured" if counted else stage)
         or tuple(one for one in NominationStage if one == stage),
-        kind=next((one for one in CommendationKind if one == kind), None),
-        subject_kind=next((one for one in SubjectKind if one == subject_kind), None),
-        occupation=next((one for one in Occupation if one == given.get("occupation")), None),
+        kind=find_choice(CommendationKind, given.get("kind")),
+        subject_kind=find_choice(SubjectKind, given.get("subject_kind")),
+        occupation=find_choice(Occupation, given.get("occupation")),
         counted=(counted.row, counted.column) if counted else (),
         decided=period_of(counted.year) if counted else None,
         text=given.get("text", "")[:SEARCH_LETTERS],
@@ -145,7 +144,7 @@ class SortOrder:
 def order_of(given: QueryParams, usual: CaseOrder) -> SortOrder:
     """The order that an address asks for, else the usual one."""
     said = given.get("order", "")
-    by = next((one for one in CaseOrder if one == said.removeprefix("-")), None)
+    by = find_choice(CaseOrder, said.removeprefix("-"))
     return SortOrder(by, said.startswith("-")) if by else SortOrder(usual, turned=False)
 
 

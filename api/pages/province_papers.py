@@ -20,7 +20,6 @@ from api.case_papers import (
 )
 from api.dossiers import awaiting, lacks, since, title, until
 from api.handovers import pack_year
-from api.limits import takes_files_with
 from api.pages.acts import (
     FileField,
     Offer,
@@ -29,7 +28,7 @@ from api.pages.acts import (
     build_forms,
     do_act,
     read_act,
-    with_files,
+    takes_papers_of,
 )
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import AnyReceipt, Form, Refusal, year_of
@@ -208,7 +207,7 @@ def download_province_template(province_id: str, draft: DraftPaper, desk: Signed
 
 
 @router.post("/{province_id}/{part}/acts/{name}")
-@takes_files_with(with_files([UseTemplate]))
+@takes_papers_of([UseTemplate])
 async def do_papers_act(province_id: str, part: PapersPart, name: str, desk: SignedIn) -> Response:
     """One form of one of these parts."""
     here = f"/provinces/{province_id}/{part}"

@@ -8,7 +8,6 @@ from fastapi import HTTPException
 from starlette.responses import Response
 
 from api.case_papers import picture_of_page, print_test
-from api.limits import takes_files_with
 from api.pages.acts import (
     FileField,
     Offer,
@@ -17,7 +16,7 @@ from api.pages.acts import (
     build_forms,
     do_act,
     read_act,
-    with_files,
+    takes_papers_of,
 )
 from api.pages.certificates import holders_of
 from api.pages.desk import SignedIn
@@ -68,7 +67,7 @@ def list_authorities(province_id: str, desk: SignedIn) -> Response:
 
 
 @router.post("/{province_id}/authorities/acts/{name}")
-@takes_files_with(with_files([EnterAuthority, UsePicture]))
+@takes_papers_of([EnterAuthority, UsePicture])
 async def do_signing_act(province_id: str, name: str, desk: SignedIn) -> Response:
     """One form of this part."""
     here = f"/provinces/{quote(province_id)}/authorities"

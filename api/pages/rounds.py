@@ -11,22 +11,21 @@ from typing import Any
 from starlette.responses import Response
 
 from api.case_papers import RoundPaper, round_papers
-from api.limits import takes_files_with
 from api.pages.acts import (
     ActForm,
     FileField,
     Offer,
     Offers,
-    Options,
     build_forms,
     do_act,
     in_the_name_of,
-    with_files,
+    takes_papers_of,
 )
 from api.pages.aims import aims_of, registering
 from api.pages.ballots import again_offer, before_the_vote, may_choose, tie_offer
 from api.pages.case import ProgressStep, Tab, mark_steps
 from api.pages.desk import AnyDay, Desk, SignedIn
+from api.pages.words import Options
 from api.routing import page_router
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Role, bloc_year_scope
@@ -580,7 +579,7 @@ def _to_check(desk: Desk, round_: BlocRound, checking: Collection[str]) -> Optio
 
 
 @router.post("/{round_id}/acts/{name}")
-@takes_files_with(with_files(OFFERED))
+@takes_papers_of(OFFERED)
 async def do_round_act(round_id: str, name: str, desk: SignedIn) -> Response:
     """One form of the round's page."""
     again = partial(show_round, round_id, desk)

@@ -10,10 +10,11 @@ from fastapi import HTTPException
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.pages.acts import Offer, Options, build_form, read_act
+from api.pages.acts import Offer, build_form, read_act, require_request
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import AnyReceipt, ConfirmationNeeded, Form
 from api.pages.sent_forms import answer_form
+from api.pages.words import Options
 from api.routing import page_router
 from api.schemas.answers import AwardShown
 from suyton.domain.authority import Role
@@ -201,9 +202,7 @@ def _options(desk: Desk, known: Settable, award_id: str, today: Edition) -> Opti
 @router.post("/acts/{name}")
 async def do_rule_act(name: str, desk: SignedIn) -> Response:
     """One change of the province's own rules: what comes of it is shown before it counts."""
-    kind = next((one for one in ON_RULES if name_of(one) == name), None)
-    if kind is None:
-        raise HTTPException(404)
+    kind = require_request(ON_RULES, name)
     province_id = await run_in_threadpool(lambda: desk.province_id)
     found: tuple[Difference, ...] | None = None
 

@@ -13,7 +13,16 @@ from starlette.responses import JSONResponse, Response
 from api.limits import MOST_FIELDS, takes_files
 from api.pages import rounds
 from api.pages.desk import Desk, SignedIn
-from api.pages.forms import PASTED, AnyReceipt, Form, FormFault, Refusal, count_of, score_of
+from api.pages.forms import (
+    PASTED,
+    AnyReceipt,
+    Form,
+    FormFault,
+    Refusal,
+    count_of,
+    points_of,
+    score_of,
+)
 from api.pages.list_steps import tell_passed
 from api.pages.sent_forms import answers_form
 from api.routing import page_router
@@ -42,11 +51,7 @@ def read_criterion(row: TypedCriterion, kinds: Kinds) -> Criterion:
     if not row.name or row.kind.lower() not in kinds:
         given = " | ".join(cell for cell in astuple(row) if cell)
         raise FormFault("criterion_unreadable", given=given)
-    try:
-        maximum = score_of(row.maximum)
-    except FormFault:
-        place = row.code or row.name
-        raise FormFault("points_unreadable", criterion=place, given=row.maximum) from None
+    maximum = points_of(row.maximum, row.code or row.name)
     kind, needs_proof = kinds[row.kind.lower()], row.evidence.lower() in _MARKED
     return Criterion(row.code, row.name, row.group, maximum, kind, needs_proof)
 

@@ -15,7 +15,7 @@ from starlette.responses import Response
 from api.limits import MOST_FIELDS
 from api.pages import rounds
 from api.pages.desk import AnyDay, Desk, SignedIn
-from api.pages.forms import AnyReceipt, Form, FormFault, Refusal, score_of
+from api.pages.forms import AnyReceipt, Form, Refusal, points_of
 from api.pages.sent_forms import answers_form
 from api.routing import page_router
 from suyton.domain.round.bloc_round import BlocRound, RoundAct
@@ -225,19 +225,11 @@ def _changes(form: Form, grid: Grid) -> Iterator[tuple[str, SheetLine]]:
         if cell is None:
             continue
         standing = {"own": cell.own, "cross": cell.cross}.get(pick)
-        points = standing.points if standing else _read_score(form, cell)
+        place = cell.criterion.code or cell.unit.unit_name
+        points = standing.points if standing else points_of(form.text(POINTS + key), place)
         if cell.latest is None or points != cell.latest.points:
             line = SheetLine(cell.criterion.code, points, reasons.get(key, ""))
             yield cell.unit.unit_id, line
-
-
-def _read_score(form: Form, cell: ScoreCell) -> Decimal:
-    typed = form.text(POINTS + cell.key)
-    try:
-        return score_of(typed)
-    except FormFault:
-        place = cell.criterion.code or cell.unit.unit_name
-        raise FormFault("points_unreadable", criterion=place, given=typed) from None
 
 
 Changes = Sequence[tuple[str, SheetLine]]

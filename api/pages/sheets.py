@@ -1,6 +1,6 @@
 """One unit's sheet: filled by the unit, checked by another, on a page like a spreadsheet or as a file."""
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from decimal import Decimal
 
@@ -12,7 +12,7 @@ from api.exemplars import list_earned_proofs
 from api.limits import MOST_FIELDS, takes_files
 from api.pages import rounds
 from api.pages.desk import Desk, SignedIn
-from api.pages.forms import AnyReceipt, Form, FormFault, FormFaults, Refusal, score_of
+from api.pages.forms import AnyReceipt, Form, FormFault, FormFaults, Refusal, points_of
 from api.pages.grouping import group_by
 from api.pages.scores import POINTS, REASON, ScoreCell, grid_of
 from api.pages.sent_forms import answers_form, store_files
@@ -47,21 +47,19 @@ async def read_sheet_file(round_id: str, unit_id: str, desk: SignedIn) -> Respon
 
 
 def _show_file(desk: Desk, round_id: str, unit_id: str, form: Form) -> Response:
-    refused = Refusal("", form, 422)
-    found = ReadFile()
+    found = NOTHING_READ
     try:
         form.check(desk.csrf)
         upload = form.needed_file("file")
         sheet = files.sheet_to_fill(desk.parts.records, desk.find_round(round_id), unit_id)
         found = ReadFile(sheet_reading.read_sheet(upload.file, sheet))
     except FormFault as fault:
-        refused = replace(refused, sentence=desk.say_fault(fault))
+        desk.refusal = Refusal(desk.say_fault(fault), form, 422)
     except errors.SheetFileFaulty as faulty:
         said = cells_said(desk.parts.wording, desk.language, faulty.facts["cells"])
         found = ReadFile(faults=tuple(said))
         sentence = desk.say("page.sheet.file_refused", count=faulty.facts["count"])
-        refused = replace(refused, sentence=sentence)
-    desk.refusal = refused if refused.sentence else None
+        desk.refusal = Refusal(sentence, form, 422)
     return sheet_page(desk, round_id, unit_id, found)
 
 
@@ -94,6 +92,7 @@ def sheet_page(desk: Desk, round_id: str, unit_id: str, read: ReadFile = NOTHING
     own = rounds.own_units(desk, round_)
     cells = grid_of(desk, round_).of_unit(line)
     unsent = typed_sheet(desk, refusal.form, round_, unit_id).lines if refusal else read.lines
+    following = next((one for one in _list_to_check(round_, own) if one != unit_id), "")
     return desk.page(
         "round/sheet.html",
         round=round_,
@@ -105,7 +104,7 @@ def sheet_page(desk: Desk, round_id: str, unit_id: str, read: ReadFile = NOTHING
         read=read,
         earned=_offer_earned(desk, round_, unit_id) if unit_id in own else (),
         unsent_total=_add_up(table, unsent) if unsent else None,
-        onward=_onward(desk, round_, line),
+        onward=f"/rounds/{round_.id}/sheets/{following}" if following else "",
         filling=unit_id in own
         and RoundAct.SUBMIT_SELF_SCORE in rounds.open_acts(desk, round_, unit_id),
         checking=[
@@ -128,11 +127,9 @@ def _offer_earned(
     ]
 
 
-def _onward(desk: Desk, round_: BlocRound, line: ScoreLine) -> str:
-    """The next sheet that this person is awaited to check; empty where this was the last."""
-    own = rounds.own_units(desk, round_)
-    left = (one.unit_id for one in round_.scores if one.checker in own and one.is_to_check)
-    return next((f"/rounds/{round_.id}/sheets/{one}" for one in left if one != line.unit_id), "")
+def _list_to_check(round_: BlocRound, own: Collection[str]) -> list[str]:
+    """The units whose sheets these are awaited to check."""
+    return [line.unit_id for line in round_.scores if line.checker in own and line.is_to_check]
 
 
 def _start(cells: Iterable[ScoreCell], read: Iterable[SheetLine]) -> dict[str, SheetLine]:
@@ -180,23 +177,18 @@ def typed_sheet(
     evidence = group_by(papers, lambda one: one.kind.removeprefix(EVIDENCE))
     lines, faults = [], []
     for code, typed in form.starting(POINTS).items():
+        if not typed:
+            continue
         try:
-            points = score_of(typed) if typed else None
-        except FormFault:
-            fault = FormFault("points_unreadable", POINTS + code, criterion=code, given=typed)
+            points = points_of(typed, code, POINTS + code)
+            lines.append(SheetLine(code, points, reasons.get(code, ""), evidence.get(code, ())))
+        except FormFault as fault:
             faults.append(fault)
-        else:
-            if points is not None:
-                lines.append(SheetLine(code, points, reasons.get(code, ""), evidence.get(code, ())))
     unread = {one.field for one in faults}
-    found = list(_against(table, lines, form, round_.line(unit_id)))
-    faults += [one for one in (_beside(desk, error) for error in found) if one.field not in unread]
-    order = [one.code for one in table.criteria]
-    faults.sort(
-        key=lambda one: (
-            order.index(one.facts["criterion"]) if one.facts["criterion"] in order else -1
-        )
-    )
+    found = (_beside(desk, error) for error in _against(table, lines, form, round_.line(unit_id)))
+    faults += [one for one in found if one.field not in unread]
+    places = {one.code: place for place, one in enumerate(table.criteria)}
+    faults.sort(key=lambda one: places.get(one.facts["criterion"], -1))
     return TypedSheet(tuple(lines), tuple(faults))
 
 
@@ -257,7 +249,8 @@ def _reckon_total(desk: Desk, round_id: str, unit_id: str, form: Form) -> Respon
 async def submit_self_sheet(round_id: str, unit_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
     """A unit scores itself, criterion by criterion."""
     papers = await store_files(desk, form)
-    typed = await run_in_threadpool(_read_typed_sheet, desk, round_id, unit_id, form, papers)
+    round_ = await run_in_threadpool(desk.find_round, round_id)
+    typed = await run_in_threadpool(typed_sheet, desk, form, round_, unit_id, papers)
     version, lines = form.whole("table_version"), typed.whole()
     request = SubmitSelfSheet(desk.actor, unit_id, version, lines, form.text("remark"))
     return await desk.parts.acts.do(round_id, form.key, request)
@@ -267,21 +260,12 @@ async def submit_self_sheet(round_id: str, unit_id: str, desk: SignedIn, form: F
 @answers_form(sheet_page, "/rounds/{round_id}/sheets/{unit_id}")
 async def cross_check_sheet(round_id: str, unit_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
     """Another unit checks it."""
-    typed = await run_in_threadpool(_read_typed_sheet, desk, round_id, unit_id, form)
+    round_ = await run_in_threadpool(desk.find_round, round_id)
+    typed = await run_in_threadpool(typed_sheet, desk, form, round_, unit_id)
     version, lines = form.whole("table_version"), typed.whole()
     by_unit_id, remark = form.text("by_unit_id"), form.text("remark")
     request = CrossCheckSheet(desk.actor, unit_id, by_unit_id, version, lines, remark)
     return await desk.parts.acts.do(round_id, form.key, request)
-
-
-def _read_typed_sheet(
-    desk: Desk,
-    round_id: str,
-    unit_id: str,
-    form: Form,
-    papers: Iterable[DocumentReference] = (),
-) -> TypedSheet:
-    return typed_sheet(desk, form, desk.find_round(round_id), unit_id, papers)
 
 
 @router.get("/mine/{act}")
@@ -295,9 +279,7 @@ def redirect_to_own_sheet(round_id: str, act: RoundAct, desk: SignedIn) -> Respo
             for line in round_.scores
             if line.unit_id in own and line.self_score is None
         ],
-        RoundAct.CROSS_CHECK_SCORE: [
-            line.unit_id for line in round_.scores if line.checker in own and line.is_to_check
-        ],
+        RoundAct.CROSS_CHECK_SCORE: _list_to_check(round_, own),
     }.get(act, [])
     if round_.table is None or not awaited:
         return desk.go_on(f"/rounds/{round_id}#{act}")

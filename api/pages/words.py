@@ -1,7 +1,7 @@
 """What a page says: everything in the reader's language, and times as they stand to now."""
 
 import re
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
 from decimal import Decimal
@@ -31,7 +31,7 @@ from suyton.ports import Notice
 from suyton.wording import Language
 from suyton.wording.figures import shown_day, shown_near_day, shown_number, shown_time
 
-Options = list[tuple[str, str]]
+Options = Sequence[tuple[str, str]]
 """What can be chosen: value and words."""
 
 
@@ -317,21 +317,21 @@ class Words:
         return [key.removeprefix(start) for key in terms if key.startswith(start)]
 
     @property
-    def award_choices(self) -> list[tuple[str, str]]:
+    def award_choices(self) -> Options:
         """Every award of every pack, by id and name."""
         ids = dict.fromkeys(a.id for pack in self.parts.rulebooks.packs() for a in pack.awards)
         return self.worded("award", ids)
 
     @property
-    def bloc_choices(self) -> list[tuple[str, str]]:
+    def bloc_choices(self) -> Options:
         return in_alphabet((bloc.id, bloc.name) for bloc in self.names.blocs.values())
 
     @property
-    def unit_choices(self) -> list[tuple[str, str]]:
+    def unit_choices(self) -> Options:
         return in_alphabet(self.names.units.items())
 
     @property
-    def person_choices(self) -> list[tuple[str, str]]:
+    def person_choices(self) -> Options:
         return in_alphabet(self.names.people.items(), are_people=True)
 
     def percent(self, line: LineMinutes) -> str:
