@@ -1,6 +1,6 @@
 """Decisions: listed, drafted, read, signed, sent back, changed."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, time
 from functools import partial
@@ -43,17 +43,16 @@ from api.pages.forms import (
     AnyReceipt,
     ConfirmationNeeded,
     Form,
-    case_of,
     check_capitals,
+    find_choice,
     secret_of,
-    sent_form,
     year_of,
 )
 from api.pages.grouping import group_by
 from api.pages.higher_decisions import asked_above, way_to_answer
 from api.pages.list_files import FileKind, as_file
 from api.pages.nomination_filter import list_with_chosen
-from api.pages.sent_forms import answer_form, answers_form, store_files
+from api.pages.sent_forms import answers_form, store_files
 from api.pages.words import Options
 from api.question import says
 from api.routing import page_router
@@ -123,10 +122,11 @@ async def draft_correction(decision_id: str, desk: SignedIn, form: Form) -> AnyR
     if form.text(ALSO):
         raise ConfirmationNeeded
     names, more = await run_in_threadpool(_read_corrections, desk, form, decision_id)
-    known: dict[str, Any] = {"decision_id": decision_id, "names": names, "corrections": more}
-    return await _change(
-        desk, form, read_opening(form, Correction, title=read_subject(form), **known)
+    title = read_subject(form)
+    change = read_opening(
+        form, Correction, title=title, decision_id=decision_id, names=names, corrections=more
     )
+    return await _change(desk, form, change)
 
 
 def _read_corrections(
@@ -134,10 +134,10 @@ def _read_corrections(
 ) -> tuple[dict[str, str], dict[str, CorrectedDetails]]:
     """What was typed otherwise than it was printed: names, and the rest, by nomination."""
     decision = desk.find_decision(decision_id)
-    printed = {one.nomination_id: one for one in as_it_stands(desk.parts.papers, decision).standing}
     names: dict[str, str] = {}
     more: dict[str, CorrectedDetails] = {}
-    for nomination_id, one in printed.items():
+    for one in as_it_stands(desk.parts.papers, decision).standing:
+        nomination_id = one.nomination_id
         name = form.text(f"{NAME_FIELD}{nomination_id}")
         if name and name != one.honoured_name:
             names[nomination_id] = name
@@ -164,20 +164,15 @@ def _change_said(desk: Desk, change: Correction | Cancellation) -> list[tuple[st
     if change.kind is DecisionKind.CANCEL:
         names = "; ".join(one.honoured_name for one in concerned)
         said.append((desk.say("page.decision.right_ends"), names))
-        back = sum(one.prize_vnd for one in concerned)
-        if back:
-            said.append(
-                (desk.say("page.decision.money_back"), desk.say("page.decisions.money", vnd=back))
-            )
-        said.append(
-            (desk.say("page.decision.ground"), desk.term("cancellation_ground", change.ground))
-        )
+        if back := sum(one.prize_vnd for one in concerned):
+            money = desk.say("page.decisions.money", vnd=back)
+            said.append((desk.say("page.decision.money_back"), money))
+        ground = desk.term("cancellation_ground", change.ground)
+        said.append((desk.say("page.decision.ground"), ground))
     else:
         for one in concerned:
-            name, is_person = (
-                change.names.get(one.nomination_id, ""),
-                one.subject_kind in NEVER_THE_UNIT,
-            )
+            name = change.names.get(one.nomination_id, "")
+            is_person = one.subject_kind in NEVER_THE_UNIT
             check_capitals(name, f"{NAME_FIELD}{one.nomination_id}", is_person=is_person)
             more = change.corrections.get(one.nomination_id, AS_PRINTED)
             new = "; ".join(filter(None, (name, more.post, more.unit, more.merit)))
@@ -221,9 +216,8 @@ def drafting(desk: Desk) -> tuple[Province, ...]:
 @router.get("")
 def list_decisions(desk: AnyDay, cursor: str = "") -> Response:
     """The decisions, newest first, as many as the filters leave."""
-    asked = _read_filters(desk)
-    records = desk.records
-    page = records.decision_lines(_make_filter(desk, asked), cursor)
+    given, records = desk.asked, desk.records
+    page = records.decision_lines(_read_filter(desk), cursor)
     drafts = records.decisions_by_id(
         one.id for one in page.items if one.stage is DecisionStage.IN_SIGNING
     )
@@ -235,7 +229,7 @@ def list_decisions(desk: AnyDay, cursor: str = "") -> Response:
             for one in with_expected_prizes(desk.parts.papers, drafts.values(), desk.moment)
         },
         next_cursor=page.next_cursor,
-        asked=asked,
+        asked={name: given[name] for name in ("stage", "year", "award_id") if given.get(name)},
         years=[str(desk.register_year - back) for back in range(YEARS_BACK)],
         awards=records.awards_decided(desk.sight),
         stages=LISTED if desk.sight.is_central else (),
@@ -244,17 +238,11 @@ def list_decisions(desk: AnyDay, cursor: str = "") -> Response:
     )
 
 
-def _read_filters(desk: Desk) -> dict[str, str]:
+def _read_filter(desk: Desk) -> DecisionFilter:
     """The filters in this page's address."""
     given = desk.asked
-    return {name: given[name] for name in ("stage", "year", "award_id") if given.get(name)}
-
-
-def _make_filter(desk: Desk, asked: Mapping[str, str]) -> DecisionFilter:
-    stage = next((one for one in LISTED if one == asked.get("stage")), None)
-    return DecisionFilter(
-        asked.get("award_id", ""), stage, year_of(asked.get("year", "")), desk.sight
-    )
+    stage, year = find_choice(LISTED, given.get("stage")), year_of(given.get("year", ""))
+    return DecisionFilter(given.get("award_id", ""), stage, year, desk.sight)
 
 
 files_router = page_router()
@@ -264,7 +252,7 @@ files_router = page_router()
 def export_decisions(kind: FileKind, desk: AnyDay) -> Response:
     """What the same filters show as a page, a row for each name, as a file."""
     columns = ("honoured", "unit", "award", "number", "dated", "stage", "signer", "prize")
-    wanted = _make_filter(desk, _read_filters(desk))
+    wanted = _read_filter(desk)
     pages = read_pages(lambda cursor: desk.records.decisions(cursor, 200, wanted))
     every = (
         one for page in pages for one in with_expected_prizes(desk.parts.papers, page, desk.moment)
@@ -412,35 +400,29 @@ def _signers(desk: Desk, provinces: tuple[Province, ...], nomination_id: str) ->
             if role is Role.CHAIRMAN:
                 ready.append((account.id, named))
             elif role not in award.signed_for_by:
-                barred.append(": ".join((named, desk.say("page.signer.chairman_alone"))))
+                barred.append(f"{named}: {desk.say('page.signer.chairman_alone')}")
             elif leave is None:
-                barred.append(": ".join((named, desk.say("page.signer.unassigned"))))
+                barred.append(f"{named}: {desk.say('page.signer.unassigned')}")
             elif leave.valid_to is None:
                 ready.append((account.id, named))
             else:
-                last = desk.day(leave.valid_to.astimezone(HANOI).date())
-                ready.append(
-                    (account.id, ", ".join((named, desk.say("page.signer.assigned_to", day=last))))
-                )
+                last = desk.day(desk.day_of(leave.valid_to))
+                until = desk.say("page.signer.assigned_to", day=last)
+                ready.append((account.id, f"{named}, {until}"))
     return Signers(ready, tuple(barred))
 
 
+def _show_draft_again(desk: Desk) -> Response:
+    return show_draft_form(desk, desk.given("award_id"), sent_back=desk.given("sent_back"))
+
+
 @router.post("/new")
-async def draft_decision(desk: SignedIn) -> Response:
+@answers_form(_show_draft_again)
+async def draft_decision(desk: SignedIn, form: Form) -> AnyReceipt:
     """Lay a draft before its signer."""
-    sent = await sent_form(desk.request)
-    award_id, sent_back = sent.text("award_id"), sent.text("sent_back")
-
-    async def doing(form: Form) -> AnyReceipt:
-        known: dict[str, Any] = {
-            "nomination_ids": form.many("nomination_id"),
-            "sent_back": sent_back,
-        }
-        wanted = read_opening(form, Granting, title=read_subject(form), **known)
-        return await desk.parts.acts.openings.open(desk.actor, form.key, wanted)
-
-    again = partial(show_draft_form, desk, award_id, sent_back=sent_back)
-    return await answer_form(desk, doing, then=case_of, again=again)
+    title, ticked, before = read_subject(form), form.many("nomination_id"), form.text("sent_back")
+    wanted = read_opening(form, Granting, title=title, nomination_ids=ticked, sent_back=before)
+    return await desk.parts.acts.openings.open(desk.actor, form.key, wanted)
 
 
 @router.get("/{decision_id}")
@@ -484,7 +466,7 @@ def _decision(desk: Desk, decision_id: str, part: str = "text") -> Response:
         archived=desk.sight.has_all_of(decision.province_id)
         and find_archived(desk.parts.database, desk.parts.rulebooks, decision),
         signers=_signers_of(desk, decision) if may_change else None,
-        subjects=_subjects_of_changes(desk, decision) if may_change else {},
+        cancellation_subject=_subject_of_cancellation(desk, decision) if may_change else "",
         changes=changes,
         changed_by={
             recipient.nomination_id: one
@@ -658,8 +640,7 @@ def _offer_on_paper(desk: Desk, decision: Decision) -> Offer:
 
 
 def _signers_of(desk: Desk, decision: Decision) -> Signers:
-    provinces = (_province(desk, decision),)
-    return _signers(desk, provinces, decision.recipients[0].nomination_id)
+    return _signers(desk, (_province(desk, decision),), decision.recipients[0].nomination_id)
 
 
 def shares_register(desk: Desk, province_id: str) -> bool:
@@ -677,12 +658,8 @@ def _standing(decision: Decision) -> Options:
     return [(one.nomination_id, one.honoured_name) for one in decision.standing]
 
 
-def _subjects_of_changes(desk: Desk, decision: Decision) -> dict[str, str]:
-    """What a decision that changes this one is about, by the act that drafts it."""
-    award = _award(desk, decision.recipients[0].nomination_id)
-    return {
-        "cancel_decision": subject_of_cancellation(decision, award),
-    }
+def _subject_of_cancellation(desk: Desk, decision: Decision) -> str:
+    return subject_of_cancellation(decision, _award(desk, decision.recipients[0].nomination_id))
 
 
 def _may_change(desk: Desk, decision: Decision) -> bool:
@@ -708,13 +685,11 @@ async def do_decision_act(decision_id: str, name: str, desk: SignedIn) -> Respon
 @answers_form(show_decision)
 async def draft_cancellation(decision_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
     """Draft a cancellation for the names that were ticked."""
-    known: dict[str, Any] = {
-        "decision_id": decision_id,
-        "nomination_ids": form.many("nomination_id"),
-    }
-    return await _change(
-        desk, form, read_opening(form, Cancellation, title=read_subject(form), **known)
+    title, ticked = read_subject(form), form.many("nomination_id")
+    change = read_opening(
+        form, Cancellation, title=title, decision_id=decision_id, nomination_ids=ticked
     )
+    return await _change(desk, form, change)
 
 
 @router.post("/{decision_id}/signature")
