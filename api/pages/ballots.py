@@ -32,7 +32,6 @@ from suyton.domain.ballot.ballot import (
     voter_of,
 )
 from suyton.domain.ballot.published import (
-    PublishedCount,
     Revealing,
     arithmetic,
     examine,
@@ -104,34 +103,31 @@ def show_ballot(ballot_id: str, desk: SignedIn) -> Response:
     """The paper of whoever has still to vote; for everyone else the turnout, later the count."""
     view = _view(desk, ballot_id)
     ballot, voter = view.ballot, _find_own_name(desk, view)
-    gone = _find_gone(desk.parts.records, ballot.owner)
     facts: dict[str, Any] = {
         "view": view,
         "ballot": ballot,
         "secrecy": revealing(len(ballot.roll), [line.rule for line in ballot.rules]),
         "parts": parts(ballot.slate, ballot.rules),
         "known": find_profiles(desk.parts.records, ballot.slate),
-        "gone": gone,
+        "gone": _find_gone(desk.parts.records, ballot.owner),
     }
     if voter is not None:
-        own = own_lines(ballot.slate, ballot.rules, voter)
         return desk.page(
             "ballot/paper.html",
             **facts,
             voter=voter,
-            own=own,
+            own=own_lines(ballot.slate, ballot.rules, voter),
             choices=list(Choice),
             numbers=_number(desk.parts.records, ballot),
         )
     entries = desk.parts.records.chain(f"ballot:{ballot_id}")
-    receipts = own_receipts(entries, desk.actor, desk.now)
     return desk.page(
         "ballot/page.html",
         **facts,
         came=outcomes(view.tally),
         arithmetic=arithmetic(ballot, view.tally) if view.tally else None,
         entries=entries,
-        receipts=receipts,
+        receipts=own_receipts(entries, desk.actor, desk.now),
     )
 
 
@@ -244,11 +240,7 @@ def show_count(ballot_id: str, desk: SignedIn, paper: str = "") -> Response:
         published = desk.parts.database.box.published(ballot_id)
     except Unknown:  # counted before papers were sealed: totals alone were kept
         return desk.page("ballot/count.html", ballot=view.ballot, published=None)
-    return _count(desk, published, paper.strip())
-
-
-def _count(desk: Desk, published: PublishedCount, paper: str) -> Response:
-    ballot, wording = published.ballot, desk.parts.wording
+    ballot, wording, paper = published.ballot, desk.parts.wording, paper.strip()
     found = examine(published)
     return desk.page(
         "ballot/count.html",

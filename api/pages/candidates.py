@@ -1,5 +1,6 @@
 """What whoever votes needs to know of each name on a list: its score, its place, what its bloc said."""
 
+from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
@@ -46,12 +47,7 @@ def known_of(
 ) -> dict[str, CandidateProfile]:
     """Find what is known of each candidate whose case was read already, by nomination."""
     rounds = records.rounds_by_id({one.round_id for one in cases})
-    return {
-        one.id: _make_profile(one, rounds[one.round_id])
-        if one.round_id in rounds
-        else CandidateProfile(*_name(one, ""), one.particulars.state_order)
-        for one in cases
-    }
+    return {one.id: _make_profile(one, rounds.get(one.round_id)) for one in cases}
 
 
 def _name(case: Nomination, bloc_name: str) -> tuple[str, str]:
@@ -60,13 +56,15 @@ def _name(case: Nomination, bloc_name: str) -> tuple[str, str]:
     return case.particulars.name(case.subject_name), case.particulars.details(case.unit_name)
 
 
-def _make_profile(case: Nomination, round_: BlocRound) -> CandidateProfile:
+def _make_profile(case: Nomination, round_: BlocRound | None) -> CandidateProfile:
+    order = case.particulars.state_order
+    if round_ is None:
+        return CandidateProfile(*_name(case, ""), order)
     place, score = (0, None) if case.subject_id else _place(round_, case.unit_id)
     votes = 0, 0
     if tally := round_.tally:
         mine = (line for line in tally.lines if line.nomination_id == case.id)
         votes = next(((line.yes, tally.electorate - line.recused) for line in mine), votes)
-    order = case.particulars.state_order
     name = _name(case, round_.bloc_name)
     return CandidateProfile(*name, order, round_.bloc_name, score, place, *votes)
 
@@ -121,12 +119,12 @@ def outcomes(tally: Tally | None, opinions: Sequence[Opinion] = ()) -> dict[str,
 
     ``opinions`` are those that this count took in: a second ballot has its own.
     """
-    lines = tally.lines if tally else ()
+    if tally is None:
+        return {}
+    yes = Counter(
+        id_ for one in opinions for id_, said in one.choices.items() if said is Choice.YES
+    )
     return {
-        line.nomination_id: CandidateResult(
-            line,
-            tally.electorate if tally else 0,
-            sum(one.choices.get(line.nomination_id) is Choice.YES for one in opinions),
-        )
-        for line in lines
+        line.nomination_id: CandidateResult(line, tally.electorate, yes[line.nomination_id])
+        for line in tally.lines
     }

@@ -7,7 +7,6 @@ it enters what is new in it.
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime
-from uuid import NAMESPACE_URL, uuid5
 
 from fastapi import HTTPException
 from starlette.concurrency import run_in_threadpool
@@ -25,7 +24,7 @@ from api.pages.forms import (
     FormFault,
 )
 from api.pages.list_steps import Doubt, ListOutcome, ListStep, group_faults, tell_passed, tell_steps
-from api.pages.many_acts import REFRESH_SECONDS
+from api.pages.many_acts import REFRESH_SECONDS, many_id_of
 from api.pages.people_lists import ask_for_people, list_empty_offices, plan_people
 from api.pages.proposal_lists import check_text
 from api.pages.sent_forms import answer_form, store_files
@@ -41,7 +40,6 @@ from suyton.spreadsheets.choice_lists import Column, FilledList, ListEntry
 from suyton.spreadsheets.sheet_reading import CellFault
 from suyton.spreadsheets.workbook import FileUnusable
 from suyton.wording import LANGUAGES
-from workflows.addresses import update_id
 
 router = page_router("/lists")
 
@@ -172,7 +170,7 @@ async def _take_steps(
         person.PROCEDURE.check_proved(desk.actor)
     names = {str(nth): step.whom[0] for nth, step in enumerate(steps)}
     many = ManyActs(
-        id=uuid5(NAMESPACE_URL, update_id(desk.actor.account_id, key)).hex,
+        id=many_id_of(desk, key),
         account_id=desk.actor.account_id,
         act=f"enter_{what}",
         case_ids=tuple(names),

@@ -1,9 +1,9 @@
 """What a higher level has decided on a letter that asked it for awards."""
 
 from collections.abc import Mapping
-from urllib.parse import urlencode
 
 from api.pages.desk import Desk
+from api.pages.many_acts import many_address
 from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage
 from suyton.domain.nomination.nomination import Nomination, NominationStage
 from suyton.domain.nomination.requests import RecordHigherDecision, open_requests
@@ -25,7 +25,5 @@ def way_to_answer(desk: Desk, letter: Decision) -> str:
         if one.stage is NominationStage.FORWARDED
         and RecordHigherDecision in open_requests(one, desk.acting_person, desk.now)
     ]
-    if not awaiting:
-        return ""
-    asked = [("act", name_of(RecordHigherDecision)), ("back", f"/decisions/{letter.id}/recipients")]
-    return f"/many?{urlencode([*asked, *(('nomination_id', one) for one in awaiting)])}"
+    back = f"/decisions/{letter.id}/recipients"
+    return many_address(name_of(RecordHigherDecision), back, awaiting) if awaiting else ""

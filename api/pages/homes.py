@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
-from urllib.parse import urlencode
+from functools import partial
 
 from starlette.datastructures import QueryParams
 from starlette.responses import Response
@@ -17,18 +17,18 @@ from api.pages.desk import Desk, SignedIn
 from api.pages.forms import count_of
 from api.pages.grouping import group_by
 from api.pages.list_files import FileKind, as_file
+from api.pages.many_acts import many_address
 from api.pages.nomination_filter import STATIONS, STATIONS_HERE, order_of
 from api.pages.nomination_list import ROWS, acts_for
 from api.pages.provinces import beginning, set_up
-from api.pages.rounds import may_propose, own_units
+from api.pages.rounds import may_propose, own_units, rulebook_of
 from api.pages.sittings import convening
 from api.routing import page_router
 from api.sight import check_sight, may_read, may_read_nomination
 from suyton.domain.alphabet import place_in_alphabet
-from suyton.domain.authority import BLOC_ROLES, Role, bloc_of
+from suyton.domain.authority import BLOC_ROLES, Role, bloc_of, bloc_year_scope
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import DecisionStage
-from suyton.domain.errors import RulesMissing
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.record.record import Answer
 from suyton.domain.round.bloc_round import BlocRound, round_id
@@ -101,12 +101,9 @@ def _list_letters(desk: Desk, shown: Sequence[Todo]) -> Mapping[str, tuple[int, 
         for agency in one.agencies if one.case else ():
             asked.setdefault(agency, []).append(one.task.subject.removeprefix("nomination:"))
     here = {agency for agency, _ in list_agencies(desk)} if asked else set()
-    act = [("act", "answer_consultation"), ("back", desk.address)]
+    answer = partial(many_address, "answer_consultation", desk.address)
     return {
-        agency: (
-            len(ids),
-            f"/many?{urlencode([*act, ('agency_id', agency), *(('nomination_id', i) for i in ids)])}",
-        )
+        agency: (len(ids), answer(ids, agency_id=agency))
         for agency, ids in asked.items()
         if agency not in here
     }
@@ -158,10 +155,6 @@ def _alike(sorts: Counter[TodoSort], field: str) -> Counter[str]:
     return found
 
 
-def _is_late(desk: Desk, one: Todo) -> bool:
-    return one.task.until is not None and one.task.until < desk.now
-
-
 def _group_tasks(desk: Desk, shown: Sequence[Todo]) -> Iterator[TodoGroup]:
     """Group tasks by how soon they are due; sorted by anything else, all in one."""
     if order_of(desk.asked, CaseOrder.DUE).code != CaseOrder.DUE:
@@ -175,7 +168,7 @@ def _group_tasks(desk: Desk, shown: Sequence[Todo]) -> Iterator[TodoGroup]:
     for one in shown:
         until = one.task.until
         soon = "week" if until and until < monday else "later"
-        due = "late" if _is_late(desk, one) else soon
+        due = "late" if until and until < desk.now else soon
         due = "sudden" if one.case and one.case.is_urgent else due
         found["asked" if one.agencies else due].append(one)
     yield from (TodoGroup(name, tuple(ones)) for name, ones in found.items() if ones)
@@ -256,9 +249,8 @@ def _answers(desk: Desk, case: Nomination) -> Mapping[Answer, int] | None:
     """What the record says of its conditions; only for those who read the record."""
     if case.is_closed or not may_read(desk.sight, case.unit_id):
         return None
-    try:
-        rulebook = desk.parts.rulebooks.of(case)
-    except RulesMissing:
+    rulebook = rulebook_of(desk, case)
+    if rulebook is None:
         return None
     judged = judged_now(desk.parts.database.subject_records, case, rulebook, desk.now, desk.sight)
     verdict = judged.verdict
@@ -354,7 +346,7 @@ def _list_unopened(desk: Desk) -> list[tuple[str, int]]:
 
 
 def _leads(desk: Desk, round_: BlocRound) -> bool:
-    scope = f"{round_.bloc_id}/{round_.year}"
+    scope = bloc_year_scope(round_.bloc_id, round_.year)
     return any(desk.actor.holds(role, scope, desk.now) for role in BLOC_ROLES)
 
 

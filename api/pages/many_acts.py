@@ -1,6 +1,6 @@
 """One act on the cases that were ticked in a list: looked at once more, done, and reported."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import partial
@@ -64,13 +64,24 @@ PAGES = {"convene": "/sittings/new", "draft": "/decisions/new"}
 """Acts that put all of them on one list, which has a page of its own."""
 
 
+def many_address(act: str, back: str, ids: Sequence[str], **more: str) -> str:
+    """Where an act on these cases is looked at; ``more`` fills its form in."""
+    asked = {"act": act, "back": back, **more, "nomination_id": ids}
+    return f"/many?{urlencode(asked, doseq=True)}"
+
+
+def many_id_of(desk: Desk, key: str) -> str:
+    """The id of what a form does to many at once; the same however often it is sent."""
+    return uuid5(NAMESPACE_URL, update_id(desk.actor.account_id, key)).hex
+
+
 @router.get("")
 def show_chosen(
     desk: SignedIn, act: str = "", back: str = "/nominations", waiting_in: str = "", of: str = ""
 ) -> Response:
     """What was ticked, or all that waits for the act in one unit, or what was done together before;
     and what is about to happen to it."""
-    ids = desk.request.query_params.getlist("nomination_id")
+    ids = desk.asked.getlist("nomination_id")
     if waiting_in:
         ids += _list_waiting(desk, act, waiting_in)
     if of:
@@ -218,7 +229,7 @@ async def begin_many_acts(desk: SignedIn, form: Form) -> ManyActs:
     if not ids:
         raise FormFault("no_case_ticked")
     many = ManyActs(
-        id=uuid5(NAMESPACE_URL, update_id(desk.actor.account_id, form.key)).hex,
+        id=many_id_of(desk, form.key),
         account_id=desk.actor.account_id,
         act=form.act,
         case_ids=ids,

@@ -10,7 +10,6 @@ from dataclasses import dataclass, fields, replace
 from datetime import UTC, datetime
 from itertools import chain
 from urllib.parse import urlencode
-from uuid import NAMESPACE_URL, uuid5
 
 from starlette.concurrency import run_in_threadpool
 from starlette.datastructures import FormData
@@ -25,6 +24,7 @@ from api.pages.desk import Desk, SignedIn
 from api.pages.forms import ConfirmationNeeded, Form, FormFault, Refusal, sent_form
 from api.pages.grouping import group_by
 from api.pages.list_steps import group_faults, tell_passed
+from api.pages.many_acts import many_id_of
 from api.pages.sent_forms import answer_form, store_files
 from api.routing import page_router
 from api.schemas.fields import LETTERS_OF_A_LINE, LETTERS_OF_A_TEXT, UNPRINTABLE
@@ -54,7 +54,6 @@ from suyton.spreadsheets.sheet_reading import CellFault
 from suyton.spreadsheets.table_finding import PassedRow
 from suyton.spreadsheets.workbook import FileUnusable
 from suyton.wording import LANGUAGES, Language
-from workflows.addresses import update_id
 
 router = page_router("/proposals/list")
 
@@ -500,7 +499,7 @@ async def send_proposal_list(desk: SignedIn) -> Response:
     async def doing(form: Form) -> ManyActs:
         nonlocal read
         papers = await store_files(desk, form)
-        many_id = uuid5(NAMESPACE_URL, update_id(desk.actor.account_id, form.key)).hex
+        many_id = many_id_of(desk, form.key)
         with suppress(Unknown):  # sent again, its proposals are there already
             many = await run_in_threadpool(kept.find_many_acts, desk.actor.account_id, many_id)
             if many.papers == papers:

@@ -25,6 +25,7 @@ from api.pages.aims import aims_of, registering
 from api.pages.ballots import again_offer, before_the_vote, may_choose, tie_offer
 from api.pages.case import ProgressStep, Tab, mark_steps
 from api.pages.desk import AnyDay, Desk, SignedIn
+from api.pages.grouping import group_by
 from api.pages.words import Options
 from api.routing import page_router
 from suyton.domain.audit import SealedEntry
@@ -91,10 +92,10 @@ def open_acts(desk: Desk, round_: BlocRound, unit_id: str = "") -> tuple[RoundAc
     return PROCEDURE.open_acts(round_.stage, desk.acting_person, scopes(round_, unit_id), desk.now)
 
 
-def rulebook_of(desk: Desk, round_: BlocRound) -> Rulebook | None:
-    """The round's own pack; None where that pack is no longer here."""
+def rulebook_of(desk: Desk, case: BlocRound | Nomination) -> Rulebook | None:
+    """The case's own pack; None where that pack is no longer here."""
     try:
-        return desk.parts.rulebooks.of(round_)
+        return desk.parts.rulebooks.of(case)
     except RulesMissing:
         return None
 
@@ -133,8 +134,7 @@ def _plan(desk: Desk, round_: BlocRound) -> Response:
 def list_round_ballots(round_id: str, desk: AnyDay) -> Response:
     """Every ballot of the round, and what the latest came to."""
     round_ = desk.find_round(round_id)
-    figures = minutes_of_round(round_)
-    return render_part(desk, round_, "round/ballots.html", minutes=figures)
+    return render_part(desk, round_, "round/ballots.html", minutes=minutes_of_round(round_))
 
 
 @router.get("/{round_id}/papers")
@@ -211,18 +211,16 @@ def tabs(desk: Desk, round_: BlocRound, ballots_held: int, acts_done: int) -> li
     """The parts of the page by their addresses."""
     here = f"/rounds/{round_.id}"
     scored = sum(line.self_score is not None for line in round_.scores)
+    history = Tab(f"{here}/history", desk.say("page.history.title"), str(acts_done))
     if round_.stage is RoundStage.LAUNCHED:
-        return [
-            Tab(here, desk.say("page.plan.title")),
-            Tab(f"{here}/history", desk.say("page.history.title"), str(acts_done)),
-        ]
+        return [Tab(here, desk.say("page.plan.title")), history]
     return [
         Tab(here, desk.say("page.round.tab.slate")),
         *([Tab(f"{here}/plan", desk.say("page.plan.title"))] if round_.plan else []),
         Tab(f"{here}/scores", desk.say("page.round.scores"), f"{scored}/{len(round_.scores)}"),
         Tab(f"{here}/ballots", desk.say("page.round.tab.ballots"), str(ballots_held or "")),
         Tab(f"{here}/papers", desk.say("page.round.tab.papers"), str(len(round_.minutes) or "")),
-        Tab(f"{here}/history", desk.say("page.history.title"), str(acts_done)),
+        history,
     ]
 
 
@@ -336,18 +334,13 @@ def slate_parts(
             return one.hindrance is None
         return one.nomination.id in drawn_up
 
-    on_paper = [one for one in lines if stands(one)]
-    parts = [
-        SlatePart(found, award)
-        for award in (rulebook.awards if rulebook else ())
-        if (found := tuple(one for one in on_paper if _is_for(one, award)))
-    ]
+    on_paper = group_by(
+        filter(stands, lines), lambda one: one.nomination and one.nomination.award_id
+    )
+    awards = rulebook.awards if rulebook else ()
+    parts = [SlatePart(on_paper[award.id], award) for award in awards if award.id in on_paper]
     others = tuple(one for one in lines if not stands(one))
     return [*parts, *([SlatePart(others)] if others else [])]
-
-
-def _is_for(line: SlateLine, award: AwardRule) -> bool:
-    return line.nomination is not None and line.nomination.award_id == award.id
 
 
 # --- what one can do -------------------------------------------------------------------------------
@@ -478,7 +471,7 @@ def _forms(
     registering = [u for u in own if RoundAct.REGISTER in open_acts(desk, round_, u)]
     scoring = [u for u in own if RoundAct.SUBMIT_SELF_SCORE in open_acts(desk, round_, u)]
     checking = checkers(desk, round_, own)
-    tied, again = ties.open_ties(round_.tally), is_due(round_.tally)
+    tied = ties.open_ties(round_.tally)
     met = round_.meeting or Meeting()
     unsettled = {
         RoundStage.ADOPTED: "page.round.report_without_ballot",
@@ -520,7 +513,7 @@ def _forms(
         without |= {of_round.SubmitSelfScore, of_round.CrossCheckScore}
     if not may_choose(round_.tally, desk.records):
         without.add(of_round.BreakTie)
-    if not again:
+    if not is_due(round_.tally):
         without.add(of_round.HoldSecondBallot)
     by_units = {RoundAct.REGISTER, RoundAct.SUBMIT_SELF_SCORE, RoundAct.CROSS_CHECK_SCORE}
     open_now = {*by_units, RoundAct.DISPUTE_CHECK, *acts}
@@ -551,12 +544,8 @@ def _to_register(desk: Desk, round_: BlocRound, units: Sequence[str]) -> Offer:
     rulebook = rulebook_of(desk, round_)
     made = {line.unit_id: line.registration for line in round_.scores}
     kinds = [desk.names.histories.of(unit_id).kind for unit_id in units]
-    awards = to_aim_at(rulebook) if rulebook else ()
-    fitting = (
-        one
-        for one in awards
-        if rulebook and any(is_for(rulebook.award(one), kind) for kind in kinds)
-    )
+    awards = map(rulebook.award, to_aim_at(rulebook)) if rulebook else ()
+    fitting = (one.id for one in awards if any(is_for(one, kind) for kind in kinds))
     offer = registering(desk, units, fitting, made)
     until = round_.registrations_due_at
     return replace(offer, required={"reason": until is not None and until < desk.now})
