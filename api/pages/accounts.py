@@ -178,11 +178,7 @@ def _question_replacing(desk: Desk, form: Form, wanted: GivenT, account_id: str)
 @router.get("/{account_id}")
 def show_person(account_id: str, desk: SignedIn) -> Response:
     """One person: their offices, the link that waits for them, and what was entered."""
-    person = desk.parts.database.people.person(account_id)
-    check_staffed(desk.names.provinces.values(), desk.actor, person, desk.now)
-    where = {Role.ADMINISTRATOR: person.province_id}
-    is_own = person.id == desk.actor.account_id
-    acts = () if is_own else PROCEDURE.open_acts(person.stage, desk.actor, where, desk.now)
+    person, acts = _find_person(desk, account_id)
     held = person.held(desk.now)
     given = dict.fromkeys(Office(one.role, one.scope_id) for one in held)
     waiting = _waiting(desk, person)
@@ -202,11 +198,20 @@ def show_person(account_id: str, desk: SignedIn) -> Response:
         person=person,
         held=held,
         link=link and show_link(desk, link),
-        is_own=is_own,
+        is_own=person.id == desk.actor.account_id,
         leaves=leaves,
         forms=build_forms(desk, [one for one in REQUESTS if one.act in acts], offers),
         entries=desk.parts.records.chain(person.chain),
     )
+
+
+def _find_person(desk: Desk, account_id: str) -> tuple[Person, tuple[PersonAct, ...]]:
+    """A colleague, with what this person may do to their account: to their own nothing."""
+    person = desk.parts.database.people.person(account_id)
+    check_staffed(desk.names.provinces.values(), desk.actor, person, desk.now)
+    where = {Role.ADMINISTRATOR: person.province_id}
+    acts = PROCEDURE.open_acts(person.stage, desk.actor, where, desk.now)
+    return person, () if person.id == desk.actor.account_id else acts
 
 
 def _waiting(desk: Desk, person: Person) -> tuple[str, ...]:
@@ -233,11 +238,8 @@ def _colleagues(desk: Desk, absent: Person) -> Options:
 @router.get("/{account_id}/leaving")
 def show_leaving(account_id: str, desk: SignedIn) -> Response:
     """Each office of somebody who leaves, what waits in it, and who may take it over."""
-    person = desk.parts.database.people.person(account_id)
-    check_staffed(desk.names.provinces.values(), desk.actor, person, desk.now)
-    where = {Role.ADMINISTRATOR: person.province_id}
-    may = PersonAct.DISMISS in PROCEDURE.open_acts(person.stage, desk.actor, where, desk.now)
-    check_sight(may and person.id != desk.actor.account_id, "account", account_id)
+    person, acts = _find_person(desk, account_id)
+    check_sight(PersonAct.DISMISS in acts, "account", account_id)
     held = [one for one in person.held(desk.now) if not one.in_place_of]
     waiting = desk.parts.records.tasks(desk.parts.database.accounts.actor(account_id), desk.now)
     own = {one.role: one for one in held}

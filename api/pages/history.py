@@ -92,7 +92,7 @@ def show_history(desk: SignedIn, q: str = "", cursor: str = "") -> Response:
         return RedirectResponse(answered_at(question, asked_by(desk, question)), 303)
     given = desk.asked
     question = given.get("question", "")[:SEARCH_LETTERS]
-    wanted = _read_filter(desk, given)
+    wanted = _read_filter(desk)
     oldest_first = given.get("order") == "oldest"
     found = desk.parts.records.history(wanted, cursor, oldest_first=oldest_first)
     answer = _answer(desk, given)
@@ -128,7 +128,7 @@ def export_history(kind: FileKind, desk: SignedIn) -> Response:
 
 def _rows(desk: Desk, kind: FileKind) -> Iterator[tuple[Value, ...]]:
     """In a workbook moments are moments, so that they sort and filter."""
-    wanted, oldest_first = _read_filter(desk, desk.asked), desk.asked.get("order") == "oldest"
+    wanted, oldest_first = _read_filter(desk), desk.asked.get("order") == "oldest"
     read = partial(
         desk.parts.records.history, wanted, limit=ROWS_AT_ONCE, oldest_first=oldest_first
     )
@@ -222,13 +222,11 @@ def _list_names(desk: Desk) -> Mapping[str, Names]:
     }
 
 
-def _read_filter(desk: Desk, given: QueryParams) -> HistoryFilter:
+def _read_filter(desk: Desk) -> HistoryFilter:
     """What the address asks; what cannot be read does not filter."""
-    deed, unit_id, year = (
-        given.get("act", ""),
-        given.get("unit_id", ""),
-        year_of(given.get("year", "")),
-    )
+    given = desk.asked
+    deed, unit_id = given.get("act", ""), given.get("unit_id", "")
+    year = year_of(given.get("year", ""))
     since, before = _moment(given.get("since", "")), _moment(given.get("before", ""))
     if until := _moment(given.get("until", "")):
         before = until + timedelta(days=1)
@@ -310,7 +308,7 @@ def _said_moment(desk: Desk, text: str) -> str:
 def _offer_filters(desk: Desk, given: QueryParams) -> tuple[Chip, ...]:
     """What else could be asked of the same; counted where that is soon done."""
     if given.get("act") == "returned" and not given.get("to_bring"):
-        papers = desk.parts.records.papers_to_bring(_read_filter(desk, given)).most_common()
+        papers = desk.parts.records.papers_to_bring(_read_filter(desk)).most_common()
         return tuple(
             Chip(desk.term("paper", one), desk.address_with(to_bring=one), count)
             for one, count in papers
@@ -318,7 +316,7 @@ def _offer_filters(desk: Desk, given: QueryParams) -> tuple[Chip, ...]:
     if given.get("act") or given.get("tag"):
         return ()
     is_narrow = any(given.get(name) for name in NARROW)
-    tags = desk.parts.records.tags(_read_filter(desk, given)) if is_narrow else None
+    tags = desk.parts.records.tags(_read_filter(desk)) if is_narrow else None
     return tuple(
         Chip(
             desk.term("deed", deed),
@@ -365,7 +363,7 @@ def _answer(desk: Desk, given: QueryParams) -> HistorySummary | None:
     deed = given.get("about") or given.get("act", "")
     if deed not in DEEDS or not any(given.get(name) for name in (*FIELDS, *DAYS)):
         return None
-    wanted = replace(_read_filter(desk, given), tags=DEEDS[deed], for_another=deed == "signed_for")
+    wanted = replace(_read_filter(desk), tags=DEEDS[deed], for_another=deed == "signed_for")
     found = desk.parts.records.history(wanted, limit=MOST_ANSWERS)
     if found.next_cursor:
         return None

@@ -1,7 +1,6 @@
 """Papers: fetched from a dossier, drawn on request, verified by anyone."""
 
 from dataclasses import replace
-from typing import Any
 
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
@@ -18,7 +17,7 @@ from api.case_papers import (
 from api.errors import status_of
 from api.files import CheckedFile, find_log_entry, standing_by_code, stream_file
 from api.limits import address_of, takes_files
-from api.pages.desk import AnyDay, AnyDesk, SignedIn
+from api.pages.desk import AnyDay, AnyDesk, Desk, SignedIn
 from api.pages.forms import Form, Refusal
 from api.routing import page_router
 from api.sight import check_sight
@@ -133,7 +132,7 @@ def show_verify_form(desk: AnyDesk, code: str = "") -> Response:
     """Where a code is typed or a file chosen. What was typed leads to the code's own address."""
     if found := read_code(code):
         return RedirectResponse(f"/verify/{found}", 303)
-    return _page(desk, typed=code, unknown=bool(code))
+    return _page(desk, typed=code)
 
 
 @router.get("/verify/{code}")
@@ -142,12 +141,7 @@ def verify_by_code(code: str, desk: AnyDesk) -> Response:
     desk.parts.public_limits.questions.take(desk.actor.account_id or address_of(desk.request))
     standing = standing_by_code(desk.parts.records, code)
     read = read_code(code)
-    answer = _page(
-        desk,
-        standing=standing,
-        typed=shown_code(read) if read else code[:64],
-        unknown=standing is None,
-    )
+    answer = _page(desk, standing, typed=shown_code(read) if read else code[:64])
     answer.status_code = 200 if standing else 404
     return answer
 
@@ -170,7 +164,9 @@ async def verify_by_file(desk: AnyDesk) -> Response:
             sentence = desk.say(f"error.{error.code}", **facts)
             desk.refusal = Refusal(sentence, Form(fields), status_of(error))
             return await run_in_threadpool(_page, desk)
-        return await run_in_threadpool(_page, desk, checked=checked, name=file.filename)
+        return await run_in_threadpool(
+            _page, desk, checked.standing, checked=checked, name=file.filename
+        )
 
 
 @router.get("/published")
@@ -191,24 +187,33 @@ def list_published(desk: AnyDesk, cursor: str = "") -> Response:
     return answer
 
 
-def _page(desk: AnyDesk, *, checked: CheckedFile | None = None, **told: Any) -> Response:
-    standing = told.pop("standing", None) or (checked.standing if checked else None)
+def _page(
+    desk: Desk,
+    standing: PaperStanding | None = None,
+    *,
+    typed: str = "",
+    checked: CheckedFile | None = None,
+    name: str | None = "",
+) -> Response:
+    """What is known of a code that was ``typed``, or of the file ``name``; without either the form."""
     in_log = checked.stood if checked else None
-    if isinstance(standing, PaperStanding) and in_log is None:
+    if standing and in_log is None:
         in_log = find_log_entry(desk.parts.database, standing)
-    verdict = standing.verdict if isinstance(standing, PaperStanding) else ""
+    unknown = bool(typed) and standing is None
+    verdict = standing.verdict if standing else ""
     if checked and checked.stage is not PaperStage.ISSUED:
         verdict = "earlier" if checked.stage else "other"
-    shown = {"typed": "", "unknown": False, "name": "", **told}
     answer = desk.page(
         "decision/verify.html",
         checked=checked,
         standing=standing,
         in_log=in_log,
-        verdict=verdict or ("unknown" if shown["unknown"] else ""),
-        is_published=isinstance(standing, PaperStanding) and _is_published(desk, standing),
+        verdict="unknown" if unknown else verdict,
+        is_published=standing is not None and _is_published(desk, standing),
         shown_code=shown_code,
-        **shown,
+        typed=typed,
+        unknown=unknown,
+        name=name,
     )
     answer.headers["X-Robots-Tag"] = "noindex"
     return answer

@@ -43,9 +43,6 @@ LISTED_AT_ONCE = 500
 """What is due later follows once these are done."""
 
 
-OF_DECISION = "decision:"
-
-
 @dataclass(frozen=True)
 class DecisionToSign:
     """A decision that lies before this person, and whether they have read its paper."""
@@ -215,7 +212,7 @@ _show_to_sign = partial(show_signing_desk, act=BatchAct.SIGN)
 
 def _waits(desk: Desk, decision_id: str) -> bool:
     """Whether the decision waits for this person."""
-    return OF_DECISION + decision_id in {one.subject for one in desk.tasks}
+    return f"decision:{decision_id}" in {one.subject for one in desk.tasks}
 
 
 @router.post("/papers/{decision_id}/leaving")

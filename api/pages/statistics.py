@@ -115,20 +115,17 @@ def _draw_honoured(
         row[one.award_id if one.award_id in shades else ""] += one.cases
     longest = max((row.total() for row in rows.values()), default=1)
     field, name = ("unit_id", desk.names.unit) if by_unit else ("bloc_id", desk.names.bloc)
+
+    def pieces(row: Counter[str]) -> Iterator[tuple[str, int, str]]:
+        for award, (shade, _) in shades.items():
+            yield shade, row[award], _say_count(desk, award, row[award])
+
     return [
         Bar(
             name(key) if key else desk.say("page.statistics.outside"),
             _list(desk, stage="honoured", year=asked.year, **{field: key}) if key else "",
             row.total(),
-            tuple(
-                _parts(
-                    (
-                        (shade, row[award], _say_count(desk, award, row[award]))
-                        for award, (shade, _) in shades.items()
-                    ),
-                    longest,
-                )
-            ),
+            tuple(_parts(pieces(row), longest)),
         )
         for key, row in sorted(rows.items(), key=lambda pair: -pair[1].total())
     ]
@@ -166,21 +163,17 @@ def _waiting(desk: Desk, found: Iterable[OpenCases]) -> list[Bar]:
         for name, stages in STATIONS_HERE.items()
     }
     longest = max((sum(one.cases for one in row) for row in rows.values()), default=0) or 1
-    ages = {"month": "pale", "quarter": "solid", "longer": "aim"}
     bars = []
     for name, row in rows.items():
-        counts = (
-            sum(one.under_a_month for one in row),
-            sum(one.under_three for one in row),
-            sum(one.longer for one in row),
+        ages = (
+            ("month", "pale", sum(one.under_a_month for one in row)),
+            ("quarter", "solid", sum(one.under_three for one in row)),
+            ("longer", "aim", sum(one.longer for one in row)),
         )
-        pieces = (
-            (shade, count, desk.say(f"waited.{age}", count=count))
-            for (age, shade), count in zip(ages.items(), counts, strict=True)
-        )
+        pieces = [(shade, n, desk.say(f"waited.{age}", count=n)) for age, shade, n in ages]
         address = _list(desk, stage=name, only="open", order="waiting", year="")
-        parts = tuple(_parts(pieces, longest))
-        bars.append(Bar(desk.term("stations", name), address, sum(counts), parts))
+        total, parts = sum(n for _, _, n in ages), tuple(_parts(pieces, longest))
+        bars.append(Bar(desk.term("stations", name), address, total, parts))
     return bars
 
 

@@ -270,9 +270,8 @@ def show_what_if(desk: SignedIn) -> Response:
     try:
         tried = _try_claim(desk, given)
     except FormFault as fault:
-        desk.refusal = _refuse_trial(
-            desk, desk.say(f"fault.{fault.code}", **_name_field(desk, fault)), 422
-        )
+        sentence = desk.say(f"fault.{fault.code}", **_name_field(desk, fault))
+        desk.refusal = _refuse_trial(desk, sentence, 422)
         tried = _try_claim(desk, given, without_facts=True)
     except DomainError as error:
         desk.refusal = _refuse_trial(desk, desk.refused(error), status_of(error))

@@ -156,6 +156,7 @@ def list_units(desk: AnyDay, q: str = "") -> Response:
     )
     where = own_scopes(desk.acting_person, desk.now)
     founds = PROCEDURE.open_acts(UnitStage.NEW, desk.acting_person, where, desk.now)
+    unsaid = (one for one in lines if one.kind is None and one.is_active)
     return desk.page(
         "unit/list.html",
         units=called,
@@ -164,14 +165,8 @@ def list_units(desk: AnyDay, q: str = "") -> Response:
         founds=founds,
         kinds=kinds_to_choose(desk),
         # What nobody has said yet is proposed by the name, for whoever keeps the units to confirm.
-        without_kind=[(one, guess_kind(one.name)) for one in lines if _lacks_kind(one)]
-        if founds
-        else [],
+        without_kind=[(one, guess_kind(one.name)) for one in unsaid] if founds else [],
     )
-
-
-def _lacks_kind(one: UnitLine) -> bool:
-    return one.kind is None and one.is_active
 
 
 def kinds_to_choose(desk: Desk) -> Options:
