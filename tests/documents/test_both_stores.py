@@ -3,8 +3,8 @@
 import hashlib
 import io
 import socket
-import threading
 from collections.abc import Iterator
+from contextlib import contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
@@ -18,11 +18,18 @@ from suyton.documents.store import FolderStore
 from suyton.domain.errors import DocumentDamaged, DocumentMissing, FileTooLarge, StoreAway
 from suyton.ports import DocumentStore
 from suyton.settings import Settings
+from tests.support.small_servers import answering
 
 MEGABYTE = 1024 * 1024
 CONTENT = "Quyết định".encode()
 SHA256 = hashlib.sha256(CONTENT).hexdigest()
 BUCKET = "suyton-papers"
+
+
+@pytest.fixture(autouse=True)
+def credentials(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("AWS_ACCESS_KEY_ID", "test")
+    monkeypatch.setenv("AWS_SECRET_ACCESS_KEY", "test")
 
 
 @pytest.fixture(scope="module")
@@ -36,9 +43,7 @@ def bucket_service() -> Iterator[str]:
 
 
 @pytest.fixture
-def bucket(bucket_service: str, monkeypatch: pytest.MonkeyPatch) -> Iterator[S3Store]:
-    monkeypatch.setenv("AWS_ACCESS_KEY_ID", "test")
-    monkeypatch.setenv("AWS_SECRET_ACCESS_KEY", "test")
+def bucket(bucket_service: str) -> Iterator[S3Store]:
     client = boto3.client("s3", endpoint_url=bucket_service, region_name="us-east-1")
     client.create_bucket(Bucket=BUCKET)
     yield S3Store(f"s3://{BUCKET}/tinh", 2, endpoint=bucket_service, region="us-east-1")
@@ -100,6 +105,14 @@ def test_a_bucket_that_gives_other_bytes_gives_none(bucket, bucket_service):
     assert read(bucket, SHA256) == CONTENT
 
 
+@contextmanager
+def bucket_behind(service: type[BaseHTTPRequestHandler]) -> Iterator[S3Store]:
+    server = ThreadingHTTPServer(("127.0.0.1", 0), service)
+    with answering(server):
+        endpoint = f"http://127.0.0.1:{server.server_port}"
+        yield S3Store(f"s3://{BUCKET}", 1, endpoint=endpoint, region="x")
+
+
 class BreaksOff(BaseHTTPRequestHandler):
     """Promises more than it sends."""
 
@@ -117,16 +130,9 @@ class BreaksOff(BaseHTTPRequestHandler):
         pass
 
 
-def test_a_bucket_that_breaks_off_in_the_middle_is_away(monkeypatch):
-    monkeypatch.setenv("AWS_ACCESS_KEY_ID", "test")
-    monkeypatch.setenv("AWS_SECRET_ACCESS_KEY", "test")
-    with ThreadingHTTPServer(("127.0.0.1", 0), BreaksOff) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        endpoint = f"http://127.0.0.1:{server.server_address[1]}"
-        broken = S3Store(f"s3://{BUCKET}", 1, endpoint=endpoint, region="x")
-        with pytest.raises(StoreAway):
-            broken.open(SHA256)
-        server.shutdown()
+def test_a_bucket_that_breaks_off_in_the_middle_is_away():
+    with bucket_behind(BreaksOff) as broken, pytest.raises(StoreAway):
+        broken.open(SHA256)
 
 
 class WithoutSums(BreaksOff):
@@ -140,20 +146,12 @@ class WithoutSums(BreaksOff):
         self.end_headers()
 
 
-def test_a_service_without_sums_of_its_own_will_do(monkeypatch):
-    monkeypatch.setenv("AWS_ACCESS_KEY_ID", "test")
-    monkeypatch.setenv("AWS_SECRET_ACCESS_KEY", "test")
-    with ThreadingHTTPServer(("127.0.0.1", 0), WithoutSums) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        endpoint = f"http://127.0.0.1:{server.server_address[1]}"
-        plain = S3Store(f"s3://{BUCKET}", 1, endpoint=endpoint, region="x")
+def test_a_service_without_sums_of_its_own_will_do():
+    with bucket_behind(WithoutSums) as plain:
         assert plain.put(io.BytesIO(CONTENT), "application/pdf", "a.pdf", "other").sha256 == SHA256
-        server.shutdown()
 
 
-def test_a_bucket_that_is_away_says_so(monkeypatch):
-    monkeypatch.setenv("AWS_ACCESS_KEY_ID", "test")
-    monkeypatch.setenv("AWS_SECRET_ACCESS_KEY", "test")
+def test_a_bucket_that_is_away_says_so():
     with socket.socket() as taken:
         taken.bind(("127.0.0.1", 0))
         port = taken.getsockname()[1]
@@ -165,9 +163,7 @@ def test_a_bucket_that_is_away_says_so(monkeypatch):
             away.put(io.BytesIO(CONTENT), "application/pdf", "a.pdf", "other")
 
 
-def test_the_settings_choose_the_store(tmp_path, monkeypatch):
-    monkeypatch.setenv("AWS_ACCESS_KEY_ID", "test")
-    monkeypatch.setenv("AWS_SECRET_ACCESS_KEY", "test")
+def test_the_settings_choose_the_store(tmp_path):
     told = {
         "SUYTON_DATABASE_URL": "sqlite:///x",
         "SUYTON_TEMPORAL_ADDRESS": "x:1",

@@ -1,9 +1,7 @@
 """A time-stamp authority for tests: RFC 3161 over HTTP, on this machine."""
 
-import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
@@ -13,32 +11,25 @@ from pyhanko.sign.timestamps import DummyTimeStamper
 from pyhanko_certvalidator.registry import SimpleCertificateStore
 
 from tests.support.pki import Issued
+from tests.support.small_servers import answering
 
 
-@dataclass
-class TimeStamps:
+class TimeStamps(ThreadingHTTPServer):
     """``at`` is the time it attests; ``is_away`` makes it answer nothing of use."""
 
-    url: str
-    at: datetime
-    is_away: bool = False
-    asked: list[bytes] = field(default_factory=list)
+    def __init__(self, authority: Issued, at: datetime) -> None:
+        super().__init__(("127.0.0.1", 0), _Desk)
+        self.url = f"http://127.0.0.1:{self.server_port}/"
+        self.stamper = stamper(authority, at)
+        self.is_away = False
 
 
 @contextmanager
 def time_stamps(authority: Issued, at: datetime) -> Iterator[TimeStamps]:
     """The authority answers while the block lasts. Its key must be an RSA key."""
-    server = ThreadingHTTPServer(("127.0.0.1", 0), _Desk)
-    server.told = TimeStamps(f"http://127.0.0.1:{server.server_port}/", at)  # type: ignore[attr-defined]
-    server.authority = authority  # type: ignore[attr-defined]
-    thread = threading.Thread(target=server.serve_forever, daemon=True)
-    thread.start()
-    try:
-        yield server.told  # type: ignore[attr-defined]
-    finally:
-        server.shutdown()
-        server.server_close()
-        thread.join()
+    server = TimeStamps(authority, at)
+    with answering(server):
+        yield server
 
 
 def stamper(authority: Issued, at: datetime) -> DummyTimeStamper:
@@ -55,15 +46,14 @@ def stamper(authority: Issued, at: datetime) -> DummyTimeStamper:
 
 
 class _Desk(BaseHTTPRequestHandler):
+    server: TimeStamps
+
     def do_POST(self) -> None:
-        told, authority = self.server.told, self.server.authority  # type: ignore[attr-defined]
-        asked = self.rfile.read(int(self.headers["Content-Length"]))
-        told.asked.append(asked)
-        if told.is_away:
+        asked = tsp.TimeStampReq.load(self.rfile.read(int(self.headers["Content-Length"])))
+        if self.server.is_away:
             self.send_error(503)
             return
-        answer = stamper(authority, told.at).request_tsa_response(tsp.TimeStampReq.load(asked))
-        content = answer.dump()
+        content = self.server.stamper.request_tsa_response(asked).dump()
         self.send_response(200)
         self.send_header("Content-Type", "application/timestamp-reply")
         self.send_header("Content-Length", str(len(content)))

@@ -5,7 +5,6 @@ import os
 import socketserver
 import struct
 import tempfile
-import threading
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -18,6 +17,7 @@ from suyton.documents.uploads.taking import Uploads
 from suyton.documents.uploads.virus_scan import ClamdScanner
 from suyton.domain.documents import UploadRule
 from suyton.domain.errors import FileInfected, ScannerAway
+from tests.support.small_servers import answering
 
 EICAR = rb"X5O!P%@AP[4\PZX54(P^)7CC)7}$" + rb"EICAR-STANDARD-ANTIVIRUS-TEST-FILE!$H+H*"
 """The harmless string that every scanner calls a virus (eicar.org)."""
@@ -67,35 +67,28 @@ class _Limited(_Clamd):
 @contextmanager
 def clamd(kind: type[_Clamd] = _Clamd) -> Iterator[str]:
     """A daemon on a free port; yields its address."""
-    with socketserver.ThreadingTCPServer(("127.0.0.1", 0), kind) as server:
-        running = threading.Thread(target=server.serve_forever, args=(0.02,))
-        running.start()
-        try:
-            yield f"127.0.0.1:{server.server_address[1]}"
-        finally:
-            server.shutdown()
-            running.join()
+    server = socketserver.ThreadingTCPServer(("127.0.0.1", 0), kind)
+    with answering(server):
+        yield f"127.0.0.1:{server.server_address[1]}"
 
 
-def uploads(folder: Path, address: str) -> Uploads:
-    return Uploads(FolderStore(folder, 5), UploadRule(), ClamdScanner(address, 0.3))
-
-
-def take(uploads: Uploads, content: bytes) -> bytes:
-    return uploads.take(io.BytesIO(content), "a.txt", "other").sha256.encode()
+def take(folder: Path, address: str, content: bytes) -> str:
+    """Hand in a file past the scanner at this address; its sum."""
+    uploads = Uploads(FolderStore(folder, 5), UploadRule(), ClamdScanner(address, 0.3))
+    return uploads.take(io.BytesIO(content), "a.txt", "other").sha256
 
 
 def test_a_clean_file_is_kept_whole(tmp_path):
     with clamd() as address:
-        sum_ = take(uploads(tmp_path, address), b"clean " * 100_000)
-    with FolderStore(tmp_path, 5).open(sum_.decode()) as kept:
+        sum_ = take(tmp_path, address, b"clean " * 100_000)
+    with FolderStore(tmp_path, 5).open(sum_) as kept:
         assert kept.read() == b"clean " * 100_000
 
 
 @pytest.mark.parametrize("before", [0, 600_000])
 def test_an_infected_file_is_refused_by_the_name_of_what_it_has(tmp_path, before):
     with clamd() as address, pytest.raises(FileInfected) as refusal:
-        take(uploads(tmp_path / "kept", address), b"a" * before + EICAR)
+        take(tmp_path / "kept", address, b"a" * before + EICAR)
     assert refusal.value.facts == {"name": "a.txt", "found": "Eicar-Test-Signature"}
     assert not (tmp_path / "kept").exists()
 
@@ -103,13 +96,13 @@ def test_an_infected_file_is_refused_by_the_name_of_what_it_has(tmp_path, before
 @pytest.mark.parametrize("kind", [_Silent, _Torn, _Limited])
 def test_a_scanner_that_gives_no_whole_answer_lets_nothing_in(tmp_path, kind):
     with clamd(kind) as address, pytest.raises(ScannerAway):
-        take(uploads(tmp_path / "kept", address), b"clean")
+        take(tmp_path / "kept", address, b"clean")
     assert not (tmp_path / "kept").exists()
 
 
 def test_a_file_longer_than_the_scanner_takes_is_not_let_in_unseen(tmp_path):
     with clamd() as address, pytest.raises(ScannerAway):
-        take(uploads(tmp_path / "kept", address), b"a" * (4 * STREAM_MAX_BYTES))
+        take(tmp_path / "kept", address, b"a" * (4 * STREAM_MAX_BYTES))
     assert not (tmp_path / "kept").exists()
 
 
@@ -118,7 +111,7 @@ def test_a_scanner_that_is_away_lets_nothing_in(tmp_path):
         pass
     for nobody in (address, f"unix:{tmp_path / 'nobody'}"):
         with pytest.raises(ScannerAway):
-            take(uploads(tmp_path / "kept", nobody), b"clean")
+            take(tmp_path / "kept", nobody, b"clean")
     assert not (tmp_path / "kept").exists()
 
 
@@ -126,10 +119,6 @@ def test_a_scanner_on_a_socket_of_this_machine_is_asked_too(tmp_path):
     # A socket's path may be no longer than 107 bytes, which a test's own folder can be.
     with tempfile.TemporaryDirectory(prefix="clamd-") as short:
         path = os.path.join(short, "s")
-        with socketserver.ThreadingUnixStreamServer(path, _Clamd) as server:
-            running = threading.Thread(target=server.serve_forever, args=(0.02,))
-            running.start()
-            with pytest.raises(FileInfected):
-                take(uploads(tmp_path, f"unix:{path}"), EICAR)
-            server.shutdown()
-            running.join()
+        server = socketserver.ThreadingUnixStreamServer(path, _Clamd)
+        with answering(server), pytest.raises(FileInfected):
+            take(tmp_path, f"unix:{path}", EICAR)
