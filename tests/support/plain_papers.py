@@ -22,7 +22,6 @@ from suyton.domain.errors import (
     DocumentMissing,
     KeyMissing,
     NotSigned,
-    TokenAbsent,
     WrongCertificate,
     WrongSecret,
 )
@@ -79,24 +78,15 @@ class PlainPapers:
         return signed + f"Số: {decision.number}, ngày {decision.dated_on}\n".encode()
 
 
-@dataclass
 class PlainSigner:
-    """The Signer port. ``troubles`` names what is wrong with a holder's key."""
-
-    troubles: dict[str, type[Exception]] = field(default_factory=dict)
+    """The Signer port."""
 
     def ready(self, holder: str, secret: str, at: datetime) -> Certificate:
-        trouble = self.troubles.get(holder)
-        if holder not in HOLDERS or trouble is KeyMissing:
+        if holder not in HOLDERS:
             raise KeyMissing(holder=holder)
         if secret != SECRET:
             raise WrongSecret(holder=holder)
-        if trouble is TokenAbsent:
-            raise TokenAbsent(token=holder)
-        found = certificate_of(holder)
-        if trouble is not None:
-            raise _trouble(trouble, found)
-        return found
+        return certificate_of(holder)
 
     def sign(self, pdf: bytes, wish: SigningWish, secret: str) -> bytes:
         own = self.ready(wish.holder, secret, wish.at)

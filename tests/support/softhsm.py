@@ -7,11 +7,6 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import pkcs11
-from cryptography.hazmat.primitives.serialization import (
-    Encoding,
-    NoEncryption,
-    PrivateFormat,
-)
 from pkcs11 import Attribute, CertificateType, ObjectClass
 
 from tests.support import binaries
@@ -39,7 +34,7 @@ class SoftTokens:
     def put(self, label: str, issued: Issued, name: str = "key") -> None:
         """Key and certificate on the token, under the same label and id."""
         key = self.folder / f"{label}.pem"
-        key.write_bytes(issued.key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption()))
+        key.write_bytes(issued.key_pem())
         about = ("--token", label, "--label", name, "--id", "01", "--pin", PIN)
         self._util("--import", str(key), *about)
         key.unlink()
@@ -53,9 +48,7 @@ class SoftTokens:
         shutil.move(self.folder / "away", self.folder / "tokens")
 
     def _util(self, *arguments: str) -> None:
-        subprocess.run(
-            ["softhsm2-util", *arguments], check=True, capture_output=True, env=dict(os.environ)
-        )
+        subprocess.run(["softhsm2-util", *arguments], check=True, capture_output=True)
 
     def _put_certificate(self, label: str, issued: Issued, name: str) -> None:
         library = pkcs11.lib(self.module)
