@@ -55,8 +55,7 @@ async def too_few_vote_at_the_council(office: Office) -> None:
 async def sitting_cancelled(office: Office) -> None:
     """The office calls it off; the item waits for another sitting and finds one."""
     sitting, nomination = await office.bring_to_council()
-    request = Cancel(office.secretary, "Trùng lịch")
-    await office.act(f"sitting:{sitting}", request)
+    await office.act(f"sitting:{sitting}", Cancel(office.secretary, "Trùng lịch"))
     await office.reaches(nomination, "awaiting_council")
     await office.put_on_agenda(nomination)
 
@@ -65,8 +64,7 @@ async def sent_back_by_the_signer(office: Office) -> None:
     """The draft comes back with a reason, is drafted anew and signed."""
     nomination = await office.bring_one("awaiting_decision")
     draft = await office.lay(nomination)
-    request = SendBack(office.signer, "Sửa căn cứ")
-    await office.act(f"decision:{draft}", request)
+    await office.act(f"decision:{draft}", SendBack(office.signer, "Sửa căn cứ"))
     await office.reaches(nomination, "awaiting_decision")
     case = office.case(nomination)
     assert (case.reason, case.outcome) == ("Sửa căn cứ", "sent_back_by_signer")

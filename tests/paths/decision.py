@@ -115,8 +115,7 @@ async def cancelled(office: Office) -> None:
 async def corrected_while_awake(office: Office) -> None:
     """A case that a complaint has just woken hears the correction, whichever run takes it."""
     nomination, decision = await granted(office)
-    complaint = Complain(office.officer(FIRST), "In sai tên")
-    await office.wake(nomination, complaint)
+    await office.wake(nomination, Complain(office.officer(FIRST), "In sai tên"))
     await correct(office, decision, nomination)
     assert office.case(nomination).honoured_name == "Ban Dân tộc và Tôn giáo"
 

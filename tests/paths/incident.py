@@ -18,7 +18,6 @@ from suyton.domain.nomination.requests import (
     Consult,
     DestroyDossier,
     RecordUnitDecision,
-    Refuse,
     WaiveLateness,
 )
 from suyton.domain.round.requests import OpenBallot
@@ -48,8 +47,7 @@ async def held_and_cleared(office: Office) -> None:
     assert (case.outcome, case.clock_left) == ("hold_cleared", None)
     assert case.due_at is not None
     await office.is_told(FIRST, "nomination_hold_closed")
-    await office.appraise(nomination)
-    assert office.stage(nomination) == "awaiting_council"
+    await office.pass_to_council(nomination)
 
 
 async def held_with_a_fault(office: Office) -> None:
@@ -59,8 +57,7 @@ async def held_with_a_fault(office: Office) -> None:
     assert case.outcome == "hold_confirmed"
     with pytest.raises(CaseHeld):
         await office.appraise(nomination)
-    refusal = Refuse(office.standing, "Có vi phạm", RefusalGround.VIOLATION)
-    case = await office.on(nomination, refusal)
+    case = await office.refuse(nomination, "Có vi phạm", RefusalGround.VIOLATION)
     assert (case.stage, case.outcome) == ("refused", "refused_violation")
 
 
@@ -75,10 +72,16 @@ async def held_before_the_signature(office: Office) -> None:
     await office.award(nomination)
 
 
-async def agency_agrees(office: Office) -> None:
+async def _consulted(office: Office) -> str:
+    """A nomination in appraisal on which the agency is asked."""
     nomination = await office.bring_one("in_appraisal")
     asked = Consult(office.standing, AGENCY, "Đã nộp đủ thuế chưa?", "Sở Tài chính")
     await office.on(nomination, asked)
+    return nomination
+
+
+async def agency_agrees(office: Office) -> None:
+    nomination = await _consulted(office)
     with pytest.raises(ConsultationOpen):
         await office.appraise(nomination)
     stranger = AnswerConsultation(agency("so-xay-dung"), "c1", agrees=True)
@@ -87,8 +90,7 @@ async def agency_agrees(office: Office) -> None:
     answer = AnswerConsultation(agency(), "c1", agrees=True, remark="Đã nộp đủ")
     case = await office.on(nomination, answer)
     assert (case.outcome, case.consultations[0].answer) == ("agency_agreed", "positive")
-    await office.appraise(nomination)
-    assert office.stage(nomination) == "awaiting_council"
+    await office.pass_to_council(nomination)
 
 
 async def agency_by_letter(office: Office) -> None:
@@ -105,9 +107,7 @@ async def agency_by_letter(office: Office) -> None:
 
 async def agency_objects(office: Office) -> None:
     """An objection is a hold until the standing body concludes the matter."""
-    nomination = await office.bring_one("in_appraisal")
-    asked = Consult(office.standing, AGENCY, "Đã nộp đủ thuế chưa?", "Sở Tài chính")
-    await office.on(nomination, asked)
+    nomination = await _consulted(office)
     answer = AnswerConsultation(agency(), "c1", agrees=False, remark="Còn nợ thuế")
     case = await office.on(nomination, answer)
     assert (case.is_held, case.outcome, case.due_at) == (True, "agency_objected", None)
@@ -119,9 +119,7 @@ async def agency_objects(office: Office) -> None:
 
 async def agency_dispensed_with(office: Office) -> None:
     """The office goes on without an answer, and says why."""
-    nomination = await office.bring_one("in_appraisal")
-    asked = Consult(office.standing, AGENCY, "Đã nộp đủ thuế chưa?", "Sở Tài chính")
-    await office.on(nomination, asked)
+    nomination = await _consulted(office)
     closing = CloseConsultation(office.standing, "c1", "Đã có văn bản thuế trong hồ sơ")
     case = await office.on(nomination, closing)
     assert (case.outcome, case.consultations[0].answer) == ("agency_dispensed", "dispensed")
@@ -131,11 +129,9 @@ async def agency_dispensed_with(office: Office) -> None:
 async def complained_of_and_answered(office: Office) -> None:
     """A case that is over wakes for the complaint, and for its answer; the result stands."""
     nomination = await office.bring_one("in_appraisal")
-    refusal = Refuse(office.standing, "Chưa đủ tiêu chuẩn", RefusalGround.STANDARDS)
-    await office.on(nomination, refusal)
+    await office.refuse(nomination, "Chưa đủ tiêu chuẩn", RefusalGround.STANDARDS)
     await office.is_told(FIRST, "nomination_refused")
-    complaint = Complain(office.officer(FIRST), "Hồ sơ đủ tiêu chuẩn")
-    case = await office.wake(nomination, complaint)
+    case = await office.wake(nomination, Complain(office.officer(FIRST), "Hồ sơ đủ tiêu chuẩn"))
     assert (case.stage, case.reason) == ("refused", "Chưa đủ tiêu chuẩn")
     assert case.complaint is not None
     assert case.complaint.is_open
@@ -149,14 +145,13 @@ async def complained_of_and_answered(office: Office) -> None:
 async def complained_of_rightly(office: Office) -> None:
     """A refusal was wrong: the case that is over is appraised anew, and passes."""
     nomination = await office.bring_one("in_appraisal")
-    await office.on(nomination, Refuse(office.standing, "Thiếu giấy tờ", RefusalGround.DOSSIER))
+    await office.refuse(nomination, "Thiếu giấy tờ", RefusalGround.DOSSIER)
     await office.wake(nomination, Complain(office.officer(FIRST), "Giấy tờ đã nộp đủ"))
     answer = AnswerComplaint(office.standing, upheld=True, reason="Đơn vị đã nộp đủ")
     case = await office.wake(nomination, answer)
     assert (case.stage, case.outcome) == ("in_appraisal", "complaint_upheld")
     await office.is_told(FIRST, "complaint_answered")
-    await office.appraise(nomination)
-    assert office.case(nomination).stage == "awaiting_council"
+    await office.pass_to_council(nomination)
 
 
 async def voted_on_afresh_after_a_complaint(office: Office) -> None:
@@ -189,8 +184,7 @@ async def dossier_destroyed(office: Office) -> None:
     """Years later a case wakes once more: what its dossier tells of people goes, with its files, even
     where their store is away for a moment."""
     nomination = await office.bring_one("in_appraisal")
-    refusal = Refuse(office.standing, "Chưa đủ tiêu chuẩn", RefusalGround.STANDARDS)
-    await office.on(nomination, refusal)
+    await office.refuse(nomination, "Chưa đủ tiêu chuẩn", RefusalGround.STANDARDS)
     await office.is_told(FIRST, "nomination_refused")
     keep_dossier(office.paperwork.store)
     files = office.case(nomination).dossier
@@ -222,8 +216,7 @@ async def late_and_let_in(office: Office) -> None:
     by_office = WaiveLateness(office.standing, "Bưu điện chậm")
     with pytest.raises(NotAuthorised):
         await office.on(nomination, by_office)
-    waived = WaiveLateness(CHAIRMAN, "Bưu điện chậm")
-    case = await office.on(nomination, waived)
+    case = await office.on(nomination, WaiveLateness(CHAIRMAN, "Bưu điện chậm"))
     assert case.outcome == "lateness_waived"
     await office.appraise(nomination)
 

@@ -35,11 +35,8 @@ async def items_set_aside_beside_one_paper(office: Office) -> None:
     assert office.stage(back) == "in_appraisal"
     assert office.case(back).due_at is not None
     held = office.case(matter)
-    assert (held.stage, held.is_held, held.holds[0].cause) == (
-        "awaiting_council",
-        True,
-        HoldCause.PRESS,
-    )
+    assert (held.stage, held.is_held) == ("awaiting_council", True)
+    assert held.holds[0].cause == HoldCause.PRESS
     await office.vote(office.members[5:], [back, clear])
     await office.reaches(clear, "awaiting_decision")
     done = office.sitting(sitting)
@@ -98,8 +95,7 @@ async def voted_item_by_item(office: Office) -> None:
     ballot = await office.open_item(sitting, second)
     await office.vote(office.members[:6], [second])
     await office.vote(office.members[6:9], [])
-    close = CloseItem(office.secretary, ballot)
-    await office.act(f"sitting:{sitting}", close)
+    await office.act(f"sitting:{sitting}", CloseItem(office.secretary, ballot))
     await office.reaches(first, "awaiting_decision")
     await office.reaches(second, "not_recommended")
     done = await office.concludes(sitting)

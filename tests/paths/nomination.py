@@ -32,8 +32,7 @@ async def awarded(office: Office) -> None:
 
 async def returned_by_the_leader(office: Office) -> None:
     nomination = await office.bring_one("in_bloc")
-    back = ReturnForSupplement(office.leader, "Thiếu số liệu")
-    await office.on(nomination, back)
+    await office.on(nomination, ReturnForSupplement(office.leader, "Thiếu số liệu"))
     assert office.stage(nomination) == "returned"
     await office.is_told(FIRST, "nomination_returned")
     again = Resubmit(office.officer(FIRST), dossier=DOSSIER, remark="Đã bổ sung")
@@ -45,16 +44,14 @@ async def returned_by_the_leader(office: Office) -> None:
 async def returned_by_the_standing_body(office: Office) -> None:
     nomination = await office.bring_one("in_appraisal")
     due = office.case(nomination).due_at
-    back = ReturnForSupplement(office.standing, "Thiếu báo cáo")
-    held = await office.on(nomination, back)
+    held = await office.on(nomination, ReturnForSupplement(office.standing, "Thiếu báo cáo"))
     assert held.due_at is not None
     assert due is not None
     assert held.due_at < due, "the unit's own limit runs, and the appraisal's clock has stopped"
     again = Resubmit(office.officer(FIRST), dossier=DOSSIER, remark="Đã bổ sung")
     resumed = await office.on(nomination, again)
     assert (resumed.stage, resumed.due_at) == ("in_appraisal", due)
-    await office.appraise(nomination)
-    assert office.stage(nomination) == "awaiting_council"
+    await office.pass_to_council(nomination)
 
 
 async def withdrawn(office: Office, nomination: str) -> None:
@@ -149,7 +146,6 @@ async def quorum_missed_in_the_bloc(office: Office) -> None:
 
 async def refused_at_appraisal(office: Office) -> None:
     nomination = await office.bring_one("in_appraisal")
-    request = Refuse(office.standing, "Không đúng đối tượng")
-    await office.on(nomination, request)
+    await office.on(nomination, Refuse(office.standing, "Không đúng đối tượng"))
     assert office.stage(nomination) == "refused"
     await office.is_told(FIRST, "nomination_refused")

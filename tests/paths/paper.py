@@ -32,8 +32,7 @@ from workflows.messages import DecisionCase
 async def issued_on_paper(office: Office) -> None:
     """Prepared, signed, numbered, sealed and issued; its recipients hear of it last."""
     first, second, draft = await office.bring_to_signer()
-    await office.prepare(draft)
-    await office.put_name(draft)
+    await office.prepare_and_sign(draft)
     signed = office.decision(draft)
     assert (signed.stage, signed.number) == (DecisionStage.SIGNED, "")
     await office.number(draft)
@@ -116,10 +115,8 @@ async def changed_after_it_was_prepared(office: Office) -> None:
 async def sent_back_after_it_was_signed(office: Office) -> None:
     """Without a number it can still go back; the next draft takes the first number."""
     first, second, draft = await office.bring_to_signer()
-    await office.prepare(draft)
-    await office.put_name(draft)
-    back = SendBack(office.signer, "Sai căn cứ")
-    await office.act(f"decision:{draft}", back)
+    await office.prepare_and_sign(draft)
+    await office.act(f"decision:{draft}", SendBack(office.signer, "Sai căn cứ"))
     await office.reaches((first, second), "awaiting_decision")
     again = await office.award(first, second)
     numbers = [office.decision(one).number for one in (draft, again)]
@@ -129,8 +126,7 @@ async def sent_back_after_it_was_signed(office: Office) -> None:
 async def numbered_and_forgotten(office: Office) -> None:
     """The number stands in the book alone: the paper still gets it, once, and no other number."""
     first, _, draft = await office.bring_to_signer()
-    await office.prepare(draft)
-    await office.put_name(draft)
+    await office.prepare_and_sign(draft)
     written = await office.forget(office.decision(draft), Number(office.clerk))
     assert written.decision.numbered_paper is None
     # Another key: the workflow finds the act in the book, fills the number in, and refuses this one.
@@ -147,8 +143,7 @@ async def numbered_and_forgotten(office: Office) -> None:
 async def number_put_right(office: Office) -> None:
     """A mistyped number, twice over: the paper is filled in anew each time, then sealed."""
     first, _, draft = await office.bring_to_signer()
-    await office.prepare(draft)
-    await office.put_name(draft)
+    await office.prepare_and_sign(draft)
     await office.number(draft)
     papers = set()
     for number in (3100, 3128):
@@ -165,8 +160,7 @@ async def number_put_right(office: Office) -> None:
 async def withdrawn_after_it_was_signed(office: Office) -> None:
     """A unit that comes too late is told so at once, however long the clerk takes."""
     first, second, draft = await office.bring_to_signer()
-    await office.prepare(draft)
-    await office.put_name(draft)
+    await office.prepare_and_sign(draft)
     with pytest.raises(AlreadySigned):
         await office.withdraw(first)
     await office.number(draft)
@@ -203,8 +197,7 @@ async def signed_and_forgotten(office: Office) -> None:
 async def issued_and_forgotten(office: Office) -> None:
     """The issue stands in the book alone, and nobody sends it again: the watch makes it good."""
     first, second, draft = await office.bring_to_signer()
-    await office.prepare(draft)
-    await office.put_name(draft)
+    await office.prepare_and_sign(draft)
     records = office.database.records
     watch = ForgottenActs(records, office.client, office.repairs.bring_back)
     assert await watch.look(await office.now() + 2 * SETTLED_AFTER) == 0  # the signature is known

@@ -7,7 +7,6 @@ import pytest
 
 from suyton.domain.errors import EligibilityUnproven, NotEligible
 from suyton.domain.nomination.incidents import RefusalGround
-from suyton.domain.nomination.requests import Refuse
 from suyton.domain.record.record import Fact, Honour, Initiative, Rating, RatingLevel
 from suyton.domain.rules.terms import (
     CommendationKind,
@@ -60,8 +59,7 @@ async def appraised_with_record(office: Office) -> None:
     asks(office, RATED, unproven=Unproven.REFUSE)
     on_record(office, FIRST, Rating(2023, RatingLevel.GOOD))
     nomination = await office.bring_one("in_appraisal")
-    await office.appraise(nomination)
-    assert office.stage(nomination) == "awaiting_council"
+    await office.pass_to_council(nomination)
     facts = kept(office, nomination)
     assert (facts["verdict"], facts["verdict_ground"]) == ("eligible", "by_record")
 
@@ -84,8 +82,7 @@ async def not_appraised_unproven(office: Office) -> None:
         await office.appraise(nomination)
     assert office.stage(nomination) == "in_appraisal"
     on_record(office, FIRST, Rating(2023, RatingLevel.GOOD))
-    await office.appraise(nomination)
-    assert office.stage(nomination) == "awaiting_council"
+    await office.pass_to_council(nomination)
 
 
 async def not_appraised_against_the_record(office: Office) -> None:
@@ -96,8 +93,7 @@ async def not_appraised_against_the_record(office: Office) -> None:
     with pytest.raises(NotEligible, match=r"rating\.not_eligible"):
         await office.appraise(nomination)
     assert office.stage(nomination) == "in_appraisal"
-    refusal = Refuse(office.standing, "Chưa đủ tiêu chuẩn", RefusalGround.STANDARDS)
-    case = await office.on(nomination, refusal)
+    case = await office.refuse(nomination, "Chưa đủ tiêu chuẩn", RefusalGround.STANDARDS)
     assert (case.stage, case.outcome) == ("refused", "refused_standards")
 
 
@@ -107,8 +103,7 @@ async def refused_duplicate_achievement(office: Office) -> None:
     nomination = await _claim(office, FIRST, achievement_id=DEED)
     with pytest.raises(NotEligible, match=r"one_reward\.not_eligible"):
         await office.appraise(nomination)
-    refusal = Refuse(office.standing, "Đã khen thưởng", RefusalGround.STANDARDS)
-    case = await office.on(nomination, refusal)
+    case = await office.refuse(nomination, "Đã khen thưởng", RefusalGround.STANDARDS)
     assert (case.stage, case.outcome) == ("refused", "refused_duplicate_achievement")
 
 
@@ -123,8 +118,7 @@ async def refused_initiative_used(office: Office) -> None:
     second = await _claim(office, SECOND, initiatives=("sk-1",))
     with pytest.raises(NotEligible, match=r"initiative\.not_eligible"):
         await office.appraise(second)
-    refusal = Refuse(office.standing, "Sáng kiến đã dùng", RefusalGround.STANDARDS)
-    case = await office.on(second, refusal)
+    case = await office.refuse(second, "Sáng kiến đã dùng", RefusalGround.STANDARDS)
     assert (case.stage, case.outcome) == ("refused", "refused_initiative_used")
     assert office.case(first).stage == "awaiting_decision"
 

@@ -6,7 +6,6 @@ from unittest.mock import patch
 from uuid import uuid4
 
 import activities.subscriptions
-from suyton.domain.authority import Role
 from suyton.domain.letters import MailWish
 from suyton.domain.subscription import EndSubscription, Subscribe
 from suyton.payloads.cipher import Secrets
@@ -14,7 +13,7 @@ from suyton.persistence.accounts import Account
 from suyton.webhooks import with_fresh_key
 from tests.support.desk import FIRST
 from tests.support.office import Office
-from tests.support.people import person
+from tests.support.people import ADMINISTRATOR
 from workflows.letters import LettersWorkflow
 from workflows.portal import PortalWorkflow
 from workflows.reminders import RemindersWorkflow
@@ -33,15 +32,15 @@ async def book_looked_through(office: Office) -> None:
 
 async def told_what_happens(office: Office) -> None:
     """A system is subscribed that cannot be reached, spell after spell, until that is ended."""
-    keeper, now = person("quan-tri", (Role.ADMINISTRATOR, "bac-kan")), await office.now()
-    asked = with_fresh_key(Subscribe(keeper, "Văn thư", "https://127.0.0.1:1/"), Secrets())
+    now = await office.now()
+    asked = with_fresh_key(Subscribe(ADMINISTRATOR, "Văn thư", "https://127.0.0.1:1/"), Secrets())
     case = asked.subscription(f"s-{uuid4().hex[:10]}", "bac-kan", now)
     subscriptions = office.database.subscriptions
     subscriptions.do(case, asked, "begun", now, office.rulebook)
     with patch.object(activities.subscriptions, "SPELL", timedelta(seconds=1)):
         handle = await office.run(SubscriptionWorkflow.run, case.chain, case.id)
         await asyncio.sleep(3)
-        ended = EndSubscription(keeper, "Ngừng dùng")
+        ended = EndSubscription(ADMINISTRATOR, "Ngừng dùng")
         subscriptions.do(case, ended, "ended", await office.now(), office.rulebook)
         await handle.result()
     assert [one.answer for one in subscriptions.unsent(case.id).items] == ["inside"]

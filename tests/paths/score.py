@@ -18,8 +18,7 @@ from tests.support.office import Office
 
 
 async def adopt_table(office: Office, table: ScoreTable = TABLE, reason: str = "") -> None:
-    request = adopting(office.leader, table, reason)
-    await office.act(office.round_chain, request)
+    await office.act(office.round_chain, adopting(office.leader, table, reason))
 
 
 async def fill(office: Office, unit: str, points: Mapping[str, str], version: int) -> None:
@@ -27,11 +26,23 @@ async def fill(office: Office, unit: str, points: Mapping[str, str], version: in
     await office.act(office.round_chain, request)
 
 
+async def fill_all(office: Office, version: int) -> None:
+    for place, unit in enumerate(office.units):
+        await fill(office, unit, own(place), version)
+
+
 async def check(
     office: Office, unit: str, by: str, checked: tuple[SheetLine, ...], version: int
 ) -> None:
     request = CrossCheckSheet(office.officer(by), unit, by, version, checked)
     await office.act(office.round_chain, request)
+
+
+async def settle_scores(office: Office, version: int) -> None:
+    """The conference takes a point from the second unit, and adopts the rest as it stands."""
+    change = SheetLine("I.2", Decimal(19), "Hội nghị trừ một điểm")
+    finals = tuple(FinalSheet(unit, (change,) if unit == SECOND else ()) for unit in office.units)
+    await office.act(office.round_chain, AdoptSheets(office.leader, version, finals))
 
 
 async def scored_by_table(office: Office) -> None:
@@ -48,17 +59,12 @@ async def scored_by_table(office: Office) -> None:
     typed = SubmitSelfScore(office.officer(FIRST), FIRST, Decimal(98))
     with pytest.raises(ScoredByTable):
         await office.act(office.round_chain, typed)
-    for place, unit in enumerate(office.units):
-        await fill(office, unit, own(place), 2)
+    await fill_all(office, 2)
     lower = own(0) | {"I.1": "57.5"}
     with pytest.raises(CriterionUnexplained):
         await check(office, FIRST, SECOND, lines(lower), 2)
     await check(office, FIRST, SECOND, lines(lower, {"I.1": "Một chỉ tiêu chậm"}), 2)
-    change = SheetLine("I.2", Decimal(19), "Hội nghị trừ một điểm")
-    changed = {SECOND: (change,)}
-    finals = tuple(FinalSheet(unit, changed.get(unit, ())) for unit in office.units)
-    request = AdoptSheets(office.leader, 2, finals)
-    await office.act(office.round_chain, request)
+    await settle_scores(office, 2)
     _three_are_kept(office)
     await office.open_ballot()
     await office.reaches(flags[0], "in_ballot")
@@ -75,16 +81,13 @@ async def checked_as_assigned(office: Office) -> None:
     next_in_turn = proposed_checks(office.round)
     await office.act(office.round_chain, AssignChecks(office.leader, next_in_turn))
     checker = {one.unit_id: one.by_unit_id for one in next_in_turn}
-    for place, unit in enumerate(office.units):
-        await fill(office, unit, own(place), 1)
+    await fill_all(office, 1)
     with pytest.raises(CheckedByAnother):
         await check(office, FIRST, SECOND, lines(own(0)), 1)
     lower = lines(own(0) | {"I.1": "57.5"}, {"I.1": "Một chỉ tiêu chậm"})
     await check(office, FIRST, checker[FIRST], lower, 1)
     await check(office, SECOND, checker[SECOND], lines(own(1)), 1)
-    change = SheetLine("I.2", Decimal(19), "Hội nghị trừ một điểm")
-    finals = tuple(FinalSheet(unit, (change,) if unit == SECOND else ()) for unit in office.units)
-    await office.act(office.round_chain, AdoptSheets(office.leader, 1, finals))
+    await settle_scores(office, 1)
     now = await office.now()
 
     def told(unit: str, code: str) -> list[tuple[str, ...]]:
@@ -105,16 +108,11 @@ async def checked_as_assigned(office: Office) -> None:
 
 def _three_are_kept(office: Office) -> None:
     """The totals are those of the sheets, and each sheet is found under the name the state has."""
-    records = office.database.records
-    round_ = records.round(office.round_id)
-    first, second = round_.scores[:2]
-    assert (first.self_score, first.cross_score, first.final_score) == (
-        Decimal("99.0"),
-        Decimal("98.5"),
-        Decimal("98.5"),
-    )
+    first, second = office.round.scores[:2]
+    assert first.self_score == Decimal("99.0")
+    assert first.cross_score == first.final_score == Decimal("98.5")
     assert (second.self_score, second.final_score) == (Decimal("98.0"), Decimal("97.0"))
-    sheets = records.score_sheets(round_)
+    sheets = office.database.records.score_sheets(office.round)
     assert len(sheets) == 2 * len(office.units) + 1
     for kind, kept in (
         (SheetKind.SELF, first.self_sheet),

@@ -27,11 +27,8 @@ async def voted_on_again_in_the_bloc(office: Office) -> None:
     await office.vote_again(ballot_id, office.officers, {first: len(UNITS), second: 1})
     await office.reaches(first, "acclaimed")
     await office.reaches(second, "not_acclaimed")
-    tally = office.round.tally
-    assert [(line.yes, line.ballot_id) for line in tally.lines] == [
-        (len(UNITS), ballot_id),
-        (1, ballot_id),
-    ]
+    counted = [(line.yes, line.ballot_id) for line in office.round.tally.lines]
+    assert counted == [(len(UNITS), ballot_id), (1, ballot_id)]
     with pytest.raises(WrongStage):
         await office.hold_second_ballot(office.round_chain, office.leader)
     await office.send_up(first)

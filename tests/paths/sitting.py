@@ -23,8 +23,7 @@ async def held_while_the_bloc_votes(office: Office) -> None:
     with pytest.raises(CaseHeld):
         await office.appraise(nomination)
     await office.close_hold(nomination)
-    await office.appraise(nomination)
-    assert office.stage(nomination) == "awaiting_council"
+    await office.pass_to_council(nomination)
 
 
 async def held_while_the_council_votes(office: Office) -> None:

@@ -32,13 +32,9 @@ async def passed_by_mistake(office: Office) -> None:
     receipt = await office.act(chain, TakeBack(office.standing, "Nhầm hồ sơ"), key="once")
     assert await office.act(chain, TakeBack(office.standing, "Nhầm hồ sơ"), key="once") == receipt
     after = office.case(nomination)
-    assert (after.stage, after.due_at, after.outcome) == (
-        before.stage,
-        before.due_at,
-        before.outcome,
-    )
-    await office.appraise(nomination)
-    assert office.stage(nomination) == "awaiting_council"
+    assert (after.stage, after.outcome) == (before.stage, before.outcome)
+    assert after.due_at == before.due_at
+    await office.pass_to_council(nomination)
 
 
 async def returned_by_mistake(office: Office) -> None:
@@ -64,8 +60,7 @@ async def refused_by_mistake(office: Office) -> None:
     await office.wake(nomination, TakeBack(office.standing, "Nhầm hồ sơ"))
     assert office.stage(nomination) == "in_appraisal"
     await office.is_told(FIRST, "act_taken_back")
-    await office.appraise(nomination)
-    assert office.stage(nomination) == "awaiting_council"
+    await office.pass_to_council(nomination)
 
 
 async def drafted_by_mistake(office: Office) -> None:

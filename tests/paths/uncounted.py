@@ -24,8 +24,7 @@ async def key_lost_in_the_bloc(office: Office) -> None:
     await _is_told_once(office)
     await office.environment.sleep(A_DAY)
     await office.reaches(nomination, "in_bloc")
-    case = office.case(nomination)
-    assert case.outcome == "ballot_uncounted"
+    assert office.case(nomination).outcome == "ballot_uncounted"
     void = office.database.records.ballot(ballot_id)
     assert (void.stage, void.tally) == (BallotStage.VOID, None)
     await office.put_to_vote(nomination)

@@ -27,11 +27,10 @@ async def renamed_before_the_signature(office: Office) -> None:
     office.database.units.rename(FIRST, name, office.standing, "renamed", now)
     await office.sign(decision)
     await office.reaches(nomination, "awarded")
-    records = office.database.records
-    (recipient,) = records.decision(decision).recipients
+    (recipient,) = office.decision(decision).recipients
     assert recipient.unit_name == "Sở Dân tộc và Tôn giáo"
     assert recipient.name_at_achievement == "Ban Dân tộc"
-    assert records.nomination(nomination).unit_name == FIRST
+    assert office.case(nomination).unit_name == FIRST
 
 
 async def merged_and_carried_on(office: Office) -> None:
@@ -46,8 +45,7 @@ async def merged_and_carried_on(office: Office) -> None:
     yesterday = now.astimezone(HANOI).date() - timedelta(days=1)
     ending = UnitEnding(yesterday, "7/NQ-HĐND", SECOND)
     office.database.units.end(FIRST, ending, office.standing, "merged", now)
-    request = Withdraw(officer_of(office, SECOND), "Đơn vị đã sáp nhập")
-    await office.on(nomination, request)
+    await office.on(nomination, Withdraw(officer_of(office, SECOND), "Đơn vị đã sáp nhập"))
     assert office.stage(nomination) == "withdrawn"
     entered = office.database.records.chain(f"nomination:{nomination}")[-1].entry
     assert (entered.account_id, entered.on_behalf_of) == (SECOND, FIRST)
@@ -63,11 +61,9 @@ async def led_by_the_year(office: Office) -> None:
     extension = ExtendScoring(next_leader, await office.soon(days=30), "Chậm")
     with pytest.raises(NotAuthorised):
         await office.act(office.round_chain, extension)
-    giving_back = ReturnForSupplement(leader, "Thiếu số liệu")
-    await office.on(nomination, giving_back)
+    await office.on(nomination, ReturnForSupplement(leader, "Thiếu số liệu"))
     await office.score()
-    reporting = ReportRound(leader, remark="Không có đề nghị nào")
-    await office.act(office.round_chain, reporting)
+    await office.act(office.round_chain, ReportRound(leader, remark="Không có đề nghị nào"))
     await office.reaches(nomination, "not_acclaimed")
 
 

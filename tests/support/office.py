@@ -20,9 +20,9 @@ from suyton.domain.decision.certificates import seal_of
 from suyton.domain.decision.decision import Decision, recipients_of
 from suyton.domain.decision.requests import Draft, Issue, IssueOnPaper, Number, Prepare, Sign
 from suyton.domain.documents import DocumentReference
-from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
+from suyton.domain.nomination.incidents import HoldCause, HoldConclusion, RefusalGround
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.requests import CloseHold, OpenHold, PassAppraisal
+from suyton.domain.nomination.requests import CloseHold, OpenHold, PassAppraisal, Refuse
 from suyton.domain.round import requests as round_requests
 from suyton.domain.rules.terms import Station
 from suyton.domain.sitting import requests as sitting_requests
@@ -154,6 +154,14 @@ class Office(BlocDesk):
         return decision_id
 
     # --- the standing body -------------------------------------------------------------------------
+
+    async def pass_to_council(self, nomination: str) -> None:
+        """Nothing stands in the way of its appraisal any more."""
+        await self.appraise(nomination)
+        assert self.stage(nomination) == "awaiting_council"
+
+    async def refuse(self, nomination: str, reason: str, ground: RefusalGround) -> Nomination:
+        return await self.on(nomination, Refuse(self.standing, reason, ground))
 
     async def hold(self, nomination: str) -> Nomination:
         request = OpenHold(self.standing, HoldCause.INSPECTION, "Đang thanh tra")
@@ -295,10 +303,14 @@ class Office(BlocDesk):
         request = IssueOnPaper(self.clerk, number, today, **terms)
         return await self.act(f"decision:{decision_id}", request)
 
-    async def sign(self, decision_id: str, by: Actor | None = None) -> Receipt:
-        """The whole way of a paper: prepared, signed, numbered, sealed and issued."""
+    async def prepare_and_sign(self, decision_id: str, by: Actor | None = None) -> None:
+        """The signer's part of a paper's way; it then waits for its number."""
         await self.prepare(decision_id, by)
         await self.put_name(decision_id, by)
+
+    async def sign(self, decision_id: str, by: Actor | None = None) -> Receipt:
+        """The whole way of a paper: prepared, signed, numbered, sealed and issued."""
+        await self.prepare_and_sign(decision_id, by)
         await self.number(decision_id)
         return await self.issue(decision_id)
 
@@ -306,11 +318,12 @@ class Office(BlocDesk):
         self, decision_id: str, which: str, field_name: str, holder: str
     ) -> DocumentReference:
         """One of the decision's files with a signature of ``holder`` added, in the store."""
-        paper: DocumentReference = getattr(self.decision(decision_id), which)
-        with self.paperwork.store.open(paper.sha256) as content:
-            before = content.read()
-        after = signed_by(before, field_name, certificate_of(holder).fingerprint)
-        return self.keep(after)
+        before = self.read(getattr(self.decision(decision_id), which))
+        return self.keep(signed_by(before, field_name, certificate_of(holder).fingerprint))
+
+    def read(self, file: DocumentReference) -> bytes:
+        with self.paperwork.store.open(file.sha256) as content:
+            return content.read()
 
     def keep(self, content: bytes) -> DocumentReference:
         """A file in the store."""

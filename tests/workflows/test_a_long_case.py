@@ -1,6 +1,5 @@
 """One case that lives through a change of law, of its unit's name, of the wage and of its signer."""
 
-from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date, datetime, timedelta
 from pathlib import Path
@@ -114,18 +113,9 @@ async def reassigned(office: Office, decision: str) -> None:
         "pc-2", "bac-kan", CHAIRMAN.account_id, office.signer.account_id, LONG_AGO
     )
     office.database.accounts.assign(assignment, CHAIRMAN, "given-2", now)
-    other = Reassign(
-        office.standing,
-        office.signer.account_id,
-        "Hết phân công",
-        office.signer.name,
-    )
+    other = Reassign(office.standing, office.signer.account_id, "Hết phân công", office.signer.name)
     await office.act(f"decision:{decision}", other)
     await office.sign(decision)
-
-
-def tags(office: Office, chain: str) -> Sequence[str]:
-    return [one.entry.tag for one in office.database.records.chain(chain)]
 
 
 def check_issued(issued: Decision) -> None:
@@ -182,7 +172,7 @@ async def test_a_case_keeps_its_rules_while_law_name_wage_and_signer_change(
 
         issued = sqlite_database.records.decision(decision)
         check_issued(issued)
-        assert tags(office, issued.chain) == [
+        assert [one.entry.tag for one in sqlite_database.records.chain(issued.chain)] == [
             "standing:decision:drafted",
             "standing:decision:reassigned",
             "signer:decision:prepared",

@@ -1,19 +1,14 @@
 """With a key, Temporal's own copy of a case tells nobody what was said in it."""
 
 import pytest
-from temporalio.client import Client
-from temporalio.testing import WorkflowEnvironment
 
 from suyton.domain.errors import AlreadyProposed
 from suyton.domain.nomination.requests import Propose
-from suyton.payloads.codec import encrypting
-from suyton.payloads.converter import DATA_CONVERTER
-from suyton.payloads.keys import PayloadKeys
 from tests.fixtures.offices import office_on
 from tests.support.desk import FIRST
 from tests.support.office import Office
+from tests.workflows.test_rules_by_sum import ENCRYPTING, speaking
 
-KEYS = PayloadKeys({"k1": b"1" * 32})
 REASON = "Đang thanh tra"
 
 
@@ -31,10 +26,7 @@ async def history_kept(office: Office, nomination: str) -> bytes:
 async def test_a_history_shows_what_was_said_only_where_there_is_no_key(
     dev_server, database, is_sealed
 ):
-    config = dev_server.client.config()
-    if is_sealed:
-        config["data_converter"] = encrypting(DATA_CONVERTER, KEYS)
-    environment = WorkflowEnvironment.from_client(Client(**config))
+    environment = speaking(dev_server, ENCRYPTING) if is_sealed else dev_server
     async with office_on(environment, database) as office:
         nomination = await office.bring_one("in_appraisal")
         case = await office.hold(nomination)

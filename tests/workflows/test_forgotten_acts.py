@@ -47,8 +47,7 @@ async def test_the_same_act_sent_again_is_answered_with_its_first_receipt(office
 async def test_another_act_is_judged_by_the_state_that_the_forgotten_one_left(office):
     await office.open_round()
     name = await office.propose(UNITS[0])
-    leaving = Withdraw(office.officer(UNITS[0]), "Đơn vị xin rút")
-    await office.forget(office.case(name), leaving)
+    await office.forget(office.case(name), Withdraw(office.officer(UNITS[0]), "Đơn vị xin rút"))
     request = ReturnForSupplement(office.leader, "Thiếu chữ ký")
     with pytest.raises(WrongStage):
         await office.on(name, request)
@@ -60,8 +59,7 @@ async def test_a_forgotten_proposal_goes_its_way_once_the_unit_asks_again(office
     await office.open_round()
     unit = office.officer(UNITS[0])
     new = office.draft_nomination(UNITS[0], "provincial_certificate_of_merit", await office.now())
-    proposing = Propose(unit, "Thành tích", DOSSIER)
-    await office.forget(new, proposing)
+    await office.forget(new, Propose(unit, "Thành tích", DOSSIER))
     assert await office.propose(UNITS[0], key="forgotten") == new.id
     assert len(office.database.records.chain(new.chain)) == 1
     await office.score()
@@ -83,8 +81,7 @@ async def test_a_forgotten_opening_of_the_ballot_is_made_good_by_the_next_act(of
 
 async def test_a_nomination_that_has_forgotten_its_appraisal_stays_on_the_agenda(office):
     name = await office.bring_one("in_appraisal")
-    passing = PassAppraisal(office.standing, "Đủ hồ sơ")
-    await office.forget(office.case(name), passing)
+    await office.forget(office.case(name), PassAppraisal(office.standing, "Đủ hồ sơ"))
     sitting = await office.put_on_agenda(name)
     assert [one.nomination_id for one in office.sitting(sitting).agenda] == [name]
 
@@ -97,8 +94,7 @@ async def test_a_case_that_was_asked_while_no_worker_was_there_still_looks_in_th
     async with at_work(office):
         name = await office.bring_one("in_appraisal")
         known = sqlite_database.records.nomination(name)
-        passing = PassAppraisal(office.standing, "Đủ hồ sơ")
-        await office.forget(known, passing)
+        await office.forget(known, PassAppraisal(office.standing, "Đủ hồ sơ"))
     case = office.client.get_workflow_handle(known.chain)
     questions = [asyncio.create_task(case.query("known")) for _ in range(9)]
     await asyncio.sleep(0.5)

@@ -11,8 +11,7 @@ from tests.support.desk import UNITS
 
 async def test_a_forgotten_second_ballot_still_gets_its_box_and_its_count(office):
     first, second = await tie_in_bloc(office, TieRule.CASTING, second_ballots=1)
-    holding = HoldSecondBallot(office.leader, await office.soon(days=1))
-    await office.forget(office.round, holding)
+    await office.forget(office.round, HoldSecondBallot(office.leader, await office.soon(days=1)))
     with pytest.raises(WrongStage):  # another one, of which the book knows better
         await office.hold_second_ballot(office.round_chain, office.leader)
     said = {first: 1, second: len(UNITS)}
@@ -27,6 +26,5 @@ async def test_none_is_held_where_a_withdrawal_has_made_room(office):
     await office.withdraw(second)
     with pytest.raises(NoSecondBallot):
         await office.hold_second_ballot(office.round_chain, office.leader)
-    chosen = BreakTie(office.leader, (first,), WHY)
-    await office.act(office.round_chain, chosen)
+    await office.act(office.round_chain, BreakTie(office.leader, (first,), WHY))
     await office.reaches(first, "acclaimed")

@@ -15,17 +15,15 @@ from suyton.domain.errors import BallotKeyMissing, DocumentDamaged, StoreFull
 from suyton.sealing.key_folder import FolderKeys
 from tests.fixtures.offices import office_on
 from tests.support.waiting import until
-from tests.workflows.test_real_papers import Desk, desk  # noqa: F401
+from tests.workflows.test_real_papers import desk  # noqa: F401
 from workflows.messages import Unheard
 
 
-async def test_signing_and_issuing_go_on_once_the_store_is_well(
-    desk,  # noqa: F811
-    monkeypatch,
-):
-    def full(*_: object) -> object:
-        raise StoreFull
+def full(*_: object) -> object:
+    raise StoreFull
 
+
+async def test_signing_and_issuing_go_on_once_the_store_is_well(desk, monkeypatch):  # noqa: F811
     def unread(*_: object) -> object:
         raise DocumentDamaged(sha256="x")
 
@@ -43,13 +41,7 @@ async def test_signing_and_issuing_go_on_once_the_store_is_well(
     assert desk.now.stage is DecisionStage.ISSUED
 
 
-async def test_a_number_is_filled_in_by_itself_once_there_is_room(
-    desk,  # noqa: F811
-    monkeypatch,
-):
-    def full(*_: object) -> object:
-        raise StoreFull
-
+async def test_a_number_is_filled_in_by_itself_once_there_is_room(desk, monkeypatch):  # noqa: F811
     await desk.sign()
     running = desk.office.client.get_workflow_handle(desk.now.chain)
     with monkeypatch.context() as meanwhile:

@@ -1,7 +1,5 @@
 """The portal is told by a schedule: each run goes on where the last one ended."""
 
-import asyncio
-
 from temporalio.client import (
     Schedule,
     ScheduleActionExecutionStartWorkflow,
@@ -13,6 +11,7 @@ from temporalio.client import (
 from tests.persistence import samples
 from tests.support.plain_papers import plain_paperwork
 from tests.support.small_portal import PlainPortal
+from tests.support.waiting import until
 from worker import build_worker
 from workflows.portal import PortalWorkflow
 
@@ -29,12 +28,8 @@ async def test_each_run_goes_on_where_the_last_one_ended(dev_server, sqlite_data
         before = (await schedule.describe()).info.num_actions
         # The schedule may not have heard yet that the last run ended: this one waits for that.
         await schedule.trigger(overlap=ScheduleOverlapPolicy.BUFFER_ONE)
-        while True:
-            info = (await schedule.describe()).info
-            if info.num_actions > before:
-                break
-            await asyncio.sleep(0.05)
-        run = info.recent_actions[-1].action
+        begun = await until(schedule.describe, lambda now: now.info.num_actions > before)
+        run = begun.info.recent_actions[-1].action
         assert isinstance(run, ScheduleActionExecutionStartWorkflow)
         handle = client.get_workflow_handle(
             run.workflow_id, run_id=run.first_execution_run_id, result_type=int

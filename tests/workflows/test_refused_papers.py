@@ -4,7 +4,6 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.authority import Role
 from suyton.domain.decision.certificates import seal_of
 from suyton.domain.decision.decision import DecisionStage
 from suyton.domain.decision.requests import Issue, Sign, StrikeRecipient
@@ -25,7 +24,7 @@ from suyton.domain.errors import (
 )
 from suyton.ports.documents import SEAL, SIGNATURE
 from tests.support.office import Office
-from tests.support.people import person
+from tests.support.people import CHAIRMAN
 from tests.support.plain_papers import PlainChecker, certificate_of, signed_by
 
 SEALED_BY = seal_of("bac-kan")
@@ -42,20 +41,15 @@ FILES: dict[str, type[DomainError]] = {
 def spoilt(office: Office, before: DocumentReference, how: str, field: str) -> DocumentReference:
     """A file that is not ``before`` with the signature that is asked for."""
     other, own = (SEAL, "pho-chu-tich") if field == SIGNATURE else (SIGNATURE, SEALED_BY)
-    with office.paperwork.store.open(before.sha256) as content:
-        paper = content.read()
-    by = certificate_of(own).fingerprint
-    return office.keep(
-        {
-            "unsigned": paper,
-            "altered": signed_by(paper.replace(b"\n", b" \n", 1), field, by),
-            "another file": signed_by(b"Another paper\n", field, by),
-            "another's certificate": signed_by(
-                paper, field, certificate_of("chu-tich").fingerprint
-            ),
-            "in the other's place": signed_by(paper, other, by),
-        }[how]
-    )
+    paper, by = office.read(before), certificate_of(own).fingerprint
+    files = {
+        "unsigned": paper,
+        "altered": signed_by(paper.replace(b"\n", b" \n", 1), field, by),
+        "another file": signed_by(b"Another paper\n", field, by),
+        "another's certificate": signed_by(paper, field, certificate_of("chu-tich").fingerprint),
+        "in the other's place": signed_by(paper, other, by),
+    }
+    return office.keep(files[how])
 
 
 async def refused_signature(
@@ -63,9 +57,8 @@ async def refused_signature(
 ) -> None:
     """The signature is refused, and everything is as it was."""
     before = office.decision(draft)
-    request = Sign(office.signer, document)
     with pytest.raises(wanted):
-        await office.act(f"decision:{draft}", request)
+        await office.act(f"decision:{draft}", Sign(office.signer, document))
     assert office.decision(draft) == before
 
 
@@ -74,9 +67,8 @@ async def refused_seal(
 ) -> None:
     """The seal is refused; the decision keeps its number, and is not issued."""
     before = office.decision(draft)
-    request = Issue(office.clerk, document)
     with pytest.raises(wanted):
-        await office.act(f"decision:{draft}", request)
+        await office.act(f"decision:{draft}", Issue(office.clerk, document))
     after = office.decision(draft)
     assert after == before
     assert (after.stage, after.number) == (DecisionStage.NUMBERED, "01/QĐ-UBND")
@@ -146,14 +138,11 @@ async def test_a_signature_without_office_or_assignment_spends_no_number(office)
     await office.prepare(draft)
     signed = office.with_signature(draft, "paper", SIGNATURE, "pho-chu-tich")
     before = office.decision(draft)
-    others: dict[type[DomainError], Office] = {
-        NotTheSigner: _with_signer(office, "chu-tich", Role.CHAIRMAN),
-        NotAuthorised: _with_signer(office, "van-thu", Role.RECORDS_CLERK),
-    }
-    for wanted, other in others.items():
-        await refused_signature(other, draft, wanted, signed)
+    chairman, clerk = replace(office, signer=CHAIRMAN), replace(office, signer=office.clerk)
+    await refused_signature(chairman, draft, NotTheSigner, signed)
+    await refused_signature(clerk, draft, NotAuthorised, signed)
     with pytest.raises(NotTheSigner):  # the office may prepare the file; another signer may not
-        await others[NotTheSigner].prepare(draft)
+        await chairman.prepare(draft)
     with pytest.raises(WrongStage):
         await office.number(draft)
     office.revoke_assignment(await office.now())
@@ -163,8 +152,7 @@ async def test_a_signature_without_office_or_assignment_spends_no_number(office)
 
 async def test_only_the_records_clerk_numbers_and_issues(office):
     _, _, draft = await office.bring_to_signer()
-    await office.prepare(draft)
-    await office.put_name(draft)
+    await office.prepare_and_sign(draft)
     signed = office.decision(draft)
     usurpers = (office.signer, office.standing, office.secretary)
     for usurper in usurpers:
@@ -176,7 +164,3 @@ async def test_only_the_records_clerk_numbers_and_issues(office):
         with pytest.raises(NotAuthorised):
             await replace(office, clerk=usurper).issue(draft)
     assert office.decision(draft).stage is DecisionStage.NUMBERED
-
-
-def _with_signer(office: Office, account_id: str, role: Role) -> Office:
-    return replace(office, signer=person(account_id, (role, "bac-kan")))

@@ -70,9 +70,7 @@ async def test_no_case_goes_on_by_rules_that_were_lost_or_changed(sqlite_databas
         await naming_rules(DATA_CONVERTER, sqlite_database.rulebooks).decode(named)
 
 
-async def test_a_register_that_was_put_back_is_given_the_rules_again(
-    sqlite_database,
-):
+async def test_a_register_that_was_put_back_is_given_the_rules_again(sqlite_database):
     converter = naming_rules(DATA_CONVERTER, sqlite_database.rulebooks)
     await converter.encode([CASE])
     with sqlite_database.engine.begin() as connection:

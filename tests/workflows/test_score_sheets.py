@@ -4,12 +4,11 @@ from decimal import Decimal
 
 from temporalio.contrib.pydantic import pydantic_data_converter
 
-from bench.year.sheets import PROOF, TABLE, lines, own
+from bench.year.sheets import PROOF, lines, own
 from suyton.domain.round.score_table import Criterion, FinalSheet, ScoreTable, SheetLine
-from suyton.domain.round.sheets import AdoptSheets, CrossCheckSheet, SubmitSelfSheet
+from suyton.domain.round.sheets import AdoptSheets, SubmitSelfSheet
 from tests.fixtures.offices import office_on
-from tests.paths.score import fill
-from tests.support.acting import adopting
+from tests.paths.score import adopt_table, check, fill, fill_all
 
 CRITERIA, UNITS = 60, 12
 STATE_AT_MOST_BYTES = 60_000
@@ -38,20 +37,16 @@ def size_of(value: object) -> int:
 async def test_sixty_criteria_of_twelve_units_keep_the_state_small(office):
     office.units = tuple(f"don-vi-{number}" for number in range(UNITS))
     await office.open_round()
-    table = adopting(office.leader, LARGE)
-    await office.act(office.round_chain, table)
+    await adopt_table(office, LARGE)
     filled = tuple(SheetLine(one.code, Decimal("1.5"), "", (PROOF,)) for one in LARGE.criteria)
     why = "Minh chứng chưa đủ theo hướng dẫn của khối"
     checked = tuple(SheetLine(one.code, Decimal("1.4"), why) for one in LARGE.criteria)
     for unit in office.units:
-        own_sheet = SubmitSelfSheet(office.officer(unit), unit, 1, filled)
-        await office.act(office.round_chain, own_sheet)
+        await office.act(office.round_chain, SubmitSelfSheet(office.officer(unit), unit, 1, filled))
     for unit, by in zip(office.units, office.units[1:] + office.units[:1], strict=True):
-        check = CrossCheckSheet(office.officer(by), unit, by, 1, checked)
-        await office.act(office.round_chain, check)
+        await check(office, unit, by, checked, 1)
     finals = tuple(FinalSheet(unit) for unit in office.units)
-    adoption = AdoptSheets(office.leader, 1, finals)
-    await office.act(office.round_chain, adoption)
+    await office.act(office.round_chain, AdoptSheets(office.leader, 1, finals))
     round_ = office.round
     assert {line.final_score for line in round_.scores} == {Decimal("84.00")}
     assert size_of(round_) < STATE_AT_MOST_BYTES
@@ -65,14 +60,11 @@ async def test_a_round_that_goes_on_as_new_still_knows_its_table_and_sheets(
 ):
     async with office_on(dev_server, sqlite_database, history_limit_events=12) as office:
         await office.open_round()
-        table = adopting(office.leader, TABLE)
-        await office.act(office.round_chain, table)
-        for place, unit in enumerate(office.units):
-            await fill(office, unit, own(place), 1)
+        await adopt_table(office)
+        await fill_all(office, 1)
         first, second = office.units[:2]
         lower = lines(own(0) | {"I.1": "57"}, {"I.1": "Chậm"})
-        check = CrossCheckSheet(office.officer(second), first, second, 1, lower)
-        await office.act(office.round_chain, check)
+        await check(office, first, second, lower, 1)
         described = await office.client.get_workflow_handle(office.round_chain).describe()
         assert described.run_id not in office.started, "another run holds the case by now"
         round_ = office.round
@@ -82,11 +74,9 @@ async def test_a_round_that_goes_on_as_new_still_knows_its_table_and_sheets(
 
 async def test_a_sheet_that_its_workflow_forgot_is_taken_up_from_the_register(office):
     await office.open_round()
-    table = adopting(office.leader, TABLE)
-    await office.act(office.round_chain, table)
+    await adopt_table(office)
     first, second = office.units[:2]
-    officer = office.officer(first)
-    sheet = SubmitSelfSheet(officer, first, 1, lines(own(0)))
+    sheet = SubmitSelfSheet(office.officer(first), first, 1, lines(own(0)))
     written = await office.forget(office.round, sheet)
     await fill(office, second, own(1), 1)
     round_ = office.round
@@ -94,6 +84,5 @@ async def test_a_sheet_that_its_workflow_forgot_is_taken_up_from_the_register(of
     receipt = await office.act(office.round_chain, sheet, key="forgotten")
     assert receipt == written
     lower = lines(own(0) | {"I.1": "57"}, {"I.1": "Chậm"})
-    check = CrossCheckSheet(office.officer(second), first, second, 1, lower)
-    await office.act(office.round_chain, check)
+    await check(office, first, second, lower, 1)
     assert list(office.database.records.broken_links()) == []

@@ -3,7 +3,7 @@
 import base64
 import hashlib
 import logging
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager, closing
 from dataclasses import dataclass, field
 from functools import partial
@@ -79,7 +79,7 @@ class Polling:
     def ballot_id(self) -> str:
         return f"{self.office.round_id}.b1"
 
-    async def cast(self, voter: str, said: dict[str, str]) -> httpx.Response:
+    async def cast(self, voter: str, said: Mapping[str, str]) -> httpx.Response:
         """Send a paper and keep the whole answer, as a person may keep a picture of it."""
         caller = await program(self.site, voter)
         answer = await caller.act(f"/ballots/{self.ballot_id}/papers", {"choices": said})
@@ -172,26 +172,23 @@ def givers_away(papers: dict[str, Choices], size: int) -> set[bytes]:
 async def refused(polling: Polling, papers: dict[str, Choices]) -> None:
     """Papers that do not go in, each with real choices on it."""
     first, second, *_ = polling.office.units
-    whole = {name: str(said) for name, said in papers[first].items()}
+    whole = dict(papers[first])
     cut_short = dict(islice(whole.items(), 2))
     assert code(await polling.cast(first, cut_short)) == (422, "paper_incomplete")
     assert code(await polling.cast(first, whole | {"nobody": "yes"})) == (422, "paper_foreign")
     mangled = whole | {next(iter(whole)): "maybe"}
     assert code(await polling.cast(first, mangled)) == (422, "request_invalid")
     assert code(await polling.cast("so-noi-vu", whole)) == (403, "not_on_roll")
-    other = {name: str(said) for name, said in papers[second].items()}
     await put_in(polling, first, papers)
-    assert code(await polling.cast(first, other)) == (409, "already_voted")
+    assert code(await polling.cast(first, papers[second])) == (409, "already_voted")
 
 
 async def put_in(polling: Polling, voter: str, papers: dict[str, Choices]) -> None:
-    answer = await polling.cast(voter, {name: str(said) for name, said in papers[voter].items()})
+    answer = await polling.cast(voter, papers[voter])
     assert answer.status_code == 200, answer.text
 
 
-async def test_nothing_that_is_kept_of_a_secret_ballot_ties_a_choice_to_a_voter(
-    polling,
-):
+async def test_nothing_that_is_kept_of_a_secret_ballot_ties_a_choice_to_a_voter(polling):
     office, database = polling.office, polling.database
     papers = papers_of(office)
     assert len({tuple(choices.values()) for choices in papers.values()}) == len(office.units)
@@ -266,9 +263,7 @@ def test_the_search_finds_what_would_tell(planted):
         check_silent([*silent, b"u1|" + planted], telling)
 
 
-def test_over_many_ballots_a_voters_paper_comes_out_at_every_place(
-    sqlite_database,
-):
+def test_over_many_ballots_a_voters_paper_comes_out_at_every_place(sqlite_database):
     """Neither the order of casting, nor that of the roll, nor that of the sums is that of the papers."""
     box, patterns = sqlite_database.box, list(product(Choice, repeat=2))
     met: set[tuple[int, int]] = set()

@@ -23,11 +23,9 @@ async def test_a_case_and_what_it_lies_with_tell_who_is_awaited(dev_server, data
         flag = await office.propose("ban-dan-toc", FLAG)
         case, bloc_year = f"nomination:{flag}", f"round:{office.round_id}"
         await office.score()
-        assert await waits_for(office, bloc_year) == (
-            "adopted",
-            "the leader to open the ballot",
-            {"open_ballot"},
-        )
+        stage, whom, acts = await waits_for(office, bloc_year)
+        assert (stage, acts) == ("adopted", {"open_ballot"})
+        assert whom == "the leader to open the ballot"
         await office.put_to_vote(flag)
         in_ballot = await status(office, case)
         assert (in_ballot.stage, in_ballot.lies_with) == ("in_ballot", bloc_year)
@@ -51,8 +49,7 @@ async def test_a_case_and_what_it_lies_with_tell_who_is_awaited(dev_server, data
         await office.reaches(flag, "awaiting_decision")
         concluded = await status(office, f"sitting:{sitting}")
         assert (concluded.stage, concluded.waits_for, concluded.due_at) == ("concluded", "", None)
-        decision = await office.draft([flag], FLAG)
-        await office.reaches(flag, "in_signing")
+        decision = await office.lay(flag, award=FLAG)
         assert (await status(office, case)).lies_with == f"decision:{decision}"
         assert (await status(office, f"decision:{decision}")).waits_for == (
             "the signer to read and sign it, or to send it back"

@@ -38,8 +38,7 @@ async def test_a_forgotten_dossier_is_reminded_of_once_and_never_passes_by_silen
         standing = await told(office, Role.STANDING_OFFICER, "so-noi-vu")
         assert standing["nomination_reminder"] == 1
         assert standing["nomination_overdue"] == 1
-        await office.appraise(nomination)
-        assert office.stage(nomination) == "awaiting_council"
+        await office.pass_to_council(nomination)
 
 
 async def test_an_agency_that_stays_silent_is_noted_once_and_its_silence_is_no_consent(

@@ -29,9 +29,7 @@ def two_cases_one_changed(database: Database) -> str:
 
 
 @pytest.mark.timeout(30)
-async def test_a_new_installation_looks_through_its_book_by_itself(
-    sqlite_database,
-):
+async def test_a_new_installation_looks_through_its_book_by_itself(sqlite_database):
     changed = two_cases_one_changed(sqlite_database)
     async with running_dev_server() as server:
         client = server.client

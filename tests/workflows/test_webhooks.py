@@ -94,9 +94,7 @@ async def subscribed(
             await running.terminate()
 
 
-async def test_a_receiver_is_told_once_it_has_shown_that_it_holds_the_key(
-    subscribed,
-):
+async def test_a_receiver_is_told_once_it_has_shown_that_it_holds_the_key(subscribed):
     subscribed.receiver.learn(subscribed.now)
     await subscribed.receiver.has(subscribed.happens("so-y-te"), 2)
     subscribed.receiver.check_order()

@@ -2,6 +2,7 @@
 
 import asyncio
 from collections.abc import Mapping
+from dataclasses import replace
 
 import pytest
 from temporalio.api.workflowservice.v1 import SetWorkerDeploymentCurrentVersionRequest
@@ -10,9 +11,8 @@ from temporalio.testing import WorkflowEnvironment
 from temporalio.worker import Worker
 
 from suyton.persistence.database import Database
-from tests.fixtures.province import rule_packs
+from tests.fixtures.offices import office_of
 from tests.fixtures.temporal import running_dev_server
-from tests.support.office import Office
 from tests.support.plain_papers import plain_paperwork
 from tests.support.waiting import until
 from worker import build_worker
@@ -22,10 +22,9 @@ from workflows.connection import workers
 
 async def worker_of(server: WorkflowEnvironment, database: Database, version: str) -> Worker:
     """A worker of its own process, as far as Temporal can see."""
-    config = server.client.config()
     client = await Client.connect(
         server.client.service_client.config.target_host,
-        data_converter=config["data_converter"],
+        data_converter=server.client.data_converter,
         identity=version,
     )
     return build_worker(client, database, plain_paperwork(), version=version)
@@ -50,19 +49,10 @@ async def are(client: Client, wanted: Mapping[str, bool]) -> None:
 
 
 @pytest.mark.timeout(60)
-async def test_a_running_case_goes_on_with_the_version_that_is_current(
-    sqlite_database,
-):
-    rulebook = rule_packs().for_year(2023)
+async def test_a_running_case_goes_on_with_the_version_that_is_current(sqlite_database):
     async with running_dev_server() as server:
         client = server.client
-        office = Office(
-            client,
-            server,
-            sqlite_database,
-            rulebook.to_vote_on(rulebook.begun_in_blocs()),
-            task_queue=TASK_QUEUE,
-        )
+        office = replace(office_of(server, sqlite_database), task_queue=TASK_QUEUE)
         async with await worker_of(server, sqlite_database, "1"):
             await are(client, {"1": False})
             await make_current(client, "1")
