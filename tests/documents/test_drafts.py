@@ -2,7 +2,7 @@
 
 import io
 import unicodedata
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
@@ -25,6 +25,7 @@ from tests.papers.earlier import term
 from tests.papers.samples import OFFICE, RULES
 from tests.support.draft_templates import MADE
 
+RELATION = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
 NOMINATED = sample_nomination(RULES)
 LETTER = DocumentKind.SUBMISSION_LETTER
 SAID: dict[DocumentKind, Content] = {
@@ -42,6 +43,13 @@ def lines(written: bytes) -> Iterator[str]:
         text = "".join(one.text or "" for one in found.iter(docx.oxml.ns.qn("w:t")))
         if text:
             yield text
+
+
+def refusal_of(drafts: DocxDrafts) -> Mapping[str, str]:
+    """What is told of a letter that cannot be written."""
+    with pytest.raises(TemplateFailed) as refusal:
+        drafts.write(LETTER, SAID[LETTER])
+    return refusal.value.facts
 
 
 def own_template(folder: Path, *paragraphs: str) -> DocxDrafts:
@@ -161,10 +169,7 @@ def test_signs_that_a_file_cannot_hold_are_left_out(tmp_path):
     ],
 )
 def test_a_template_cannot_run_code(tmp_path, attempt):
-    drafts = own_template(tmp_path, attempt)
-    with pytest.raises(TemplateFailed) as refusal:
-        drafts.write(LETTER, SAID[LETTER])
-    assert refusal.value.facts["template"] == "submission_letter.docx"
+    assert refusal_of(own_template(tmp_path, attempt))["template"] == "submission_letter.docx"
 
 
 @pytest.mark.parametrize(
@@ -178,10 +183,7 @@ def test_a_template_cannot_run_code(tmp_path, attempt):
     ],
 )
 def test_a_fault_is_told_with_its_paragraph_and_field(tmp_path, fault, problem):
-    drafts = own_template(tmp_path, "{{ unit }}", "Dòng hai", fault)
-    with pytest.raises(TemplateFailed) as refusal:
-        drafts.write(LETTER, SAID[LETTER])
-    facts = refusal.value.facts
+    facts = refusal_of(own_template(tmp_path, "{{ unit }}", "Dòng hai", fault))
     assert problem in facts["problem"]
     if "Unexpected end" not in problem:
         assert facts["line"] == "3"
@@ -190,9 +192,7 @@ def test_a_fault_is_told_with_its_paragraph_and_field(tmp_path, fault, problem):
 
 def test_a_file_that_is_no_word_file_is_told(tmp_path):
     (tmp_path / "submission_letter.docx").write_bytes(b"%PDF-1.7")
-    with pytest.raises(TemplateFailed) as refusal:
-        DocxDrafts(tmp_path).write(LETTER, SAID[LETTER])
-    assert refusal.value.facts["cause"]
+    assert refusal_of(DocxDrafts(tmp_path))["cause"]
 
 
 @pytest.mark.parametrize(
@@ -206,18 +206,14 @@ def test_a_file_that_is_no_word_file_is_told(tmp_path):
 )
 def test_a_draft_has_word_fetch_and_start_nothing(tmp_path, attempt):
     """Whoever opens it would tell a stranger what it says of the case."""
-    drafts = own_template(tmp_path, attempt)
-    with pytest.raises(TemplateFailed) as refusal:
-        drafts.write(LETTER, SAID[LETTER])
-    assert refusal.value.facts["cause"] == "reaches_out"
+    assert refusal_of(own_template(tmp_path, attempt))["cause"] == "reaches_out"
 
 
 @pytest.mark.parametrize("kind", ["image", "oleObject"])
 def test_a_template_is_tied_to_nothing_outside_it(kind):
     document: Any = docx.Document()
     document.add_paragraph("{{ summary }}")
-    office = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
-    document.part.relate_to("https://elsewhere.example/x", f"{office}/{kind}", is_external=True)
+    document.part.relate_to("https://elsewhere.example/x", f"{RELATION}/{kind}", is_external=True)
     made = io.BytesIO()
     document.save(made)
     with pytest.raises(TemplateFailed) as refusal:
@@ -237,9 +233,8 @@ def test_what_belongs_to_its_author_is_left_out_and_fields_stay_as_they_read():
     space = 'xmlns:w="http://schemas.openxmlformats.org/wordprocessingml/2006/main"'
     dated = document.add_paragraph()._p
     dated.extend(parse_xml(f"<w:p {space}>{field.format(space)}</w:p>"))
-    office = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
     document.part.relate_to(
-        "file:///C:/Normal.dotm", f"{office}/attachedTemplate", is_external=True
+        "file:///C:/Normal.dotm", f"{RELATION}/attachedTemplate", is_external=True
     )
     made = io.BytesIO()
     document.save(made)

@@ -2,12 +2,11 @@
 
 import pytest
 
-from suyton.documents.rendering import TypstRenderer
 from tests.documents.pictures import assert_looks_as_kept
+from tests.documents.samples import draw, sample_pdf
 from tests.documents.test_papers_look import by_pypdf, each_reader, squeezed
 from tests.documents.test_rendering import AS_MARKUP
 from tests.papers.earlier import EARLIER
-from tests.papers.samples import AT
 
 TOLD = {
     "bloc_minutes": (
@@ -111,32 +110,25 @@ UNTOLD = {
 """What was cancelled, denied or not recommended is not claimed."""
 
 
-@pytest.fixture(scope="module")
-def renderer() -> TypstRenderer:
-    return TypstRenderer(system_fonts=False)
-
-
 @pytest.mark.parametrize("name", EARLIER)
-def test_a_paper_looks_as_it_did_when_it_was_looked_at(renderer, name):
-    kind, content = EARLIER[name]
-    assert_looks_as_kept(name, renderer.render(kind, content, AT).pdf)
+def test_a_paper_looks_as_it_did_when_it_was_looked_at(name):
+    assert_looks_as_kept(name, sample_pdf(name))
 
 
 @pytest.mark.parametrize("name", EARLIER)
 @each_reader
-def test_what_a_paper_tells_can_be_read_back(renderer, name, read):
-    kind, content = EARLIER[name]
-    found = read(renderer.render(kind, content, AT).pdf)
+def test_what_a_paper_tells_can_be_read_back(name, read):
+    found = read(sample_pdf(name))
     assert not [words for words in TOLD[name] if squeezed(words) not in found]
     assert not [words for words in UNTOLD.get(name, ()) if squeezed(words) in found]
 
 
 @pytest.mark.parametrize("name", ["submission_letter", "achievement_report", "council_minutes"])
-def test_what_people_wrote_is_text_and_never_markup(renderer, name):
+def test_what_people_wrote_is_text_and_never_markup(name):
     kind, content = EARLIER[name]
     said = {
         **content,
         "summary": AS_MARKUP,
         "differing": [{"name": "", "on": "", "text": AS_MARKUP}],
     }
-    assert squeezed(AS_MARKUP) in by_pypdf(renderer.render(kind, said, AT).pdf)
+    assert squeezed(AS_MARKUP) in by_pypdf(draw(said, kind).pdf)

@@ -12,9 +12,7 @@ from tests.fixtures.service import settings_for
 from tests.papers.samples import AT, GRANT
 
 
-def test_a_paper_of_a_province_without_an_office_is_refused_and_not_tried_for_ever(
-    tmp_path,
-):
+def test_a_paper_of_a_province_without_an_office_is_refused_and_not_tried_for_ever(tmp_path):
     """Any other error of an activity would be retried, and the signer wait without a word."""
     settings = replace(settings_for(tmp_path), templates_dir=tmp_path)
     papers = paperwork_of(settings, FolderStore(tmp_path, 1)).papers

@@ -8,11 +8,10 @@ import pypdfium2
 import pypdfium2.raw as pdfium
 import pytest
 
-from suyton.documents.rendering import TypstRenderer
-from suyton.domain.documents import DocumentKind
 from suyton.domain.rules.terms import SubjectKind
+from tests.documents.samples import draw, sample_pdf
 from tests.papers.drawn import DRAWN
-from tests.papers.samples import AT, GRANT, long_grant, said
+from tests.papers.samples import GRANT, long_grant, said
 
 MM = 72 / 25.4
 PORTRAIT = [name for name in DRAWN if not name.startswith("certificate")]
@@ -64,8 +63,7 @@ def letters(page: pypdfium2.PdfPage) -> Iterator[Letter]:
 
 
 def pages_of(name: str) -> list[Page]:
-    kind, content = DRAWN[name]
-    return measured(TypstRenderer(system_fonts=False).render(kind, content, AT).pdf)
+    return measured(sample_pdf(name))
 
 
 def measured(pdf: bytes) -> list[Page]:
@@ -154,8 +152,7 @@ def test_text_printed_over_stands_where_the_office_measured_it():
 def test_a_sheet_of_another_size_and_a_printer_that_is_off_are_the_offices_data():
     kind, content = DRAWN["certificate_overprint"]
     stock = {"width": 400, "height": 300, "shift_right": 2, "shift_down": -3}
-    drawn = TypstRenderer(system_fonts=False).render(kind, content | {"stock": stock}, AT)
-    page = measured(drawn.pdf)[1]
+    page = measured(draw(content | {"stock": stock}, kind).pdf)[1]
     assert (page.width, page.height) == pytest.approx((400, 300), abs=0.2)
     name = page.words("Bà Nguyễn Thị Phượng Huyền")
     assert (name[0].left + name[-1].right) / 2 == pytest.approx(32 + 237 / 2, abs=0.5)
@@ -169,8 +166,7 @@ def test_a_heading_never_stands_last_on_a_page():
         schools.recipients[-1], name="Hộ ông Lịch", subject_kind=SubjectKind.HOUSEHOLD
     )
     mixed = replace(schools, recipients=(*schools.recipients[:-1], household))
-    renderer = TypstRenderer(system_fonts=False)
-    drawn = pypdfium2.PdfDocument(renderer.render(DocumentKind.DECISION, said(mixed), AT).pdf)
+    drawn = pypdfium2.PdfDocument(draw(said(mixed)).pdf)
     pages = [page.get_textpage().get_text_range() for page in drawn]
     assert ["Hộ ông Lịch" in page for page in pages if "II. HỘ GIA ĐÌNH" in page] == [True]
 
@@ -181,10 +177,10 @@ LONG_UNIT = "Trung tâm Kiểm soát bệnh tật và Phòng chống dịch bệ
 @pytest.mark.parametrize("unit", ["Sở Y tế", LONG_UNIT])
 def test_no_page_of_a_decision_is_left_half_empty_before_its_end(unit):
     """Up to the ten names that the text itself lists."""
-    renderer, one = TypstRenderer(system_fonts=False), GRANT.recipients[1]
+    one = GRANT.recipients[1]
     for names in range(1, 11):
         named = replace(GRANT, recipients=(replace(one, unit_name=unit),) * names)
-        pages = measured(renderer.render(DocumentKind.DECISION, said(named), AT).pdf)
+        pages = measured(draw(said(named)).pdf)
         assert pages[-1].words("Điều 4."), "the signature stands alone"
         for page in pages[:-1]:
             text = [letter.bottom for letter in page.letters if letter.size > 8]

@@ -66,9 +66,7 @@ def test_a_file_that_takes_all_its_time_is_not_tried_again_for_each_page(store, 
     assert leafing.picture(sha256, 10**9) == b""
 
 
-def test_few_wait_for_a_hard_file_and_the_rest_of_the_service_goes_on(
-    monkeypatch,
-):
+def test_few_wait_for_a_hard_file_and_the_rest_of_the_service_goes_on(monkeypatch):
     over, begun = threading.Event(), threading.Semaphore(0)
 
     def hard(_: ConfinedProcess, module: str, *, given: bytes) -> bytes:

@@ -7,18 +7,17 @@ from dataclasses import replace
 
 import pypdf
 import pytest
-from hypothesis import HealthCheck, given, settings
+from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from suyton.documents.rendering import TypstRenderer
 from suyton.documents.templates_folder import BUILT_IN
 from suyton.domain.decision.decision import LETTERS_OF_A_MERIT
 from suyton.domain.documents import DocumentKind
 from suyton.papers.certificate import certificates_of
 from tests.documents.pictures import DOTS_ALLOWED, KEPT, assert_looks_as_kept, dots_apart, pages
+from tests.documents.samples import draw, sample_pdf
 from tests.papers.drawn import DRAWN
 from tests.papers.samples import (
-    AT,
     CORRECT,
     GRANT,
     ISSUED,
@@ -36,11 +35,6 @@ SYLLABLES = (
 )
 SYLLABLE = st.sampled_from(SYLLABLES.split())
 NAMES = st.lists(SYLLABLE, min_size=2, max_size=5).map(" ".join)
-
-
-@pytest.fixture(scope="module")
-def renderer() -> TypstRenderer:
-    return TypstRenderer(system_fonts=False)
 
 
 def squeezed(text: str) -> str:
@@ -64,19 +58,15 @@ each_reader = pytest.mark.parametrize(
 
 
 @pytest.mark.parametrize("name", DRAWN)
-def test_a_paper_looks_as_it_did_when_it_was_looked_at(renderer, name):
-    kind, content = DRAWN[name]
-    assert_looks_as_kept(name, renderer.render(kind, content, AT).pdf)
+def test_a_paper_looks_as_it_did_when_it_was_looked_at(name):
+    assert_looks_as_kept(name, sample_pdf(name))
 
 
-def test_one_other_letter_in_a_name_is_seen(renderer):
+def test_one_other_letter_in_a_name_is_seen():
     other = replace(GRANT, signer_name=GRANT.signer_name.replace("Hạnh", "Hạch"))
-    one, two = (
-        pages(renderer.render(DocumentKind.DECISION, said(decision), AT).pdf)[-1]
-        for decision in (GRANT, other)
-    )
+    one, two = (pages(draw(said(decision)).pdf)[-1] for decision in (GRANT, other))
     assert dots_apart(one, two) > 0
-    moved = pages(renderer.render(DocumentKind.DECISION, said(GRANT) | {"bases": []}, AT).pdf)[-1]
+    moved = pages(draw(said(GRANT) | {"bases": []}).pdf)[-1]
     assert dots_apart(one, moved) > DOTS_ALLOWED
 
 
@@ -145,9 +135,8 @@ TOLD = {
 
 @pytest.mark.parametrize("name", DRAWN)
 @each_reader
-def test_what_a_paper_tells_can_be_read_back(renderer, name, read):
-    kind, content = DRAWN[name]
-    found = read(renderer.render(kind, content, AT).pdf)
+def test_what_a_paper_tells_can_be_read_back(name, read):
+    found = read(sample_pdf(name))
     assert not [words for words in TOLD[name] if squeezed(words) not in found]
 
 
@@ -180,57 +169,47 @@ LONG_NAME = "Trung tâm Kiểm soát bệnh tật và Phòng chống dịch bệ
     ],
     ids=["one", "a long name", "400"],
 )
-def test_a_decision_reads_well_aloud_for_one_and_for_many(renderer, decision, told):
-    found = by_pypdf(renderer.render(DocumentKind.DECISION, said(decision), AT).pdf)
+def test_a_decision_reads_well_aloud_for_one_and_for_many(decision, told):
+    found = by_pypdf(draw(said(decision)).pdf)
     assert not [words for words in told if squeezed(words) not in found]
 
 
-def test_what_people_typed_ends_with_one_stop(renderer):
+def test_what_people_typed_ends_with_one_stop():
     for typed in ("In thiếu chữ", "In thiếu chữ."):
         content = said(replace(CORRECT, explanation=typed))
-        found = by_pypdf(renderer.render(DocumentKind.CORRECTION_DECISION, content, AT).pdf)
+        found = by_pypdf(draw(content, DocumentKind.CORRECTION_DECISION).pdf)
         assert "Inthiếuchữ.Điều2" in found
 
 
 @pytest.mark.parametrize("kind", [DocumentKind.CERTIFICATE, DocumentKind.CERTIFICATE_OVERPRINT])
-def test_a_certificate_tells_for_what_each_is_honoured(renderer, kind):
+def test_a_certificate_tells_for_what_each_is_honoured(kind):
     told, silent, _ = ISSUED.recipients
     told = replace(told, merit="Đã dẫn đầu phong trào thi đua năm 2023")
     of_before = replace(silent, merit="")
     content = certificates_of(replace(ISSUED, recipients=(told, of_before)), OFFICE, RULES, ON)
-    read = pypdf.PdfReader(io.BytesIO(renderer.render(kind, content, AT).pdf))
+    read = pypdf.PdfReader(io.BytesIO(draw(content, kind).pdf))
     first, second = (squeezed(page.extract_text()) for page in read.pages)
     assert squeezed("Đã dẫn đầu phong trào thi đua năm 2023") in first
     assert squeezed("Đã có thành tích xuất sắc trong phong trào thi đua") in second
 
 
-def test_a_name_longer_than_its_line_leaves_room_for_the_next_on_printed_stock(
-    renderer,
-):
+def test_a_name_longer_than_its_line_leaves_room_for_the_next_on_printed_stock():
     merit = ("Đã hoàn thành xuất sắc nhiệm vụ. " * 9)[:LETTERS_OF_A_MERIT]
     one = replace(ISSUED.recipients[1], name=LONG_NAME, merit=merit)
     content = certificates_of(replace(ISSUED, recipients=(one,)), OFFICE, RULES, ON)
-    pdf = renderer.render(DocumentKind.CERTIFICATE_OVERPRINT, content, AT).pdf
+    pdf = draw(content, DocumentKind.CERTIFICATE_OVERPRINT).pdf
     lines = pypdf.PdfReader(io.BytesIO(pdf)).pages[0].extract_text().splitlines()
     assert lines[:2] == [LONG_NAME, "Sở Y tế"]
     assert lines[5].startswith("Quyết định số"), "the merit has three lines"
 
 
 @each_reader
-@settings(
-    max_examples=30, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture]
-)
+@settings(max_examples=30)
 @given(names=st.lists(NAMES, min_size=1, max_size=8), taken_apart=st.booleans())
-def test_any_vietnamese_name_is_read_back_as_it_was_given(renderer, read, names, taken_apart):
-    recipients = tuple(
-        replace(
-            GRANT.recipients[1], name=unicodedata.normalize("NFD", name) if taken_apart else name
-        )
-        for name in names
-    )
-    content = said(replace(GRANT, recipients=recipients))
-    pdf = renderer.render(DocumentKind.DECISION, content, AT).pdf
-    found = read(pdf)
+def test_any_vietnamese_name_is_read_back_as_it_was_given(read, names, taken_apart):
+    typed = [unicodedata.normalize("NFD", name) for name in names] if taken_apart else names
+    recipients = tuple(replace(GRANT.recipients[1], name=name) for name in typed)
+    found = read(draw(said(replace(GRANT, recipients=recipients))).pdf)
     # Inside a sentence “Ông” and “Bà” begin with a small letter.
     assert all(squeezed(name)[1:] in found for name in names)
 

@@ -3,28 +3,21 @@
 import io
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
-from datetime import UTC, datetime
 from typing import Any
 
 import pypdf
 import pytest
 
-from suyton.documents.rendering import Content, Rendered, TypstRenderer
-from suyton.documents.signing.appearance import Appearances
-from suyton.documents.signing.number_fields import NumberFields
+from suyton.documents.rendering import Rendered, TypstRenderer
 from suyton.documents.templates_folder import BUILT_IN
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import SignUnprintable, TemplateFailed
-from tests.papers.samples import GRANT, long_grant, said
+from tests.documents.samples import draw
+from tests.documents.signing.desk import FIELDS
+from tests.papers.samples import AT, GRANT, long_grant, said
 
-AT = datetime(2024, 1, 5, 1, 30, tzinfo=UTC)
 DECISION = said(GRANT)
 AS_MARKUP = '#let x = 1 *đậm* _nghiêng_ $a^2$ \\ @nhãn "ngoặc" <label> // hết -- ~ = tựa'
-
-
-@pytest.fixture(scope="module")
-def renderer() -> TypstRenderer:
-    return TypstRenderer(system_fonts=False)
 
 
 def text_of(drawn: Rendered) -> str:
@@ -33,25 +26,25 @@ def text_of(drawn: Rendered) -> str:
     return " ".join(" ".join(page.extract_text() for page in pages).split())
 
 
-def test_the_same_content_and_time_give_the_same_bytes(renderer):
-    first = renderer.render(DocumentKind.DECISION, DECISION, AT)
-    renderer.render(DocumentKind.DECISION, {**DECISION, "title": "Khác"}, AT)
-    assert renderer.render(DocumentKind.DECISION, DECISION, AT) == first
+def test_the_same_content_and_time_give_the_same_bytes():
+    first = draw(DECISION)
+    draw({**DECISION, "title": "Khác"})
+    assert draw(DECISION) == first
     assert TypstRenderer(system_fonts=False).render(DocumentKind.DECISION, DECISION, AT) == first
 
 
-def test_what_people_wrote_is_text_and_never_markup(renderer):
+def test_what_people_wrote_is_text_and_never_markup():
     said = {**DECISION, "proposal": {"by": AS_MARKUP, "paper": ""}}
-    assert AS_MARKUP in text_of(renderer.render(DocumentKind.DECISION, said, AT))
+    assert AS_MARKUP in text_of(draw(said))
 
 
-def test_letters_sent_taken_apart_are_found_composed(renderer):
+def test_letters_sent_taken_apart_are_found_composed():
     said = {**DECISION, "authority": "Quye\u0302\u0301t đi\u0323nh"}
-    assert "Quyết định" in text_of(renderer.render(DocumentKind.DECISION, said, AT))
+    assert "Quyết định" in text_of(draw(said))
 
 
-def test_a_paper_is_made_for_the_archive_and_for_screen_readers(renderer):
-    read = pypdf.PdfReader(io.BytesIO(renderer.render(DocumentKind.DECISION, DECISION, AT).pdf))
+def test_a_paper_is_made_for_the_archive_and_for_screen_readers():
+    read = pypdf.PdfReader(io.BytesIO(draw(DECISION).pdf))
     catalog: Any = read.root_object
     metadata = catalog["/Metadata"].get_object().get_data().decode()
     assert "<pdfaid:part>2</pdfaid:part>" in metadata
@@ -63,8 +56,8 @@ def test_a_paper_is_made_for_the_archive_and_for_screen_readers(renderer):
     assert read.metadata.title == DECISION["title"]
 
 
-def test_every_face_is_in_the_file(renderer):
-    read = pypdf.PdfReader(io.BytesIO(renderer.render(DocumentKind.DECISION, DECISION, AT).pdf))
+def test_every_face_is_in_the_file():
+    read = pypdf.PdfReader(io.BytesIO(draw(DECISION).pdf))
     resources: list[Any] = [page["/Resources"] for page in read.pages]
     faces = [
         face.get_object()["/DescendantFonts"][0].get_object()
@@ -77,8 +70,8 @@ def test_every_face_is_in_the_file(renderer):
     assert all("/FontFile2" in face["/FontDescriptor"].get_object() for face in faces)
 
 
-def test_the_places_left_open_lie_where_the_decree_puts_them(renderer):
-    places = renderer.render(DocumentKind.DECISION, DECISION, AT).places
+def test_the_places_left_open_lie_where_the_decree_puts_them():
+    places = draw(DECISION).places
     assert set(places) == {"Number", "Date", "Signature", "Seal"}
     signature, seal = places["Signature"], places["Seal"]
     covered = seal.left + seal.width - signature.left
@@ -88,12 +81,11 @@ def test_the_places_left_open_lie_where_the_decree_puts_them(renderer):
     assert places["Number"].left < 105 < places["Date"].left + places["Date"].width / 2
 
 
-def test_an_annex_bears_the_number_and_day_of_its_decision(renderer):
-    drawn = renderer.render(DocumentKind.DECISION, said(long_grant(45)), AT)
+def test_an_annex_bears_the_number_and_day_of_its_decision():
+    drawn = draw(said(long_grant(45)))
     first, again = drawn.places["Number"], drawn.places["AnnexNumber"]
     assert (first.page, again.page, drawn.places["AnnexDate"].page) == (1, 2, 2)
-    fields = NumberFields(Appearances(system_fonts=False))
-    filled = fields.fill(fields.lay(drawn), "2051/QĐ-UBND", "Bắc Kạn, ngày 05 tháng 01 năm 2024")
+    filled = FIELDS.fill(FIELDS.lay(drawn), "2051/QĐ-UBND", "Bắc Kạn, ngày 05 tháng 01 năm 2024")
     given = pypdf.PdfReader(io.BytesIO(filled)).get_form_text_fields()
     assert given == {
         "Number": "2051/QĐ-UBND",
@@ -104,13 +96,11 @@ def test_an_annex_bears_the_number_and_day_of_its_decision(renderer):
     }
 
 
-def test_a_field_that_is_missing_is_named_with_its_template_and_line(
-    renderer,
-):
+def test_a_field_that_is_missing_is_named_with_its_template_and_line():
     template = (BUILT_IN / "decision.typ").read_text("utf-8").splitlines()
     lacking = {name: value for name, value in DECISION.items() if name != "money"}
     with pytest.raises(TemplateFailed) as refusal:
-        renderer.render(DocumentKind.DECISION, lacking, AT)
+        draw(lacking)
     facts = refusal.value.facts
     assert facts["template"] == "decision.typ"
     assert "facts.money" in template[int(facts["line"]) - 1]
@@ -159,12 +149,8 @@ def test_a_templates_folder_that_is_not_there_is_refused_at_once(tmp_path):
         TypstRenderer(tmp_path / "none")
 
 
-def test_drawings_at_the_same_time_do_not_mix(renderer):
+def test_drawings_at_the_same_time_do_not_mix():
     contents = [said(replace(GRANT, signer_name=f"Người ký số {nth}")) for nth in range(12)]
-
-    def draw(content: Content) -> Rendered:
-        return renderer.render(DocumentKind.DECISION, content, AT)
-
     alone = [draw(content) for content in contents]
     with ThreadPoolExecutor(4) as threads:
         assert list(threads.map(draw, contents)) == alone
@@ -172,13 +158,13 @@ def test_drawings_at_the_same_time_do_not_mix(renderer):
 
 
 @pytest.mark.parametrize("sign", ["\x00", "\x07", "\u202e", "\u200b", "\ue000", "\ud800"])
-def test_what_has_no_shape_is_left_out(renderer, sign):
-    drawn = renderer.render(DocumentKind.DECISION, {**DECISION, "authority": f"CHỦ{sign} TỊCH"}, AT)
+def test_what_has_no_shape_is_left_out(sign):
+    drawn = draw({**DECISION, "authority": f"CHỦ{sign} TỊCH"})
     assert "CHỦ TỊCH" in text_of(drawn)
 
 
 @pytest.mark.parametrize("sign", ["😀", "中"])
-def test_a_sign_that_no_face_has_is_named_and_not_blamed_on_the_template(renderer, sign):
+def test_a_sign_that_no_face_has_is_named_and_not_blamed_on_the_template(sign):
     with pytest.raises(SignUnprintable) as refusal:
-        renderer.render(DocumentKind.DECISION, {**DECISION, "authority": f"CHỦ TỊCH {sign}"}, AT)
+        draw({**DECISION, "authority": f"CHỦ TỊCH {sign}"})
     assert refusal.value.facts == {"sign": sign}

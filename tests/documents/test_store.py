@@ -20,7 +20,7 @@ def store(tmp_path: Path) -> FolderStore:
     return FolderStore(tmp_path / "documents", 1)
 
 
-def files(store: FolderStore, tmp_path: Path) -> list[str]:
+def files(tmp_path: Path) -> list[str]:
     return sorted(path.name for path in tmp_path.rglob("*") if path.is_file())
 
 
@@ -35,7 +35,7 @@ def test_a_document_is_kept_by_its_sha256_and_read_back(store):
 def test_the_same_bytes_are_kept_once(store, tmp_path):
     for name in ("a.txt", "b.txt"):
         store.put(io.BytesIO(CONTENT), "text/plain", name, "other")
-    assert files(store, tmp_path) == [SHA256]
+    assert files(tmp_path) == [SHA256]
 
 
 def test_a_file_over_the_limit_leaves_nothing(store, tmp_path):
@@ -43,7 +43,7 @@ def test_a_file_over_the_limit_leaves_nothing(store, tmp_path):
     with pytest.raises(FileTooLarge) as refusal:
         store.put(io.BytesIO(b"y" * (MEGABYTE + 1)), "text/plain", "a", "other")
     assert refusal.value.facts == {"limit": "1"}
-    assert len(files(store, tmp_path)) == 1
+    assert len(files(tmp_path)) == 1
 
 
 def test_a_stream_that_breaks_leaves_nothing(store, tmp_path):
@@ -56,7 +56,7 @@ def test_a_stream_that_breaks_leaves_nothing(store, tmp_path):
 
     with pytest.raises(ConnectionResetError):
         store.put(Broken(CONTENT), "text/plain", "a", "other")
-    assert files(store, tmp_path) == []
+    assert files(tmp_path) == []
     assert not store.has(SHA256)
 
 
@@ -86,4 +86,4 @@ def test_a_full_disk_is_said_and_leaves_nothing(store, tmp_path):
 
     with pytest.raises(StoreFull):
         store.put(NoRoom(CONTENT), "text/plain", "a", "other")
-    assert files(store, tmp_path) == []
+    assert files(tmp_path) == []

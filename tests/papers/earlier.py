@@ -4,6 +4,7 @@ from dataclasses import replace
 
 from suyton.domain.ballot.ballot import Meeting
 from suyton.domain.documents import DocumentKind as Kind
+from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.rules.terms import Station, SubjectKind
 from suyton.domain.units.organisation import Unit
 from suyton.papers.achievement_report import UnitScore, achievement_report
@@ -41,11 +42,18 @@ LAID = {
 }
 MET = Meeting("Hội trường Ban Dân tộc", ("Nguyễn Văn Đếm", "Trần Thị Ghi", "Lê Văn Xem"))
 COMMUNE = Unit("phu-thong", "Xã Phủ Thông")
+OF_A_COMMUNE = replace(LETTER_OF_A_UNIT, unit_id=COMMUNE.id, unit_name=COMMUNE.name)
+WITHIN_A_UNIT = replace(OF_A_PERSON, route=(Station.UNIT_DECISION,))
+SCORE = UnitScore(ROUND.scores[1], ROUND.table)
 _WORDING = Wording.load()
 
 
 def term(vocabulary: str, code: str, /) -> str:
     return _WORDING.term("vi", vocabulary, code)
+
+
+def _letter(case: Nomination, unit: Unit, award_id: str) -> tuple[Kind, Content]:
+    return Kind.SUBMISSION_LETTER, submission_letter(case, unit, RULED[award_id], OFFICE, term)
 
 
 EARLIER: dict[str, tuple[Kind, Content]] = {
@@ -79,45 +87,13 @@ EARLIER: dict[str, tuple[Kind, Content]] = {
         Kind.SUBMISSION_TO_CHAIRMAN,
         submission_to_chairman(SITTING, LAID, OFFICE, AWARDS, term),
     ),
-    "submission_letter": (
-        Kind.SUBMISSION_LETTER,
-        submission_letter(LETTER_OF_A_UNIT, UNIT, RULED[FLAG], OFFICE, term),
-    ),
-    "submission_letter_of_a_commune": (
-        Kind.SUBMISSION_LETTER,
-        submission_letter(
-            replace(LETTER_OF_A_UNIT, unit_id=COMMUNE.id, unit_name=COMMUNE.name),
-            COMMUNE,
-            RULED["exemplary_commune"],
-            OFFICE,
-            term,
-        ),
-    ),
-    "submission_letter_for_a_person": (
-        Kind.SUBMISSION_LETTER,
-        submission_letter(OF_A_PERSON, UNIT, RULED[MERIT], OFFICE, term),
-    ),
-    "submission_letter_within_a_unit": (
-        Kind.SUBMISSION_LETTER,
-        submission_letter(
-            replace(OF_A_PERSON, route=(Station.UNIT_DECISION,)),
-            UNIT,
-            RULED["letter_of_praise"],
-            OFFICE,
-            term,
-        ),
-    ),
+    "submission_letter": _letter(LETTER_OF_A_UNIT, UNIT, FLAG),
+    "submission_letter_of_a_commune": _letter(OF_A_COMMUNE, COMMUNE, "exemplary_commune"),
+    "submission_letter_for_a_person": _letter(OF_A_PERSON, UNIT, MERIT),
+    "submission_letter_within_a_unit": _letter(WITHIN_A_UNIT, UNIT, "letter_of_praise"),
     "achievement_report": (
         Kind.ACHIEVEMENT_REPORT,
-        achievement_report(
-            LETTER_OF_A_UNIT,
-            UNIT,
-            RECORD,
-            UnitScore(ROUND.scores[1], ROUND.table),
-            RULED,
-            OFFICE,
-            term,
-        ),
+        achievement_report(LETTER_OF_A_UNIT, UNIT, RECORD, SCORE, RULED, OFFICE, term),
     ),
     "achievement_report_of_a_person": (
         Kind.ACHIEVEMENT_REPORT,

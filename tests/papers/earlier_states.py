@@ -54,12 +54,8 @@ PERSON = _candidate(3, "Bà Nguyễn Thị Phượng Huyền, Trường Cao đ�
 LATE = _candidate(4, "Đài Phát thanh và Truyền hình", MERIT)
 
 
-def _voted(
-    one: Candidate, yes: int, no: int, needed: int, result: LineResult, recused: int = 0
-) -> TallyLine:
-    return TallyLine(
-        one.nomination_id, one.unit_name, one.award_id, yes, no, 0, needed, result, recused=recused
-    )
+def _voted(one: Candidate, yes: int, no: int, needed: int, result: LineResult) -> TallyLine:
+    return TallyLine(one.nomination_id, one.unit_name, one.award_id, yes, no, 0, needed, result)
 
 
 _UNITS = ("Sở Văn hóa, Thể thao và Du lịch", "Sở Y tế", "Ban Dân tộc", "Trường Cao đẳng Bắc Kạn")

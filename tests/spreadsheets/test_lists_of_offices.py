@@ -183,10 +183,8 @@ def opendocument() -> bytes:
 
     share = 'office:value-type="percentage" office:value="0.98"'
     rows = (
-        *(
-            "<table:table-row>"
-            + "".join(map(cell, ("Họ tên", "Hình thức khen thưởng", "Thành tích"))),
-        ),
+        "<table:table-row>",
+        *map(cell, ("Họ tên", "Hình thức khen thưởng", "Thành tích")),
         f"</table:table-row><table:table-row>{cell('Lan')}{cell('LĐTT')}{cell('98%', share)}",
         '</table:table-row><table:table-row table:number-rows-repeated="1048574">',
         '<table:table-cell table:number-columns-repeated="16384"/></table:table-row>',

@@ -1,7 +1,6 @@
 """A score sheet as XLSX: what is written is read back, and what is wrong is named by its cell."""
 
 import json
-import zipfile
 from collections.abc import Callable
 from dataclasses import replace
 from decimal import Decimal
@@ -22,6 +21,7 @@ from suyton.spreadsheets.formats.xlsx import UNPACKED_AT_MOST
 from suyton.spreadsheets.sheet_writing import SheetToFill
 from suyton.spreadsheets.workbook import BYTES_AT_MOST, ROWS_READ, FileUnusable, pages_of
 from suyton.wording import Wording
+from tests.documents.uploads.files import packed, unpacked
 from tests.unit.domain.score_tables import TABLE, sheet
 
 SENTENCES = Wording.load().sentences["vi"]
@@ -51,9 +51,9 @@ def faults(content: bytes, wanted: SheetToFill = EMPTY) -> list[tuple[str, str]]
     return [(one["place"], one["sentence"].partition(".")[2]) for one in told]
 
 
-def changed(change: Callable[[Workbook], Any], lines: tuple[SheetLine, ...] = ()) -> bytes:
+def changed(change: Callable[[Workbook], Any]) -> bytes:
     """A filled file with something done to it."""
-    workbook = load_workbook(BytesIO(file_of(lines or sheet())))
+    workbook = load_workbook(BytesIO(file_of(sheet())))
     change(workbook)
     out = BytesIO()
     workbook.save(out)
@@ -98,8 +98,7 @@ def test_text_that_looks_like_a_formula_is_written_as_text(text):
     content = file_of((replace(sheet()[0], reason=text), *sheet()[1:]))
     cell = load_workbook(BytesIO(content)).worksheets[0]["F4"]
     assert (cell.value, cell.data_type, cell.quotePrefix) == (text, "s", True)
-    with zipfile.ZipFile(BytesIO(content)) as packed:
-        parts = [packed.read(name) for name in packed.namelist() if "worksheets" in name]
+    parts = [part for name, part in unpacked(content).items() if "worksheets" in name]
     assert not any(b"<f>" in part or b"<f " in part for part in parts)
     assert read(content)[0].reason == text
 
@@ -204,10 +203,7 @@ def test_what_is_no_workbook_is_refused(content):
 
 
 def test_a_zip_that_is_no_workbook_is_refused():
-    out = BytesIO()
-    with zipfile.ZipFile(out, "w") as packed:
-        packed.writestr("hello.txt", "hello")
-    assert faults(out.getvalue()) == [("", "no_workbook")]
+    assert faults(packed({"hello.txt": b"hello"})) == [("", "no_workbook")]
 
 
 def test_a_file_that_is_too_long_is_refused():
@@ -215,11 +211,9 @@ def test_a_file_that_is_too_long_is_refused():
 
 
 def test_a_small_file_that_unpacks_to_a_huge_one_is_refused_unread():
-    out = BytesIO(file_of(sheet()))
-    with zipfile.ZipFile(out, "a", zipfile.ZIP_DEFLATED) as packed:
-        packed.writestr("xl/bomb.xml", b"0" * (UNPACKED_AT_MOST + 1))
-    assert len(out.getvalue()) < BYTES_AT_MOST
-    assert faults(out.getvalue()) == [("", "unpacks_too_large")]
+    bomb = packed(unpacked(file_of(sheet())) | {"xl/bomb.xml": b"0" * (UNPACKED_AT_MOST + 1)})
+    assert len(bomb) < BYTES_AT_MOST
+    assert faults(bomb) == [("", "unpacks_too_large")]
 
 
 def test_rows_past_the_last_that_is_read_are_never_left_out_in_silence():
@@ -229,36 +223,29 @@ def test_rows_past_the_last_that_is_read_are_never_left_out_in_silence():
     for number in range(ROWS_READ + 1):
         rows.append([f"Đơn vị {number}"])
     book.save(out)
-    with zipfile.ZipFile(out) as written:
-        assert b"<dimension" not in written.read("xl/worksheets/sheet1.xml")
+    assert b"<dimension" not in unpacked(out.getvalue())["xl/worksheets/sheet1.xml"]
     with pytest.raises(FileUnusable, match="too_many_rows"):
         pages_of(BytesIO(out.getvalue()))
 
 
-def replaced(part: str, content: bytes) -> bytes:
-    """The file with one of its parts exchanged."""
-    out = BytesIO()
-    with (
-        zipfile.ZipFile(BytesIO(file_of(sheet()))) as packed,
-        zipfile.ZipFile(out, "w", zipfile.ZIP_DEFLATED) as again,
-    ):
-        assert part in packed.namelist()
-        for name in packed.namelist():
-            again.writestr(name, content if name == part else packed.read(name))
-    return out.getvalue()
+def with_first_page(content: bytes) -> bytes:
+    """The file with the part of its first page exchanged."""
+    parts, page = unpacked(file_of(sheet())), "xl/worksheets/sheet1.xml"
+    assert page in parts
+    return packed(parts | {page: content})
 
 
 def test_entities_are_not_expanded():
     bomb = b"""<?xml version="1.0"?><!DOCTYPE w [<!ENTITY a "lol"><!ENTITY b "&a;&a;">]>
 <worksheet xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"><sheetData><row r="1">
 <c r="B1" t="inlineStr"><is><t>&b;</t></is></c></row></sheetData></worksheet>"""
-    assert faults(replaced("xl/worksheets/sheet1.xml", bomb)) == [("", "no_workbook")]
+    assert faults(with_first_page(bomb)) == [("", "no_workbook")]
 
 
 def test_a_row_far_below_does_not_make_a_million_rows():
     far = b"""<worksheet xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"><sheetData>
 <row r="1048576"><c r="A1048576"><v>1</v></c></row></sheetData></worksheet>"""
-    assert faults(replaced("xl/worksheets/sheet1.xml", far)) == [("Phiếu chấm!B1", "other_sheet")]
+    assert faults(with_first_page(far)) == [("Phiếu chấm!B1", "other_sheet")]
 
 
 def test_a_total_a_note_and_a_pasted_sum_do_no_harm():

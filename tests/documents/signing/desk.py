@@ -15,6 +15,7 @@ from suyton.documents.signing.keys import KeyRing
 from suyton.documents.signing.number_fields import NumberFields
 from suyton.documents.signing.signer import PadesSigner
 from suyton.documents.signing.trust import TrustFolder
+from suyton.domain.decision.signing import SignatureFacts
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import DomainError
 from suyton.ports.documents import SEAL, SIGNATURE, SigningWish
@@ -70,6 +71,11 @@ class Desk:
     def signed_by_wish(self, holder: str, pdf: bytes, secret: str) -> bytes:
         """By any holder in the person's place."""
         return self.signer.sign(pdf, SigningWish(holder, SIGNATURE, AT), secret)
+
+    def check(self, after: bytes, by: Issued | None = None) -> SignatureFacts:
+        """As for the person's signature on the prepared paper."""
+        fingerprint = (by or self.chairman).fingerprint
+        return self.checker.check_added(self.paper, after, SIGNATURE, (fingerprint,))
 
     def revoke(self, issued: Issued, at: datetime) -> None:
         """The authority's new list is in the folder."""

@@ -9,21 +9,16 @@ from PIL import Image
 from pypdf import PdfReader
 
 from suyton.demo.keys import demonstration_seal, demonstration_signature
-from suyton.documents.rendering import Place, TypstRenderer
-from suyton.documents.signing.appearance import Appearances
+from suyton.documents.rendering import Place
 from suyton.documents.signing.number_fields import ANNEX_NUMBER
-from suyton.domain.documents import DocumentKind
 from suyton.ports.documents import SEAL, SIGNATURE
+from tests.documents.samples import draw
 from tests.documents.signing.desk import (
-    CHAIRMAN,
-    DATED,
-    FIELDS,
-    NUMBER_GIVEN,
-    OFFICE,
+    APPEARANCES,
     Desk,
     drawn,
 )
-from tests.papers.samples import AT, long_grant, said
+from tests.papers.samples import long_grant, said
 
 DOTS_PER_MM = 6
 FRINGES = 0.001
@@ -111,13 +106,8 @@ def test_the_picture_of_a_signature_stands_alone(with_pictures):
 
 @pytest.mark.parametrize("number", ["09/QĐ-UBND", "1000/QĐ-UBND", "3127/QĐ-UBND", "113127/QĐ-UBND"])
 def test_a_number_never_breaks(number):
-    paper = TypstRenderer(system_fonts=False).render(
-        DocumentKind.DECISION, said(long_grant(12)), AT
-    )
-    annex = paper.places[ANNEX_NUMBER]
-    line = Appearances(system_fonts=False).line(
-        number, (annex.width, annex.height), italic=True, side="center"
-    )
+    annex = draw(said(long_grant(12))).places[ANNEX_NUMBER]
+    line = APPEARANCES.line(number, (annex.width, annex.height), italic=True, side="center")
     (page,) = pypdfium2.PdfDocument(line)
     assert page.get_textpage().get_text_range() == number
 
@@ -135,20 +125,16 @@ def written(pdf: bytes) -> str:
 
 
 def test_demonstration_pictures_are_transparent_and_always_the_same():
-    for draw, size in ((demonstration_signature, (600, 264)), (demonstration_seal, (432, 432))):
-        picture = Image.open(BytesIO(draw()))
+    for make, size in ((demonstration_signature, (600, 264)), (demonstration_seal, (432, 432))):
+        picture = Image.open(BytesIO(make()))
         assert (picture.mode, picture.size) == ("RGBA", size)
         assert picture.getpixel((0, 0)) == (255, 255, 255, 0)
-        draw.cache_clear()
-        assert Image.open(BytesIO(draw())).tobytes() == picture.tobytes()
+        make.cache_clear()
+        assert Image.open(BytesIO(make())).tobytes() == picture.tobytes()
 
 
 def test_faces_are_embedded_for_every_drawing(with_pictures):
-    numbered = FIELDS.fill(
-        with_pictures.signed_by(CHAIRMAN, with_pictures.paper), NUMBER_GIVEN, DATED
-    )
-    sealed = with_pictures.signed_by(OFFICE, numbered)
-    assert fonts_not_embedded(sealed) == set()
+    assert fonts_not_embedded(with_pictures.sealed) == set()
 
 
 def fonts_not_embedded(pdf: bytes) -> set[str]:

@@ -3,10 +3,7 @@
 import subprocess
 from pathlib import Path
 
-from suyton.documents.rendering import TypstRenderer
-from tests.papers.drawn import DRAWN
-from tests.papers.earlier import EARLIER
-from tests.papers.samples import AT
+from tests.documents.samples import sample_pdf
 from tests.support.binaries import verapdf
 from tests.support.not_run import needs_verapdf
 
@@ -17,9 +14,7 @@ BEFORE = ("council_minutes", "submission_letter", "achievement_report")
 @needs_verapdf
 def test_every_paper_may_go_to_the_archive(desk, tmp_path):
     """In one run, since veraPDF takes long to start."""
-    renderer = TypstRenderer(system_fonts=False)
-    papers = {name: renderer.render(*DRAWN[name], AT).pdf for name in LOOKED_AT}
-    papers |= {name: renderer.render(*EARLIER[name], AT).pdf for name in BEFORE}
+    papers = {name: sample_pdf(name) for name in (*LOOKED_AT, *BEFORE)}
     stages = {"laid": desk.paper, "signed": desk.signed}
     papers |= stages | {"numbered": desk.numbered, "sealed": desk.sealed}
     for name, pdf in papers.items():

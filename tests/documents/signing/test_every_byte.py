@@ -68,12 +68,7 @@ def test_a_byte_changed_outside_the_signature_is_always_found(desk):
     outside = [position for position in positions if not start <= position < end]
     assert len(outside) > 350
     good = desk.checker.examine(pdf)
-    unnoticed = [
-        position
-        for position in outside
-        if goes_unnoticed(desk, good, changed(pdf, position, chance))
-    ]
-    assert unnoticed == []
+    assert [at for at in outside if goes_unnoticed(desk, good, changed(pdf, at, chance))] == []
 
 
 def test_within_the_signature_only_what_means_nothing_to_it_goes_unnoticed(desk):

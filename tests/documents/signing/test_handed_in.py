@@ -5,7 +5,6 @@ from io import BytesIO
 from suyton.documents.decision_papers import DrawnDecisions
 from suyton.documents.laid_files import LaidFiles
 from suyton.documents.offices import IssuingOffices
-from suyton.documents.rendering import TypstRenderer
 from suyton.documents.signing.checker import PadesChecker
 from suyton.documents.signing.signer import PadesSigner
 from suyton.documents.signing.trust import TrustFolder, describe_authority
@@ -13,6 +12,7 @@ from suyton.documents.store import FolderStore
 from suyton.domain.decision.certificates import BoundCertificate
 from suyton.domain.documents import DocumentReference
 from suyton.ports.documents import SEAL, SIGNATURE, SigningWish
+from tests.documents.samples import RENDERER
 from tests.documents.signing.desk import (
     APPEARANCES,
     AT,
@@ -28,8 +28,7 @@ def test_a_test_page_is_signed_once_its_authority_is_handed_in(desk, tmp_path):
     store, named = FolderStore(tmp_path / "documents", 5), dict[str, DocumentReference]()
     trust = TrustFolder(None, LaidFiles(store, lambda: named).folder)
     signer, checker = PadesSigner(desk.keys, trust, APPEARANCES), PadesChecker(trust)
-    renderer = TypstRenderer(system_fonts=False)
-    papers = DrawnDecisions(renderer, FIELDS, IssuingOffices(None), "https://thidua.example.vn")
+    papers = DrawnDecisions(RENDERER, FIELDS, IssuingOffices(None), "https://thidua.example.vn")
     assert refused(lambda: signer.ready(CHAIRMAN, SECRET, AT)) == "certificate_untrusted"
 
     own = desk.authority.own.der, desk.authority.crl()

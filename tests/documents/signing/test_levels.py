@@ -42,11 +42,19 @@ def signer_of(desk: Desk, authority: TimeStamps, level: Level) -> PadesSigner:
     return PadesSigner(desk.keys, desk.trust, APPEARANCES, level=level, time_stamper=stamper)
 
 
+def signed_for_long(desk: Desk) -> bytes:
+    """With an attested time, and with what proves the certificates."""
+    stamping = desk.authority.issue("TSA", "rsa", stamps_time=True)
+    with time_stamps(stamping, STAMPED_AT) as answering:
+        signer = signer_of(desk, answering, Level.LONG_TERM)
+        return signer.sign(desk.paper, SigningWish(CHAIRMAN, SIGNATURE, AT), SECRET)
+
+
 @pytest.mark.parametrize("level", WITH_TIME)
 def test_person_and_office_sign_at_every_level_with_an_attested_time(desk, authority, level):
     signer = signer_of(desk, authority, level)
     signed = signer.sign(desk.paper, SigningWish(CHAIRMAN, SIGNATURE, AT), SECRET)
-    person = desk.checker.check_added(desk.paper, signed, SIGNATURE, (desk.chairman.fingerprint,))
+    person = desk.check(signed)
     assert (person.level, person.signed_at) == (level.upper(), STAMPED_AT)
     assert person.time_attested
 
@@ -89,22 +97,13 @@ def test_a_stamp_by_a_stranger_attests_nothing(desk, own_desk):
 
 
 def test_a_certificate_revoked_after_the_attested_time_still_counts(own_desk):
-    stamping = own_desk.authority.issue("TSA", "rsa", stamps_time=True)
-    with time_stamps(stamping, STAMPED_AT) as answering:
-        signer = signer_of(own_desk, answering, Level.LONG_TERM)
-        signed = signer.sign(own_desk.paper, SigningWish(CHAIRMAN, SIGNATURE, AT), SECRET)
+    signed = signed_for_long(own_desk)
     own_desk.revoke(own_desk.chairman, STAMPED_AT + timedelta(days=1))
-    facts = own_desk.checker.check_added(
-        own_desk.paper, signed, SIGNATURE, (own_desk.chairman.fingerprint,)
-    )
-    assert facts.trusted
+    assert own_desk.check(signed).trusted
 
 
 def test_one_revoked_before_it_does_not(own_desk):
-    stamping = own_desk.authority.issue("TSA", "rsa", stamps_time=True)
-    with time_stamps(stamping, STAMPED_AT) as answering:
-        signer = signer_of(own_desk, answering, Level.LONG_TERM)
-        signed = signer.sign(own_desk.paper, SigningWish(CHAIRMAN, SIGNATURE, AT), SECRET)
+    signed = signed_for_long(own_desk)
     own_desk.revoke(own_desk.chairman, AT - timedelta(days=1))
     (facts,) = own_desk.checker.examine(signed).signatures
     assert (facts.trusted, facts.fault) == (False, "certificate_revoked")
@@ -113,25 +112,17 @@ def test_one_revoked_before_it_does_not(own_desk):
 
 
 def test_a_time_that_nobody_attests_cannot_be_set_back(own_desk):
-    signed = own_desk.signed_by(CHAIRMAN, own_desk.paper)
-    mine = (own_desk.chairman.fingerprint,)
+    signed = own_desk.signed
     own_desk.revoke(own_desk.chairman, AT + timedelta(days=1))
     (facts,) = own_desk.checker.examine(signed).signatures
     assert facts.trusted, "as of the time it claims"
-    assert (
-        refused(lambda: own_desk.checker.check_added(own_desk.paper, signed, SIGNATURE, mine))
-        == "certificate_revoked"
-    )
+    assert refused(lambda: own_desk.check(signed)) == "certificate_revoked"
 
 
 def test_the_clock_is_asked_where_no_time_is_attested(own_desk):
-    signed = own_desk.signed_by(CHAIRMAN, own_desk.paper)
-    mine = (own_desk.chairman.fingerprint,)
-    late = PadesChecker(own_desk.trust, lambda: datetime(2050, 1, 1, tzinfo=UTC))
-    assert (
-        refused(lambda: late.check_added(own_desk.paper, signed, SIGNATURE, mine))
-        == "certificate_expired"
-    )
+    signed = own_desk.signed
+    own_desk.checker = PadesChecker(own_desk.trust, lambda: datetime(2050, 1, 1, tzinfo=UTC))
+    assert refused(lambda: own_desk.check(signed)) == "certificate_expired"
 
 
 def test_a_list_of_revocations_is_asked_for(own_desk):
@@ -142,13 +133,8 @@ def test_a_list_of_revocations_is_asked_for(own_desk):
     own_desk.signer.ready(CHAIRMAN, SECRET, AT)
 
 
-def test_what_proves_the_certificates_in_the_file_serves_where_the_list_is_gone(
-    own_desk,
-):
-    stamping = own_desk.authority.issue("TSA", "rsa", stamps_time=True)
-    with time_stamps(stamping, STAMPED_AT) as answering:
-        signer = signer_of(own_desk, answering, Level.LONG_TERM)
-        signed = signer.sign(own_desk.paper, SigningWish(CHAIRMAN, SIGNATURE, AT), SECRET)
+def test_what_proves_the_certificates_in_the_file_serves_where_the_list_is_gone(own_desk):
+    signed = signed_for_long(own_desk)
     for file in (own_desk.folder / "trust" / "crls").iterdir():
         file.unlink()
     (facts,) = own_desk.checker.examine(signed).signatures

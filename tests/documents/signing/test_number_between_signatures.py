@@ -119,9 +119,7 @@ def test_both_signatures_stand_and_the_seal_covers_the_whole_file(desk):
     assert all(one.level == "B-B" and not one.time_attested for one in found.signatures)
 
 
-def test_between_number_and_seal_the_signature_stands_and_the_file_is_not_whole(
-    desk,
-):
+def test_between_number_and_seal_the_signature_stands_and_the_file_is_not_whole(desk):
     found = desk.checker.examine(desk.numbered)
     assert [one.fault for one in found.signatures] == [""]
     assert not found.whole

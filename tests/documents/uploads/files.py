@@ -36,11 +36,15 @@ def packed(parts: Mapping[str, bytes]) -> bytes:
     return written.getvalue()
 
 
+def unpacked(package: bytes) -> dict[str, bytes]:
+    with zipfile.ZipFile(io.BytesIO(package)) as opened:
+        return {name: opened.read(name) for name in opened.namelist()}
+
+
 def changed(package: bytes, **parts: bytes) -> bytes:
     """The package with parts put in or replaced; ``__`` in a name stands for a slash."""
-    with zipfile.ZipFile(io.BytesIO(package)) as old:
-        found = {name: old.read(name) for name in old.namelist()}
-    return packed(found | {name.replace("__", "/"): part for name, part in parts.items()})
+    new = {name.replace("__", "/"): part for name, part in parts.items()}
+    return packed(unpacked(package) | new)
 
 
 def renamed_inside(compound: bytes, old: str, new: str) -> bytes:

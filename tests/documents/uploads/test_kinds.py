@@ -9,7 +9,7 @@ import pytest
 
 from suyton.documents.uploads.kinds import OLE, kind_of, kind_of_package
 from suyton.wording import LANGUAGES, Wording
-from tests.documents.uploads.files import ILL, MACROS, TEXT, WELL, changed, kept, packed, workbook
+from tests.documents.uploads.files import ILL, MACROS, TEXT, WELL, changed, kept, packed, unpacked
 
 
 def told(content: bytes) -> str:
@@ -68,11 +68,9 @@ def test_a_word_document_that_only_calls_itself_macro_free_is_told():
 def test_a_document_of_word_online_is_one():
     """Its main part is called otherwise, as ECMA-376, part 2, allows."""
     for ending, part in (("docx", "word/document"), ("xlsx", "xl/workbook")):
-        with zipfile.ZipFile(io.BytesIO(WELL[ending])) as plain:
-            parts = {name: plain.read(name) for name in plain.namelist()}
         moved = {
             name.replace(part, f"{part}2"): content.replace(part.encode(), f"{part}2".encode())
-            for name, content in parts.items()
+            for name, content in unpacked(WELL[ending]).items()
         }
         assert told(packed(moved)) == ending
 
@@ -90,7 +88,7 @@ def test_an_empty_library_of_macros_is_none():
 def test_a_package_of_another_program_is_an_archive():
     assert told(packed({"[Content_Types].xml": b"", "ppt/presentation.xml": b""})) == "archive"
     assert told(packed({"mimetype": b"application/epub+zip"})) == "archive"
-    assert told(workbook()[:-30]) == "archive"
+    assert told(WELL["xlsx"][:-30]) == "archive"
 
 
 def test_a_package_with_endless_contents_is_not_read(monkeypatch):
