@@ -41,13 +41,7 @@ def counts(database: Database) -> int:
 
 @pytest.mark.parametrize("step", ["papers", "record_count", "drop_key"])
 @pytest.mark.parametrize("done", [False, True], ids=["before", "after"])
-def test_a_count_cut_off_is_taken_up(
-    closed,
-    ballot_keys,
-    monkeypatch,
-    step,
-    done,
-):
+def test_a_count_cut_off_is_taken_up(closed, ballot_keys, monkeypatch, step, done):
     true = getattr(closed.box, step)
 
     def killed(*given: object) -> None:

@@ -18,7 +18,7 @@ async def typed(service: Service, program: list[str], lines: str) -> str:
     """What the lines print, at the address of this service."""
     assert ADDRESS in lines
     here = lines.replace(ADDRESS, service.base_url)
-    run = asyncio.to_thread(
+    done = await asyncio.to_thread(
         subprocess.run,
         [*program, here],
         cwd=ROOT,
@@ -27,7 +27,6 @@ async def typed(service: Service, program: list[str], lines: str) -> str:
         text=True,
         timeout=90,
     )
-    done = await run
     assert done.returncode == 0, done.stderr
     return done.stdout
 

@@ -11,7 +11,7 @@ import signal
 import subprocess
 import time
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any
 from urllib.request import ProxyHandler, build_opener
@@ -41,7 +41,8 @@ class Failed(Exception):
 def test_make_run_installs_plays_and_stops_on_the_runtime_lock_alone(tmp_path):
     product = tmp_path / "product"
     shutil.copytree(ROOT, product, ignore=MADE_HERE)
-    _call("make", "--silent", "-C", str(product), ".venv/runtime")
+    installing = ("make", "--silent", "-C", str(product), ".venv/runtime")
+    subprocess.run(installing, check=True, env=_plain_environment())
     said = tmp_path / "said.txt"
     try:
         with _running(product, said) as address:
@@ -68,7 +69,8 @@ def _running(product: Path, said: Path) -> Iterator[str]:
         os.killpg(service.pid, signal.SIGINT)
         _stopped(service)
     finally:
-        _kill_what_is_left(service.pid)
+        with suppress(ProcessLookupError):
+            os.killpg(service.pid, signal.SIGKILL)
 
 
 def _wait_for(sign: Path, service: "subprocess.Popen[bytes]") -> None:
@@ -117,17 +119,6 @@ def _stopped(service: "subprocess.Popen[bytes]") -> None:
         service.wait(STOPS_WITHIN_SECONDS)
     except subprocess.TimeoutExpired:
         raise Failed(f"the service did not stop within {STOPS_WITHIN_SECONDS} s") from None
-
-
-def _kill_what_is_left(group: int) -> None:
-    try:
-        os.killpg(group, signal.SIGKILL)
-    except ProcessLookupError:
-        return
-
-
-def _call(*command: str) -> None:
-    subprocess.run(command, check=True, env=_plain_environment())
 
 
 def _plain_environment() -> dict[str, str]:

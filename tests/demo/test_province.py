@@ -59,9 +59,7 @@ def test_the_password_with_which_all_begin_costs_its_work_once(tmp_path):
     assert hasher.hashed == before + 1
 
 
-def test_the_vice_chairman_may_sign_and_the_book_says_since_when(
-    sqlite_database,
-):
+def test_the_vice_chairman_may_sign_and_the_book_says_since_when(sqlite_database):
     load(sqlite_database)
     live = sqlite_database.register.assignment_for("pho-chu-tich", "bac-kan", NOW)
     assert live is not None
@@ -159,10 +157,7 @@ def test_a_wrong_province_file_is_refused_by_key(tmp_path, old, new, key, allowe
 
 
 def test_loading_a_province_asks_for_the_database_alone(
-    database,
-    database_url,
-    capsys,
-    monkeypatch,
+    database, database_url, capsys, monkeypatch
 ):
     monkeypatch.setattr(passwords, "PasswordHasher", lambda: QUICK_HASHER)
     assert production.load_province({"SUYTON_DATABASE_URL": database_url}, BAC_KAN) == 0
@@ -184,12 +179,7 @@ def test_loading_a_province_asks_for_the_database_alone(
     ],
 )
 def test_a_province_is_loaded_only_with_an_office_that_papers_can_bear(
-    sqlite_database,
-    tmp_path,
-    capsys,
-    before,
-    after,
-    said,
+    sqlite_database, tmp_path, capsys, before, after, said
 ):
     own = tmp_path / "offices" / "bac-kan.toml"
     own.parent.mkdir()

@@ -4,6 +4,7 @@ import asyncio
 import re
 from collections.abc import AsyncIterator
 from dataclasses import dataclass, replace
+from typing import Any
 
 import pytest
 
@@ -133,13 +134,18 @@ async def test_everything_is_as_the_article_says(reader):
     assert await _differences(reader, STORY) == []
 
 
+def _with_article(**said: Any) -> Story:
+    return replace(STORY, article=replace(STORY.article, **said))
+
+
+def _with_sitting(**said: Any) -> Story:
+    return replace(STORY, sitting=replace(STORY.sitting, **said))
+
+
 def _swapped() -> Story:
     """As if the article had named another department for the certificate."""
-    last = replace(STORY.article.outcomes[-1], unit_id="so-giao-duc")
-    return replace(
-        STORY,
-        article=replace(STORY.article, outcomes=(*STORY.article.outcomes[:-1], last)),
-    )
+    *others, last = STORY.article.outcomes
+    return _with_article(outcomes=(*others, replace(last, unit_id="so-giao-duc")))
 
 
 def _fewer_votes() -> Story:
@@ -148,30 +154,21 @@ def _fewer_votes() -> Story:
     return replace(STORY, round=replace(STORY.round, candidates=candidates))
 
 
+BY_THE_CHAIRMAN = tuple(replace(one, signer_login="chu-tich") for one in STORY.decisions)
+
+
 @pytest.mark.parametrize(
     ("wrong", "found"),
     [
         (_swapped(), ["so-giao-duc", "so-lao-dong"]),
         (_fewer_votes(), ["ban-dan-toc"]),
-        (replace(STORY, article=replace(STORY.article, members=11)), ["11"]),
-        (replace(STORY, article=replace(STORY.article, leader_unit_id="so-y-te")), ["Khối trưởng"]),
-        (replace(STORY, article=replace(STORY.article, deputy_unit_id="so-y-te")), ["Khối phó"]),
-        (replace(STORY, sitting=replace(STORY.sitting, members=14)), ["14"]),
-        (replace(STORY, sitting=replace(STORY.sitting, opinions=("uy-vien-13",))), ["13"]),
-        (
-            replace(
-                STORY,
-                sitting=replace(STORY.sitting, votes=dict.fromkeys(STORY.sitting.votes, 14)),
-            ),
-            ["Ban Dân tộc"],
-        ),
-        (
-            replace(
-                STORY,
-                decisions=tuple(replace(d, signer_login="chu-tich") for d in STORY.decisions),
-            ),
-            ["người ký", "người ký"],
-        ),
+        (_with_article(members=11), ["11"]),
+        (_with_article(leader_unit_id="so-y-te"), ["Khối trưởng"]),
+        (_with_article(deputy_unit_id="so-y-te"), ["Khối phó"]),
+        (_with_sitting(members=14), ["14"]),
+        (_with_sitting(opinions=("uy-vien-13",)), ["13"]),
+        (_with_sitting(votes=dict.fromkeys(STORY.sitting.votes, 14)), ["Ban Dân tộc"]),
+        (replace(STORY, decisions=BY_THE_CHAIRMAN), ["người ký", "người ký"]),
     ],
 )
 async def test_an_outcome_other_than_the_articles_is_noticed(reader, wrong, found):
@@ -223,9 +220,7 @@ async def test_the_second_round_leaves_something_waiting_for_each_role(reader, l
     assert {task["act"] for task in waiting} <= acts
 
 
-async def test_the_leader_of_the_first_round_is_asked_for_nothing_in_the_second(
-    reader,
-):
+async def test_the_leader_of_the_first_round_is_asked_for_nothing_in_the_second(reader):
     waiting = (await asyncio.to_thread(reader.read, "truong-khoi", "/tasks"))["items"]
     assert "adopt_scores" not in {task["act"] for task in waiting}
 

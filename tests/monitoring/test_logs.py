@@ -86,10 +86,7 @@ async def test_a_request_leaves_one_line_of_json_that_its_other_lines_can_be_joi
 
 
 async def test_a_defect_is_found_by_the_number_that_its_answer_tells(
-    sqlite_database,
-    tmp_path,
-    capfd,
-    monkeypatch,
+    sqlite_database, tmp_path, capfd, monkeypatch
 ):
     # Other tests let the server log in its own way, which lasts; the service never does.
     monkeypatch.setattr(logging.getLogger("uvicorn"), "propagate", True)

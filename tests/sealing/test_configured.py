@@ -15,9 +15,7 @@ NEEDED = {
 }
 
 
-def test_a_worker_without_the_setting_ends_with_one_sentence(
-    capsys,
-):
+def test_a_worker_without_the_setting_ends_with_one_sentence(capsys):
     assert worker.work(NEEDED) == 2
     assert "SUYTON_BALLOT_KEYS_DIR is missing" in capsys.readouterr().err
 
