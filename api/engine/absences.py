@@ -1,5 +1,6 @@
 """Temporal's faults as the API tells them apart: it is away, or there is no such workflow."""
 
+import asyncio
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
@@ -31,7 +32,7 @@ class NotRunning(Exception):
 def absences() -> Iterator[None]:
     """Turn every way in which Temporal can be away into EngineAway; raises NotRunning too."""
     try:
-        with missing_workflow():
+        with missing_workflow(), cancellable():
             yield
     except WorkflowUpdateRPCTimeoutOrCancelledError as fault:
         raise EngineAway() from fault
@@ -54,6 +55,20 @@ def missing_workflow() -> Iterator[None]:
     except RPCError as fault:
         if fault.status is RPCStatusCode.NOT_FOUND:
             raise NotRunning from fault
+        raise
+
+
+@contextmanager
+def cancellable() -> Iterator[None]:
+    """Let a task end that is cancelled while it waits for an update.
+
+    Temporal's client says the same of that as of a time-out, after which the task would go on.
+    """
+    try:
+        yield
+    except WorkflowUpdateRPCTimeoutOrCancelledError as fault:
+        if (task := asyncio.current_task()) and task.cancelling():
+            raise asyncio.CancelledError from fault
         raise
 
 

@@ -12,7 +12,7 @@ from temporalio.client import (
 )
 
 from api.chores import Chore
-from api.engine.absences import NotRunning, missing_workflow, send_signal
+from api.engine.absences import NotRunning, cancellable, missing_workflow, send_signal
 from api.engine.repairs import BringBack
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import PROCESS
@@ -75,7 +75,7 @@ class ForgottenActs(Chore):
     async def _is_known(self, sealed: SealedEntry) -> bool:
         handle = self._client.get_workflow_handle(sealed.entry.chain)
         try:
-            with missing_workflow():
+            with missing_workflow(), cancellable():
                 await handle.get_update_handle(sealed.entry.key).result(rpc_timeout=RPC_LIMIT)
         except (WorkflowUpdateFailedError, WorkflowUpdateRPCTimeoutOrCancelledError):
             return True  # refused when it was sent again, or on its way still

@@ -1,13 +1,18 @@
 """The watch over the book: which acts it asks for, and what it does while Temporal is away."""
 
+import asyncio
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from typing import Any, cast
+from uuid import uuid4
 
 import pytest
-from temporalio.client import Client, RPCError
+from temporalio import workflow
+from temporalio.client import Client, RPCError, WorkflowUpdateStage
 from temporalio.service import RPCStatusCode
+from temporalio.worker import Worker
 
+from api.engine.absences import absences
 from api.engine.forgotten import LOOKS_BACK, SETTLED_AFTER, ForgottenActs
 from suyton.domain.audit import Entry, SealedEntry
 from suyton.domain.authority import PROCESS
@@ -107,3 +112,35 @@ async def test_what_was_not_looked_at_while_temporal_was_away_is_looked_at_later
         later - SETTLED_AFTER,
     ]
     assert [one.before for one in book.asked][-1] == later
+
+
+@workflow.defn(sandboxed=False)
+class NeverAnswers:
+    @workflow.run
+    async def run(self) -> None:
+        await workflow.wait_condition(lambda: False)
+
+    @workflow.update
+    async def act(self) -> None:
+        await workflow.wait_condition(lambda: False)
+
+
+async def test_a_service_that_stops_while_it_waits_for_temporal_does_stop(dev_server):
+    """Temporal's client calls a cancelled wait a time-out, after which one would go on."""
+    client, chain = dev_server.client, f"sitting:{uuid4()}"
+    async with Worker(client, task_queue=chain, workflows=[NeverAnswers]):
+        case = await client.start_workflow(NeverAnswers.run, id=chain, task_queue=chain)
+        sent = await case.start_update("act", id="k", wait_for_stage=WorkflowUpdateStage.ACCEPTED)
+
+        async def await_answer() -> None:
+            with absences():
+                await sent.result()
+
+        looking = ForgottenActs(Book([act(chain, "k")]), client, Engine().bring_back)
+        for wait in (looking.take_turn, await_answer):
+            task = asyncio.create_task(wait())
+            await asyncio.sleep(0.5)
+            task.cancel()
+            with pytest.raises(asyncio.CancelledError):
+                await task
+        await case.terminate()
