@@ -35,7 +35,7 @@ def _own(desk: Desk, fingerprint: str) -> BoundCertificate:
 
 @router.post("/{fingerprint}")
 @takes_files
-@answers_form(show_own_certificates, "/signing/test/test")
+@answers_form(show_own_certificates, "/signing/test")
 async def try_certificate(fingerprint: str, desk: Proved, form: Form) -> AnyReceipt:
     """The page is signed here by a PIN, or comes back signed."""
     acts, own = desk.parts.acts.signing, await run_in_threadpool(_own, desk, fingerprint)

@@ -63,7 +63,7 @@ async def test_signing_is_tried_on_a_page_of_no_value(visitor, populated):
         else:
             done = await visitor.post(here.action, data=here.fields | {"secret": SECRET})
         assert done.status_code == 303, done.text
-        assert "Đã thử ký được" in (await visitor.get("/signing/test")).text
+        assert "Đã thử ký được" in (await open_page(visitor, done.headers["location"])).text
 
 
 AUTHORITIES = "/provinces/bac-kan/authorities"
