@@ -77,12 +77,9 @@ async def renew_invitations(desk: Proved, form: Form) -> AnyReceipt | None:
 
 
 def _invitations(desk: Desk) -> list[Invitation]:
-    """Raises Unknown for whoever keeps no accounts."""
-    (province_id,) = desk.actor.scopes(Role.ADMINISTRATOR, desk.now) or ("",)
-    check_sight(bool(province_id), "account", "")
     people = {
         one.id: one
-        for one in desk.parts.database.people.every(province_id)
+        for one in desk.parts.database.people.every(_find_province(desk))
         if one.stage is PersonStage.AT_WORK and not one.has_password
     }
     links = desk.parts.database.accounts.links(people)
@@ -95,5 +92,11 @@ def _invitations(desk: Desk) -> list[Invitation]:
 
 def _body(desk: Desk) -> str:
     """Who invites: the province's standing body."""
-    (province_id,) = desk.actor.scopes(Role.ADMINISTRATOR, desk.now)
-    return desk.names.provinces[province_id].standing_body_name
+    return desk.names.provinces[_find_province(desk)].standing_body_name
+
+
+def _find_province(desk: Desk) -> str:
+    """Raises Unknown for whoever keeps no accounts."""
+    kept = desk.actor.scopes(Role.ADMINISTRATOR, desk.now)
+    check_sight(bool(kept), "account", "")
+    return kept[0]

@@ -1,14 +1,16 @@
 """The administrator's page of people, the link by which somebody joins, and one's own account."""
 
-from datetime import datetime
+from datetime import datetime, timedelta
 from urllib.parse import urlsplit
 
 import httpx
 
+from suyton.domain.authority import Appointment, Role
 from suyton.domain.calendar import HANOI
 from tests.e2e.page_reading import open_page, read_page
 from tests.e2e.signing_in import open_as, sign_in
 from tests.fixtures.province import PASSWORD
+from tests.support.in_process import build_app, visit
 
 CHOSEN = "con mèo ngủ trên mái nhà"
 NEW = {
@@ -109,3 +111,10 @@ async def test_people_get_all_that_is_kept_of_them_and_nothing_of_others(visitor
     assert kept["acts"]
     assert {one["entry"]["account_id"] for one in kept["acts"]} == {"so-y-te"}
     assert "password" not in str(kept).replace("has_password", "")
+
+
+async def test_an_administrator_who_was_appointed_twice_finds_the_invitations(there, tmp_path):
+    again = Appointment(Role.ADMINISTRATOR, "bac-kan", there.now - timedelta(days=1))
+    there.database.accounts.appoint("quan-tri", again)
+    async with visit(await build_app(there.database, tmp_path)) as visitor:
+        assert (await open_as(visitor, "quan-tri", "/people/invitations")).headings
