@@ -1,7 +1,7 @@
 """Who wants to be written to, and what they were written."""
 
 from dataclasses import dataclass
-from datetime import date, datetime, timedelta
+from datetime import UTC, date, datetime, timedelta
 
 from sqlalchemy import delete, or_, select
 
@@ -57,7 +57,7 @@ class Letters(Queries):
         found = (
             select(MailWishRow)
             .join(AccountRow, AccountRow.id == MailWishRow.account_id)
-            .where(AccountRow.active, or_(*(one == rhythm for one in columns)))
+            .where(AccountRow.open_at(datetime.now(UTC)), or_(*(one == rhythm for one in columns)))
             .order_by(MailWishRow.account_id)
         )
         return self._list_as(MailWish, found)
@@ -73,7 +73,8 @@ class Letters(Queries):
             select(LetterRow, MailWishRow)
             .join(MailWishRow, MailWishRow.account_id == LetterRow.account_id)
             .join(AccountRow, AccountRow.id == LetterRow.account_id)
-            .where(AccountRow.active, LetterRow.day == day, LetterRow.refusal.startswith("4"))
+            .where(AccountRow.open_at(datetime.now(UTC)))
+            .where(LetterRow.day == day, LetterRow.refusal.startswith("4"))
             .order_by(LetterRow.sent_at)
         )
         return tuple(
