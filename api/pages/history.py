@@ -8,7 +8,6 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from datetime import date, datetime, timedelta
 from functools import partial
-from itertools import islice
 from urllib.parse import urlencode
 
 from starlette.datastructures import QueryParams
@@ -17,7 +16,7 @@ from starlette.responses import RedirectResponse, Response
 from api.pages.called import CaseTitles
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import year_of
-from api.pages.list_files import ROWS_OF_A_FILE, FileKind, as_file
+from api.pages.list_files import FileKind, as_file, cut_short
 from api.question import Names, ParsedQuestion, understood
 from api.routing import page_router
 from api.schemas.fields import SEARCH_LETTERS
@@ -123,7 +122,7 @@ COLUMNS = ("at", "who", "what", "about", "behalf", "reason", "in_book")
 def export_history(kind: FileKind, desk: SignedIn) -> Response:
     """Exactly what the same address shows as a page."""
     title = f"lich-su-{desk.today:%Y-%m-%d}"
-    return as_file(desk, kind, title, COLUMNS, _rows(desk, kind), "history_column")
+    return as_file(desk, kind, title, COLUMNS, cut_short(desk, _rows(desk, kind)), "history_column")
 
 
 def _rows(desk: Desk, kind: FileKind) -> Iterator[tuple[Value, ...]]:
@@ -132,7 +131,7 @@ def _rows(desk: Desk, kind: FileKind) -> Iterator[tuple[Value, ...]]:
     read = partial(
         desk.parts.records.history, wanted, limit=ROWS_AT_ONCE, oldest_first=oldest_first
     )
-    for page in islice(read_pages(read), ROWS_OF_A_FILE // ROWS_AT_ONCE):
+    for page in read_pages(read):
         called = CaseTitles(desk, desk.sight, {one.entry.chain for one in page})
         for one in page:
             entry, by = one.entry, one.caused_by or one.entry

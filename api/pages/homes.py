@@ -297,6 +297,7 @@ def _of_unit(desk: Desk) -> Response:
     cases = records.lines(under_way, limit=MOST_READ).items if units else ()
     led = [(one, _next_step(desk, one)) for one in rounds if _leads(desk, one)]
     waiting = [one for one in todos(desk) if one.task not in {task for _, task in led}]
+    alike = _alike_cases(cases)
     pieces = group_by(waiting, lambda one: one.task.piece)
     return desk.page(
         "home/unit.html",
@@ -306,7 +307,8 @@ def _of_unit(desk: Desk) -> Response:
         led=led,
         unopened=_list_unopened(desk),
         open_rounds=[one for one in rounds if _may_propose(desk, one)],
-        cases=_alike_cases(cases)[:MOST_SHOWN],
+        cases=alike[:MOST_SHOWN],
+        has_more=len(alike) > MOST_SHOWN or len(cases) == MOST_READ,
         sent=Counter(one.round_id for one in cases),
         honours=records.lines(honoured, limit=HONOURS_SHOWN).items if units else (),
         stations=[*STATIONS_HERE, "honoured"],

@@ -1,7 +1,8 @@
 """Lists to take along: what a page lists, as a workbook or as text."""
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import partial
+from itertools import islice
 from tempfile import TemporaryFile
 from typing import Literal
 
@@ -24,6 +25,14 @@ _WRITERS: Mapping[FileKind, tuple[str, Callable[..., None]]] = {
     "xlsx": (MEDIA_TYPE, list_writing.write_workbook),
     "csv": ("text/csv; charset=utf-8", list_writing.write_text),
 }
+
+
+def cut_short(desk: Desk, rows: Iterable[Sequence[Value]]) -> Iterator[Sequence[Value]]:
+    """As many rows as a file takes; where the list goes on, a last one says so."""
+    rest = iter(rows)
+    yield from islice(rest, ROWS_OF_A_FILE)
+    if beyond := next(rest, None):
+        yield desk.say("page.file_cut_short", count=ROWS_OF_A_FILE), *("" for _ in beyond[1:])
 
 
 def as_file(

@@ -90,7 +90,7 @@ def show_chosen(
         return RedirectResponse(local_path(back), 303)
     if act in PAGES:
         return RedirectResponse(f"{PAGES[act]}?{_encode_cases(desk, act, ids[:MOST])}", 303)
-    return _review(desk, act, ids[:MOST], local_path(back))
+    return _review(desk, act, ids, local_path(back))
 
 
 def _list_waiting(desk: Desk, act: str, scope_id: str) -> list[str]:
@@ -121,8 +121,8 @@ class ChosenCase:
 
 def _review(desk: Desk, act: str, ids: list[str], back: str) -> Response:
     """Only those on which the act can be done now can be sent; the others are named with the reason."""
-    found = desk.parts.records.nominations_by_id(ids)
-    cases = [found[one] for one in ids if one in found]
+    found = desk.parts.records.nominations_by_id(ids[:MOST])
+    cases = [found[one] for one in ids[:MOST] if one in found]
     chosen = [_look_at(desk, act, one) for one in cases if may_read_nomination(desk.sight, one)]
     fit = [one for one in chosen if not one.refusal]
     unclear = [one for one in fit if one.open]
@@ -137,6 +137,8 @@ def _review(desk: Desk, act: str, ids: list[str], back: str) -> Response:
         unclear=unclear,
         groups=group_by(sorted(fit, key=lambda one: not one.open), partial(_name_group, desk)),
         unfit=[one for one in chosen if one.refusal],
+        most=MOST,
+        beyond=len(ids[MOST:]),
         back=back,
     )
 

@@ -2,13 +2,12 @@
 
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
-from itertools import islice
 
 from starlette.datastructures import QueryParams
 from starlette.responses import Response
 
 from api.pages.desk import Desk, SignedIn
-from api.pages.list_files import ROWS_OF_A_FILE, FileKind, as_file
+from api.pages.list_files import FileKind, as_file, cut_short
 from api.pages.nomination_filter import STATIONS, SortOrder, TableFigure, cell_of, order_of
 from api.routing import page_router
 from suyton.domain.authority import Role
@@ -108,7 +107,7 @@ def export_nominations(kind: FileKind, desk: SignedIn) -> Response:
     asked = desk.cases(desk.asked)
     order = order_of(desk.asked, CaseOrder.NEWEST)
     pages = read_pages(lambda cursor: _read_page(desk, asked, order, cursor, 1000))
-    rows = islice((_row(desk, one) for page in pages for one in page), ROWS_OF_A_FILE)
+    rows = cut_short(desk, (_row(desk, one) for page in pages for one in page))
     return as_file(desk, kind, f"de-nghi-{asked.on or desk.today:%Y-%m-%d}", COLUMNS, rows)
 
 

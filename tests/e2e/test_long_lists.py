@@ -5,13 +5,15 @@ from datetime import timedelta
 
 import pytest
 
+from api.pages.many_acts import many_address
 from bench.year.blanks import FLAG
 from suyton.domain.audit import Entry
 from suyton.domain.authority import PROCESS, Role
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.procedure import Step
 from suyton.domain.sitting.state import SittingStage
-from tests.e2e.signing_in import open_as
+from tests.e2e.page_reading import open_page
+from tests.e2e.signing_in import open_as, sign_in
 from tests.support.in_process import build_app
 
 PROPOSED = "2024.vhxh.ban-dan-toc.provincial_emulation_flag"
@@ -109,3 +111,31 @@ async def test_a_member_is_shown_a_sitting_to_come_however_many_were_held_since(
         put(there, like, id=f"later-{number}", agenda=(), **over)
     page = await open_as(visitor, "uy-vien-02", "/tasks")
     assert "/sittings/s-1" in page.links
+
+
+async def test_a_units_home_leads_to_all_that_is_under_way(there, visitor, monkeypatch):
+    every = "/nominations?only=open&unit_id=ban-dan-toc"
+    assert every not in (await open_as(visitor, "ban-dan-toc", "/tasks")).links
+    monkeypatch.setattr("api.pages.homes.MOST_SHOWN", 1)
+    add_people(there, NominationStage.RETURNED, 2)
+    assert every in (await open_page(visitor, "/tasks")).links
+
+
+async def test_an_act_on_many_says_how_many_are_left_for_another_time(there, visitor, monkeypatch):
+    monkeypatch.setattr("api.pages.many_acts.MOST", 2)
+    ids = add_people(there, NominationStage.IN_APPRAISAL, 5)
+    page = await open_as(visitor, "so-noi-vu", many_address("consult", "/tasks", ids))
+    assert "Mỗi lần làm được tối đa 2 hồ sơ. Còn 3 hồ sơ" in page.words
+    assert page.form("consult").untouched["nomination_id"] == ids[:2]
+
+
+@pytest.mark.parametrize("address", ["/nominations.csv", "/history.csv"])
+async def test_a_file_that_ends_before_its_list_says_so(visitor, monkeypatch, address):
+    await sign_in(visitor, "kiem-toan")
+    whole = (await visitor.get(address)).text.splitlines()
+    assert "thu hẹp bộ lọc" not in whole[-1]
+    monkeypatch.setattr("api.pages.list_files.ROWS_OF_A_FILE", 3)
+    *rows, last = (await visitor.get(address)).text.splitlines()
+    assert rows == whole[:4]
+    assert "3 dòng đầu" in last
+    assert "thu hẹp bộ lọc" in last
