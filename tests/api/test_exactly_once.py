@@ -151,7 +151,7 @@ async def test_who_may_not_vote_gets_neither_a_paper_in_nor_a_receipt(hall, clie
             stranger = await program(client, login)
             answer = await stranger.act(f"{hall.address}/papers", paper(hall))
             assert code(answer) == told, login
-        assert await own(stranger, hall) == []
+            assert await own(stranger, hall) == []
     assert hall.check_agreement() == 0
 
 

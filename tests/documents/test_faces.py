@@ -2,6 +2,7 @@
 
 import io
 from pathlib import Path
+from shutil import copytree
 
 import pypdf
 import pytest
@@ -58,7 +59,11 @@ def test_a_province_may_bring_times_with_its_templates(tmp_path):
     assert "TimesNewRoman" in faces_in(drawn.pdf)
 
 
-def test_an_installed_liberation_never_takes_the_place_of_ours():
+def test_an_installed_liberation_never_takes_the_place_of_ours(tmp_path, monkeypatch):
     """Releases before 2 have no Vietnamese letters; some systems still install one."""
+    copytree(COMES_ALONG, tmp_path / ".fonts")
+    monkeypatch.setenv("HOME", str(tmp_path))
+    files = {one.path for one in faces().fonts() if one.family == "Liberation Serif"}
+    assert {Path(file).parent for file in files} == {COMES_ALONG}
     drawn = TypstRenderer().render(DocumentKind.DECISION, said(GRANT), AT)
     assert "LibertinusSerif" not in faces_in(drawn.pdf)

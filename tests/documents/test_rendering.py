@@ -39,8 +39,8 @@ def test_what_people_wrote_is_text_and_never_markup():
 
 
 def test_letters_sent_taken_apart_are_found_composed():
-    said = {**DECISION, "authority": "Quye\u0302\u0301t đi\u0323nh"}
-    assert "Quyết định" in text_of(draw(said))
+    said = {**DECISION, "authority": "Nguye\u0302\u0303n Thi\u0323 Hue\u0323\u0302"}
+    assert "Nguyễn Thị Huệ" in text_of(draw(said))
 
 
 def test_a_paper_is_made_for_the_archive_and_for_screen_readers():
@@ -159,8 +159,8 @@ def test_drawings_at_the_same_time_do_not_mix():
 
 @pytest.mark.parametrize("sign", ["\x00", "\x07", "\u202e", "\u200b", "\ue000", "\ud800"])
 def test_what_has_no_shape_is_left_out(sign):
-    drawn = draw({**DECISION, "authority": f"CHỦ{sign} TỊCH"})
-    assert "CHỦ TỊCH" in text_of(drawn)
+    drawn = draw({**DECISION, "authority": f"GIÁM{sign} ĐỐC"})
+    assert "GIÁM ĐỐC" in text_of(drawn)
 
 
 @pytest.mark.parametrize("sign", ["😀", "中"])

@@ -58,7 +58,8 @@ async def adopt_the_table(browser: Browser, site: str) -> None:
 async def fill_from_a_file(browser: Browser, site: str, folder: Path) -> None:
     async with hand(browser, site, UNIT) as unit:
         # Other tests may have left it the same task for another year.
-        await unit.page.locator(f'main a[href*="{ROUND}"]', has_text="Tự chấm điểm").first.click()
+        tasks = unit.page.get_by_role("main").get_by_role("link", name="Tự chấm điểm")
+        await tasks.and_(unit.page.locator(f'[href*="{ROUND}"]')).first.click()
         async with unit.page.expect_download() as download:
             await unit.follow("Tải phiếu (XLSX)")
         taken = folder / (await download.value).suggested_filename

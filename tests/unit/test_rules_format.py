@@ -188,13 +188,10 @@ def test_a_second_province_overrides_quorum_route_cut_off_and_limits():
 
 
 def test_a_raised_version_is_part_of_what_a_case_records(rule_files):
-    pack, overlay = rule_files.home / "packs" / "2024-01" / "pack.toml", rule_files.home / SON_HA
-    pack.write_text(pack.read_text("utf-8").replace("version = 2", "version = 3"))
-    overlay.write_text(
-        overlay.read_text("utf-8").replace("province_id", "version = 3\nprovince_id")
-    )
-    assert rule_files.load().for_year(2024).pack_id == "2024-01.5"
-    assert rule_files.load(overlay="son-ha").for_year(2024).pack_id == "2024-01.5+son-ha.3"
+    rule_files.change("packs/2024-01/pack.toml", "version = 5", "version = 6")
+    rule_files.change(SON_HA, "province_id", "version = 3\nprovince_id")
+    assert rule_files.load().for_year(2024).pack_id == "2024-01.6"
+    assert rule_files.load(overlay="son-ha").for_year(2024).pack_id == "2024-01.6+son-ha.3"
 
 
 def test_a_note_or_a_new_holiday_leaves_the_fingerprint_as_it_was(rule_files):

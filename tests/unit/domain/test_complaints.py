@@ -53,7 +53,7 @@ def test_whoever_decided_answers_and_an_upheld_complaint_leads_somewhere(
     }
     assert answering == {decider}
     (asked,) = awaited_tasks(made)
-    assert (asked.act, asked.role) == ("answer_complaint", asked.role)
+    assert (asked.act, asked.role) == ("answer_complaint", decider.appointments[0].role)
     for who in (OFFICE, SECRETARY, CHAIRMAN):
         answer = of_nomination.AnswerComplaint(who, True, "you are right")
         if who is not decider:

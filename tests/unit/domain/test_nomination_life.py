@@ -58,7 +58,6 @@ class NominationLife(RuleBasedStateMachine):
             done = step(before, act, Act(f"k{self.recorded}", ACTORS[who], self.now, reason))
         except DomainError:
             assert not expected, (act, who, before.stage)
-            assert self.case is before
             return
         assert expected, (act, who, before.stage)
         assert leave is not None

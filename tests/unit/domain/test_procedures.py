@@ -41,7 +41,8 @@ ENDS: dict[str, set[StrEnum]] = {
     "fact_year": {YearStanding.CLOSED},
     "record": {RecordStanding.JOINED},
 }
-each_noun = pytest.mark.parametrize("noun", ENDS)
+each_noun = pytest.mark.parametrize("noun", NOUNS)
+each_that_ends = pytest.mark.parametrize("noun", ENDS)
 
 
 BY_ROUTE: dict[StrEnum, set[StrEnum]] = {
@@ -69,14 +70,15 @@ def reachable(noun: str, start: StrEnum) -> set[StrEnum]:
     return seen
 
 
-@each_noun
+@each_that_ends
 def test_from_every_stage_some_end_can_be_reached(noun):
     for stage in NOUNS[noun].stages:
         assert reachable(noun, stage) & ENDS[noun], stage
 
 
-@each_noun
+@pytest.mark.parametrize("noun", [noun for noun in NOUNS if noun != "bloc"])
 def test_every_stage_can_be_reached_from_the_first(noun):
+    """A bloc's year is begun by its round, and by no act of its own."""
     stages = NOUNS[noun].stages
     assert reachable(noun, next(iter(stages))) == set(stages)
 
@@ -116,7 +118,7 @@ destroyed, and the last act taken back; a higher level answers; who has left may
 movement's review is put right."""
 
 
-@each_noun
+@each_that_ends
 def test_an_end_is_an_end(noun):
     rows = NOUNS[noun].procedure.transitions
     after = {(row.act.value, stage.value) for row in rows for stage in row.at & ENDS[noun]}

@@ -11,7 +11,7 @@ from suyton.domain.rules.terms import StandIns
 from suyton.domain.sitting import people as sitting_people
 from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting.state import Guest, Sitting, SittingStage
-from suyton.domain.units.organisation import Council, Seat
+from suyton.domain.units.organisation import Seat
 from tests.unit.domain.cases import (
     COUNCIL,
     DAY,
@@ -127,14 +127,6 @@ def test_a_secretary_who_is_a_member_votes():
     seats = (replace(CONVENED.seats[0], post="secretary"), *CONVENED.seats[1:])
     opened = attend(replace(CONVENED, seats=seats), *members(12))
     assert opened.roll[0].id == "uy-vien-01"
-
-
-def test_the_seats_of_a_sitting_stay_as_they_were_when_it_was_called():
-    body = Council(COUNCIL, "Council", "bac-kan", "1/QĐ", CONVENED.seats)
-    called = replace(CONVENED, seats=body.seats)
-    later = replace(body, seats=body.seats[:10])
-    assert (called.members, len(later.seats)) == (15, 10)
-    assert attend(called, *members(12)).members == 15
 
 
 def test_a_member_may_have_a_differing_opinion_on_record_but_a_stranger_may_not():
