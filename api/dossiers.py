@@ -4,7 +4,6 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import date
 from functools import partial
-from typing import TypeVar
 
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import Decision, DecisionStage
@@ -19,7 +18,6 @@ from suyton.ports import Rulebooks
 from suyton.rules.retention import GRANTED, retention
 
 Dossier = Nomination | Decision
-CaseT = TypeVar("CaseT", Nomination, Decision)
 
 
 def list_ended(
@@ -33,21 +31,20 @@ def list_ended(
         stages=GRANTED, decided=(date(year, 1, 1), date(year, 12, 31)), visible_to=sight
     )
     decisions = read_all(partial(records.decisions, wanted=issued))
+    nominations = read_all(partial(records.nominations, granted))
     return [
         *sorted((one for one in decisions if one.province_id == province_id), key=day_of),
-        *(
-            one
-            for one in read_all(partial(records.nominations, granted))
-            if _is_for_good(one, rulebooks)
-        ),
+        *(one for one in nominations if _is_for_good(one, rulebooks)),
     ]
 
 
+def keep_until(case: Nomination, rulebooks: Rulebooks) -> date | None:
+    """The last day on which the dossier of a closed case is kept; None: for ever."""
+    return retention().keep_until(case, rulebooks.of(case).award(case.award_id).decided_by)
+
+
 def _is_for_good(case: Nomination, rulebooks: Rulebooks) -> bool:
-    if not case.is_closed:
-        return False
-    decided_by = rulebooks.of(case).award(case.award_id).decided_by
-    return case.destroyed_at is None and retention().keep_until(case, decided_by) is None
+    return case.is_closed and keep_until(case, rulebooks) is None and case.destroyed_at is None
 
 
 def awaiting(

@@ -205,10 +205,8 @@ class SigningActs:
         self, actor: Actor, key: str, bound: BoundCertificate, signed: bytes
     ) -> Receipt:
         """The test page was signed, wherever; it is examined as a decision would be, and not kept."""
-        page, own = (
-            await run_in_threadpool(self._paperwork.papers.lay_test, bound),
-            bound.certificate.fingerprint,
-        )
+        page = await run_in_threadpool(self._paperwork.papers.lay_test, bound)
+        own = bound.certificate.fingerprint
         check = self._paperwork.checker.check_added
         await run_in_threadpool(check, page, signed, _field_of(bound), (own,))
         note, done_as = self._certificates.note_tried, update_id(actor.account_id, key)
