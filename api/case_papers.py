@@ -17,11 +17,10 @@ from hashlib import sha256
 from starlette.responses import Response
 
 from api.sight import (
-    check_sight,
+    find_decision,
+    find_round,
+    find_sitting,
     may_read,
-    may_read_decision,
-    may_read_round,
-    may_read_sitting,
     seen_nomination,
 )
 from suyton.documents.drafts.docx_drafts import DocxDrafts
@@ -286,8 +285,7 @@ def nomination_papers(sight: Sight, nomination: Nomination) -> tuple[NominationP
 
 def round_paper(sources: PaperSources, round_id: str, wanted: RoundPaper, sight: Sight) -> Response:
     """A paper of a bloc's year."""
-    round_ = sources.records.round(round_id)
-    check_sight(may_read_round(sight, round_), "round", round_id)
+    round_ = find_round(sources.records, sight, round_id)
     check_paper_exists(wanted, round_papers(round_))
     cases = sources.records.nominations_by_id(one.nomination_id for one in round_.slate)
     office, awards = sources.office(round_), sources.awards(cases.values())
@@ -303,8 +301,7 @@ def sitting_paper(
     sources: PaperSources, sitting_id: str, wanted: SittingPaper, sight: Sight
 ) -> Response:
     """A paper of a sitting."""
-    sitting = sources.records.sitting(sitting_id)
-    check_sight(may_read_sitting(sight, sitting), "sitting", sitting_id)
+    sitting = find_sitting(sources.records, sight, sitting_id)
     check_paper_exists(wanted, sitting_papers(sitting))
     items = [*sitting.agenda, *(one.item for one in sitting.set_aside)]
     cases = sources.records.nominations_by_id(one.nomination_id for one in items)
@@ -452,8 +449,7 @@ def nomination_draft(
 
 def decision_draft(sources: PaperSources, decision_id: str, sight: Sight) -> Response:
     """A decision that grants an award; raises Unknown, TemplateFailed."""
-    decision = sources.records.decision(decision_id)
-    check_sight(may_read_decision(sight, decision), "decision", decision_id)
+    decision = find_decision(sources.records, sight, decision_id)
     check_paper_exists(DraftPaper.DECISION, decision_drafts(decision))
     said = _decision_of(sources, decision)
     return sources.drafted(DocumentKind.DECISION, said, decision.province_id, decision_id)
@@ -616,8 +612,7 @@ def decision_paper(
     sources: PaperSources, decision_id: str, wanted: DecisionPaper, reader: Reader
 ) -> Response:
     """A paper of a decision; raises NotAuthorised for a certificate that others print."""
-    decision = sources.records.decision(decision_id)
-    check_sight(may_read_decision(reader.sight, decision), "decision", decision_id)
+    decision = find_decision(sources.records, reader.sight, decision_id)
     check_paper_exists(wanted, decision_papers(sources, decision))
     if wanted in _CERTIFICATES:
         check_may_print(decision, reader.actor, reader.at)

@@ -21,7 +21,7 @@ from starlette.datastructures import FormData, UploadFile
 from starlette.responses import Response, StreamingResponse
 
 from api.errors import ApiFault
-from api.sight import check_sight, may_read_case, may_read_decision, sight_of
+from api.sight import check_sight, find_decision, may_read_case, may_read_decision, sight_of
 from suyton.documents.confined import AT_ONCE
 from suyton.documents.signing.apart import ConfinedExaminer
 from suyton.documents.uploads.taking import Uploads
@@ -190,8 +190,7 @@ def decision_file(
     Raises:
         Unknown, DocumentNotPrepared, DocumentMissing, DocumentDamaged, StoreAway.
     """
-    decision = records.decision(decision_id)
-    check_sight(may_read_decision(sight, decision), "decision", decision_id)
+    decision = find_decision(records, sight, decision_id)
     document = papers_of(decision)[stage]
     if document is None:
         raise DocumentNotPrepared(title=decision.title)

@@ -113,8 +113,7 @@ def colleague(database: Database, actor: Actor, account_id: str, at: datetime) -
 
 def check_keeps(actor: Actor, person: Person, at: datetime) -> None:
     """Whether this person keeps the account, and may see its link; raises Unknown."""
-    if not actor.holds(Role.ADMINISTRATOR, person.province_id, at):
-        raise Unknown(noun="account", id=person.id)
+    check_sight(actor.holds(Role.ADMINISTRATOR, person.province_id, at), "account", person.id)
 
 
 def may_read_histories(records: RegisterQueries, actor: Actor, at: datetime) -> bool:
@@ -182,6 +181,13 @@ def seen_nomination(
     found = records.nomination(nomination_id)
     check_sight(may_read_nomination(sight, found), "nomination", nomination_id)
     return as_seen(sight, records.nomination_on(nomination_id, on) if on else found)
+
+
+def own_nomination(records: RegisterQueries, sight: Sight, nomination_id: str) -> Nomination:
+    """The case as it is kept, for those who may read its unit's record; raises Unknown."""
+    found = records.nomination(nomination_id)
+    check_sight(may_read(sight, found.unit_id), "nomination", nomination_id)
+    return found
 
 
 def may_read_decision(sight: Sight, decision: Decision) -> bool:
@@ -413,6 +419,4 @@ def own_certificate(
     """One of these; raises Unknown."""
     every = own_certificates(certificates, actor, at)
     found = next((one for one in every if one.certificate.fingerprint == fingerprint), None)
-    if found is None:
-        raise Unknown(noun="certificate", id=fingerprint)
-    return found
+    return require_found(found, "certificate", fingerprint)

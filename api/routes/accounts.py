@@ -1,8 +1,6 @@
 """Who works for a province, and in which offices, over the JSON API; and one's own password."""
 
-from typing import Annotated
-
-from fastapi import Depends, Request
+from fastapi import Request
 
 from api.acts.operations import add_operations
 from api.acts.table import PEOPLE
@@ -21,17 +19,10 @@ from suyton.persistence.register_queries import require_found
 router = json_router("/people", tags=["people"])
 
 
-def province_staffed(caller: SignedIn, parts: TheParts) -> str:
-    """The province whose people the caller may read; raises Unknown."""
-    return staffed_province(parts.records.provinces(), caller.actor, caller.at)
-
-
-Staffed = Annotated[str, Depends(province_staffed)]
-
-
 @router.get("", **listing("Who works for the province", examples.PERSON, "unknown"))
-def people(province_id: Staffed, parts: TheParts) -> Listed[Person]:
+def people(caller: SignedIn, parts: TheParts) -> Listed[Person]:
     """All at once, by name, those who have left too. For those who work at the centre."""
+    province_id = staffed_province(parts.records.provinces(), caller.actor, caller.at)
     return Listed(items=list(parts.database.people.every(province_id)))
 
 

@@ -10,6 +10,7 @@ from fastapi.responses import PlainTextResponse
 from api.limits import address_of
 from api.parts import TheParts
 from suyton.domain.errors import Unknown
+from suyton.persistence.register_queries import require_found
 from suyton.transparency.tiles import read_path
 from suyton.transparency.tree import ProofFault
 
@@ -23,9 +24,7 @@ router = APIRouter(prefix="/log")
 def checkpoint(request: Request, parts: TheParts) -> Response:
     """How many entries the book has and what they come to, signed within the last minute."""
     parts.public_limits.questions.take(address_of(request))
-    found = parts.database.log.newest()
-    if found is None:
-        raise Unknown(noun="log", id="checkpoint")
+    found = require_found(parts.database.log.newest(), "log", "checkpoint")
     return PlainTextResponse(str(found), headers={"Cache-Control": FOR_SECONDS})
 
 

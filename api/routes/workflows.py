@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Annotated, Any
+from typing import Annotated
 
 from fastapi import Path
 from starlette.concurrency import run_in_threadpool
@@ -15,11 +15,12 @@ from api.parts import TheParts
 from api.routes.asking import CallerSight
 from api.routing import json_router
 from api.schemas import examples
-from api.sight import check_sight, may_read, may_read_decision, may_read_round, may_read_sitting
+from api.sight import find_decision, find_round, find_sitting, own_nomination
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role
 from suyton.domain.task import Task
 from suyton.persistence.lists import Sight
+from suyton.persistence.register_queries import RegisterQueries, StoredCase
 from workflows.connection import RPC_LIMIT
 from workflows.messages import CaseStatus
 
@@ -73,7 +74,7 @@ _EXAMPLE = WorkflowShown(
 )
 
 
-def _add(noun: str, may_read_it: Callable[[Sight, Any], bool]) -> None:
+def _add(noun: str, find: Callable[[RegisterQueries, Sight, str], StoredCase]) -> None:
     """Give the cases of a noun their operation."""
 
     async def workflow(
@@ -81,21 +82,15 @@ def _add(noun: str, may_read_it: Callable[[Sight, Any], bool]) -> None:
     ) -> WorkflowShown:
         """Its stage as the workflow itself tells it, since when and until when, who is awaited for
         what, and the last act."""
-        case = await run_in_threadpool(getattr(parts.records, noun), case_id)
-        check_sight(may_read_it(sight, case), noun, case_id)
+        case = await run_in_threadpool(find, parts.records, sight, case_id)
         return await show_workflow(parts.client, case.chain)
 
-    documented = operation(
-        f"How the workflow of a {noun} runs",
-        _EXAMPLE,
-        "unknown",
-        "engine_away",
-    )
+    documented = operation(f"How the workflow of a {noun} runs", _EXAMPLE, "unknown", "engine_away")
     address = f"/{noun}s/{{{noun}_id}}/workflow"
     router.get(address, tags=[f"{noun}s"], **documented)(workflow)
 
 
-_add("nomination", lambda sight, case: may_read(sight, case.unit_id))
-_add("round", may_read_round)
-_add("sitting", may_read_sitting)
-_add("decision", may_read_decision)
+_add("nomination", own_nomination)
+_add("round", find_round)
+_add("sitting", find_sitting)
+_add("decision", find_decision)
