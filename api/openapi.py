@@ -5,7 +5,7 @@ from collections import Counter
 from collections.abc import Callable
 from typing import Any
 
-from fastapi import FastAPI
+from fastapi import FastAPI, Response
 from fastapi.routing import APIRoute
 from pydantic import TypeAdapter
 
@@ -41,13 +41,9 @@ PROBLEM = {
 KEY, KEY_LENGTH = "Idempotency-Key", 200
 KEY_SCHEMA = {"type": "string", "minLength": 1, "maxLength": KEY_LENGTH}
 
-IN_THE_REGISTER = (
-    "idempotency_key_missing",
-    "idempotency_key_reused",
-    "not_authorised",
-    "csrf_missing",
-    "unknown",
-)
+WITH_A_KEY = ("idempotency_key_missing", "idempotency_key_reused", "csrf_missing")
+"""What may be wrong with whatever is sent under an idempotency key."""
+IN_THE_REGISTER = (*WITH_A_KEY, "not_authorised", "unknown")
 """What any act may be answered with, also where no workflow stands between."""
 EVERY_ACT = (
     *IN_THE_REGISTER,
@@ -77,10 +73,8 @@ def operation(
 
     The example is a record of the domain, or what else the route returns. ``public`` operations need no sign-in.
     """
-    every = {*codes, "request_invalid", "unrecordable", "register_away"} | (
-        set() if public else {"not_signed_in", "token_narrow"}
-    )
-    told: dict[int | str, dict[str, Any]] = problems(*every)
+    signed_in = () if public else ("not_signed_in", "token_narrow")
+    told = problems(*codes, *signed_in, "request_invalid", "unrecordable", "register_away")
     told[status] = {"description": summary}
     if example is not None:
         example = _ANYTHING.dump_python(example, mode="json")
@@ -96,6 +90,11 @@ def operation(
 def listing(summary: str, item: Any, *codes: str, public: bool = False) -> dict[str, Any]:
     """Describe an operation that answers with a page of such items."""
     return operation(summary, {"items": [item], "next_cursor": ""}, *codes, public=public)
+
+
+def fetching(summary: str, *codes: str, public: bool = False) -> dict[str, Any]:
+    """Describe an operation that answers with a file."""
+    return operation(summary, None, *codes, public=public) | {"response_class": Response}
 
 
 def entering(summary: str, example: Any, *codes: str, status: int = 200) -> dict[str, Any]:

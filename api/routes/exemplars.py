@@ -9,7 +9,7 @@ from api import exemplars as reading
 from api.acts.operations import add_operations
 from api.acts.table import EXEMPLARS
 from api.limits import address_of
-from api.openapi import listing, operation
+from api.openapi import fetching, listing, operation
 from api.parts import TheParts
 from api.routes.asking import CallerSight, for_anyone
 from api.routing import json_router
@@ -48,8 +48,7 @@ def get_published(exemplar_id: str, parts: TheParts) -> ShownExemplar:
 
 @router.get(
     "/published/{exemplar_id}/papers/{sha256}",
-    response_class=Response,
-    **operation("A file of a published model", None, "unknown", "too_many_requests", public=True),
+    **fetching("A file of a published model", "unknown", "too_many_requests", public=True),
 )
 def download(exemplar_id: str, sha256: str, request: Request, parts: TheParts) -> Response:
     """A picture comes as a small JPEG, without what its camera noted."""

@@ -37,6 +37,9 @@ _TOKEN = TokenIssued.of("st_…", examples.TOKEN)
 _SESSION = {"account": examples.ACCOUNT, "csrf": "b7c1…", "expires_at": "2023-12-27T19:30:00Z"}
 _ME = {"account": examples.ACCOUNT, "appointments": [examples.APPOINTMENT]}
 
+BY_PASSWORD = ("sign_in_refused", "key_needed", "too_many_attempts")
+"""Why a password may not let somebody in."""
+
 
 async def _by_password(request: Request, wanted: SignIn | ProgramSignIn, now: datetime) -> Account:
     """Whose password it is; raises as :func:`admit_person`, and KeyNeeded: whoever has a key shows
@@ -50,13 +53,7 @@ async def _by_password(request: Request, wanted: SignIn | ProgramSignIn, now: da
 @router.post(
     "/session",
     **operation(
-        "Sign in with a browser's session",
-        _SESSION,
-        "sign_in_refused",
-        "key_needed",
-        "too_many_attempts",
-        status=201,
-        public=True,
+        "Sign in with a browser's session", _SESSION, *BY_PASSWORD, status=201, public=True
     ),
 )
 async def open_session(
@@ -87,15 +84,7 @@ def me(caller: SignedIn) -> Me:
 
 @router.post(
     "/tokens",
-    **operation(
-        "Get a token for a program",
-        _TOKEN,
-        "sign_in_refused",
-        "key_needed",
-        "too_many_attempts",
-        status=201,
-        public=True,
-    ),
+    **operation("Get a token for a program", _TOKEN, *BY_PASSWORD, status=201, public=True),
 )
 async def issue_token(
     wanted: ProgramSignIn, request: Request, response: Response, parts: TheParts
