@@ -2,7 +2,7 @@
 
 import logging
 from dataclasses import dataclass, replace
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, date, datetime, timedelta
 from functools import partial
 from hmac import compare_digest
 from typing import Annotated
@@ -18,6 +18,7 @@ from api.openapi import KEY, KEY_LENGTH
 from api.parts import READING, Parts, TheParts, parts_of
 from api.passkeys import needs_proof
 from suyton.domain.authority import Actor
+from suyton.domain.calendar import HANOI
 from suyton.persistence.accounts import NOTED_EVERY, Account, Accounts, SignInSession
 from suyton.settings import Settings
 from suyton.wording import LANGUAGES, Language
@@ -66,6 +67,11 @@ class Caller:
     """The other system whose event a program passes on, and the event's id there; empty for none."""
     reads_only: bool = False
     """Whether they ask by a token that does nothing but read."""
+
+    @property
+    def today(self) -> date:
+        """The day in Vietnam on which they ask."""
+        return self.at.astimezone(HANOI).date()
 
 
 def signed_in(

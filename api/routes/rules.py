@@ -7,7 +7,6 @@ from api.routes.asking import CallerProvince
 from api.routing import json_router
 from api.schemas import examples
 from api.schemas.answers import AwardShown, EditionShown, Listed
-from suyton.domain.calendar import HANOI
 from suyton.domain.rules.edition import Difference, Edition, differences
 
 router = json_router("/rules", tags=["rules"])
@@ -41,5 +40,4 @@ def award(
     edition: str, award_id: str, caller: SignedIn, province_id: CallerProvince, parts: TheParts
 ) -> AwardShown:
     """The rule that judges it, each provision with its source, and its prizes at today's wage."""
-    today = caller.at.astimezone(HANOI).date()
-    return AwardShown.of(*parts.rulebooks.read(province_id, edition), award_id, today)
+    return AwardShown.of(*parts.rulebooks.read(province_id, edition), award_id, caller.today)
