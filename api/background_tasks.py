@@ -213,9 +213,7 @@ class BatchSigner:
 
     async def _one(self, batch: SigningBatch, decision_id: str, secret: SecretStr) -> SigningBatch:
         """Try one decision; whatever refuses it is noted with it."""
-        try:
-            await patiently(partial(self._act, batch, decision_id, secret))
-        except DomainError as error:
+        if error := await refusal_of(partial(self._act, batch, decision_id, secret)):
             refusal = await run_in_threadpool(self._as_told, batch, decision_id, error)
             batch = signing_batch.mark_failed(batch, decision_id, refusal, datetime.now(UTC))
         else:

@@ -58,7 +58,7 @@ from suyton.papers.bloc_minutes import bloc_minutes
 from suyton.papers.certificate import certificates_of
 from suyton.papers.council_minutes import council_minutes
 from suyton.papers.decision import KINDS, content_of
-from suyton.papers.draft_fields import DraftField, fields_of
+from suyton.papers.draft_fields import fields_of
 from suyton.papers.draft_samples import AT, SAMPLED, ruled_certificate, sample_said
 from suyton.papers.flag_order import flag_order_of
 from suyton.papers.money_table import money_table_of
@@ -345,12 +345,8 @@ def paper_before_sending(
 def _say_for_unit(
     sources: PaperSources, nomination: Nomination, wanted: NominationPaper
 ) -> Content:
-    say = letter_of if wanted is NominationPaper.SUBMISSION_LETTER else _report_of
-    return say(sources, nomination)
-
-
-def letter_of(sources: PaperSources, nomination: Nomination) -> Content:
-    """Return what a nomination's submission letter says."""
+    if wanted is NominationPaper.ACHIEVEMENT_REPORT:
+        return _report_of(sources, nomination)
     unit = _unit_of(sources, nomination)
     award = sources.rulebooks.of(nomination).award(nomination.award_id)
     office = sources.office(nomination, proposed_at(nomination))
@@ -472,6 +468,9 @@ def fields_shown(
     sources: PaperSources, draft: DraftPaper, language: Language
 ) -> tuple[FieldShown, ...]:
     """Every field of a draft, with an example of nobody, in the words of the reader."""
+    # Read from a draft itself, so that the list cannot fall behind.
+    office = sources.office_of(sources.records.provinces()[0].id)
+    sample = _fill_sample(sources, DocumentKind(draft.value), office, AT)
     return tuple(
         FieldShown(
             one.path,
@@ -479,7 +478,7 @@ def fields_shown(
             one.written,
             one.example,
         )
-        for one in draft_fields(sources, draft)
+        for one in fields_of(sample)
     )
 
 
@@ -493,12 +492,6 @@ def bases_shown(sources: PaperSources) -> tuple[BasisShown, ...]:
         for office in offices
         for one in office.bases
     )
-
-
-def draft_fields(sources: PaperSources, draft: DraftPaper) -> tuple[DraftField, ...]:
-    """The fields, read from a draft about nobody, so that the list cannot fall behind."""
-    office = sources.office_of(sources.records.provinces()[0].id)
-    return tuple(fields_of(_fill_sample(sources, DocumentKind(draft.value), office, AT)))
 
 
 def _decision_of(sources: PaperSources, decision: Decision) -> Content:
@@ -561,7 +554,7 @@ def decision_papers(sources: PaperSources, decision: Decision) -> tuple[Decision
     if decision.stage is DecisionStage.SENT_BACK:
         return (DecisionPaper.DRAFT,)
     if decision.stage is DecisionStage.IN_SIGNING:
-        return (*OF_DRAFTS,)
+        return OF_DRAFTS
     if decision.stage is not DecisionStage.ISSUED or decision.kind not in _WITH_CERTIFICATES:
         return ()
     if not as_it_stands(sources, decision).standing:
@@ -620,7 +613,13 @@ def decision_paper(
         return _draft(sources, decision, is_printed=wanted is DecisionPaper.PRINTED_DRAFT)
     office, rulebook = sources.office_of(decision.province_id), _rules_of(sources, decision)
     granted = as_it_stands(sources, decision)
-    said = _write_paper(wanted, granted, office, rulebook, sources.address_of(granted))
+    on = day_of(granted)
+    if wanted is DecisionPaper.FLAG_ORDER_SHEET:
+        said = flag_order_of(granted, office, rulebook, on)
+    elif wanted is DecisionPaper.MONEY_TABLE:
+        said = money_table_of(granted, office, rulebook, signed_on(granted), on)
+    else:
+        said = certificates_of(granted, office, rulebook, on, address=sources.address_of(granted))
     return sources.drawn(DocumentKind(wanted.value), said, decision.stage_since, decision_id)
 
 
@@ -710,21 +709,6 @@ def notice_of(
     else:
         said = _non_award_told(sources, nomination)
     return sources.drawn(DocumentKind(wanted.value), said, nomination.stage_since, nomination_id)
-
-
-def _write_paper(
-    wanted: DecisionPaper,
-    decision: Decision,
-    office: IssuingOffice,
-    rulebook: Rulebook,
-    address: str,
-) -> Content:
-    on = day_of(decision)
-    if wanted is DecisionPaper.FLAG_ORDER_SHEET:
-        return flag_order_of(decision, office, rulebook, on)
-    if wanted is DecisionPaper.MONEY_TABLE:
-        return money_table_of(decision, office, rulebook, signed_on(decision), on)
-    return certificates_of(decision, office, rulebook, on, address=address)
 
 
 def _award_told(sources: PaperSources, nomination: Nomination) -> Content:

@@ -107,11 +107,12 @@ def stream_file(
     content: BinaryIO, name: str, media_type: str = "application/octet-stream"
 ) -> StreamingResponse:
     """The bytes, piece by piece. What people uploaded keeps no media type of its own."""
-    return StreamingResponse(
-        _chunks(content),
-        media_type=media_type,
-        headers={"Content-Disposition": f"attachment; filename*=UTF-8''{quote(name, safe='')}"},
-    )
+    return StreamingResponse(_chunks(content), media_type=media_type, headers=download_as(name))
+
+
+def download_as(name: str) -> dict[str, str]:
+    """The header by which a browser keeps an answer as a file of this name."""
+    return {"Content-Disposition": f"attachment; filename*=UTF-8''{quote(name, safe='')}"}
 
 
 def _chunks(content: BinaryIO) -> Iterator[bytes]:
@@ -216,14 +217,8 @@ def download(sheet: SheetToFill, wording: Wording, language: Language) -> Respon
         for key, said in wording.sentences[language].items()
         if key.startswith(prefix)
     }
-    name = quote(f"{sheet.round_id}-{sheet.unit_id}.xlsx", safe="")
-    return Response(
-        write(sheet, labels),
-        media_type=MEDIA_TYPE,
-        headers={
-            "Content-Disposition": f"attachment; filename*=UTF-8''{name}",
-        },
-    )
+    headers = download_as(f"{sheet.round_id}-{sheet.unit_id}.xlsx")
+    return Response(write(sheet, labels), media_type=MEDIA_TYPE, headers=headers)
 
 
 LIMIT_MB = 20

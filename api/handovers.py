@@ -82,18 +82,9 @@ class Package:
             named = self._papers(case)
             missing = [paper for _, paper in named if not self.parts.store.has(paper.sha256)]
             files.append(self._line(number, case, path, len(named), missing))
-            papers += (
-                (
-                    number,
-                    place,
-                    self._term("paper", paper.kind),
-                    at,
-                    paper.size,
-                    file_name(paper),
-                    paper.sha256,
-                )
-                for place, (at, paper) in enumerate(named, start=1)
-            )
+            for place, (at, paper) in enumerate(named, start=1):
+                kind = self._term("paper", paper.kind)
+                papers.append((number, place, kind, at, paper.size, file_name(paper), paper.sha256))
         yield "muc-luc-ho-so.xlsx", self._listed("archive_file", files)
         yield "muc-luc-tai-lieu.xlsx", self._listed("archive_paper", papers)
         yield "doc-truoc.txt", BytesIO(self._say("read_me", year=self.year).encode("utf-8-sig"))

@@ -114,7 +114,7 @@ def _month(said: str, today: date, year: int) -> Span:
 
 def _quarter(said: str, today: date, year: int) -> Span:
     words = said.removeprefix("q").split() if re.match(r"q\d", said) else said.split()[1:]
-    first = 3 * _ROMAN.get(words[0], 0) - 2 if words[0] in _ROMAN else 3 * int(words[0]) - 2
+    first = 3 * (_ROMAN.get(words[0]) or int(words[0])) - 2
     return month_of(year or today.year - (first > today.month), first, 3)
 
 

@@ -1,7 +1,7 @@
 """How a page is made: its template, and how names, addresses and what is awaited are said."""
 
 import json
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from contextlib import suppress
 from dataclasses import asdict, dataclass
 from datetime import date, datetime
@@ -54,11 +54,7 @@ def build_environment() -> Environment:
         auto_reload=False,
         bytecode_cache=CompiledTemplates(),
     )
-    filters: dict[str, Callable[..., str]] = {
-        "field_time": field_time,
-        "kept": kept_value,
-    }
-    environment.filters.update(filters)
+    environment.filters.update(field_time=field_time, kept=kept_value)
     environment.globals.update(
         case_address=case_address,
         gathered=gather_tasks,

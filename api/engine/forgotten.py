@@ -3,6 +3,7 @@
 import logging
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
+from functools import partial
 
 from starlette.concurrency import run_in_threadpool
 from temporalio.client import (
@@ -17,6 +18,7 @@ from api.engine.repairs import BringBack
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import PROCESS
 from suyton.persistence.register_queries import HistoryFilter, RegisterQueries
+from suyton.persistence.transactions import read_all
 from workflows.addresses import is_workflow
 from workflows.connection import RPC_LIMIT
 from workflows.messages import UnknownAct
@@ -25,7 +27,6 @@ SETTLED_AFTER = timedelta(minutes=1)
 """By then an act has been confirmed or lost: a local activity may take 15 seconds."""
 LOOKS_BACK = timedelta(days=1)
 """How far the first look after a start goes back: the service may have been down for a night."""
-PAGE = 200
 
 log = logging.getLogger("suyton.forgotten")
 
@@ -59,18 +60,12 @@ class ForgottenActs(Chore):
         """The last act of each case, where a person did it: whatever it follows is known."""
         wanted = HistoryFilter(since=since, before=until)
         seen: set[str] = set()
-        cursor = ""
-        while True:
-            page = self._records.history(wanted, cursor, PAGE)
-            for sealed in page.items:
-                chain = sealed.entry.chain
-                if chain not in seen and is_workflow(chain):
-                    seen.add(chain)
-                    if sealed.entry.account_id != PROCESS.account_id:
-                        yield sealed
-            cursor = page.next_cursor
-            if not cursor:
-                return
+        for sealed in read_all(partial(self._records.history, wanted)):
+            chain = sealed.entry.chain
+            if chain not in seen and is_workflow(chain):
+                seen.add(chain)
+                if sealed.entry.account_id != PROCESS.account_id:
+                    yield sealed
 
     async def _is_known(self, sealed: SealedEntry) -> bool:
         handle = self._client.get_workflow_handle(sealed.entry.chain)

@@ -190,9 +190,8 @@ class Repairs:
     async def _look_into_refusal(self, chain: str, refusal: DomainError) -> Obstacle:
         """Of whatever kind: a case that the engine has put back refuses by what it remembers."""
         if isinstance(refusal, Unavailable):
-            return (
-                Obstacle.GONE
-            )  # for all that is known: the engine may have repeated an old answer
+            # For all that is known: the engine may have repeated an old answer.
+            return Obstacle.GONE
         if named := refusal.facts.get("nomination"):
             chain = f"nomination:{named}"
         is_unsettled = await self._is_unsettled(chain)
