@@ -2,7 +2,7 @@
 
 import re
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from typing import Any
 
 from fastapi import FastAPI, Response
@@ -125,9 +125,11 @@ def problems(*codes: str) -> dict[int | str, dict[str, Any]]:
     for code in sorted(codes):
         status = REFUSALS.get(code) or FAULTS[code]
         title = _wording.say("en", f"problem_title.{status}")
+        sentence = _wording.say("en", f"{'error' if code in REFUSALS else 'problem'}.{code}")
+        concerns = ALL_ERRORS[code].concerns if code in ALL_ERRORS else ()
+        example = problem_document(code, status, title, sentence, {}, concerns)
         found = told.setdefault(status, {"description": title, "content": _content()})
-        examples = found["content"][PROBLEM_TYPE]["examples"]
-        examples[code] = {"value": _example(code, status, title)}
+        found["content"][PROBLEM_TYPE]["examples"][code] = {"value": example}
     return told
 
 
@@ -136,16 +138,18 @@ def _content() -> dict[str, Any]:
     return {PROBLEM_TYPE: {"schema": schema, "examples": {}}}
 
 
-def _example(code: str, status: int, title: str) -> dict[str, Any]:
-    sentence = _wording.say("en", f"{'error' if code in REFUSALS else 'problem'}.{code}")
+def problem_document(
+    code: str, status: int, title: str, detail: str, facts: dict[str, str], concerns: Iterable[str]
+) -> dict[str, Any]:
+    """Write a problem as programs are told it, and as its example shows it."""
     return {
         "type": f"urn:suyton:problem:{code}",
         "title": title,
         "status": status,
-        "detail": sentence,
+        "detail": detail,
         "code": code,
-        "facts": {},
-        "concerns": list(ALL_ERRORS[code].concerns) if code in ALL_ERRORS else [],
+        "facts": facts,
+        "concerns": list(concerns),
     }
 
 

@@ -21,7 +21,7 @@ from api.errors import FAULTS, REFUSALS, RETRY_AFTER_SECONDS, ApiFault
 from api.files import REQUIRED
 from api.identity import language_of
 from api.limits import BodyRefused, SafeHeaders
-from api.openapi import PROBLEM_TYPE
+from api.openapi import PROBLEM_TYPE, problem_document
 from api.pages.faults import fault_page
 from api.pages.forms import local_path
 from api.parts import READING, parts_of
@@ -57,9 +57,7 @@ def install(app: FastAPI) -> None:
     async def invalid(request: Request, error: RequestValidationError) -> Response:
         return await answer(request, "request_invalid", _fields(error))
 
-    @app.exception_handler(HTTPException)
-    async def http(request: Request, error: HTTPException) -> Response:
-        return await _answer_http(request, error)
+    app.exception_handler(HTTPException)(_answer_http)
 
     @app.exception_handler(DBAPIError)
     @app.exception_handler(PoolExhausted)
@@ -136,7 +134,6 @@ async def answer(
     """The fault in the caller's language and form; ``concerns`` are the fields it may be about."""
     note_refusal(request, code)
     status = REFUSALS.get(code) or FAULTS[code]
-    wording = parts_of(request).wording
     key, said = f"error.{code}" if code in REFUSALS else f"problem.{code}", facts
     if code == "request_invalid":
         key, said = _said_of_fields(facts)
@@ -144,8 +141,8 @@ async def answer(
     wait = facts.get("seconds", wait)
     language = language_of(request)
     sentence = await run_in_threadpool(_say, request, key, said)
+    title = parts_of(request).wording.say(language, f"problem_title.{status}")
     if not request.url.path.startswith(FOR_PROGRAMS):
-        title = wording.say(language, f"problem_title.{status}")
         seconds = facts.get("seconds", "")
         page = await run_in_threadpool(fault_page, request, status, title, sentence, seconds)
         if wait:
@@ -153,15 +150,7 @@ async def answer(
         return page
     if code in {WordTemplateFaulty.code, WordTemplateUnfit.code}:
         code = TemplateFailed.code  # programs know one code for it; only the sentences differ
-    document: dict[str, Any] = {
-        "type": f"urn:suyton:problem:{code}",
-        "title": wording.say(language, f"problem_title.{status}"),
-        "status": status,
-        "detail": sentence,
-        "code": code,
-        "facts": facts,
-        "concerns": [*concerns],
-    }
+    document = problem_document(code, status, title, sentence, facts, concerns)
     headers: Facts = {"Content-Language": language}
     if wait:
         headers["Retry-After"] = wait
