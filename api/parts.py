@@ -99,7 +99,7 @@ class Parts:
         relay = TurnoutRelay(database.outbox, client, repairs.bring_back)
         sight = FileSight(paperwork.store, database)
         uploads = uploads_of(settings, paperwork.store)
-        wording = Wording.load()
+        wording = Wording.load().with_terms(_rule_names(rulebooks))
         papers = PaperSources(
             database.records,
             database.subject_records,
@@ -150,7 +150,7 @@ class Parts:
                 condition,
             ),
             closing=closing,
-            wording=wording.with_terms(_rule_names(rulebooks)),
+            wording=wording,
             providers=read_providers(settings.sign_in_providers),
         )
 

@@ -1,6 +1,7 @@
 """Dossiers that came from the public-service portal, and what it is told of them and of others."""
 
 import asyncio
+from copy import copy
 from datetime import timedelta
 from pathlib import Path
 
@@ -116,8 +117,9 @@ async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(
     small.dossiers["H03-6"]["TaiLieuNop"] = "?"
     async with served(small.app) as address:
         portal = PublicServicePortal(service.database, access(tmp_path, address))
-        shared = parts.acts, parts.database, parts.uploads, parts.wording
-        desk = PortalIntake(access(tmp_path, address), *shared)
+        # As the service has put it together, but for where the portal is.
+        desk = copy(next(one for one in parts.beside if isinstance(one, PortalIntake)))
+        desk._access = access(tmp_path, address)
         place = service.database.order.last()
         for _ in range(2):
             await desk.take_turn()
@@ -130,7 +132,7 @@ async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(
         refused = {one["MaHoSo"]: one["NoiDungXuLy"] for one in small.progress}
         assert "Báo cáo thành tích" in refused["H03-2"]
         assert "chương trình" in refused["H03-3"]
-        assert "kỳ xét" in refused["H03-4"]
+        assert "không nhận đề nghị Bằng khen" in refused["H03-4"]
         standing = [one["TrangThaiHoSo"] for one in small.dossiers.values()]
         assert standing == ["4", "3", "3", "3", "1", "1"]
         waits = {"H03-5": "unknown, noun: unit, id: G22.9", "H03-6": "ValidationError"}
