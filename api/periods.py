@@ -93,7 +93,8 @@ def _this_quarter(said: str, today: date, year: int) -> Span:
 
 
 def _half(said: str, today: date, year: int) -> Span:
-    return month_of(year or today.year, 7 if "cuoi" in said else 1, 6)
+    first = 7 if "cuoi" in said else 1
+    return month_of(year or today.year - (first > today.month), first, 6)
 
 
 def _span_begun(said: str, today: date, year: int) -> Span:

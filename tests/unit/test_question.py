@@ -92,6 +92,11 @@ def test_days_are_understood_and_no_longer_a_year(question, since, until):
     assert (found.since, found.until, found.year) == (since, until, 0)
 
 
+@pytest.mark.parametrize("question", ["6 tháng cuối năm", "quý 3", "tháng 7"])
+def test_days_without_a_year_are_the_latest_that_have_begun(question):
+    assert understood(question, KNOWN, today=date(2027, 3, 1)).since == date(2026, 7, 1)
+
+
 @pytest.mark.parametrize(
     "question",
     [
