@@ -9,8 +9,8 @@ from collections.abc import Callable, Collection, Iterable
 from contextlib import suppress
 from dataclasses import replace
 from datetime import UTC, date, datetime
+from functools import partial
 
-from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import BLOC_ROLES, Actor, Role
 from suyton.domain.ballot.ballot import BallotReceipt
 from suyton.domain.ballot.published import CAST_TAG, own_receipts
@@ -39,6 +39,7 @@ from suyton.persistence.register_queries import (
     require_found,
 )
 from suyton.persistence.signing import SigningBatches
+from suyton.persistence.transactions import read_all
 from suyton.ports import Certificates, SubjectFile, SubjectRecords
 
 AT_THE_CENTRE = (
@@ -385,10 +386,6 @@ def _fact_as_told(fact: RecordedFact) -> RecordedFact:
     )
 
 
-MOST = 100
-"""Of each voter the newest; nobody votes more often in the years that count for an award."""
-
-
 def receipts_for(records: RegisterQueries, actor: Actor, at: datetime) -> tuple[BallotReceipt, ...]:
     """Newest first."""
     wanted = [
@@ -398,9 +395,7 @@ def receipts_for(records: RegisterQueries, actor: Actor, at: datetime) -> tuple[
             for unit_id in actor.scopes(Role.UNIT_OFFICER, at)
         ),
     ]
-    found: dict[str, SealedEntry] = {
-        entry.hash: entry for one in wanted for entry in records.history(one, limit=MOST).items
-    }
+    found = {cast.hash: cast for one in wanted for cast in read_all(partial(records.history, one))}
     newest_first = sorted(found.values(), key=lambda cast: cast.entry.at, reverse=True)
     return own_receipts(newest_first, actor, at)
 

@@ -264,11 +264,14 @@ def show_count(ballot_id: str, desk: SignedIn, paper: str = "") -> Response:
 
 receipts_router = page_router()
 
+RECEIPTS_SHOWN = 100
+
 
 @receipts_router.get("/receipts")
 def list_receipts(desk: SignedIn) -> Response:
     """Newest first; nobody is shown another voter's."""
     records = desk.parts.records
     found = receipts_for(records, desk.actor, desk.now)
-    ballots = {one.ballot_id: records.ballot(one.ballot_id) for one in found}
-    return desk.page("ballot/receipts.html", receipts=found, ballots=ballots)
+    newest, older = found[:RECEIPTS_SHOWN], found[RECEIPTS_SHOWN:]
+    ballots = {one.ballot_id: records.ballot(one.ballot_id) for one in newest}
+    return desk.page("ballot/receipts.html", receipts=newest, ballots=ballots, older=older)

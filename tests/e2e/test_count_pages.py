@@ -78,6 +78,14 @@ async def test_each_sees_their_own_receipts_and_nobody_elses(visitor, populated)
     assert (told["paper"], told["hash"]) == (mine.paper, mine.hash)
 
 
+async def test_receipts_beyond_those_on_the_page_are_not_lost(visitor, monkeypatch):
+    older = "Biên nhận cũ hơn"
+    assert older not in (await open_as(visitor, "ban-dan-toc", "/receipts")).text
+    monkeypatch.setattr("api.pages.ballots.RECEIPTS_SHOWN", 0)
+    assert older in (await open_page(visitor, "/receipts")).text
+    assert (await visitor.get("/api/v1/receipts")).json()["items"]
+
+
 @pytest.mark.parametrize("login", ["so-noi-vu", "kiem-toan", "quan-tri", "chu-tich"])
 async def test_who_has_cast_no_paper_has_no_receipt(visitor, login):
     assert "Chưa gửi phiếu nào." in (await open_as(visitor, login, "/receipts")).words
