@@ -157,18 +157,15 @@ def load_province(environ: Mapping[str, str], file: Path) -> int:
         with Database.connect(settings.database_url) as database:
             loaded = province.load(database, path=file)
             own = database.rulebooks.own(loaded.province.id)
-            keepers = [
-                database.accounts.link(one.account.id)
-                for one in loaded.officers
-                if any(held.role is Role.ADMINISTRATOR for held in one.appointments)
-            ]
+            keepers = dict.fromkeys(one.id for one, _ in loaded.holders(Role.ADMINISTRATOR))
+            links = [database.accounts.link(one) for one in keepers]
     except (SettingsFault, DataFileFault, OSError) as fault:
         sys.stderr.write(f"{fault}\n")
         return 2
     _say(f"{loaded.province.name}: {len(loaded.units)} units, {len(loaded.officers)} accounts.")
     if own.rules or own.days:
         _say(f"Its own {len(own.rules)} rules and {len(own.days)} days stay as they were set.")
-    for link in filter(None, keepers):
+    for link in filter(None, links):
         _say(f"{link.account.login} chooses a password at SUYTON_PUBLIC_URL/join/{link.code}")
     return 0
 

@@ -1,6 +1,6 @@
 """The bloc's part of a story: proposals, scores, the ballot, the report upward."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from datetime import timedelta
 
 from suyton.client import Json
@@ -29,19 +29,18 @@ def play_year(
     report(player, script)
 
 
+def act_on_round(
+    player: Player, script: RoundScript, login: str, path: str, step: str, body: Json, told: str
+) -> None:
+    """As :meth:`Player.act`, where ``path`` and ``step`` are those within the bloc's round."""
+    player.act(login, f"/rounds/{script.id}/{path}", f"{script.id}:{step}", body, told)
+
+
 def open_round(player: Player, script: RoundScript) -> None:
     """The leader opens the year for scores."""
-    player.act(
-        script.leader_login,
-        "/rounds",
-        f"{script.id}:open",
-        {
-            "bloc_id": script.bloc_id,
-            "year": script.year,
-            "scores_due_at": from_now(SCORING_TIME),
-        },
-        f"Khối trưởng mở đợt bình xét năm {script.year}",
-    )
+    body = {"bloc_id": script.bloc_id, "year": script.year, "scores_due_at": from_now(SCORING_TIME)}
+    told = f"Khối trưởng mở đợt bình xét năm {script.year}"
+    player.act(script.leader_login, "/rounds", f"{script.id}:open", body, told)
 
 
 def propose_all(player: Player, script: RoundScript) -> None:
@@ -60,7 +59,8 @@ def propose(player: Player, script: RoundScript, candidate: CandidateScript) -> 
         "summary": _tell_deed(unit, script.year),
         "dossier": [_paper(player, unit, kind, script.year) for kind in DOSSIER],
     }
-    told = f"Gửi đề nghị {_award(candidate.award_id)} kèm {len(DOSSIER)} tài liệu"
+    award = "Cờ thi đua" if candidate.award_id.endswith("flag") else "Bằng khen"
+    told = f"Gửi đề nghị {award} kèm {len(DOSSIER)} tài liệu"
     player.act(unit, "/nominations", f"{nomination_id(script, candidate)}:propose", body, told)
     return nomination_id(script, candidate)
 
@@ -74,67 +74,30 @@ def score_by_totals(player: Player, script: RoundScript) -> None:
 def score_all(player: Player, script: RoundScript) -> None:
     """Each unit scores itself, then the next one in the list checks it."""
     for candidate in script.candidates:
-        self_score(player, script, candidate)
-    for place, candidate in enumerate(script.candidates):
-        checker = script.candidates[(place + 1) % len(script.candidates)].unit_id
-        cross_check(player, script, candidate, checker)
-
-
-def self_score(player: Player, script: RoundScript, candidate: CandidateScript) -> None:
-    """A unit gives itself a score."""
-    player.act(
-        candidate.unit_id,
-        f"/rounds/{script.id}/self-scores",
-        f"{script.id}:self:{candidate.unit_id}",
-        {"unit_id": candidate.unit_id, "score": str(candidate.self_score)},
-        f"Tự chấm {candidate.self_score} điểm",
-    )
-
-
-def cross_check(
-    player: Player, script: RoundScript, candidate: CandidateScript, checker: str
-) -> None:
-    """Another unit checks a score and says why its own differs."""
-    player.act(
-        checker,
-        f"/rounds/{script.id}/cross-checks",
-        f"{script.id}:check:{candidate.unit_id}",
-        {
-            "unit_id": candidate.unit_id,
-            "by_unit_id": checker,
-            "score": str(candidate.checked_score),
-            "reason": CHECK_REASON,
-        },
-        f"Chấm chéo {candidate.unit_id}: {candidate.checked_score} điểm",
-    )
+        unit, score = candidate.unit_id, str(candidate.self_score)
+        body, told = {"unit_id": unit, "score": score}, f"Tự chấm {score} điểm"
+        act_on_round(player, script, unit, "self-scores", f"self:{unit}", body, told)
+    for candidate in script.candidates:
+        unit, score = candidate.unit_id, str(candidate.checked_score)
+        checker, told = script.checker_of(candidate), f"Chấm chéo {unit}: {score} điểm"
+        body = {"unit_id": unit, "by_unit_id": checker, "score": score, "reason": CHECK_REASON}
+        act_on_round(player, script, checker, "cross-checks", f"check:{unit}", body, told)
 
 
 def adopt(player: Player, script: RoundScript) -> None:
     """The conference adopts the checked scores as they are."""
     finals = [{"unit_id": c.unit_id, "score": str(c.checked_score)} for c in script.candidates]
-    player.act(
-        script.leader_login,
-        f"/rounds/{script.id}/adoption",
-        f"{script.id}:adopt",
-        {"finals": finals},
-        "Hội nghị thông qua bảng điểm",
-    )
+    told = "Hội nghị thông qua bảng điểm"
+    act_on_round(player, script, script.leader_login, "adoption", "adopt", {"finals": finals}, told)
 
 
 def vote(player: Player, script: RoundScript) -> Json:
     """Every unit casts its paper; gives back the round once the count is in."""
-    path = f"/rounds/{script.id}"
+    leader, path = script.leader_login, f"/rounds/{script.id}"
     closes_at = {"closes_at": from_now(BALLOT_TIME)}
-    player.act(
-        script.leader_login,
-        f"{path}/ballot",
-        f"{script.id}:ballot",
-        closes_at,
-        "Mở bỏ phiếu kín suy tôn",
-    )
-    ballot_id = player.read(script.leader_login, path)["ballot_id"]
-    ballot = player.read(script.leader_login, f"/ballots/{ballot_id}")
-    slate = {candidate["nomination_id"] for candidate in ballot["slate"]}
+    act_on_round(player, script, leader, "ballot", "ballot", closes_at, "Mở bỏ phiếu kín suy tôn")
+    ballot_id = player.read(leader, path)["ballot_id"]
+    slate = {one["nomination_id"] for one in player.read(leader, f"/ballots/{ballot_id}")["slate"]}
     for place, candidate in enumerate(script.candidates):
         paper = {n: choice for n, choice in paper_of(script, place).items() if n in slate}
         player.act(
@@ -144,19 +107,14 @@ def vote(player: Player, script: RoundScript) -> Json:
             {"choices": paper},
             "Bỏ phiếu kín",
         )
-    return player.wait_past(script.leader_login, path, {"balloting"})
+    return player.wait_past(leader, path, {"balloting"})
 
 
 def report(player: Player, script: RoundScript) -> None:
     """The leader sends the result with its minutes to the standing body."""
-    minutes = hand_in_minutes(player, script.leader_login, script.id)
-    player.act(
-        script.leader_login,
-        f"/rounds/{script.id}/report",
-        f"{script.id}:report",
-        {"minutes": [minutes]},
-        "Báo cáo kết quả suy tôn kèm biên bản lên cơ quan thường trực",
-    )
+    body = {"minutes": [hand_in_minutes(player, script.leader_login, script.id)]}
+    told = "Báo cáo kết quả suy tôn kèm biên bản lên cơ quan thường trực"
+    act_on_round(player, script, script.leader_login, "report", "report", body, told)
     for nomination in nomination_ids(script):
         path = f"/nominations/{nomination}"
         player.wait_past(script.leader_login, path, {"in_bloc", "in_ballot", "acclaimed"})
@@ -186,15 +144,6 @@ def nomination_ids(script: RoundScript) -> list[str]:
     return [nomination_id(script, candidate) for candidate in script.candidates]
 
 
-def of_award(script: RoundScript, award_id: str, units: Sequence[str]) -> list[str]:
-    """The ids of these units' nominations for an award, in the order of the script."""
-    return [
-        nomination_id(script, candidate)
-        for candidate in script.candidates
-        if candidate.award_id == award_id and candidate.unit_id in units
-    ]
-
-
 def hand_in_minutes(player: Player, leader: str, round_id: str) -> Json:
     """The minutes of the conference as the service draws them, signed on paper and scanned."""
     person, name = player.site.person(leader), player.term("paper", "conference_minutes")
@@ -218,7 +167,3 @@ def _paper(player: Player, login: str, kind: str, year: int) -> Json:
 def _tell_deed(unit_id: str, year: int) -> str:
     """What the unit has done in the year, with figures."""
     return read_subjects().tell_deed("collective", f"{unit_id}:{year}", unit_id)
-
-
-def _award(award_id: str) -> str:
-    return "Cờ thi đua" if award_id.endswith("flag") else "Bằng khen"

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta
 
 from suyton.client import Json
-from suyton.demo.player import Player, from_now, instant
+from suyton.demo.player import Player, case_of, from_now, instant
 from suyton.demo.story_file import DecisionScript, SittingScript
 from suyton.domain.calendar import HANOI
 
@@ -48,7 +48,7 @@ def convene(
     receipt = player.act(SECRETARY, "/sittings", f"{step}:convene", body, told)
     for nomination in nominations:
         player.wait_past(STANDING_OFFICER, f"/nominations/{nomination}", {"awaiting_council"})
-    return str(receipt["chain"]).removeprefix("sitting:")
+    return case_of(receipt)
 
 
 def open_vote(
@@ -69,24 +69,16 @@ def vote(player: Player, sitting: str, script: SittingScript) -> Json:
     path = f"/sittings/{sitting}"
     case = player.read(SECRETARY, path)
     agenda = {item["nomination_id"]: item["award_id"] for item in case["agenda"]}
+
+    def answer(login: str, to: str, step: str, told: str) -> None:
+        _keep_open(player, path)
+        choices = choices_of(script, login, agenda)
+        player.act(login, to, f"{sitting}:{step}:{login}", {"choices": choices}, told)
+
     for login in script.present:
-        _keep_open(player, path)
-        player.act(
-            login,
-            f"/ballots/{case['ballot_id']}/papers",
-            f"{sitting}:paper:{login}",
-            {"choices": choices_of(script, login, agenda)},
-            "Bỏ phiếu tại Hội đồng",
-        )
+        answer(login, f"/ballots/{case['ballot_id']}/papers", "paper", "Bỏ phiếu tại Hội đồng")
     for login in script.opinions:
-        _keep_open(player, path)
-        player.act(
-            login,
-            f"{path}/opinions",
-            f"{sitting}:opinion:{login}",
-            {"choices": choices_of(script, login, agenda)},
-            "Gửi ý kiến bằng văn bản",
-        )
+        answer(login, f"{path}/opinions", "opinion", "Gửi ý kiến bằng văn bản")
     missing = len(case["seats"]) - len(script.present) - len(script.opinions)
     if missing and case["stage"] == "voting":
         closes_at = instant(player.read(SECRETARY, path)["closes_at"])
@@ -144,8 +136,7 @@ def draft(player: Player, step: str, script: DecisionScript, nominations: Sequen
         "signer_id": script.signer_login,
     }
     told = f"Trình ký quyết định cho {len(nominations)} đơn vị"
-    receipt = player.act(STANDING_OFFICER, "/decisions", f"{step}:draft", body, told)
-    return str(receipt["chain"]).removeprefix("decision:")
+    return case_of(player.act(STANDING_OFFICER, "/decisions", f"{step}:draft", body, told))
 
 
 def sign(player: Player, decision: str, script: DecisionScript) -> Json:

@@ -8,7 +8,7 @@ from typing import Any
 from suyton.client import Json
 from suyton.demo.bloc_story import SCORING_TIME
 from suyton.demo.dossiers import Dossier, Fate, route
-from suyton.demo.player import from_now
+from suyton.demo.player import case_of, from_now
 from suyton.demo.staff import Staff
 from suyton.domain.names import fold_for_search
 
@@ -65,8 +65,7 @@ def propose(staff: Staff, dossier: Dossier) -> str:
         **_subject(dossier, by_decision=way["stations"][-1] == "decision"),
         **_achievement(staff.year, dossier, award),
     }
-    receipt = staff.once(login, "/nominations", str(dossier.number), wanted)
-    return str(receipt["chain"]).removeprefix("nomination:")
+    return case_of(staff.once(login, "/nominations", str(dossier.number), wanted))
 
 
 def _papers(award: Json, way: Json, ground_id: str) -> Iterator[str]:

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
-from datetime import UTC, date, datetime, time
+from datetime import UTC, datetime, time
 from pathlib import Path
 
 from suyton.data_file import Section
@@ -57,6 +57,17 @@ class ProvinceFile:
     assignments: tuple[Assignment, ...]
     later_names: tuple[LaterName, ...] = ()
 
+    def holders(self, *roles: Role) -> Iterator[tuple[Account, str]]:
+        """Whoever is given one of these roles, and at which body."""
+        for officer in self.officers:
+            for held in officer.appointments:
+                if held.role in roles:
+                    yield officer.account, held.scope_id
+
+    def holder(self, role: Role, scope_id: str = "") -> str:
+        """The first who holds this role there; for whom there is only one, without saying where."""
+        return next(one.login for one, there in self.holders(role) if scope_id in {"", there})
+
 
 def read_province(file: Path) -> ProvinceFile:
     """The province in ``file``; raises DataFileFault for the first thing that is wrong."""
@@ -110,25 +121,21 @@ def _province(section: Section, council: Section) -> Province:
 
 def _unit(section: Section, province_id: str) -> Unit:
     short_name = section.text("short_name", "")
-    kind = (
-        UnitKind(_check_known(section, "kind", section.text("kind"), tuple(UnitKind)))
-        if section.has("kind")
-        else None
-    )
+    kind = UnitKind(_one_of(section, "kind", tuple(UnitKind))) if section.has("kind") else None
     unit = Unit(section.text("id"), section.text("name"), short_name, province_id, kind)
     section.finish()
     return unit
 
 
 def _later_name(section: Section, unit_ids: list[str], logins: list[str]) -> LaterName:
-    unit_id = _check_known(section, "unit_id", section.text("unit_id"), unit_ids)
+    unit_id = _one_of(section, "unit_id", unit_ids)
     name = UnitName(
         section.text("name"),
         section.day("from"),
         section.text("decision_number"),
         section.text("short_name", ""),
     )
-    entered_by = _check_known(section, "entered_by", section.text("entered_by"), logins)
+    entered_by = _one_of(section, "entered_by", logins)
     section.finish()
     return LaterName(unit_id, name, entered_by)
 
@@ -144,14 +151,10 @@ def _bloc_year(section: Section, bloc_ids: list[str], unit_ids: list[str]) -> Bl
     for unit_id in members:
         _check_known(section, "member_unit_ids", unit_id, unit_ids)
     year = BlocYear(
-        bloc_id=_check_known(section, "bloc_id", section.text("bloc_id"), bloc_ids),
+        bloc_id=_one_of(section, "bloc_id", bloc_ids),
         year=section.count("year"),
-        leader_unit_id=_check_known(
-            section, "leader_unit_id", section.text("leader_unit_id"), members
-        ),
-        deputy_unit_id=_check_known(
-            section, "deputy_unit_id", section.text("deputy_unit_id"), members
-        ),
+        leader_unit_id=_one_of(section, "leader_unit_id", members),
+        deputy_unit_id=_one_of(section, "deputy_unit_id", members),
         member_unit_ids=members,
     )
     section.finish()
@@ -167,8 +170,8 @@ def _council(section: Section, province_id: str, officers: tuple[Officer, ...]) 
     members = tuple(_holders(officers, Role.COUNCIL_MEMBER, [section.text("id")]))
     seats = []
     for seat in section.sections("seat"):
-        login = _check_known(seat, "account_id", seat.text("account_id"), members)
-        post = _check_known(seat, "post", seat.text("post"), POSTS)
+        login = _one_of(seat, "account_id", members)
+        post = _one_of(seat, "post", POSTS)
         seat.finish()
         seats.append(Seat(login, names[login], post, login in committee))
     council = Council(
@@ -206,8 +209,10 @@ def _officer(section: Section) -> Officer:
 
 
 def _appointment(section: Section) -> Appointment:
-    role = Role(_check_known(section, "role", section.text("role"), GIVEN_ROLES))
-    appointment = Appointment(role, section.text("scope"), _start(section), _end(section))
+    role = Role(_one_of(section, "role", GIVEN_ROLES))
+    appointment = Appointment(
+        role, section.text("scope"), _midnight(section, "from"), _end(section)
+    )
     section.finish()
     return appointment
 
@@ -216,26 +221,26 @@ def _assignment(section: Section, province_id: str, logins: list[str]) -> Assign
     assignment = Assignment(
         id=section.text("id"),
         province_id=province_id,
-        chairman_id=_check_known(section, "chairman", section.text("chairman"), logins),
-        signer_id=_check_known(section, "signer", section.text("signer"), logins),
-        valid_from=_start(section),
+        chairman_id=_one_of(section, "chairman", logins),
+        signer_id=_one_of(section, "signer", logins),
+        valid_from=_midnight(section, "from"),
         valid_to=_end(section),
     )
     section.finish()
     return assignment
 
 
-def _start(section: Section) -> datetime:
-    return _midnight(section.day("from"))
-
-
 def _end(section: Section) -> datetime | None:
     """``until`` is the first day on which it no longer holds."""
-    return _midnight(section.day("until")) if section.has("until") else None
+    return _midnight(section, "until") if section.has("until") else None
 
 
-def _midnight(day: date) -> datetime:
-    return datetime.combine(day, time(), HANOI).astimezone(UTC)
+def _midnight(section: Section, key: str) -> datetime:
+    return datetime.combine(section.day(key), time(), HANOI).astimezone(UTC)
+
+
+def _one_of(section: Section, key: str, allowed: Iterable[str]) -> str:
+    return _check_known(section, key, section.text(key), allowed)
 
 
 def _check_known(section: Section, key: str, value: str, allowed: Iterable[str]) -> str:

@@ -7,7 +7,7 @@ from decimal import Decimal
 from typing import cast
 
 from suyton.client import Json
-from suyton.demo.bloc_story import CHECK_REASON, score_by_totals
+from suyton.demo.bloc_story import CHECK_REASON, act_on_round, score_by_totals
 from suyton.demo.player import Player
 from suyton.demo.story_file import CandidateScript, RoundScript
 
@@ -57,8 +57,8 @@ def adopt_table(player: Player, script: RoundScript, table: Json) -> bool:
     round_ = player.read(script.leader_login, f"/rounds/{script.id}")
     if not round_["table"] and any(line["self_score"] for line in round_["scores"]):
         return False
-    path, told = f"/rounds/{script.id}/score-table", "Khối thông qua bảng điểm của năm"
-    player.act(script.leader_login, path, f"{script.id}:table", table, told)
+    told = "Khối thông qua bảng điểm của năm"
+    act_on_round(player, script, script.leader_login, "score-table", "table", table, told)
     return True
 
 
@@ -83,17 +83,12 @@ def score_by_table(player: Player, script: RoundScript) -> None:
         return
     for candidate in script.candidates:
         fill_sheet(player, script, candidate)
-    for place, candidate in enumerate(script.candidates):
-        checker = script.candidates[(place + 1) % len(script.candidates)].unit_id
-        check_sheet(player, script, candidate, checker)
+    for candidate in script.candidates:
+        check_sheet(player, script, candidate)
     finals = [{"unit_id": candidate.unit_id} for candidate in script.candidates]
-    player.act(
-        script.leader_login,
-        f"/rounds/{script.id}/sheet-adoption",
-        f"{script.id}:adopt",
-        {"table_version": VERSION, "finals": finals},
-        "Hội nghị thông qua điểm theo bảng điểm",
-    )
+    body = {"table_version": VERSION, "finals": finals}
+    told = "Hội nghị thông qua điểm theo bảng điểm"
+    act_on_round(player, script, script.leader_login, "sheet-adoption", "adopt", body, told)
 
 
 def lines_of(own: Decimal, checked: Decimal) -> list[Json]:
@@ -110,32 +105,16 @@ def lines_of(own: Decimal, checked: Decimal) -> list[Json]:
 
 def fill_sheet(player: Player, script: RoundScript, candidate: CandidateScript) -> None:
     """A unit scores itself."""
-    player.act(
-        candidate.unit_id,
-        f"/rounds/{script.id}/self-sheets",
-        f"{script.id}:self:{candidate.unit_id}",
-        {
-            "unit_id": candidate.unit_id,
-            "table_version": VERSION,
-            "lines": lines_of(candidate.self_score, candidate.self_score),
-        },
-        f"Tự chấm theo bảng điểm: {candidate.self_score} điểm",
-    )
+    unit, score = candidate.unit_id, candidate.self_score
+    body = {"unit_id": unit, "table_version": VERSION, "lines": lines_of(score, score)}
+    told = f"Tự chấm theo bảng điểm: {score} điểm"
+    act_on_round(player, script, unit, "self-sheets", f"self:{unit}", body, told)
 
 
-def check_sheet(
-    player: Player, script: RoundScript, candidate: CandidateScript, checker: str
-) -> None:
-    """Another unit checks it."""
-    player.act(
-        checker,
-        f"/rounds/{script.id}/sheet-checks",
-        f"{script.id}:check:{candidate.unit_id}",
-        {
-            "unit_id": candidate.unit_id,
-            "by_unit_id": checker,
-            "table_version": VERSION,
-            "lines": lines_of(candidate.self_score, candidate.checked_score),
-        },
-        f"Chấm chéo {candidate.unit_id} theo bảng điểm: {candidate.checked_score} điểm",
-    )
+def check_sheet(player: Player, script: RoundScript, candidate: CandidateScript) -> None:
+    """The next unit in the list checks it."""
+    unit, checker = candidate.unit_id, script.checker_of(candidate)
+    lines = lines_of(candidate.self_score, candidate.checked_score)
+    body = {"unit_id": unit, "by_unit_id": checker, "table_version": VERSION, "lines": lines}
+    told = f"Chấm chéo {unit} theo bảng điểm: {candidate.checked_score} điểm"
+    act_on_round(player, script, checker, "sheet-checks", f"check:{unit}", body, told)

@@ -80,12 +80,11 @@ def _culture(player: Player) -> None:
     """Ten units: four proposals, one of them returned, some scores in, the others awaited."""
     bloc_story.open_round(player, CULTURE)
     bloc_story.propose_all(player, CULTURE)
-    if score_table_story.adopt_table(
-        player, CULTURE, score_table_story.review_table(player, CULTURE)
-    ):
+    table = score_table_story.review_table(player, CULTURE)
+    if score_table_story.adopt_table(player, CULTURE, table):
         for candidate in CULTURE.candidates:
             score_table_story.fill_sheet(player, CULTURE, candidate)
-        score_table_story.check_sheet(player, CULTURE, CULTURE.candidates[0], "ban-dan-toc")
+        score_table_story.check_sheet(player, CULTURE, CULTURE.candidates[0])
     returned = bloc_story.nomination_id(CULTURE, CULTURE.candidates[3])
     reason = "Báo cáo thành tích thiếu số liệu về cải cách hành chính; đề nghị bổ sung."
     player.act(

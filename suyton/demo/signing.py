@@ -6,12 +6,10 @@ from pathlib import Path
 from suyton.demo.keys import certificate_file, make_demonstration
 from suyton.demo.province_file import ProvinceFile
 from suyton.documents.signing.certificates import read_certificate
-from suyton.domain.authority import Actor, Role
+from suyton.domain.authority import Role
 from suyton.domain.decision.certificates import BoundCertificate, seal_of
 from suyton.persistence.accounts import Accounts
 from suyton.ports import Certificates
-
-SIGN = {Role.CHAIRMAN, Role.VICE_CHAIRMAN}
 
 
 def give_keys(
@@ -24,16 +22,12 @@ def give_keys(
 ) -> None:
     """Keys for everyone who signs and for the seal, bound in the register. Again changes nothing."""
     province_id = province.province.id
-    holders = {
-        officer.account.id: officer.account.name
-        for officer in province.officers
-        if any(appointment.role in SIGN for appointment in officer.appointments)
-    }
+    holders = {one.id: one.name for one, _ in province.holders(Role.CHAIRMAN, Role.VICE_CHAIRMAN)}
     holders[seal_of(province_id)] = f"Ủy ban nhân dân {province.province.name}"
     make_demonstration(keys, trust, holders)
     # A process whose clock is slow must know of them too.
     since = datetime.now(UTC) - timedelta(hours=1)
-    administrator = _administrator(province, accounts)
+    administrator = accounts.actor(province.holder(Role.ADMINISTRATOR))
     for holder in holders:
         found = read_certificate(certificate_file(keys, holder))
         certificates.bind(
@@ -42,11 +36,3 @@ def give_keys(
             f"demonstration:{found.fingerprint}",
             since,
         )
-
-
-def _administrator(province: ProvinceFile, accounts: Accounts) -> Actor:
-    return next(
-        accounts.actor(officer.account.id)
-        for officer in province.officers
-        if any(one.role is Role.ADMINISTRATOR for one in officer.appointments)
-    )

@@ -43,12 +43,7 @@ def play(base_url: str, *, echo: Echo = print, name: str = "bac-kan-2023") -> in
 def take_place(player: Player, story: Story) -> list[str]:
     """Play the story to its end; what came out otherwise than the article says."""
     _bloc(player, story)
-    nominations = [
-        bloc_story.of_award(
-            story.round, decision.award_id, _list_named_units(story, decision.award_id)
-        )
-        for decision in story.decisions
-    ]
+    nominations = [_list_named(story, decision.award_id) for decision in story.decisions]
     sitting = _council(player, story, [one for several in nominations for one in several])
     signed = _decisions(player, story, nominations)
     player.step("comparison")
@@ -62,11 +57,7 @@ def _bloc(player: Player, story: Story) -> None:
     bloc_story.propose_all(player, script)
     score_table_story.score_by_table(player, script)
     player.step("conference")
-    round_ = bloc_story.vote(player, script)
-    for line in round_["tally"]["lines"] if round_["tally"] else ():
-        player.note(
-            f"{line['unit_name']}: {line['yes']} phiếu thuận, {player.term('result', line['result']).lower()}"
-        )
+    _tell_tally(player, bloc_story.vote(player, script))
     bloc_story.report(player, script)
 
 
@@ -78,12 +69,14 @@ def _council(player: Player, story: Story, nominations: list[str]) -> Json:
     player.sign_in((*story.sitting.present, *story.sitting.opinions))
     council_story.open_vote(player, sitting, story.sitting.present)
     ended = council_story.vote(player, sitting, story.sitting)
-    for line in ended["tally"]["lines"] if ended["tally"] else ():
-        share = f"{line['yes']}/{story.sitting.members}"
-        player.note(
-            f"{line['unit_name']}: {share} phiếu thuận, {player.term('result', line['result']).lower()}"
-        )
+    _tell_tally(player, ended, f"/{story.sitting.members}")
     return ended
+
+
+def _tell_tally(player: Player, case: Json, out_of: str = "") -> None:
+    for line in case["tally"]["lines"] if case["tally"] else ():
+        result = player.term("result", line["result"]).lower()
+        player.note(f"{line['unit_name']}: {line['yes']}{out_of} phiếu thuận, {result}")
 
 
 def _decisions(player: Player, story: Story, nominations: list[list[str]]) -> list[Json]:
@@ -95,9 +88,15 @@ def _decisions(player: Player, story: Story, nominations: list[list[str]]) -> li
     return [council_story.sign(player, decision, script) for script, decision in drafted]
 
 
-def _list_named_units(story: Story, award_id: str) -> list[str]:
-    """The units that the article names for an award: the story follows whom the bloc acclaimed."""
-    return [o.unit_id for o in story.article.outcomes if o.award_id == award_id]
+def _list_named(story: Story, award_id: str) -> list[str]:
+    """The nominations that the article names for an award, in the order of the script: the story
+    follows whom the bloc acclaimed."""
+    units = [one.unit_id for one in story.article.outcomes if one.award_id == award_id]
+    return [
+        bloc_story.nomination_id(story.round, candidate)
+        for candidate in story.round.candidates
+        if candidate.award_id == award_id and candidate.unit_id in units
+    ]
 
 
 def _summary(player: Player, story: Story, found: list[str]) -> str:

@@ -30,6 +30,11 @@ class RoundScript:
     def id(self) -> str:
         return f"{self.year}.{self.bloc_id}"
 
+    def checker_of(self, candidate: CandidateScript) -> str:
+        """The unit that checks its score: the next one in the list."""
+        place = self.candidates.index(candidate)
+        return self.candidates[(place + 1) % len(self.candidates)].unit_id
+
 
 @dataclass(frozen=True)
 class SittingScript:

@@ -5,27 +5,16 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import Protocol
 
 from suyton.data_file import Section
 from suyton.demo.province_file import ProvinceFile
 from suyton.domain.authority import Role
 from suyton.domain.record.record import Attestation, Fact, Rating, RatingLevel
-from suyton.persistence.accounts import Accounts
-from suyton.ports import DocumentStore, SubjectRecords
+from suyton.persistence.database import Database
+from suyton.ports import DocumentStore
 
 BAC_KAN_RECORDS = Path(__file__).with_name("bac_kan_records.toml")
 """The demonstration's facts, all of them invented."""
-
-
-class FactRegister(Protocol):
-    """The part of the database that facts go into."""
-
-    @property
-    def accounts(self) -> Accounts: ...
-
-    @property
-    def subject_records(self) -> SubjectRecords: ...
 
 
 @dataclass(frozen=True)
@@ -57,7 +46,7 @@ def read_records(file: Path = BAC_KAN_RECORDS) -> RecordsFile:
 
 
 def load(
-    database: FactRegister, store: DocumentStore, province: ProvinceFile, at: datetime | None = None
+    database: Database, store: DocumentStore, province: ProvinceFile, at: datetime | None = None
 ) -> None:
     """Each unit's own officer declares its facts; the standing body confirms them."""
     now = at or datetime.now(UTC)
@@ -65,9 +54,9 @@ def load(
     file = read_records()
     paper = io.BytesIO(file.paper.encode())
     proof = store.put(paper, "text/plain", "giay-xac-nhan.txt", "evidence")
-    standing = accounts.actor(_holder(province, Role.STANDING_OFFICER))
+    standing = accounts.actor(province.holder(Role.STANDING_OFFICER))
     for unit in file.units:
-        officer = accounts.actor(_holder(province, Role.UNIT_OFFICER, unit.unit_id))
+        officer = accounts.actor(province.holder(Role.UNIT_OFFICER, unit.unit_id))
         there = {one.id for one in records.file(unit.unit_id).facts}
         for number, fact in enumerate(unit.facts, start=1):
             fact_id = f"{unit.unit_id}-{number}"
@@ -76,16 +65,6 @@ def load(
                 records.declare(unit.unit_id, fact_id, fact, proof, officer, key, now)
             if unit.confirmed:
                 records.confirm(unit.unit_id, fact_id, standing, f"{key}:confirm", now)
-
-
-def _holder(province: ProvinceFile, role: Role, scope_id: str = "") -> str:
-    """Whoever holds this role there; the standing body needs no scope, there is only one."""
-    return next(
-        officer.account.id
-        for officer in province.officers
-        for held in officer.appointments
-        if held.role is role and scope_id in {"", held.scope_id}
-    )
 
 
 def _unit(section: Section) -> UnitFacts:

@@ -54,12 +54,7 @@ class UnitPaper:
 
 def find_unit(province: ProvinceFile, login: str) -> Unit:
     """The unit that somebody speaks for; raises LookupError where they speak for none there."""
-    scopes = {
-        held.scope_id
-        for officer in province.officers
-        for held in officer.appointments
-        if officer.account.login == login and held.role is Role.UNIT_OFFICER
-    }
+    scopes = {there for one, there in province.holders(Role.UNIT_OFFICER) if one.login == login}
     found = [one for one in province.units if one.id in scopes]
     return found[0]
 
