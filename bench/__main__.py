@@ -13,47 +13,38 @@ entries the book has, three million where none is given.
 it says how many nominations these have, 6,000 where none is given.
 """
 
-import subprocess
 import sys
+from collections.abc import Callable
 
-from bench import exports, pages, papers, past, signing, whole
+from bench import eligibility, exports, pages, papers, past, signing, whole
 from bench.ballots import run
-from bench.eligibility import measured, table
 from suyton.process import end
+
+MEASURES: dict[str, Callable[[], None]] = {
+    "eligibility": eligibility.report,
+    "ballots": run.report,
+    "papers": papers.report,
+    "signing": signing.report,
+}
+OF_ANY_SIZE: dict[str, Callable[..., None]] = {
+    "past": past.report,
+    "pages": pages.report,
+    "exports": exports.report,
+}
 
 
 def main() -> None:
     """Measure what the arguments name, or else the whole nomination, and print."""
-    if sys.argv[1:] == ["eligibility"]:
-        print(table(measured()))
-        return
-    if sys.argv[1:] == ["ballots"]:
-        for part in run.report():
-            print(f"{part}\n", flush=True)
-        end(0)
-    if sys.argv[1:] == ["papers"]:
-        print(papers.table(), "\n", flush=True)
-        # In a process of its own, whose memory is that of these papers alone.
-        subprocess.run([sys.executable, "-m", "bench.issued_paper"], check=True)
-        return
-    if sys.argv[1:] == ["signing"]:
-        print(signing.report(), flush=True)
-        end(0)
-    if sys.argv[1:2] == ["pages"]:
-        print(pages.report(*map(int, sys.argv[2:3])), flush=True)
-        end(0)
-    if sys.argv[1:2] == ["past"]:
-        print(past.report(*map(int, sys.argv[2:3])), flush=True)
-        end(0)
-    if sys.argv[1:2] == ["exports"]:
-        print(exports.report(*map(int, sys.argv[2:3])), flush=True)
-        end(0)
-    if sys.argv[1:]:
-        sys.exit(
-            "python -m bench [eligibility | ballots | papers | signing | past [COUNT] | pages [COUNT]"
-            " | exports [COUNT]]"
-        )
-    print(whole.report(), flush=True)
+    match sys.argv[1:]:
+        case []:
+            whole.report()
+        case [name] if name in MEASURES:
+            MEASURES[name]()
+        case [name, *count] if name in OF_ANY_SIZE:
+            OF_ANY_SIZE[name](*map(int, count[:1]))
+        case _:
+            known = [*MEASURES, *(f"{name} [COUNT]" for name in OF_ANY_SIZE)]
+            sys.exit(f"python -m bench [{' | '.join(known)}]")
     end(0)
 
 

@@ -5,8 +5,8 @@ engine that would go on after a crash, no HTTP, and no paper that is drawn or si
 """
 
 import time
-from pathlib import Path
 
+from bench.measuring import temporary_home
 from bench.year.blanks import MERIT
 from bench.year.registers import open_register
 from bench.year.registrar import Registrar
@@ -15,14 +15,13 @@ from suyton.domain.nomination.nomination import NominationAct as Do
 LEADER = "truong-khoi"
 
 
-def run_by_hand(home: Path) -> tuple[int, float]:
-    """How many nominations went from proposal to award, and how many seconds a processor worked."""
-    (home / "by-hand").mkdir()
-    with open_register(home / "by-hand") as database:
+def run_by_hand() -> float:
+    """Seconds that a processor works for one nomination, from proposal to award."""
+    with temporary_home() as home, open_register(home) as database:
         there = Registrar.begin(database)
         start = time.process_time()
         cases = _played(there)
-        return cases, time.process_time() - start
+        return (time.process_time() - start) / cases
 
 
 def _played(there: Registrar) -> int:

@@ -4,10 +4,14 @@ Made in PostgreSQL itself from one awarded case and its decision, because 300,00
 million entries would take the register an hour. What stands in the book has no true seals.
 """
 
-from dataclasses import dataclass
+from pathlib import Path
 
+import psycopg
 from sqlalchemy import Connection, Engine, text
 
+from bench.postgres_cluster import Cluster
+from bench.year.populated import populate
+from bench.year.registers import open_register
 from suyton.demo.dossiers import people
 from suyton.domain.alphabet import place_in_alphabet
 from suyton.domain.names import fold_for_search
@@ -20,13 +24,7 @@ YEARS = 10
 ON_A_DECISION = 100
 OPEN_OF_THE_LAST_YEAR = 12
 """One in so many cases of the last year is still under way."""
-
-
-@dataclass(frozen=True)
-class Crowd:
-    nominations: int
-    entries_each: int = 10
-
+ENTRIES_EACH = 10
 
 _NOMINATIONS = """
 INSERT INTO nominations (
@@ -179,8 +177,13 @@ SELECT 'decision:' || id, drafted_at :: date, state FROM decisions WHERE id LIKE
 COMMUNES = 500
 
 
-def add_communes(database: Database) -> None:
-    """As many units as a province has with its communes, each with somebody who can sign in."""
+def begin_province(home: Path, cluster: Cluster, name: str) -> Database:
+    """A new register of this name with something on every page, and as many units as a province has
+    with its communes, each with somebody who can sign in."""
+    with psycopg.connect(f"{cluster.url}/postgres", autocommit=True) as connection:
+        connection.execute(f"CREATE DATABASE {name}")
+    database = open_register(home, f"{cluster.url}/{name}")
+    populate(database)
     province_id = database.records.units()[0].province_id
     with Transactions(database.engine).write() as session:
         for number in range(COMMUNES):
@@ -191,15 +194,16 @@ def add_communes(database: Database) -> None:
             session.add(
                 AccountRow(id=unit_id, login=unit_id, name=name, active=True, password_hash="")
             )
+    return database
 
 
-def fill(engine: Engine, crowd: Crowd) -> None:
-    """Add the crowd to a PostgreSQL register that ``populate`` has filled."""
+def fill(engine: Engine, nominations: int) -> None:
+    """Add a crowd of so many to a province that has begun."""
     with engine.begin() as connection:
         _units_and_people(connection)
         counts = {
-            "count": crowd.nominations,
-            "entries_each": crowd.entries_each,
+            "count": nominations,
+            "entries_each": ENTRIES_EACH,
             "first_year": FIRST_YEAR,
             "years": YEARS,
             "on_decision": ON_A_DECISION,

@@ -1,13 +1,11 @@
 """Checks of eligibility a second on one core, on mixed records and an award with four grounds."""
 
-import platform
 import random
 import time
-from collections.abc import Sequence
-from dataclasses import dataclass
 from datetime import date
 from statistics import median
 
+from bench.measuring import PYTHON
 from suyton.domain.record.eligibility import judge
 from suyton.domain.record.record import (
     Answer,
@@ -44,45 +42,25 @@ LEVELS = (RatingLevel.EXCELLENT, RatingLevel.EXCELLENT, RatingLevel.GOOD, Rating
 PERSON = (SubjectKind.INDIVIDUAL,)
 
 
-@dataclass(frozen=True)
-class Rate:
-    """What was measured: checks a second of each round, and how the answers fell."""
-
-    per_second: Sequence[float]
-    answers: dict[Answer, int]
-
-
-def measured(checks: int = CHECKS, rounds: int = ROUNDS) -> Rate:
-    """Judge ``checks`` different records, ``rounds`` times over."""
+def report() -> None:
+    """Judge many different records some times over; print how fast, and how the answers fell."""
     chance = random.Random(3)
     rulebook, claim = _rulebook(), Claim("certificate", YEAR, achievement_id="work-2024")
-    records = [_record(chance, number) for number in range(checks)]
+    records = [_record(chance, number) for number in range(CHECKS)]
     rates = []
-    for _ in range(rounds):
+    for _ in range(ROUNDS):
         answers = dict.fromkeys(Answer, 0)
         begun = time.perf_counter()
         for record in records:
             answers[judge(record, claim, rulebook).answer] += 1
-        rates.append(checks / (time.perf_counter() - begun))
-    return Rate(rates, answers)
-
-
-def table(rate: Rate) -> str:
-    """The figures as text."""
-    middle, least = median(rate.per_second), min(rate.per_second)
-    fell = ", ".join(f"{count} {answer.value}" for answer, count in rate.answers.items())
-    return "\n".join(
-        (
-            f"Python {platform.python_version()}, one core; {CHECKS} records of about 30 facts, "
-            f"four grounds, {ROUNDS} rounds",
-            f"answers: {fell}",
-            "",
-            f"checks a second (median)          {middle:10.0f}",
-            f"checks a second (slowest round)   {least:10.0f}",
-            f"the aim, 10,000 in 2 s            {AIM_PER_SECOND:10.0f}",
-            f"ratio of the median to the aim    {middle / AIM_PER_SECOND:10.2f}",
-        )
-    )
+        rates.append(CHECKS / (time.perf_counter() - begun))
+    fell = ", ".join(f"{count} {answer.value}" for answer, count in answers.items())
+    print(f"{PYTHON}, one core; {CHECKS} records of about 30 facts, four grounds, {ROUNDS} rounds")
+    print(f"answers: {fell}\n")
+    print(f"checks a second (median)          {median(rates):10.0f}")
+    print(f"checks a second (slowest round)   {min(rates):10.0f}")
+    print(f"the aim, 10,000 in 2 s            {AIM_PER_SECOND:10.0f}")
+    print(f"ratio of the median to the aim    {median(rates) / AIM_PER_SECOND:10.2f}")
 
 
 def _record(chance: random.Random, number: int) -> SubjectRecord:

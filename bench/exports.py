@@ -5,22 +5,15 @@ page while ten people take all nominations along as a workbook, each coming back
 """
 
 import asyncio
-import os
-import statistics
-import subprocess
-import sys
-import tempfile
 import time
-from collections.abc import Iterator, Mapping
-from contextlib import contextmanager
-from datetime import UTC, datetime, timedelta
 from pathlib import Path
+from statistics import median
 
 import httpx
 
-from api.identity import SESSION_COOKIE
-from bench.pages import AUDITOR, UNIT, settings_without_engine
-from bench.world import wait_until_ready
+from bench.measuring import temporary_home
+from bench.pages import AUDITOR, UNIT, settings_without_engine, sign_in
+from bench.world import serving
 from bench.year.populated import populate
 from bench.year.registers import open_register
 from suyton.persistence.database import Database
@@ -33,25 +26,12 @@ EVERY_SECONDS = 0.25
 PAGE, EXPORT = "/tasks", "/nominations.xlsx"
 
 
-def report(nominations: int = NOMINATIONS) -> str:
-    """How long the page takes alone and beside the exports, and the ratio."""
-    with tempfile.TemporaryDirectory(prefix="suyton-bench-") as folder:
-        home = Path(folder)
-        environ = settings_without_engine(home)
-        with open_register(home) as database:
-            populate(database)
-            _fill(database, nominations)
-            with _serving(home, environ) as base_url:
-                alone, beside, took, told = asyncio.run(_measure(database, base_url))
-    median = statistics.median(alone), statistics.median(beside)
-    return "\n".join(
-        [
-            f"{EXPORTS} exports of {nominations} nominations: {took:.0f} s, {told} told to come back",
-            f"{PAGE} alone: median {median[0]:.2f} s, longest {max(alone):.2f} s",
-            f"{PAGE} beside them: median {median[1]:.2f} s, longest {max(beside):.2f} s",
-            f"ratio of the medians: {median[1] / median[0]:.1f}",
-        ]
-    )
+def report(nominations: int = NOMINATIONS) -> None:
+    """Print how long the page takes alone and beside the exports, and the ratio."""
+    with temporary_home() as home, open_register(home) as database:
+        populate(database)
+        _fill(database, nominations)
+        asyncio.run(_serve_and_measure(home, database, nominations))
 
 
 def _fill(database: Database, nominations: int) -> None:
@@ -68,36 +48,14 @@ def _fill(database: Database, nominations: int) -> None:
         )
 
 
-@contextmanager
-def _serving(home: Path, environ: Mapping[str, str]) -> Iterator[str]:
-    log = home / "api.log"
-    with log.open("wb") as out:
-        api = subprocess.Popen(
-            [sys.executable, "-m", "suyton", "api"],
-            env=os.environ | environ,
-            stdout=out,
-            stderr=out,
-        )
-    base_url = f"http://127.0.0.1:{environ['SUYTON_API_PORT']}"
-    try:
-        asyncio.run(wait_until_ready(base_url, log, "/health/live"))
-        yield base_url
-    finally:
-        api.terminate()
-        api.wait()
+async def _serve_and_measure(home: Path, database: Database, nominations: int) -> None:
+    async with serving(home, settings_without_engine(home), ["api"], "/health/live") as (url, _):
+        await _measure(database, url, nominations)
 
 
-async def _measure(
-    database: Database, base_url: str
-) -> tuple[list[float], list[float], float, int]:
-    """Seconds of each page alone and beside the exports; those of all exports; how often one was told
-    to come back."""
-
+async def _measure(database: Database, base_url: str, nominations: int) -> None:
     def browser(login: str) -> httpx.AsyncClient:
-        now = datetime.now(UTC)
-        secret, _ = database.accounts.open_session(login, now, now + timedelta(hours=8))
-        cookies = {SESSION_COOKIE: secret}
-        return httpx.AsyncClient(base_url=base_url, cookies=cookies, timeout=600)
+        return httpx.AsyncClient(base_url=base_url, cookies=sign_in(database, login), timeout=600)
 
     async def look(until: asyncio.Event) -> list[float]:
         found = []
@@ -111,6 +69,7 @@ async def _measure(
         return found
 
     async def export() -> int:
+        """How often they were told to come back."""
         told = 0
         async with browser(AUDITOR) as reader:
             while (answer := await reader.get(EXPORT)).status_code == 503:
@@ -123,7 +82,11 @@ async def _measure(
     asyncio.get_running_loop().call_later(ALONE_SECONDS, over.set)
     alone, over = await look(over), asyncio.Event()
     looking, start = asyncio.create_task(look(over)), time.monotonic()
-    told = await asyncio.gather(*(export() for _ in range(EXPORTS)))
+    told = sum(await asyncio.gather(*(export() for _ in range(EXPORTS))))
     took = time.monotonic() - start
     over.set()
-    return alone, await looking, took, sum(told)
+    beside = await looking
+    print(f"{EXPORTS} exports of {nominations} nominations: {took:.0f} s, {told} told to come back")
+    print(f"{PAGE} alone: median {median(alone):.2f} s, longest {max(alone):.2f} s")
+    print(f"{PAGE} beside them: median {median(beside):.2f} s, longest {max(beside):.2f} s")
+    print(f"ratio of the medians: {median(beside) / median(alone):.1f}")

@@ -4,14 +4,15 @@ Demonstration keys (P-256, PKCS#12), PAdES B-B, each signature checked as the wo
 """
 
 import io
-import tempfile
 import time
+from collections import defaultdict
 from collections.abc import Callable
 from datetime import UTC, datetime
 from pathlib import Path
 from statistics import median
 from typing import TypeVar
 
+from bench.measuring import temporary_home
 from bench.papers import AIM_RECIPIENTS, OFFICE, RULES, decision_for, peak_mb
 from suyton.demo.keys import PASSWORD, certificate_file, make_demonstration
 from suyton.documents.rendering import TypstRenderer
@@ -28,7 +29,7 @@ from suyton.papers.decision import content_of
 from suyton.ports.documents import SEAL, SIGNATURE, SigningWish
 
 SIGNER, OFFICE_SEAL = "pho-chu-tich", seal_of("bac-kan")
-STEPS = ("draw", "lay fields", "sign", "check", "number", "seal", "check seal", "store")
+PAPERS = 9
 Result = TypeVar("Result")
 
 
@@ -48,7 +49,7 @@ class PaperTools:
         self.signer = PadesSigner(KeyRing(keys), trusted, drawing)
         self.checker = PadesChecker(trusted)
         self.store = FolderStore(home / "store", 50)
-        self.took: dict[str, list[float]] = {step: [] for step in STEPS}
+        self.took: dict[str, list[float]] = defaultdict(list)
 
     def timed(self, step: str, work: Callable[[], Result]) -> Result:
         """What ``work`` gives; its milliseconds are kept."""
@@ -83,27 +84,22 @@ class PaperTools:
         self.store.put(io.BytesIO(pdf), "application/pdf", "quyet-dinh.pdf", "decision")
 
 
-def table(papers: int = 9) -> str:
-    """Milliseconds of each step: of the first paper of this process, and the median of the rest."""
+def report() -> None:
+    """Print milliseconds of each step: of this process's first paper, and the median of the rest."""
     before = peak_mb()
-    with tempfile.TemporaryDirectory(prefix="suyton-bench-") as home:
-        desk = PaperTools(Path(home))
-        for nth in range(1, papers + 1):
+    with temporary_home() as home:
+        desk = PaperTools(home)
+        for nth in range(1, PAPERS + 1):
             desk.issue(nth)
     first = {step: took[0] for step, took in desk.took.items()}
     later = {step: median(took[1:]) for step, took in desk.took.items()}
-    rows = [f"{step:<12} {first[step]:>10.1f} {later[step]:>10.1f}" for step in STEPS]
-    return "\n".join(
-        (
-            f"A decision for {AIM_RECIPIENTS}, from drawing to the store; {papers} papers",
-            "",
-            f"{'step':<12} {'first ms':>10} {'median ms':>10}",
-            *rows,
-            f"{'whole':<12} {sum(first.values()):>10.1f} {sum(later.values()):>10.1f}",
-            f"peak memory {peak_mb():.0f} MB ({before:.0f} MB before)",
-        )
-    )
+    print(f"A decision for {AIM_RECIPIENTS}, from drawing to the store; {PAPERS} papers\n")
+    print(f"{'step':<12} {'first ms':>10} {'median ms':>10}")
+    for step in desk.took:
+        print(f"{step:<12} {first[step]:>10.1f} {later[step]:>10.1f}")
+    print(f"{'whole':<12} {sum(first.values()):>10.1f} {sum(later.values()):>10.1f}")
+    print(f"peak memory {peak_mb():.0f} MB ({before:.0f} MB before)")
 
 
 if __name__ == "__main__":
-    print(table())
+    report()

@@ -1,6 +1,5 @@
 """What drawing a decision costs by its number of recipients, and the memory that it takes."""
 
-import platform
 import subprocess
 import sys
 import time
@@ -9,6 +8,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 from statistics import median
 
+from bench.measuring import PYTHON
 from bench.year.blanks import MERIT, blank_decision
 from suyton.documents.offices import read_office
 from suyton.documents.rendering import TypstRenderer
@@ -26,30 +26,27 @@ TITLE = "Tặng Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh năm 2
 EMPTY = blank_decision("d-1", MERIT, TITLE, AT, stage=DecisionStage.IN_SIGNING)
 
 
-def table() -> str:
-    """First and later drawings of each size, in ms; the memory of a process that draws many papers
-    of the size that the aim speaks of, with what it had before."""
+def report() -> None:
+    """Print first and later drawings of each size, in ms; the memory of a process that draws many
+    papers of the size that the aim speaks of, with what it had before; then a paper's whole way."""
     cost = drawn_in_a_process(MANY)
     first = {size: _drawn(TypstRenderer(system_fonts=False), size, 0)[0] for size in SIZES}
     renderer = TypstRenderer(system_fonts=False)
     later = {size: [_drawn(renderer, size, nth) for nth in range(1, ROUNDS + 1)] for size in SIZES}
     ms = {size: median(took for took, _ in rounds) for size, rounds in later.items()}
-    lines = [
-        f"Python {platform.python_version()}; {ROUNDS} rounds, each with other names",
-        "",
-        f"{'recipients':>10} {'first ms':>10} {'median ms':>10} {'kB':>8} {'to one':>8}",
-        *(
-            f"{size:>10} {first[size]:>10.1f} {ms[size]:>10.1f} "
-            f"{later[size][0][1] / 1000:>8.0f} {ms[size] / ms[SIZES[0]]:>8.1f}"
-            for size in SIZES
-        ),
-        "",
-        f"{AIM_RECIPIENTS} recipients, first drawing of a process: {cost.first_ms:.0f} ms "
-        f"of {AIM_MS}",
-        f"peak memory {cost.one_mb:.0f} MB of {AIM_MB}, after {MANY} such papers "
-        f"{cost.many_mb:.0f} MB; before drawing {cost.before_mb:.0f} MB",
-    ]
-    return "\n".join(lines)
+    print(f"{PYTHON}; {ROUNDS} rounds, each with other names\n")
+    print(f"{'recipients':>10} {'first ms':>10} {'median ms':>10} {'kB':>8} {'to one':>8}")
+    for size in SIZES:
+        kb, to_one = later[size][0][1] / 1000, ms[size] / ms[SIZES[0]]
+        print(f"{size:>10} {first[size]:>10.1f} {ms[size]:>10.1f} {kb:>8.0f} {to_one:>8.1f}")
+    print(
+        f"\n{AIM_RECIPIENTS} recipients, first drawing of a process: {cost.first_ms:.0f} ms "
+        f"of {AIM_MS}\npeak memory {cost.one_mb:.0f} MB of {AIM_MB}, after {MANY} such papers "
+        f"{cost.many_mb:.0f} MB; before drawing {cost.before_mb:.0f} MB\n",
+        flush=True,
+    )
+    # In a process of its own, whose memory is that of these papers alone.
+    subprocess.run([sys.executable, "-m", "bench.issued_paper"], check=True)
 
 
 @dataclass(frozen=True)

@@ -5,22 +5,19 @@ Counted is the time that a processor works for it, here and in PostgreSQL.
 """
 
 import statistics
-import tempfile
 from collections.abc import Callable, Mapping
 from datetime import UTC, date, datetime, timedelta
 from functools import partial
 from itertools import count
-from pathlib import Path
 from typing import Any
 
 from sqlalchemy import text
 
-from bench.crowd import Crowd, add_communes, fill
-from bench.pages import SignedInProvince, worked_ms
+from bench.crowd import ENTRIES_EACH, begin_province, fill
+from bench.measuring import temporary_home
+from bench.pages import start_processor_clock
 from bench.postgres_cluster import QUICK, running_cluster
 from bench.year.blanks import FLAG, blank_nomination
-from bench.year.populated import populate
-from bench.year.registers import open_register
 from bench.year.registrar import PAPER
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.calendar import end_of
@@ -45,45 +42,36 @@ EVENINGS = {
 }
 
 
-def report(entries: int = ENTRIES) -> str:
-    """What each question takes, in milliseconds, and an act beside one of which nothing is kept."""
+def report(entries: int = ENTRIES) -> None:
+    """Print what each question takes, in milliseconds, and an act beside one of which nothing is kept."""
     with (
-        tempfile.TemporaryDirectory(prefix="suyton-bench-") as home,
+        temporary_home() as home,
         running_cluster((*QUICK, ALONE)) as cluster,
-        open_register(Path(home), f"{cluster.url}/postgres") as database,
+        begin_province(home, cluster, "past") as database,
     ):
-        populate(database)
-        add_communes(database)
-        fill(database.engine, Crowd(entries // Crowd.entries_each))
-        return table(database)
-
-
-def table(database: Database) -> str:
-    """The same over a register that is filled already."""
-    size = database.order.last()
-    first = _took(database, database.log.checkpoint, times=0)
-    lines = [f"{size:,} entries; {TIMES} times each, the middle one; ms of a processor", ""]
-    lines.append(" ".join(f"{name:>15}" for name in EVENINGS))
-    for name, asked in ASKED.items():
-        took = [_took(database, partial(asked, database, day)) for day in EVENINGS.values()]
-        lines.append(" ".join(f"{one:15.0f}" for one in took) + f"  {name}")
-    lines.append("")
-    for name, done in OF_THE_ORDER.items():
-        lines.append(f"{_took(database, partial(done, database)):15.0f}  {name}")
-    lines.append(f"{first:15.0f}  the first checkpoint over all of it, once")
-    kept, bare = _acts(database)
-    lines += ["", f"an act {kept:.2f} ms, without place and evening {bare:.2f}: {kept / bare:.2f}"]
-    return "\n".join(lines)
+        fill(database.engine, entries // ENTRIES_EACH)
+        size = database.order.last()
+        first = _took(database, database.log.checkpoint, times=0)
+        print(f"{size:,} entries; {TIMES} times each, the middle one; ms of a processor\n")
+        print(" ".join(f"{name:>15}" for name in EVENINGS))
+        for name, asked in ASKED.items():
+            took = [_took(database, partial(asked, database, day)) for day in EVENINGS.values()]
+            print(" ".join(f"{one:15.0f}" for one in took) + f"  {name}")
+        print()
+        for name, done in OF_THE_ORDER.items():
+            print(f"{_took(database, partial(done, database)):15.0f}  {name}")
+        print(f"{first:15.0f}  the first checkpoint over all of it, once\n")
+        kept, bare = _acts(database)
+        print(f"an act {kept:.2f} ms, without place and evening {bare:.2f}: {kept / bare:.2f}")
 
 
 def _took(database: Database, done: Callable[[], object], times: int = TIMES) -> float:
     """The middle one of so many, after one that does not count; of none that one."""
     found = []
     for _ in range(times + 1):
-        servers = SignedInProvince(database, {}, {}).servers()
-        start = worked_ms(servers)
+        worked_ms = start_processor_clock(database)
         done()
-        found.append(worked_ms(servers) - start)
+        found.append(worked_ms())
     return statistics.median(found[1:] or found)
 
 
@@ -145,8 +133,6 @@ def _propose(database: Database) -> None:
     """The proposal of a unit that has made none before; nothing is read for it."""
     unit, now = f"new-{next(_NUMBERS)}", datetime.now(UTC)
     officer = Actor(unit, unit, (Appointment(Role.UNIT_OFFICER, unit, now),))
-    blank, act = (
-        blank_nomination("2023.vhxh", unit, FLAG, now),
-        Act("k", officer, now, "", (PAPER,)),
-    )
+    blank = blank_nomination("2023.vhxh", unit, FLAG, now)
+    act = Act("k", officer, now, "", (PAPER,))
     database.register.record_nomination(step(blank, NominationAct.PROPOSE, act))

@@ -1,19 +1,18 @@
 """``python -m bench signing``: many decisions one by one over HTTP, against the same in a batch."""
 
 import asyncio
-import tempfile
 import time
-from collections.abc import Callable
 from datetime import UTC, datetime
 from functools import partial
-from pathlib import Path
 
 from bench.bare import Workload
-from bench.load import PASSWORD, unit_id
+from bench.load import PASSWORD, units_of
+from bench.measuring import seconds_of
 from bench.world import running
 from bench.year.blanks import MERIT
 from suyton.client import Json
 from suyton.demo.council_story import KEY_PASSWORD, RECORDS_CLERK, STANDING_OFFICER
+from suyton.demo.player import case_of
 from suyton.demo.site import Site, SiteUser
 
 COUNT = 12
@@ -28,38 +27,31 @@ ACTS = {"sign": ("chairman", "signature"), "issue": (RECORDS_CLERK, "issue")}
 """Who does each act, and the last word of its address on one decision."""
 
 
-def report() -> str:
-    """Seconds of both ways for each act, and their ratio."""
-    with tempfile.TemporaryDirectory(prefix="suyton-bench-") as home:
-        return asyncio.run(_measured(Path(home)))
+def report() -> None:
+    """Print the seconds of both ways for each act, and their ratio."""
+    asyncio.run(_measure())
 
 
-async def _measured(home: Path) -> str:
-    async with running(home, SHAPE) as world:
-        return await asyncio.to_thread(_table, world.base_url)
+async def _measure() -> None:
+    async with running(SHAPE) as world:
+        await asyncio.to_thread(_compare, world.base_url)
 
 
-def _table(base_url: str) -> str:
-    lines = [f"{COUNT} decisions    one by one s    in a batch s    ratio"]
+def _compare(base_url: str) -> None:
+    print(f"{COUNT} decisions    one by one s    in a batch s    ratio")
     with Site(base_url, PASSWORD) as counter:
         alone, listed = (_drafts(counter, bloc) for bloc in range(SHAPE.blocs))
         for act, (login, path) in ACTS.items():
             person = counter.person(login)
-            one_by_one = _seconds(partial(_one_by_one, person, path, alone))
-            batch = _seconds(partial(_in_a_batch, person, act, listed))
-            ratio = batch / one_by_one
-            lines.append(f"{act:<12} {one_by_one:>15.2f} {batch:>15.2f} {ratio:>8.2f}")
-    return "\n".join(lines)
+            one_by_one = seconds_of(partial(_one_by_one, person, path, alone))
+            batch = seconds_of(partial(_in_a_batch, person, act, listed))
+            print(f"{act:<12} {one_by_one:>15.2f} {batch:>15.2f} {batch / one_by_one:>8.2f}")
 
 
 def _drafts(counter: Site, bloc: int) -> list[str]:
     """A draft for each unit of the bloc: a sudden achievement, appraised and laid before its signer."""
     office = counter.person(STANDING_OFFICER)
-    return [draft(counter.person(unit), office, unit, "chairman") for unit in _units(bloc)]
-
-
-def _units(bloc: int) -> list[str]:
-    return [unit_id(bloc, unit) for unit in range(SHAPE.units)]
+    return [draft(counter.person(unit), office, unit, "chairman") for unit in units_of(SHAPE, bloc)]
 
 
 def draft(officer: SiteUser, office: SiteUser, unit: str, signer: str) -> str:
@@ -73,20 +65,15 @@ def draft(officer: SiteUser, office: SiteUser, unit: str, signer: str) -> str:
         "ground_id": "collective_sudden",
         "dossier": [officer.upload(f"{kind}.txt", kind, kind) for kind in KINDS],
     }
-    proposed = officer.act("/nominations", f"{unit}:propose", wanted)
-    nomination = str(proposed["chain"]).removeprefix("nomination:")
+    nomination = case_of(officer.act("/nominations", f"{unit}:propose", wanted))
     office.act(f"/nominations/{nomination}/appraisal", f"{unit}:appraise", {"remark": "Bench"})
-    laid = office.act(
-        "/decisions",
-        f"{unit}:draft",
-        {
-            "award_id": MERIT,
-            "title": f"Bench {unit}",
-            "nomination_ids": [nomination],
-            "signer_id": signer,
-        },
-    )
-    return str(laid["chain"]).removeprefix("decision:")
+    laid = {
+        "award_id": MERIT,
+        "title": f"Bench {unit}",
+        "nomination_ids": [nomination],
+        "signer_id": signer,
+    }
+    return case_of(office.act("/decisions", f"{unit}:draft", laid))
 
 
 def _one_by_one(person: SiteUser, path: str, decisions: list[str]) -> None:
@@ -103,9 +90,3 @@ def _in_a_batch(person: SiteUser, act: str, decisions: list[str]) -> None:
     results = {one["standing"] for one in batch["items"]}
     if results != {"done"}:
         raise AssertionError(batch)
-
-
-def _seconds(doing: Callable[[], None]) -> float:
-    start = time.perf_counter()
-    doing()
-    return time.perf_counter() - start

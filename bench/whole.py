@@ -1,13 +1,8 @@
 """What a whole nomination costs, each figure beside the bare engine's on the same machine."""
 
 import asyncio
-import os
-import platform
-import tempfile
-import time
 from collections import Counter
 from dataclasses import dataclass
-from pathlib import Path
 from statistics import fmean, median
 
 import httpx
@@ -17,6 +12,7 @@ from temporalio.client import Client
 from bench.bare import BareRun, Workload, run_bare
 from bench.by_hand import run_by_hand
 from bench.load import PASSWORD, Measured, run_through_api
+from bench.measuring import MACHINE, seconds_of
 from bench.world import World, running
 from suyton.demo.council_story import STANDING_OFFICER
 from workflows.connection import connect
@@ -63,8 +59,8 @@ class Whole:
     """Seconds that each page took its first visitor, and its second."""
 
 
-async def _measure(home: Path) -> Whole:
-    async with running(home, SHAPE) as world:
+async def _measure() -> Whole:
+    async with running(SHAPE) as world:
 
         async def play(first_bloc: int, blocs: int) -> Measured:
             return await asyncio.to_thread(
@@ -83,15 +79,13 @@ async def _measure(home: Path) -> Whole:
         bare = before, await run_bare(client, shape, world.worked)
         histories = await _weigh(client, "NominationWorkflow"), await _weigh(client, "BareCase")
         resident = at_rest, world.resident()
-    cases, by_hand = await asyncio.to_thread(run_by_hand, home)
-    return Whole(loaded, lone, bare, by_hand / cases, histories, resident, visits)
+    by_hand = await asyncio.to_thread(run_by_hand)
+    return Whole(loaded, lone, bare, by_hand, histories, resident, visits)
 
 
 def _visit_twice(world: World) -> tuple[list[float], list[float]]:
     def visit(page: str) -> float:
-        start = time.perf_counter()
-        browser.get(page).raise_for_status()
-        return time.perf_counter() - start
+        return seconds_of(lambda: browser.get(page).raise_for_status())
 
     with httpx.Client(base_url=world.base_url) as browser:
         door = visit(PAGES[0]), visit(PAGES[0])
@@ -123,8 +117,7 @@ def _table(whole: Whole) -> str:
     bare_act = median(took for run in whole.bare for took in run.lone_acts) * 1000
     return "\n".join(
         (
-            f"Python {platform.python_version()}, {os.cpu_count()} cores; {count} nominations of "
-            f"{BLOCS} blocs at once, {loaded.acts_done} acts",
+            f"{MACHINE}; {count} nominations of {BLOCS} blocs at once, {loaded.acts_done} acts",
             "",
             _row("", "service", "bare engine"),
             _row("nominations a second", count / loaded.seconds, count / bare_seconds, digits=2),
@@ -162,7 +155,6 @@ def _table(whole: Whole) -> str:
     )
 
 
-def report() -> str:
-    """Measure, in a folder that goes afterwards, and give the table."""
-    with tempfile.TemporaryDirectory(prefix="suyton-bench-") as home:
-        return _table(uvloop.run(_measure(Path(home))))
+def report() -> None:
+    """Measure, and print the table."""
+    print(_table(uvloop.run(_measure())))

@@ -9,23 +9,22 @@ import os
 import subprocess
 import sys
 from collections import Counter
-from collections.abc import AsyncIterator, Mapping
+from collections.abc import AsyncIterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
 import httpx
 from argon2 import PasswordHasher
-from temporalio.client import Client
 
 from bench.bare import Workload
 from bench.load import PROVINCE, province_toml
+from bench.measuring import temporary_home
 from suyton.demo import province, signing
 from suyton.demo.province_file import read_province
 from suyton.documents.offices import OFFICES
 from suyton.persistence.database import Database
 from suyton.process import free_port
 from suyton.temporal_server import TemporalServer
-from workflows.connection import connect
 
 READY_WITHIN_SECONDS = 300
 STOPS_WITHIN_SECONDS = 15
@@ -35,6 +34,7 @@ AT_REST_SECONDS = 0.03
 
 @dataclass(frozen=True)
 class World:
+    home: Path
     base_url: str
     temporal_address: str
     pids: Mapping[str, int]
@@ -72,13 +72,33 @@ class World:
 
 
 @contextlib.asynccontextmanager
-async def running(home: Path, shape: Workload) -> AsyncIterator[World]:
-    """The service over a province of this shape, in ``home``; everything ends with the block."""
-    environ = settings(home)
-    await asyncio.to_thread(prepare, home, shape, environ["SUYTON_DATABASE_URL"])
+async def running(shape: Workload) -> AsyncIterator[World]:
+    """The service over a province of this shape; everything ends with the block."""
+    with temporary_home() as home:
+        environ = settings(home)
+        await asyncio.to_thread(prepare, home, shape, environ["SUYTON_DATABASE_URL"])
+        async with running_temporal(home) as temporal:
+            environ["SUYTON_TEMPORAL_ADDRESS"] = temporal.address
+            async with serving(home, environ, ("worker", "api"), "/health/ready") as (url, pids):
+                yield World(home, url, temporal.address, {"engine": temporal.pid, **pids})
+
+
+@contextlib.asynccontextmanager
+async def running_temporal(home: Path) -> AsyncIterator[TemporalServer]:
+    """A server that takes requests until the block ends, with its state in ``home``."""
     temporal = TemporalServer(home / "temporal.db", home / "temporal.log")
     await temporal.start()
-    environ["SUYTON_TEMPORAL_ADDRESS"] = temporal.address
+    try:
+        yield temporal
+    finally:
+        await temporal.stop()
+
+
+@contextlib.asynccontextmanager
+async def serving(
+    home: Path, environ: Mapping[str, str], commands: Sequence[str], sign: str
+) -> AsyncIterator[tuple[str, dict[str, int]]]:
+    """Run these commands, each a process; their address and ids, once the API answers at ``sign``."""
     with (home / "processes.log").open("ab") as log:
         started = {
             name: subprocess.Popen(  # noqa: ASYNC220 (returns at once)
@@ -87,25 +107,14 @@ async def running(home: Path, shape: Workload) -> AsyncIterator[World]:
                 stdout=log,
                 stderr=log,
             )
-            for name in ("worker", "api")
+            for name in commands
         }
         base_url = f"http://127.0.0.1:{environ['SUYTON_API_PORT']}"
         try:
-            await wait_until_ready(base_url, home / "processes.log")
-            pids = {name: process.pid for name, process in started.items()}
-            yield World(base_url, temporal.address, {"engine": temporal.pid, **pids})
+            await _wait_until_ready(base_url + sign, home / "processes.log")
+            yield base_url, {name: process.pid for name, process in started.items()}
         finally:
             await asyncio.to_thread(_stop, list(started.values()))
-            await temporal.stop()
-
-
-async def connected(address: str) -> Client:
-    """A client of a server that has just been started and may still be finding its feet."""
-    for _ in range(READY_WITHIN_SECONDS * 10):
-        with contextlib.suppress(RuntimeError):
-            return await connect(address)
-        await asyncio.sleep(0.1)
-    return await connect(address)
 
 
 def settings(home: Path) -> dict[str, str]:
@@ -148,12 +157,12 @@ def prepare(
         )
 
 
-async def wait_until_ready(base_url: str, log: Path, sign: str = "/health/ready") -> None:
+async def _wait_until_ready(address: str, log: Path) -> None:
     """Wait until the API serves; raises RuntimeError with the end of its log."""
     async with httpx.AsyncClient() as http:
         for _ in range(READY_WITHIN_SECONDS * 10):
             with contextlib.suppress(httpx.TransportError):
-                if (await http.get(base_url + sign)).is_success:
+                if (await http.get(address)).is_success:
                     return
             await asyncio.sleep(0.1)
     said = await asyncio.to_thread(log.read_text, "utf-8")

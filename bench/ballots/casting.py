@@ -3,12 +3,11 @@
 Bare single-row commits are the most it could do; votes as workflow updates, the other design.
 """
 
+import asyncio
 import threading
-import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, nullcontext
-from dataclasses import dataclass
 from datetime import UTC, datetime
 from pathlib import Path
 from statistics import median
@@ -17,35 +16,50 @@ from sqlalchemy import Engine, text
 
 from bench.ballots.slates import new_ballot, papers
 from bench.ballots.updates import updates_per_second
+from bench.measuring import seconds_of, temporary_home
+from bench.postgres_cluster import DURABLE, lack_of_cluster, running_cluster
 from suyton.domain.ballot.ballot import Ballot
 from suyton.persistence.database import Database
+from suyton.process import database_url
 from suyton.sealing.key_folder import FolderKeys
 
 VOTERS, NAMES = 400, 10
 ROWS = 2_000
 ROUNDS = 3
+CLIENTS = (1, 8)
 
 
-@dataclass(frozen=True)
-class Casting:
-    """What one number of clients got done a second on one database."""
+def report() -> None:
+    """Print what each number of clients gets done a second on each database."""
+    print("\npapers through the box      ÷ updates   ÷ commits   papers/s  updates/s  commits/s")
+    with temporary_home() as home:
+        for database in _databases(home):
+            for clients in CLIENTS:
+                asyncio.run(_compare(home, database, clients))
 
-    database: str
-    clients: int
-    papers: float
-    commits: float
-    updates: float
+
+def _databases(home: Path) -> Iterator[Database]:
+    """SQLite, then PostgreSQL where it can be had, each empty and as durable as in service."""
+    with migrated(home) as database:
+        yield database
+    if not lack_of_cluster():
+        with (
+            running_cluster(DURABLE) as cluster,
+            migrated(home, f"{cluster.url}/postgres") as database,
+        ):
+            yield database
 
 
 @contextmanager
-def migrated(url: str, home: Path) -> Iterator[Database]:
-    """An empty database with the keys of its ballots in a folder beside it."""
-    with Database.connect(url, ballot_keys=FolderKeys(home / "ballot-keys")) as database:
+def migrated(home: Path, url: str = "") -> Iterator[Database]:
+    """The database at ``url``, or else in ``home``, where the keys of its ballots lie."""
+    keys = FolderKeys(home / "ballot-keys")
+    with Database.connect(url or database_url(home), ballot_keys=keys) as database:
         database.migrate()
         yield database
 
 
-async def throughput(home: Path, database: Database, clients: int) -> Casting:
+async def _compare(home: Path, database: Database, clients: int) -> None:
     """Take turns, so that what else the machine does falls on all alike."""
     _make_table(database.engine)
     cast, committed, updated = [], [], []
@@ -53,8 +67,12 @@ async def throughput(home: Path, database: Database, clients: int) -> Casting:
         committed.append(commits_per_second(database.engine, clients))
         cast.append(papers_per_second(database, clients))
         updated.append(await updates_per_second(home, database, clients))
-    name = database.engine.dialect.name
-    return Casting(name, clients, median(cast), median(committed), median(updated))
+    votes, commits, updates = median(cast), median(committed), median(updated)
+    print(
+        f"{database.engine.dialect.name:<12}{clients:>3} client{'s' if clients > 1 else ' '}     "
+        f"{votes / updates:10.1f}  {votes / commits:10.3f} "
+        f"{votes:10.0f} {updates:10.0f} {commits:10.0f}"
+    )
 
 
 def papers_per_second(database: Database, clients: int) -> float:
@@ -76,7 +94,7 @@ def seconds_to_cast(
             database.box.cast(ballot.id, actor, choices, key, datetime.now(UTC))
             told()
 
-    return _seconds(cast_share, range(clients))
+    return _seconds(cast_share, clients)
 
 
 def commits_per_second(engine: Engine, clients: int) -> float:
@@ -91,7 +109,7 @@ def commits_per_second(engine: Engine, clients: int) -> float:
                 with turn:
                     bare.execute("INSERT INTO bench_rows (what) VALUES ('paper')")
 
-    return ROWS / _seconds(commit_share, range(clients))
+    return ROWS / _seconds(commit_share, clients)
 
 
 def _make_table(engine: Engine) -> None:
@@ -101,8 +119,6 @@ def _make_table(engine: Engine) -> None:
         connection.execute(text(f"CREATE TABLE IF NOT EXISTS bench_rows ({columns})"))
 
 
-def _seconds(work: Callable[[int], None], clients: Sequence[int]) -> float:
-    with ThreadPoolExecutor(len(clients)) as threads:
-        begun = time.perf_counter()
-        list(threads.map(work, clients))
-        return time.perf_counter() - begun
+def _seconds(work: Callable[[int], None], clients: int) -> float:
+    with ThreadPoolExecutor(clients) as threads:
+        return seconds_of(lambda: list(threads.map(work, range(clients))))

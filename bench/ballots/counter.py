@@ -5,13 +5,11 @@ Through the API as it runs, a process of its own on a SQLite file; the load shar
 
 import asyncio
 import threading
-import time
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
-from dataclasses import dataclass
-from pathlib import Path
-from statistics import quantiles
+from functools import partial
+from statistics import median, quantiles
 
 import httpx
 
@@ -20,6 +18,7 @@ from bench.ballots.held import open_by_workflow, working
 from bench.ballots.slates import new_ballot, paper
 from bench.bare import Workload
 from bench.load import PASSWORD
+from bench.measuring import seconds_of
 from bench.world import running
 from suyton.demo.site import Site
 from suyton.domain.authority import Role
@@ -30,35 +29,11 @@ MEMBERS, NAMES = 50, 10
 LONE_BALLOTS = 4
 
 
-@dataclass(frozen=True)
-class Waits:
-    """How long each voter waited for the receipt, in ms."""
-
-    ms: Sequence[float]
-
-    def quantile(self, percent: int) -> float:
-        return quantiles(self.ms, n=100, method="inclusive")[percent - 1]
-
-
-@dataclass(frozen=True)
-class MeasuredCount:
-    """Waits one after the other and all at once, and whether all of these were counted."""
-
-    empty: Waits
-    """An empty request over the same connection, for comparison."""
-    lone: Waits
-    crowd: Waits
-    crowd_counted: int
-
-
-async def at_the_counter(home: Path) -> MeasuredCount:
+async def report() -> None:
     """Four ballots of fifty voters one by one, then one where all fifty press at once."""
-    async with running(home, Workload(1, 3, MEMBERS)) as world:
+    async with running(Workload(1, 3, MEMBERS)) as world:
         client = await connect(world.temporal_address)
-        with (
-            migrated(f"sqlite:///{home / 'suyton.db'}", home) as database,
-            _voters(world.base_url) as voters,
-        ):
+        with migrated(world.home) as database, _voters(world.base_url) as voters:
             async with working(client, database):
                 lone: list[float] = []
                 empty = await asyncio.to_thread(voters.nothing, LONE_BALLOTS * MEMBERS)
@@ -71,8 +46,15 @@ async def at_the_counter(home: Path) -> MeasuredCount:
                 case = await open_by_workflow(client, ballot)
                 crowd = await asyncio.to_thread(voters.all_at_once, ballot)
                 tally = await case.result()
-    # The first ballot only warms.
-    return MeasuredCount(Waits(empty), Waits(lone[MEMBERS:]), Waits(crowd), tally.cast)
+    print("\na voter waits              ÷ empty p50     p50 ms     p95 ms     max ms")
+    for name, waits in (
+        ("an empty request", empty),
+        ("one voter alone", lone[MEMBERS:]),  # the first ballot only warms
+        (f"{len(crowd)} in the same second", crowd),
+    ):
+        p50, p95 = median(waits), quantiles(waits, n=20, method="inclusive")[-1]
+        print(f"{name:<26} {p50 / median(empty):10.1f}  {p50:10.1f} {p95:10.1f} {max(waits):10.1f}")
+    print(f"papers counted of those: {tally.cast}")
 
 
 class _Voters:
@@ -100,18 +82,15 @@ class _Voters:
             return list(threads.map(press, range(len(ballot.roll))))
 
     def _ask(self) -> float:
-        begun = time.perf_counter()
-        self._http.get("/health/live").raise_for_status()
-        return (time.perf_counter() - begun) * 1000
+        """An empty request over the same connection, for comparison; its milliseconds."""
+        return seconds_of(lambda: self._http.get("/health/live").raise_for_status()) * 1000
 
     def _press(self, ballot: Ballot, place: int) -> float:
         """One paper; milliseconds until the receipt."""
         headers = {**self._headers[ballot.roll[place].id], "Idempotency-Key": ballot.id}
         body = {"choices": {name: said.value for name, said in paper(ballot, place).items()}}
-        begun = time.perf_counter()
-        answer = self._http.post(f"/ballots/{ballot.id}/papers", json=body, headers=headers)
-        answer.raise_for_status()
-        return (time.perf_counter() - begun) * 1000
+        cast = partial(self._http.post, f"/ballots/{ballot.id}/papers", json=body, headers=headers)
+        return seconds_of(lambda: cast().raise_for_status()) * 1000
 
 
 @contextmanager

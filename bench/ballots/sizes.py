@@ -1,15 +1,15 @@
 """What Temporal would carry of the largest sitting: tens of members, hundreds of items."""
 
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from datetime import UTC, datetime
 
 from temporalio.contrib.pydantic import pydantic_data_converter
 
 from activities.ballots import BallotCount
-from bench.ballots.slates import AWARD, RULE, new_ballot, paper
+from bench.ballots.slates import AWARD, new_ballot, paper
 from bench.year.blanks import blank_sitting
 from suyton.domain.authority import Role
-from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, count
+from suyton.domain.ballot.ballot import Ballot, count
 from suyton.domain.sitting.state import Opinion, Sitting, SittingStage
 from suyton.domain.units.organisation import Council, Seat
 from suyton.rules import RulePacks
@@ -19,25 +19,16 @@ MEMBERS, ABSENT, ITEMS = 15, 5, 300
 YEAR = 2024
 
 
-@dataclass(frozen=True)
-class Sizes:
-    """Bytes of each as one payload; Temporal refuses one of more than 2 MB."""
-
-    ballot: int
-    to_count: int
-    """The ballot with the written opinions, as the counting activity is given it."""
-    sitting: int
-    """The whole case at its end, as it goes on in a new run, with the rules that judge it."""
-
-
-async def sizes() -> Sizes:
-    """A sitting of fifteen members, a third of them answering in writing, over 300 items."""
+async def report() -> None:
+    """Print what a sitting of fifteen members weighs, a third of them answering in writing: its
+    ballot, that with the opinions as the counting activity is given it, and the whole case with the
+    rules that judge it, as it goes on in a new run."""
     ballot = new_ballot(MEMBERS, ITEMS, Role.COUNCIL_MEMBER, "m{:02}")
     now = datetime.now(UTC)
     answers = tuple(paper(ballot, place) for place in range(MEMBERS))
     opinions = answers[:ABSENT]
     wanted = BallotCount(ballot, opinions, (), "count", now)
-    tally = count(replace(ballot, rules=(AwardBallotRule(AWARD, RULE),)), answers)
+    tally = count(ballot, answers)
     sitting = replace(
         _sitting(ballot, now),
         opinions=tuple(
@@ -47,7 +38,11 @@ async def sizes() -> Sizes:
         tally=tally,
     )
     case = SittingCase(sitting, RulePacks.load().for_year(YEAR).to_vote_on([AWARD]))
-    return Sizes(await _bytes(ballot), await _bytes(wanted), await _bytes(case))
+    print(
+        f"\na sitting of {MEMBERS} over {ITEMS} items, as payloads (2 MB at most): "
+        f"ballot {await _kb(ballot):.0f} kB, with opinions {await _kb(wanted):.0f} kB, "
+        f"the case at its end {await _kb(case):.0f} kB"
+    )
 
 
 def _sitting(ballot: Ballot, now: datetime) -> Sitting:
@@ -57,6 +52,6 @@ def _sitting(ballot: Ballot, now: datetime) -> Sitting:
     return replace(blank, agenda=ballot.slate, stage=SittingStage.CONCLUDED, present=present)
 
 
-async def _bytes(value: object) -> int:
+async def _kb(value: object) -> float:
     carried = await pydantic_data_converter.encode([value])
-    return sum(len(payload.data) for payload in carried)
+    return sum(len(payload.data) for payload in carried) / 1000

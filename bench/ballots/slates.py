@@ -43,11 +43,6 @@ def new_ballot(
     )
 
 
-def officer(voter: Voter) -> Actor:
-    """Someone who votes for a unit on the roll."""
-    return Actor(voter.id, voter.name, (Appointment(Role.UNIT_OFFICER, voter.id, LONG_AGO),))
-
-
 def paper(ballot: Ballot, place: int) -> Choices:
     """The paper of the voter at this place: a yes for most, no two neighbours alike."""
     return {
@@ -57,6 +52,7 @@ def paper(ballot: Ballot, place: int) -> Choices:
 
 
 def papers(ballot: Ballot) -> Iterator[tuple[Actor, Choices]]:
-    """Everybody on the roll with their paper."""
+    """Somebody who votes for each unit on the roll, with their paper."""
     for place, voter in enumerate(ballot.roll):
-        yield officer(voter), paper(ballot, place)
+        officer = Actor(voter.id, voter.name, (Appointment(Role.UNIT_OFFICER, voter.id, LONG_AGO),))
+        yield officer, paper(ballot, place)

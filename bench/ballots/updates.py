@@ -18,9 +18,9 @@ from temporalio.worker import UnsandboxedWorkflowRunner, Worker
 
 from bench.ballots.in_temporal import VoteActivities, VotesAsUpdates
 from bench.ballots.slates import new_ballot, paper
-from bench.world import connected
+from bench.world import running_temporal
 from suyton.persistence.database import Database
-from suyton.temporal_server import TemporalServer
+from workflows.connection import connect
 
 QUEUE = "suyton-bench-votes"
 VOTES, NAMES = 100, 10
@@ -36,10 +36,8 @@ def _keep(engine: Engine) -> None:
 
 async def updates_per_second(home: Path, database: Database, clients: int) -> float:
     """Votes a second through so many clients, on a server of its own with its state on disk."""
-    temporal = TemporalServer(home / "temporal.db", home / "temporal.log")
-    await temporal.start()
-    try:
-        client = await connected(temporal.address)
+    async with running_temporal(home) as temporal:
+        client = await connect(temporal.address)
         with ThreadPoolExecutor(16) as threads:
             async with Worker(
                 client,
@@ -54,8 +52,6 @@ async def updates_per_second(home: Path, database: Database, clients: int) -> fl
                 begun = time.perf_counter()
                 await asyncio.gather(*(_vote(client, each) for _ in range(clients)))
                 return clients * each / (time.perf_counter() - begun)
-    finally:
-        await temporal.stop()
 
 
 async def _vote(client: Client, votes: int) -> None:
