@@ -1,8 +1,8 @@
 """A pack's provisions put together into the rulebook that a case carries."""
 
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from dataclasses import replace
-from typing import TypeVar, cast
+from typing import Any, TypeVar, cast
 
 from suyton.domain.authority import Role
 from suyton.domain.rules.rulebook import AwardRule, BallotRule, CandidateRule, Rulebook
@@ -17,7 +17,6 @@ from suyton.domain.rules.terms import (
     Ground,
     PaperForm,
     Prize,
-    Ratio,
     Recusal,
     Route,
     Silence,
@@ -54,16 +53,7 @@ def rulebook_of(pack: Pack, calendar: WorkingCalendar, sha256: str) -> Rulebook:
         days_off=calendar.days_off,
         days_worked=calendar.days_worked,
         limits=limits,
-        general=tuple(
-            found.value
-            if isinstance(found.value, GeneralRule)
-            else GeneralRule(
-                GeneralRuleId(name),
-                found.citation,
-                found.value if isinstance(found.value, tuple) else (),
-            )
-            for name, found in _under(pack, "general.")
-        ),
+        general=tuple(_general_rule(name, found) for name, found in _under(pack, "general.")),
         base_wages=tuple(sorted(_terms(pack, "money.", BaseWage), key=lambda w: w.valid_from)),
         prize_rounding=_rounding(pack),
         silence=Silence(policy.get("silence", Silence.ESCALATE)),
@@ -125,6 +115,13 @@ def _award_rule(pack: Pack, award: AwardName) -> AwardRule:
     )
 
 
+def _general_rule(name: str, found: Provision) -> GeneralRule:
+    if isinstance(found.value, GeneralRule):
+        return found.value
+    awards = found.value if isinstance(found.value, tuple) else ()
+    return GeneralRule(GeneralRuleId(name), found.citation, awards)
+
+
 def _rounding(pack: Pack) -> int:
     found = pack.provisions.get("money.rounding")
     return cast(int, found.value) if found else 1
@@ -133,20 +130,20 @@ def _rounding(pack: Pack) -> int:
 def _ballot_rule(pack: Pack, award_id: str, body: str) -> BallotRule:
     found = {name: provision_of(pack, award_id, f"{body}.{name}") for name in BALLOT_KEYS}
     given = {name: provision for name, provision in found.items() if provision}
-    value: Callable[[str], object] = lambda name: given[name].value  # noqa: E731
+    said: dict[str, Any] = {name: provision.value for name, provision in given.items()}
     return BallotRule(
-        threshold=cast(Ratio, value("threshold")),
-        quorum=cast(Ratio, value("quorum")),
-        secret=bool(value("secret")),
-        quota=cast(int | None, value("quota")),
+        threshold=said["threshold"],
+        quorum=said["quorum"],
+        secret=said["secret"],
+        quota=said["quota"],
         citation=_join_citations([provision.citation for provision in given.values()]),
-        tie=cast(TieRule, value("tie")) if "tie" in given else TieRule.RANKING,
-        form=cast(PaperForm, value("form")) if "form" in given else PaperForm.EACH,
-        choose_at_most=cast(int, value("choose_at_most")) if "choose_at_most" in given else None,
-        caps_yes=bool(value("caps_yes")) if "caps_yes" in given else False,
-        second_ballots=cast(int, value("second_ballots")) if "second_ballots" in given else 0,
-        secrecy_least=cast(int, value("secrecy_least")) if "secrecy_least" in given else None,
-        recusal=cast(Recusal, value("recusal")) if "recusal" in given else Recusal.NONE,
+        tie=said.get("tie", TieRule.RANKING),
+        form=said.get("form", PaperForm.EACH),
+        choose_at_most=said.get("choose_at_most"),
+        caps_yes=said.get("caps_yes", False),
+        second_ballots=said.get("second_ballots", 0),
+        secrecy_least=said.get("secrecy_least"),
+        recusal=said.get("recusal", Recusal.NONE),
     )
 
 

@@ -200,12 +200,8 @@ def _check_equal_scores(pack: Pack) -> None:
     if rule is None or rule.value is not EqualScores.GROUP:
         return
     if "policy.equal_scores_group" not in pack.provisions:
-        raise DataFileFault(
-            rule.file,
-            "policy.equal_scores_group",
-            "is missing",
-            "the group's name in the bloc's table",
-        )
+        allowed = "the group's name in the bloc's table"
+        raise DataFileFault(rule.file, "policy.equal_scores_group", "is missing", allowed)
 
 
 def _check_rooted(pack: Pack) -> None:

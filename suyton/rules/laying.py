@@ -54,8 +54,9 @@ def _province_on(pack: Pack, overlay: Overlay) -> Pack:
 
 
 def _on_base(pack: Pack, base: Pack) -> Pack:
+    paths = (*base.provisions, *(f"award.{name.id}" for name in base.awards))
     for path in pack.without:
-        if not any(_under(one, path) for one in (*base.provisions, *_award_paths(base))):
+        if not any(_under(one, path) for one in paths):
             problem = f"names {path!r}, which {base.id} does not have"
             raise DataFileFault(pack.file, "pack.without", problem, "paths of the base")
     kept: Provisions = {
@@ -69,10 +70,6 @@ def _on_base(pack: Pack, base: Pack) -> Pack:
     ]
     merged = {**kept, **pack.provisions}
     return replace(pack, awards=(*awards, *own.values()), provisions=merged)
-
-
-def _award_paths(pack: Pack) -> tuple[str, ...]:
-    return tuple(f"award.{name.id}" for name in pack.awards)
 
 
 def _under(path: str, root: str) -> bool:

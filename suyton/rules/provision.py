@@ -47,17 +47,12 @@ def read_citation(section: Section) -> Citation:
     return citation
 
 
-def read_provision(section: Section, value: object, citation: Citation | None = None) -> Provision:
+def read_provision(section: Section, value: object) -> Provision:
     """The provision that a table gives, once its value was read; unknown keys are refused."""
-    found = Provision(
-        value,
-        citation or read_citation(section),
-        section.text("phrase", ""),
-        section.text("note", ""),
-        section.file,
-    )
+    citation = read_citation(section)
+    phrase, note = section.text("phrase", ""), section.text("note", "")
     section.finish()
-    return found
+    return Provision(value, citation, phrase, note, section.file)
 
 
 def refuse_unknown(section: Section, known: tuple[str, ...]) -> None:

@@ -11,6 +11,7 @@ _CITATION = re.compile(
 )
 
 
+@cache
 def quote_source(citation: str) -> str:
     """The words that “Luật 06/2022/QH15 Điều 26 khoản 1” names; empty where they cannot be read."""
     found = _CITATION.fullmatch(citation)

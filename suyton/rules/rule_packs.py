@@ -160,10 +160,9 @@ class RulePacks:
             RulesMissing: no pack of its edition and hash is among the files.
         """
         judging = (nomination.pack_id, nomination.pack_sha256)
-        for pack in self._packs:
-            book = self._books[pack.id]
+        for book in self.packs():
             if (book.pack_id, book.pack_sha256) == judging:
-                return self._book(pack, nomination.pack_reason)
+                return replace(book, chosen_because=nomination.pack_reason)
         raise RulesMissing(date=f"{nomination.pack_id}, {nomination.year}")
 
     def packs(self) -> tuple[Rulebook, ...]:
@@ -200,10 +199,7 @@ class RulePacks:
 
     def _chosen(self, why: str, pack: Pack, day: date, year: int) -> Rulebook:
         said = why.format(pack=pack.edition, day=day, year=year, because=pack.because)
-        return self._book(pack, said)
-
-    def _book(self, pack: Pack, chosen_because: str) -> Rulebook:
-        return replace(self._books[pack.id], chosen_because=chosen_because)
+        return replace(self._books[pack.id], chosen_because=said)
 
 
 def _read_packs(home: Path) -> tuple[Pack, ...]:

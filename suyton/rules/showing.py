@@ -3,9 +3,6 @@
 Pages, the JSON API and ``suyton rules`` all show provisions through this one place.
 """
 
-from collections.abc import Callable
-from enum import StrEnum
-
 from suyton.domain.record.record import RatingLevel
 from suyton.domain.rules.edition import Edition, Origin, Stated
 from suyton.domain.rules.terms import (
@@ -89,13 +86,13 @@ def routes(pack: Pack, award_id: str) -> tuple[tuple[str, tuple[str, ...]], ...]
 def _say_value(path: str, value: object) -> tuple[str, Facts]:
     match value:
         case Route():
-            return "route", {"stations": _join_codes(value.stations)}
+            return "route", {"stations": ", ".join(value.stations)}
         case Condition():
-            return f"condition.{value.measure}", _CONDITIONS[value.measure](value)
+            return f"condition.{value.measure}", _condition_facts(value)
         case Ground():
             return "ground", {
-                "kinds": _join_codes(value.kinds),
-                "subjects": _join_codes(value.subjects),
+                "kinds": ", ".join(value.kinds),
+                "subjects": ", ".join(value.subjects),
             }
         case Prize(by_class=classes) if classes:
             every = dict(zip(CLASSES, map(str, classes), strict=True))
@@ -105,7 +102,7 @@ def _say_value(path: str, value: object) -> tuple[str, Facts]:
         case BaseWage():
             return "base_wage", {"vnd": str(value.vnd), "since": value.valid_from.isoformat()}
         case GeneralRule(except_between=awards) if awards:
-            return "general_except_between", {"awards": _join_codes(awards)}
+            return "general_except_between", {"awards": ", ".join(awards)}
         case GeneralRule():
             return "general_in_part", {"months": str(value.months_left)}
         case CutOff():
@@ -119,7 +116,7 @@ def _plain(path: str, value: object) -> tuple[str, Facts]:
     """A single value: its code is the last word of its path, or what all of its table share."""
     head, key = path.partition(".")[0], path.rpartition(".")[2]
     if head == "general":
-        between = {"awards": _join_codes(value)} if isinstance(value, tuple) else {}
+        between = {"awards": ", ".join(value)} if isinstance(value, tuple) else {}
         return ("general_between" if between else "general"), between
     if head == "limit":
         code = "days" if key in CALENDAR_LIMITS else "working_days"
@@ -130,7 +127,7 @@ def _plain(path: str, value: object) -> tuple[str, Facts]:
         return ("caps_yes" if value else "caps_not"), {}
     if isinstance(value, bool):
         return ("secret" if value else "open"), {}
-    return key, {"value": _join_codes(value) if isinstance(value, tuple) else str(value)}
+    return key, {"value": ", ".join(value) if isinstance(value, tuple) else str(value)}
 
 
 def _papers(value: object) -> tuple[str, ...]:
@@ -142,44 +139,22 @@ def _papers(value: object) -> tuple[str, ...]:
     return ()
 
 
-def _join_codes(codes: tuple[str, ...]) -> str:
-    return ", ".join(str(code) for code in codes)
-
-
-def _in_years(condition: Condition) -> Facts:
-    return {"accepted": _join_codes(condition.any_of), "years": str(condition.years)}
-
-
-def _either(condition: Condition) -> Facts:
-    levels = tuple(one for one in condition.any_of if one in _values(RatingLevel))
-    awards = tuple(one for one in condition.any_of if one not in levels)
-    return {
-        "levels": _join_codes(levels),
-        "awards": _join_codes(awards),
-        "years": str(condition.years),
-    }
-
-
-def _count_facts(condition: Condition) -> Facts:
-    return {"accepted": _join_codes(condition.any_of), "count": str(condition.count)}
-
-
-def _values(terms: type[StrEnum]) -> frozenset[str]:
-    return frozenset(one.value for one in terms)
-
-
-_CONDITIONS: dict[Measure, Callable[[Condition], Facts]] = {
-    Measure.RATING: _in_years,
-    Measure.HONOUR: _in_years,
-    Measure.RATING_OR_HONOUR: _either,
-    Measure.INITIATIVE: _count_facts,
-    Measure.SHARE: lambda one: {
-        "accepted": _join_codes(one.any_of),
-        "at_least": str(one.at_least),
-    },
-    Measure.MEMBER_HONOUR: _count_facts,
-    Measure.NO_DISCIPLINE: lambda one: {"accepted": _join_codes(one.any_of)},
-    Measure.ATTESTED: lambda one: {"accepted": _join_codes(one.any_of)},
-    Measure.LEADS_BLOC: lambda one: {},
-    Measure.MOVEMENT_YEARS: lambda one: {"count": str(one.count)},
-}
+def _condition_facts(condition: Condition) -> Facts:
+    accepted, years, count = ", ".join(condition.any_of), str(condition.years), str(condition.count)
+    match condition.measure:
+        case Measure.RATING | Measure.HONOUR:
+            return {"accepted": accepted, "years": years}
+        case Measure.RATING_OR_HONOUR:
+            levels = [one for one in condition.any_of if one in set(RatingLevel)]
+            awards = [one for one in condition.any_of if one not in levels]
+            return {"levels": ", ".join(levels), "awards": ", ".join(awards), "years": years}
+        case Measure.INITIATIVE | Measure.MEMBER_HONOUR:
+            return {"accepted": accepted, "count": count}
+        case Measure.SHARE:
+            return {"accepted": accepted, "at_least": str(condition.at_least)}
+        case Measure.NO_DISCIPLINE | Measure.ATTESTED:
+            return {"accepted": accepted}
+        case Measure.LEADS_BLOC:
+            return {}
+        case Measure.MOVEMENT_YEARS:
+            return {"count": count}

@@ -82,30 +82,24 @@ POLICY_TEXTS = ("fund", "equal_scores_group")
 LAST_YEAR_UNTIL = "policy.last_year_until"
 """Until when a year that ended is worked on. It judges no case: pages alone go by it."""
 
-Read = Callable[[Section, str], Provision]
+Read = Callable[[Section, str], object]
+"""What reads the value of a table, which stands under this name."""
 Found = dict[str, Provision]
 
 
 def read_tables(whole: Section) -> Found:
     """Every table of a file but its head and its awards."""
-    found: Found = {}
-    if whole.has("limit"):
-        found |= _each(
-            whole.section("limit"), _limit, (*CORE_LIMITS, *FURTHER_LIMITS, *CALENDAR_LIMITS)
-        )
-    if whole.has("policy"):
-        policies = (*POLICY_ROLES, *POLICY_TEXTS, *POLICY_TERMS, LAST_YEAR_UNTIL.partition(".")[2])
-        found |= _each(whole.section("policy"), _policy, policies)
-    if whole.has("general"):
-        rules = tuple(one.value for one in GeneralRuleId)
-        found |= _each(whole.section("general"), _general, rules)
+    policies = (*POLICY_ROLES, *POLICY_TEXTS, *POLICY_TERMS, LAST_YEAR_UNTIL.partition(".")[2])
+    found = _each(whole, "limit", _limit, (*CORE_LIMITS, *FURTHER_LIMITS, *CALENDAR_LIMITS))
+    found |= _each(whole, "policy", _policy, policies)
+    found |= _each(whole, "general", _general, tuple(GeneralRuleId))
     if whole.has("money"):
         money = whole.section("money")
         for wage in money.sections("base_wage") if money.has("base_wage") else ():
             read = values.base_wage(wage)
-            found[f"money.base_wage.{read.valid_from}"] = read_provision(wage, read, read.citation)
+            found[f"money.base_wage.{read.valid_from}"] = read_provision(wage, read)
         if money.has("rounding"):
-            found["money.rounding"] = _limit(money.section("rounding"), "")
+            found["money.rounding"] = _one(money, "rounding", _limit)
         money.finish()
     if whole.has("default"):
         default = whole.section("default")
@@ -119,15 +113,10 @@ def read_award(award: Section) -> Found:
     found = _plain(award, (*PLAIN_KEYS, "units", "publication", "orders", "medals"))
     if award.has("cut_off"):
         table = award.section("cut_off")
-        cut_off = values.cut_off(table)
-        found[table.path] = read_provision(table, cut_off, cut_off.citation)
-    if award.has("prize"):
-        subjects = tuple(kind.value for kind in SubjectKind)
-        found |= _each(award.section("prize"), _prize, subjects)
-    if award.has("route"):
-        found |= _each(award.section("route"), _route, tuple(values.ROUTES))
-    if award.has("requirement"):
-        found |= _each(award.section("requirement"), _condition)
+        found[table.path] = read_provision(table, values.cut_off(table))
+    found |= _each(award, "prize", values.prize, tuple(SubjectKind))
+    found |= _each(award, "route", values.route, tuple(values.ROUTES))
+    found |= _each(award, "requirement", values.condition)
     if award.has("ground"):
         grounds = award.section("ground")
         for ground_id in grounds.names():
@@ -137,71 +126,53 @@ def read_award(award: Section) -> Found:
 
 def _plain(section: Section, keys: tuple[str, ...]) -> Found:
     """Single values, and the two ballots."""
-    found: Found = {}
-    for name in keys:
-        if section.has(name):
-            found[section.key(name)] = _award_value(section.section(name), name)
+    there = filter(section.has, keys)
+    found = {section.key(name): _one(section, name, values.award_value) for name in there}
     for body in BODIES:
-        if section.has(body):
-            found |= _each(section.section(body), _award_value, BALLOT_KEYS)
+        found |= _each(section, body, values.award_value, BALLOT_KEYS)
     return found
 
 
 def _ground(section: Section, ground_id: str) -> Found:
     """A ground with its conditions; an overlay may give conditions alone."""
-    found: Found = {}
-    if section.has("condition"):
-        found |= _each(section.section("condition"), _condition)
+    found = _each(section, "condition", values.condition)
     if section.names() != ("condition",):
-        ground = values.ground(section, ground_id)
-        found[section.path] = read_provision(section, ground, ground.citation)
+        found[section.path] = read_provision(section, values.ground(section, ground_id))
     return found
 
 
-def _each(section: Section, read: Read, known: tuple[str, ...] | None = None) -> Found:
+def _each(above: Section, key: str, read: Read, known: tuple[str, ...] | None = None) -> Found:
+    """The provisions of the table under ``key``, if there is one; ``known`` are all that it may have."""
+    if not above.has(key):
+        return {}
+    section = above.section(key)
     if known is not None:
         refuse_unknown(section, known)
-    return {section.key(name): read(section.section(name), name) for name in section.names()}
+    return {section.key(name): _one(section, name, read) for name in section.names()}
 
 
-def _award_value(section: Section, name: str) -> Provision:
-    return read_provision(section, values.award_value(section, name))
+def _one(above: Section, name: str, read: Read) -> Provision:
+    section = above.section(name)
+    return read_provision(section, read(section, name))
 
 
-def _limit(section: Section, _: str) -> Provision:
-    return read_provision(section, section.count("value"))
+def _limit(section: Section, _: str) -> int:
+    return section.count("value")
 
 
-def _general(section: Section, name: str) -> Provision:
+def _general(section: Section, name: str) -> object:
     """Read a rule that says what it says by standing in the pack. One may name the awards between
     which it holds, or does not, and what it leaves to people."""
     if section.has("except_between") or section.has("months_left"):
-        rule = values.general_rule(section, name)
-        return read_provision(section, rule, rule.citation)
-    return read_provision(section, section.texts("awards") if section.has("awards") else "applies")
+        return values.general_rule(section, name)
+    return section.texts("awards") if section.has("awards") else "applies"
 
 
-def _policy(section: Section, name: str) -> Provision:
+def _policy(section: Section, name: str) -> object:
     if section.path == LAST_YEAR_UNTIL:
-        until = values.cut_off(section)
-        return read_provision(section, until, until.citation)
+        return values.cut_off(section)
     if name in POLICY_TEXTS:
-        return read_provision(section, section.text("value"))
+        return section.text("value")
     if name in POLICY_ROLES:
-        return read_provision(section, Role(values.one_of(section, "value", OF_EVERY_CASE)))
-    return read_provision(section, values.term(section, "value", POLICY_TERMS[name]))
-
-
-def _prize(section: Section, subject: str) -> Provision:
-    prize = values.prize(section, SubjectKind(subject))
-    return read_provision(section, prize, prize.citation)
-
-
-def _route(section: Section, name: str) -> Provision:
-    route = values.route(section, name)
-    return read_provision(section, route, route.citation)
-
-
-def _condition(section: Section, condition_id: str) -> Provision:
-    condition = values.condition(section, condition_id)
-    return read_provision(section, condition, condition.citation)
+        return Role(values.one_of(section, "value", OF_EVERY_CASE))
+    return values.term(section, "value", POLICY_TERMS[name])

@@ -137,14 +137,14 @@ def _holding(section: Section) -> Holding:
     return found
 
 
-def prize(section: Section, subject: SubjectKind) -> Prize:
+def prize(section: Section, subject: str) -> Prize:
     """The multiple of the base wage, a decimal written as text so that no float rounds it."""
     multiple = _multiple(section, "multiple", section.text("multiple"))
     by_class = tuple(_multiple(section, "by_class", one) for one in _texts(section, "by_class"))
     if len(by_class) not in {0, 3}:
         section.fault("by_class", f"has {len(by_class)}", "one for each of three classes")
     order = section.text("order", "")
-    return Prize(subject, multiple, read_citation(section), by_class, order)
+    return Prize(SubjectKind(subject), multiple, read_citation(section), by_class, order)
 
 
 def _multiple(section: Section, name: str, text: str) -> Decimal:

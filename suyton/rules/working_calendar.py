@@ -48,8 +48,8 @@ class WorkingCalendar:
     announced: tuple[AnnouncedDay, ...]
     citation: Citation
 
-    def with_own(self, days: Iterable[OwnDay]) -> "WorkingCalendar":
-        """Return the calendar with the province's own days, which have the last word."""
+    def with_own(self, days: Iterable[OwnDay | AnnouncedDay]) -> "WorkingCalendar":
+        """Return the calendar with these days; the last word on a day holds, the province's own."""
         own = {one.day: one.is_worked for one in days}
         off = {*self.days_off, *own} - {day for day, is_worked in own.items() if is_worked}
         worked = {*self.days_worked, *own} - {
@@ -81,17 +81,9 @@ def read_calendar(file: Path, of_the_province: Path | None = None) -> WorkingCal
         province = Section.read(of_the_province)
         refuse_unknown(province, TABLES)
         announced += _read_announced(province, years)
-    by_day = {one.day: one.is_worked for one in announced}  # the province has the last word
-    off = {day for day, worked in by_day.items() if not worked}
-    worked = {day for day, worked in by_day.items() if worked}
-    return WorkingCalendar(
-        tuple(sorted((set(_public_holidays(years)) | off) - worked)),
-        tuple(sorted(worked)),
-        years,
-        swaps_known_to,
-        announced,
-        citation,
-    )
+    days_off = tuple(_public_holidays(years))
+    plain = WorkingCalendar(days_off, (), years, swaps_known_to, announced, citation)
+    return plain.with_own(announced)
 
 
 def _public_holidays(years: range) -> Iterator[date]:
