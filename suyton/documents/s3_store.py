@@ -1,7 +1,8 @@
 """A bucket of S3, or of what speaks like it, that keeps every document under its SHA-256."""
 
-import hashlib
 import tempfile
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import IO, BinaryIO, cast
 from urllib.parse import urlsplit
 
@@ -11,9 +12,9 @@ from botocore.config import Config
 from botocore.exceptions import BotoCoreError, ClientError
 from s3transfer.exceptions import RetriesExceededError
 
-from suyton.documents.store import BYTES_PER_MB, CHUNK_BYTES, is_sha256, sum_of
+from suyton.documents.store import copy_and_sum, is_sha256, sum_of
 from suyton.domain.documents import DocumentReference, clean_name
-from suyton.domain.errors import DocumentDamaged, DocumentMissing, FileTooLarge, StoreAway
+from suyton.domain.errors import DocumentDamaged, DocumentMissing, StoreAway
 
 IN_MEMORY_BYTES = 1024 * 1024
 """Past this an incoming file waits on the disk until its sum is known."""
@@ -56,7 +57,7 @@ class S3Store:
             StoreAway: the bucket does not answer; sending it again is harmless.
         """
         with tempfile.SpooledTemporaryFile(IN_MEMORY_BYTES) as whole:
-            sha256, size = self._copy(content, whole)
+            sha256, size = copy_and_sum(content, whole, self._limit_mb)
             whole.seek(0)
             try:
                 self._client.upload_fileobj(
@@ -72,41 +73,25 @@ class S3Store:
     def open(self, sha256: str) -> BinaryIO:
         """The bytes, proven by their sum before the first of them is given; raises DocumentMissing,
         DocumentDamaged, StoreAway."""
-        if not is_sha256(sha256):
-            raise DocumentMissing(sha256=sha256)
         whole: IO[bytes] = tempfile.SpooledTemporaryFile(IN_MEMORY_BYTES)  # noqa: SIM115 (it is given on)
         try:
-            self._fetch(sha256, whole)
+            with _asking_for(sha256):
+                self._client.download_fileobj(self._bucket, self._key(sha256), whole)
+            if sum_of(whole) != sha256:
+                raise DocumentDamaged(sha256=sha256)
         except BaseException:
             whole.close()
             raise
         whole.seek(0)
         return cast(BinaryIO, whole)
 
-    def _fetch(self, sha256: str, to: IO[bytes]) -> None:
-        try:
-            self._client.download_fileobj(self._bucket, self._key(sha256), to)
-        except ClientError as fault:
-            if fault.response.get("Error", {}).get("Code") in MISSING:
-                raise DocumentMissing(sha256=sha256) from None
-            raise StoreAway() from fault
-        except AWAY as fault:
-            raise StoreAway() from fault
-        if sum_of(to) != sha256:
-            raise DocumentDamaged(sha256=sha256)
-
     def has(self, sha256: str) -> bool:
         """Whether a document is stored; raises StoreAway."""
-        if not is_sha256(sha256):
-            return False
         try:
-            self._client.head_object(Bucket=self._bucket, Key=self._key(sha256))
-        except ClientError as fault:
-            if fault.response.get("Error", {}).get("Code") in MISSING:
-                return False
-            raise StoreAway() from fault
-        except AWAY as fault:
-            raise StoreAway() from fault
+            with _asking_for(sha256):
+                self._client.head_object(Bucket=self._bucket, Key=self._key(sha256))
+        except DocumentMissing:
+            return False
         return True
 
     def remove(self, sha256: str) -> None:
@@ -116,16 +101,21 @@ class S3Store:
         except (ClientError, *AWAY) as fault:
             raise StoreAway() from fault
 
-    def _copy(self, content: BinaryIO, to: IO[bytes]) -> tuple[str, int]:
-        digest, size = hashlib.sha256(), 0
-        while chunk := content.read(CHUNK_BYTES):
-            size += len(chunk)
-            if size > self._limit_mb * BYTES_PER_MB:
-                raise FileTooLarge(limit=self._limit_mb)
-            digest.update(chunk)
-            to.write(chunk)
-        return digest.hexdigest(), size
-
     def _key(self, sha256: str) -> str:
         own = f"{sha256[:2]}/{sha256}"
         return f"{self._prefix}/{own}" if self._prefix else own
+
+
+@contextmanager
+def _asking_for(sha256: str) -> Iterator[None]:
+    """Raises DocumentMissing or StoreAway for whatever keeps the bucket from giving a document."""
+    if not is_sha256(sha256):
+        raise DocumentMissing(sha256=sha256)
+    try:
+        yield
+    except ClientError as fault:
+        if fault.response.get("Error", {}).get("Code") in MISSING:
+            raise DocumentMissing(sha256=sha256) from None
+        raise StoreAway() from fault
+    except AWAY as fault:
+        raise StoreAway() from fault

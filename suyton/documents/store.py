@@ -6,7 +6,6 @@ import math
 import os
 import re
 import tempfile
-from contextlib import suppress
 from pathlib import Path
 from typing import IO, BinaryIO
 
@@ -41,13 +40,12 @@ class FolderStore:
         descriptor, written = tempfile.mkstemp(prefix="incoming-", dir=self._directory)
         try:
             with os.fdopen(descriptor, "wb") as file:
-                sha256, size = self._copy(content, file)
+                sha256, size = copy_and_sum(content, file, self._limit_mb)
                 file.flush()
                 os.fsync(file.fileno())
             self._settle(Path(written), sha256)
         except BaseException as fault:
-            with suppress(FileNotFoundError):
-                os.unlink(written)
+            Path(written).unlink(missing_ok=True)
             if isinstance(fault, OSError) and fault.errno in NO_ROOM:
                 raise StoreFull() from fault
             raise
@@ -106,16 +104,6 @@ class FolderStore:
                 damaged.append(place.name)
         return tuple(damaged)
 
-    def _copy(self, content: BinaryIO, file: BinaryIO) -> tuple[str, int]:
-        digest, size = hashlib.sha256(), 0
-        while chunk := content.read(CHUNK_BYTES):
-            size += len(chunk)
-            if size > self._limit_mb * BYTES_PER_MB:
-                raise FileTooLarge(limit=int(self._limit_mb))
-            digest.update(chunk)
-            file.write(chunk)
-        return digest.hexdigest(), size
-
     def _settle(self, written: Path, sha256: str) -> None:
         place = self._place(sha256)
         place.parent.mkdir(exist_ok=True)
@@ -137,6 +125,18 @@ class FolderStore:
 def is_sha256(given: str) -> bool:
     """Whether it is a SHA-256 in lower-case hexadecimal, and so safe as a name."""
     return _SHA256.fullmatch(given) is not None
+
+
+def copy_and_sum(content: BinaryIO, to: IO[bytes], limit_mb: float) -> tuple[str, int]:
+    """Copy a stream; its SHA-256 and its size. Raises FileTooLarge."""
+    digest, size = hashlib.sha256(), 0
+    while chunk := content.read(CHUNK_BYTES):
+        size += len(chunk)
+        if size > limit_mb * BYTES_PER_MB:
+            raise FileTooLarge(limit=int(limit_mb))
+        digest.update(chunk)
+        to.write(chunk)
+    return digest.hexdigest(), size
 
 
 def sum_of(content: IO[bytes]) -> str:

@@ -11,6 +11,7 @@ import re
 import sys
 import unicodedata
 from base64 import b64decode
+from traceback import walk_tb
 from types import TracebackType
 from typing import Any
 
@@ -54,7 +55,8 @@ def _fill_template(template: bytes, content: Any) -> bytes:
     try:
         draft.init_docx()
         let_stand_alone(draft.docx.part.package)
-        draft.render(_clean(content), _sandbox())
+        sandbox = ImmutableSandboxedEnvironment(undefined=StrictUndefined, autoescape=True)
+        draft.render(_clean(content), sandbox)
         _check_stands_alone(draft)
         written = io.BytesIO()
         draft.save(written)
@@ -82,10 +84,6 @@ def _check_stands_alone(draft: DocxTemplate) -> None:
             for name, value in element.items():
                 if name.rpartition("}")[2] in {"src", "href"} and ELSEWHERE.match(value):
                     raise ExternalReference(f"“{value}” is not fetched from here")
-
-
-def _sandbox() -> ImmutableSandboxedEnvironment:
-    return ImmutableSandboxedEnvironment(undefined=StrictUndefined, autoescape=True)
 
 
 def _clean(value: Any) -> Any:
@@ -122,12 +120,8 @@ def _name_problem(fault: Exception) -> dict[str, str]:
 
 def _line_in_template(trace: TracebackType | None) -> int:
     """The line that Jinja2 had come to, as it writes it into the trace; 0 where it says none."""
-    line = 0
-    while trace is not None:
-        if trace.tb_frame.f_code.co_filename == "<template>":
-            line = trace.tb_lineno
-        trace = trace.tb_next
-    return line
+    lines = [line for frame, line in walk_tb(trace) if frame.f_code.co_filename == "<template>"]
+    return lines[-1] if lines else 0
 
 
 def _paragraphs(draft: DocxTemplate) -> list[str]:

@@ -45,7 +45,7 @@ _SIGNATURES: tuple[tuple[bytes, str], ...] = (
 _HEIC = frozenset({b"ftypheic", b"ftypheix", b"ftypmif1", b"ftypheim", b"ftyphevc"})
 """What stands after the first four bytes of a phone's photo."""
 
-_ALSO_WORDS = frozenset({b"MZ", b"BM", b"BZh", b"RIFF", b"GIF8"})
+_ALSO_WORDS = (b"MZ", b"BM", b"BZh", b"RIFF", b"GIF8")
 """A text may begin with these letters, so text is asked for first."""
 
 _MARKUP = re.compile(
@@ -72,10 +72,9 @@ def kind_of(content: BinaryIO) -> str:
     if head[4:12] in _HEIC:
         return "heic"
     found = next((kind for first, kind in _SIGNATURES if head.startswith(first)), "")
-    if found and not any(head.startswith(first) for first in _ALSO_WORDS):
+    if found and not head.startswith(_ALSO_WORDS):
         return found
-    content.seek(0)
-    if is_text(content):
+    if _is_text(content, head):
         return _kind_of_text(head)
     return found or ("pdf" if _PDF in head else "unknown")
 
@@ -271,19 +270,14 @@ _CONTROLS = re.compile("[\x00-\x08\x0b\x0e-\x1f\x7f]")
 """Signs that no text holds; tabs, ends of lines and of pages it may."""
 
 
-def is_text(content: BinaryIO) -> bool:
+def _is_text(content: BinaryIO, head: bytes) -> bool:
     """UTF-8, UTF-16 with its mark, or the Vietnamese code page of Windows, without control signs."""
-    start = content.tell()
-    head = content.read(2)
-    marked = head in {codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE}
-    for encoding in ("utf-16",) if marked else ("utf-8", "cp1258"):
-        content.seek(start)
-        if _reads_as(content, encoding):
-            return True
-    return False
+    marked = head.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
+    return any(_reads_as(content, one) for one in (("utf-16",) if marked else ("utf-8", "cp1258")))
 
 
 def _reads_as(content: BinaryIO, encoding: str) -> bool:
+    content.seek(0)
     decoder = codecs.getincrementaldecoder(encoding)()
     try:
         while chunk := content.read(CHUNK_BYTES):
