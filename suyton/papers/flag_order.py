@@ -9,8 +9,8 @@ from datetime import date
 from suyton.domain.decision.decision import Decision
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.papers.award_names import award_facts
-from suyton.papers.office import IssuingOffice, day_in_words
-from suyton.papers.phrases import Content, recipient_facts
+from suyton.papers.office import IssuingOffice
+from suyton.papers.phrases import Content, decision_facts, recipient_facts
 
 
 def flag_order_of(
@@ -22,11 +22,7 @@ def flag_order_of(
         "title": f"Phiếu đặt thêu cờ theo {decision.title}",
         "letterhead": office.letterhead(office.standing, ""),
         "award": award_facts(rulebook.award(decision.award_id), standing),
-        "decision": {
-            "number": decision.number,
-            "dated": day_in_words(on),
-            "title": decision.title,
-        },
+        "decision": decision_facts(decision, on),
         "committee": office.committee.name,
         "province": office.province,
         "recipients": [recipient_facts(one) for one in standing],

@@ -7,8 +7,15 @@ from suyton.domain.decision.issue import wage_on
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import SubjectKind
 from suyton.papers.award_names import award_facts
-from suyton.papers.office import IssuingOffice, day_in_words
-from suyton.papers.phrases import Content, in_figures, in_words, recipient_facts
+from suyton.papers.office import IssuingOffice
+from suyton.papers.phrases import (
+    Content,
+    decision_facts,
+    in_figures,
+    in_words,
+    number,
+    recipient_facts,
+)
 
 
 def money_table_of(
@@ -30,11 +37,7 @@ def money_table_of(
         "title": f"Bảng kê tiền thưởng theo {decision.title}",
         "letterhead": office.letterhead(office.standing, ""),
         "award": award_facts(rule, decision.standing),
-        "decision": {
-            "number": decision.number,
-            "dated": day_in_words(on),
-            "title": decision.title,
-        },
+        "decision": decision_facts(decision, on),
         "committee": office.committee.name,
         "wage": in_figures(wage) if wage else "",
         "recipients": [row(one) for one in decision.standing],
@@ -48,5 +51,4 @@ def money_table_of(
 
 def _multiple(rule: AwardRule, subject: SubjectKind) -> str:
     """How many times the base wage, such as ``1,5``; empty where the pack gives no prize."""
-    found = (one.multiple for one in rule.prizes if one.subject is subject)
-    return next((f"{multiple.normalize():f}".replace(".", ",") for multiple in found), "")
+    return next((number(one.multiple) for one in rule.prizes if one.subject is subject), "")

@@ -11,9 +11,7 @@ from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.sitting.minutes import minutes_of
 from suyton.domain.sitting.state import Sitting
 from suyton.papers.office import IssuingOffice, day_in_words
-from suyton.papers.phrases import Awards, TermLookup, list_carried, two_digits
-
-Content = dict[str, object]
+from suyton.papers.phrases import Awards, Content, TermLookup, list_carried, two_digits
 
 
 @dataclass(frozen=True)
