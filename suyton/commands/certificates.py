@@ -4,28 +4,15 @@ import argparse
 import sys
 from collections.abc import Mapping
 from datetime import UTC, datetime
-from typing import Protocol
 
 from suyton.documents.signing.certificates import read_certificate
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.certificates import BoundCertificate, seal_of
 from suyton.domain.errors import DomainError, Unknown
-from suyton.persistence.accounts import Accounts
 from suyton.persistence.database import Database
-from suyton.ports import Certificates
 from suyton.settings import RegisterSettings, SettingsFault
 from suyton.wording import Wording
-
-
-class Bindings(Protocol):
-    """The part of the database that holds certificates and people."""
-
-    @property
-    def accounts(self) -> Accounts: ...
-
-    @property
-    def certificates(self) -> Certificates: ...
 
 
 def certificate(asked: argparse.Namespace, environ: Mapping[str, str]) -> int:
@@ -44,7 +31,7 @@ def certificate(asked: argparse.Namespace, environ: Mapping[str, str]) -> int:
     return 0
 
 
-def _bind(database: Bindings, asked: argparse.Namespace) -> list[str]:
+def _bind(database: Database, asked: argparse.Namespace) -> list[str]:
     found = read_certificate(asked.file)
     now = datetime.now(UTC)
     actor = _person(database, asked.by)
@@ -60,7 +47,7 @@ def _bind(database: Bindings, asked: argparse.Namespace) -> list[str]:
     ]
 
 
-def _unbind(database: Bindings, asked: argparse.Namespace) -> list[str]:
+def _unbind(database: Database, asked: argparse.Namespace) -> list[str]:
     actor = _person(database, asked.by)
     key = f"command:{asked.fingerprint}:unbound"
     now = datetime.now(UTC)
@@ -68,7 +55,7 @@ def _unbind(database: Bindings, asked: argparse.Namespace) -> list[str]:
     return [f"{asked.fingerprint}: signs no more. What it has signed stays signed."]
 
 
-def _list(database: Bindings, asked: argparse.Namespace) -> list[str]:
+def _list(database: Database, asked: argparse.Namespace) -> list[str]:
     return [
         f"{'in use' if one.unbound_at is None else 'ended '}  {one.holder}  "
         f"{one.certificate.subject}  until {one.certificate.valid_to.astimezone(HANOI):%Y-%m-%d}  "
@@ -80,7 +67,7 @@ def _list(database: Bindings, asked: argparse.Namespace) -> list[str]:
 _ACTIONS = {"bind": _bind, "unbind": _unbind, "list": _list}
 
 
-def _person(database: Bindings, named: str) -> Actor:
+def _person(database: Database, named: str) -> Actor:
     """Find whoever signs in under this name. Raises Unknown."""
     for account in database.accounts.accounts():
         if named in {account.login, account.id}:

@@ -63,7 +63,8 @@ def report_gaps(
     if len(found) > max(lost, len(mended)):
         yield LEFT
     for one in found:
-        yield f"{'✓' if one in mended else '✗'} {one.chain}: {_describe_gap(one)}."
+        gap = FOUND[one.gap].format(known=one.known, registered=one.registered)
+        yield f"{'✓' if one in mended else '✗'} {one.chain}: {gap}."
 
 
 async def _worker_there(client: Client) -> None:
@@ -75,7 +76,3 @@ async def _worker_there(client: Client) -> None:
     raise CannotStart(
         "No worker is given work, and cases answer through one. Start it, then repair."
     )
-
-
-def _describe_gap(one: CaseGap) -> str:
-    return FOUND[one.gap].format(known=one.known, registered=one.registered)

@@ -121,14 +121,13 @@ def _explain(asked: Any) -> Iterator[str]:
     pack = _pack(packs, asked.pack) if asked.pack else packs[-1]
     telling = RulePrinter(asked.lang, (pack,))
     found = edition(pack).across
-    heads = [f"{pack.edition}: {pack.title} (from {pack.valid_from})"]
+    yield f"{pack.edition}: {pack.title} (from {pack.valid_from})"
     if asked.award:
         award = _award(pack, asked.award)
         name = award.name_vi if asked.lang == "vi" else award.name_en
         source = telling.source(award.citation.source, award.citation.confirmed)
         found = edition(pack).of_award(award.id)
-        heads.append(f"{name} [{source}]")
-    yield from heads
+        yield f"{name} [{source}]"
     for one in found:
         inner = "  " * (".condition." in one.path)
         yield f"{inner}{one.rest}: {telling.said(one)}"

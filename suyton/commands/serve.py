@@ -82,17 +82,11 @@ def serve(wish: ServeOptions) -> int:
     """Run the embedded service until Ctrl-C; the exit status."""
     try:
         check_port(wish.host, wish.port)
-        instance = Instance.claim(wish.home)
+        with Instance.claim(wish.home) as instance:
+            return uvloop.run(_serve(wish, instance))
     except CannotStart as fault:
         sys.stderr.write(f"{fault.said(wish.language)}\n")
         return 1
-    try:
-        return uvloop.run(_serve(wish, instance))
-    except CannotStart as fault:
-        sys.stderr.write(f"{fault.said(wish.language)}\n")
-        return 1
-    finally:
-        instance.release()
 
 
 async def _serve(wish: ServeOptions, instance: Instance) -> int:

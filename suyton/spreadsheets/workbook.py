@@ -4,7 +4,7 @@ Whatever wrote it, a cell is the text that a person sees there.
 """
 
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from decimal import Decimal
 from io import BytesIO
 from typing import BinaryIO
@@ -67,7 +67,7 @@ class FoundSheet:
 
     title: str
     cells: Iterable[tuple[int, int, "SeenCell"]]
-    merged: Iterable[Merged] = field(default=())
+    merged: Iterable[Merged] = ()
 
 
 @dataclass(frozen=True)
@@ -145,8 +145,5 @@ def _build_pages(sheets: Iterator[FoundSheet]) -> Iterator[WorksheetPage]:
 
 def place(title: str, column: int, row: int) -> str:
     """How a cell is named to people."""
-    return (
-        f"{title}!{get_column_letter(column)}{row}"
-        if title
-        else f"{get_column_letter(column)}{row}"
-    )
+    cell = f"{get_column_letter(column)}{row}"
+    return f"{title}!{cell}" if title else cell

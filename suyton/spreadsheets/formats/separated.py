@@ -18,7 +18,7 @@ def read_separated(data: bytes) -> Iterator[FoundSheet]:
     if not text or _NO_TEXT.search(text) or text.startswith("%PDF"):
         raise FileUnusable("no_workbook")
     lines = text.splitlines()
-    if lines and lines[0].lower().startswith("sep="):  # Excel's way to say it
+    if lines[0].lower().startswith("sep="):  # Excel's way to say it
         separator, text = lines[0][4:5], text.partition("\n")[2]
     else:
         separator = max(SEPARATORS, key=lambda sign: sum(sign in line for line in lines))
