@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from functools import partial
 from typing import Any
 
+from suyton.commands.terminal import printable
 from suyton.domain.calendar import HANOI
 from suyton.evidence.case_file import Examined, NoCaseFile, examine
 from suyton.transparency.notes import Verifier
@@ -30,7 +31,7 @@ def verify_case(asked: Any) -> int:
     if not keys:
         lines.append(say("case_file.own_key", key=found.key))
     lines.append(say("case_file.fails" if found.faults else "case_file.holds"))
-    sys.stdout.write("\n".join(lines) + "\n")
+    sys.stdout.write("".join(f"{printable(line)}\n" for line in lines))
     return FAILS if found.faults else HOLDS
 
 
@@ -39,6 +40,7 @@ def _tell_lines(found: Examined, wording: Wording, language: Any) -> Iterator[st
     for place, entry in found.lines:
         said = entry.said
         what = wording.term(language, "tag", str(said["tag"]))
-        why = f": {said['reason']}" if said.get("reason") else ""
+        reason = " ".join(str(said.get("reason") or "").split())
+        why = f": {reason}" if reason else ""
         who = said.get("account_name") or said["account_id"]
         yield f"{place:>9}  {entry.at.astimezone(HANOI):%d/%m/%Y %H:%M}  {who}: {what}{why}"

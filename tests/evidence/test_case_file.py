@@ -37,7 +37,7 @@ def case_file(sqlite_url: str, tmp_path: Path) -> Iterator[Path]:
         proposed = nomination.step(samples.new_nomination("a"), NominationAct.PROPOSE, proposing)
         database.register.record_nomination(proposed)
         database.register.record_nomination(samples.proposed("b"))
-        back = act("back", LEADER, reason="Thiếu chữ ký")
+        back = act("back", LEADER, reason="Thiếu\nchữ ký\x1b[2J")
         database.register.record_nomination(
             nomination.step(proposed.state, NominationAct.RETURN, back)
         )
@@ -69,7 +69,7 @@ FORGED: dict[str, Callable[[str, bytes], bytes | None]] = {
 def test_a_case_file_tells_what_was_done_and_holds(case_file, capsys):
     assert run(["verify", "case", str(case_file), "--log", str(KEY.verifier)]) == 0
     told = capsys.readouterr().out
-    assert "Thiếu chữ ký" in told
+    assert "Thiếu chữ ký\N{REPLACEMENT CHARACTER}[2J\n" in told, "it commands no terminal"
     assert "        3  " in told  # its place in the whole book
 
 
