@@ -228,9 +228,12 @@ async def test_the_leader_of_the_first_round_is_asked_for_nothing_in_the_second(
 async def test_opening_the_second_round_again_does_nothing(played):
     before = played.database.records.chain("round:2024.vhxh")
     lines: list[str] = []
-    with Site(played.base_url, PASSWORD) as site:
-        player = Player(site, STORY_ID, lines.append)
-        await asyncio.to_thread(leave_open, player, read_province(BAC_KAN))
+
+    def play_again() -> None:
+        with Site(played.base_url, PASSWORD) as site:
+            leave_open(Player(site, STORY_ID, lines.append), read_province(BAC_KAN))
+
+    await asyncio.to_thread(play_again)
     assert played.database.records.chain("round:2024.vhxh") == before
     assert not [line for line in lines if "✓" in line]
 
