@@ -21,6 +21,7 @@ from suyton.domain.nomination.incidents import (
 )
 from suyton.domain.nomination.limits import clock_after
 from suyton.domain.nomination.nomination import (
+    OFF_THE_AGENDA,
     Nomination,
     NominationAct,
     NominationStage,
@@ -71,16 +72,7 @@ LISTED = {
 """For each kind of list: the stage at which it may take a nomination, the one it gets, and by what."""
 AFTER_THE_DECISION = frozenset({_A.CORRECT, _A.CANCEL})
 """Acts of a later decision that changes or cancels an award."""
-_OF_SITTINGS = frozenset(
-    {
-        _A.TAKE_OFF_AGENDA,
-        _A.RECOMMEND,
-        _A.NOT_RECOMMEND,
-        _A.NOTE_PUT_OFF,
-        _A.HOLD_AT_COUNCIL,
-        _A.SEND_TO_APPRAISAL,
-    }
-)
+_OF_SITTINGS = frozenset({*OFF_THE_AGENDA, _A.RECOMMEND, _A.NOT_RECOMMEND, _A.NOTE_PUT_OFF})
 _OF_DECISIONS = frozenset({_A.SEND_BACK, _A.AWARD, _A.FORWARD})
 
 

@@ -5,9 +5,9 @@ of the rulebook where one bears on it. Pure: the same case, tasks and time expla
 same way.
 """
 
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from dataclasses import dataclass, replace
-from datetime import date, datetime
+from datetime import datetime
 from enum import StrEnum
 
 from suyton.domain.audit import Entry
@@ -17,6 +17,7 @@ from suyton.domain.nomination.incidents import AgencyAnswer
 from suyton.domain.nomination.limits import (
     ExplanationLine,
     clocks,
+    consultation_limit,
     explanation_line,
     limit_for,
     task_source,
@@ -142,12 +143,9 @@ def explain(
 
 def last_at_station(entries: Iterable[Entry]) -> NominationStage | None:
     """The last stage in a case's book that lay at a station of its route, or None."""
-    found = None
-    for entry in entries:
-        for code in (entry.stage_from, entry.stage_to):
-            stage = next((one for one in STATIONS_OF if one == code), None)
-            found = stage or found
-    return found
+    codes = (code for entry in entries for code in (entry.stage_from, entry.stage_to))
+    stages = [stage for code in codes for stage in STATIONS_OF if stage == code]
+    return stages[-1] if stages else None
 
 
 def stations_left(nomination: Nomination, entries: Iterable[Entry]) -> dict[Station, datetime]:
@@ -266,14 +264,12 @@ def _ahead(
         return (explanation_line("recovery", _of(rulebook, "recovery")),)
     if nomination.stage in DECIDED and nomination.complaint is None:
         return (explanation_line("may_complain", _of(rulebook, "complaint")),)
-    ahead = [stop.station for stop in route if stop.standing is StationStanding.TO_COME]
     if nomination.is_closed:
         return ()
-    return (
-        explanation_line("next_station", station=ahead[0].value)
-        if ahead
-        else explanation_line("last_station"),
-    )
+    for stop in route:
+        if stop.standing is StationStanding.TO_COME:
+            return (explanation_line("next_station", station=stop.station.value),)
+    return (explanation_line("last_station"),)
 
 
 def _of(rulebook: Rulebook, matter: str) -> Citation | None:
@@ -292,16 +288,25 @@ def _outcome(nomination: Nomination) -> ExplanationLine | None:
 
 def rules_at(station: Station, award: AwardRule, rulebook: Rulebook) -> tuple[ExplanationLine, ...]:
     """The rules by which a station decides on an award; at least one."""
-    return _RULES[station](award, rulebook)
-
-
-def _bloc(award: AwardRule, _: Rulebook) -> tuple[ExplanationLine, ...]:
-    stands = explanation_line("candidates", award.citation, who=award.candidates.value)
-    return (stands, *vote_rules(award.bloc_ballot, award.candidates))
-
-
-def _council(award: AwardRule, _: Rulebook) -> tuple[ExplanationLine, ...]:
-    return vote_rules(award.council_ballot)
+    by, source = award.decided_by, award.decided_by_source
+    match station:
+        case Station.BLOC:
+            stands = explanation_line("candidates", award.citation, who=award.candidates.value)
+            return (stands, *vote_rules(award.bloc_ballot, award.candidates))
+        case Station.UNIT_DECISION:
+            return (explanation_line("unit_decides", source, by=by),)
+        case Station.APPRAISAL:
+            limit = rulebook.appraisal_limit_working_days
+            return (explanation_line("appraisal", limit.citation, days=str(limit.value)),)
+        case Station.STANDING_COMMITTEE | Station.COUNCIL:
+            return vote_rules(award.council_ballot)
+        case Station.DECISION:
+            roles = ", ".join(role.value for role in award.signed_for_by)
+            decides = explanation_line("decided_by", source, by=by, signers=roles)
+        case Station.FORWARDING:
+            decides = explanation_line("forwarded_to", source, by=by)
+    limit = rulebook.signing_limit_working_days
+    return (decides, explanation_line("signing", limit.citation, days=str(limit.value)))
 
 
 def vote_rules(
@@ -323,43 +328,6 @@ def vote_rules(
         tie = TieRule.NOBODY if by_equal_scores else rule.tie
         found.append(explanation_line(code, rule.citation, quota=str(rule.quota), tie=tie.value))
     return tuple(found)
-
-
-def _appraisal(_: AwardRule, rulebook: Rulebook) -> tuple[ExplanationLine, ...]:
-    limit = rulebook.appraisal_limit_working_days
-    return (explanation_line("appraisal", limit.citation, days=str(limit.value)),)
-
-
-def _unit_decision(award: AwardRule, _: Rulebook) -> tuple[ExplanationLine, ...]:
-    return (explanation_line("unit_decides", award.decided_by_source, by=award.decided_by),)
-
-
-def _decision(award: AwardRule, rulebook: Rulebook) -> tuple[ExplanationLine, ...]:
-    limit = rulebook.signing_limit_working_days
-    roles = ", ".join(role.value for role in award.signed_for_by)
-    return (
-        explanation_line("decided_by", award.decided_by_source, by=award.decided_by, signers=roles),
-        explanation_line("signing", limit.citation, days=str(limit.value)),
-    )
-
-
-def _forwarding(award: AwardRule, rulebook: Rulebook) -> tuple[ExplanationLine, ...]:
-    limit = rulebook.signing_limit_working_days
-    return (
-        explanation_line("forwarded_to", award.decided_by_source, by=award.decided_by),
-        explanation_line("signing", limit.citation, days=str(limit.value)),
-    )
-
-
-_RULES: dict[Station, Callable[[AwardRule, Rulebook], tuple[ExplanationLine, ...]]] = {
-    Station.BLOC: _bloc,
-    Station.UNIT_DECISION: _unit_decision,
-    Station.APPRAISAL: _appraisal,
-    Station.STANDING_COMMITTEE: _council,
-    Station.COUNCIL: _council,
-    Station.DECISION: _decision,
-    Station.FORWARDING: _forwarding,
-}
 
 
 def stopped_by(nomination: Nomination, rulebook: Rulebook) -> tuple[ExplanationLine, ...]:
@@ -401,15 +369,11 @@ def _holds(nomination: Nomination, rulebook: Rulebook) -> Iterable[ExplanationLi
 
 
 def _consultations(nomination: Nomination, rulebook: Rulebook) -> Iterable[ExplanationLine]:
-    limit = rulebook.limit("consultation_limit_working_days")
-    source = (limit or rulebook.appraisal_limit_working_days).citation
-    for asked in nomination.consultations:
-        if asked.is_open:
-            silent = asked.answer is AgencyAnswer.SILENT
-            code = "agency_silent" if silent else "agency_awaited"
-            yield explanation_line(
-                code, source, agency=asked.agency_name, until=asked.due_at.isoformat()
-            )
+    source = consultation_limit(rulebook).citation
+    for asked in nomination.open_consultations:
+        code = "agency_silent" if asked.answer is AgencyAnswer.SILENT else "agency_awaited"
+        until = asked.due_at.isoformat()
+        yield explanation_line(code, source, agency=asked.agency_name, until=until)
 
 
 def _lateness(nomination: Nomination, rulebook: Rulebook) -> Iterable[ExplanationLine]:
@@ -498,7 +462,7 @@ def facts_asked(claim: Claim, subject: SubjectKind, rulebook: Rulebook) -> tuple
 def _last_day(cut_off: CutOff | None, year: int, now: datetime) -> ExplanationLine:
     if cut_off is None:
         return explanation_line("cut_off_none")
-    day: date = cut_off.day_of(year)
+    day = cut_off.day_of(year)
     is_late = now > datetime.combine(day, CLOSE_OF_BUSINESS, HANOI)
     code = "cut_off_over" if is_late else "cut_off_ahead"
     return explanation_line(code, cut_off.citation, day=day.isoformat())

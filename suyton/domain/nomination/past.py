@@ -23,20 +23,16 @@ from suyton.domain.nomination.nomination import (
     NominationStage,
     returned_from,
     sets_result,
+    tags_of,
     with_papers,
 )
 from suyton.domain.nomination.particulars import Particulars
 
-
-def _tags(*acts: NominationAct) -> frozenset[str]:
-    return frozenset(row.tag for row in PROCEDURE.transitions if row.act in acts)
-
-
 _A = NominationAct
-PROPOSED = _tags(_A.PROPOSE)
-_WRITTEN = _tags(_A.PROPOSE, _A.RESUBMIT)
-_BRINGS_PAPERS = _tags(*ADDS_PAPERS)
-_KEPT = _tags(_A.KEEP)
+PROPOSED = tags_of(_A.PROPOSE)
+_WRITTEN = tags_of(_A.PROPOSE, _A.RESUBMIT)
+_BRINGS_PAPERS = tags_of(*ADDS_PAPERS)
+_KEPT = tags_of(_A.KEEP)
 _ACTS = {row.tag: row.act for row in PROCEDURE.transitions}
 
 
@@ -53,7 +49,7 @@ def without_what_came_since(case: Nomination, book: Sequence[Entry], at: datetim
     done = {entry.tag for entry in so_far}
     is_received = case.received_at is not None and case.received_at <= at
     late, published = case.lateness, case.publication
-    if late and not done & _tags(_A.WAIVE_LATENESS):
+    if late and not done & tags_of(_A.WAIVE_LATENESS):
         late = replace(late, waived_by="", reason="")
     kept = next((one for one in reversed(so_far) if one.tag in _KEPT), None)
     return leave_out(
@@ -73,7 +69,7 @@ def without_what_came_since(case: Nomination, book: Sequence[Entry], at: datetim
         ),
         publication=_publication(published, done, at) if published and is_received else None,
         complaint=_complaint(case.complaint, at),
-        recovery=case.recovery if done & _tags(_A.CANCEL) else None,
+        recovery=case.recovery if done & tags_of(_A.CANCEL) else None,
         kept_until=date.fromisoformat(kept.facts["until"]) if kept else None,
     )
 
@@ -113,7 +109,7 @@ def _consultation(one: Consultation, at: datetime) -> Consultation:
 
 def _publication(there: Publication, done: set[str], at: datetime) -> Publication:
     objections = tuple(_objection(one, at) for one in there.objections if one.at <= at)
-    until = there.until if done & _tags(_A.INVITE_OBJECTIONS) else None
+    until = there.until if done & tags_of(_A.INVITE_OBJECTIONS) else None
     return replace(there, until=until, objections=objections)
 
 

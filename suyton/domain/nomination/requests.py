@@ -48,6 +48,7 @@ from suyton.domain.nomination.nomination import (
     stage_after,
     stage_reopened,
     step,
+    tags_of,
     without_people,
 )
 from suyton.domain.nomination.particulars import Honorific, Particulars
@@ -68,10 +69,6 @@ class OnNomination(Request[Nomination]):
     def outcome(self) -> str:
         """What comes of it, where what is given says so more exactly than ``RESULTS``."""
         return ""
-
-    def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
-        """Return what the act changes besides stage, limit, result and papers."""
-        return Change(case)
 
     def scopes(self, case: Nomination) -> Scopes:
         return scopes(case)
@@ -502,10 +499,11 @@ class WaiveLateness(OnNomination):
 # --- what a unit decides itself, and what may follow a result ------------------------------------
 
 
-def _begin_of_day(day: date) -> datetime:
-    """When a decision of that day counts as made: by it, and not by when somebody enters it, the year
-    of the ministry's tables is known."""
-    return datetime.combine(day, time(), HANOI)
+def _record_decision(case: Nomination, number: str, day: date) -> Change[Nomination]:
+    """A decision counts as made when its day begins: by that, and not by when somebody enters it, the
+    year of the ministry's tables is known."""
+    after = replace(case, decision_number=number, decided_at=datetime.combine(day, time(), HANOI))
+    return Change(after, {"number": number, "decided_on": day.isoformat()})
 
 
 @dataclass(frozen=True)
@@ -522,10 +520,7 @@ class RecordUnitDecision(OnNomination):
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if not self.number.strip():
             raise errors.ReasonMissing(act=self.act.value)
-        after = replace(
-            case, decision_number=self.number, decided_at=_begin_of_day(self.decided_on)
-        )
-        return Change(after, {"number": self.number, "decided_on": self.decided_on.isoformat()})
+        return _record_decision(case, self.number, self.decided_on)
 
 
 @dataclass(frozen=True)
@@ -546,8 +541,7 @@ class RecordHigherDecision(OnNomination):
 
     @property
     def tags(self) -> frozenset[str]:
-        refused = NominationAct.RECORD_HIGHER_REFUSAL
-        return super().tags | {row.tag for row in PROCEDURE.transitions if row.act is refused}
+        return super().tags | tags_of(NominationAct.RECORD_HIGHER_REFUSAL)
 
     @staticmethod
     def is_called_for(case: Nomination) -> bool:
@@ -568,10 +562,7 @@ class RecordHigherDecision(OnNomination):
             )
         if self.decided_on > act.at.astimezone(HANOI).date():
             raise errors.DayAhead(day=f"{self.decided_on:%d/%m/%Y}")
-        after = replace(
-            case, decision_number=self.number, decided_at=_begin_of_day(self.decided_on)
-        )
-        return Change(after, {"number": self.number, "decided_on": self.decided_on.isoformat()})
+        return _record_decision(case, self.number, self.decided_on)
 
 
 @dataclass(frozen=True)
@@ -688,8 +679,7 @@ class RecordRecovery(OnNomination):
 
     @property
     def tags(self) -> frozenset[str]:
-        part = (row.tag for row in PROCEDURE.transitions if row.act is NominationAct.RECOVER_PART)
-        return super().tags | frozenset(part)
+        return super().tags | tags_of(NominationAct.RECOVER_PART)
 
     def what(self, case: Nomination) -> NominationAct:
         is_over = self.is_final or case.recovery is None or self._after(case.recovery).is_whole
