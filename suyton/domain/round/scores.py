@@ -89,10 +89,8 @@ class TableScale:
             for fault in score_table.evidence_faults(table, lines):
                 raise fault
         if kind is SheetKind.FINAL and before:  # what the conference leaves out stands
-            named, stood = (
-                {line.code for line in lines},
-                zip(table.criteria, before.points, strict=True),
-            )
+            named = {line.code for line in lines}
+            stood = zip(table.criteria, before.points, strict=True)
             lines += tuple(
                 SheetLine(one.code, points) for one, points in stood if one.code not in named
             )
@@ -101,9 +99,8 @@ class TableScale:
         total = score_table.total(table, sheet.kept.points)
         if before:
             told = score_table.changes(table, before.points, lines, unit.unit_name)
-            return SheetScore(
-                total, sheet, {f"criterion:{code}": said for code, said in told.items()}
-            )
+            changes = {f"criterion:{code}": said for code, said in told.items()}
+            return SheetScore(total, sheet, changes)
         if kind is SheetKind.FINAL:
             _check_explained(unit, None, total, filled.reason)
         return SheetScore(total, sheet)
@@ -225,18 +222,14 @@ def adopt_finals(
             facts |= {f"{unit}:{name}": value for name, value in said.items()}
         elif final.reason:
             facts[f"{unit}:reason"] = final.reason
-    for unit, place in (
-        places(round_.scores, round_.table, rulebook) if round_.table else {}
-    ).items():
-        round_ = with_line(round_, replace(round_.line(unit), place=place))
-        facts[f"{unit}:place"] = str(place)
+    if round_.table:
+        for unit, place in places(round_.scores, round_.table, rulebook).items():
+            round_ = with_line(round_, replace(round_.line(unit), place=place))
+            facts[f"{unit}:place"] = str(place)
     return ScoredChange(round_, facts, tuple(sheets))
 
 
 # --- the places ----------------------------------------------------------------------------------
-
-Standing = tuple[Decimal, Decimal]
-"""A total, and what parts it from equal ones; higher is better."""
 
 
 def places(lines: Sequence[ScoreLine], table: ScoreTable, rulebook: Rulebook) -> dict[str, int]:
@@ -259,15 +252,14 @@ def places(lines: Sequence[ScoreLine], table: ScoreTable, rulebook: Rulebook) ->
 def _parting(points: Sequence[Decimal], table: ScoreTable, rulebook: Rulebook) -> Decimal:
     """Return the figure that the pack looks at where totals are equal. It is 0 for all where they
     share their place."""
+    scored, group = zip(table.criteria, points, strict=True), rulebook.equal_scores_group
     if rulebook.equal_scores is EqualScores.BONUS:
-        wanted = [one.kind is CriterionKind.BONUS for one in table.criteria]
-        given = sum((p for p, is_wanted in zip(points, wanted, strict=True) if is_wanted), ZERO)
+        given = sum((p for one, p in scored if one.kind is CriterionKind.BONUS), ZERO)
         return min(given, table.bonus_maximum)
-    if rulebook.equal_scores is EqualScores.GROUP and rulebook.equal_scores_group:
-        group = rulebook.equal_scores_group
+    if rulebook.equal_scores is EqualScores.GROUP and group:
         signed = (
             -p if one.kind is CriterionKind.DEDUCTION else p
-            for one, p in zip(table.criteria, points, strict=True)
+            for one, p in scored
             if one.group == group
         )
         return sum(signed, ZERO)
