@@ -1,7 +1,4 @@
-"""One ballot over a slate: who votes, what a paper may say, and how papers are counted.
-
-Slate, paper, count and tally stand in files of their own; callers find them all here.
-"""
+"""One ballot over a slate: who votes, what a paper may say, and how papers are counted."""
 
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -338,19 +335,13 @@ def _within_quota(
     passed.sort(key=merit)
     first_out = merit(passed[quota])
     straddled = quota > 0 and merit(passed[quota - 1]) == first_out
-    results = {
-        line.nomination_id: tied
-        if straddled and merit(line) == first_out
-        else LineResult.OVER_QUOTA
+    at_the_edge = tied if straddled else LineResult.OVER_QUOTA
+    left_out = {
+        line: at_the_edge if merit(line) == first_out else LineResult.OVER_QUOTA
         for line in passed
         if merit(line) >= first_out
     }
-    return [
-        replace(line, result=results[line.nomination_id])
-        if line.award_id == award_id and line.nomination_id in results
-        else line
-        for line in lines
-    ]
+    return [replace(line, result=left_out[line]) if line in left_out else line for line in lines]
 
 
 @dataclass(frozen=True)

@@ -294,10 +294,7 @@ def _sound(published: PublishedCount) -> Iterator[CountFinding]:
         return  # what a paper must say is not known then
     papers = [(_own_of(ballot, paper), paper.choices) for paper in published.papers]
     papers += [(frozenset(), said) for said in published.opinions]
-    faulty = next(
-        (place for place, one in enumerate(papers, 1) if not _valid(ballot, *one)),
-        0,
-    )
+    faulty = next((place for place, one in enumerate(papers, 1) if not _valid(ballot, *one)), 0)
     yield CountFinding("valid", not faulty, {"count": str(len(papers)), "faulty": str(faulty)})
     yield CountFinding("cut", _cut_holds(published))
 
