@@ -10,18 +10,17 @@ from dataclasses import replace
 from suyton.domain.ballot.ballot import AwardBallotRule, Candidate, Choice, Tally, within_quotas
 from suyton.domain.errors import ItemCounted, ItemUnknown, VotingFormFixed
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.procedure import Act, Permit, Step, make_step
+from suyton.domain.procedure import Act, Step, make_step
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Unreturned, VoteBy, VotingForms
 from suyton.domain.sitting.state import (
-    PROCEDURE,
     Aside,
     ItemVote,
     SetAside,
     Sitting,
     SittingAct,
     SittingStage,
-    scopes,
+    permit,
 )
 from suyton.domain.units.organisation import Seat
 
@@ -38,10 +37,6 @@ def voting_form(rulebook: Rulebook, wanted: VoteBy | None) -> VoteBy:
     if wanted is not None and wanted.value != fixed.value:
         raise VotingFormFixed(pack=rulebook.pack_id, form=fixed.value)
     return VoteBy(fixed.value)
-
-
-def _permit(sitting: Sitting, what: SittingAct, act: Act) -> Permit[SittingAct, SittingStage]:
-    return PROCEDURE.permit(what, sitting.stage, act.actor, scopes(sitting), act.at, act.reason)
 
 
 def item_of(sitting: Sitting, nomination_id: str) -> Candidate:
@@ -117,6 +112,18 @@ def left_to_vote_on(sitting: Sitting) -> tuple[Candidate, ...]:
     return tuple(item for item in slate if item in sitting.agenda)
 
 
+def set_aside(sitting: Sitting, aside: SetAside) -> Sitting:
+    """The sitting with one item set aside; a vote on it ends without a count."""
+    item = aside.item
+    votes = (vote for vote in sitting.item_votes if vote.nomination_id != item.nomination_id)
+    return replace(
+        sitting,
+        agenda=tuple(other for other in sitting.agenda if other != item),
+        item_votes=tuple(votes),
+        set_aside=(*sitting.set_aside, aside),
+    )
+
+
 def take_out_withdrawn(
     sitting: Sitting, nomination_id: str, act: Act, *, counting: bool
 ) -> Step[Sitting]:
@@ -126,57 +133,38 @@ def take_out_withdrawn(
         ItemUnknown: it is not on the list.
         ItemCounted: the boxes are closed and being counted.
     """
-    permission = _permit(sitting, SittingAct.TAKE_OFF, act)
+    permission = permit(sitting, SittingAct.TAKE_OFF, act)
     item = item_of(sitting, nomination_id)
     if counting:
         raise ItemCounted(name=item.unit_name)
-    after = replace(
-        sitting,
-        agenda=tuple(other for other in sitting.agenda if other != item),
-        item_votes=tuple(
-            vote for vote in sitting.item_votes if vote.nomination_id != nomination_id
-        ),
-        set_aside=(*sitting.set_aside, SetAside(item, Aside.WITHDRAWN, act.reason, act.at)),
-    )
+    after = set_aside(sitting, SetAside(item, Aside.WITHDRAWN, act.reason, act.at))
     return make_step(sitting, after, permission, act, {"nomination": nomination_id})
 
 
 def not_reached(sitting: Sitting, act: Act) -> Step[Sitting]:
     """The sitting's time is over: items on which no vote was opened wait for another sitting."""
-    permission = _permit(sitting, SittingAct.SET_ASIDE, act)
-    return _put_off(sitting, waiting_items(sitting), permission, act)
+    return _put_off(sitting, waiting_items(sitting), act)
 
 
 def put_off_uncounted(sitting: Sitting, nomination_ids: Collection[str], act: Act) -> Step[Sitting]:
     """The votes on these items came to nothing: they wait for another sitting."""
-    permission = _permit(sitting, SittingAct.SET_ASIDE, act)
     left = tuple(item for item in sitting.agenda if item.nomination_id in nomination_ids)
-    return _put_off(sitting, left, permission, act)
+    return _put_off(sitting, left, act)
 
 
-def _put_off(
-    sitting: Sitting,
-    left: Sequence[Candidate],
-    permission: Permit[SittingAct, SittingStage],
-    act: Act,
-) -> Step[Sitting]:
-    after = replace(
-        sitting,
-        agenda=tuple(item for item in sitting.agenda if item not in left),
-        set_aside=(
-            *sitting.set_aside,
-            *(SetAside(item, Aside.PUT_OFF, act.reason, act.at) for item in left),
-        ),
-    )
+def _put_off(sitting: Sitting, left: Sequence[Candidate], act: Act) -> Step[Sitting]:
+    permission = permit(sitting, SittingAct.SET_ASIDE, act)
+    agenda = tuple(item for item in sitting.agenda if item not in left)
+    aside = (SetAside(item, Aside.PUT_OFF, act.reason, act.at) for item in left)
+    after = replace(sitting, agenda=agenda, set_aside=(*sitting.set_aside, *aside))
     names = ", ".join(item.nomination_id for item in left)
-    return make_step(
-        sitting, after, permission, act, {"nomination": names, "way": Aside.PUT_OFF.value}
-    )
+    facts = {"nomination": names, "way": Aside.PUT_OFF.value}
+    return make_step(sitting, after, permission, act, facts)
 
 
 def concluded_empty(sitting: Sitting, act: Act) -> Step[Sitting]:
     """Every item was set aside before the sitting was opened: nothing is left to vote on."""
-    permission = _permit(sitting, SittingAct.CONCLUDE_EMPTY, act)
+    permission = permit(sitting, SittingAct.CONCLUDE_EMPTY, act)
     return make_step(sitting, sitting, permission, act, {"set_aside": str(len(sitting.set_aside))})
 
 
@@ -191,7 +179,7 @@ def close_item_vote(sitting: Sitting, ballot_id: str, act: Act) -> Step[Sitting]
     Raises:
         ItemUnknown: no vote is open under this id.
     """
-    permission = _permit(sitting, SittingAct.CLOSE_ITEM, act)
+    permission = permit(sitting, SittingAct.CLOSE_ITEM, act)
     vote = open_vote(sitting)
     if vote is None or vote.ballot_id != ballot_id:
         raise ItemUnknown(nomination=ballot_id)

@@ -24,7 +24,7 @@ from suyton.domain.rules.terms import StandIns, VoteBy
 from suyton.domain.sitting import items as sitting_items
 from suyton.domain.sitting import people as sitting_people
 from suyton.domain.sitting.ballot import asked_in_writing
-from suyton.domain.sitting.sitting import chair_of, permit, quorum_needed
+from suyton.domain.sitting.sitting import chair_of, quorum_needed
 from suyton.domain.sitting.state import (
     PROCEDURE,
     Aside,
@@ -38,6 +38,7 @@ from suyton.domain.sitting.state import (
     SittingStage,
     StandIn,
     TieBreak,
+    permit,
     scopes,
 )
 from suyton.domain.units.organisation import Seat
@@ -99,10 +100,9 @@ class AddItems(OnSitting):
             raise errors.NoCandidates()
         added = self.nominations or ()
         decision.check_for_sitting(added, case.body)
-        if {one.pack_id for one in added} - {case.pack_id}:
-            raise errors.MixedRules(
-                packs=", ".join(sorted({case.pack_id, *(one.pack_id for one in added)}))
-            )
+        packs = {case.pack_id, *(one.pack_id for one in added)}
+        if len(packs) > 1:
+            raise errors.MixedRules(packs=", ".join(sorted(packs)))
         for one in added:
             rulebook.award(one.award_id)
         after = sitting_items.with_items(case, tuple(map(decision.candidate, added)))
@@ -173,6 +173,20 @@ class Cancel(OnSitting):
 # --- who is there --------------------------------------------------------------------------------
 
 
+def _voting_seat(sitting: Sitting, account_id: str, name: str) -> Seat:
+    """The seat of a member who votes; raises NotASeat."""
+    seat = sitting.seat_of(account_id)
+    if seat is None or not seat.votes:
+        raise errors.NotASeat(names=name)
+    return seat
+
+
+def _check_open(sitting: Sitting, at: datetime) -> None:
+    """The time to vote is not over; raises BallotClosed."""
+    if sitting.closes_at is not None and at >= sitting.closes_at:
+        raise errors.BallotClosed()
+
+
 @dataclass(frozen=True)
 class RecordStandIn(OnSitting):
     """The office records that a member sends somebody, by a written appointment.
@@ -192,9 +206,7 @@ class RecordStandIn(OnSitting):
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         if rulebook.stand_ins is not StandIns.ALLOWED:
             raise errors.StandInsNotAllowed(pack=rulebook.pack_id)
-        member = case.seat_of(self.member_id)
-        if member is None or not member.votes:
-            raise errors.NotASeat(names=self.member_id)
+        member = _voting_seat(case, self.member_id, name=self.member_id)
         others = tuple(one for one in case.stand_ins if one.member_id != self.member_id)
         taken = {seat.account_id for seat in case.seats} | {one.account_id for one in others}
         if self.account_id in taken:
@@ -280,9 +292,8 @@ class RecordPresence(OnSitting):
             opinions=(),
             tally=None,
         )
-        facts |= ({"ballot": ballot_id} if ballot_id else {}) | sitting_people.list_without_seat(
-            after
-        )
+        facts |= {"ballot": ballot_id} if ballot_id else {}
+        facts |= sitting_people.list_without_seat(after)
         return make_step(case, after, permission, act, facts | meeting_facts(meeting))
 
 
@@ -299,8 +310,7 @@ class CorrectPresence(OnSitting):
     act = SittingAct.CORRECT_PRESENCE
 
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        if case.closes_at is not None and act.at >= case.closes_at:
-            raise errors.BallotClosed()
+        _check_open(case, act.at)
         after = sitting_people.record_arrivals(case, tuple(dict.fromkeys(self.present)))
         there, needed = len(after.roll), quorum_needed(case, rulebook)
         if there < needed:
@@ -334,9 +344,7 @@ class GiveOpinion(OnSitting):
         return self
 
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        seat = case.seat_of(act.actor.account_id)
-        if seat is None or not seat.votes:
-            raise errors.NotASeat(names=act.actor.name)
+        seat = _voting_seat(case, act.actor.account_id, name=act.actor.name)
         return Change(_with_opinion(case, seat, self, act, rulebook))
 
 
@@ -365,9 +373,7 @@ class RecordOpinion(OnSitting):
         return replace(super().to_act(key, at), attachments=())
 
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        seat = case.seat_of(self.member_id)
-        if seat is None or not seat.votes:
-            raise errors.NotASeat(names=self.member_id)
+        seat = _voting_seat(case, self.member_id, name=self.member_id)
         if self.paper is None:
             raise errors.ScanMissing(member=seat.name)
         after = _with_opinion(case, seat, self, act, rulebook, self.paper)
@@ -387,8 +393,7 @@ def _with_opinion(
         raise errors.NotAbsent()
     if any(opinion.account_id == seat.account_id for opinion in case.opinions):
         raise errors.AlreadyVoted(voter=seat.name)
-    if case.closes_at is not None and act.at >= case.closes_at:
-        raise errors.BallotClosed()
+    _check_open(case, act.at)
     slate, rules = asked_in_writing(case, rulebook)
     choices = complete_paper(slate, rules, asked.choices, rest=asked.rest)
     opinion = Opinion(seat.account_id, seat.name, choices, act.at, asked.remark, paper)
@@ -461,13 +466,7 @@ class SetAsideItem(OnSitting):
         if self.counting or item not in sitting_items.may_be_set_aside(case):
             raise errors.ItemCounted(name=item.unit_name)
         held = (self.cause or HoldCause.INSPECTION) if self.way is Aside.HELD else None
-        votes = (vote for vote in case.item_votes if vote.nomination_id != self.nomination_id)
-        after = replace(
-            case,
-            agenda=tuple(other for other in case.agenda if other != item),
-            item_votes=tuple(votes),
-            set_aside=(*case.set_aside, SetAside(item, self.way, self.reason, act.at, held)),
-        )
+        after = sitting_items.set_aside(case, SetAside(item, self.way, self.reason, act.at, held))
         return Change(after, {"nomination": self.nomination_id, "way": self.way.value})
 
 
@@ -481,14 +480,12 @@ class OpenItem(OnSitting):
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         if case.vote_by is not VoteBy.ITEM_BY_ITEM:
             raise errors.NotByItem()
-        if case.closes_at is not None and act.at >= case.closes_at:
-            raise errors.BallotClosed()
+        _check_open(case, act.at)
         item = sitting_items.item_of(case, self.nomination_id)
         under_way = sitting_items.open_vote(case)
         if under_way is not None:
-            raise errors.ItemOpen(
-                name=sitting_items.item_of(case, under_way.nomination_id).unit_name
-            )
+            voted_on = sitting_items.item_of(case, under_way.nomination_id)
+            raise errors.ItemOpen(name=voted_on.unit_name)
         if sitting_items.vote_on(case, self.nomination_id) is not None:
             raise errors.ItemCounted(name=item.unit_name)
         number = case.items_opened + 1
