@@ -11,7 +11,7 @@ from enum import StrEnum
 from suyton.domain.authority import Assignment, PaperAssignment, Role
 from suyton.domain.calendar import HANOI, check_future
 from suyton.domain.errors import DayAhead, ReasonMissing
-from suyton.domain.procedure import Act, Permit, Procedure, Scopes, Step, Transition, make_entry
+from suyton.domain.procedure import Act, Permit, Procedure, Scopes, Step, make_entry, row
 
 
 class AssignmentStage(StrEnum):
@@ -40,10 +40,10 @@ _OFFICE = (Role.RECORDS_CLERK, Role.STANDING_OFFICER)
 PROCEDURE: Procedure[AssignmentAct, AssignmentStage] = Procedure(
     "assignment",
     (
-        Transition(_A.GIVE, frozenset({_S.NEW}), _S.GIVEN, _CHAIRMAN, GIVEN),
-        Transition(_A.REVOKE, frozenset({_S.GIVEN}), _S.REVOKED, _CHAIRMAN, REVOKED, True),
-        Transition(_A.ENTER, frozenset({_S.NEW}), _S.GIVEN, _OFFICE, ENTERED, back=_A.END),
-        Transition(_A.END, frozenset({_S.GIVEN}), _S.REVOKED, _OFFICE, ENDED, True),
+        row(_A.GIVE, {_S.NEW}, _S.GIVEN, _CHAIRMAN, GIVEN),
+        row(_A.REVOKE, {_S.GIVEN}, _S.REVOKED, _CHAIRMAN, REVOKED, True),
+        row(_A.ENTER, {_S.NEW}, _S.GIVEN, _OFFICE, ENTERED, back=_A.END),
+        row(_A.END, {_S.GIVEN}, _S.REVOKED, _OFFICE, ENDED, True),
     ),
     binds=True,
 )
@@ -71,13 +71,11 @@ def give_assignment(assignment: Assignment, act: Act) -> Step[Assignment]:
         NotAuthorised: the actor is not the Chairman of the province.
         DeadlineInPast: it would end before it begins, or has ended already.
     """
-    permission = PROCEDURE.permit(
-        AssignmentAct.GIVE, AssignmentStage.NEW, act.actor, scopes(assignment), act.at
-    )
+    permission = PROCEDURE.permit(_A.GIVE, _S.NEW, act.actor, scopes(assignment), act.at)
     if assignment.valid_to is not None:
         check_future(assignment.valid_to, max(act.at, assignment.valid_from))
     own = replace(assignment, chairman_id=act.actor.account_id)
-    return _step(assignment, own, permission, act, AssignmentStage.NEW)
+    return _step(own, permission, act, AssignmentStage.NEW)
 
 
 def enter_assignment(
@@ -99,7 +97,7 @@ def enter_assignment(
         raise DayAhead(day=f"{paper.decided_on:%d/%m/%Y}")
     if assignment.valid_to is not None:
         check_future(assignment.valid_to, assignment.valid_from)
-    return _step(assignment, replace(assignment, paper=paper), permission, act, _S.NEW)
+    return _step(replace(assignment, paper=paper), permission, act, _S.NEW)
 
 
 def is_ended_by_office(assignment: Assignment, act: Act) -> bool:
@@ -123,11 +121,10 @@ def revoke_assignment(
     what = _A.END if is_ended_by_office(assignment, act) else _A.REVOKE
     where = scopes(assignment, standing_body_id)
     permission = PROCEDURE.permit(what, stage, act.actor, where, act.at, act.reason)
-    return _step(assignment, replace(assignment, valid_to=act.at), permission, act, stage)
+    return _step(replace(assignment, valid_to=act.at), permission, act, stage)
 
 
 def _step(
-    before: Assignment,
     after: Assignment,
     permission: Permit[AssignmentAct, AssignmentStage],
     act: Act,
@@ -143,7 +140,7 @@ def _step(
     entry = make_entry(
         permission,
         act,
-        chain=chain_of(before.id),
+        chain=chain_of(after.id),
         stage_from=stage,
         stage_to=permission.transition.to or stage,
         facts=facts,

@@ -277,16 +277,18 @@ class Sign(OnDecision):
         facts = {"capacity": after.capacity, "assignment": after.assignment_id}
         if self.act is DecisionAct.HAND_IN:
             facts["signer"] = case.signer_name
-        if after.total_vnd:
-            facts |= {"total_vnd": str(after.total_vnd), "fund": after.fund}
-        facts["sha256"] = self.document.sha256
-        assigned = self.assignment if after.assignment_id else None
-        chairman = assigned.chairman_id if assigned is not None else ""
+        facts |= {**_money_facts(after), "sha256": self.document.sha256}
+        chairman = self.assignment.chairman_id if self.assignment and after.assignment_id else ""
         return make_step(case, after, permission, act, facts, on_behalf_of=chairman)
 
     def check_actor(self, case: Decision, act: Act) -> None:
         """Check who brings it; raises NotTheSigner."""
         check_signer(case, act.actor)
+
+
+def _money_facts(case: Decision) -> dict[str, str]:
+    """List for the book what is paid in all, and by which fund."""
+    return {"total_vnd": str(case.total_vnd), "fund": case.fund} if case.total_vnd else {}
 
 
 @dataclass(frozen=True)
@@ -348,19 +350,16 @@ class Issue(OnDecision):
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if case.numbered_paper is None or self.document is None:
             raise errors.DocumentNotPrepared(title=case.title)
-        is_letter = case.kind is DecisionKind.FORWARD
-        published_at = act.at if self.publish and not is_letter else None
-        after = replace(
-            case,
-            issued_paper=self.document,
-            issued_at=act.at,
-            published_at=published_at,
-            due_at=None,
-        )
         facts = {"sha256": self.document.sha256, "number": case.number}
-        if published_at is not None:
-            facts["published"] = published_at.isoformat()
-        return Change(after, facts)
+        return _issue(replace(case, issued_paper=self.document), facts, act, publish=self.publish)
+
+
+def _issue(case: Decision, facts: dict[str, str], act: Act, *, publish: bool) -> Change[Decision]:
+    """The decision leaves the office. A letter to those who decide is never put on the public list."""
+    is_published = publish and case.kind is not DecisionKind.FORWARD
+    published_at = act.at if is_published else None
+    after = replace(case, issued_at=act.at, published_at=published_at, due_at=None)
+    return Change(after, facts | {"published": act.at.isoformat()} if is_published else facts)
 
 
 # --- signed by hand ------------------------------------------------------------------------------
@@ -439,20 +438,8 @@ class IssueOnPaper(OnPaper):
             named = name_recipients(self.drawn.draft, self.drawn.recipients)
             case = replace(named, paper=self.drawn.paper)
         entered = self.enter(case, act, rulebook)
-        is_letter = case.kind is DecisionKind.FORWARD
-        published_at = act.at if self.publish and not is_letter else None
-        after = replace(
-            count_from(entered.state, self.golden_number),
-            issued_at=act.at,
-            published_at=published_at,
-            due_at=None,
-        )
-        facts = dict(entered.facts)
-        if after.total_vnd:
-            facts |= {"total_vnd": str(after.total_vnd), "fund": after.fund}
-        if published_at is not None:
-            facts["published"] = published_at.isoformat()
-        return Change(after, facts)
+        after = count_from(entered.state, self.golden_number)
+        return _issue(after, {**entered.facts, **_money_facts(after)}, act, publish=self.publish)
 
 
 @dataclass(frozen=True)
