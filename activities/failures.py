@@ -5,6 +5,7 @@ from contextlib import contextmanager
 from functools import wraps
 from typing import ParamSpec, TypeVar
 
+from temporalio import activity
 from temporalio.exceptions import ApplicationError, ApplicationErrorCategory
 
 from suyton.domain.errors import ALL_ERRORS, DomainError
@@ -50,8 +51,8 @@ def refusals(revision: int | None = None) -> Iterator[None]:
         raise to_failure(error) from error
 
 
-def refusing(body: Callable[P, R]) -> Callable[P, R]:
-    """Wrap an activity's body so that a refusal ends it at once. Every other fault is retried.
+def refusing_activity(body: Callable[P, R]) -> Callable[P, R]:
+    """Define an activity that a refusal ends at once. Every other fault is retried.
 
     Activities are defined with ``no_thread_cancel_exception``: a cancelled one finishes its
     transaction, instead of being torn out of the driver and leaving it in an unknown state.
@@ -62,4 +63,4 @@ def refusing(body: Callable[P, R]) -> Callable[P, R]:
         with refusals():
             return body(*args, **kwargs)
 
-    return with_refusals
+    return activity.defn(no_thread_cancel_exception=True)(with_refusals)
