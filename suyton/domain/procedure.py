@@ -216,14 +216,19 @@ def find_last_act(permission: Permit[ActT, StageT]) -> LastAct | None:
     return LastAct(permission.transition.act.value, capacity.role, capacity.scope_id)
 
 
+def without_empty(facts: Mapping[str, str]) -> dict[str, str]:
+    """Return the facts that say something."""
+    return {name: said for name, said in facts.items() if said}
+
+
 def make_entry(
     permit: Permit[ActT, StageT],
     act: Act,
-    *,
     chain: str,
     stage_from: StrEnum,
     stage_to: StrEnum,
     facts: dict[str, str] | None = None,
+    *,
     on_behalf_of: str = "",
 ) -> Entry:
     """The line that the book keeps of a permitted act.
@@ -246,7 +251,7 @@ def make_entry(
         reason=act.reason,
         on_behalf_of=on_behalf_of or permit.capacity.scope_id,
         attachments=act.attachments,
-        facts=(facts or {}) | {name: said for name, said in noted.items() if said},
+        facts=(facts or {}) | without_empty(noted),
     )
 
 
@@ -266,13 +271,7 @@ def make_step(
     """
     stage = to or permission.transition.to or before.stage
     entry = make_entry(
-        permission,
-        act,
-        chain=before.chain,
-        stage_from=before.stage,
-        stage_to=stage,
-        facts=facts,
-        on_behalf_of=on_behalf_of,
+        permission, act, before.chain, before.stage, stage, facts, on_behalf_of=on_behalf_of
     )
     since = after.stage_since if stage is before.stage else act.at
     if "last_act" in after.__dataclass_fields__:
@@ -299,12 +298,6 @@ def step_back(
     if before is not None and before.revision != case.revision - 1:
         raise errors.ActedOnSince()
     before = before or case
-    entry = make_entry(
-        permission,
-        act,
-        chain=case.chain,
-        stage_from=case.stage,
-        stage_to=before.stage,
-        facts={"taken_back": case.last_act.act},
-    )
+    facts = {"taken_back": case.last_act.act}
+    entry = make_entry(permission, act, case.chain, case.stage, before.stage, facts)
     return Step(replace(before, revision=case.revision + 1, last_act=None), entry)

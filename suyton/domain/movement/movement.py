@@ -7,16 +7,16 @@ as the achievement. Nothing in it waits for a clock, so no workflow carries it.
 
 from collections.abc import Container, Iterator, Mapping
 from dataclasses import dataclass, field, replace
-from datetime import date, datetime, time
+from datetime import date, datetime
 from enum import StrEnum
 from functools import partial
 
 from suyton.domain.authority import Role
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import ExemplarUnhonoured, NotInMovement, PeriodReversed
 from suyton.domain.names import code_of
-from suyton.domain.procedure import Act, Change, Procedure, Scopes, row
+from suyton.domain.procedure import Act, Change, Procedure, Scopes, row, without_empty
 from suyton.domain.request import Files, Request, Text
 from suyton.domain.round.plan import Registration
 from suyton.domain.rules.rulebook import Rulebook
@@ -223,7 +223,7 @@ class ReviewMovement(OnMovement):
         honours = tuple(named.values())
         after = replace(case, review=self.findings, honours=honours, exemplary=self.exemplary)
         facts = {"honours": ", ".join(named), "exemplary": ", ".join(self.exemplary)}
-        return Change(after, {name: units for name, units in facts.items() if units})
+        return Change(after, without_empty(facts))
 
 
 REQUESTS: tuple[type[OnMovement], ...] = (ReportMovement, JoinMovement, ReviewMovement)
@@ -245,7 +245,7 @@ def awaited_tasks(movement: Movement, nominated: Container[str]) -> Iterator[Tas
     award sends a dossier, unless it is ``nominated`` already."""
     task = partial(Task, movement.chain, since=movement.stage_since, title=movement.name)
     if movement.stage is MovementStage.LAUNCHED:
-        until = datetime.combine(movement.ends_on, time(17), HANOI)
+        until = datetime.combine(movement.ends_on, CLOSE_OF_BUSINESS, HANOI)
         yield task(_A.REVIEW.value, Role.STANDING_OFFICER, movement.standing_body_id, until=until)
         for unit_id in movement.sort_units()["unreported"]:
             yield task(_A.REPORT.value, Role.UNIT_OFFICER, unit_id, until=until)

@@ -77,12 +77,6 @@ def part_records(subject: Subject, act: Act) -> Step[Subject]:
 def _step(before: Subject, after: Subject, what: RecordAct, act: Act) -> Step[Subject]:
     standing = standing_of(before)
     permission = PROCEDURE.permit(what, standing, act.actor, scopes(before), act.at, act.reason)
-    entry = make_entry(
-        permission,
-        act,
-        chain=before.chain,
-        stage_from=standing,
-        stage_to=standing_of(after),
-        facts={"earlier_record": before.earlier_id or after.earlier_id},
-    )
+    facts = {"earlier_record": before.earlier_id or after.earlier_id}
+    entry = make_entry(permission, act, before.chain, standing, standing_of(after), facts)
     return Step(after, entry)

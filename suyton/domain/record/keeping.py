@@ -88,8 +88,6 @@ YEARS: Procedure[YearAct, YearStanding] = Procedure(
 )
 # fmt: on
 
-# fmt: on
-
 HELD = frozenset({_S.CONFIRMED, _S.DECIDED})
 """Standings of an honour that counts."""
 COUNTING = HELD | {_S.ANNULLED}
@@ -149,10 +147,7 @@ class ClosedYear:
 
 def scopes(subject: Subject) -> Scopes:
     """Where each role counts for this subject's record."""
-    return {
-        Role.UNIT_OFFICER: subject.unit_id,
-        Role.STANDING_OFFICER: subject.standing_body_id,
-    }
+    return {Role.UNIT_OFFICER: subject.unit_id, Role.STANDING_OFFICER: subject.standing_body_id}
 
 
 def declare_fact(
@@ -207,9 +202,8 @@ def strike_fact(subject: Subject, fact: RecordedFact, act: Act) -> Step[Recorded
         ReasonMissing: no reason was given.
     """
     permission = _permit(subject, FactAct.STRIKE, fact.standing, act)
-    return _step(
-        subject, fact.standing, replace(fact, standing=FactStanding.STRUCK), permission, act
-    )
+    after = replace(fact, standing=FactStanding.STRUCK)
+    return _step(subject, fact.standing, after, permission, act)
 
 
 def grant_honour(subject: Subject, fact_id: str, honour: Honour, act: Act) -> Step[RecordedFact]:
@@ -240,14 +234,8 @@ def year_closed(subject: Subject, year: int, standing: YearStanding, act: Act) -
         YearAct.CLOSE, standing, act.actor, scopes(subject), act.at, act.reason
     )
     check_year(year, act.at.astimezone(HANOI).date())
-    entry = make_entry(
-        permission,
-        act,
-        chain=subject.chain,
-        stage_from=standing,
-        stage_to=YearStanding.CLOSED,
-        facts={"year": str(year)},
-    )
+    facts = {"year": str(year)}
+    entry = make_entry(permission, act, subject.chain, standing, YearStanding.CLOSED, facts)
     return Step(ClosedYear(subject.id, year, act.actor.account_id), entry)
 
 
@@ -258,16 +246,8 @@ def awaited_tasks(subject: Subject, since: datetime | None) -> tuple[Task, ...]:
     """
     if since is None:
         return ()
-    return (
-        Task(
-            subject=subject.chain,
-            act=FactAct.CONFIRM.value,
-            role=Role.STANDING_OFFICER,
-            scope_id=subject.standing_body_id,
-            since=since,
-            title=subject.name,
-        ),
-    )
+    act, role = FactAct.CONFIRM.value, Role.STANDING_OFFICER
+    return (Task(subject.chain, act, role, subject.standing_body_id, since, title=subject.name),)
 
 
 def _permit(
@@ -285,14 +265,7 @@ def _step(
 ) -> Step[RecordedFact]:
     facts = {"fact": fact.id, "fact_kind": fact.kind.value, "year": str(fact.year)}
     facts |= {"source": fact.source} if fact.source else {}
-    entry = make_entry(
-        permission,
-        act,
-        chain=subject.chain,
-        stage_from=before,
-        stage_to=fact.standing,
-        facts=facts,
-    )
+    entry = make_entry(permission, act, subject.chain, before, fact.standing, facts)
     return Step(fact, entry)
 
 

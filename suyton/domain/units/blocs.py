@@ -13,7 +13,7 @@ from enum import StrEnum
 from suyton.domain.calendar import HANOI
 from suyton.domain.errors import LeadersAlike, MemberElsewhere, NameTaken, NotAMember
 from suyton.domain.names import is_same
-from suyton.domain.procedure import Act, Procedure, Scopes, Step, Transition, make_entry
+from suyton.domain.procedure import Act, Procedure, Scopes, Step, make_entry, row
 from suyton.domain.units.changes import KEEPERS, scopes
 from suyton.domain.units.organisation import Bloc, BlocYear, UnitHistories
 
@@ -30,26 +30,15 @@ class BlocAct(StrEnum):
     ROTATE = "rotate_bloc"
 
 
+_S = BlocYearStage
 FOUNDED, ROTATED = "standing:bloc:founded", "standing:bloc:rotated"
 """The tags of the acts in the book."""
 
 PROCEDURE: Procedure[BlocAct, BlocYearStage] = Procedure(
     "bloc",
     (
-        Transition(
-            BlocAct.FOUND,
-            frozenset({BlocYearStage.NEW}),
-            BlocYearStage.PLANNED,
-            KEEPERS,
-            FOUNDED,
-        ),
-        Transition(
-            BlocAct.ROTATE,
-            frozenset({BlocYearStage.PLANNED}),
-            None,
-            KEEPERS,
-            ROTATED,
-        ),
+        row(BlocAct.FOUND, {_S.NEW}, _S.PLANNED, KEEPERS, FOUNDED),
+        row(BlocAct.ROTATE, {_S.PLANNED}, None, KEEPERS, ROTATED),
     ),
 )
 
@@ -67,17 +56,11 @@ def found_bloc(new: Bloc, blocs: Iterable[Bloc], standing_body_id: str, act: Act
         NameTaken: a bloc is called so.
     """
     where = scopes(standing_body_id, new.province_id)
-    permission = PROCEDURE.permit(BlocAct.FOUND, BlocYearStage.NEW, act.actor, where, act.at)
+    permission = PROCEDURE.permit(BlocAct.FOUND, _S.NEW, act.actor, where, act.at)
     if any(new.id == one.id or is_same(new.name, one.name) for one in blocs):
         raise NameTaken(name=new.name)
-    entry = make_entry(
-        permission,
-        act,
-        chain=chain_of(new.id),
-        stage_from=BlocYearStage.NEW,
-        stage_to=BlocYearStage.PLANNED,
-        facts={"new_name": new.name},
-    )
+    facts = {"new_name": new.name}
+    entry = make_entry(permission, act, chain_of(new.id), _S.NEW, _S.PLANNED, facts)
     return Step(new, entry)
 
 
@@ -145,17 +128,11 @@ def rotate_leaders(
     for unit_id in wanted.member_unit_ids:
         if unit_id in elsewhere:
             raise MemberElsewhere(unit=units.of(unit_id).name_on(day))
-    entry = make_entry(
-        permission,
-        act,
-        chain=chain_of(wanted.bloc_id),
-        stage_from=stage,
-        stage_to=stage,
-        facts={
-            "year": str(wanted.year),
-            "leader": leader_unit_id,
-            "deputy": deputy_unit_id,
-            "member_units": ", ".join(wanted.member_unit_ids),
-        },
-    )
+    facts = {
+        "year": str(wanted.year),
+        "leader": leader_unit_id,
+        "deputy": deputy_unit_id,
+        "member_units": ", ".join(wanted.member_unit_ids),
+    }
+    entry = make_entry(permission, act, chain_of(wanted.bloc_id), stage, stage, facts)
     return Step(wanted, entry)

@@ -19,7 +19,7 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import format_number
 from suyton.domain.documents import MEDIA_TYPES, DraftPaper
 from suyton.domain.names import code_of
-from suyton.domain.procedure import Act, Change, Procedure, Scopes, row
+from suyton.domain.procedure import Act, Change, Procedure, Scopes, row, without_empty
 from suyton.domain.request import File, LookedUp, Reason, Remark, Request
 from suyton.domain.rules.own import OwnDay, OwnRule, OwnRules, under_its_day
 from suyton.domain.rules.rulebook import Rulebook
@@ -209,19 +209,16 @@ class SeatCouncil(OnCentre):
         members = {seat.account_id for seat in case.council.seats}
         if not {self.chair, *self.vice_chairs, *self.committee} <= members:
             raise errors.NotACouncilMember()
-        seats = sorted(map(self._seated, case.council.seats), key=_by_post)
-        council = replace(
-            case.council, founding_decision=self.founding_decision, seats=tuple(seats)
-        )
+        seated = map(self._seated, case.council.seats)
+        seats = tuple(sorted(seated, key=lambda seat: POSTS.index(seat.post)))
+        council = replace(case.council, founding_decision=self.founding_decision, seats=seats)
         facts = {
             "decision_number": self.founding_decision,
             "chair": self.chair,
             "vice_chairs": ", ".join(self.vice_chairs),
             "committee": ", ".join(self.committee),
         }
-        return Change(
-            replace(case, council=council), {name: of for name, of in facts.items() if of}
-        )
+        return Change(replace(case, council=council), without_empty(facts))
 
     def _seated(self, seat: Seat) -> Seat:
         id_ = seat.account_id
@@ -240,10 +237,8 @@ class EnterOffice(OwnOffice, OnCentre):
         before = case.papers or OwnPapers()
         office = OwnOffice(**{one.name: getattr(self, one.name) for one in fields(OwnOffice)})
         changed = office.changes(before.office)
-        return Change(
-            replace(case, papers=replace(before, office=office)),
-            {name: write_field(said) for name, said in changed.items()},
-        )
+        facts = {name: write_field(said) for name, said in changed.items()}
+        return Change(replace(case, papers=replace(before, office=office)), facts)
 
 
 def write_field(said: object) -> str:
@@ -307,9 +302,8 @@ class ShareRegister(OnCentre):
 
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         papers = replace(case.papers or OwnPapers(), is_register_shared=self.is_shared)
-        return Change(
-            replace(case, papers=papers), {"is_shared": "yes" if self.is_shared else "no"}
-        )
+        facts = {"is_shared": "yes" if self.is_shared else "no"}
+        return Change(replace(case, papers=papers), facts)
 
 
 @dataclass(frozen=True)
@@ -351,9 +345,7 @@ class EnterAuthority(OnCentre):
         kept = {place: one for place, one in before.files.items() if place not in earlier}
         papers = replace(before, files={**kept, self.place: self.file})
         facts = {"issuer": self.issuer, "valid_to": self.valid_to}
-        return Change(
-            replace(case, papers=papers), {name: one for name, one in facts.items() if one}
-        )
+        return Change(replace(case, papers=papers), without_empty(facts))
 
 
 @dataclass(frozen=True)
@@ -418,9 +410,7 @@ class ShiftPrint(OnCentre):
             "shift_right": str(self.shift_right),
             "shift_down": str(self.shift_down),
         }
-        return Change(
-            replace(case, papers=papers), {name: one for name, one in facts.items() if one}
-        )
+        return Change(replace(case, papers=papers), without_empty(facts))
 
 
 @dataclass(frozen=True)
@@ -481,10 +471,6 @@ REQUESTS: tuple[type[OnCentre], ...] = (
 """Everything that is done to a province that stands."""
 
 
-def _by_post(seat: Seat) -> int:
-    return POSTS.index(seat.post)
-
-
 # --- what the province sets for itself -----------------------------------------------------------
 
 
@@ -502,8 +488,7 @@ class OnOwnRules(OnCentre):
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         change = self.change(case.rules)
         facts = {**change.facts, "edition_before": self.editions[0], "edition": self.editions[1]}
-        noted = {name: said for name, said in facts.items() if said}
-        return Change(replace(case, rules=change.state), noted)
+        return Change(replace(case, rules=change.state), without_empty(facts))
 
 
 def _cite_source(source: str, *, is_checked: bool) -> dict[str, str]:
