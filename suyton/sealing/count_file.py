@@ -12,6 +12,7 @@ from typing import Any, NoReturn
 
 from pydantic import TypeAdapter, ValidationError
 
+from suyton.domain.audit import canonical_json
 from suyton.domain.ballot.published import PublishedCount
 
 FORMAT = 1
@@ -33,7 +34,7 @@ def to_text(published: PublishedCount) -> str:
     """The one form of a count as text: JSON in one line."""
     document = _COUNT.dump_python(published, mode="json", exclude_defaults=True)
     document["format"] = published.format
-    return json.dumps(document, ensure_ascii=False, sort_keys=True, separators=(",", ":"))
+    return canonical_json(document)
 
 
 def sum_of(text: str) -> str:

@@ -6,9 +6,11 @@ In the database a key would live on in backups and the write-ahead log after its
 import os
 import secrets
 from collections.abc import Sequence
+from contextlib import suppress
 from pathlib import Path
 from urllib.parse import quote
 
+from suyton import secret_file
 from suyton.domain.errors import BallotKeyMissing, PaperUnreadable
 from suyton.sealing.sealed_box import KeyPair, key_of, new_key, unseal
 
@@ -30,10 +32,8 @@ class FolderKeys:
         key = self._key(ballot_id)
         opened: list[bytes] = []
         for paper in sealed:
-            try:
+            with suppress(ValueError):
                 opened.append(unseal(key, paper))
-            except ValueError:
-                continue
         if len(opened) < len(sealed):
             raise PaperUnreadable(ballot=ballot_id, papers=len(sealed) - len(opened))
         return opened
@@ -68,18 +68,12 @@ class FolderKeys:
         the other worker has given out already.
         """
         draft = file.with_name(f".{secrets.token_hex(8)}.new")
-        handle = os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
         try:
-            with os.fdopen(handle, "w", encoding="ascii") as out:
-                out.write(key.secret.hex())
-                out.flush()
-                os.fsync(handle)
-            try:
+            secret_file.begin(draft, key.secret.hex())
+            with suppress(FileExistsError):
                 os.link(draft, file)
-            except FileExistsError:
-                return
         finally:
-            draft.unlink()
+            draft.unlink(missing_ok=True)
             self._sync()
 
     def _sync(self) -> None:

@@ -4,17 +4,17 @@ The text is canonical JSON (sorted keys, no blanks, UTF-8). The padding is that 
 ``sodium_pad`` (ISO/IEC 7816-4): one byte 0x80, then zeros up to the ballot's size.
 """
 
-import json
 from collections.abc import Iterable
 from contextlib import suppress
-from functools import lru_cache
 
 from pydantic import TypeAdapter, ValidationError
 
+from suyton.domain.audit import canonical_json
 from suyton.domain.ballot.ballot import Ballot, Choice
 from suyton.domain.ballot.published import PublishedPaper
 
 _MARK = b"\x80"
+_PAPER = TypeAdapter(PublishedPaper)
 
 
 def size_for(ballot: Ballot) -> int:
@@ -54,22 +54,14 @@ def read_paper(content: bytes) -> PublishedPaper:
     if not mark or rest.strip(b"\x00"):
         raise ValueError("a sealed paper has no padding")
     with suppress(ValidationError):
-        return _adapter().validate_json(text)
+        return _PAPER.validate_json(text)
     # Raised out here, because the other fault repeats what was read, and that is somebody's vote.
     raise ValueError("a sealed paper holds no choices")
 
 
 def _text(paper: PublishedPaper) -> bytes:
-    content = _adapter().dump_python(paper, mode="json")
-    return json.dumps(content, ensure_ascii=False, sort_keys=True, separators=(",", ":")).encode()
+    return canonical_json(_PAPER.dump_python(paper, mode="json")).encode()
 
 
 def _longest(words: Iterable[str]) -> str:
-    return max(
-        words, key=lambda word: len(json.dumps(word, ensure_ascii=False).encode()), default=""
-    )
-
-
-@lru_cache
-def _adapter() -> TypeAdapter[PublishedPaper]:
-    return TypeAdapter(PublishedPaper)
+    return max(words, key=lambda word: len(canonical_json(word).encode()), default="")
