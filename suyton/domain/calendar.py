@@ -11,6 +11,8 @@ HANOI = timezone(timedelta(hours=7), "Asia/Ho_Chi_Minh")
 CLOSE_OF_BUSINESS = time(17, 0)
 """A limit in working days ends when the office closes on its last day."""
 
+_DAY = timedelta(days=1)
+
 
 def end_of(day: date) -> datetime:
     """The last moment of a day in Vietnam."""
@@ -35,12 +37,7 @@ def working_days_after(start: datetime, days: int, rulebook: Rulebook) -> dateti
     The day on which the clock starts is not counted (Civil Code 2015 Art. 147.2, from general
     knowledge, unconfirmed). ``days`` is at least 1.
     """
-    day = start.astimezone(HANOI).date()
-    left = days
-    while left > 0:
-        day += timedelta(days=1)
-        if is_working_day(day, rulebook):
-            left -= 1
+    day = _count_off(start.astimezone(HANOI).date(), days, _DAY, rulebook)
     return datetime.combine(day, CLOSE_OF_BUSINESS, HANOI).astimezone(UTC)
 
 
@@ -53,13 +50,15 @@ def days_after(start: datetime, days: int) -> datetime:
 def working_days_before(end: datetime, days: int, rulebook: Rulebook) -> datetime:
     """The moment ``days`` working days before ``end``, at the same time of day; aware, UTC."""
     local = end.astimezone(HANOI)
-    day = local.date()
-    left = days
-    while left > 0:
-        day -= timedelta(days=1)
-        if is_working_day(day, rulebook):
-            left -= 1
+    day = _count_off(local.date(), days, -_DAY, rulebook)
     return datetime.combine(day, local.time(), HANOI).astimezone(UTC)
+
+
+def _count_off(day: date, days: int, stride: timedelta, rulebook: Rulebook) -> date:
+    while days > 0:
+        day += stride
+        days -= is_working_day(day, rulebook)
+    return day
 
 
 def working_days_between(start: datetime, end: datetime, rulebook: Rulebook) -> int:
@@ -71,7 +70,7 @@ def working_days_between(start: datetime, end: datetime, rulebook: Rulebook) -> 
     day, last = start.astimezone(HANOI).date(), end.astimezone(HANOI).date()
     left = 0
     while day < last:
-        day += timedelta(days=1)
+        day += _DAY
         left += is_working_day(day, rulebook)
     return left
 
