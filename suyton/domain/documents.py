@@ -164,6 +164,5 @@ def _without_folders(name: str) -> str:
 def _plain(text: str) -> str:
     """Letters and digits of ASCII, with single hyphens between them and none at the ends."""
     taken_apart = unicodedata.normalize("NFKD", text.replace("đ", "d").replace("Đ", "D"))
-    without_marks = (sign for sign in taken_apart if not unicodedata.combining(sign))
-    signs = (sign if sign.isascii() and sign.isalnum() else " " for sign in without_marks)
-    return "-".join("".join(signs).replace("_", " ").split())
+    without_marks = "".join(sign for sign in taken_apart if not unicodedata.combining(sign))
+    return "-".join(re.findall("[A-Za-z0-9]+", without_marks))

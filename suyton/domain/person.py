@@ -219,7 +219,7 @@ class AdmitPerson(OnPerson):
     def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         if not LOGIN.fullmatch(self.login):
             raise errors.LoginUnfit(login=self.login)
-        change = _add_office(case, self.office, (self.begins_on, self.ends_on), act.at)
+        change = _add_office(case, self.office, self.begins_on, self.ends_on, act.at)
         return replace(change, facts={"login": case.login, "name": case.name, **change.facts})
 
     def follow(self, case: Person, at: datetime) -> Iterator[tuple[str, OnPerson]]:
@@ -243,7 +243,7 @@ class Appoint(OnPerson):
     act = PersonAct.APPOINT
 
     def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
-        return _add_office(case, self.office, (self.begins_on, self.ends_on), act.at)
+        return _add_office(case, self.office, self.begins_on, self.ends_on, act.at)
 
     def follow(self, case: Person, at: datetime) -> Iterator[tuple[str, OnPerson]]:
         return _relieve_former(self, case)
@@ -423,9 +423,8 @@ def was_entered(stand_in: Substitute, entries: Iterable[Entry]) -> bool:
 
 
 def _add_office(
-    case: Person, written: str, days: tuple[date, date | None], at: datetime
+    case: Person, written: str, first: date, last: date | None, at: datetime
 ) -> Change[Person]:
-    first, last = days
     if last is not None and last < first:
         raise errors.PeriodReversed(first=first.isoformat(), last=last.isoformat())
     # Nobody held yesterday what they are given today: the book would tell otherwise.

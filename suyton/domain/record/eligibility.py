@@ -96,8 +96,6 @@ class RecordReading:
 
     def disciplines_over(self, year: int) -> list[Discipline]:
         """The subject's own disciplinary periods that reach into a year: it does not count."""
-        if not self._periods:
-            return []
         return [one for one in self._periods if in_force_in(one, year)]
 
     def under_discipline(self, year: int) -> Answer:
@@ -280,7 +278,7 @@ def judge(record: SubjectRecord, claim: Claim, rulebook: Rulebook) -> Verdict:
     """
     award = rulebook.award(claim.award_id)
     reading = RecordReading(record, claim, rulebook)
-    findings = [_subject(record, award), *_general(reading, rulebook)]
+    findings = [_subject(record, award), *_general(reading)]
     findings += [
         _condition(reading, one)
         for one in award.requirements
@@ -310,8 +308,8 @@ def _subject(record: SubjectRecord, award: AwardRule) -> Finding:
     return _finding("subject", "subject", _yes(fits, facts), award.citation)
 
 
-def _general(reading: RecordReading, rulebook: Rulebook) -> Iterator[Finding]:
-    citations = {rule.id: rule.citation for rule in rulebook.general}
+def _general(reading: RecordReading) -> Iterator[Finding]:
+    citations = {rule.id: rule.citation for rule in reading.rulebook.general}
     for rule_id, applied in GENERAL.items():
         if rule_id in citations:
             name = str(rule_id)
@@ -391,13 +389,10 @@ def _best(by_ground: dict[str, list[Finding]], answers: dict[str, Answer]) -> st
     """The ground that holds, or the one that fails least; among equals the first in the pack."""
 
     def distance(ground_id: str) -> tuple[int, int]:
-        return _RANK[answers[ground_id]], _count_missed(by_ground[ground_id])
+        missed = sum(one.answer is not Answer.ELIGIBLE for one in by_ground[ground_id])
+        return _RANK[answers[ground_id]], missed
 
     return min(by_ground, key=distance)
-
-
-def _count_missed(findings: Iterable[Finding]) -> int:
-    return sum(1 for finding in findings if finding.answer is not Answer.ELIGIBLE)
 
 
 def _yes(holds: bool, facts: tuple[tuple[str, str], ...]) -> RuleResult:
@@ -444,9 +439,8 @@ def _hold(reading: RecordReading) -> RuleResult:
     if not open_holds:
         return RuleResult(Answer.ELIGIBLE, facts=facts)
     used = tuple(f"hold {cause} since {since}" for since, cause in open_holds)
-    return RuleResult(
-        Answer.NOT_ELIGIBLE, used, tuple(f"hold_closed:{cause}" for cause in causes), facts
-    )
+    wanted = tuple(f"hold_closed:{cause}" for cause in causes)
+    return RuleResult(Answer.NOT_ELIGIBLE, used, wanted, facts)
 
 
 def _discipline_period(reading: RecordReading) -> RuleResult:
@@ -525,13 +519,8 @@ def _no_sudden_toward_merit(reading: RecordReading) -> RuleResult:
 def _initiative_once(reading: RecordReading) -> RuleResult:
     """Says which initiatives were not counted; the conditions that miss them say the rest."""
     named = reading.claim.initiatives
-    spent = sorted(
-        {
-            one.id
-            for one in reading.record.initiatives
-            if one.id in reading.spent and (not named or one.id in named)
-        }
-    )
+    put_forward = {one.id for one in reading.record.initiatives if not named or one.id in named}
+    spent = sorted(put_forward & reading.spent)
     if not spent:
         return RuleResult(Answer.ELIGIBLE)
     used = tuple(f"initiative {one}: used before" for one in spent)
@@ -667,9 +656,8 @@ def _in_each_year(rule: YearRule, reading: RecordReading, condition: Condition) 
         ("failing", _where(Answer.NOT_ELIGIBLE, years, judged)),
         ("unknown", _where(Answer.CANNOT_TELL, years, judged)),
     )
-    return RuleResult(
-        answer, used, tuple(said for one in judged for said in one.would_change), facts
-    )
+    wanted = tuple(said for one in judged for said in one.would_change)
+    return RuleResult(answer, used, wanted, facts)
 
 
 def _judge_count(
@@ -734,7 +722,7 @@ def _join_years(years: Iterable[int]) -> str:
 
 def _where(answer: Answer, years: range, judged: list[RuleResult]) -> str:
     return _join_years(
-        [year for year, one in zip(years, judged, strict=True) if one.answer is answer]
+        year for year, one in zip(years, judged, strict=True) if one.answer is answer
     )
 
 

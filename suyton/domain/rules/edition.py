@@ -4,7 +4,6 @@ Cases are judged by a :class:`~suyton.domain.rules.rulebook.Rulebook`; this is f
 """
 
 import re
-from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import date
 from enum import StrEnum
@@ -146,16 +145,13 @@ def held_on(editions: tuple[Edition, ...], day: date) -> Edition:
 
 def differences(before: Edition, after: Edition) -> tuple[Difference, ...]:
     """Compare two editions: list what the second says otherwise, by value, paper or source."""
-    return tuple(_differing(before, after))
-
-
-def _differing(before: Edition, after: Edition) -> Iterator[Difference]:
     old = {one.path: one for one in before.provisions}
     new = {one.path: one for one in after.provisions}
-    for path in dict.fromkeys((*old, *new)):
-        was, now = old.get(path), new.get(path)
-        if was is None or now is None or _says(was) != _says(now):
-            yield Difference(path, was, now)
+    return tuple(
+        Difference(path, old.get(path), new.get(path))
+        for path in old | new
+        if path not in old or path not in new or _says(old[path]) != _says(new[path])
+    )
 
 
 def _says(one: Stated) -> tuple[object, ...]:

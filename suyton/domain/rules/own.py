@@ -5,7 +5,7 @@ allows it, is read as strictly as a file would be (:mod:`suyton.rules.own`).
 """
 
 from collections.abc import Iterable
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from datetime import date
 from typing import TypeVar
 
@@ -73,13 +73,13 @@ class OwnRules:
         """The next edition, with this set; raises AlreadySo."""
         if isinstance(one, OwnDay):
             days = tuple(sorted(_having(self.days, one), key=lambda own: own.day))
-            return self._next(days=days)
-        return self._next(rules=_having(self.rules, one))
+            return OwnRules(self.edition + 1, self.rules, days)
+        return OwnRules(self.edition + 1, _having(self.rules, one), self.days)
 
     def lacking(self, one: OwnRule | OwnDay) -> "OwnRules":
         """The next edition, with this taken back."""
         rules = tuple(own for own in self.rules if own != one)
-        return self._next(rules=rules, days=tuple(own for own in self.days if own != one))
+        return OwnRules(self.edition + 1, rules, tuple(own for own in self.days if own != one))
 
     def rule(self, rule: str, award_id: str) -> OwnRule:
         """Find a rule that the province has set. Raises Unknown."""
@@ -88,9 +88,6 @@ class OwnRules:
     def day(self, day: date) -> OwnDay:
         """Find a day that the province has set. Raises Unknown."""
         return _find_own(self.days, day.isoformat(), "own_day")
-
-    def _next(self, **changed: object) -> "OwnRules":
-        return replace(self, edition=self.edition + 1, **changed)  # type: ignore[arg-type]
 
 
 def _having(every: tuple[OneT, ...], one: OneT) -> tuple[OneT, ...]:
