@@ -102,9 +102,8 @@ class OfficePost:
         sent = 0
         for wish in self._database.letters.wanted(rhythm):
             before = self._database.letters.written(wish.account_id)
-            if rhythm is Rhythm.MORNING and (day, rhythm) in {
-                (one.day, one.rhythm) for one in before
-            }:
+            of_the_day = {one.rhythm for one in before if one.day == day}
+            if rhythm is Rhythm.MORNING and rhythm in of_the_day:
                 continue
             if letter := self._letter(wish, rhythm, day, before):
                 self._database.letters.note(self._sent(letter, wish))
@@ -145,33 +144,27 @@ class OfficePost:
         todos = [one.task for one in records.todos(person, now) if not one.agencies]
         soon = {one for one in todos if one.until and one.until < now + SOON}
         if LetterTopic.DUE in wanted:
-            yield (
-                LetterTopic.DUE,
-                [
-                    say("mail.by", act=self._act(wish, one), title=one.title, until=one.until)
-                    for one in todos
-                    if one in soon
-                ],
-            )
+            due = [
+                say("mail.by", act=self._act(wish, one), title=one.title, until=one.until)
+                for one in todos
+                if one in soon
+            ]
+            yield LetterTopic.DUE, due
         if LetterTopic.WAITING in wanted:
-            yield (
-                LetterTopic.WAITING,
-                [
-                    say("mail.until", act=self._act(wish, one), title=one.title, until=one.until)
-                    if one.until
-                    else f"{self._act(wish, one)}: {one.title}"
-                    for one in todos
-                    if one not in soon or LetterTopic.DUE not in wanted
-                    if wish.waiting is Rhythm.MORNING or one.since > wish.chosen_at
-                ],
-            )
+            waiting = [
+                say("mail.until", act=self._act(wish, one), title=one.title, until=one.until)
+                if one.until
+                else f"{self._act(wish, one)}: {one.title}"
+                for one in todos
+                if one not in soon or LetterTopic.DUE not in wanted
+                if wish.waiting is Rhythm.MORNING or one.since > wish.chosen_at
+            ]
+            yield LetterTopic.WAITING, waiting
         if LetterTopic.NEWS in wanted:
             since = max(wish.chosen_at, now - KEPT)
-            news = read_all(partial(records.notices, person, now, since=since))
-            yield (
-                LetterTopic.NEWS,
-                [say(f"notice.{one.code}", **self._told(wish, one.told)) for one in news],
-            )
+            notices = read_all(partial(records.notices, person, now, since=since))
+            news = [say(f"notice.{one.code}", **self._told(wish, one.told)) for one in notices]
+            yield LetterTopic.NEWS, news
 
     def _lines(
         self, wish: MailWish, name: str, parts: Mapping[LetterTopic, Sequence[str]]

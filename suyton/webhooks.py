@@ -194,11 +194,8 @@ class Webhooks:
         self, receiver: Receiver, line: OrderedLine, more: Mapping[str, str] | None = None
     ) -> DeliveryResult:
         subscription = receiver.subscription
-        body, number, now = (
-            _JSON.dump_json(line.event(self._at)),
-            f"event-{line.place}",
-            datetime.now(UTC),
-        )
+        body = _JSON.dump_json(line.event(self._at))
+        number, now = f"event-{line.place}", datetime.now(UTC)
         signatures = [
             signature
             for key in _open_keys(receiver, self._closing, now)

@@ -12,6 +12,7 @@ from argparse import Namespace
 from collections.abc import Mapping, Sequence
 from getpass import getpass
 from hashlib import sha256
+from itertools import islice
 from pathlib import Path
 from uuid import uuid4
 
@@ -128,9 +129,7 @@ def _history(suyton: Suyton, terminal: Terminal, asked: Namespace) -> int:
     """Show the history of one case whole, or of everything the latest lines."""
     chain = asked.case if ":" in asked.case or not asked.case else f"nomination:{asked.case}"
     lines = suyton.work.history(chain=chain)
-    found = list(
-        lines if chain else (one for one, _ in zip(lines, range(MOST_LINES), strict=False))
-    )
+    found = list(lines if chain else islice(lines, MOST_LINES))
     rows = (
         (
             terminal.time(entry["at"]),

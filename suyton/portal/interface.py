@@ -9,7 +9,6 @@ from base64 import b64decode
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from datetime import UTC, datetime
-from functools import cache
 from pathlib import Path
 from typing import Annotated, Any, Self
 
@@ -263,7 +262,4 @@ def _write_moment(moment: datetime | None) -> str:
 
 
 def _term(vocabulary: str, code: str) -> str:
-    return _load_wording().term("vi", vocabulary, code)
-
-
-_load_wording = cache(Wording.load)
+    return Wording.load().term("vi", vocabulary, code)

@@ -5,7 +5,6 @@ leaves a log has and what they come to; the log signs it, and witnesses add that
 """
 
 import base64
-import binascii
 import hashlib
 import re
 import secrets
@@ -261,5 +260,5 @@ def decode_body(written: str) -> bytes:
     """The bytes again; none where it is not base64."""
     try:
         return base64.b64decode(written, validate=True)
-    except (binascii.Error, ValueError):
+    except ValueError:
         return b""

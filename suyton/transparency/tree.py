@@ -160,13 +160,11 @@ def check_consistency(old_size: int, old_root: bytes, size: int, root: bytes, pa
 
 def _rebuilt(old: int, size: int, path: Hashes, known: bytes | None) -> tuple[bytes, bytes]:
     """The roots of both trees. ``known`` is the earlier one, where this part is all of it."""
-    if old == size:
-        if known is None and len(path) == 1:
-            return path[0], path[0]
-        if known is not None and not path:
-            return known, known
-        raise ProofFault("the proof has another length than the trees")
-    if not path:
+    if old == size and known is None and len(path) == 1:
+        return path[0], path[0]
+    if old == size and known is not None and not path:
+        return known, known
+    if old == size or not path:
         raise ProofFault("the proof has another length than the trees")
     split, beside = _split(size), path[-1]
     if old <= split:
