@@ -59,6 +59,18 @@ def test_a_paper_is_cancelled_once_everyone_on_it_is():
     assert not told(ISSUED, [change(DecisionKind.CORRECT, "n1", "n2")]).is_cancelled
 
 
+def test_a_paper_stands_for_the_namesake_of_somebody_whose_award_was_cancelled():
+    namesakes = replace(ISSUED, recipients=(FIRST, replace(FIRST, nomination_id="n2")))
+    assert told(namesakes, [change(DecisionKind.CANCEL, "n1")]).verdict == "cancelled_in_part"
+
+
+def test_whose_post_alone_is_corrected_keeps_their_name_beside_one_that_changes():
+    corrects = change(DecisionKind.CORRECT, "n1", "n2")
+    assert told(ISSUED, [corrects]).changes[0].corrected_names == ()
+    corrects = replace(corrects, recipients=(FIRST, replace(SECOND, corrected_name="Sở Y tế")))
+    assert told(ISSUED, [corrects]).changes[0].corrected_names == (FIRST.honoured_name, "Sở Y tế")
+
+
 def test_a_change_that_is_a_draft_yet_is_nobodys_business():
     draft = change(DecisionKind.CANCEL, "n1", stage=DecisionStage.SIGNED)
     assert told(ISSUED, [draft]).changes == ()
