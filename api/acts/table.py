@@ -69,7 +69,7 @@ NOMINATIONS = (
     Operation(of_nomination.WaiveLateness, "/lateness-waiver", "Accept a late dossier", "in_appraisal",
               example={"reason": "Bưu điện chuyển chậm."}),
     Operation(of_nomination.RecordUnitDecision, "/unit-decision", "Record the unit's own decision", "awarded",
-              ("reason_missing", "case_held", "achievement_rewarded", "initiative_used"),
+              ("reason_missing", "day_ahead", "case_held", "achievement_rewarded", "initiative_used"),
               {"number": "12/QĐ-SYT", "decided_on": "2023-12-29", "paper": PAPER, "remark": ""}),
     Operation(of_nomination.RecordHigherDecision, "/higher-decision", "Record what a higher level has decided", "awarded",
               ("reason_missing", "day_ahead"),

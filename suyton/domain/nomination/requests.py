@@ -499,6 +499,11 @@ class WaiveLateness(OnNomination):
 # --- what a unit decides itself, and what may follow a result ------------------------------------
 
 
+def _check_day_has_come(day: date, at: datetime) -> None:
+    if day > at.astimezone(HANOI).date():
+        raise errors.DayAhead(day=f"{day:%d/%m/%Y}")
+
+
 def _record_decision(case: Nomination, number: str, day: date) -> Change[Nomination]:
     """A decision counts as made when its day begins: by that, and not by when somebody enters it, the
     year of the ministry's tables is known."""
@@ -516,6 +521,9 @@ class RecordUnitDecision(OnNomination):
     paper: File = None
     """The decision as it was signed."""
     act = NominationAct.RECORD_UNIT_DECISION
+
+    def check_new(self, case: Nomination, at: datetime) -> None:
+        _check_day_has_come(self.decided_on, at)
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if not self.number.strip():
@@ -560,8 +568,7 @@ class RecordHigherDecision(OnNomination):
                 act=self.act.value,
                 allowed=NominationStage.FORWARDED.value,
             )
-        if self.decided_on > act.at.astimezone(HANOI).date():
-            raise errors.DayAhead(day=f"{self.decided_on:%d/%m/%Y}")
+        _check_day_has_come(self.decided_on, act.at)
         return _record_decision(case, self.number, self.decided_on)
 
 
