@@ -141,8 +141,8 @@ class Units(Queries):
             step = unit_changes.respell_unit(known, unit_id, name, short_name, where, act)
             head = lock_chain(session, chain)
             spelt = {"name": name, "short_name": short_name}
-            if later := step.state.names:
-                row = session.get_one(UnitNameRow, (unit_id, later[-1].valid_from))
+            if present := step.state.borne_on(at.astimezone(HANOI).date()):
+                row = session.get_one(UnitNameRow, (unit_id, present.valid_from))
                 row.name, row.short_name = name, short_name
                 session.flush()  # what the line in the book seals is read back
             else:

@@ -50,6 +50,20 @@ async def test_a_mistyped_name_is_mended_without_a_decision(office, keeper, sqli
     assert list(sqlite_database.records.broken_links()) == []
 
 
+@pytest.mark.parametrize("renamed_before", [False, True])
+async def test_mending_todays_name_leaves_one_that_is_to_come(
+    office, sqlite_database, renamed_before
+):
+    here, ahead = "/units/so-y-te", TODAY + timedelta(days=9)
+    if renamed_before:
+        await office.do(f"{here}/names", NAME, 201)
+    await office.do(f"{here}/names", NAME | {"name": "Sở ngày mai", "valid_from": f"{ahead}"}, 201)
+    await office.do(f"{here}/spelling", {"name": "Sở hôm nay"})
+    unit = sqlite_database.records.unit_histories().of("so-y-te")
+    assert (unit.name_on(TODAY), unit.name_on(ahead)) == ("Sở hôm nay", "Sở ngày mai")
+    assert list(sqlite_database.records.broken_links()) == []
+
+
 @pytest.mark.parametrize(
     ("address", "body", "strangers"),
     [

@@ -144,12 +144,12 @@ class UnitHistory:
 
     def name_on(self, day: date) -> str:
         """The unit's own name on a day; after its end, the last one it bore."""
-        borne = self._borne_on(day)
+        borne = self.borne_on(day)
         return borne.name if borne else self.founding_name
 
     def short_name_on(self, day: date) -> str:
         """The short name on a day; empty where the name of that day has none."""
-        borne = self._borne_on(day)
+        borne = self.borne_on(day)
         return borne.short_name if borne else self.founding_short_name
 
     @property
@@ -162,7 +162,8 @@ class UnitHistory:
         """Whether the unit has not ended by this day."""
         return self.ending is None or day < self.ending.ended_on
 
-    def _borne_on(self, day: date) -> UnitName | None:
+    def borne_on(self, day: date) -> UnitName | None:
+        """The later name that it bears on a day; None while it has that of its founding."""
         return next((one for one in reversed(self.names) if one.valid_from <= day), None)
 
 
