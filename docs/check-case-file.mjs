@@ -23,7 +23,8 @@ function unpacked(zip) {
     const body = start + 30 + zip.readUInt16LE(start + 26) + zip.readUInt16LE(start + 28);
     const packed = zip.subarray(body, body + zip.readUInt32LE(at + 20));
     const isPacked = zip.readUInt16LE(at + 10) === 8;
-    found.set(zip.toString("utf8", at + 46, at + 46 + name), isPacked ? inflateRawSync(packed) : packed);
+    const path = zip.toString("utf8", at + 46, at + 46 + name);
+    if (!path.endsWith("/")) found.set(path, isPacked ? inflateRawSync(packed) : packed);
     at += 46 + name + extra + remark;
   }
   return found;

@@ -92,7 +92,8 @@ def _find_top(whole: ZipFile) -> str:
 
 
 def _below(whole: ZipFile, folder: str) -> list[str]:
-    return [name for name in sorted(whole.namelist()) if name.startswith(folder)]
+    files = (one.filename for one in whole.infolist() if not one.is_dir())
+    return sorted(name for name in files if name.startswith(folder))
 
 
 def _text(whole: ZipFile, name: str) -> str:
@@ -122,6 +123,8 @@ def _find_proved(
 
 def _gaps(proofs: Mapping[int, Proof]) -> Iterator[Fault]:
     """Check that each chain is in the file from its first line on, without a gap."""
+    if not proofs:
+        yield Fault("empty", {})
     ends: dict[str, tuple[int, str]] = {}
     for _, proof in sorted(proofs.items()):
         entry = proof.entry

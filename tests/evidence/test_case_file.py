@@ -62,6 +62,7 @@ FORGED: dict[str, Callable[[str, bytes], bytes | None]] = {
     "unproved": lambda name, was: was.replace(b"index 2", b"index 1"),
     "gap": lambda name, was: None if name.endswith("1.txt") else was,
     "missing": lambda name, was: None if name.startswith("files/") else was,
+    "empty": lambda name, was: was if name == "log.txt" else None,
     "stranger": lambda name, was: was + b"!" if name.startswith("files/") else was,
 }
 
@@ -76,6 +77,8 @@ def test_a_case_file_tells_what_was_done_and_holds(case_file, capsys):
 def test_a_case_file_that_was_unpacked_and_packed_with_its_folder_holds(case_file):
     again = BytesIO()
     with ZipFile(case_file) as whole, ZipFile(again, "w") as folder:
+        for name in ("", "lines/", "files/"):
+            folder.mkdir(f"Hồ sơ/{name}")
         for name in whole.namelist():
             folder.writestr(f"Hồ sơ/{name}", whole.read(name))
     with case_file.open("rb") as file:
@@ -103,6 +106,10 @@ def test_a_verifier_in_another_language_says_the_same(case_file):
         command = ["node", str(OTHER_VERIFIER), str(file), str(KEY.verifier)]
         return subprocess.run(command, check=False, capture_output=True, timeout=60).returncode
 
+    assert says(case_file) == 0
+    with ZipFile(case_file, "a") as packed_again:
+        packed_again.mkdir("lines")
+        packed_again.mkdir("files")
     assert says(case_file) == 0
     assert {fault: says(altered(case_file, change)) for fault, change in FORGED.items()} == (
         dict.fromkeys(FORGED, 1)
