@@ -7,6 +7,7 @@ or what somebody wrote of a case: a mailbox is read by others too.
 
 import smtplib
 import ssl
+from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import UTC, date, datetime, timedelta
@@ -117,18 +118,19 @@ class OfficePost:
         now = datetime.now(UTC)
         # What was put off until its day was over never arrived.
         arrived = (one for one in before if one.day == day or not one.is_put_off)
-        known = {line for one in arrived for line in one.text.splitlines()}
+        known = Counter(
+            line.removeprefix("- ") for one in arrived for line in one.text.splitlines()
+        )
         person = self._database.accounts.actor(wish.account_id)
-        parts = {
-            part: [
-                line
-                for line in lines
-                # Every morning tells all that is to be done; whatever else is told once.
-                if f"- {line}" not in known
-                or (rhythm is Rhythm.MORNING and part is not LetterTopic.NEWS)
-            ]
-            for part, lines in self._news(wish, person, wish.of(rhythm), now)
-        }
+
+        def untold(part: LetterTopic, lines: list[str]) -> list[str]:
+            """Every morning tells all that is to be done; whatever else is told once."""
+            if part is LetterTopic.NEWS:  # the same may happen again
+                return [*(Counter(lines) - known).elements()]
+            return [line for line in lines if rhythm is Rhythm.MORNING or line not in known]
+
+        news = self._news(wish, person, wish.of(rhythm), now)
+        parts = {part: untold(part, lines) for part, lines in news}
         if not any(parts.values()):
             return None
         text = "\n".join(self._lines(wish, person.name, parts))
