@@ -30,7 +30,7 @@ from api.pages.forms import (
     Form,
     FormFault,
     Refusal,
-    secret_of,
+    password_of,
     sent_form,
 )
 from api.pages.people import from_elsewhere, let_in
@@ -348,7 +348,7 @@ async def do_own_act(name: str, desk: SignedIn) -> Response:
 @answers_form(show_own_account, "/account?changed=yes")
 async def change_own_password(desk: SignedIn, form: Form) -> None:
     """Another password; every other session ends, and every token."""
-    present, wanted = secret_of(form, fault="missing"), _typed_twice(form)
+    present, wanted = password_of(form, "secret"), _typed_twice(form)
     account = await run_in_threadpool(desk.parts.database.accounts.account, desk.actor.account_id)
     try:
         await change_password(desk.request, account, present, wanted, desk.now)
@@ -409,7 +409,7 @@ async def join_by_link(code: str, desk: AnyDesk) -> Response:
 
 
 def _typed_twice(form: Form) -> str:
-    wanted = secret_of(form, "password", fault="missing")
+    wanted = password_of(form, "password")
     if form.fields.get("again") != wanted:
         raise FormFault("password_differs", "again")
     return wanted

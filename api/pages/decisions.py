@@ -400,9 +400,9 @@ def _signers(desk: Desk, provinces: tuple[Province, ...], nomination_id: str) ->
             if role is Role.CHAIRMAN:
                 ready.append((account.id, named))
             elif role not in award.signed_for_by:
-                barred.append(f"{named}: {desk.say('page.signer.chairman_alone')}")
+                barred.append(f"{named}: " + desk.say("page.signer.chairman_alone"))
             elif leave is None:
-                barred.append(f"{named}: {desk.say('page.signer.unassigned')}")
+                barred.append(f"{named}: " + desk.say("page.signer.unassigned"))
             elif leave.valid_to is None:
                 ready.append((account.id, named))
             else:

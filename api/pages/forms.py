@@ -306,11 +306,18 @@ async def sent_form(request: Request) -> Form:
     return Form(sent, language=language_of(request))
 
 
-def secret_of(form: Form, name: str = "secret", fault: str = "secret_missing") -> str:
-    """The password or PIN as typed: blanks at its ends may belong to it; raises FormFault."""
+def secret_of(form: Form) -> str:
+    """The password or PIN of a key; raises FormFault."""
+    if not form.fields.get("secret"):
+        raise FormFault("secret_missing", "secret")
+    return password_of(form, "secret")
+
+
+def password_of(form: Form, name: str) -> str:
+    """A password as typed: blanks at its ends may belong to it; raises FormFault."""
     given = form.fields.get(name)
     if not isinstance(given, str) or not given:
-        raise FormFault(fault, name)
+        raise FormFault("missing", name)
     return given
 
 
