@@ -289,11 +289,12 @@ def round_paper(sources: PaperSources, round_id: str, wanted: RoundPaper, sight:
     check_paper_exists(wanted, round_papers(round_))
     cases = sources.records.nominations_by_id(one.nomination_id for one in round_.slate)
     office, awards = sources.office(round_), sources.awards(cases.values())
-    counted_at = _counted_at(sources, round_)
+    counted_at, rulebook = _counted_at(sources, round_), sources.rulebooks.of(round_)
     if wanted is RoundPaper.VOTE_COUNT_RECORD:
-        said = vote_count_of_round(round_, counted_at, office, awards)
+        said = vote_count_of_round(round_, counted_at, office, awards, rulebook)
     else:
-        said = bloc_minutes(round_, counted_at, _list_unreturned(sources, round_), office, awards)
+        unreturned = _list_unreturned(sources, round_)
+        said = bloc_minutes(round_, counted_at, unreturned, office, awards, rulebook)
     return sources.drawn(DocumentKind(wanted.value), said, round_.stage_since, round_id)
 
 
@@ -744,7 +745,8 @@ def _count_of(sources: PaperSources, nomination: Nomination) -> LineMinutes | No
     if nomination.stage is NominationStage.NOT_RECOMMENDED and nomination.sitting_id:
         lines = minutes_of(sources.records.sitting(nomination.sitting_id)).lines
     elif nomination.stage is NominationStage.NOT_ACCLAIMED and nomination.round_id:
-        told = minutes_of_round(sources.records.round(nomination.round_id))
+        round_ = sources.records.round(nomination.round_id)
+        told = minutes_of_round(round_, sources.rulebooks.of(round_))
         lines = told.lines if told else ()
     return next((one for one in lines if one.nomination_id == nomination.id), None)
 

@@ -134,7 +134,8 @@ def _plan(desk: Desk, round_: BlocRound) -> Response:
 def list_round_ballots(round_id: str, desk: AnyDay) -> Response:
     """Every ballot of the round, and what the latest came to."""
     round_ = desk.find_round(round_id)
-    return render_part(desk, round_, "round/ballots.html", minutes=minutes_of_round(round_))
+    minutes = minutes_of_round(round_, rulebook_of(desk, round_))
+    return render_part(desk, round_, "round/ballots.html", minutes=minutes)
 
 
 @router.get("/{round_id}/papers")

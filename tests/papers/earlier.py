@@ -59,9 +59,12 @@ def _letter(case: Nomination, unit: Unit, award_id: str) -> tuple[Kind, Content]
 EARLIER: dict[str, tuple[Kind, Content]] = {
     "bloc_minutes": (
         Kind.BLOC_MINUTES,
-        bloc_minutes(ROUND, AT, ("Trường Cao đẳng Bắc Kạn",), OFFICE, AWARDS),
+        bloc_minutes(ROUND, AT, ("Trường Cao đẳng Bắc Kạn",), OFFICE, AWARDS, RULES),
     ),
-    "vote_count_record": (Kind.VOTE_COUNT_RECORD, vote_count_of_round(ROUND, AT, OFFICE, AWARDS)),
+    "vote_count_record": (
+        Kind.VOTE_COUNT_RECORD,
+        vote_count_of_round(ROUND, AT, OFFICE, AWARDS, RULES),
+    ),
     "vote_count_of_sitting": (
         Kind.VOTE_COUNT_RECORD,
         vote_count_of_sitting(SITTING, AT, OFFICE, AWARDS),
@@ -73,11 +76,11 @@ EARLIER: dict[str, tuple[Kind, Content]] = {
     ),
     "bloc_minutes_of_a_team": (
         Kind.BLOC_MINUTES,
-        bloc_minutes(replace(ROUND, meeting=MET), AT, (), OFFICE, AWARDS),
+        bloc_minutes(replace(ROUND, meeting=MET), AT, (), OFFICE, AWARDS, RULES),
     ),
     "vote_count_record_of_a_team": (
         Kind.VOTE_COUNT_RECORD,
-        vote_count_of_round(replace(ROUND, meeting=MET), AT, OFFICE, AWARDS),
+        vote_count_of_round(replace(ROUND, meeting=MET), AT, OFFICE, AWARDS, RULES),
     ),
     "council_minutes_of_a_team": (
         Kind.COUNCIL_MINUTES,

@@ -133,8 +133,8 @@ def test_what_is_only_proposed_is_not_sent_to_the_public():
 
 def test_a_count_keeps_its_day_when_the_bloc_reports_later():
     counted_at = datetime(2023, 12, 20, 3, tzinfo=UTC)
-    minutes = bloc_minutes(ROUND, counted_at, (), OFFICE, AWARDS)
-    record = vote_count_of_round(ROUND, counted_at, OFFICE, AWARDS)
+    minutes = bloc_minutes(ROUND, counted_at, (), OFFICE, AWARDS, RULES)
+    record = vote_count_of_round(ROUND, counted_at, OFFICE, AWARDS, RULES)
     assert minutes["held"] == "ngày 20 tháng 12 năm 2023"
     for paper in (minutes, record):
         assert paper["counted"] == "10 giờ 00 phút, ngày 20 tháng 12 năm 2023"
@@ -162,5 +162,5 @@ def test_a_count_says_who_was_voted_on_again_and_whether_it_came_to_anything():
         None: "",
     }
     for again, words in said_of.items():
-        told = vote_count_of_round(replace(ROUND, second=again), counted_at, OFFICE, AWARDS)
+        told = vote_count_of_round(replace(ROUND, second=again), counted_at, OFFICE, AWARDS, RULES)
         assert str(told["again"]).endswith(words)

@@ -11,7 +11,9 @@ from datetime import datetime
 
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
 from suyton.domain.round.bloc_round import BlocRound
-from suyton.domain.sitting.items import list_unreturned
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.terms import Recusal
+from suyton.domain.sitting.items import list_unreturned, vote_on
 from suyton.domain.sitting.state import (
     DifferingOpinion,
     Guest,
@@ -136,15 +138,22 @@ def minutes_of(sitting: Sitting) -> MinutesData:
     )
 
 
-def minutes_of_round(round_: BlocRound) -> RoundMinutes | None:
-    """Collect what the minutes of a bloc's ballot state. None before it is counted."""
+def minutes_of_round(round_: BlocRound, rulebook: Rulebook | None) -> RoundMinutes | None:
+    """Collect what the minutes of a bloc's ballot state. None before it is counted.
+
+    The round's rules say of how many a share is; where they are lost, it is of all.
+    """
     tally = round_.tally
     if tally is None:
         return None
-    lines = tuple(
-        _line(tally, line, tally.electorate, 0, returned=None if line.ballot_id else tally.cast)
-        for line in tally.lines
-    )
+    awards = rulebook.awards if rulebook else ()
+    dropping = {one.id for one in awards if one.bloc_ballot.recusal is Recusal.DROPS}
+
+    def line_of(line: TallyLine) -> LineMinutes:
+        of = tally.electorate - (line.recused if line.award_id in dropping else 0)
+        return _line(line, of, tally.electorate, 0, returned=None if line.ballot_id else tally.cast)
+
+    lines = tuple(map(line_of, tally.lines))
     return RoundMinutes(
         subject=round_.chain,
         electorate=tally.electorate,
@@ -163,11 +172,13 @@ def _line_of(sitting: Sitting, tally: Tally, line: TallyLine) -> LineMinutes:
     if sitting.second is not None and not line.ballot_id:
         given = sitting.first_opinions  # those since are on the second ballot
     opinions = sum(line.nomination_id in opinion.choices for opinion in given)
-    return _line(tally, line, len(sitting.roll), opinions)
+    vote = None if line.ballot_id else vote_on(sitting, line.nomination_id)
+    issued = vote.roll if vote and vote.roll else len(sitting.roll)
+    return _line(line, tally.electorate, issued, opinions)
 
 
 def _line(
-    tally: Tally, line: TallyLine, issued: int, opinions: int, *, returned: int | None = None
+    line: TallyLine, of: int, issued: int, opinions: int, *, returned: int | None = None
 ) -> LineMinutes:
     """``returned`` is how many papers came back, where the count of the line alone cannot say it."""
     answers = line.yes + line.no + line.abstain
@@ -188,8 +199,8 @@ def _line(
         abstain=line.abstain,
         silent=returned + opinions - answers,
         needed=line.needed,
-        of=tally.electorate,
-        hundredths=hundredths(line.yes, tally.electorate),
+        of=of,
+        hundredths=hundredths(line.yes, of),
         result=line.result,
     )
 

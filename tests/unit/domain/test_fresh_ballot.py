@@ -108,7 +108,7 @@ def test_its_result_joins_the_first_one_and_goes_up_in_a_second_report(reported)
         (f"n-{UNIT}", "carried", again.ballot_id),
         (f"n-{OTHER_UNIT}", "carried", ""),
     ]
-    told = minutes_of_round(voted)
+    told = minutes_of_round(voted, BOOK)
     assert told
     assert [line.yes for line in told.lines] == [4, 4]
     acclaimed = heard(on_it, outcomes.when_counted(voted, voted.tally))

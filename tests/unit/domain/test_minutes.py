@@ -11,17 +11,18 @@ from suyton.domain.authority import PROCESS, Role
 from suyton.domain.ballot.ballot import Choice, LineResult, Tally, TallyLine, count
 from suyton.domain.ballot.ties import SecondBallot
 from suyton.domain.round.bloc_round import RoundStage
-from suyton.domain.rules.terms import Unreturned
+from suyton.domain.rules.terms import Recusal, Unreturned
 from suyton.domain.sitting import sitting as council
 from suyton.domain.sitting.items import electorate
 from suyton.domain.sitting.minutes import hundredths, minutes_of, minutes_of_round
 from suyton.domain.sitting.requests import BreakTie
-from suyton.domain.sitting.state import Guest, Opinion, Sitting, SittingStage
+from suyton.domain.sitting.state import Guest, ItemVote, Opinion, Sitting, SittingStage
 from suyton.domain.units.organisation import Seat
 from tests.unit.domain.cases import (
     FLAG,
     NOW,
     act,
+    award_rule,
     ballot,
     ballot_rule,
     bloc_round,
@@ -127,10 +128,10 @@ def test_an_opinion_that_never_came_lessens_n_only_where_the_pack_says_so():
 
 
 def test_a_blocs_ballot_has_its_figures_once_it_is_counted():
-    assert minutes_of_round(bloc_round(RoundStage.BALLOTING)) is None
+    assert minutes_of_round(bloc_round(RoundStage.BALLOTING), rulebook()) is None
     line = TallyLine("n", "Unit", FLAG, 2, 1, 0, 2, LineResult.CARRIED)
     counted = replace(bloc_round(RoundStage.COUNTED), tally=Tally("b", 4, 3, 3, True, (line,)))
-    told = minutes_of_round(counted)
+    told = minutes_of_round(counted, rulebook())
     assert told is not None
     assert (told.issued, told.returned, told.not_returned) == (4, 3, 1)
     assert (told.lines[0].valid, told.lines[0].hundredths) == (3, 5000)
@@ -139,10 +140,28 @@ def test_a_blocs_ballot_has_its_figures_once_it_is_counted():
 def test_a_units_own_paper_is_silent_on_itself_and_was_returned_all_the_same():
     line = TallyLine("n", "Unit", FLAG, 3, 0, 0, 2, LineResult.CARRIED, recused=1)
     counted = replace(bloc_round(RoundStage.COUNTED), tally=Tally("b", 4, 4, 3, True, (line,)))
-    told = minutes_of_round(counted)
+    told = minutes_of_round(counted, rulebook())
     assert told is not None
     (one,) = told.lines
     assert (one.returned, one.valid, one.silent, one.not_returned) == (4, 4, 1, 0)
+
+
+@pytest.mark.parametrize(
+    ("recusal", "share"), [(Recusal.STAYS, (4, 7500)), (Recusal.DROPS, (3, 10000))]
+)
+def test_a_share_is_of_those_whom_the_count_went_by(recusal, share):
+    line = TallyLine("n", "Unit", FLAG, 3, 0, 0, 2, LineResult.CARRIED, recused=1)
+    counted = replace(bloc_round(RoundStage.COUNTED), tally=Tally("b", 4, 4, 3, True, (line,)))
+    rules = rulebook(award_rule(FLAG, bloc=replace(ballot_rule(), recusal=recusal)))
+    (one,) = minutes_of_round(counted, rules).lines
+    assert (one.of, one.hundredths) == share
+
+
+def test_who_came_after_the_vote_on_an_item_was_given_no_paper_for_it():
+    case = held(13, [], [Choice.YES] * 12)
+    vote = ItemVote(case.agenda[0].nomination_id, "s-1.i1", NOW, is_closed=True, roll=12)
+    (line,) = minutes_of(replace(case, item_votes=(vote,))).lines
+    assert (line.issued, line.returned, line.not_returned) == (12, 12, 0)
 
 
 def test_opinions_on_a_second_ballot_are_not_taken_for_those_on_the_first():
