@@ -35,7 +35,7 @@ READ_ALONE = re.compile(r"^/nominations/[^/?]+(?=/(?:history|eligibility|scores|
 EVERY_TAB = ("ban-dan-toc", "so-cong-thuong", "y-kien-bao-hiem", "so-noi-vu")
 """One of each sight reads those of every case; the others read each once."""
 UNFILLED = re.compile(r"\{[a-z_]+\}")
-CODE = re.compile(r"(?<![\w./-])(?!whpk_)[a-z]+_[a-z_]+(?![\w./])")
+CODE = re.compile(r"(?<![\w./-])(?!whpk_|whsec_)[a-z]+_[a-z_]+(?![\w./])")
 """A word of the program's own, where people should read one of theirs; a receiver's key is none."""
 FOR_AUTHORS = "/drafts/fields"
 """What an author of templates writes there is code."""
