@@ -44,7 +44,7 @@ from suyton.domain.decision.issue import (
     verify_address,
 )
 from suyton.domain.documents import DocumentKind, DocumentReference, DraftPaper
-from suyton.domain.errors import NotDrawn, PrizeUncertain, Unknown
+from suyton.domain.errors import NotDrawn, PrizeUncertain, RulesMissing, Unknown
 from suyton.domain.nomination.nomination import Nomination, NominationStage
 from suyton.domain.round.bloc_round import BlocRound, RoundStage
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
@@ -283,13 +283,21 @@ def nomination_papers(sight: Sight, nomination: Nomination) -> tuple[NominationP
     return (NominationPaper.SUBMISSION_LETTER,)
 
 
+def find_rulebook(rulebooks: Rulebooks, case: BlocRound | Nomination) -> Rulebook | None:
+    """The case's own rules; None where their pack is no longer here."""
+    try:
+        return rulebooks.of(case)
+    except RulesMissing:
+        return None
+
+
 def round_paper(sources: PaperSources, round_id: str, wanted: RoundPaper, sight: Sight) -> Response:
     """A paper of a bloc's year."""
     round_ = find_round(sources.records, sight, round_id)
     check_paper_exists(wanted, round_papers(round_))
     cases = sources.records.nominations_by_id(one.nomination_id for one in round_.slate)
     office, awards = sources.office(round_), sources.awards(cases.values())
-    counted_at, rulebook = _counted_at(sources, round_), sources.rulebooks.of(round_)
+    counted_at, rulebook = _counted_at(sources, round_), find_rulebook(sources.rulebooks, round_)
     if wanted is RoundPaper.VOTE_COUNT_RECORD:
         said = vote_count_of_round(round_, counted_at, office, awards, rulebook)
     else:
@@ -746,7 +754,7 @@ def _count_of(sources: PaperSources, nomination: Nomination) -> LineMinutes | No
         lines = minutes_of(sources.records.sitting(nomination.sitting_id)).lines
     elif nomination.stage is NominationStage.NOT_ACCLAIMED and nomination.round_id:
         round_ = sources.records.round(nomination.round_id)
-        told = minutes_of_round(round_, sources.rulebooks.of(round_))
+        told = minutes_of_round(round_, find_rulebook(sources.rulebooks, round_))
         lines = told.lines if told else ()
     return next((one for one in lines if one.nomination_id == nomination.id), None)
 

@@ -10,7 +10,7 @@ from typing import Any
 
 from starlette.responses import Response
 
-from api.case_papers import RoundPaper, round_papers
+from api.case_papers import RoundPaper, find_rulebook, round_papers
 from api.pages.acts import (
     ActForm,
     FileField,
@@ -35,7 +35,7 @@ from suyton.domain.ballot.ballot import Ballot, Meeting, PaperPart, Tally
 from suyton.domain.ballot.ballot import parts as paper_parts
 from suyton.domain.ballot.published import Revealing
 from suyton.domain.ballot.ties import is_due
-from suyton.domain.errors import DomainError, RulesMissing
+from suyton.domain.errors import DomainError
 from suyton.domain.nomination import incidents
 from suyton.domain.nomination.explanation import vote_rules
 from suyton.domain.nomination.limits import ExplanationLine
@@ -94,10 +94,7 @@ def open_acts(desk: Desk, round_: BlocRound, unit_id: str = "") -> tuple[RoundAc
 
 def rulebook_of(desk: Desk, case: BlocRound | Nomination) -> Rulebook | None:
     """The case's own pack; None where that pack is no longer here."""
-    try:
-        return desk.parts.rulebooks.of(case)
-    except RulesMissing:
-        return None
+    return find_rulebook(desk.parts.rulebooks, case)
 
 
 # --- the parts of the page -------------------------------------------------------------------------
