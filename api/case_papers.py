@@ -16,6 +16,7 @@ from hashlib import sha256
 
 from starlette.responses import Response
 
+from api.explaining import find_rulebook
 from api.sight import (
     find_decision,
     find_round,
@@ -44,7 +45,7 @@ from suyton.domain.decision.issue import (
     verify_address,
 )
 from suyton.domain.documents import DocumentKind, DocumentReference, DraftPaper
-from suyton.domain.errors import NotDrawn, PrizeUncertain, RulesMissing, Unknown
+from suyton.domain.errors import NotDrawn, PrizeUncertain, Unknown
 from suyton.domain.nomination.nomination import Nomination, NominationStage
 from suyton.domain.round.bloc_round import BlocRound, RoundStage
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
@@ -281,14 +282,6 @@ def nomination_papers(sight: Sight, nomination: Nomination) -> tuple[NominationP
     if may_read(sight, nomination.unit_id):
         return tuple(NominationPaper)
     return (NominationPaper.SUBMISSION_LETTER,)
-
-
-def find_rulebook(rulebooks: Rulebooks, case: BlocRound | Nomination) -> Rulebook | None:
-    """The case's own rules; None where their pack is no longer here."""
-    try:
-        return rulebooks.of(case)
-    except RulesMissing:
-        return None
 
 
 def round_paper(sources: PaperSources, round_id: str, wanted: RoundPaper, sight: Sight) -> Response:

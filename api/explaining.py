@@ -94,7 +94,7 @@ class DeadlineSources:
 
     def clocks(self, nomination: Nomination, now: datetime) -> tuple[ExplanationLine, ...]:
         """The limits that run or stand still on a case; none where its pack is gone."""
-        rulebook = self._book(nomination)
+        rulebook = find_rulebook(self._rulebooks, nomination)
         return clocks(nomination, rulebook, now) if rulebook else ()
 
     def _case_id(self, task: Task) -> str:
@@ -106,14 +106,16 @@ class DeadlineSources:
 
     def _source(self, task: Task, case_id: str) -> Citation | None:
         case = self._cases.get(case_id) if task.until else None
-        rulebook = self._book(case) if case else None
+        rulebook = find_rulebook(self._rulebooks, case) if case else None
         return task_source(task, case, rulebook) if case and rulebook else None
 
-    def _book(self, nomination: Nomination) -> Rulebook | None:
-        try:
-            return self._rulebooks.of(nomination)
-        except RulesMissing:
-            return None
+
+def find_rulebook(rulebooks: Rulebooks, case: BlocRound | Nomination) -> Rulebook | None:
+    """The case's own rules; None where their pack is no longer here."""
+    try:
+        return rulebooks.of(case)
+    except RulesMissing:
+        return None
 
 
 @dataclass(frozen=True)

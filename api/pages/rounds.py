@@ -10,7 +10,8 @@ from typing import Any
 
 from starlette.responses import Response
 
-from api.case_papers import RoundPaper, find_rulebook, round_papers
+from api.case_papers import RoundPaper, round_papers
+from api.explaining import find_rulebook
 from api.pages.acts import (
     ActForm,
     FileField,
