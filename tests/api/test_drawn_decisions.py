@@ -224,6 +224,18 @@ def test_a_notice_of_non_award_shows_the_count_that_ended_the_case(stage, count)
     assert (count in text) if count else ("Số phiếu đồng ý" not in text)
 
 
+def test_a_notice_gives_the_share_by_the_rules_of_its_round():
+    """By these a unit's own line is counted without it."""
+    rules = RulePacks.load(overlay="son-ha").for_year(2024)
+    lines = (replace(one, award_id=MERIT, recused=1) for one in ROUND.tally.lines)
+    round_ = replace(ROUND, tally=replace(ROUND.tally, lines=tuple(lines)))
+    case = replace(AWARDED, stage=NominationStage.NOT_ACCLAIMED, round_id=round_.id)
+    sources = replace(sources_of(nomination=case), rulebooks=SimpleNamespace(of=lambda _: rules))
+    sources.records.round = lambda _: round_
+    text = told(case_papers.notice_of(sources, "n-2", NoticePaper.NOTICE_OF_NON_AWARD, SEES))
+    assert "1/3 (33,33%)" in text
+
+
 def test_a_letter_bears_the_name_that_the_unit_had_when_it_proposed():
     renamed = Unit("so-y-te", "Sở Y tế và Dân số", "Sở YT&DS")
     sources = sources_of(unit=lambda _: renamed)

@@ -1,10 +1,15 @@
 """The published count and one's own receipts, as people read them."""
 
+from dataclasses import replace
+from types import SimpleNamespace
+
 import pytest
 
+from api.sight import receipts_for
 from bench.year.registrar import Registrar
 from suyton.domain.audit import SealedEntry
 from suyton.domain.ballot.published import CAST_TAG, examine, receipt_of
+from suyton.persistence.transactions import Page
 from suyton.sealing import count_file
 from tests.e2e.page_reading import open_page
 from tests.e2e.signing_in import open_as, sign_in
@@ -76,6 +81,19 @@ async def test_each_sees_their_own_receipts_and_nobody_elses(visitor, populated)
         assert not [other for other in papers.values() if other.paper in receipts]
     (told,) = (await visitor.get("/api/v1/receipts")).json()["items"]
     assert (told["paper"], told["hash"]) == (mine.paper, mine.hash)
+
+
+def test_a_voter_is_given_all_receipts_however_many(populated):
+    (own,) = (one for one in casts(populated, BALLOT) if one.entry.facts["voter"] == "ban-dan-toc")
+    every = tuple(replace(own, hash=f"{number:064}") for number in range(600))
+
+    def history(wanted, cursor="", limit=50):
+        start = int(cursor or 0)
+        end = start + limit
+        return Page(every[start:end], str(end) if every[end:] else "")
+
+    voter = populated.actor("ban-dan-toc")
+    assert len(receipts_for(SimpleNamespace(history=history), voter, populated.now)) == len(every)
 
 
 async def test_receipts_beyond_those_on_the_page_are_not_lost(visitor, monkeypatch):
