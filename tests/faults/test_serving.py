@@ -12,6 +12,7 @@ import httpx
 import pytest
 
 from bench.process_tree import children_of, is_alive
+from bench.world import settings
 from suyton import temporal_server
 from suyton.process import CannotStart, check_port, free_port, hold_port, language_of_console
 from tests.support.processes import Processes, answers, processes, suyton
@@ -148,6 +149,15 @@ def test_a_folder_that_cannot_be_written_is_one_plain_sentence(service, tmp_path
     assert ended.returncode == 1
     assert len(ended.stderr.splitlines()) == 1
     assert "cannot be written to" in ended.stderr
+
+
+def test_a_worker_without_its_engine_is_one_plain_sentence(tmp_path):
+    nobody = f"127.0.0.1:{free_port()}"
+    with processes(tmp_path, settings(tmp_path) | {"SUYTON_TEMPORAL_ADDRESS": nobody}) as service:
+        ended = service.run("worker")
+    assert ended.returncode == 1
+    assert len(ended.stderr.splitlines()) == 1
+    assert f"Temporal at {nobody}" in ended.stderr
 
 
 def test_verify_names_the_folder_it_was_pointed_at(service, tmp_path):
