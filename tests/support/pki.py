@@ -3,6 +3,7 @@
 ``authority = Authority.root("CA thử nghiệm")``; ``chairman = authority.issue("Nông Văn A")``;
 ``lay_trust(folder, authority)`` writes what ``SUYTON_TRUST_DIR`` expects: ``roots``,
 ``intermediates`` and ``crls``. ``chairman.p12("secret")`` is a PKCS#12 file with its chain.
+``government_chain()`` gives a root and an authority that sign with RSA and SHA-1.
 """
 
 import hashlib
@@ -11,9 +12,11 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
+from asn1crypto import crl as asn1_crl
+from asn1crypto import x509 as asn1_x509
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes
-from cryptography.hazmat.primitives.asymmetric import ec, rsa
+from cryptography.hazmat.primitives.asymmetric import ec, padding, rsa
 from cryptography.hazmat.primitives.serialization import (
     BestAvailableEncryption,
     Encoding,
@@ -93,15 +96,19 @@ class Authority:
 
     own: Issued
     revoked: dict[int, datetime] = field(default_factory=dict)
+    digest: str = "sha256"
+    """What it signs with; ``sha1`` and ``md5`` need an RSA key."""
 
     @classmethod
-    def root(cls, name: str) -> "Authority":
-        key = new_key()
-        return cls(Issued(_certificate(_named(name), _named(name), key, key, is_ca=True), key))
+    def root(cls, name: str, digest: str = "sha256") -> "Authority":
+        key = new_key("p256" if digest == "sha256" else "rsa")
+        certificate = _certificate(_named(name), _named(name), key, key, is_ca=True, digest=digest)
+        return cls(Issued(certificate, key), digest=digest)
 
     def below(self, name: str) -> "Authority":
         """An authority that this one certifies."""
-        return Authority(self.issue(name, is_ca=True))
+        kind = "p256" if self.digest == "sha256" else "rsa"
+        return Authority(self.issue(name, kind, is_ca=True), digest=self.digest)
 
     def issue(
         self,
@@ -124,6 +131,7 @@ class Authority:
             stamps_time=stamps_time,
             valid=(valid_from, valid_to),
             host=host,
+            digest=self.digest,
         )
         return Issued(certificate, key, (self.own.certificate, *self.own.chain))
 
@@ -140,11 +148,18 @@ class Authority:
             builder = builder.add_revoked_certificate(
                 x509.RevokedCertificateBuilder(serial, revocation_date=at).build()
             )
-        return (
+        der = (
             builder.add_extension(x509.CRLNumber(len(self.revoked) + 1), critical=False)
             .sign(self.own.key, hashes.SHA256())
             .public_bytes(Encoding.DER)
         )
+        return _sign_again(asn1_crl.CertificateList.load(der), self.own.key, self.digest)
+
+
+def government_chain() -> tuple[Authority, Authority]:
+    """Make a root and an authority below it that sign with RSA and SHA-1, as the government's do."""
+    root = Authority.root("Co quan chung thuc so thu nghiem (RootCA)", "sha1")
+    return root, root.below("Co quan chung thuc so thu nghiem")
 
 
 def lay_trust(folder: Path, *authorities: Authority) -> Path:
@@ -187,6 +202,7 @@ def _certificate(
     stamps_time: bool = False,
     valid: tuple[datetime, datetime] = (VALID_FROM - timedelta(days=1), VALID_TO),
     host: str = "",
+    digest: str = "sha256",
 ) -> x509.Certificate:
     builder = (
         x509.CertificateBuilder(issuer, subject, key.public_key(), x509.random_serial_number())
@@ -219,4 +235,17 @@ def _certificate(
     if host:
         names = x509.SubjectAlternativeName([x509.DNSName(host)])
         builder = builder.add_extension(names, critical=False)
-    return builder.sign(signing_key, hashes.SHA256())
+    der = builder.sign(signing_key, hashes.SHA256()).public_bytes(Encoding.DER)
+    return x509.load_der_x509_certificate(
+        _sign_again(asn1_x509.Certificate.load(der), signing_key, digest)
+    )
+
+
+def _sign_again(signed, key: Key, digest: str) -> bytes:
+    """Sign a certificate or list with an old digest, which ``cryptography``'s builders refuse."""
+    if digest != "sha256":
+        content, algorithm, signature = signed
+        signed[content]["signature"] = signed[algorithm] = {"algorithm": f"{digest}_rsa"}
+        old = getattr(hashes, digest.upper())()
+        signed[signature] = key.sign(signed[content].dump(), padding.PKCS1v15(), old)
+    return signed.dump()

@@ -11,10 +11,13 @@ from hashlib import sha256
 from pathlib import Path
 from typing import TypeVar
 
-from asn1crypto import crl, pem, x509
+from asn1crypto import algos, crl, keys, pem, x509
 from pyhanko_certvalidator import ValidationContext
 from pyhanko_certvalidator.policy_decl import (
+    AlgorithmUsageConstraint,
+    AlgorithmUsagePolicy,
     CertRevTrustPolicy,
+    DisallowWeakAlgorithmsPolicy,
     RevocationCheckingPolicy,
     RevocationCheckingRule,
 )
@@ -37,6 +40,29 @@ _POLICY = CertRevTrustPolicy(
     ),
     retroactive_revinfo=True,
 )
+
+
+class _Sha1InChainsOnly(AlgorithmUsagePolicy):
+    """Allows SHA-1 in an authority's signature, but not as the digest of a document.
+
+    The government's first authority signs with SHA-1 and is valid until 2030.
+    """
+
+    _DIGESTS = DisallowWeakAlgorithmsPolicy()
+    _SIGNATURES = DisallowWeakAlgorithmsPolicy({"md2", "md5"})
+
+    def digest_algorithm_allowed(
+        self, algo: algos.DigestAlgorithm, moment: datetime | None
+    ) -> AlgorithmUsageConstraint:
+        return self._DIGESTS.digest_algorithm_allowed(algo, moment)
+
+    def signature_algorithm_allowed(
+        self,
+        algo: algos.SignedDigestAlgorithm,
+        moment: datetime | None,
+        public_key: keys.PublicKeyInfo | None,
+    ) -> AlgorithmUsageConstraint:
+        return self._SIGNATURES.signature_algorithm_allowed(algo, moment, public_key)
 
 
 @dataclass(frozen=True)
@@ -85,6 +111,7 @@ class Trusted:
             best_signature_time=at,
             allow_fetching=False,
             revinfo_policy=_POLICY,
+            algorithm_usage_policy=_Sha1InChainsOnly(),
         )
 
     def authorities(self) -> Iterator["Authority"]:
