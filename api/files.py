@@ -7,7 +7,7 @@ here.
 
 import asyncio
 import tempfile
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime, timedelta
@@ -24,6 +24,7 @@ from api.errors import ApiFault
 from api.sight import check_sight, find_decision, may_read_case, may_read_decision, sight_of
 from suyton.documents.confined import AT_ONCE
 from suyton.documents.signing.apart import ConfinedExaminer
+from suyton.documents.uploads.scans import Scan, Scans
 from suyton.documents.uploads.taking import Uploads
 from suyton.domain.authority import Actor, Role
 from suyton.domain.decision.decision import Decision
@@ -132,6 +133,7 @@ class FileSight:
         self._store = store
         self._database = database
         self._records = database.records
+        self._scans = Scans(store)
 
     def may_fetch(self, actor: Actor, sha256: str, at: datetime) -> bool:
         """Whether this person may read the file now."""
@@ -177,6 +179,18 @@ class FileSight:
         for paper in papers:
             if not (self._store.has(paper.sha256) and self.may_fetch(actor, paper.sha256, now)):
                 raise DocumentMissing(sha256=paper.sha256)
+
+    def read_scan(self, actor: Actor, files: Sequence[DocumentReference]) -> Scan:
+        """Return the scan made of this person's files, and note its PDF as their upload.
+
+        Raises as :meth:`check_named` and :meth:`Scans.read` do.
+        """
+        self.check_named(actor, files)
+        scan = self._scans.read(files)
+        if scan.document.sha256 != files[0].sha256:
+            pdf, now = scan.document, datetime.now(UTC)
+            self._database.handed_in.note(pdf, actor.account_id, pdf.name, now)
+        return scan
 
 
 def decision_file(

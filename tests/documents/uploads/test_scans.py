@@ -1,0 +1,71 @@
+"""A scan is a PDF, or photos turned into one."""
+
+from io import BytesIO
+
+import pypdfium2
+import pytest
+import segno
+from PIL import Image
+
+from suyton.documents.uploads.scans import Scans
+from suyton.domain.errors import NotAScan, ScanInParts
+from tests.support.plain_papers import HeldFiles, pdf
+
+
+def photo(kind="JPEG", size=(600, 800), colour="white", mode="RGB", **options):
+    file = BytesIO()
+    Image.new(mode, size, colour).save(file, kind, **options)
+    return file.getvalue()
+
+
+def read(*contents):
+    """Return the scan of these files, which all claim to be PDFs, and its bytes."""
+    store = HeldFiles()
+    files = [store.put(BytesIO(one), "application/pdf", "trang.jpg", "scan") for one in contents]
+    scan = Scans(store).read(files)
+    with store.open(scan.document.sha256) as content:
+        return scan, content.read()
+
+
+def test_a_pdf_is_kept_as_it_is():
+    scan, content = read(pdf("scan"))
+    assert content == pdf("scan")
+    assert not scan.has_image
+
+
+def test_photos_become_the_upright_pages_of_one_pdf_without_the_cameras_notes():
+    exif = Image.Exif()
+    exif[0x0112], exif[0x010F] = 6, "CameraMaker"  # held sideways
+    photos = photo(size=(800, 600), exif=exif), photo("PNG", (800, 600))
+    scan, content = read(*photos)
+    sizes = [page.get_size() for page in pypdfium2.PdfDocument(content)]
+    assert [width < height for width, height in sizes] == [True, False]
+    assert b"CameraMaker" not in content
+    assert (scan.document.name, scan.document.kind, scan.has_image) == ("trang.pdf", "scan", True)
+    assert b"Date" not in content, "the same photos must give the same bytes on any day"
+
+
+def test_a_transparent_photo_is_laid_on_white():
+    _, content = read(photo("PNG", colour=(0, 0, 0, 0), mode="RGBA"))
+    page = pypdfium2.PdfDocument(content)[0].render(grayscale=True).to_pil()
+    assert page.getpixel((100, 100)) == 255
+
+
+def test_the_qr_code_of_a_photo_is_read():
+    code = BytesIO()
+    segno.make("https://thidua.example.vn/verify/7K3M9QXT24ND").save(code, "png", scale=8)
+    assert read(code.getvalue())[0].qr_codes == ["https://thidua.example.vn/verify/7K3M9QXT24ND"]
+
+
+@pytest.mark.parametrize(
+    "content", [b"x", b"a;b\n1;2\n", b"%PDF-1.7\nnothing\n%%EOF", photo()[:300], photo("PNG")[:60]]
+)
+def test_other_and_damaged_files_are_refused(content):
+    with pytest.raises(NotAScan):
+        read(content)
+
+
+@pytest.mark.parametrize("contents", [(pdf("1"), pdf("2")), (photo(), pdf()), (photo(),) * 41])
+def test_a_scan_in_several_pdfs_or_too_many_photos_is_refused(contents):
+    with pytest.raises(ScanInParts):
+        read(*contents)
