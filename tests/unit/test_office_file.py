@@ -55,6 +55,13 @@ def test_what_is_not_confirmed_are_the_instruments_of_october_2026():
     assert all(one in said for one in ("23 tháng 4 năm 2026", "368/2026/NĐ-CP", "25/2026/TT-BNV"))
 
 
+@each_province
+def test_circular_25_is_cited_as_of_1_october_2026_and_unconfirmed(province):
+    (circular,) = [one for one in read_office(province).bases if "25/2026/TT-BNV" in one.text]
+    assert "25/2026/TT-BNV ngày 01 tháng 10 năm 2026" in circular.text
+    assert not circular.confirmed
+
+
 def test_a_basis_of_a_provinces_own_without_a_source_counts_as_unconfirmed(tmp_path):
     lines = OURS.splitlines(keepends=True)
     kept = [one for one in lines if not one.startswith(("source =", "confirmed ="))]
