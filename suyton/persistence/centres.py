@@ -9,6 +9,7 @@ from sqlalchemy.orm import Session
 
 from suyton.domain.audit import Receipt
 from suyton.domain.calendar import HANOI
+from suyton.domain.decision.decision import GOLDEN_BOOK
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import StaleRevision
 from suyton.domain.rules.own import OwnRules
@@ -25,6 +26,7 @@ from suyton.domain.units.centre import (
 from suyton.domain.units.organisation import Province
 from suyton.domain.units.own_papers import OwnPapers
 from suyton.persistence.book import NOBODY, append_entry, find_receipt_by_key, lock_chain
+from suyton.persistence.golden_book import next_golden_number
 from suyton.persistence.mapping import from_row, to_row
 from suyton.persistence.register_queries import read_provinces
 from suyton.persistence.rulebooks import own_rules
@@ -64,7 +66,10 @@ class Centres(Queries):
         """Return for each series the number that would be given now."""
         with self._transactions.read() as session:
             every = {one: Series(province_id, year, one) for one in symbols}
-            return {symbol: next_number(session, series) for symbol, series in every.items()}
+            return {
+                symbol: (next_golden_number if symbol == GOLDEN_BOOK else next_number)(session, one)
+                for symbol, one in every.items()
+            }
 
     def has_numbers(self, province_id: str) -> bool:
         """Whether a series of numbers was ever begun."""

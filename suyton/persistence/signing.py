@@ -16,7 +16,6 @@ from suyton.domain.decision import certificates
 from suyton.domain.decision.certificates import BoundCertificate, Certificate
 from suyton.domain.decision.decision import (
     ENTRY_CORRECTED,
-    GOLDEN_BOOK,
     RENUMBERED,
     SIGNED,
     Decision,
@@ -159,8 +158,7 @@ class Series:
 
 
 def _give_numbers(session: Session, step: Step[Decision], year: int) -> Step[Decision]:
-    """The decision with its number, and with those of the golden book; the book tells what was
-    passed over."""
+    """Give the decision its number; the audit entry names the numbers that were skipped."""
     decision, facts = step.state, dict(step.entry.facts)
     series = Series(decision.province_id, year, decision.symbol)
     before = last_number(session, series)
@@ -174,15 +172,7 @@ def _give_numbers(session: Session, step: Step[Decision], year: int) -> Step[Dec
     facts["number"] = format_number(number, series.symbol)
     if wanted > before + 1:
         facts["passed_over"] = f"{before + 1} - {number - 1}"
-    golden = replace(series, symbol=GOLDEN_BOOK)
-    recipients = decision.recipients
-    counts = session.get(DecisionNumberRow, tuple(asdict(golden).values())) is not None
-    if counts or any(one.golden_number for one in recipients):
-        recipients = _in_golden_book(session, decision, golden)
-        given = [one.golden_number for one in recipients if one.golden_number]
-        if given:
-            facts["golden_number"] = " - ".join(map(str, dict.fromkeys((given[0], given[-1]))))
-    after = replace(decision, number=facts["number"], recipients=recipients)
+    after = replace(decision, number=facts["number"])
     return Step(after, replace(step.entry, facts=facts))
 
 
@@ -198,21 +188,6 @@ def _put_number_right(session: Session, step: Step[Decision]) -> Step[Decision]:
         _go_on_from_highest(session, series)
     return Step(
         decision, replace(step.entry, facts={**step.entry.facts, "number": decision.number})
-    )
-
-
-def _in_golden_book(session: Session, decision: Decision, golden: Series) -> tuple[Recipient, ...]:
-    """Number each name, where the office's golden book counts through the year."""
-    if decision.kind is not DecisionKind.GRANT:
-        return decision.recipients
-    return tuple(
-        one
-        if one.struck
-        else replace(
-            one,
-            golden_number=give_number(session, golden, one.nomination_id, one.golden_number),
-        )
-        for one in decision.recipients
     )
 
 

@@ -312,7 +312,7 @@ class Number(OnDecision):
 
     number: int | None = None
     golden_number: int | None = None
-    """Of the first one named, where the office's golden book counts through the year."""
+    """Of the first one named; without it the golden book goes on from its last number."""
     remark: Remark = ""
     act = DecisionAct.NUMBER
 

@@ -283,8 +283,8 @@ class DecisionNumberRow(Base):
 
 
 class NumberGivenRow(Base):
-    """A number and the decision that has it, of the golden book the nomination: neither is ever given
-    a second time."""
+    """A number and the decision that has it, in the golden book the decision and the nomination:
+    neither is ever given a second time."""
 
     __tablename__ = "numbers_given"
 
