@@ -31,7 +31,9 @@ class Retention:
         years = self.years[decided_by]
         if not years and case.stage not in GRANTED:
             years = self.years["chairman"]
-        closed_in = (case.decided_at or case.stage_since).astimezone(HANOI).year
+        # The date of a decision is typed in, so a wrong one must not shorten the period.
+        closed_at = max(case.stage_since, case.decided_at or case.stage_since)
+        closed_in = closed_at.astimezone(HANOI).year
         return date(closed_in + years, 12, 31) if years else None
 
     def archived_until(self, year: int) -> date:

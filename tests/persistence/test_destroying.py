@@ -66,6 +66,12 @@ def test_only_what_was_granted_above_the_province_is_kept_for_ever():
     assert retention().archived_until(2023) == date(2029, 12, 31)
 
 
+def test_a_mistyped_date_of_a_decision_does_not_shorten_retention():
+    case = samples.at_stage(NominationStage.AWARDED).state
+    mistyped = replace(case, decided_at=NOW.replace(year=2003))
+    assert retention().keep_until(mistyped, "unit_head") == date(2033, 12, 31)
+
+
 @pytest.mark.parametrize("change", ["reason = ''", "salt = ''", "reason = 'khác', salt = ''"])
 def test_nothing_less_and_nothing_else_can_be_taken_out(database, change):
     database.register.record_nomination(samples.proposed())

@@ -504,6 +504,17 @@ def _check_day_has_come(day: date, at: datetime) -> None:
         raise errors.DayAhead(day=f"{day:%d/%m/%Y}")
 
 
+def _check_follows_achievement(case: Nomination, day: date) -> None:
+    """Check that a decision is not older than what it rewards.
+
+    It may be older than the nomination: a unit often enters both after its head has decided.
+    """
+    if day.year < case.year:
+        raise errors.DayBeforeAwardYear(day=day.isoformat(), year=case.year)
+    if case.achieved_from and day < case.achieved_from:
+        raise errors.DayBeforeAchievement(day=day.isoformat(), first=case.achieved_from.isoformat())
+
+
 def _record_decision(case: Nomination, number: str, day: date) -> Change[Nomination]:
     """A decision counts as made when its day begins: by that, and not by when somebody enters it, the
     year of the ministry's tables is known."""
@@ -524,6 +535,7 @@ class RecordUnitDecision(OnNomination):
 
     def check_new(self, case: Nomination, at: datetime) -> None:
         _check_day_has_come(self.decided_on, at)
+        _check_follows_achievement(case, self.decided_on)
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if not self.number.strip():
@@ -545,7 +557,16 @@ class RecordHigherDecision(OnNomination):
     paper: File = None
     remark: Remark = ""
     """Why it was not granted, or what there is to add."""
+    forwarded_on: Annotated[date | None, LookedUp] = None
+    """The date of the letter that asked the higher level."""
     act = NominationAct.RECORD_HIGHER_DECISION
+
+    def check_new(self, case: Nomination, at: datetime) -> None:
+        if self.forwarded_on and self.decided_on < self.forwarded_on:
+            raise errors.DayBeforeForwarding(
+                day=self.decided_on.isoformat(), first=self.forwarded_on.isoformat()
+            )
+        _check_follows_achievement(case, self.decided_on)
 
     @property
     def tags(self) -> frozenset[str]:
