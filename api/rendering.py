@@ -115,6 +115,8 @@ _WHERE_DONE = {
 def case_address(chain: str) -> str:
     """The page of ``noun:id``; empty for a subject without a page of its own."""
     noun, _, subject = chain.partition(":")
+    if noun == "assignment":
+        return f"/assignments#{quote(subject)}"
     return f"{_FOLDERS[noun]}/{quote(subject)}" if noun in _FOLDERS else ""
 
 

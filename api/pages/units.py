@@ -97,9 +97,12 @@ def _vice_chairmen(desk: Desk, chairing: tuple[str, ...]) -> Options:
 async def assign_signer(desk: SignedIn, form: Form) -> AnyReceipt:
     """The Chairman lets a vice-chairman sign for him, or his office enters that he has, on paper."""
     province_id, _, signer_id = form.needed("signer").partition("/")
-    period = form.time("valid_from", alone=time.min), form.optional_time("valid_to")
+    is_on_paper = "number" in form.fields
+    has_start = bool(form.text("valid_from")) or not is_on_paper
+    start = form.time("valid_from", alone=time.min) if has_start else None
+    period = start, form.optional_time("valid_to")
     paper = None
-    if "number" in form.fields:
+    if is_on_paper:
         scans = await store_files(desk, form)
         said = read_all(
             {
@@ -119,7 +122,8 @@ async def assign_signer(desk: SignedIn, form: Form) -> AnyReceipt:
 def revoke_assignment(assignment_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
     """The Chairman ends an assignment now, or his office one that it has entered."""
     act = Act(update_id(desk.actor.account_id, form.key), desk.actor, desk.now, form.text("reason"))
-    return desk.parts.database.accounts.revoke_assignment(assignment_id, act)
+    from_start = bool(form.text("from_start"))
+    return desk.parts.database.accounts.revoke_assignment(assignment_id, act, from_start=from_start)
 
 
 router = page_router("/units")

@@ -138,7 +138,10 @@ class PaperDecision(RequestBody):
 
 class NewAssignment(RequestBody):
     signer_id: Id
-    valid_from: Moment
+    valid_from: Annotated[
+        Moment | None,
+        Field(description="By default now; with `paper` its day, and not earlier."),
+    ] = None
     valid_to: Moment | None = None
     paper: Annotated[
         PaperDecision | None,
@@ -170,6 +173,15 @@ class Explained(RequestBody):
     reason: Reason
 
     model_config = example(reason="Bản kê khai thiếu số quyết định.")
+
+
+class AssignmentRevocation(Explained):
+    """Why a signing authority ends, and from when."""
+
+    from_start: Annotated[
+        bool,
+        Field(description="Void a wrong entry from paper for its whole period, even a past one."),
+    ] = False
 
 
 class Vote(RequestBody):

@@ -95,6 +95,16 @@ class Actor:
         found = (one for one in self.appointments if one.covers(role, scope_id) and one.is_live(at))
         return min(found, key=lambda one: one.in_place_of != "", default=None)
 
+    def holds_during(
+        self, role: Role, scope_id: str, since: datetime, until: datetime | None
+    ) -> bool:
+        """Tell whether the actor holds this role at some moment from ``since`` until before ``until``."""
+        starts = ((one, max(one.valid_from, since)) for one in self.appointments)
+        return any(
+            one.covers(role, scope_id) and one.is_live(start) and (until is None or start < until)
+            for one, start in starts
+        )
+
     def scopes(self, role: Role, at: datetime) -> tuple[str, ...]:
         """The scopes at which the actor holds ``role`` now."""
         return tuple(a.scope_id for a in self.appointments if a.role is role and a.is_live(at))
@@ -136,6 +146,11 @@ class Assignment:
     valid_to: datetime | None = None
     paper: PaperAssignment | None = None
     """What the Chairman has signed by hand, where his office has entered it; None: he gave it here."""
+
+    @property
+    def is_void(self) -> bool:
+        """Tell whether it was ended before it began, and so covers no moment."""
+        return self.valid_to is not None and self.valid_to <= self.valid_from
 
     def is_live(self, at: datetime) -> bool:
         return self.valid_from <= at and (self.valid_to is None or at < self.valid_to)

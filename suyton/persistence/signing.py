@@ -145,7 +145,8 @@ def _check_assigned_on(session: Session, decision: Decision) -> None:
     if decision.assignment_id and not (
         row and is_assigned_on(from_row(row, Assignment), decision, day_of(decision))
     ):
-        raise NoLiveAssignment(signer=decision.signer_name)
+        day = day_of(decision).isoformat()
+        raise NoLiveAssignment(signer=decision.signer_name, variant="on_day", day=day)
 
 
 @dataclass(frozen=True)

@@ -66,12 +66,15 @@ class Wording:
     def say(self, language: Language, key: str, /, **facts: object) -> str:
         """The sentence under ``key``, filled with ``facts``.
 
-        A fact that is not given shows as its own name: a refusal must never fail to be said.
+        A fact that is not given shows as its own name: a refusal must never fail to be said. The
+        fact ``variant`` selects the more exact sentence ``variant.<key>.<variant>``, if there is one.
 
         Raises:
             KeyError: there is no such sentence; a defect, kept out by the tests.
         """
         sentence = self.sentences[language][key]
+        if "variant" in facts:
+            sentence = self.sentences[language].get(f"variant.{key}.{facts['variant']}", sentence)
         if "{" not in sentence:
             return sentence
         return self._speaker(language).vformat(sentence, (), facts)

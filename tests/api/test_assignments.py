@@ -1,11 +1,18 @@
-"""Assignments are the Chairman's alone."""
+"""The Chairman assigns signing authority, or his office enters it from his paper."""
 
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
+
+import pytest
 
 from suyton.domain.authority import Appointment, Role
+from suyton.domain.calendar import HANOI
+from suyton.domain.procedure import Act
 from suyton.domain.units.organisation import Province
 from suyton.persistence.accounts import Account
 from tests.api.callers import API, code, fresh_key, in_days, program
+from tests.e2e.page_reading import send
+from tests.e2e.signing_in import open_as
+from tests.support.plain_papers import pdf
 
 WANTED = {"signer_id": "pho-chu-tich", "valid_from": in_days(-1), "valid_to": in_days(30)}
 
@@ -48,20 +55,150 @@ async def test_programs_of_before_end_one_without_a_reason(without_engine):
     assert (await without_engine.delete(address, headers=headers)).json() == ended.json()
 
 
-async def test_the_office_enters_what_the_chairman_has_signed_on_paper(without_engine):
-    paper = {"number": "15/QĐ-UBND", "decided_on": in_days(-40)[:10]}
+async def paper_of(clerk, days, content="phân công"):
+    """Return the Chairman's decision, dated so many days from today, with its uploaded scan."""
+    scan = (await clerk.upload("quet.pdf", "assignment_scan", pdf(content))).json()
+    day = datetime.now(HANOI).date() + timedelta(days=days)
+    return {"number": "15/QĐ-UBND", "decided_on": str(day), "scan": scan}
+
+
+async def find(reader, id_):
+    return next(one for one in await reader.read_list("/assignments") if one["id"] == id_)
+
+
+def revoke_earlier(database, id_, days):
+    """Have the Chairman revoke it so many days ago."""
+    at = datetime.now(UTC) - timedelta(days=days)
+    act = Act("revoke", database.accounts.actor("chu-tich"), at, "Đi học")
+    database.accounts.revoke_assignment(id_, act)
+
+
+@pytest.fixture
+async def clerk(without_engine):
+    return await program(without_engine, "van-thu")
+
+
+async def test_the_office_enters_what_the_chairman_has_signed_on_paper(without_engine, clerk):
+    paper = await paper_of(clerk, -41)
     past = {"valid_from": in_days(-40), "valid_to": in_days(-10)}
     wanted = WANTED | past | {"paper": paper}
     for login in ("pho-chu-tich", "quan-tri", "ban-dan-toc"):
         person = await program(without_engine, login)
-        assert code(await person.act("/assignments", wanted)) == (403, "not_authorised"), login
-    clerk = await program(without_engine, "van-thu")
+        own = wanted | {"paper": await paper_of(person, -41)}
+        assert code(await person.act("/assignments", own)) == (403, "not_authorised"), login
     ahead = wanted | {"paper": paper | {"decided_on": in_days(3)[:10]}}
     assert code(await clerk.act("/assignments", ahead)) == (422, "day_ahead")
     await clerk.do("/assignments", wanted, 201)
     id_ = await clerk.open_case("/assignments", WANTED | {"paper": paper})
-    kept = await clerk.read_list("/assignments")
-    entered = next(one for one in kept if one["id"] == id_)
+    entered = await find(clerk, id_)
     assert (entered["chairman_id"], entered["paper"]["number"]) == ("chu-tich", "15/QĐ-UBND")
     standing = await program(without_engine, "so-noi-vu")
     await standing.do(f"/assignments/{id_}/revocation", {"reason": "Ghi nhầm người"})
+
+
+async def test_an_entry_needs_its_scan_a_vice_chairman_and_a_start_not_before_the_paper(
+    clerk, sqlite_database
+):
+    paper = await paper_of(clerk, -5)
+    # Even a clerk who is a vice-chairman too may not name herself.
+    signs = Appointment(Role.VICE_CHAIRMAN, "bac-kan", datetime(2020, 1, 1, tzinfo=UTC))
+    sqlite_database.accounts.appoint("van-thu", signs)
+    before = await clerk.read_list("/assignments")
+    for wrong, refusal in (
+        ({"paper": paper | {"scan": None}}, (422, "dossier_incomplete")),
+        ({"signer_id": "van-thu"}, (403, "own_assignment")),
+        ({"signer_id": "so-noi-vu"}, (422, "not_vice_chairman")),
+        ({"signer_id": "chu-tich"}, (422, "not_vice_chairman")),
+        ({"valid_from": in_days(-7)}, (422, "assignment_before_paper")),
+    ):
+        assert code(await clerk.act("/assignments", WANTED | {"paper": paper} | wrong)) == refusal
+    assert await clerk.read_list("/assignments") == before
+
+
+async def test_an_entry_starts_on_the_day_of_its_paper_by_default(without_engine, clerk):
+    paper, signer = await paper_of(clerk, -30), {"signer_id": "pho-chu-tich"}
+    receipt = await clerk.do_twice("/assignments", signer | {"paper": paper}, 201)
+    entered = await find(clerk, receipt["chain"].removeprefix("assignment:"))
+    start = datetime.fromisoformat(f"{paper['decided_on']}T00:00+07:00")
+    assert datetime.fromisoformat(entered["valid_from"]) == start
+    chairman = await program(without_engine, "chu-tich")
+    before = datetime.now(UTC)
+    receipt = await chairman.do_twice("/assignments", signer, 201)
+    given = await find(chairman, receipt["chain"].removeprefix("assignment:"))
+    assert datetime.fromisoformat(given["valid_from"]) >= before
+
+
+async def test_the_offices_form_starts_on_the_day_of_the_paper_too(without_engine, sqlite_database):
+    form = (await open_as(without_engine, "van-thu", "/assignments")).form("assign")
+    day = datetime.now(HANOI).date() - timedelta(days=30)
+    typed = {"signer": "bac-kan/pho-chu-tich", "number": "15/QĐ-UBND", "decided_on": str(day)}
+    sent = {**form.untouched, **typed}
+    assert (await without_engine.post(form.action, data=sent)).status_code == 422
+    scan = {"paper:assignment_scan": ("quet.pdf", pdf(), "application/pdf")}
+    assert (await without_engine.post(form.action, data=sent, files=scan)).status_code == 303
+    (entered,) = [one for one in sqlite_database.accounts.assignments("bac-kan") if one.paper]
+    assert entered.valid_from == datetime.fromisoformat(f"{day}T00:00+07:00")
+
+
+async def test_only_a_newer_paper_restores_what_the_chairman_revoked(clerk, sqlite_database):
+    signer, first = {"signer_id": "pho-chu-tich"}, await paper_of(clerk, -30)
+    id_ = await clerk.open_case("/assignments", signer | {"paper": first})
+    revoke_earlier(sqlite_database, id_, days=10)
+    newer = await paper_of(clerk, -9, "quyết định mới")
+    for paper in (
+        first,
+        await paper_of(clerk, -20, "quyết định khác"),
+        await paper_of(clerk, -10, "cùng ngày"),
+        newer | {"scan": first["scan"]},
+    ):
+        refused = await clerk.act("/assignments", signer | {"paper": paper})
+        assert code(refused) == (409, "assignment_revoked")
+    over_before = {"paper": await paper_of(clerk, -60, "đợt trước"), "valid_to": in_days(-40)}
+    await clerk.do("/assignments", signer | over_before, 201)
+    await clerk.do("/assignments", signer | {"paper": newer}, 201)
+
+
+async def test_the_office_may_enter_again_what_it_ended_itself(clerk):
+    wanted = WANTED | {"paper": await paper_of(clerk, -30)}
+    id_ = await clerk.open_case("/assignments", wanted)
+    await clerk.do(f"/assignments/{id_}/revocation", {"reason": "Sai ngày", "from_start": True})
+    await clerk.do("/assignments", wanted, 201)
+
+
+async def test_the_chairman_and_the_signer_are_notified_once_of_what_the_office_does(
+    without_engine, clerk
+):
+    given = await clerk.do_twice("/assignments", WANTED | {"paper": await paper_of(clerk, -5)}, 201)
+    id_ = given["chain"].removeprefix("assignment:")
+    await clerk.do_twice(f"/assignments/{id_}/revocation", {"reason": "Hết đợt công tác"})
+    both = ["assignment_ended", "assignment_entered"]
+    for login, codes in (("chu-tich", both), ("pho-chu-tich", both), ("ban-dan-toc", [])):
+        notices = await (await program(without_engine, login)).read_list("/notices")
+        assert [one["code"] for one in notices if one["subject"] == given["chain"]] == codes
+    page = await open_as(without_engine, "chu-tich", "/notices")
+    assert "Vi Thị Hoài An được phân công ký thay" in page.text
+    assert f"/assignments#{id_}" in page.links
+
+
+async def test_the_chairman_voids_a_false_entry_whose_period_is_over(without_engine, clerk):
+    wanted = {
+        "signer_id": "pho-chu-tich",
+        "valid_to": in_days(-1),
+        "paper": await paper_of(clerk, -5),
+    }
+    id_ = await clerk.open_case("/assignments", wanted)
+    page = await open_as(without_engine, "chu-tich", "/assignments")
+    (form,) = [one for one in page.forms if id_ in one.action]
+    voided = await send(without_engine, form, {"reason": "Tôi không ký", "from_start": "yes"})
+    assert voided.status_code == 303
+    without_engine.cookies.clear()
+    entered = await find(clerk, id_)
+    assert entered["valid_to"] == entered["valid_from"]
+    assert code(await clerk.act("/assignments", wanted)) == (409, "assignment_revoked")
+
+
+async def test_what_the_chairman_gave_himself_is_not_voided(without_engine):
+    chairman = await program(without_engine, "chu-tich")
+    address = f"/assignments/{await chairman.open_case('/assignments', WANTED)}/revocation"
+    voiding = {"reason": "Nhầm", "from_start": True}
+    assert code(await chairman.act(address, voiding)) == (409, "assignment_not_entered")

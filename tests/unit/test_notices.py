@@ -12,8 +12,9 @@ from temporalio import workflow
 
 from activities.register import RegisterActivities
 from api.schemas.examples import EXEMPLAR, MOVEMENT
-from suyton.domain.authority import PROCESS, Role
+from suyton.domain.authority import PROCESS, PaperAssignment, Role
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine, Turnout, Voter
+from suyton.domain.decision.assignment import ENDED, ENTERED, revoke_assignment
 from suyton.domain.decision.requests import REQUESTS as ON_DECISIONS
 from suyton.domain.errors import BallotKeyMissing, PaperUnreadable
 from suyton.domain.exemplar.exemplar import ExemplarAct, Uptake, UptakeStanding
@@ -26,6 +27,7 @@ from suyton.domain.procedure import Act, LastAct
 from suyton.domain.request import Request
 from suyton.domain.round.score_table import ScoreTable
 from suyton.domain.sitting.state import SittingStage
+from suyton.persistence import assignments
 from suyton.persistence.exemplars import list_notices, list_reminders
 from suyton.persistence.laid_drafts import make_return_notice
 from suyton.persistence.movements import invitations
@@ -35,6 +37,7 @@ from tests.unit.domain.cases import (
     NOW,
     OTHER_UNIT,
     UNIT,
+    assignment,
     bloc_round,
     decision,
     line,
@@ -177,6 +180,14 @@ def exemplar_notices():
         yield from list_notices(replace(step, entry=replace(step.entry, **told)))
 
 
+def assignment_notices():
+    entered = replace(assignment(), paper=PaperAssignment("15/QĐ-UBND", NOW.date()))
+    ended = revoke_assignment(entered, Act("k", someone(Role.RECORDS_CLERK), NOW, "Ghi nhầm"))
+    for tag in (ENTERED, ENDED):
+        step = replace(ended, entry=replace(ended.entry, tag=tag))
+        yield from assignments.list_notices(step, "Vi Thị Hoài An")
+
+
 def test_every_notice_says_a_whole_sentence(sent):
     async def all_of_them() -> None:
         every = (nomination_notices, decision_notices, round_notices, sitting_notices)
@@ -188,6 +199,7 @@ def test_every_notice_says_a_whole_sentence(sent):
         *invitations(MOVEMENT, [UNIT], NOW),
         make_return_notice(decision(), NOW),
         *exemplar_notices(),
+        *assignment_notices(),
     ]
     for notice in sent:
         for language in LANGUAGES:

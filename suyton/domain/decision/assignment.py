@@ -5,12 +5,14 @@ Only the Chairman may do either: the competence to decide is his alone
 that paper with its number, day and scan.
 """
 
-from dataclasses import replace
+from collections.abc import Iterable
+from dataclasses import dataclass, replace
+from datetime import date
 from enum import StrEnum
 
-from suyton.domain.authority import Assignment, PaperAssignment, Role
+from suyton.domain import errors
+from suyton.domain.authority import Actor, Assignment, PaperAssignment, Role
 from suyton.domain.calendar import HANOI, check_future
-from suyton.domain.errors import DayAhead, ReasonMissing
 from suyton.domain.procedure import Act, Permit, Procedure, Scopes, Step, make_entry, row
 
 
@@ -35,6 +37,8 @@ GIVEN, REVOKED = "chairman:assignment:given", "chairman:assignment:revoked"
 ENTERED, ENDED = "office:assignment:entered", "office:assignment:ended"
 """Those of his office, for what he has signed on paper."""
 _OFFICE = (Role.RECORDS_CLERK, Role.STANDING_OFFICER)
+SCAN = "assignment_scan"
+"""The kind of file that holds the Chairman's paper."""
 
 # fmt: off
 PROCEDURE: Procedure[AssignmentAct, AssignmentStage] = Procedure(
@@ -48,6 +52,14 @@ PROCEDURE: Procedure[AssignmentAct, AssignmentStage] = Procedure(
     binds=True,
 )
 # fmt: on
+
+
+@dataclass(frozen=True)
+class Revocation:
+    """An assignment that the Chairman himself has revoked, and the day on which he did."""
+
+    assignment: Assignment
+    revoked_on: date
 
 
 def chain_of(assignment_id: str) -> str:
@@ -79,25 +91,65 @@ def give_assignment(assignment: Assignment, act: Act) -> Step[Assignment]:
 
 
 def enter_assignment(
-    assignment: Assignment, paper: PaperAssignment, standing_body_id: str, act: Act
+    assignment: Assignment,
+    paper: PaperAssignment,
+    standing_body_id: str,
+    act: Act,
+    signer: Actor,
+    revocations: Iterable[Revocation],
 ) -> Step[Assignment]:
     """The office enters what the Chairman has signed on paper, if need be after it has ended.
+
+    ``signer`` is the person whom it names, and ``revocations`` are those of that person's authority.
 
     Raises:
         NotAuthorised: the actor is neither of the standing body nor the records clerk.
         ReasonMissing: the decision has no number.
         DayAhead: it bears a day that is yet to come.
+        DossierIncomplete: its scan is missing.
+        AssignmentBeforePaper: it would begin before the day of the paper.
         DeadlineInPast: it would end before it begins.
+        OwnAssignment: it names the person who enters it.
+        NotViceChairman: the signer is no vice-chairman during its period.
+        AssignmentRevoked: it would restore what the Chairman has revoked.
     """
     where = scopes(assignment, standing_body_id)
     permission = PROCEDURE.permit(_A.ENTER, _S.NEW, act.actor, where, act.at)
     if not paper.number.strip():
-        raise ReasonMissing(act=_A.ENTER.value)
+        raise errors.ReasonMissing(act=_A.ENTER.value)
     if paper.decided_on > act.at.astimezone(HANOI).date():
-        raise DayAhead(day=f"{paper.decided_on:%d/%m/%Y}")
+        raise errors.DayAhead(day=f"{paper.decided_on:%d/%m/%Y}")
+    if paper.scan is None:
+        raise errors.DossierIncomplete(missing=SCAN)
+    if assignment.valid_from.astimezone(HANOI).date() < paper.decided_on:
+        raise errors.AssignmentBeforePaper(day=paper.decided_on.isoformat())
     if assignment.valid_to is not None:
         check_future(assignment.valid_to, assignment.valid_from)
-    return _step(replace(assignment, paper=paper), permission, act, _S.NEW)
+    if signer.account_id == act.actor.account_id:
+        raise errors.OwnAssignment()
+    period = assignment.valid_from, assignment.valid_to
+    if not signer.holds_during(Role.VICE_CHAIRMAN, assignment.province_id, *period):
+        raise errors.NotViceChairman(signer=signer.name)
+    entered = replace(assignment, paper=paper)
+    for revocation in revocations:
+        if _restores(entered, paper, revocation):
+            day = revocation.revoked_on.isoformat()
+            raise errors.AssignmentRevoked(signer=signer.name, day=day)
+    return _step(entered, permission, act, _S.NEW)
+
+
+def _restores(entered: Assignment, paper: PaperAssignment, revocation: Revocation) -> bool:
+    """Tell whether an entry reaches past a revocation without a newer paper.
+
+    A paper names no hour, so one of the same day is not known to be newer. Neither is the scan of
+    the revoked paper under another date.
+    """
+    revoked = revocation.assignment
+    if entered.valid_to and revoked.valid_to and entered.valid_to <= revoked.valid_to:
+        return False
+    scan_before = revoked.paper.scan if revoked.paper else None
+    is_same_scan = bool(paper.scan and scan_before and paper.scan.sha256 == scan_before.sha256)
+    return is_same_scan or paper.decided_on <= revocation.revoked_on
 
 
 def is_ended_by_office(assignment: Assignment, act: Act) -> bool:
@@ -107,21 +159,28 @@ def is_ended_by_office(assignment: Assignment, act: Act) -> bool:
 
 
 def revoke_assignment(
-    assignment: Assignment, act: Act, standing_body_id: str = ""
+    assignment: Assignment, act: Act, standing_body_id: str = "", *, from_start: bool = False
 ) -> Step[Assignment]:
     """The Chairman ends the assignment now; or his office one that it has entered.
+
+    ``from_start`` voids an entry from paper for its whole period, even one that is over, so that no
+    decision can be dated into it.
 
     Raises:
         NotAuthorised: the actor may not.
         ReasonMissing: they do not say why.
         WrongStage: it has already ended.
+        AssignmentNotEntered: ``from_start`` is asked of one that the Chairman gave here.
     """
-    ended = assignment.valid_to is not None and assignment.valid_to <= act.at
+    ends_at = min(assignment.valid_from, act.at) if from_start else act.at
+    ended = assignment.valid_to is not None and assignment.valid_to <= ends_at
     stage = AssignmentStage.REVOKED if ended else AssignmentStage.GIVEN
     what = _A.END if is_ended_by_office(assignment, act) else _A.REVOKE
     where = scopes(assignment, standing_body_id)
     permission = PROCEDURE.permit(what, stage, act.actor, where, act.at, act.reason)
-    return _step(replace(assignment, valid_to=act.at), permission, act, stage)
+    if from_start and assignment.paper is None:
+        raise errors.AssignmentNotEntered()
+    return _step(replace(assignment, valid_to=ends_at), permission, act, stage)
 
 
 def _step(

@@ -1,11 +1,17 @@
 """The Chairman lends his signature, and takes it back."""
 
+from dataclasses import replace
+
 import pytest
 
-from suyton.domain.authority import Role
+from suyton.domain.authority import Appointment, Role
+from suyton.domain.calendar import HANOI
 from suyton.domain.decision.assignment import give_assignment, revoke_assignment
-from suyton.domain.errors import DeadlineInPast, NotAuthorised, WrongStage
-from tests.unit.domain.cases import DAY, NOW, act, assignment, someone
+from suyton.domain.decision.decision import signer_on
+from suyton.domain.decision.issue import sign_by_hand
+from suyton.domain.errors import DeadlineInPast, NoLiveAssignment, NotAuthorised, WrongStage
+from suyton.wording import Wording
+from tests.unit.domain.cases import DAY, HOUR, NOW, PROVINCE, act, assignment, decision, someone
 
 CHAIRMAN = someone(Role.CHAIRMAN)
 
@@ -57,3 +63,36 @@ def test_an_assignment_yet_to_begin_can_be_revoked_and_never_lives():
     coming = assignment(since=NOW + DAY, until=None)
     ended = revoke_assignment(coming, act(CHAIRMAN, "away")).state
     assert not any(ended.is_live(NOW + n * DAY) for n in range(5))
+
+
+TODAY = NOW.astimezone(HANOI).date()
+
+
+def said(refusal):
+    return Wording.load().say("vi", f"error.{refusal.value.code}", **refusal.value.facts)
+
+
+def test_a_chairman_who_was_not_in_office_on_the_day_is_not_called_unassigned():
+    newly = replace(CHAIRMAN, appointments=(Appointment(Role.CHAIRMAN, PROVINCE, NOW),))
+    assert signer_on(newly, PROVINCE, TODAY).role is Role.CHAIRMAN
+    with pytest.raises(NoLiveAssignment) as refusal:
+        signer_on(newly, PROVINCE, TODAY - DAY)
+    assert said(refusal).startswith(f"Ngày {TODAY - DAY:%d/%m/%Y}, {newly.name} không giữ vai trò")
+    assert "phân công" not in said(refusal)
+
+
+def test_who_left_office_during_the_day_may_have_signed_on_it():
+    left = someone(Role.CHAIRMAN, until=NOW)
+    assert signer_on(left, PROVINCE, TODAY).role is Role.CHAIRMAN
+    with pytest.raises(NoLiveAssignment):
+        signer_on(left, PROVINCE, TODAY + DAY)
+
+
+def test_an_assignment_revoked_before_it_began_does_not_cover_a_paper_of_that_day():
+    coming = assignment(since=NOW + HOUR, until=None)
+    vice = signer_on(someone(Role.VICE_CHAIRMAN, account_id=coming.signer_id), PROVINCE, TODAY)
+    assert sign_by_hand(decision(), vice, coming, TODAY).capacity == "for_the_chairman"
+    ended = revoke_assignment(coming, act(CHAIRMAN, "away")).state
+    with pytest.raises(NoLiveAssignment) as refusal:
+        sign_by_hand(decision(), vice, ended, TODAY)
+    assert said(refusal).startswith(f"Ngày {TODAY:%d/%m/%Y}, {vice.name} không có phân công")
