@@ -28,6 +28,7 @@ pytest_plugins = [
     "tests.fixtures.browser",
     "tests.fixtures.service",
     "tests.fixtures.tokens",
+    "tests.fixtures.itext",
     "tests.fixtures.logs",
     "tests.fixtures.made_once",
     "tests.fixtures.way_out",

@@ -150,10 +150,20 @@ class SigningActs:
         holder = seal_of(state.province_id)
         await self.check_ready(actor.account_id, holder, secret, now)
         if state.numbered_paper is None:
+            await run_in_threadpool(self.check_before_numbering, actor, state)
             state = await self._with_number(actor, key, state)
         wish = SigningWish(holder, SEAL, datetime.now(UTC))
         sealed = await run_in_threadpool(self._signed, state.numbered_paper, state, wish, secret)
         return await self.sealed_outside(actor, key, decision_id, sealed, publish)
+
+    def check_before_numbering(self, actor: Actor, state: Decision) -> None:
+        """Raise EarlierSignatureInvalid if the signature is no longer valid. The seal would then be
+        refused, and a numbered decision cannot be sent back."""
+        if state.stage is not DecisionStage.SIGNED or state.signed_paper is None:
+            return
+        Number(actor).permit(state, datetime.now(UTC))
+        with self._paperwork.store.open(state.signed_paper.sha256) as content:
+            self._paperwork.checker.examine(content.read()).check_signatures()
 
     async def _with_number(self, actor: Actor, key: str, state: Decision) -> Decision:
         """Numbered, and the number on its paper, also where that was cut off in between.

@@ -75,7 +75,7 @@ def is_blank(pdf: bytes, page: int, box: Box, besides: Box | None = None) -> boo
 
     if besides is not None:
         drawn.paste(255, dots(besides))
-    return min(drawn.crop(dots(box)).tobytes()) > NEARLY_WHITE
+    return min(drawn.crop(dots(box)).tobytes(), default=255) > NEARLY_WHITE
 
 
 @contextmanager

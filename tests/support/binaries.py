@@ -65,6 +65,20 @@ def lack_of_pdfsig() -> str:
     return "" if shutil.which("pdfsig") else "no pdfsig (Poppler) is installed here"
 
 
+ITEXT_JARS = tuple(
+    Path(f"/usr/share/java/{name}.jar") for name in ("itext5", "bcprov", "bcpkix", "bcutil")
+)
+"""Where Debian's libitext5-java, libbcprov-java and libbcpkix-java put them."""
+
+
+def lack_of_itext() -> str:
+    """Say why nothing can be signed with iText; empty when it can."""
+    if not (shutil.which("java") and shutil.which("javac")):
+        return "no JDK is installed here"
+    missing = [jar.name for jar in ITEXT_JARS if not jar.exists()]
+    return f"iText 5 is not installed here (no {', '.join(missing)})" if missing else ""
+
+
 def verapdf() -> str:
     """The program that looks whether a paper is what it claims; empty where there is none."""
     provided = Path(".venv/verapdf/bin/verapdf")

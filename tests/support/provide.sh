@@ -10,6 +10,8 @@ has_postgresql() {
 has_chromium() { command -v chromium-headless-shell || command -v chromium; } >/dev/null 2>&1
 has_softhsm() { command -v softhsm2-util >/dev/null 2>&1; }
 has_pdfsig() { command -v pdfsig >/dev/null 2>&1; }
+has_jdk() { command -v javac >/dev/null 2>&1; }
+has_itext() { (cd /usr/share/java && ls itext5.jar bcprov.jar bcpkix.jar bcutil.jar) >/dev/null 2>&1; }
 has_node() { command -v node >/dev/null 2>&1; }
 has_curl() { command -v curl >/dev/null 2>&1; }
 has_faketime() { ls /usr/lib/*/faketime/libfaketime.so.1 >/dev/null 2>&1; }
@@ -26,6 +28,8 @@ has_postgresql || lacking="$lacking postgresql"
 has_chromium || lacking="$lacking chromium-headless-shell"
 has_softhsm || lacking="$lacking softhsm2"
 has_pdfsig || lacking="$lacking poppler-utils"
+has_jdk || lacking="$lacking default-jdk-headless"
+has_itext || lacking="$lacking libitext5-java libbcprov-java libbcpkix-java"
 has_node || lacking="$lacking nodejs"
 has_curl || lacking="$lacking curl"
 has_faketime || lacking="$lacking libfaketime"

@@ -1,30 +1,82 @@
 """What may be added to a signed paper, and what else counts as a change."""
 
-from pyhanko.pdf_utils.reader import PdfFileReader
+from collections.abc import Iterable
+
+from pyhanko.pdf_utils.generic import DictionaryObject, IndirectObject
+from pyhanko.pdf_utils.reader import HistoricalResolver, PdfFileReader
 from pyhanko.sign.diff_analysis import (
     DEFAULT_DIFF_POLICY,
+    CatalogModificationRule,
     FormUpdatingRule,
     GenericFieldModificationRule,
     ModificationLevel,
+    ReferenceUpdate,
     SigFieldCreationRule,
     SigFieldModificationRule,
     StandardDiffPolicy,
     SuspiciousModification,
+    WhitelistRule,
 )
+from pyhanko.sign.diff_analysis.constants import ROOT_EXEMPT_STRICT_COMPARISON
 from pyhanko.sign.fields import FieldMDPSpec, MDPPerm, enumerate_sig_fields
 
-POLICY = StandardDiffPolicy(
-    DEFAULT_DIFF_POLICY.global_rules,
-    FormUpdatingRule(
-        [
-            SigFieldCreationRule(),
-            SigFieldModificationRule(),
-            # Number and date get a drawing of their own, so the old one never changes in its place.
-            # With its usual rule pyHanko takes one drawn before the seal for a change after it.
-            GenericFieldModificationRule(allow_in_place_appearance_stream_changes=False),
-        ]
-    ),
+_FORM_RULE = FormUpdatingRule(
+    [
+        # As Acrobat does: the seal may have a box of its own after a certifying signature.
+        SigFieldCreationRule(allow_new_visible_after_certify=True),
+        SigFieldModificationRule(),
+        # Number and date get a drawing of their own, so the old one never changes in its place.
+        # With its usual rule pyHanko takes one drawn before the seal for a change after it.
+        GenericFieldModificationRule(allow_in_place_appearance_stream_changes=False),
+    ]
 )
+
+
+class _UnusedNumberRule(WhitelistRule):
+    """Lets a revision mark as free only object numbers that were never used.
+
+    iText 5 does so with the number of its own cross-reference stream, which pyHanko would refuse.
+    """
+
+    def apply(self, old: HistoricalResolver, new: HistoricalResolver) -> Iterable[ReferenceUpdate]:
+        previous = new.reader.get_historical_resolver(new.revision - 1)
+        for freed in new.refs_freed_in_revision():
+            if not (old.is_ref_unassignable(freed) and previous.is_ref_unassignable(freed)):
+                raise SuspiciousModification(f"{freed} was deleted.")
+            yield ReferenceUpdate(freed)
+
+
+class _CertificationRule(CatalogModificationRule):
+    """Also lets the catalog gain ``/Perms`` with ``/DocMDP`` alone (ISO 32000-1, 12.8.4)."""
+
+    def __init__(self) -> None:
+        super().__init__(ROOT_EXEMPT_STRICT_COMPARISON | {"/Perms"})  # type: ignore[no-untyped-call]
+
+    def apply_qualified(
+        self, old: HistoricalResolver, new: HistoricalResolver
+    ) -> Iterable[tuple[ModificationLevel, ReferenceUpdate]]:
+        yield from super().apply_qualified(old, new)
+        if "/Perms" in old.root:
+            raise SuspiciousModification("The file is certified already.")
+        if "/Perms" not in new.root:
+            return
+        entry = new.root.raw_get("/Perms")
+        permissions = entry.get_object()
+        if not isinstance(permissions, DictionaryObject) or set(permissions) != {"/DocMDP"}:
+            raise SuspiciousModification("/Perms holds more than a certification.")
+        if isinstance(entry, IndirectObject) and old.is_ref_unassignable(entry.reference):
+            yield ModificationLevel.FORM_FILLING, ReferenceUpdate(entry.reference)
+
+
+def _make_policy(catalog_rule: CatalogModificationRule) -> StandardDiffPolicy:
+    usual = DEFAULT_DIFF_POLICY.global_rules
+    rules = [catalog_rule if isinstance(one, CatalogModificationRule) else one for one in usual]
+    freeing = _UnusedNumberRule().as_qualified(ModificationLevel.LTA_UPDATES)
+    return StandardDiffPolicy([freeing, *rules], _FORM_RULE, reject_object_freeing=False)
+
+
+POLICY = _make_policy(CatalogModificationRule())
+_CERTIFYING_POLICY = _make_policy(_CertificationRule())
 
 
 def only_adds(
@@ -33,16 +85,23 @@ def only_adds(
     fillable: set[str],
     locked: FieldMDPSpec | None = None,
     certified: MDPPerm | None = None,
+    *,
+    may_certify: bool = False,
 ) -> bool:
     """Whether only signatures, proofs of time and values of ``fillable`` follow a revision.
 
-    ``locked`` and ``certified`` are what the signature of that revision itself forbids.
+    ``locked`` and ``certified`` are what the signature of that revision itself forbids. DocMDP level 3
+    counts as level 2: a note could hide the text. ``may_certify`` is for a revision that nobody has
+    signed yet, since only a file's first signature may certify it.
     """
-    added = POLICY.review_file(reader, after_revision, field_mdp_spec=locked, doc_mdp=certified)
+    policy = _CERTIFYING_POLICY if may_certify else POLICY
+    added = policy.review_file(reader, after_revision, field_mdp_spec=locked)
     if isinstance(added, SuspiciousModification):
         return False
+    is_final = certified is MDPPerm.NO_CHANGES
+    allowed = ModificationLevel.LTA_UPDATES if is_final else ModificationLevel.FORM_FILLING
     signature_fields = {name for name, _, _ in enumerate_sig_fields(reader)}
     return (
-        added.modification_level <= ModificationLevel.FORM_FILLING
+        added.modification_level <= allowed
         and added.changed_form_fields <= fillable | signature_fields
     )

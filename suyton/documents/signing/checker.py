@@ -22,7 +22,7 @@ from suyton.documents.signing.number_fields import proof_in
 from suyton.documents.signing.one_added import the_one_added
 from suyton.documents.signing.trust import Trusted, TrustFolder
 from suyton.domain.decision.signing import Examination, SignatureFacts
-from suyton.domain.errors import DocumentAltered, DomainError, WrongCertificate
+from suyton.domain.errors import DocumentAltered, DomainError, WeakDigest, WrongCertificate
 
 MOST_SIGNATURES = 30
 """In a file that anybody sends in. Each costs up to a second of work; a paper has two."""
@@ -55,8 +55,7 @@ class PadesChecker:
             # Whatever a made-up file does to its reader, it is not the prepared one.
             _log.info("a file offered as signed cannot be read: %s", type(error).__name__)
             raise DocumentAltered() from None
-        if not (evidence.intact and evidence.valid and evidence.covers_file):
-            raise DocumentAltered()
+        _require_sound(evidence)
         # Bytes behind the last signature change nothing that is shown; but they are not the paper.
         if not file.is_whole():
             raise DocumentAltered()
@@ -66,6 +65,11 @@ class PadesChecker:
         _require_good(evidence, trusted, evidence.signed_at or now)
         if not evidence.stamped:
             _require_good(evidence, trusted, now)
+        # The public check has the last word: nothing is accepted in which it would find a fault.
+        found = self.examine(after)
+        if not found.whole or any(one.fault == DocumentAltered.code for one in found.signatures):
+            raise DocumentAltered()
+        found.check_signatures()
         return _facts(evidence, fault="")
 
     def examine(self, pdf: bytes) -> Examination:
@@ -91,9 +95,19 @@ class PadesChecker:
         except (PdfError, ValueError, TypeError, KeyError):
             return _unreadable(signature.field_name)
         fault = distrust = _distrust(evidence, trusted)
-        if not (evidence.intact and evidence.valid and evidence.covers_file):
-            fault = DocumentAltered.code
+        try:
+            _require_sound(evidence)
+        except DomainError as error:
+            fault = error.code
         return replace(_facts(evidence, distrust, fault=fault), sha256=file.sum_with(signature))
+
+
+def _require_sound(evidence: SignatureEvidence) -> None:
+    """Raise unless the signature proves this very file, whoever made it."""
+    if evidence.weak_digest:
+        raise WeakDigest(algorithm=evidence.weak_digest)
+    if not (evidence.intact and evidence.valid and evidence.covers_file):
+        raise DocumentAltered()
 
 
 def _distrust(evidence: SignatureEvidence, trusted: Trusted) -> str:
@@ -117,7 +131,7 @@ def _facts(evidence: SignatureEvidence, distrust: str = "", *, fault: str) -> Si
         subject=name_of(evidence.certificate.subject),
         fingerprint=fingerprint_of(evidence.certificate),
         intact=evidence.intact,
-        valid=evidence.valid,
+        valid=evidence.valid and not evidence.weak_digest,
         trusted=not distrust,
         covers_file=evidence.covers_file,
         signed_at=evidence.signed_at,

@@ -2,6 +2,7 @@
 
 import asyncio
 import hashlib
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime
 from io import BytesIO
@@ -28,6 +29,9 @@ from suyton.documents.signing.trust import Trusted
 _ANY_USE = KeyUsageConstraints(key_usage=set())
 """What a key may be used for is asked where the certificate is judged, not here."""
 
+_WEAK_DIGESTS = {"sha1": "SHA-1", "md5": "MD5", "md2": "MD2"}
+"""Two files with the same such digest can be made, so a signature over one proves neither."""
+
 
 @dataclass(frozen=True)
 class SignatureEvidence:
@@ -43,6 +47,8 @@ class SignatureEvidence:
     signed_at: datetime | None
     stamped: bool
     level: str
+    weak_digest: str = ""
+    """The name of the hash function with which the document was signed, if it is a broken one."""
 
 
 def proof_of(pdf: bytes) -> tuple[str, set[str]]:
@@ -97,6 +103,7 @@ class SignedFile:
             level=self._level(
                 signature, trusted, stamped=stamped_at is not None, proven=bool(crls)
             ),
+            weak_digest=_find_weak_digest(signature),
         )
 
     def _checked(
@@ -172,6 +179,16 @@ class SignedFile:
         except (SignatureValidationError, PdfError):
             return False
         return status.intact and status.valid and status.trusted and gap_is_sound(self.pdf, proof)
+
+
+def _find_weak_digest(signature: EmbeddedPdfSignature) -> str:
+    """Name a broken hash function between the document and the key; its certificates may use any."""
+    used = [signature.md_algorithm]
+    with suppress(ValueError):  # plain RSA names no hash function of its own
+        used.append(signature.signer_info["signature_algorithm"].hash_algo)
+    if signature.sig_object.get("/SubFilter") == "/adbe.pkcs7.sha1":
+        used.append("sha1")
+    return next((_WEAK_DIGESTS[one] for one in used if one in _WEAK_DIGESTS), "")
 
 
 def _stamp_of(signature: EmbeddedPdfSignature) -> datetime | None:

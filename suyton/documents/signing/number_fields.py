@@ -2,8 +2,8 @@
 
 ISO 32000-1, 12.7. A signature leaves what is filled into an open field of the form intact, so the
 number can be given after the signature and before the seal (docs/why/documents-and-signatures.md).
-Locks say the same to other readers: the person's leaves number, date and seal open, the seal's locks
-all.
+The seal's field locks all others. The person's locks none: any lock that spares only named fields
+would also forbid the field that a clerk's own software adds for the seal.
 """
 
 from pyhanko.pdf_utils.generic import (
@@ -60,10 +60,8 @@ SPOKEN = {
 }
 """What a screen reader says: the names that Decree 30, Annex I gives to these parts of a paper."""
 
-LOCKS = {
-    SIGNATURE: FieldMDPSpec(FieldMDPAction.EXCLUDE, [*FILLED_IN, SEAL]),
-    SEAL: FieldMDPSpec(FieldMDPAction.ALL),
-}
+LOCKS: dict[str, FieldMDPSpec | None] = {SIGNATURE: None, SEAL: FieldMDPSpec(FieldMDPAction.ALL)}
+"""The prepared signature fields, and what a signature in each of them locks."""
 
 
 class NumberFields:

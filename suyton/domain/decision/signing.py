@@ -183,7 +183,8 @@ class SignatureFacts:
     intact: bool
     """What was signed is unchanged (the digest agrees)."""
     valid: bool
-    """The signature is the certificate's own (the cryptography agrees)."""
+    """The signature is the certificate's own (the cryptography agrees), over a digest that is not
+    broken."""
     trusted: bool
     """The certificate leads to a root that is trusted here, and was valid and not revoked."""
     covers_file: bool
@@ -210,6 +211,12 @@ class Examination:
     """The last signature covers every byte of the file."""
     proof: str = ""
     """What the file itself says to prove that it stands in the transparency log; not yet believed."""
+
+    def check_signatures(self) -> None:
+        """Raise EarlierSignatureInvalid if a signature in the file has a fault."""
+        for one in self.signatures:
+            if one.fault:
+                raise errors.EarlierSignatureInvalid(subject=one.subject, cause=one.fault)
 
 
 @dataclass(frozen=True)

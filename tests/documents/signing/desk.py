@@ -5,14 +5,16 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import cached_property
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
+from pyhanko.sign.fields import FieldMDPAction, FieldMDPSpec
 
 from suyton.documents.rendering import Rendered, TypstRenderer
 from suyton.documents.signing.appearance import Appearances
 from suyton.documents.signing.checker import PadesChecker
 from suyton.documents.signing.keys import KeyRing
-from suyton.documents.signing.number_fields import NumberFields
+from suyton.documents.signing.number_fields import FILLED_IN, LOCKS, NumberFields
 from suyton.documents.signing.signer import PadesSigner
 from suyton.documents.signing.trust import TrustFolder
 from suyton.domain.decision.signing import SignatureFacts
@@ -34,6 +36,13 @@ FIELDS = NumberFields(APPEARANCES)
 
 def drawn() -> Rendered:
     return TypstRenderer(system_fonts=False).render(DocumentKind.DECISION, said(GRANT), AT)
+
+
+def lay_as_released() -> bytes:
+    """Lay the paper as version 1.0 did: the person's field locks every field that it does not name."""
+    lock = FieldMDPSpec(FieldMDPAction.EXCLUDE, [*FILLED_IN, SEAL])
+    with patch.dict(LOCKS, {SIGNATURE: lock}):
+        return FIELDS.lay(drawn())
 
 
 def refused(act: Callable[[], object]) -> str:

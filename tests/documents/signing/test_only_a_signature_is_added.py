@@ -39,7 +39,8 @@ def signed_outside(
     box: Box | None = None,
     subfilter: str = "adbe.pkcs7.detached",
     page: int = 1,
-    certify: bool = False,
+    certify: MDPPerm | None = None,
+    digest: str = "sha256",
 ) -> bytes:
     """As other software signs: its own metadata, its own stamp, an older kind of signature."""
     writer = IncrementalPdfFileWriter(BytesIO(pdf))
@@ -48,8 +49,9 @@ def signed_outside(
     metadata = PdfSignatureMetadata(
         field,
         subfilter=SigSeedSubFilter(f"/{subfilter}"),
-        certify=certify,
-        docmdp_permissions=MDPPerm.NO_CHANGES,
+        certify=certify is not None,
+        docmdp_permissions=certify or MDPPerm.NO_CHANGES,
+        md_algorithm=digest,
     )
     signer = PdfSigner(metadata, keys.key_in_file(desk.chairman.p12("x"), "x"))
     signed: bytes = asyncio.run(signer.async_sign_pdf(writer)).getvalue()
@@ -110,7 +112,7 @@ def test_a_box_that_could_hide_or_add_words_is_refused(desk, place):
 
 
 def test_a_signature_that_lets_no_number_follow_is_refused(desk):
-    locking = signed_outside(desk, desk.paper, "Signature1", certify=True)
+    locking = signed_outside(desk, desk.paper, "Signature1", certify=MDPPerm.NO_CHANGES)
     assert refused(lambda: desk.check(locking)) == "signature_locks"
 
 
