@@ -30,6 +30,7 @@ from api.live import BookWatcher, ChangeWatcher
 from api.portal_intake import PortalIntake
 from api.providers import Provider, read_providers
 from api.rendering import build_environment
+from api.revocations import RevocationRefresher
 from api.service_health import ServiceHealth
 from suyton.documents.configured import uploads_of
 from suyton.documents.drafts.docx_drafts import DocxDrafts
@@ -37,6 +38,8 @@ from suyton.documents.laid_files import LaidFiles
 from suyton.documents.offices import IssuingOffices
 from suyton.documents.rendering import TypstRenderer
 from suyton.documents.signing.apart import ConfinedExaminer
+from suyton.documents.signing.binding import CertificateBinder
+from suyton.documents.signing.trust import TrustFolder
 from suyton.documents.uploads.leafing import Leafing
 from suyton.documents.uploads.taking import Uploads
 from suyton.domain.documents import DocumentReference
@@ -116,8 +119,23 @@ class Parts:
         subscribed = SubscriptionStarter(database.subscriptions, client)
         nudges = relay.nudge, subscribed.nudge
         closing = Secrets(keys_of(settings))
+        laid = LaidFiles(paperwork.store, database.centres.laid_files).folder
+        trust = TrustFolder(settings.trust_dir, laid, database.revocations)
+        binder = CertificateBinder(trust, database.certificates, database.revocations)
+        refresher = RevocationRefresher(trust, database)
+        examiner = ConfinedExaminer(settings.trust_dir, laid, database.revocations)
         acts = Acts(
-            client, database, paperwork, rulebooks, sight, repairs, papers, *nudges, closing
+            client,
+            database,
+            paperwork,
+            rulebooks,
+            sight,
+            repairs,
+            papers,
+            *nudges,
+            closing,
+            binder,
+            refresher.nudge,
         )
         forgotten = ForgottenActs(database.records, client, repairs.bring_back)
         returner = DraftReturner(database.laid_drafts)
@@ -125,7 +143,6 @@ class Parts:
         changes = ChangeWatcher(database.watching)
         growth = BookWatcher(database.order)
         filed = PortalIntake(Access.of(settings), acts, database, uploads, wording)
-        laid = LaidFiles(paperwork.store, database.centres.laid_files).folder
         condition = ServiceHealth(settings, database, client, lambda: filed.waiting, laid)
         return cls(
             settings=settings,
@@ -133,7 +150,7 @@ class Parts:
             rulebooks=rulebooks,
             client=client,
             store=paperwork.store,
-            checks=PublicChecks(database, ConfinedExaminer(settings.trust_dir, laid)),
+            checks=PublicChecks(database, examiner),
             uploads=uploads,
             leafing=Leafing(paperwork.store),
             sight=sight,
@@ -147,6 +164,7 @@ class Parts:
             condition=condition,
             beside=(
                 *(relay, subscribed, forgotten, returner, departures, changes, growth, filed),
+                refresher,
                 condition,
             ),
             closing=closing,

@@ -19,9 +19,11 @@ from starlette.concurrency import run_in_threadpool
 from temporalio.client import Client
 
 from suyton.documents.laid_files import nothing_laid
+from suyton.documents.signing.binding import find_problem
 from suyton.documents.signing.certificates import is_by_known_authority
 from suyton.documents.signing.trust import Authority, TrustFolder
 from suyton.domain.decision.certificates import Certificate
+from suyton.domain.errors import CertificateExpired, CertificateUntrusted, DomainError
 from suyton.monitoring.metrics import TROUBLE
 from suyton.persistence.database import Database
 from suyton.settings import Settings
@@ -70,7 +72,7 @@ class ServiceHealth:
         self._database = database
         self._unreceived = unreceived
         self._client = client
-        self._trust = TrustFolder(settings.trust_dir, laid)
+        self._trust = TrustFolder(settings.trust_dir, laid, database.revocations)
         self._folders = tuple(_folders(settings))
         self._began_at = datetime.now(UTC)
         self._one_at_a_time = asyncio.Lock()
@@ -146,7 +148,11 @@ class ServiceHealth:
             for bound in self._database.certificates.all_bound(province.id)
             if bound.is_live(now)
         }
-        if unknown := [one for one in certificates.values() if not self.is_accepted(one)]:
+        problems = {one: self.find_problem(one) for one in certificates.values()}
+        # Expiry has its own trouble below.
+        if unknown := [
+            one for one, why in problems.items() if why and not isinstance(why, CertificateExpired)
+        ]:
             issuers = tuple(dict.fromkeys(one.issuer for one in unknown))
             yield Trouble("authority_unknown", {"count": len(unknown)}, issuers)
         ends = trusted.revocations_end()
@@ -176,11 +182,20 @@ class ServiceHealth:
             return ()
 
     def is_accepted(self, certificate: Certificate) -> bool:
-        """Whether the service accepts signatures by the authority of this certificate."""
-        try:
-            return is_by_known_authority(certificate, self._trust.now())
-        except (ValueError, OSError):
-            return False
+        """Whether the service accepts signatures with this bound certificate now."""
+        return self.find_problem(certificate) is None
+
+    def find_problem(self, certificate: Certificate) -> DomainError | None:
+        """Return the refusal that a signature with this bound certificate would get now."""
+        if file := self._database.certificates.file(certificate.fingerprint):
+            return find_problem(file, self._trust)
+        with suppress(ValueError, OSError):
+            if is_by_known_authority(certificate, self._trust.now()):
+                return None
+        subject, issuer = certificate.subject, certificate.issuer
+        return CertificateUntrusted(
+            subject=subject, issuer=issuer, cause="file_missing", authority=issuer
+        )
 
     def _portal(self) -> Iterator[Trouble]:
         """Dossiers that wait between here and the public-service portal."""

@@ -19,6 +19,9 @@ def word_facts(wording: Wording, language: Language, facts: Mapping[str, str]) -
     if vocabulary := _LISTED.get(facts.get("field", "")):
         codes = facts["allowed"].split(", ")
         said["allowed"] = ", ".join(wording.term(language, vocabulary, one) for one in codes)
+    if "issuer" in facts and "cause" not in facts:
+        # An earlier version's certificate_untrusted names no cause.
+        said |= {"cause": "unspecified", "authority": facts["issuer"]}
     if "findings" in facts:
         found = json.loads(facts["findings"])
         first = (finding_said(wording, language, one["code"], one["facts"]) for one in found[:1])

@@ -205,6 +205,8 @@ PROVINCES = (
               example={"day": "2026-06-12", "remark": ""}),
     Operation(of_province.DemandKeys, "/keys", "Choose the roles that need a passkey", "standing", ("office_unknown", "key_first"),
               {"keyed_roles": ["chairman", "vice_chairman", "records_clerk", "administrator"]}),
+    Operation(of_province.FetchRevocations, "/revocation-fetching", "Turn the fetching of revocation data on or off", "standing",
+              example={"is_fetching": True}),
     Operation(of_province.UsePicture, "/pictures", "Choose the picture of a signature or the seal", "standing",
               ("dossier_incomplete", "file_kind_refused", "unknown"),
               {"holder": "pho-chu-tich", "picture": {**PAPER, "media_type": "image/png"}}),

@@ -27,16 +27,23 @@ def list_certificates(desk: SignedIn) -> Response:
     if not province_id:
         raise HTTPException(404)
     bound = desk.parts.database.certificates.all_bound(province_id)
-    holders = holders_of(desk, province_id)
+    holders, condition = holders_of(desk, province_id), desk.parts.condition
+    is_fetching = desk.parts.papers.office_of.own(province_id).fetches_revocations
     return desk.page(
         "province/certificates.html",
         certificates=sorted(bound, key=lambda one: (one.unbound_at is not None, one.bound_at)),
         holders=holders,
         without=[name for holder, name in holders.items() if not _signs_on(desk, holder, bound)],
         untrusted={
-            one.certificate.fingerprint: one.certificate.issuer
+            one.certificate.fingerprint: desk.why_not(problem.code, problem.facts)
             for one in bound
-            if one.is_live(desk.now) and not desk.parts.condition.is_accepted(one.certificate)
+            if one.is_live(desk.now) and (problem := condition.find_problem(one.certificate))
+        },
+        without_file={
+            one.certificate.fingerprint
+            for one in bound
+            if is_fetching
+            and not desk.parts.database.certificates.file(one.certificate.fingerprint)
         },
         authorities=f"/provinces/{province_id}/authorities",
         ends_soon=desk.now + ENDS_SOON,

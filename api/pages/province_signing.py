@@ -25,10 +25,19 @@ from api.pages.provinces import check_own, open_acts, show_part
 from api.pages.sent_forms import answer_form
 from api.routing import page_router
 from suyton.domain.request import name_of
-from suyton.domain.units.centre import DropFile, EnterAuthority, OnCentre, ShiftPrint, UsePicture
+from suyton.domain.units.centre import (
+    DropFile,
+    EnterAuthority,
+    FetchRevocations,
+    OnCentre,
+    ShiftPrint,
+    UsePicture,
+)
 from suyton.domain.units.own_papers import PrintShift, place_of_picture
 
 router = page_router("/provinces")
+
+_ACTS = (FetchRevocations, UsePicture, DropFile)
 
 
 # --- whom and by what ----------------------------------------------------------------------------
@@ -39,28 +48,31 @@ def list_authorities(province_id: str, desk: SignedIn) -> Response:
     """Whose certificates are trusted until when, and the files that were handed in for signing."""
     check_own(desk, province_id)
     acts = open_acts(desk, province_id)
-    files = desk.parts.papers.office_of.own(province_id).files
+    own = desk.parts.papers.office_of.own(province_id)
     holders = holders_of(desk, province_id)
     pictured = {place_of_picture(one): name for one, name in holders.items()}
     named = [
         (place, desk.say("page.authorities.picture_of", name=pictured[place]))
         if place in pictured
         else (place, file.name or place)
-        for place, file in files.items()
+        for place, file in own.files.items()
     ]
     offers: Offers = {
+        FetchRevocations: Offer(defaults={"is_fetching": own.fetches_revocations}),
         UsePicture: Offer(
             {"holder": list(holders.items())}, papers=[FileField("signature_picture", needed=True)]
         ),
         DropFile: Offer({"place": named}),
     }
-    offered: list[type[OnCentre]] = [one for one in (UsePicture, DropFile) if one.act in acts]
+    offered: list[type[OnCentre]] = [one for one in _ACTS if one.act in acts]
     return show_part(
         desk,
         province_id,
         "authorities",
         authorities=desk.parts.condition.authorities(),
         files=named,
+        is_fetching=own.fetches_revocations,
+        sources=desk.parts.database.revocations.sources() if FetchRevocations.act in acts else (),
         enters=EnterAuthority.act in acts,
         forms=build_forms(desk, offered, offers),
     )
@@ -74,7 +86,7 @@ async def do_signing_act(province_id: str, name: str, desk: SignedIn) -> Respons
     again = partial(list_authorities, province_id, desk)
     if name != name_of(EnterAuthority):
         case = f"province:{province_id}"
-        return await do_act(desk, case, (UsePicture, DropFile), name, again, then=here)
+        return await do_act(desk, case, _ACTS, name, again, then=here)
 
     async def doing(form: Form) -> AnyReceipt:
         sent = form.needed_file("file")

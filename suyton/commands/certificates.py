@@ -1,17 +1,23 @@
 """``suyton certificate``: whose certificate is whose, entered by the province's administrator."""
 
 import argparse
+import asyncio
 import sys
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from datetime import UTC, datetime
+from pathlib import Path
 
+from suyton.documents.configured import store_of
+from suyton.documents.laid_files import LaidFiles
+from suyton.documents.signing.binding import CertificateBinder, find_problem
 from suyton.documents.signing.certificates import read_certificate
+from suyton.documents.signing.trust import TrustFolder
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.certificates import BoundCertificate, seal_of
 from suyton.domain.errors import DomainError, Unknown
 from suyton.persistence.database import Database
-from suyton.settings import RegisterSettings, SettingsFault
+from suyton.settings import RegisterSettings, SettingsFault, StoreSettings, name_of
 from suyton.wording import Wording
 
 
@@ -19,19 +25,29 @@ def certificate(asked: argparse.Namespace, environ: Mapping[str, str]) -> int:
     """Bind, end or list; the exit status."""
     try:
         with Database.connect(RegisterSettings.read(environ).database_url) as database:
-            said = _ACTIONS[asked.action](database, asked)
+            said = _ACTIONS[asked.action](database, asked, environ)
     except SettingsFault as fault:
         sys.stderr.write(f"{fault}\n")
         return 2
     except DomainError as refusal:
-        sentence = Wording.load().say("en", f"error.{refusal.code}", **refusal.facts)
-        sys.stderr.write(f"{sentence}\n")
+        sys.stderr.write(f"{_say(refusal)}\n")
         return 2
     sys.stdout.write("".join(f"{line}\n" for line in said))
     return 0
 
 
-def _bind(database: Database, asked: argparse.Namespace) -> list[str]:
+def _say(refusal: DomainError) -> str:
+    return Wording.load().say("en", f"error.{refusal.code}", **refusal.facts)
+
+
+def _open_trust(database: Database, environ: Mapping[str, str]) -> TrustFolder:
+    """Open the authorities that the service trusts. Raises SettingsFault without its settings."""
+    settings, folder = StoreSettings.read(environ), environ.get(name_of("trust_dir"))
+    laid = LaidFiles(store_of(settings), database.centres.laid_files).folder
+    return TrustFolder(Path(folder) if folder else None, laid, database.revocations)
+
+
+def _bind(database: Database, asked: argparse.Namespace, environ: Mapping[str, str]) -> list[str]:
     found = read_certificate(asked.file)
     now = datetime.now(UTC)
     actor = _person(database, asked.by)
@@ -41,13 +57,24 @@ def _bind(database: Database, asked: argparse.Namespace) -> list[str]:
     elif not holder.startswith("seal:"):
         holder = _person(database, holder).account_id
     bound = BoundCertificate(holder, asked.province, found, now)
-    database.certificates.bind(bound, actor, f"command:{found.fingerprint}", now)
-    return [
+    try:
+        trust, unchecked = _open_trust(database, environ), ""
+    except SettingsFault as fault:
+        trust, unchecked = TrustFolder(None), f"Its path was not validated. {fault}"
+    binder = CertificateBinder(trust, database.certificates, database.revocations)
+    content = asked.file.read_bytes()
+    asyncio.run(binder.bind(bound, content, actor, f"command:{found.fingerprint}"))
+    said = [
         f"{found.subject}: signs for {holder}, until {found.valid_to.astimezone(HANOI):%Y-%m-%d}."
     ]
+    if unchecked:
+        said.append(unchecked)
+    elif problem := find_problem(content, trust):
+        said.append(f"It cannot sign yet. {_say(problem)}")
+    return said
 
 
-def _unbind(database: Database, asked: argparse.Namespace) -> list[str]:
+def _unbind(database: Database, asked: argparse.Namespace, _: Mapping[str, str]) -> list[str]:
     actor = _person(database, asked.by)
     key = f"command:{asked.fingerprint}:unbound"
     now = datetime.now(UTC)
@@ -55,7 +82,7 @@ def _unbind(database: Database, asked: argparse.Namespace) -> list[str]:
     return [f"{asked.fingerprint}: signs no more. What it has signed stays signed."]
 
 
-def _list(database: Database, asked: argparse.Namespace) -> list[str]:
+def _list(database: Database, asked: argparse.Namespace, _: Mapping[str, str]) -> list[str]:
     return [
         f"{'in use' if one.unbound_at is None else 'ended '}  {one.holder}  "
         f"{one.certificate.subject}  until {one.certificate.valid_to.astimezone(HANOI):%Y-%m-%d}  "
@@ -64,7 +91,11 @@ def _list(database: Database, asked: argparse.Namespace) -> list[str]:
     ]
 
 
-_ACTIONS = {"bind": _bind, "unbind": _unbind, "list": _list}
+_ACTIONS: Mapping[str, Callable[[Database, argparse.Namespace, Mapping[str, str]], list[str]]] = {
+    "bind": _bind,
+    "unbind": _unbind,
+    "list": _list,
+}
 
 
 def _person(database: Database, named: str) -> Actor:

@@ -292,7 +292,11 @@ async def _api(settings: Settings, keys: PayloadKeys | None) -> int:
             settings,
             database=database,
             paperwork=paperwork_of(
-                settings, store_of(settings), database.centres.heading, database.centres.laid_files
+                settings,
+                store_of(settings),
+                database.centres.heading,
+                database.centres.laid_files,
+                database.revocations,
             ),
             rulebooks=rulebooks,
             client=client,

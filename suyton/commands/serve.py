@@ -117,7 +117,11 @@ async def _serve(wish: ServeOptions, instance: Instance) -> int:
         await prepare_namespace(client)
         settings = _settings(wish, instance, temporal, _overlay(demonstration))
         paperwork = paperwork_of(
-            settings, store, database.centres.heading, database.centres.laid_files
+            settings,
+            store,
+            database.centres.heading,
+            database.centres.laid_files,
+            database.revocations,
         )
         post, courier = OfficePost.of(settings, database), Webhooks.of(settings, database)
         worker = build_worker(client, database, paperwork, post, courier)

@@ -29,10 +29,12 @@ def give_keys(
     since = datetime.now(UTC) - timedelta(hours=1)
     administrator = accounts.actor(province.holder(Role.ADMINISTRATOR))
     for holder in holders:
-        found = read_certificate(certificate_file(keys, holder))
+        file = certificate_file(keys, holder)
+        found = read_certificate(file)
         certificates.bind(
             BoundCertificate(holder, province_id, found, since),
             administrator,
             f"demonstration:{found.fingerprint}",
             since,
+            file.read_bytes(),
         )

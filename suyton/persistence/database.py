@@ -27,6 +27,7 @@ from suyton.persistence.personal import Personal
 from suyton.persistence.portal import PortalBacklog
 from suyton.persistence.register import SqlRegister
 from suyton.persistence.register_queries import RegisterQueries
+from suyton.persistence.revocations import SqlRevocationStore
 from suyton.persistence.rulebooks import SqlRulebookArchive
 from suyton.persistence.signing import ReadPapers, SigningBatches, SqlCertificates
 from suyton.persistence.subject_records import SqlSubjectRecords
@@ -49,6 +50,7 @@ from suyton.ports import (
     RulebookArchive,
     SubjectRecords,
 )
+from suyton.ports.documents import RevocationStore
 from suyton.sealing.no_keys import NoKeys
 from suyton.transparency.witnesses import LogKeys
 
@@ -88,6 +90,7 @@ class Database:
         self.organisation: Organisation = Organisation(transactions)
         self.rulebooks: RulebookArchive = SqlRulebookArchive(transactions)
         self.certificates: Certificates = SqlCertificates(transactions)
+        self.revocations: RevocationStore = SqlRevocationStore(transactions)
         self.signing_batches: SigningBatches = SigningBatches(transactions)
         self.read_papers: ReadPapers = ReadPapers(transactions)
         self.laid_drafts: LaidDrafts = LaidDrafts(transactions)

@@ -44,6 +44,8 @@ from suyton.persistence.book import (
     find_receipt_by_key,
     insert_unless_there,
     lock_chain,
+    read_chain,
+    receipt_of,
 )
 from suyton.persistence.mapping import from_row, to_columns, to_row
 from suyton.persistence.tables.bodies import AssignmentRow, OwnPapersRow
@@ -54,6 +56,7 @@ from suyton.persistence.tables.cases import (
     NumberGivenRow,
 )
 from suyton.persistence.tables.signing import (
+    CertificateFileRow,
     CertificateRow,
     ReadPaperRow,
     SigningBatchItemRow,
@@ -279,7 +282,13 @@ def assignment_on(session: Session, decision: Decision, day: date) -> Assignment
 class SqlCertificates(Queries):
     """The Certificates port on SQLAlchemy."""
 
-    def bind(self, bound: BoundCertificate, actor: Actor, key: str, at: datetime) -> Receipt:
+    def file(self, fingerprint: str) -> bytes:
+        wanted = select(CertificateFileRow.content).filter_by(fingerprint=fingerprint)
+        return self._find(wanted) or b""
+
+    def bind(
+        self, bound: BoundCertificate, actor: Actor, key: str, at: datetime, file: bytes = b""
+    ) -> Receipt:
         fingerprint = bound.certificate.fingerprint
         chain = certificates.chain_of(fingerprint)
         act = Act(key, actor, at, asked=sum_of(bound.holder))
@@ -288,7 +297,12 @@ class SqlCertificates(Queries):
             if receipt := find_receipt_by_key(session, chain, certificates.BOUND, act):
                 return receipt
             step = certificates.bound_now(bound, act)
+            is_new_file = bool(file) and insert_unless_there(
+                session, CertificateFileRow, fingerprint=fingerprint, content=file
+            )
             if (stored := session.get(CertificateRow, fingerprint)) is not None:
+                if is_new_file and stored.holder == bound.holder and stored.unbound_at is None:
+                    return receipt_of(next(iter(read_chain(session, chain))))
                 raise CertificateTaken(subject=stored.subject, holder=stored.holder)
             session.add(_row_of(step.state))
             return append_entry(session, head, step.entry, NOBODY)

@@ -1,13 +1,18 @@
 """Certificates are the administrator's to bind and to end."""
 
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
+import pytest
 from cryptography.hazmat.primitives.serialization import Encoding
 
+from api.revocations import RevocationRefresher
 from suyton.demo import province
-from tests.api.callers import code, program
-from tests.support.pki import Authority, Issued
+from suyton.domain.decision.certificates import BoundCertificate
+from tests.api.callers import code, fresh_key, program
+from tests.fixtures.province import actor
+from tests.support.online_authority import online_authority
+from tests.support.pki import VALID_FROM, Authority, Issued, government_chain
 
 
 def _pem(issued: Issued) -> str:
@@ -54,3 +59,106 @@ async def test_only_the_administrator_binds_and_ends_a_certificate_each_once(wit
     assert code(await keeper.act(ending, {"reason": " "})) == (422, "reason_missing")
     await keeper.do(ending, why)
     assert code(await keeper.act(ending, why)) == (409, "wrong_stage")
+
+
+async def enter(keeper, *files):
+    for content in files:
+        answer = await keeper.client.post(
+            "/api/v1/certificates/authorities",
+            files={"file": ("ca.cer", content)},
+            headers=keeper.headers | {"Idempotency-Key": fresh_key()},
+        )
+        assert answer.status_code == 201, answer.text
+
+
+async def find_problem(keeper, issued):
+    listed = await keeper.read_list("/certificates")
+    (own,) = (one for one in listed if one["certificate"]["fingerprint"] == issued.fingerprint)
+    return own["problem"] and own["problem"]["facts"].get("cause", own["problem"]["code"])
+
+
+async def test_binding_names_what_is_missing_until_the_certificate_can_sign(keeper):
+    root, authority = government_chain()
+    issued = authority.issue("Người ký mới")
+    wanted = {"holder": "pho-chu-tich", "certificate": _pem(issued)}
+    problem = (await keeper.do("/certificates", wanted, 201, key="first"))["problem"]
+    assert problem["facts"]["cause"] == "issuer_unknown"
+    assert "“Co quan chung thuc so thu nghiem” issued it" in problem["detail"]
+    steps = {authority.own.der: "chain_incomplete", root.own.der: "list_missing"}
+    for file, cause in (steps | {authority.crl(): None}).items():
+        await enter(keeper, file)
+        assert await find_problem(keeper, issued) == cause
+
+    other = authority.issue("Người đã nghỉ")
+    for one in (issued, other):
+        authority.revoke(one, VALID_FROM)
+    await enter(keeper, authority.crl())
+    refused = await keeper.act("/certificates", wanted | {"certificate": _pem(other)})
+    assert code(refused) == (409, "certificate_revoked")
+    again = await keeper.do("/certificates", wanted, 201, key="first")
+    assert again["problem"]["code"] == "certificate_revoked"
+
+
+async def test_a_certificate_may_be_bound_before_it_is_valid_but_not_after(keeper):
+    authority, now = Authority.root("CA thử nghiệm"), datetime.now(UTC)
+    early = authority.issue("A", valid_from=now + timedelta(days=9))
+    late = authority.issue("B", valid_to=now - timedelta(days=9))
+    await keeper.do("/certificates", {"holder": "chu-tich", "certificate": _pem(early)}, 201)
+    refused = await keeper.act("/certificates", {"holder": "chu-tich", "certificate": _pem(late)})
+    assert code(refused) == (409, "certificate_expired")
+
+
+async def test_a_certificate_bound_without_its_file_gets_it_by_binding_again(
+    keeper, sqlite_database
+):
+    issued, now = Authority.root("CA thử nghiệm").issue("Người ký cũ"), datetime.now(UTC)
+    bound = BoundCertificate("chu-tich", "bac-kan", issued.described, now)
+    first = sqlite_database.certificates.bind(bound, actor("quan-tri"), "earlier", now)
+    assert await find_problem(keeper, issued) == "file_missing"
+    wanted = {"holder": "chu-tich", "certificate": _pem(issued)}
+    taken = await keeper.act("/certificates", wanted | {"holder": "pho-chu-tich"})
+    assert code(taken) == (409, "certificate_taken")
+    assert (await keeper.do("/certificates", wanted, 201))["hash"] == first.hash
+    assert await find_problem(keeper, issued) == "issuer_unknown"
+
+
+@pytest.fixture
+def refresher(without_engine):
+    """The application's own background task, which this test client does not start."""
+    running = without_engine._transport.app.state.parts.beside
+    return next(one for one in running if isinstance(one, RevocationRefresher))
+
+
+async def test_revocations_are_fetched_only_while_the_administrator_has_it_on(
+    keeper, office, refresher
+):
+    switch, status = "/provinces/bac-kan/revocation-fetching", "/certificates/revocation-fetching"
+    assert code(await office.act(switch, {"is_fetching": True})) == (403, "not_authorised")
+    assert (await office.ask(status)).status_code == 404
+    with online_authority() as online:
+        issued = online.issue("Người ký mới")
+        await enter(keeper, online.authority.own.der)
+        await keeper.do("/certificates", {"holder": "chu-tich", "certificate": _pem(issued)}, 201)
+        await refresher.take_turn()
+        assert await keeper.read(status) == {"is_fetching": False, "sources": []}
+        assert (online.asked, await find_problem(keeper, issued)) == ([], "list_missing")
+
+        receipt = await keeper.do_twice(switch, {"is_fetching": True})
+        assert receipt["tag"] == "administrator:revocations:set"
+        for _ in range(2):  # the second finds nothing due
+            await refresher.take_turn()
+        sources = (await keeper.read(status))["sources"]
+        assert [(one["kind"], one["failure"]) for one in sources] == [("crl", None), ("ocsp", None)]
+        assert await find_problem(keeper, issued) is None
+        revoked = online.issue("Người đã nghỉ")
+        online.authority.revoke(revoked, VALID_FROM)
+        wanted = {"holder": "chu-tich", "certificate": _pem(revoked)}
+        assert code(await office.act("/certificates", wanted)) == (403, "not_authorised")
+        assert len(online.asked) == 2
+        assert code(await keeper.act("/certificates", wanted)) == (409, "certificate_revoked")
+
+        for is_fetching, asked in ((True, ["/crl", "/ocsp"]), (False, [])):
+            online.asked.clear()
+            await keeper.do(switch, {"is_fetching": is_fetching})
+            await refresher.take_turn()
+            assert sorted(online.asked) == asked

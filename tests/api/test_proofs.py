@@ -105,7 +105,7 @@ def page_of(operation: Operation) -> str:
     name = name_of(operation.request)
     if name in {"set_rule", "take_back_rule", "set_day", "take_back_day"}:
         return f"/rules/acts/{name}"
-    if name in {"use_picture", "drop_file"}:
+    if name in {"use_picture", "drop_file", "fetch_revocations"}:
         return f"/provinces/bac-kan/authorities/acts/{name}"
     if name == "shift_print":
         return f"/provinces/bac-kan/print/acts/{name}"

@@ -4,6 +4,7 @@ import httpx
 
 from tests.e2e.page_reading import open_page
 from tests.e2e.signing_in import open_as, sign_in
+from tests.support.online_authority import online_authority
 from tests.support.pki import Authority
 from tests.support.plain_papers import SECRET, bind_plain, signed_by
 
@@ -26,10 +27,11 @@ async def test_a_signers_certificate_is_bound_from_its_file_and_ended(visitor):
 
     page = await open_page(visitor, "/certificates")
     assert "Phó Chủ tịch mới" in page.text
-    assert "Chưa có các nơi cấp dưới đây" in page.text
+    assert "nơi cấp “CA thử nghiệm” chưa có trong hệ thống" in page.text
     assert "Chưa ký được" in page.text
-    await enters(visitor, "ca.crl", authority.crl())
     await enters(visitor, "ca.cer", authority.own.der)
+    assert "chưa có danh sách thu hồi hay" in (await open_page(visitor, "/certificates")).text
+    await enters(visitor, "ca.crl", authority.crl())
     trusted = (await visitor.get(AUTHORITIES)).text
     assert "CA thử nghiệm" in trusted
     page = await open_page(visitor, "/certificates")
@@ -76,6 +78,34 @@ async def enters(visitor: httpx.AsyncClient, name: str, content: bytes) -> None:
     assert f"Tệp {name} không phải chứng thư của nơi cấp" in refused.text
     done = await visitor.post(form.action, data=form.fields, files={"file": (name, content)})
     assert done.status_code == 303, done.text
+
+
+async def test_a_certificate_that_can_never_sign_is_refused_with_its_cause(visitor):
+    authority = Authority.root("CA cũ", "md5")
+    form = (await open_as(visitor, "quan-tri", "/certificates")).form("bind")
+    await enters(visitor, "ca.cer", authority.own.der)
+    file = {"certificate": ("a.cer", authority.issue("Phó Chủ tịch mới").der)}
+    refused = await visitor.post(form.action, data=form.fields | {"holder": "chu-tich"}, files=file)
+    assert refused.status_code == 409
+    assert "nơi cấp “CA cũ” đã ký bằng thuật toán yếu" in refused.text
+
+
+async def test_the_administrator_turns_online_revocation_on_and_sees_each_source(visitor):
+    page = await open_as(visitor, "quan-tri", AUTHORITIES)
+    assert "Đang tắt." in page.text
+    form = page.form("fetch_revocations")
+    done = await visitor.post(form.action, data=form.fields | {"is_fetching": "yes"})
+    assert done.status_code == 303, done.text
+    with online_authority() as online:
+        online.replies["/crl"] = 404, b""
+        await enters(visitor, "ca.cer", online.authority.own.der)
+        form = (await open_page(visitor, "/certificates")).form("bind")
+        file = {"certificate": ("a.cer", online.issue("Phó Chủ tịch mới").der)}
+        await visitor.post(form.action, data=form.fields | {"holder": "chu-tich"}, files=file)
+        page = await open_page(visitor, AUTHORITIES)
+    assert "Máy chủ trả về mã HTTP 404." in page.text
+    assert "OCSP cho Phó Chủ tịch mới" in page.text
+    assert "Xác nhận OCSP đến" in page.text
 
 
 async def test_nobody_else_finds_the_page(visitor):

@@ -7,7 +7,7 @@
 """
 
 import hashlib
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
@@ -120,6 +120,7 @@ class Authority:
         is_ca: bool = False,
         stamps_time: bool = False,
         host: str = "",
+        extensions: Sequence[x509.ExtensionType] = (),
     ) -> Issued:
         key = new_key(kind)
         certificate = _certificate(
@@ -132,6 +133,7 @@ class Authority:
             valid=(valid_from, valid_to),
             host=host,
             digest=self.digest,
+            extensions=extensions,
         )
         return Issued(certificate, key, (self.own.certificate, *self.own.chain))
 
@@ -141,13 +143,10 @@ class Authority:
 
     def crl(self, made_at: datetime = VALID_FROM, until: datetime = VALID_TO) -> bytes:
         """The list of revocations, DER."""
+        entries = [x509.RevokedCertificateBuilder(*one).build() for one in self.revoked.items()]
         builder = x509.CertificateRevocationListBuilder(
-            self.own.certificate.subject, last_update=made_at, next_update=until
+            self.own.certificate.subject, made_at, until, revoked_certificates=entries
         )
-        for serial, at in self.revoked.items():
-            builder = builder.add_revoked_certificate(
-                x509.RevokedCertificateBuilder(serial, revocation_date=at).build()
-            )
         der = (
             builder.add_extension(x509.CRLNumber(len(self.revoked) + 1), critical=False)
             .sign(self.own.key, hashes.SHA256())
@@ -203,6 +202,7 @@ def _certificate(
     valid: tuple[datetime, datetime] = (VALID_FROM - timedelta(days=1), VALID_TO),
     host: str = "",
     digest: str = "sha256",
+    extensions: Sequence[x509.ExtensionType] = (),
 ) -> x509.Certificate:
     builder = (
         x509.CertificateBuilder(issuer, subject, key.public_key(), x509.random_serial_number())
@@ -235,10 +235,23 @@ def _certificate(
     if host:
         names = x509.SubjectAlternativeName([x509.DNSName(host)])
         builder = builder.add_extension(names, critical=False)
+    for extension in extensions:
+        builder = builder.add_extension(extension, critical=False)
     der = builder.sign(signing_key, hashes.SHA256()).public_bytes(Encoding.DER)
     return x509.load_der_x509_certificate(
         _sign_again(asn1_x509.Certificate.load(der), signing_key, digest)
     )
+
+
+def altered(issued: Issued, signer: Authority | None = None, **fields) -> Issued:
+    """Change fields of a certificate. Without a ``signer`` its signature no longer matches."""
+    found = asn1_x509.Certificate.load(issued.der)
+    for name, value in fields.items():
+        found["tbs_certificate"][name] = value
+    if signer:
+        content = found["tbs_certificate"].dump()
+        found["signature_value"] = signer.own.key.sign(content, ec.ECDSA(hashes.SHA256()))
+    return Issued(x509.load_der_x509_certificate(found.dump()), issued.key, issued.chain)
 
 
 def _sign_again(signed, key: Key, digest: str) -> bytes:

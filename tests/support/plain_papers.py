@@ -138,7 +138,12 @@ def _trouble(kind: type[Exception], certificate: Certificate) -> Exception:
         )
     if kind is CertificateRevoked:
         return CertificateRevoked(subject=subject, revoked_at=certificate.valid_from.isoformat())
-    return CertificateUntrusted(subject=subject, issuer=certificate.issuer)
+    return CertificateUntrusted(
+        subject=subject,
+        issuer=certificate.issuer,
+        cause="issuer_unknown",
+        authority=certificate.issuer,
+    )
 
 
 class HeldFiles:

@@ -9,6 +9,7 @@ from suyton.__main__ import run
 from suyton.demo import province
 from suyton.demo.keys import certificate_file, make_demonstration
 from suyton.persistence.database import Database
+from tests.support.pki import VALID_FROM, Authority, lay_trust
 
 WHO = ["--by", "quan-tri"]
 WHERE = ["--province", "bac-kan"]
@@ -43,6 +44,28 @@ def test_a_certificate_is_bound_listed_and_ended(file, capsys):
 def test_the_seal_is_bound_to_the_office(file, capsys):
     assert run(["certificate", "bind", "seal", str(file), *WHERE, *WHO]) == 0
     assert "seal:bac-kan" in capsys.readouterr().out
+
+
+def test_binding_names_why_a_certificate_cannot_sign(file, tmp_path, monkeypatch, capsys):
+    authority = Authority.root("CA mới")
+    waiting, revoked, good = (authority.issue(name) for name in "ABC")
+    authority.revoke(revoked, VALID_FROM)
+
+    def bind(issued):
+        file.write_bytes(issued.pem)
+        status = run(["certificate", "bind", "seal", str(file), *WHERE, *WHO])
+        return status, "".join(capsys.readouterr())
+
+    assert "not validated. SUYTON_STORE_DIR is missing" in bind(waiting)[1]
+    monkeypatch.setenv("SUYTON_STORE_DIR", str(tmp_path / "documents"))
+    status, said = bind(waiting)
+    assert status == 0
+    assert "“CA mới” issued it and has not been added" in said
+    monkeypatch.setenv("SUYTON_TRUST_DIR", str(lay_trust(tmp_path / "new", authority)))
+    status, said = bind(revoked)
+    assert (status, "was revoked on" in said) == (2, True)
+    status, said = bind(good)
+    assert (status, len(said.splitlines())) == (0, 1)
 
 
 @pytest.mark.parametrize(

@@ -1,8 +1,10 @@
 """Whether a certificate may sign: valid, not revoked, and by an authority trusted here."""
 
 import asyncio
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
 from datetime import UTC, datetime
+from itertools import pairwise
 from pathlib import Path
 
 from asn1crypto import crl, pem, x509
@@ -13,10 +15,13 @@ from cryptography.hazmat.primitives.asymmetric.rsa import RSAPublicKey
 from cryptography.hazmat.primitives.hashes import SHA256
 from cryptography.hazmat.primitives.serialization import load_der_public_key
 from cryptography.x509 import load_der_x509_certificate
-from pyhanko_certvalidator import CertificateValidator
-from pyhanko_certvalidator.errors import PathBuildingError, RevokedError, ValidationError
+from pyhanko_certvalidator.errors import PathBuildingError, ValidationError
+from pyhanko_certvalidator.path import ValidationPath
+from pyhanko_certvalidator.validate import async_validate_path
 
-from suyton.documents.signing.trust import Trusted
+from suyton.documents.signing.revocation import require_unrevoked
+from suyton.documents.signing.trust import ALGORITHMS, SignatureVerifier, Trusted
+from suyton.documents.signing.trust import name_of as name_of
 from suyton.domain.decision.certificates import Certificate
 from suyton.domain.errors import (
     CertificateExpired,
@@ -70,10 +75,21 @@ def fingerprint_of(found: x509.Certificate) -> str:
     return str(found.sha256.hex())
 
 
-def name_of(name: x509.Name) -> str:
-    """What people call a subject or an issuer: its common name, or all of it."""
-    common = name.native.get("common_name")
-    return common if isinstance(common, str) else str(name.human_friendly)
+def load_certificates(content: bytes) -> list[x509.Certificate]:
+    """Load the certificates of a file that :func:`certificate_in` accepts, skipping anything else."""
+    blocks = pem.unarmor(content, multiple=True) if pem.detect(content) else [("", "", content)]
+    found = []
+    with suppress(ValueError, TypeError):
+        for _, _, der in blocks:
+            certificate = x509.Certificate.load(der, strict=True)
+            describe_certificate(certificate)  # a broken one fails here, not during validation
+            found.append(certificate)
+    return found
+
+
+def dump_certificates(certificates: Iterable[x509.Certificate]) -> bytes:
+    """Write certificates as one PEM file."""
+    return b"".join(pem.armor("CERTIFICATE", one.dump()) for one in certificates)
 
 
 def require_good(
@@ -91,30 +107,109 @@ def require_good(
     Raises:
         CertificateExpired, CertificateRevoked, CertificateUntrusted.
     """
-    subject, issuer = name_of(found.subject), name_of(found.issuer)
     valid_from, valid_to = found.not_valid_before, found.not_valid_after
     if not valid_from <= at <= valid_to:
         raise CertificateExpired(
-            subject=subject, valid_from=valid_from.isoformat(), valid_to=valid_to.isoformat()
+            subject=name_of(found.subject),
+            valid_from=valid_from.isoformat(),
+            valid_to=valid_to.isoformat(),
         )
     usage = found.key_usage_value
     if usage is not None and not usage.native & set(SIGNS):
-        raise CertificateUntrusted(subject=subject, issuer=issuer)
-    context = trusted.context(at, others, crls)
-    validator = CertificateValidator(found, validation_context=context)
+        raise make_untrusted(found, "key_usage", found.issuer)
+    asyncio.run(_require_unrevoked_path(found, trusted, at, tuple(others), tuple(crls)))
+
+
+async def _require_unrevoked_path(
+    found: x509.Certificate,
+    trusted: Trusted,
+    at: datetime,
+    others: Sequence[x509.Certificate],
+    crls: Sequence[crl.CertificateList],
+) -> None:
+    *alternatives, last = await find_paths(found, trusted, at, others)
+    for path in alternatives:
+        with suppress(CertificateRevoked, CertificateUntrusted):
+            return await require_unrevoked(path, trusted, at, others, crls)
+    return await require_unrevoked(last, trusted, at, others, crls)
+
+
+async def find_paths(
+    found: x509.Certificate, trusted: Trusted, at: datetime, others: Sequence[x509.Certificate]
+) -> list[ValidationPath]:
+    """Find the valid paths to a trusted root, without checking revocation.
+
+    Raises:
+        CertificateUntrusted: there is none; its ``cause`` says why.
+    """
+    context = trusted.context(at, others)
     try:
-        asyncio.run(validator.async_validate_path())
-    except RevokedError as error:
-        raise CertificateRevoked(
-            subject=subject, revoked_at=error.revocation_dt.isoformat()
-        ) from None
-    except (PathBuildingError, ValidationError):
-        raise CertificateUntrusted(subject=subject, issuer=issuer) from None
+        paths = await context.path_builder.async_build_paths(found)
+    except PathBuildingError:
+        paths = []
+    valid, refusals = [], []
+    for path in paths:
+        try:
+            _require_sound_links(path, at)
+            await async_validate_path(context, path)
+        except CertificateUntrusted as refusal:
+            refusals.append(refusal)
+        except ValidationError:
+            refusals.append(make_untrusted(found, "path_invalid", found.issuer))
+        else:
+            valid.append(path)
+    if not valid:
+        raise refusals[0] if refusals else _explain_missing_path(found, trusted, others)
+    return valid
+
+
+def _require_sound_links(path: ValidationPath, at: datetime) -> None:
+    """Raise for the usual faults by name; pyHanko tells some apart only in its messages."""
+    chain = list(path.iter_certs(include_root=True))
+    for issuer, issued in pairwise(chain):
+        algorithm, key = issued["signature_algorithm"], issuer.public_key
+        if not ALGORITHMS.signature_algorithm_allowed(algorithm, at, key):
+            raise make_untrusted(chain[-1], "weak_algorithm", issuer.subject)
+        try:
+            signed = issued["tbs_certificate"].dump()
+            SignatureVerifier().validate_signature(issued.signature, signed, key, algorithm)
+        except (InvalidSignature, ValueError):
+            raise make_untrusted(chain[-1], "bad_signature", issuer.subject) from None
+        if not issuer.not_valid_before <= at <= issuer.not_valid_after:
+            raise make_untrusted(chain[-1], "authority_expired", issuer.subject)
+
+
+def _explain_missing_path(
+    found: x509.Certificate, trusted: Trusted, others: Sequence[x509.Certificate]
+) -> CertificateUntrusted:
+    """Follow the issuers by name, up to the first one that is missing."""
+    known = {one.subject.hashable: one for one in (*others, *trusted.intermediates)}
+    roots = {one.subject.hashable for one in trusted.roots}
+    last = found
+    while last.issuer.hashable not in roots:
+        above = known.pop(last.issuer.hashable, None)
+        if above is None:
+            cause = "issuer_unknown" if last.issuer == found.issuer else "chain_incomplete"
+            return make_untrusted(found, cause, last.issuer)
+        last = above
+    return make_untrusted(found, "other_key", found.issuer)
+
+
+def make_untrusted(
+    found: x509.Certificate, cause: str, authority: x509.Name
+) -> CertificateUntrusted:
+    """Build the refusal of a certificate, naming the cause and the authority that it concerns."""
+    return CertificateUntrusted(
+        subject=name_of(found.subject),
+        issuer=name_of(found.issuer),
+        cause=cause,
+        authority=name_of(authority),
+    )
 
 
 def is_by_known_authority(certificate: Certificate, trusted: Trusted) -> bool:
     """Whether signatures by it can be accepted here: its authority is trusted, and says what it has
-    revoked. Asked by name, before anything is signed."""
+    revoked. Asked by name, for a certificate that was bound before its file was stored."""
     listing = {one.issuer.human_friendly for one in trusted.crls}
     return certificate.issuer in {
         _write_name(one, "subject")

@@ -14,6 +14,7 @@ from suyton.documents.signing.keys import KeyRing
 from suyton.documents.signing.number_fields import NumberFields
 from suyton.documents.signing.signer import Level, PadesSigner
 from suyton.documents.signing.trust import TrustFolder
+from suyton.ports.documents import RevocationStore
 from suyton.settings import Settings, SettingsFault
 
 TSA_PATIENCE_SECONDS = 10
@@ -30,7 +31,9 @@ class SigningAdapters:
 
 
 def signing_of(
-    settings: Settings, laid: Callable[[], Path | None] = nothing_laid
+    settings: Settings,
+    laid: Callable[[], Path | None] = nothing_laid,
+    fetched: RevocationStore | None = None,
 ) -> SigningAdapters:
     """The adapters of one process. A worker uses fields and checker; only the API has keys. ``laid``
     gives the folder of what was handed in on a page.
@@ -44,7 +47,7 @@ def signing_of(
             f"SUYTON_TSA_URL is missing: signatures of level {level} need a time-stamp authority. "
             "Set it to its address, or SUYTON_PADES_LEVEL to b-b."
         )
-    trust = TrustFolder(settings.trust_dir, laid)
+    trust = TrustFolder(settings.trust_dir, laid, fetched)
     try:
         TrustFolder(settings.trust_dir).now()  # the register may still be away
     except (ValueError, OSError) as fault:

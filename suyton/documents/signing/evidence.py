@@ -19,11 +19,12 @@ from pyhanko.sign.validation.dss import DocumentSecurityStore
 from pyhanko.sign.validation.errors import SignatureValidationError
 from pyhanko.sign.validation.generic_cms import extract_tst_data_iter
 from pyhanko.sign.validation.settings import KeyUsageConstraints
-from pyhanko.sign.validation.status import SignatureCoverageLevel
+from pyhanko.sign.validation.status import SignatureCoverageLevel, SignatureStatus
 
 from suyton.documents.signing.allowed_additions import only_adds
 from suyton.documents.signing.contents import gap_is_sound
 from suyton.documents.signing.number_fields import FILLED_IN, proof_in
+from suyton.documents.signing.revocation import is_unrevoked
 from suyton.documents.signing.trust import Trusted
 
 _ANY_USE = KeyUsageConstraints(key_usage=set())
@@ -113,7 +114,7 @@ class SignedFile:
         at = _stamp_of(signature) or signature.self_reported_timestamp
         if at is None:
             return False, False, None
-        context = trusted.context(at, signature.other_embedded_certs, self._crls())
+        context = trusted.context(at, signature.other_embedded_certs)
         try:
             status = asyncio.run(
                 async_validate_pdf_signature(
@@ -123,7 +124,7 @@ class SignedFile:
         except (SignatureValidationError, PdfError):
             return False, False, None
         stamp = status.timestamp_validity
-        attested = stamp is not None and stamp.valid and stamp.intact and stamp.trusted
+        attested = stamp is not None and self._is_good(stamp, trusted, at)
         return status.intact, status.valid, stamp.timestamp if stamp and attested else None
 
     def _covers(self, signature: EmbeddedPdfSignature) -> bool:
@@ -173,12 +174,19 @@ class SignedFile:
         """Whether a time stamp over the whole file is sound and by a trusted authority."""
         content = proof.signed_data["encap_content_info"]["content"]
         at = content.parsed["gen_time"].native
-        context = trusted.context(at, proof.other_embedded_certs, self._crls())
+        context = trusted.context(at, proof.other_embedded_certs)
         try:
             status = asyncio.run(async_validate_pdf_timestamp(proof, context, skip_diff=True))
         except (SignatureValidationError, PdfError):
             return False
-        return status.intact and status.valid and status.trusted and gap_is_sound(self.pdf, proof)
+        return self._is_good(status, trusted, at) and gap_is_sound(self.pdf, proof)
+
+    def _is_good(self, stamp: SignatureStatus, trusted: Trusted, at: datetime) -> bool:
+        """Say whether a time stamp is sound, and its authority trusted and not revoked."""
+        path = stamp.validation_path
+        if not (stamp.intact and stamp.valid and stamp.trusted and path):
+            return False
+        return is_unrevoked(path, trusted, at, self._crls())
 
 
 def _find_weak_digest(signature: EmbeddedPdfSignature) -> str:

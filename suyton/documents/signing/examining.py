@@ -1,21 +1,33 @@
-"""The process that examines one file: ``FILE TRUST LAID`` after its limits, the findings as JSON."""
+"""The process that examines one file: ``FILE`` after its limits, the findings as JSON.
 
+It reads the authorities and their parsed lists from standard input.
+"""
+
+import pickle
 import sys
 from pathlib import Path
 
 from suyton.documents.confined import confine
 from suyton.documents.signing.apart import EXAMINATION
 from suyton.documents.signing.checker import PadesChecker
-from suyton.documents.signing.trust import TrustFolder
+from suyton.documents.signing.trust import Trusted, TrustFolder
 from suyton.process import end
+
+
+class _GivenTrust(TrustFolder):
+    def __init__(self, trusted: Trusted) -> None:
+        super().__init__(None)
+        self._given = trusted
+
+    def now(self) -> Trusted:
+        return self._given
 
 
 def main() -> None:
     """Examine and print."""
-    file, *folders = confine()
-    trust, laid = (Path(one) if one else None for one in folders)
-    checker = PadesChecker(TrustFolder(trust, lambda: laid))
-    found = checker.examine(Path(file).read_bytes())
+    (file,) = confine()
+    trusted = pickle.load(sys.stdin.buffer)  # noqa: S301 (written by the parent process)
+    found = PadesChecker(_GivenTrust(trusted)).examine(Path(file).read_bytes())
     sys.stdout.buffer.write(EXAMINATION.dump_json(found))
     sys.stdout.buffer.flush()
     end(0)

@@ -31,6 +31,7 @@ from suyton.documents.signing.certificates import (
 from suyton.documents.signing.keys import KeyRing
 from suyton.documents.signing.number_fields import size_of
 from suyton.documents.signing.revision import Revision
+from suyton.documents.signing.revocation import require_unrevoked
 from suyton.documents.signing.trust import TrustFolder
 from suyton.domain.decision.certificates import Certificate
 from suyton.domain.errors import DocumentAltered, KeyMissing, TimeStampAbsent
@@ -142,6 +143,8 @@ class PadesSigner:
         session = signer.init_signing_session(revision, existing_fields_only=True)
         session.system_time = wish.at
         proofs = await session.perform_presign_validation(revision)
+        for path in (proofs and proofs.ts_validation_paths) or ():
+            await require_unrevoked(path, self._trust.now(), wish.at)
         certificate = _certificate_of(key).sha256
         if certificate not in self._room:  # found by making one that nobody keeps
             room = await session.estimate_signature_container_size(proofs)
@@ -166,7 +169,7 @@ class PadesSigner:
             embed_validation_info=proofs,
             use_pades_lta=self._level is Level.ARCHIVE,
             validation_context=(
-                self._trust.now().context(wish.at, key.cert_registry) if proofs else None
+                self._trust.now().embedding_context(wish.at, key.cert_registry) if proofs else None
             ),
             signer_key_usage=set(),  # asked already, where either of two uses will do
             dss_settings=_PROOFS,

@@ -1,45 +1,48 @@
-"""Whom this installation trusts, from folders: roots, intermediates and lists of revocations.
+"""Whom this installation trusts: roots, intermediates, revocation lists and OCSP answers.
 
-Nothing is fetched: an office without a network validates as well as one with. Whoever keeps the
-folders brings the lists up to date; a changed folder is read again at the next question.
+Nothing is fetched here, so an office without a network validates as well as one with. A changed
+folder, or a new answer that ``fetching`` has stored, is read at the next check.
 """
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from datetime import datetime, timedelta
+from datetime import UTC, datetime, timedelta
 from hashlib import sha256
 from pathlib import Path
-from typing import TypeVar
+from typing import Any, TypeVar
 
-from asn1crypto import algos, crl, keys, pem, x509
+from asn1crypto import algos, keys, ocsp, pem, x509
+from cryptography.exceptions import InvalidSignature
 from pyhanko_certvalidator import ValidationContext
 from pyhanko_certvalidator.policy_decl import (
+    NO_REVOCATION,
     AlgorithmUsageConstraint,
     AlgorithmUsagePolicy,
     CertRevTrustPolicy,
     DisallowWeakAlgorithmsPolicy,
-    RevocationCheckingPolicy,
-    RevocationCheckingRule,
+)
+from pyhanko_certvalidator.sig_validate import (
+    DEFAULT_VALIDATION_CONTEXT,
+    DefaultSignatureValidator,
+    SignatureValidationContext,
 )
 
 from suyton.documents.laid_files import nothing_laid
+from suyton.documents.signing.revocation_lists import RevocationList, read_list
+from suyton.domain.decision.revocation import RevocationSource, SourceKind
 from suyton.domain.errors import AuthorityUnreadable
+from suyton.ports.documents import RevocationStore
 
-Kind = TypeVar("Kind", x509.Certificate, crl.CertificateList)
+Kind = TypeVar("Kind")
 
 NOTICE = timedelta(days=7)
 """So long before a list ends, somebody is to fetch the next one."""
 
 ROOTS, INTERMEDIATES, CRLS = "roots", "intermediates", "crls"
 
-# The signer's own certificate is good only where a list of its authority says so; an authority
-# below a root where it names a list at all. A list made after the signature speaks of it too.
-_POLICY = CertRevTrustPolicy(
-    RevocationCheckingPolicy(
-        RevocationCheckingRule.CRL_OR_OCSP_REQUIRED, RevocationCheckingRule.CHECK_IF_DECLARED
-    ),
-    retroactive_revinfo=True,
-)
+# Revocation is checked after the path, in ``revocation``. A list made after a signature speaks of
+# that signature too.
+_POLICY = CertRevTrustPolicy(NO_REVOCATION, retroactive_revinfo=True)
 
 
 class _Sha1InChainsOnly(AlgorithmUsagePolicy):
@@ -65,6 +68,33 @@ class _Sha1InChainsOnly(AlgorithmUsagePolicy):
         return self._SIGNATURES.signature_algorithm_allowed(algo, moment, public_key)
 
 
+ALGORITHMS = _Sha1InChainsOnly()
+
+
+class SignatureVerifier(DefaultSignatureValidator):
+    """Verifies an authority's signature. pyHanko alone would accept MD5 on a list or an answer."""
+
+    def __init__(self, originals: Mapping[bytes, RevocationList] | None = None) -> None:
+        """``originals`` maps the content of each excerpt to the list that was really signed."""
+        self._originals = originals or {}
+
+    def validate_signature(
+        self,
+        signature: bytes,
+        signed_data: bytes,
+        public_key_info: keys.PublicKeyInfo,
+        signature_algorithm: algos.SignedDigestAlgorithm,
+        context: SignatureValidationContext = DEFAULT_VALIDATION_CONTEXT,
+    ) -> None:
+        if not ALGORITHMS.signature_algorithm_allowed(signature_algorithm, None, public_key_info):
+            raise InvalidSignature
+        if original := self._originals.get(signed_data):
+            signed_data = original.signed_bytes
+        super().validate_signature(
+            signature, signed_data, public_key_info, signature_algorithm, context
+        )
+
+
 @dataclass(frozen=True)
 class Authority:
     """Whose certificates are trusted."""
@@ -72,14 +102,18 @@ class Authority:
     name: str
     valid_to: datetime
     revocations_from: datetime | None
-    """When it last said what it has revoked; None: its list is missing, and no signature counts."""
+    """When it last said what it has revoked; None: its list is missing."""
     revocations_to: datetime | None
     certified_by: str = ""
     """Who certifies it and is to be entered too; empty where nobody lacks."""
+    ocsp_to: datetime | None = None
+    """Until when its current OCSP answers hold; while there are any, it needs no list."""
 
     def lapses_by(self, at: datetime) -> bool:
         """Whether something of it is missing, or its word on what it has revoked ends within days. A
         list that is made for some days is missed from half its time on."""
+        if self.ocsp_to and self.ocsp_to > at and not self.certified_by:
+            return False
         if self.certified_by or self.revocations_from is None:
             return True
         if self.revocations_to is None:
@@ -94,41 +128,85 @@ class Trusted:
 
     roots: tuple[x509.Certificate, ...] = ()
     intermediates: tuple[x509.Certificate, ...] = ()
-    crls: tuple[crl.CertificateList, ...] = ()
+    crls: tuple[RevocationList, ...] = ()
+    answers: tuple[RevocationSource, ...] = ()
+    """The verified OCSP answers."""
+    responses: tuple[bytes, ...] = ()
+    """The same answers as DER, for long-term signatures to embed."""
 
-    def context(
+    def context(self, at: datetime, others: Iterable[x509.Certificate] = ()) -> ValidationContext:
+        """Build the context for a path to a root, as of ``at`` (RFC 5280, 6).
+
+        It does not check revocation: pass the path to ``revocation.require_unrevoked``.
+        """
+        return self._build_context(at, others)
+
+    def embedding_context(
+        self, at: datetime, others: Iterable[x509.Certificate]
+    ) -> ValidationContext:
+        """Build a :meth:`context` with the lists and answers that a long-term signature embeds."""
+        crls = [one.load() for one in self.crls]
+        return self._build_context(at, others, crls=crls, ocsps=self.responses)
+
+    def revocation_context(
         self,
         at: datetime,
-        others: Iterable[x509.Certificate] = (),
-        more_crls: Iterable[crl.CertificateList] = (),
+        others: Iterable[x509.Certificate],
+        lists: Sequence[RevocationList],
+        chain: Sequence[x509.Certificate],
     ) -> ValidationContext:
-        """How a path to a root is looked for, as of ``at`` (RFC 5280, 6)."""
+        """Build a :meth:`context` with what ``lists`` say about the certificates in ``chain``."""
+        # pyHanko verifies each signature only once, so a forged list must not borrow a real one's.
+        # The earlier list wins, and entered lists come before those in a signed file.
+        distinct = {one.load().signature: one for one in reversed(lists)}
+        excerpts = [(one.excerpt(chain), one) for one in distinct.values()]
+        originals = {part["tbs_cert_list"].dump(): whole for part, whole in excerpts}
+        return self._build_context(
+            at,
+            [*others, *chain],
+            crls=[part for part, _ in excerpts],
+            signature_validator=SignatureVerifier(originals),
+        )
+
+    def ocsp_context(
+        self, at: datetime, issuer: x509.Certificate, response: ocsp.OCSPResponse
+    ) -> ValidationContext:
+        """Build a :meth:`context` in which one OCSP answer is verified."""
+        verifier = SignatureVerifier()
+        return self._build_context(at, [issuer], ocsps=[response], signature_validator=verifier)
+
+    def _build_context(
+        self, at: datetime, others: Iterable[x509.Certificate], **more: Any
+    ) -> ValidationContext:
         return ValidationContext(
             trust_roots=list(self.roots),
             other_certs=[*self.intermediates, *others],
-            crls=[*self.crls, *more_crls],
             moment=at,
             best_signature_time=at,
             allow_fetching=False,
             revinfo_policy=_POLICY,
-            algorithm_usage_policy=_Sha1InChainsOnly(),
+            algorithm_usage_policy=ALGORITHMS,
+            **more,
         )
+
+    def answers_about(self, certificate: x509.Certificate) -> list[RevocationSource]:
+        return [one for one in self.answers if one.fingerprint == certificate.sha256.hex()]
 
     def authorities(self) -> Iterator["Authority"]:
         """Each authority with until when it is trusted, and until when its list holds."""
-        lists = {
-            one.issuer.human_friendly: one["tbs_cert_list"]
-            for one in sorted(self.crls, key=lambda one: one["tbs_cert_list"]["this_update"].native)
-        }
+        by_age = sorted(self.crls, key=lambda one: one.this_update)
+        lists = {one.issuer.human_friendly: (one.this_update, one.next_update) for one in by_age}
         for one in (*self.roots, *self.intermediates):
-            listed = lists.get(one.subject.human_friendly)
-            since, until = (
-                (listed["this_update"].native, listed["next_update"].native)
-                if listed is not None
-                else (None, None)
+            since, until = lists.get(one.subject.human_friendly, (None, None))
+            lacking, ocsp_to = self.find_missing_root(one), self._find_ocsp_end(one.subject)
+            yield Authority(
+                name_of(one.subject), one.not_valid_after, since, until, lacking, ocsp_to
             )
-            lacking = self.find_missing_root(one)
-            yield Authority(_call(one.subject), one.not_valid_after, since, until, lacking)
+
+    def _find_ocsp_end(self, authority: x509.Name) -> datetime | None:
+        now, name = datetime.now(UTC), name_of(authority)
+        ends = (one.valid_to for one in self.answers if one.authority == name)
+        return min((end for end in ends if end and end > now), default=None)
 
     def find_missing_root(self, authority: x509.Certificate) -> str:
         """Name whoever certifies this authority, straight or through others, and is not known here;
@@ -140,15 +218,14 @@ class Trusted:
             seen.add(name)
             authority = known[name]
             name = authority.issuer.human_friendly
-        return "" if name in roots else _call(authority.issuer)
+        return "" if name in roots else name_of(authority.issuer)
 
     def revocations_end(self) -> dict[str, datetime]:
         """Until when each authority's word on what it has revoked holds, by its name."""
         ends: dict[str, datetime] = {}
         for one in self.crls:
             name = one.issuer.human_friendly
-            until = one["tbs_cert_list"]["next_update"].native
-            if until is not None:
+            for until in filter(None, (one.next_update, self._find_ocsp_end(one.issuer))):
                 ends[name] = max(until, ends.get(name, until))
         return ends
 
@@ -174,7 +251,7 @@ class AuthorityFile:
 def describe_authority(content: bytes, file: str) -> AuthorityFile:
     """What this file is, PEM or DER; raises AuthorityUnreadable where it is neither of the two."""
     try:
-        der = _ders(content)[0]
+        der = split_ders(content)[0]
         try:
             found = x509.Certificate.load(der, strict=True)
             sum_, name, until = found.sha256.hex(), found.subject, found.not_valid_after
@@ -183,33 +260,39 @@ def describe_authority(content: bytes, file: str) -> AuthorityFile:
             if not found.ca:
                 raise AuthorityUnreadable(file=file)
         except ValueError:
-            listed = crl.CertificateList.load(der, strict=True)
-            about, name = listed["tbs_cert_list"], listed.issuer
-            until, since = about["next_update"].native, about["this_update"].native
+            listed = read_list(der)
+            name, since, until = listed.issuer, listed.this_update, listed.next_update
             whose = sha256(name.dump()).hexdigest()[:16]
             place = f"{CRLS}/{whose}.{since:%Y%m%d%H%M%S}.crl"
     except (ValueError, TypeError, IndexError) as fault:
         raise AuthorityUnreadable(file=file) from fault
-    return AuthorityFile(place, _call(name), until)
+    return AuthorityFile(place, name_of(name), until)
 
 
-def _call(name: x509.Name) -> str:
-    """What people call an authority."""
-    return str(name.native.get("common_name") or name.human_friendly)
+def name_of(name: x509.Name) -> str:
+    """What people call a subject or an issuer: its common name, or all of it."""
+    common = name.native.get("common_name")
+    return common if isinstance(common, str) else str(name.human_friendly)
 
 
 class TrustFolder:
     """``roots``, ``intermediates`` and ``crls`` in one folder, each file PEM or DER, and in the one that
     ``laid`` gives, with what was handed in on a page.
 
-    Without a folder nobody is trusted.
+    Without a folder nobody is trusted. ``fetched`` adds what authorities have answered.
     """
 
-    def __init__(self, folder: Path | None, laid: Callable[[], Path | None] = nothing_laid) -> None:
+    def __init__(
+        self,
+        folder: Path | None,
+        laid: Callable[[], Path | None] = nothing_laid,
+        fetched: RevocationStore | None = None,
+    ) -> None:
         self._folder = folder
         self._laid = laid
-        self._state: tuple[tuple[str, int, int], ...] | None = None
-        self._trusted = Trusted()
+        self._fetched = fetched
+        self._last: tuple[object, Trusted] = None, Trusted()
+        """What was read last, after the state of its files and sources."""
 
     def folders(self) -> tuple[Path, ...]:
         """List the folders that count now."""
@@ -222,26 +305,41 @@ class TrustFolder:
             ValueError: a file in it is neither PEM nor DER of its kind; it names the file.
         """
         folders = self.folders()
-        state = tuple(_as_they_are(folders))
-        if state != self._state:
-            self._trusted = Trusted(
-                tuple(self._read(folders, ROOTS, x509.Certificate)),
-                tuple(self._read(folders, INTERMEDIATES, x509.Certificate)),
-                tuple(self._read(folders, CRLS, crl.CertificateList)),
+        sources = [one for one in self._fetched.sources() if one.sha256] if self._fetched else []
+        state = tuple(_as_they_are(folders)), tuple(one.sha256 for one in sources)
+        known, trusted = self._last
+        if state != known:
+            answers = tuple(one for one in sources if one.kind is SourceKind.OCSP)
+            lists = self._load(one for one in sources if one.kind is SourceKind.CRL)
+            trusted = Trusted(
+                tuple(_read_part(folders, ROOTS, _parse_certificate)),
+                tuple(_read_part(folders, INTERMEDIATES, _parse_certificate)),
+                (*_read_part(folders, CRLS, read_list), *map(read_list, lists)),
+                answers,
+                self._load(answers),
             )
-            self._state = state
-        return self._trusted
+            self._last = state, trusted
+        return trusted
 
-    @staticmethod
-    def _read(folders: Iterable[Path], part: str, kind: type[Kind]) -> Iterator[Kind]:
-        for path in _files(folders, part):
-            try:
-                for der in _ders(path.read_bytes()):
-                    found = kind.load(der, strict=True)
-                    found.native  # noqa: B018 (it is parsed whole here, not at the first signature)
-                    yield found
-            except (ValueError, TypeError) as error:
-                raise ValueError(f"{path} is no {kind.__name__}: {error}") from error
+    def _load(self, sources: Iterable[RevocationSource]) -> tuple[bytes, ...]:
+        return tuple(self._fetched.content(one.id) for one in sources) if self._fetched else ()
+
+
+def _read_part(
+    folders: Iterable[Path], part: str, parse: Callable[[bytes], Kind]
+) -> Iterator[Kind]:
+    for path in _files(folders, part):
+        try:
+            yield from map(parse, split_ders(path.read_bytes()))
+        except (ValueError, TypeError) as error:
+            kind = "CertificateList" if part == CRLS else "Certificate"
+            raise ValueError(f"{path} is no {kind}: {error}") from error
+
+
+def _parse_certificate(der: bytes) -> x509.Certificate:
+    found = x509.Certificate.load(der, strict=True)
+    found.native  # noqa: B018 (it is parsed whole here, not at the first signature)
+    return found
 
 
 def _files(folders: Iterable[Path], part: str) -> Iterator[Path]:
@@ -258,7 +356,8 @@ def _as_they_are(folders: Iterable[Path]) -> Iterator[tuple[str, int, int]]:
             yield str(path), about.st_mtime_ns, about.st_size
 
 
-def _ders(content: bytes) -> list[bytes]:
+def split_ders(content: bytes) -> list[bytes]:
+    """Return the DER objects in a PEM or DER file."""
     if not pem.detect(content):
         return [content]
     return [der for _, _, der in pem.unarmor(content, multiple=True)]

@@ -10,7 +10,7 @@ from datetime import datetime
 from enum import StrEnum
 
 from suyton.domain.authority import Role
-from suyton.domain.errors import NotAuthorised
+from suyton.domain.errors import CertificateExpired, DomainError, NotAuthorised
 from suyton.domain.procedure import Act, Permit, Procedure, Scopes, Step, make_entry, row
 
 SEAL = "seal:"
@@ -100,6 +100,22 @@ def chain_of(fingerprint: str) -> str:
 def scopes(bound: BoundCertificate) -> Scopes:
     """Where each role counts for this certificate."""
     return dict.fromkeys((Role.ADMINISTRATOR, *_HOLDERS), bound.province_id)
+
+
+CURABLE = frozenset(
+    {"issuer_unknown", "chain_incomplete", "other_key", "folder_unreadable"}
+    | {"list_missing", "list_expired", "list_invalid"}
+)
+"""Causes of distrust that end when the right authority or list is entered."""
+
+
+def check_bindable(wanted: BoundCertificate, problem: DomainError | None) -> None:
+    """Raise the problem that validation found, unless the certificate may sign later."""
+    if problem is None or problem.facts.get("cause") in CURABLE:
+        return
+    is_early = wanted.bound_at < wanted.certificate.valid_from
+    if not (isinstance(problem, CertificateExpired) and is_early):
+        raise problem
 
 
 def bound_now(wanted: BoundCertificate, act: Act) -> Step[BoundCertificate]:

@@ -53,6 +53,7 @@ class CentreAct(StrEnum):
     TAKE_BACK_DAY = "take_back_day"
     DEMAND_KEYS = "demand_keys"
     ENTER_AUTHORITY = "enter_authority"
+    FETCH_REVOCATIONS = "fetch_revocations"
     USE_PICTURE = "use_picture"
     DROP_FILE = "drop_file"
     SHIFT_PRINT = "shift_print"
@@ -81,6 +82,7 @@ PROCEDURE: Procedure[CentreAct, CentreStage] = Procedure(
         row(_A.TAKE_BACK_DAY, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:day:taken_back"),
         row(_A.DEMAND_KEYS, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:keys:demanded"),
         row(_A.ENTER_AUTHORITY, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:authority:entered"),
+        row(_A.FETCH_REVOCATIONS, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:revocations:set"),
         row(_A.USE_PICTURE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:picture:used"),
         row(_A.DROP_FILE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:file:dropped", True),
         row(_A.SHIFT_PRINT, {_S.STANDING}, None, _NUMBERING, "province:print:shifted"),
@@ -349,6 +351,20 @@ class EnterAuthority(OnCentre):
 
 
 @dataclass(frozen=True)
+class FetchRevocations(OnCentre):
+    """Turn on or off the fetching of revocation lists and OCSP answers from the addresses in the
+    entered certificates. Uploaded lists count either way. Turning it on again fetches at once."""
+
+    is_fetching: bool
+    act = CentreAct.FETCH_REVOCATIONS
+
+    def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+        papers = replace(case.papers or OwnPapers(), fetches_revocations=self.is_fetching)
+        facts = {"is_fetching": "yes" if self.is_fetching else "no"}
+        return Change(replace(case, papers=papers), facts)
+
+
+@dataclass(frozen=True)
 class UsePicture(OnCentre):
     """Signatures by this person, or the seal, show this picture from now on. It is transparent (PNG)."""
 
@@ -458,6 +474,7 @@ REQUESTS: tuple[type[OnCentre], ...] = (
     SeatCouncil,
     DemandKeys,
     EnterAuthority,
+    FetchRevocations,
     UsePicture,
     DropFile,
     ShiftPrint,

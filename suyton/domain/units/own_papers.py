@@ -97,3 +97,5 @@ class OwnPapers:
     their lists of revoked certificates, pictures of signatures."""
     shifts: Mapping[str, PrintShift] = field(default_factory=dict)
     """How much farther texts go on printed certificates, by award; under "" for all others."""
+    fetches_revocations: bool = False
+    """Whether the service fetches revocation lists and OCSP answers from the authorities."""

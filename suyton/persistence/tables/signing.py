@@ -5,6 +5,7 @@ from datetime import datetime
 from sqlalchemy import ForeignKey, Index
 from sqlalchemy.orm import Mapped, mapped_column
 
+from suyton.domain.decision.revocation import FetchFailure, SourceKind
 from suyton.domain.decision.signing import BatchAct, ItemStanding
 from suyton.persistence.tables.base import Base, EnumText, Json
 
@@ -24,6 +25,35 @@ class CertificateRow(Base):
     bound_at: Mapped[datetime]
     unbound_at: Mapped[datetime | None]
     tried_at: Mapped[datetime | None]
+
+
+class CertificateFileRow(Base):
+    """A bound certificate as PEM, followed by the authorities that came in the same file."""
+
+    __tablename__ = "certificate_files"
+
+    fingerprint: Mapped[str] = mapped_column(primary_key=True)
+    content: Mapped[bytes]
+
+
+class RevocationSourceRow(Base):
+    __tablename__ = "revocation_sources"
+
+    id: Mapped[str] = mapped_column(primary_key=True)
+    kind: Mapped[SourceKind] = mapped_column(EnumText(SourceKind))
+    address: Mapped[str]
+    authority: Mapped[str]
+    subject: Mapped[str]
+    fingerprint: Mapped[str]
+    tried_at: Mapped[datetime | None]
+    failure: Mapped[FetchFailure | None] = mapped_column(EnumText(FetchFailure))
+    http_status: Mapped[int | None]
+    succeeded_at: Mapped[datetime | None]
+    sha256: Mapped[str]
+    issued_at: Mapped[datetime | None]
+    valid_to: Mapped[datetime | None]
+    revoked_at: Mapped[datetime | None]
+    content: Mapped[bytes | None] = mapped_column(deferred=True)
 
 
 class SigningBatchRow(Base):

@@ -151,3 +151,14 @@ def test_a_file_that_is_no_certificate_is_named(own_desk):
     (own_desk.folder / "trust" / "roots" / "note.txt").write_text("not one")
     with pytest.raises(ValueError, match=r"note\.txt"):
         own_desk.trust.now()
+
+
+def test_a_revoked_time_stamp_authority_attests_nothing(own_desk):
+    stamping = own_desk.authority.issue("TSA", "rsa", stamps_time=True)
+    wish = SigningWish(CHAIRMAN, SIGNATURE, AT)
+    with time_stamps(stamping, STAMPED_AT) as answering:
+        signer = signer_of(own_desk, answering, Level.LONG_TERM)
+        signed = signer.sign(own_desk.paper, wish, SECRET)
+        own_desk.revoke(stamping, AT - timedelta(days=1))
+        assert refused(lambda: signer.sign(own_desk.paper, wish, SECRET)) == "certificate_revoked"
+    assert not own_desk.checker.examine(signed).signatures[0].time_attested

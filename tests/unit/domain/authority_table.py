@@ -158,6 +158,7 @@ set_day        | standing | administrator | =        |
 take_back_day  | standing | administrator | =        |
 demand_keys    | standing | administrator | =        |
 enter_authority | standing | administrator | =       |
+fetch_revocations | standing | administrator | =     |
 use_picture    | standing | administrator | =        |
 drop_file      | standing | administrator | =        | reason
 shift_print    | standing | records_clerk administrator | = |

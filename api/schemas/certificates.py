@@ -1,0 +1,40 @@
+"""What the API answers about certificates and their revocation."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from suyton.domain.audit import Receipt
+from suyton.domain.decision import certificates
+from suyton.domain.decision.revocation import RevocationSource
+
+
+@dataclass(frozen=True)
+class CertificateProblem:
+    """The refusal that a signature with a certificate would get now."""
+
+    code: str
+    detail: str
+    facts: Mapping[str, str]
+
+
+@dataclass(frozen=True)
+class BoundCertificate(certificates.BoundCertificate):
+    """A bound certificate, with the result of validating its path now."""
+
+    # Generated clients know the schema by this class's name.
+    problem: CertificateProblem | None = None
+
+
+@dataclass(frozen=True)
+class BindingReceipt(Receipt):
+    """The receipt of a binding, with the result of validating the certificate's path now."""
+
+    problem: CertificateProblem | None = None
+
+
+@dataclass(frozen=True)
+class RevocationFetching:
+    """Whether the caller's province fetches revocation data, and every address that was asked."""
+
+    is_fetching: bool
+    sources: tuple[RevocationSource, ...]

@@ -1,0 +1,89 @@
+"""Certificate revocation lists (RFC 5280, 5), parsed once and indexed by serial number.
+
+pyHanko walks through every entry of a list at every check. So it is given an excerpt: the list's
+own header and signature, with only the entries of the certificates in question.
+"""
+
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from datetime import datetime
+from hashlib import sha256
+from weakref import WeakValueDictionary
+
+from asn1crypto import crl, parser, x509
+
+_SEQUENCE = 0, 1, 16
+"""Class, method and tag."""
+_LONGEST_ENTRY = 4096
+
+
+@dataclass(frozen=True)
+class RevocationList:
+    """``entries`` holds each DER entry under the bytes of its serial number."""
+
+    der: bytes
+    issuer: x509.Name
+    this_update: datetime
+    next_update: datetime | None
+    entries: Mapping[bytes, bytes]
+
+    def load(self) -> crl.CertificateList:
+        """Return the whole list. Its entries are not parsed unless somebody reads them."""
+        return crl.CertificateList.load(self.der)
+
+    @property
+    def signed_bytes(self) -> bytes:
+        return bytes(self.load()["tbs_cert_list"].dump())
+
+    def excerpt(self, certificates: Iterable[x509.Certificate]) -> crl.CertificateList:
+        """Return the list without the entries of other certificates.
+
+        Its signature is still that of :attr:`signed_bytes`.
+        """
+        whole = self.load()
+        scope = whole.issuing_distribution_point_value
+        if scope and scope["indirect_crl"].native:
+            return self.load()  # there an entry's issuer depends on the entries before it
+        serials = (one["tbs_certificate"]["serial_number"].contents for one in certificates)
+        entries = parser.emit(*_SEQUENCE, b"".join(self.entries.get(one, b"") for one in serials))
+        fields = whole["tbs_cert_list"]
+        kept = (
+            entries if name == "revoked_certificates" else fields[name].dump() for name in fields
+        )
+        signed = parser.emit(*_SEQUENCE, b"".join(kept))
+        signature = whole["signature_algorithm"].dump() + whole["signature"].dump()
+        return crl.CertificateList.load(parser.emit(*_SEQUENCE, signed + signature))
+
+
+_in_use: WeakValueDictionary[bytes, RevocationList] = WeakValueDictionary()
+
+
+def read_list(der: bytes) -> RevocationList:
+    """Parse a list, unless this process already holds it. Raises ValueError or TypeError."""
+    key = sha256(der).digest()
+    found = _in_use.get(key)
+    if found is None:
+        found = _in_use[key] = _parse(der)
+    return found
+
+
+def _parse(der: bytes) -> RevocationList:
+    fields = crl.CertificateList.load(der, strict=True)["tbs_cert_list"]
+    found = RevocationList(
+        der,
+        x509.Name.load(fields["issuer"].dump()),
+        fields["this_update"].native,
+        fields["next_update"].native,
+        dict(_split_entries(fields["revoked_certificates"].contents or b"")),
+    )
+    found.excerpt(()).native  # noqa: B018 (a broken header fails here, not at the first signature)
+    return found
+
+
+def _split_entries(entries: bytes) -> Iterator[tuple[bytes, bytes]]:
+    start = 0
+    while start < len(entries):
+        *_, header, content, _ = parser.parse(entries[start : start + _LONGEST_ENTRY])
+        *_, serial, _ = parser.parse(content)
+        yield serial, header + content
+        start += len(header) + len(content)
