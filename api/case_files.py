@@ -11,7 +11,7 @@ from api.errors import ApiFault
 from api.files import stream_file
 from api.parts import Parts
 from api.sight import check_sight, seen_nomination
-from api.spoken import cause_said
+from api.spoken import actor_said
 from suyton.domain.audit import SealedEntry
 from suyton.domain.ballot.ballot import BallotStage
 from suyton.domain.decision.decision import Decision
@@ -101,9 +101,7 @@ def _pack_case(
 
 def _who(parts: Parts, sealed: SealedEntry) -> str:
     """In Vietnamese, as all papers are."""
-    if sealed.caused_by is None:
-        return sealed.entry.account_name
-    return cause_said(parts.wording, "vi", sealed.caused_by)
+    return actor_said(parts.wording, "vi", sealed) or sealed.entry.account_name
 
 
 _ENDINGS = {media_type: ending for ending, media_type in MEDIA_TYPES.items()}

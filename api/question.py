@@ -202,13 +202,19 @@ def year_in(text: str) -> int:
 
 
 _NUMBER = re.compile(r"(\d+)\s*/\s*([^\W\d_]+(?:-[^\W\d_]+)*)")
+_BARE_NUMBER = re.compile(
+    r"\b(?:quy[eế]t [dđ][iị]nh|q[dđ]|decision)(?: s[oố]| no\.?| number)? "
+    r"(?!(?:19|20)\d\d\b)(\d{1,9})\b(?![/.-]\d)",
+    re.IGNORECASE,
+)
+"""A number without its symbol, as in “quyết định số 3217”; not a year or a day."""
 _DASHES = re.compile("[\u2010-\u2015]")
 
 
 def cut_number(question: str) -> tuple[str, str]:
     """The number of a decision as it is printed (``03/QĐ-UBND``), wherever it stands, and the rest."""
     question = _DASHES.sub("-", question)
-    found = _NUMBER.search(question)
+    found = _NUMBER.search(question) or _BARE_NUMBER.search(question)
     if found is None:
         return "", question
-    return f"{found[1]}/{found[2]}", f"{question[: found.start()]} {question[found.end() :]}"
+    return "/".join(found.groups()), f"{question[: found.start()]} {question[found.end() :]}"

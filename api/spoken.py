@@ -4,7 +4,7 @@ import json
 import re
 from collections.abc import Mapping
 
-from suyton.domain.audit import Cause
+from suyton.domain.audit import Cause, RecordedSignature, SealedEntry, SignatureStatus
 from suyton.domain.record.eligibility import change_named
 from suyton.wording import Language, Wording
 
@@ -56,6 +56,27 @@ def change_said(wording: Wording, language: Language, wanted: str) -> str:
     head, facts = change_named(wanted)
     key = f"change.{head}"
     return wording.say(language, key, **facts) if wording.has(language, key) else wanted
+
+
+def actor_said(wording: Wording, language: Language, sealed: SealedEntry, *besides: str) -> str:
+    """Say who stands behind an entry if that is not simply its actor; otherwise return ""."""
+    signature, cause = sealed.signature, sealed.caused_by
+    if signature and signature.entered_by:
+        return signature_said(wording, language, signature, cause.number if cause else "", *besides)
+    return cause_said(wording, language, cause, *besides) if cause else ""
+
+
+def signature_said(
+    wording: Wording, language: Language, signature: RecordedSignature, number: str, *besides: str
+) -> str:
+    """Name the signer and whoever entered the signature. ``besides`` says more of the latter."""
+    entered_by = ", ".join((signature.entered_by, *besides))
+    if signature.status is not SignatureStatus.CURRENT:
+        key = f"signature.{signature.status}"
+        return wording.say(language, key, name=signature.name, entered_by=entered_by)
+    key = "cause.signed_for" if signature.capacity == "for_the_chairman" else "cause.signed"
+    signed = ", ".join(filter(None, (wording.say(language, key, name=signature.name), number)))
+    return wording.say(language, "signature.current", signed=signed, entered_by=entered_by)
 
 
 def cause_said(wording: Wording, language: Language, cause: Cause, *besides: str) -> str:

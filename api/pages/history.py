@@ -4,7 +4,7 @@ What was understood stands below the question, each part with a way to drop it, 
 address, so that a question can be sent to a colleague or kept.
 """
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, datetime, timedelta
 from functools import partial
@@ -20,8 +20,10 @@ from api.pages.list_files import FileKind, as_file, cut_short
 from api.question import Names, ParsedQuestion, understood
 from api.routing import page_router
 from api.schemas.fields import SEARCH_LETTERS
-from suyton.domain.audit import SealedEntry, says_what_was_sealed, seal
+from suyton.domain.audit import SealedEntry, SignatureStatus, says_what_was_sealed, seal
 from suyton.domain.calendar import HANOI
+from suyton.domain.decision import assignment as assigning
+from suyton.domain.decision.signatures import SIGNATURE_TAGS
 from suyton.domain.short_forms import ALSO_CALLED
 from suyton.persistence.register_queries import HistoryFilter
 from suyton.persistence.transactions import read_pages
@@ -29,10 +31,10 @@ from suyton.spreadsheets.sheet_writing import Value
 
 router = page_router()
 
-_SIGNED = ("signer:decision:signed", "office:decision:signed", "clerk:decision:issued_on_paper")
+SIGNING = ("signed", "signed_for")
+"""Questions that are answered by the signer, whoever made the entry."""
 DEEDS: Mapping[str, tuple[str, ...]] = {
-    "signed": _SIGNED,
-    "signed_for": _SIGNED,
+    **dict.fromkeys(SIGNING, SIGNATURE_TAGS),
     "returned": (
         "bloc:nomination:returned",
         "standing:nomination:returned",
@@ -57,7 +59,7 @@ DEEDS: Mapping[str, tuple[str, ...]] = {
     "appraised": ("standing:nomination:appraised",),
     "voted": ("voter:ballot:cast", "council:opinion:given"),
     "scored": ("unit:score:submitted", "bloc:score:cross_checked", "bloc:score:adopted"),
-    "assigned": ("chairman:assignment:given", "chairman:assignment:revoked"),
+    "assigned": (assigning.GIVEN, assigning.REVOKED, assigning.ENTERED, assigning.ENDED),
     "complained": ("unit:complaint:made", "standing:complaint:answered"),
 }
 """What people ask who did it, by the lines that the book has of it."""
@@ -68,7 +70,18 @@ OFFERED = ("signed", "signed_for", "returned", "refused", "waived", "cancelled")
 BY_UNITS = frozenset({"voted"})
 """What a unit does for others' cases as well; of anything else one asks what befell its own."""
 
-FIELDS = ("chain", "unit_id", "bloc_id", "award_id", "year", "account_id", "noun", "tag", "stage")
+FIELDS = (
+    "chain",
+    "unit_id",
+    "honoured",
+    "bloc_id",
+    "award_id",
+    "year",
+    "account_id",
+    "noun",
+    "tag",
+    "stage",
+)
 DAYS = ("since", "until", "before")
 NOUNS = (
     "nomination",
@@ -134,7 +147,7 @@ def _rows(desk: Desk, kind: FileKind) -> Iterator[tuple[Value, ...]]:
     for page in read_pages(read):
         called = CaseTitles(desk, desk.sight, {one.entry.chain for one in page})
         for one in page:
-            entry, by = one.entry, one.caused_by or one.entry
+            entry = one.entry
             yield (
                 entry.at.astimezone(HANOI).replace(tzinfo=None, microsecond=0)
                 if kind == "xlsx"
@@ -142,7 +155,7 @@ def _rows(desk: Desk, kind: FileKind) -> Iterator[tuple[Value, ...]]:
                 desk.who(one),
                 desk.term("tag", entry.tag),
                 called.name(entry.chain),
-                desk.names.scope(by.role, by.on_behalf_of) if by.on_behalf_of else "",
+                desk.behalf(one),
                 desk.retold(entry.reason),
                 one.sequence,
             )
@@ -162,7 +175,14 @@ def asked_by(desk: Desk, question: str) -> dict[str, str]:
 def _parse_question(desk: Desk, question: str) -> ParsedQuestion:
     """The question as it is understood; a decision's number that there is not is not understood."""
     idle = desk.say("page.history.passed_over").split(", ")
-    found = understood(question, _list_names(desk), ("unit_id",), idle, desk.today)
+    read = partial(understood, question, shortened=("unit_id",), passed_over=idle, today=desk.today)
+    known = dict(_list_names(desk))
+    found = read(known)
+    if found.unknown and found.meant.get("act") in SIGNING:
+        known["account_id"] = _prefer_signers(desk)
+        found = read(known)
+    if honoured := _list_honoured(desk, found):
+        found = read({**known, "honoured": honoured})
     if not found.number:
         return found
     year = found.since.year if found.since else found.year
@@ -172,6 +192,31 @@ def _parse_question(desk: Desk, question: str) -> ParsedQuestion:
     # The day beside a number is the decision's own.
     about = {**found.meant, "chain": numbered[0].subject}
     return replace(found, meant=about, year=0, since=None, until=None)
+
+
+def _prefer_signers(desk: Desk) -> Names:
+    """List the accounts without the namesakes of signers, who could not have signed."""
+    signers, people = desk.parts.database.accounts.signer_ids(), desk.names.people
+    taken = {people[one] for one in signers}
+    return [(one, name) for one, name in people.items() if one in signers or name not in taken]
+
+
+MAX_PHRASES = 4
+
+
+def _list_honoured(desk: Desk, found: ParsedQuestion) -> list[tuple[str, str]]:
+    """List the honoured people whom a question may name; there are too many to list them all.
+
+    The name of somebody with an account means the honoured person only after “for”.
+    """
+    official = desk.names.people.get(found.meant.get("account_id", ""), "")
+    phrases = sorted(found.unknown, key=len, reverse=True)[:MAX_PHRASES]
+    names = desk.parts.records.honoured_names(filter(None, (official, *phrases)), desk.sight)
+    before = desk.say("page.history.before_honoured").split(", ")
+    return [
+        *((name, f"{word} {name}") for name in names for word in before),
+        *((name, name) for name in names if name != official),
+    ]
 
 
 def answered_at(question: str, asked: Mapping[str, str]) -> str:
@@ -187,7 +232,7 @@ def _fields(found: ParsedQuestion) -> Iterator[tuple[str, str]]:
     yield "since", found.since.isoformat() if found.since else ""
     yield "until", found.until.isoformat() if found.until else ""
     # Of one unit's cases people want to see the whole way, with the answer marked in it.
-    yield "about" if "unit_id" in about else "act", deed
+    yield "about" if about.keys() & {"unit_id", "honoured"} else "act", deed
 
 
 def _list_names(desk: Desk) -> Mapping[str, Names]:
@@ -221,27 +266,32 @@ def _list_names(desk: Desk) -> Mapping[str, Names]:
     }
 
 
-def _read_filter(desk: Desk) -> HistoryFilter:
-    """What the address asks; what cannot be read does not filter."""
+def _read_filter(desk: Desk, deed: str = "") -> HistoryFilter:
+    """What the address asks, or the same of another ``deed``; what cannot be read does not filter."""
     given = desk.asked
-    deed, unit_id = given.get("act", ""), given.get("unit_id", "")
+    deed, unit_id = deed or given.get("act", ""), given.get("unit_id", "")
+    by_unit = given.get("act") in BY_UNITS
+    person, honoured = given.get("account_id", ""), given.get("honoured", "")
     year = year_of(given.get("year", ""))
     since, before = _moment(given.get("since", "")), _moment(given.get("before", ""))
     if until := _moment(given.get("until", "")):
         before = until + timedelta(days=1)
-    if year and not unit_id:
+    if year and not (unit_id or honoured):
         # Without a unit, people mean the year in which it was done.
         since = since or datetime(year, 1, 1, tzinfo=HANOI)
         before = before or datetime(year + 1, 1, 1, tzinfo=HANOI)
     return HistoryFilter(
         chain=given.get("chain", ""),
         noun=given.get("noun", ""),
-        unit_id=unit_id if deed in BY_UNITS else "",
-        cases_of=(unit_id, year) if unit_id and deed not in BY_UNITS else None,
+        unit_id=unit_id if by_unit else "",
+        cases_of=(unit_id, year) if honoured or (unit_id and not by_unit) else None,
+        honoured=honoured,
         bloc_id=given.get("bloc_id", ""),
         award_id=given.get("award_id", ""),
         stage=given.get("stage", ""),
-        account_id=given.get("account_id", ""),
+        account_id="" if deed in SIGNING else person,
+        signer_id=person if deed in SIGNING else "",
+        signatures=deed in SIGNING,
         tag=given.get("tag", ""),
         tags=DEEDS.get(deed, ()),
         for_another=deed == "signed_for",
@@ -275,10 +325,11 @@ class Chip:
 
 def _chips(desk: Desk, given: QueryParams) -> Iterator[Chip]:
     """What is asked now."""
-    names, year_of_case = desk.names, bool(given.get("unit_id"))
+    names, year_of_case = desk.names, bool(given.get("unit_id") or given.get("honoured"))
     said: dict[str, Callable[[str], str]] = {
         "chain": lambda chain: CaseTitles(desk, desk.sight, {chain}).name(chain),
         "unit_id": names.unit,
+        "honoured": str,
         "bloc_id": names.bloc,
         "award_id": lambda award_id: desk.term("award", award_id),
         "account_id": lambda account_id: names.people.get(account_id, account_id),
@@ -315,23 +366,27 @@ def _offer_filters(desk: Desk, given: QueryParams) -> tuple[Chip, ...]:
     if given.get("act") or given.get("tag"):
         return ()
     is_narrow = any(given.get(name) for name in NARROW)
-    tags = desk.parts.records.tags(_read_filter(desk)) if is_narrow else None
+    count = desk.parts.records.tags
+    tags = count(_read_filter(desk)) if is_narrow else None
+    signed = count(_read_filter(desk, "signed")) if is_narrow else None
     return tuple(
         Chip(
             desk.term("deed", deed),
             desk.address_with(act=deed, about=""),
-            None if tags is None else _times(deed, tags),
+            _times(deed, signed if deed in SIGNING else tags),
         )
         for deed in OFFERED
     )
 
 
-NARROW = ("unit_id", "chain", "account_id")
+NARROW = ("unit_id", "honoured", "chain", "account_id")
 """A question about one of these has few lines to answer it."""
 
 
-def _times(deed: str, tags: Mapping[tuple[str, bool], int]) -> int:
+def _times(deed: str, tags: Mapping[tuple[str, bool], int] | None) -> int | None:
     """How often it was done, by tag and whether that was in another's stead."""
+    if tags is None:
+        return None
     return sum(
         count
         for (tag, for_another), count in tags.items()
@@ -346,15 +401,24 @@ MOST_ANSWERS = 20
 
 
 @dataclass(frozen=True)
+class Doer:
+    """Whom an answer names, and on whose behalf they acted."""
+
+    account_id: str
+    name: str
+    behalf: str = ""
+
+
+@dataclass(frozen=True)
 class HistorySummary:
     """Who did what was asked, one line each with all that they did, the latest first."""
 
     deed: str
-    by: tuple[tuple[SealedEntry, ...], ...]
+    by: Mapping[Doer, Sequence[SealedEntry]]
 
     @property
     def entries(self) -> tuple[SealedEntry, ...]:
-        return tuple(one for done in self.by for one in done)
+        return tuple(one for done in self.by.values() for one in done)
 
 
 def _answer(desk: Desk, given: QueryParams) -> HistorySummary | None:
@@ -362,15 +426,28 @@ def _answer(desk: Desk, given: QueryParams) -> HistorySummary | None:
     deed = given.get("about") or given.get("act", "")
     if deed not in DEEDS or not any(given.get(name) for name in (*FIELDS, *DAYS)):
         return None
-    wanted = replace(_read_filter(desk), tags=DEEDS[deed], for_another=deed == "signed_for")
-    found = desk.parts.records.history(wanted, limit=MOST_ANSWERS)
+    found = desk.parts.records.history(_read_filter(desk, deed), limit=MOST_ANSWERS)
     if found.next_cursor:
         return None
-    by: dict[tuple[str, str], list[SealedEntry]] = {}
+    by: dict[Doer, list[SealedEntry]] = {}
     for one in found.items:
-        who = one.caused_by or one.entry
-        by.setdefault((who.account_id, who.on_behalf_of), []).append(one)
-    return HistorySummary(deed, tuple(map(tuple, by.values())))
+        if not (one.signature and one.signature.status is SignatureStatus.ANNULLED):
+            by.setdefault(_doer(desk, deed, one), []).append(one)
+    return HistorySummary(deed, by)
+
+
+def _doer(desk: Desk, deed: str, one: SealedEntry) -> Doer:
+    """Find who did the deed: of a paper, the signer signed it and the clerk issued it."""
+    entry, cause, signature = one.entry, one.caused_by, one.signature
+    if signature and deed == "issued":
+        return Doer(
+            entry.account_id, entry.account_name, desk.names.scope(entry.role, entry.scope_id)
+        )
+    if signature:
+        chairman = desk.names.people.get(signature.on_behalf_of, "")
+        return Doer(signature.account_id, signature.name, chairman)
+    name = cause.name if cause and cause.name else desk.who(one)
+    return Doer((cause or entry).account_id, name, desk.behalf(one))
 
 
 def fits_its_seal(one: SealedEntry) -> bool:

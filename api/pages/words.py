@@ -11,9 +11,9 @@ from api.case_names import name_cases
 from api.pages.forms import PAPER_FIELD, FieldFault, FormFault
 from api.parts import Parts
 from api.rendering import Names
-from api.spoken import cause_said, change_said, word_facts
+from api.spoken import actor_said, change_said, word_facts
 from suyton.domain.alphabet import place_in_alphabet
-from suyton.domain.audit import ASKED, IN_PLACE_OF, Cause, Entry, SealedEntry
+from suyton.domain.audit import ASKED, IN_PLACE_OF, Cause, Entry, SealedEntry, SignatureStatus
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.calendar import HANOI, end_of
 from suyton.domain.decision.decision import Decision, DecisionKind
@@ -221,9 +221,9 @@ class Words:
 
     def who(self, sealed: SealedEntry, *besides: str) -> str:
         """Who did it; of what the process entered, who stands behind it."""
-        entry, cause = sealed.entry, sealed.caused_by
-        if cause is not None:
-            return cause_said(self.parts.wording, self.language, cause, *besides)
+        entry = sealed.entry
+        if said := actor_said(self.parts.wording, self.language, sealed, *besides):
+            return said
         if entry.role == Role.PROCESS:
             return self.term("role", entry.role)
         return ", ".join((entry.account_name or self.say("page.history.destroyed"), *besides))
@@ -235,10 +235,18 @@ class Words:
         besides = []
         if absent:
             besides.append(self.say("page.in_place_of", name=self.names.people[absent]))
-        if by.on_behalf_of:
-            scope = self.names.scope(by.role, by.on_behalf_of)
-            besides.append(self.say("page.on_behalf_of", scope=scope))
+        is_entered = sealed.signature is not None and bool(sealed.signature.entered_by)
+        if by.on_behalf_of and not is_entered:
+            besides.append(self.say("page.on_behalf_of", scope=self.behalf(sealed)))
         return self.who(sealed, *besides)
+
+    def behalf(self, sealed: SealedEntry) -> str:
+        """Name on whose behalf an act was done; for a signature, on whose behalf its signer signed."""
+        signature, by = sealed.signature, sealed.caused_by or sealed.entry
+        if signature and signature.entered_by:
+            is_current = signature.status is SignatureStatus.CURRENT
+            return self.names.people.get(signature.on_behalf_of, "") if is_current else ""
+        return self.names.scope(by.role, by.on_behalf_of) if by.on_behalf_of else ""
 
     def entry_facts(self, entry: Entry) -> dict[str, str]:
         """What was done and when, for a sentence that tells of it: today by the clock alone."""

@@ -178,6 +178,7 @@ def read_filter(
     tag: str = "",
     since: AwareDatetime | None = None,
     before: AwareDatetime | None = None,
+    signer_id: str = "",
 ) -> HistoryFilter:
     """What is looked for in the book, within the caller's sight."""
     return HistoryFilter(
@@ -191,6 +192,7 @@ def read_filter(
         tag=tag,
         since=since,
         before=before,
+        signer_id=signer_id,
         visible_to=sight,
     )
 
@@ -199,5 +201,7 @@ def read_filter(
 def history(
     wanted: Annotated[HistoryFilter, Depends(read_filter)], parts: TheParts, page: WantedPage
 ) -> Listed[SealedEntry]:
-    """Newest first across chains; a single chain in its own order."""
+    """Newest first across chains; a single chain in its own order. `account_id` finds the entries
+    that a person made. `signer_id` finds the decisions that they signed, whoever entered them: one
+    entry each, none that was corrected or annulled. `signature` names the signer of such an entry."""
     return Listed.of(parts.records.history(wanted, page.cursor, page.limit))

@@ -133,17 +133,24 @@ def _history(suyton: Suyton, terminal: Terminal, asked: Namespace) -> int:
     rows = (
         (
             terminal.time(entry["at"]),
-            # What the process entered is told by whoever stands behind it.
-            (cause or {}).get("name") or entry["account_name"],
+            _who(terminal, one),
             terminal.term("tag", entry["tag"]),
             entry["reason"],
             *([] if chain else [entry["chain"]]),
         )
-        for entry, cause in ((one["entry"], one.get("caused_by")) for one in found)
+        for one, entry in ((one, one["entry"]) for one in found)
     )
     columns = ("at", "who", "act", "reason", *([] if chain else ["case"]))
     terminal.show(found, *columns, rows=rows)
     return DONE
+
+
+def _who(terminal: Terminal, line: Json) -> str:
+    """Name who stands behind an entry: of a signature that the office entered, both people."""
+    signature = line.get("signature") or {}
+    if signature.get("entered_by"):
+        return terminal.signature(signature)
+    return str((line.get("caused_by") or {}).get("name") or line["entry"]["account_name"])
 
 
 def _submit(suyton: Suyton, terminal: Terminal, asked: Namespace) -> int:

@@ -7,6 +7,7 @@ from typing import Any
 
 from suyton.commands.terminal import printable
 from suyton.domain.calendar import HANOI
+from suyton.domain.decision.signatures import ENTERED_BY_OFFICE
 from suyton.evidence.case_file import Examined, NoCaseFile, examine
 from suyton.transparency.notes import Verifier
 from suyton.transparency.tree import ProofFault
@@ -43,4 +44,7 @@ def _tell_lines(found: Examined, wording: Wording, language: Any) -> Iterator[st
         reason = " ".join(str(said.get("reason") or "").split())
         why = f": {reason}" if reason else ""
         who = said.get("account_name") or said["account_id"]
+        facts = said.get("facts")
+        if said["tag"] in ENTERED_BY_OFFICE and isinstance(facts, dict):
+            what += f" ({wording.term(language, 'fact', 'signer')}: {facts.get('signer', '')})"
         yield f"{place:>9}  {entry.at.astimezone(HANOI):%d/%m/%Y %H:%M}  {who}: {what}{why}"

@@ -28,6 +28,12 @@ class Terminal:
         """Why something was refused that was asked of the service before."""
         return self._wording.say(self._language, f"error.{code}", **facts)
 
+    def signature(self, signature: Mapping[str, Any]) -> str:
+        """Name the signer of a decision and whoever entered the signature."""
+        say, language = self._wording.say, self._language
+        signed = say(language, "cause.signed", **signature)
+        return say(language, f"signature.{signature['status']}", signed=signed, **signature)
+
     def tell(self, sentence: str) -> None:
         sys.stderr.writelines(f"{printable(line)}\n" for line in sentence.splitlines())
 

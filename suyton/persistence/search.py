@@ -1,13 +1,16 @@
 """One search over everything that has a page: units, blocs, people, cases and decisions."""
 
+import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from sqlalchemy import ColumnElement, or_, select
+from sqlalchemy import JSON, ColumnElement, func, or_, select, type_coerce
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from suyton.domain.calendar import HANOI
+from suyton.domain.decision.decision import RENUMBERED
+from suyton.domain.decision.signatures import ON_PAPER
 from suyton.domain.names import fold_for_search
 from suyton.domain.units.organisation import UnitHistories
 from suyton.persistence.lists import (
@@ -19,6 +22,7 @@ from suyton.persistence.lists import (
 )
 from suyton.persistence.state_sums import subjects_of
 from suyton.persistence.tables.bodies import AccountRow, BlocRow
+from suyton.persistence.tables.book import EntryRow
 from suyton.persistence.tables.cases import (
     CaseRow,
     DecisionRow,
@@ -62,23 +66,38 @@ class Search(Queries):
                 *(_people(session, words, sight) if sight.is_central else ()),
                 *_find_cases(session, words, units, sight, limit),
             ]
+            if _NUMBER.fullmatch(words):
+                earlier = map(_decision, _once_numbered(session, words, sight))
+                found += [one for one in earlier if one not in found]
         return tuple(sorted(found, key=lambda one: _distance(one, words))[:limit])
 
     def numbered(self, number: str, sight: Sight, year: int = 0) -> tuple[Found, ...]:
         """Find the decisions of just this number, however it is typed: ``3/qd-ubnd`` is
-        ``03/QĐ-UBND``. Where several years have it, ``year`` tells which."""
-        digits, _, symbol = number.partition("/")
-        begun = (DecisionRow.number.startswith(f"{int(digits):{form}}/") for form in ("", "02"))
-        named = select(DecisionRow).where(or_(*begun), *visible_rows(sight, DecisionRow))
-        rows = [
-            row
-            for row in self._list(named)
-            if fold_for_search(row.number.partition("/")[2]) == fold_for_search(symbol)
+        ``03/QĐ-UBND``, and ``3`` is that number with any symbol. Where several years have it,
+        ``year`` tells which. A number that was corrected finds its decision unless another has it."""
+        named = select(DecisionRow).where(
+            _begins_with(DecisionRow.number.expression, number), *visible_rows(sight, DecisionRow)
+        )
+        with self._transactions.read() as session:
+            rows = [row for row in session.scalars(named) if _has_symbol(row.number, number)]
+            found = _of_year(rows, year) if year else rows
+            if not found:
+                earlier = _once_numbered(session, number, sight)
+                found = _of_year(earlier, year) or rows or earlier
+            return tuple(map(_decision, found))
+
+    def honoured_names(self, phrases: Iterable[str], sight: Sight) -> tuple[str, ...]:
+        """Find names of honoured people and households whose cases contain one of these phrases."""
+        said = [
+            NominationRow.search_text.contains(f" {fold_for_search(one)}", autoescape=True)
+            for one in phrases
         ]
-        of_year = [
-            row for row in rows if (row.dated_on or row.drafted_at.astimezone(HANOI)).year == year
-        ]
-        return tuple(map(_decision, of_year or rows))
+        if not said:
+            return ()
+        names = select(NominationRow.honoured_name).where(
+            or_(*said), NominationRow.honoured_name != NominationRow.unit_name, *visible_rows(sight)
+        )
+        return self._list(names.distinct().limit(MAX_NAMES))
 
     def called(self, subjects: Iterable[str], sight: Sight) -> Mapping[str, Found]:
         """Nominations, sittings and decisions (``noun:id``) as a search shows them, so that the
@@ -92,6 +111,43 @@ class Search(Queries):
                     named = select(row).where(row.id.in_(ids[noun]), *visible_rows(sight, row))
                     found += map(shown, session.scalars(named))
         return {one.subject: one for one in found}
+
+
+MAX_NAMES = 500
+_NUMBER = re.compile(r"[0-9]{1,9}(/\S+)?")
+
+
+def _begins_with(column: ColumnElement[str], number: str) -> ColumnElement[bool]:
+    digits = int(number.partition("/")[0])
+    return or_(*(column.startswith(f"{digits:{form}}/") for form in ("", "02")))
+
+
+def _has_symbol(number: str, typed: str) -> bool:
+    symbol = fold_for_search(typed.partition("/")[2])
+    return symbol in {"", fold_for_search(number.partition("/")[2])}
+
+
+def _of_year(rows: Iterable[DecisionRow], year: int) -> list[DecisionRow]:
+    return [row for row in rows if (row.dated_on or row.drafted_at.astimezone(HANOI)).year == year]
+
+
+def _once_numbered(session: Session, number: str, sight: Sight) -> list[DecisionRow]:
+    """Find the decisions whose audit entries gave them this number or took it away."""
+    facts = type_coerce(EntryRow.facts, JSON)
+    numbers = [facts[name].as_string() for name in ("number", "number_before")]
+    found = (
+        select(DecisionRow, *numbers)
+        .join(EntryRow, DecisionRow.id == func.substr(EntryRow.chain, len("decision:") + 1))
+        .where(EntryRow.tag.in_((*ON_PAPER, RENUMBERED)), *visible_rows(sight, DecisionRow))
+        .where(or_(*(_begins_with(one, number) for one in numbers)))
+        .order_by(DecisionRow.id)
+    )
+    rows = {
+        row.id: row
+        for row, given, before in session.execute(found)
+        if _has_symbol(given or before, number)
+    }
+    return list(rows.values())
 
 
 def _distance(found: Found, words: str) -> int:

@@ -1,0 +1,70 @@
+"""Who signed a decision, read from its audit entries.
+
+The actor of an entry is not always the signer: the office hands in a signed file, or enters a signed
+paper. Such an entry can be corrected or annulled later, and entries never change, so the later
+entries of the chain say what holds now.
+"""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+from datetime import date
+
+from suyton.domain.audit import Entry, RecordedSignature, SignatureStatus
+from suyton.domain.decision.decision import ENTRY_CORRECTED
+
+SIGNED = "signer:decision:signed"
+HANDED_IN = "office:decision:signed"
+ISSUED_ON_PAPER = "clerk:decision:issued_on_paper"
+ENTRY_ANNULLED = "signer:decision:entry_annulled"
+
+ON_PAPER = (ISSUED_ON_PAPER, ENTRY_CORRECTED)
+ENTERED_BY_OFFICE = (HANDED_IN, *ON_PAPER)
+SIGNATURE_TAGS = (SIGNED, *ENTERED_BY_OFFICE)
+SUPERSEDING = (ENTRY_CORRECTED, ENTRY_ANNULLED)
+"""Tags after which no earlier signature entry of the decision holds."""
+
+
+def read_signature(entry: Entry, chain: Iterable[Entry], signer_id: str = "") -> RecordedSignature:
+    """Read the signature that an entry records, with what the rest of its ``chain`` made of it.
+
+    ``signer_id`` is the decision's signer now. It stands in for the id that older entries lack.
+    """
+    later = [one.tag for one in _follow(entry, chain)]
+    status = SignatureStatus.CORRECTED if later else SignatureStatus.CURRENT
+    if ENTRY_ANNULLED in later:
+        status = SignatureStatus.ANNULLED
+    facts = entry.facts
+    capacity = facts.get("capacity", "")
+    signature = RecordedSignature(
+        name=entry.account_name,
+        account_id=entry.account_id,
+        capacity=capacity,
+        on_behalf_of=entry.on_behalf_of if capacity == "for_the_chairman" else "",
+        status=status,
+    )
+    if entry.tag == SIGNED:
+        return signature
+    return replace(
+        signature,
+        name=facts.get("signer", ""),
+        account_id=facts.get("signer_id", "" if later else signer_id),
+        entered_by=entry.account_name,
+        dated_on=date.fromisoformat(facts["dated_on"]) if "dated_on" in facts else None,
+    )
+
+
+def last_correction(entry: Entry, chain: Iterable[Entry]) -> Entry:
+    """Return the last correction of a signature entry, or the entry itself if it has none."""
+    corrections = (one for one in _follow(entry, chain) if one.tag == ENTRY_CORRECTED)
+    return [entry, *corrections][-1]
+
+
+def _follow(entry: Entry, chain: Iterable[Entry]) -> Iterator[Entry]:
+    """Yield the corrections of an entry and its annulment. What comes after that is a new entry."""
+    is_later = False
+    for one in chain:
+        if is_later and one.tag in SUPERSEDING:
+            yield one
+            if one.tag == ENTRY_ANNULLED:
+                return
+        is_later = is_later or one.key == entry.key

@@ -1,0 +1,157 @@
+"""Every view names the signer of a paper as its signer, and the clerk as who entered it."""
+
+from argparse import Namespace
+from dataclasses import dataclass
+from datetime import datetime
+from itertools import count
+
+import pytest
+
+from suyton.commands.terminal import Terminal
+from suyton.domain.calendar import HANOI
+from tests.api.callers import MERIT, Program, program
+from tests.e2e.page_reading import open_page, read_page
+from tests.e2e.signing_in import sign_in
+from tests.support.plain_papers import pdf
+from tests.support.waiting import until
+
+SIGNER, CHAIRMAN = "Vi Thị Hoài An", "Lường Minh Khải"
+NUMBERS = count(3217, 10)
+
+
+@dataclass
+class Paper:
+    """A decision that the clerk has entered as signed by the vice-chairman."""
+
+    id: str
+    nomination: str
+    entry: dict
+    clerk: Program
+    clerk_name: str
+
+    async def correct(self, records, **right):
+        body = self.entry | right | {"scan": None, "reason": "Ghi nhầm"}
+        await self.clerk.do(f"/decisions/{self.id}/paper-original/correction", body)
+        number = f"{body['number']}/QĐ-UBND"
+        await until(lambda: records.nomination(self.nomination).decision_number == number)
+
+
+@pytest.fixture
+def records(service):
+    return service.database.records
+
+
+async def enter_paper(caller, service, unit_id, name):
+    unit, office = await program(caller, unit_id), await program(caller, "so-noi-vu")
+    person = {"subject_kind": "individual", "occupation": "worker", "subject_name": name}
+    proposal = await unit.sudden_proposal(unit_id, f"Cứu người ({name})") | person
+    case = await unit.open_case("/nominations", proposal)
+    await office.do(f"/nominations/{case}/appraisal", {"remark": "Đã đối chiếu"})
+    draft = {"award_id": MERIT, "title": "Tặng Bằng khen", "signer_id": "pho-chu-tich"}
+    id_ = await office.open_case("/decisions", draft | {"nomination_ids": [case]})
+    clerk = await program(caller, "van-thu")
+    scan = (await clerk.upload("quet.pdf", "paper_original", pdf(id_))).json()
+    entry = {"number": next(NUMBERS), "signed_on": f"{datetime.now(HANOI):%Y-%m-%d}", "scan": scan}
+    await clerk.do(f"/decisions/{id_}/paper-original", entry)
+    await until(lambda: service.database.records.nomination(case).stage == "awarded")
+    return Paper(id_, case, entry, clerk, service.database.accounts.account("van-thu").name)
+
+
+async def ask(caller, question):
+    """Return the answer in large type with its grounds, and the whole page."""
+    sent = await caller.get("/history", params={"q": question})
+    html = (await caller.get(sent.headers["location"])).text
+    answer = html.partition('<div class="answer">')[2].partition("</div>")[0]
+    return read_page(answer).words, read_page(html).words
+
+
+async def test_the_auditor_is_told_the_signer_and_who_entered_the_paper(caller, service):
+    paper = await enter_paper(caller, service, "so-y-te", "Giàng A Sử")
+    number, clerk = f"{paper.entry['number']}/QĐ-UBND", paper.clerk_name
+    await sign_in(caller, "kiem-toan")
+    for question in (
+        "Ai đã ký cho Sở Y tế, thay mặt ai?",
+        "Ai ký cho Giàng A Sử",
+        f"ai ky giang a su nam {datetime.now(HANOI).year}",
+        f"Ai ký quyết định {number}?",
+        f"{SIGNER} đã ký gì cho Sở Y tế?",
+        f"Ai ký thay {CHAIRMAN} cho Sở Y tế?",
+    ):
+        answer, page = await ask(caller, question)
+        assert answer.startswith(f"{SIGNER} ký"), question
+        assert f"thay mặt {CHAIRMAN}" in answer
+        assert f"Người ghi: {clerk}." in answer
+        assert "Chưa hiểu" not in page
+    assert (await ask(caller, f"{clerk} đã ký gì?"))[0] == "Không có ai ký"
+    issued, _ = await ask(caller, f"Ai ban hành {number}?")
+    assert issued.startswith(f"{clerk} ban hành")
+    assert CHAIRMAN not in issued
+    for address in (
+        "/history?act=signed",
+        "/history.csv?act=signed",
+        f"/decisions/{paper.id}/history",
+    ):
+        assert f"{SIGNER} ký thay Chủ tịch; người ghi: {clerk}" in (await caller.get(address)).text
+    await sign_in(caller, "van-thu")
+    assert f"{SIGNER} ký thay Chủ tịch; người ghi" in (await open_page(caller, "/recent")).text
+
+
+async def test_after_a_correction_the_corrected_signer_is_named_once(caller, service, records):
+    paper = await enter_paper(caller, service, "so-khoa-hoc", "Lý Thị Mây")
+    old = paper.entry["number"]
+    await paper.correct(records, number=old + 1, signer_id="chu-tich")
+    await sign_in(caller, "kiem-toan")
+    for question in ("Ai ký cho Lý Thị Mây", f"Ai ký {old}/QĐ-UBND", f"Ai ký quyết định số {old}?"):
+        answer, _ = await ask(caller, question)
+        assert answer.startswith(f"{CHAIRMAN} ký Quyết định {old + 1}/QĐ-UBND"), question
+        assert SIGNER not in answer
+    assert (await ask(caller, f"{SIGNER} ký cho Lý Thị Mây"))[0] == "Không có ai ký"
+    history = (await open_page(caller, f"/nominations/{paper.nomination}/history")).text
+    assert history.count(f"{CHAIRMAN} ký, {old + 1}/QĐ-UBND; người ghi: {paper.clerk_name}") == 2
+    assert f"{paper.clerk_name} ký" not in history
+    own = (await open_page(caller, f"/decisions/{paper.id}/history")).text
+    assert f"ghi người ký là {SIGNER}; thông tin này đã được sửa" in own
+    by_number = await caller.get("/search", params={"q": f"{old}/QĐ-UBND"})
+    assert by_number.headers["location"] == f"/decisions/{paper.id}"
+    assert f"/decisions/{paper.id}" in (await open_page(caller, "/search", {"q": old})).links
+
+
+async def test_programs_find_signatures_by_their_signer(caller, service, records):
+    paper = await enter_paper(caller, service, "bao-hiem", "Hà Văn Tú")
+    await paper.correct(records, number=paper.entry["number"] + 1, signer_id="chu-tich")
+    auditor, chain = await program(caller, "kiem-toan"), f"decision:{paper.id}"
+    *_, first, second = await auditor.read_list("/history", chain=chain)
+    assert first["entry"]["account_id"] == second["entry"]["account_id"] == "van-thu"
+    assert (first["signature"]["name"], first["signature"]["status"]) == (SIGNER, "corrected")
+    assert second["signature"] == {
+        "name": CHAIRMAN,
+        "account_id": "chu-tich",
+        "capacity": "chairman",
+        "on_behalf_of": "",
+        "entered_by": paper.clerk_name,
+        "dated_on": paper.entry["signed_on"],
+        "status": "current",
+    }
+    for signer, signed in (("chu-tich", [second]), ("pho-chu-tich", []), ("van-thu", [])):
+        assert await auditor.read_list("/history", chain=chain, signer_id=signer) == signed
+    lines = await auditor.read_list(f"/nominations/{paper.nomination}/history")
+    assert [one["caused_by"]["account_id"] for one in lines[-2:]] == ["chu-tich"] * 2
+    said = Terminal(Namespace(lang="en", json=False)).signature(second["signature"])
+    assert said == f"Signed by {CHAIRMAN}; entered by {paper.clerk_name}"
+
+
+async def test_an_officials_name_means_the_nominee_after_for(caller, service):
+    clerk = service.database.accounts.account("van-thu").name
+    await enter_paper(caller, service, "so-giao-duc", clerk)
+    await sign_in(caller, "kiem-toan")
+    assert (await ask(caller, f"Ai ký cho bà {clerk}?"))[0].startswith(f"{SIGNER} ký")
+    assert (await ask(caller, f"{clerk} đã ký gì?"))[0] == "Không có ai ký"
+
+
+async def test_a_unit_learns_nothing_of_another_units_nominee_by_name(caller, service):
+    await enter_paper(caller, service, "so-van-hoa", "Triệu Mùi Pham")
+    await sign_in(caller, "ban-dan-toc")
+    sent = await caller.get("/history", params={"q": "Ai ký cho Triệu Mùi Pham"})
+    assert "honoured" not in sent.headers["location"]
+    page = await open_page(caller, "/history", {"honoured": "Triệu Mùi Pham"})
+    assert "Không có kết quả" in page.text
