@@ -101,19 +101,19 @@ async def assign_signer(desk: SignedIn, form: Form) -> AnyReceipt:
     has_start = bool(form.text("valid_from")) or not is_on_paper
     start = form.time("valid_from", alone=time.min) if has_start else None
     period = start, form.optional_time("valid_to")
+    scans = await store_files(desk, form) if is_on_paper else ()
     paper = None
     if is_on_paper:
-        scans = await store_files(desk, form)
         said = read_all(
             {
                 "number": partial(form.needed, "number"),
                 "decided_on": partial(form.day, "decided_on"),
             }
         )
-        paper = PaperAssignment(**said, scan=next(iter(scans), None))
+        paper = PaperAssignment(**said)
     assign = desk.parts.acts.assign
     return await run_in_threadpool(
-        assign, desk.actor, form.key, province_id, signer_id, period, paper
+        assign, desk.actor, form.key, province_id, signer_id, period, paper, scans
     )
 
 

@@ -132,6 +132,7 @@ class PaperDecision(RequestBody):
     number: Line
     decided_on: Day
     scan: Attachment | None = None
+    photos: Annotated[Files, Field(description="One photo per page, in place of `scan`.")] = ()
 
     model_config = example(number="15/QĐ-UBND", decided_on="2024-01-02", scan=PAPER)
 

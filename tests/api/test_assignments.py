@@ -3,6 +3,7 @@
 from datetime import UTC, datetime, timedelta
 
 import pytest
+from pypdfium2 import PdfDocument
 
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.calendar import HANOI
@@ -10,6 +11,7 @@ from suyton.domain.procedure import Act
 from suyton.domain.units.organisation import Province
 from suyton.persistence.accounts import Account
 from tests.api.callers import API, code, fresh_key, in_days, program
+from tests.documents.uploads.test_scans import photo
 from tests.e2e.page_reading import send
 from tests.e2e.signing_in import open_as
 from tests.support.plain_papers import pdf
@@ -138,6 +140,20 @@ async def test_the_offices_form_starts_on_the_day_of_the_paper_too(without_engin
     assert (await without_engine.post(form.action, data=sent, files=scan)).status_code == 303
     (entered,) = [one for one in sqlite_database.accounts.assignments("bac-kan") if one.paper]
     assert entered.valid_from == datetime.fromisoformat(f"{day}T00:00+07:00")
+
+
+async def test_the_scan_is_a_pdf_or_photos_turned_into_one(clerk):
+    async def upload(name, content):
+        return (await clerk.upload(name, "assignment_scan", content)).json()
+
+    paper = await paper_of(clerk, -5) | {"scan": await upload("quet.txt", b"x")}
+    assert code(await clerk.act("/assignments", WANTED | {"paper": paper})) == (422, "not_a_scan")
+    photos = [await upload(f"{one}.jpg", photo(colour=one)) for one in ("white", "grey")]
+    wanted = WANTED | {"paper": paper | {"scan": None, "photos": photos}}
+    receipt = await clerk.do_twice("/assignments", wanted, 201)
+    scan = (await find(clerk, receipt["chain"].removeprefix("assignment:")))["paper"]["scan"]
+    chairman = await program(clerk.client, "chu-tich")
+    assert len(PdfDocument((await chairman.ask(f"/documents/{scan['sha256']}")).content)) == 2
 
 
 async def test_only_a_newer_paper_restores_what_the_chairman_revoked(clerk, sqlite_database):
