@@ -25,6 +25,7 @@ PROOF_ALONE = (
     "tests/faults/",
     "tests/demo/test_make_run.py",
     "tests/demo/test_season_played.py",
+    "tests/e2e/test_three_ways_to_sign.py",
     "tests/e2e/test_worst_values.py",
     "tests/earlier/test_earlier_folder.py",
     "tests/workflows/test_a_thousand_names.py",
@@ -36,7 +37,7 @@ PROOF_ALONE = (
     "tests/e2e/test_pages_render.py::test_every_page_a_person_is_led_to_is_whole[en-",
 )
 """What takes minutes: processes are killed and waited for, the product is installed anew, a province's
-year is lived through, the worst
+year is lived through, a new province is set up and signs, the worst
 values are sent in every field of every act, every way of a case is played on a real server (their
 histories are replayed in each run), each byte of a signed file is changed, every page is walked in
 the second language too."""
