@@ -4,9 +4,12 @@ from argparse import Namespace
 from dataclasses import dataclass
 from datetime import datetime
 from itertools import count
+from zipfile import ZipFile
 
 import pytest
+from pypdfium2 import PdfDocument
 
+from suyton.__main__ import run
 from suyton.commands.terminal import Terminal
 from suyton.domain.calendar import HANOI
 from tests.api.callers import MERIT, Program, program
@@ -80,7 +83,7 @@ async def test_the_auditor_is_told_the_signer_and_who_entered_the_paper(caller, 
         answer, page = await ask(caller, question)
         assert answer.startswith(f"{SIGNER} ký"), question
         assert f"thay mặt {CHAIRMAN}" in answer
-        assert f"Người ghi: {clerk}." in answer
+        assert f". Người ghi: {clerk}." in answer
         assert "Chưa hiểu" not in page
     assert (await ask(caller, f"{clerk} đã ký gì?"))[0] == "Không có ai ký"
     issued, _ = await ask(caller, f"Ai ban hành {number}?")
@@ -138,6 +141,24 @@ async def test_programs_find_signatures_by_their_signer(caller, service, records
     assert [one["caused_by"]["account_id"] for one in lines[-2:]] == ["chu-tich"] * 2
     said = Terminal(Namespace(lang="en", json=False)).signature(second["signature"])
     assert said == f"Signed by {CHAIRMAN}; entered by {paper.clerk_name}"
+
+
+async def test_events_and_the_case_file_name_the_signer(caller, service, tmp_path, capsys):
+    paper = await enter_paper(caller, service, "so-lao-dong", "Nông Thị Huệ")
+    auditor = await program(caller, "kiem-toan")
+    wanted = {"case": f"decision:{paper.id}", "type": "clerk:decision:issued_on_paper", "wait": 20}
+    (event,) = (await auditor.read("/events", **wanted))["items"]
+    assert (await auditor.read(f"/events/{event['place']}"))["signature"]["name"] == SIGNER
+
+    file = tmp_path / "case.zip"
+    file.write_bytes((await auditor.ask(f"/decisions/{paper.id}/case-file")).content)
+    with ZipFile(file) as parts:
+        (name,) = [one for one in parts.namelist() if one.endswith(".pdf") and "quet" not in one]
+        pages = PdfDocument(parts.read(name))
+    text = " ".join(" ".join(one.get_textpage().get_text_range() for one in pages).split())
+    assert f"{SIGNER} ký thay Chủ tịch; người ghi: {paper.clerk_name}" in text
+    assert run(["verify", "case", str(file), "--lang", "vi"]) == 0
+    assert f"(Người ký: {SIGNER})" in capsys.readouterr().out
 
 
 async def test_an_officials_name_means_the_nominee_after_for(caller, service):
