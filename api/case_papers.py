@@ -37,10 +37,10 @@ from suyton.domain.decision.issue import (
     add_prizes,
     check_may_print,
     day_of,
+    deduct_other_titles,
     is_paid_alike,
     may_print,
     name_recipients,
-    pay_highest,
     signed_on,
     verify_address,
 )
@@ -69,6 +69,7 @@ from suyton.papers.submission_letter import proposed_at, submission_letter
 from suyton.papers.submission_to_chairman import SubmittedCase, submission_to_chairman
 from suyton.papers.vote_count import vote_count_of_round, vote_count_of_sitting
 from suyton.persistence.lists import Sight
+from suyton.persistence.paper_entries import PaperEntries
 from suyton.persistence.register_queries import RegisterQueries
 from suyton.ports import DecisionPapers, DocumentStore, Rulebooks, SubjectRecords
 from suyton.wording import Language, Wording
@@ -122,6 +123,14 @@ class PaperSources:
     """Whom a decision names, under the names of that day."""
     public_url: str = ""
     """Where people outside verify papers."""
+    prints: PaperEntries | None = None
+    """Where prints for signing by hand get their version."""
+
+    def record_print(self, draft: Decision) -> int:
+        """Return the version for a print of this draft; 0 for a draft as of a past day."""
+        if self.prints is None or self.records.day is not None:
+            return 0
+        return self.prints.record_print(draft, datetime.now(UTC))
 
     def address_of(self, decision: Decision) -> str:
         """Where an issued decision can be verified; empty for those of before codes."""
@@ -498,9 +507,10 @@ def bases_shown(sources: PaperSources) -> tuple[BasisShown, ...]:
 
 def _decision_of(sources: PaperSources, decision: Decision) -> Content:
     """What the decision says, dated by the day on which it was last changed."""
-    rulebook = _rules_of(sources, decision)
+    rulebook = rules_of(sources, decision)
     if decision.stage is DecisionStage.IN_SIGNING:
-        decision = _as_laid(sources, decision, rulebook, datetime.now(UTC))
+        decision = as_laid(sources, decision, rulebook, datetime.now(UTC))
+        sources.record_print(decision)  # offices also print the Word draft and sign that
     office = sources.office_of(decision.province_id)
     day = decision.stage_since.astimezone(HANOI).date()
     return content_of(decision, office, rulebook, day)[1]
@@ -613,7 +623,7 @@ def decision_paper(
         check_may_print(decision, reader.actor, reader.at)
     if wanted in OF_DRAFTS:
         return _draft(sources, decision, is_printed=wanted is DecisionPaper.PRINTED_DRAFT)
-    office, rulebook = sources.office_of(decision.province_id), _rules_of(sources, decision)
+    office, rulebook = sources.office_of(decision.province_id), rules_of(sources, decision)
     granted = as_it_stands(sources, decision)
     on = day_of(granted)
     if wanted is DecisionPaper.FLAG_ORDER_SHEET:
@@ -627,12 +637,14 @@ def decision_paper(
 
 def _draft(sources: PaperSources, decision: Decision, *, is_printed: bool) -> Response:
     """The very file that preparing it now lays before its signer: what is read is what is signed.
-    Printed, it has room for number and day."""
-    rulebook = _rules_of(sources, decision)
+    Printed, it has room for number and day, and its version in the footer."""
+    rulebook = rules_of(sources, decision)
     referred = sources.records.decision(decision.refers_to) if decision.refers_to else None
     was_sent_back = decision.stage is DecisionStage.SENT_BACK
     at = decision.stage_since if was_sent_back else datetime.now(UTC)
-    laid = _as_laid(sources, decision, rulebook, at)
+    laid = as_laid(sources, decision, rulebook, at)
+    if is_printed:
+        laid = replace(laid, print_version=sources.record_print(laid))
     refers_on = day_of(referred) if referred else None
     pdf = sources.papers.prepare(laid, rulebook, refers_on, decision.stage_since)
     if is_printed:
@@ -692,7 +704,7 @@ def _fill_sample(
     return sample_said(kind, office, sources.rulebooks.packs()[-1], day, sources.term)
 
 
-def _as_laid(
+def as_laid(
     sources: PaperSources, decision: Decision, rulebook: Rulebook, at: datetime
 ) -> Decision:
     """The draft with the names and the money of the day."""
@@ -776,15 +788,10 @@ def with_expected_prizes(
     }
     paid = sources.records.paid_by_other_titles(titles.values(), at)
 
-    def beside_others(one: Decision) -> Decision:
-        return name_recipients(
-            one, (pay_highest(name, paid.get(name.nomination_id, 0)) for name in one.recipients)
-        )
-
-    return tuple(beside_others(one) if one.id in titles else one for one in priced)
+    return tuple(deduct_other_titles(one, paid) if one.id in titles else one for one in priced)
 
 
-def _rules_of(sources: PaperSources, decision: Decision) -> Rulebook:
+def rules_of(sources: PaperSources, decision: Decision) -> Rulebook:
     """All cases of one decision are judged by one pack."""
     first = sources.records.nomination(decision.recipients[0].nomination_id)
     return sources.rulebooks.of(first)

@@ -24,6 +24,7 @@ from api.errors import ApiFault
 from api.sight import check_sight, find_decision, may_read_case, may_read_decision, sight_of
 from suyton.documents.confined import AT_ONCE
 from suyton.documents.signing.apart import ConfinedExaminer
+from suyton.documents.uploads.kinds import kind_of
 from suyton.documents.uploads.scans import Scan, Scans
 from suyton.documents.uploads.taking import Uploads
 from suyton.domain.authority import Actor, Role
@@ -36,7 +37,7 @@ from suyton.domain.decision.issue import (
     standing_of,
 )
 from suyton.domain.decision.signing import Examination
-from suyton.domain.documents import UNUSED_DAYS, DocumentReference, clean_name
+from suyton.domain.documents import MEDIA_TYPES, UNUSED_DAYS, DocumentReference, clean_name
 from suyton.domain.errors import (
     CheckerBusy,
     DocumentMissing,
@@ -109,6 +110,14 @@ def stream_file(
 ) -> StreamingResponse:
     """The bytes, piece by piece. What people uploaded keeps no media type of its own."""
     return StreamingResponse(_chunks(content), media_type=media_type, headers=download_as(name))
+
+
+def stream_decision_file(content: BinaryIO, stem: str) -> StreamingResponse:
+    """Send a decision's file as what it is: earlier releases took scans that are not PDFs."""
+    kind = kind_of(content)
+    content.seek(0)
+    kind = kind if kind in MEDIA_TYPES else "pdf"
+    return stream_file(content, f"{stem}.{kind}", MEDIA_TYPES[kind])
 
 
 def download_as(name: str) -> dict[str, str]:
@@ -250,6 +259,8 @@ class CheckedFile:
     """Of the decision that it is a file of, once that is issued."""
     stood: LoggedEntry | None = None
     """Its place in the transparency log, by the proof that the file brings along."""
+    is_replaced: bool = False
+    """Whether it was entered as a decision's scan, and then replaced or its entry annulled."""
 
 
 def proof_of(database: Database, standing: PaperStanding) -> Proof | None:
@@ -308,10 +319,14 @@ def check_file(database: Database, examiner: ConfinedExaminer, content: BinaryIO
         found = replace(examiner.examine(Path(kept.name)), sha256=sum_)
     records, stood = database.records, _find_log_entry(database, found)
     # Only of a decision that is issued is anything said: of a draft nobody outside should know.
+    checked = CheckedFile(found, stood=stood)
     for stage, decision in records.decisions_of_file(sum_):
-        if (standing := _standing(records, decision)) is not None:
+        standing = _standing(records, decision)
+        if stage is PaperStage.ISSUED and (standing is None or standing.sha256 != sum_):
+            checked = replace(checked, standing=standing, is_replaced=True)
+        elif standing is not None:
             return CheckedFile(found, stage, standing, stood)
-    return CheckedFile(found, stood=stood)
+    return checked
 
 
 def _find_log_entry(database: Database, found: Examination) -> LoggedEntry | None:

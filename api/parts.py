@@ -115,6 +115,7 @@ class Parts:
             wording,
             database.register.recipients_on,
             settings.public_url,
+            database.paper_entries,
         )
         subscribed = SubscriptionStarter(database.subscriptions, client)
         nudges = relay.nudge, subscribed.nudge

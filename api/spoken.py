@@ -28,10 +28,23 @@ def word_facts(wording: Wording, language: Language, facts: Mapping[str, str]) -
         said["findings"] = "".join(first)
     if "cells" in facts:
         said["cells"] = "; ".join(cells_said(wording, language, facts["cells"]))
+    if "changes" in facts:
+        said["changes"] = _format_changes(wording, language, facts["changes"], int(facts["count"]))
     if "provision" in facts:
         one = json.loads(facts["provision"])
         said["provision"] = wording.say(language, f"provision.{one['code']}", **one["facts"])
     return said
+
+
+def _format_changes(wording: Wording, language: Language, listed: str, count: int) -> str:
+    """Say what has changed in a draft since it was printed."""
+    changes = [
+        wording.say(language, f"draft_change.{change['what']}", **change)
+        for change in json.loads(listed)
+    ]
+    if count > len(changes):
+        changes.append(wording.say(language, "draft_change.more", count=count - len(changes)))
+    return "; ".join(changes)
 
 
 def cells_said(wording: Wording, language: Language, written: str) -> list[str]:

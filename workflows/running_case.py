@@ -175,6 +175,11 @@ class RunningCase(Generic[T]):
         async with self._signal_lock:
             return await signals.tell_nominations(acts)
 
+    async def tell_or_reopen(self, acts: Iterable[Done], rulebook: Rulebook) -> None:
+        """Signal nominations in the same order, and reopen those whose workflow has ended."""
+        async with self._signal_lock:
+            await signals.tell_or_reopen(acts, rulebook)
+
     async def do_unless_refused(
         self, take: Take[T], act: Act, *, first: Callable[[], Awaitable[None]] | None = None
     ) -> bool:

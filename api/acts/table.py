@@ -360,10 +360,13 @@ SITTINGS = (
 _DRAWING = ("not_the_signer", "no_live_assignment", "prize_uncertain", "already_cancelled",
             "document_not_prepared", "template_failed")
 
-_BY_HAND = ("day_ahead", "no_live_assignment", "chairman_alone", "number_taken", "document_missing")
+_BY_HAND = ("day_ahead", "day_before_draft", "no_live_assignment", "chairman_alone", "number_taken",
+            "number_invalid", "document_missing", "not_a_scan", "scan_in_parts", "scan_is_draft", "scan_taken",
+            "scan_of_other_decision", "scan_of_other_print", "file_too_hard", "checker_busy", "prize_uncertain")
 """What may be wrong with whatever is entered of a paper signed by hand."""
 _CHANGING = ("not_a_grant", "not_a_recipient", "already_cancelled", "nomination_not_ready", "no_candidates",
              "reason_missing", "no_live_assignment", "chairman_alone")
+_ANNULLING = ("not_on_paper", "changed_since_entry", "nomination_not_ready", "nomination_built_on_entry")
 _SCAN = PAPER | {"kind": "paper_original"}
 
 DECISIONS = (
@@ -405,11 +408,23 @@ DECISIONS = (
     Operation(of_decision.Renumber, "/number-correction", "Correct a number before the seal", "numbered",
               ("number_taken",), {"number": 3128, "reason": "Gõ nhầm số."}),
     Operation(of_decision.IssueOnPaper, "/paper-original", "Issue a decision signed by hand", "issued",
-              (*_BY_HAND, "dossier_incomplete", "prize_uncertain", "already_cancelled"),
-              {"number": 3128, "signed_on": "2024-01-19", "signer_id": "pho-chu-tich", "scan": _SCAN, "publish": True}),
+              (*_BY_HAND, "dossier_incomplete", "already_cancelled", "draft_changed", "print_unknown",
+               "authority_ended_before_print"),
+              {"number": 3128, "signed_on": "2024-01-19", "signer_id": "pho-chu-tich", "scan": _SCAN, "publish": True,
+               "print_version": 1}),
     Operation(of_decision.CorrectEntry, "/paper-original/correction", "Correct what was entered of a decision on paper", "issued",
-              (*_BY_HAND, "not_on_paper"),
+              (*_BY_HAND, "not_on_paper", "day_after_change"),
               {"number": 3129, "signed_on": "2024-01-19", "signer_id": "pho-chu-tich", "scan": _SCAN,
                "reason": "Gõ nhầm số."}),
+    Operation(of_decision.RequestAnnulment, "/paper-original/annulment-request", "Ask the signer to annul a paper entry", "issued",
+              (*_ANNULLING, "annulment_pending"), {"reason": "Ghi nhầm vào dự thảo khác."}),
+    Operation(of_decision.AnnulEntry, "/paper-original/annulment", "Annul a paper entry", "in_signing",
+              (*_ANNULLING, "not_the_signer", "reason_missing"), {"reason": "Tôi chưa ký dự thảo này."}),
+    Operation(of_decision.DeclineAnnulment, "/paper-original/annulment-refusal", "Keep a paper entry whose annulment was requested", "issued",
+              ("not_the_signer", "no_annulment_pending"), {"reason": "Đã đối chiếu bản gốc: ghi đúng."}),
+    Operation(of_decision.UnpublishDecision, "/unpublishing", "Take a decision off the public list", "issued",
+              ("not_published",), {"reason": "Công bố nhầm."}),
+    Operation(of_decision.PublishDecision, "/publishing", "Put a decision on the public list", "issued",
+              ("cannot_publish",), {"remark": "Theo ý kiến Chánh Văn phòng."}),
 )
 # fmt: on

@@ -62,7 +62,10 @@ def start_from(
             return WorkflowStart("CouncilSessionWorkflow", SittingCase(stored, rulebook))
         case Decision():
             named = records.nomination(stored.recipients[0].nomination_id)
-            rulebook = rulebooks.of(named).to_vote_on([stored.award_id])
+            rulebook = rulebooks.of(named).only([stored.award_id])
+            # An annulment reopens nominations with this rulebook, and they may be appraised again.
+            if not (stored.is_on_paper or stored.annulled_entries):
+                rulebook = rulebook.to_vote_on()
             return WorkflowStart("DecisionWorkflow", DecisionCase(stored, rulebook, woken=woken))
 
 

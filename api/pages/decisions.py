@@ -16,6 +16,7 @@ from api.case_papers import (
     DecisionPaper,
     Reader,
     as_it_stands,
+    as_picture,
     decision_drafts,
     decision_paper,
     papers_for,
@@ -52,11 +53,13 @@ from api.pages.grouping import group_by
 from api.pages.higher_decisions import asked_above, way_to_answer
 from api.pages.list_files import FileKind, as_file
 from api.pages.nomination_filter import list_with_chosen
+from api.pages.paper_entries import ENTRY_FORMS, closed_acts, enter_sheet, paper_offers, show_scan
 from api.pages.sent_forms import answers_form, store_files
 from api.pages.words import Options
 from api.question import says
 from api.routing import page_router
 from api.sight import may_read, may_read_decision
+from suyton.documents.uploads.leafing import PICTURED
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision import requests as of_decision
@@ -71,7 +74,7 @@ from suyton.domain.decision.decision import (
     scopes,
 )
 from suyton.domain.decision.issue import PaperStage, papers_of
-from suyton.domain.errors import DomainError, NamesAwaited
+from suyton.domain.errors import DomainError, NamesAwaited, NotAScan
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.openings import Cancellation, Correction, Granting
 from suyton.domain.rules.rulebook import AwardRule
@@ -191,6 +194,8 @@ def show_stored_paper(decision_id: str, stage: PaperStage, desk: AnyDay, page: i
     if not page:
         file = f"/api/v1/decisions/{decision_id}/papers/{stage}{desk.past_day_query}"
         return RedirectResponse(file, 303)
+    if stage is PaperStage.ISSUED and (scan := desk.find_decision(decision_id).scan):
+        return as_picture(desk.parts.leafing.picture(scan.sha256, page), page)
     return picture_of_page(_file(desk, decision_id, stage), page)
 
 
@@ -296,6 +301,16 @@ def looked_at(desk: Desk, decision: Decision) -> dict[str, Any]:
         "wage_changed": _wage_changed(desk, decision),
     }
     try:
+        if decision.scan:
+            if decision.scan.media_type not in PICTURED:
+                raise NotAScan(name=decision.scan.name)
+            return found | {
+                "paper": show_scan(
+                    desk,
+                    decision.scan,
+                    f"/papers/{decision.scan.sha256}" if desk.on else f"{here}/issued",
+                )
+            }
         if there:
             content = _file(desk, decision.id, there[-1])
             if desk.on:
@@ -565,7 +580,7 @@ def _acts(desk: Desk, decision: Decision) -> list[DecisionAct]:
     """What this person may do to the draft; it lies before one signer, whatever others hold."""
     acts = PROCEDURE.open_acts(decision.stage, desk.acting_person, scopes(decision), desk.now)
     chairman = desk.actor.holds(Role.CHAIRMAN, decision.province_id, desk.now)
-    barred = set() if decision.is_on_paper else {DecisionAct.CORRECT_ENTRY}
+    barred = set(closed_acts(desk, decision))
     if desk.actor.account_id != decision.signer_id:
         barred |= _SIGNERS_OWN if chairman else {*_SIGNERS_OWN, *_OF_THE_DRAFT}
     if DecisionAct.HAND_IN in acts:
@@ -589,8 +604,7 @@ def _forms(desk: Desk, decision: Decision, acts: list[DecisionAct]) -> list[ActF
         ),
         of_decision.SendBack: Offer(is_grave=True),
         of_decision.Renumber: Offer(is_grave=True),
-        of_decision.IssueOnPaper: _offer_on_paper(desk, decision),
-        of_decision.CorrectEntry: _offer_on_paper(desk, decision),
+        **paper_offers(desk, decision),
         of_decision.HandInSigned: Offer(
             lead=[desk.say("page.decision_paper.signed_hint")],
             papers=[FileField("signed_paper", needed=True)],
@@ -615,28 +629,6 @@ def _forms(desk: Desk, decision: Decision, acts: list[DecisionAct]) -> list[ActF
         elsewhere.add(of_decision.HandInSigned)
     offered = [one for one in of_decision.REQUESTS if one.act in acts and one not in elsewhere]
     return build_forms(desk, offered, offers)
-
-
-def _offer_on_paper(desk: Desk, decision: Decision) -> Offer:
-    """What is entered of a paper, looked at once more; what was entered before is there to be changed."""
-    offices, is_entered = (Role.CHAIRMAN, Role.VICE_CHAIRMAN), decision.is_on_paper
-    holders = desk.parts.database.accounts.holders(offices, decision.province_id, desk.now)
-    signers = {decision.signer_id: decision.signer_name}
-    signers |= {one.id: f"{one.name}, {desk.term('role', role)}" for one, role in holders}
-    number = decision.number.partition("/")[0]
-    day = decision.dated_on or desk.today
-    grants = decision.kind is DecisionKind.GRANT
-    is_letter = decision.kind is DecisionKind.FORWARD
-    return Offer(
-        {"signer_id": [*signers.items()]},
-        {"signer_id": decision.signer_id, "number": number, "signed_on": day.isoformat()}
-        | {"publish": "no" if is_letter else "yes"},
-        papers=[FileField(of_decision.PAPER_ORIGINAL, needed=not is_entered)],
-        lead=[] if is_entered else [desk.say("page.decision_paper.by_hand_lead")],
-        required={"signer_id": True},
-        is_grave=True,
-        hidden=[*([] if grants else ["golden_number"]), *(["publish"] if is_letter else [])],
-    )
 
 
 def _signers_of(desk: Desk, decision: Decision) -> Signers:
@@ -678,6 +670,8 @@ def _province(desk: Desk, decision: Decision) -> Province:
 async def do_decision_act(decision_id: str, name: str, desk: SignedIn) -> Response:
     """One form of the decision's page."""
     again = partial(show_decision, decision_id, desk)
+    if name in ENTRY_FORMS:
+        return await enter_sheet(desk, decision_id, name, again)
     return await do_act(desk, f"decision:{decision_id}", of_decision.REQUESTS, name, again)
 
 

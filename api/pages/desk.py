@@ -53,7 +53,7 @@ from api.sight import (
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.decision.decision import Decision
-from suyton.domain.documents import is_list
+from suyton.domain.documents import is_list, is_scan
 from suyton.domain.errors import Unknown
 from suyton.domain.nomination.limits import ExplanationLine
 from suyton.domain.nomination.nomination import Nomination
@@ -385,7 +385,13 @@ class Desk(Words):
 
     def endings_of(self, paper: str) -> str:
         """The endings of what may be handed in as this kind of paper: a list is a table."""
+        if is_scan(paper):
+            return ".pdf,.jpg,.jpeg,.png"
         return TABLE_ENDINGS if is_list(paper) else self.file_endings
+
+    def takes_several(self, paper: str) -> bool:
+        """Tell whether the field for this kind of paper takes several files."""
+        return is_scan(paper)
 
     @property
     def file_endings(self) -> str:

@@ -440,12 +440,18 @@ class ConfirmationNeeded(Exception):
     """An act that is to be looked at once more before it is recorded.
 
     ``said`` is what will come of it: names with their values, in the reader's language. ``page`` is
-    the template that shows them, with what else that act asks to be seen.
+    the template that shows them, and ``details`` whatever else that template needs.
     """
 
-    def __init__(self, said: Sequence[tuple[str, str]] = (), page: str = "review.html") -> None:
+    def __init__(
+        self,
+        said: Sequence[tuple[str, str]] = (),
+        page: str = "review.html",
+        details: object = None,
+    ) -> None:
         self.said = said
         self.page = page
+        self.details = details
         super().__init__()
 
 

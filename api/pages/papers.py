@@ -202,7 +202,7 @@ def _page(
     unknown = bool(typed) and standing is None
     verdict = standing.verdict if standing else ""
     if checked and checked.stage is not PaperStage.ISSUED:
-        verdict = "earlier" if checked.stage else "other"
+        verdict = "replaced" if checked.is_replaced else "earlier" if checked.stage else "other"
     answer = desk.page(
         "decision/verify.html",
         checked=checked,

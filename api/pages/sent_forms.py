@@ -34,7 +34,7 @@ from api.pages.forms import (
 from api.pages.news import news_before
 from api.request_metrics import note_refusal
 from suyton.domain.audit import Entry
-from suyton.domain.documents import DocumentReference
+from suyton.domain.documents import DocumentReference, is_scan
 from suyton.domain.errors import DomainError, DossierIncomplete, KeyNeeded
 from suyton.persistence.form_drafts import FormDraft
 from workflows.addresses import update_id
@@ -144,15 +144,18 @@ async def _answer(
 async def store_files(desk: Desk, form: Form) -> tuple[DocumentReference, ...]:
     """Store the chosen files and add those kept from an earlier try of the same form."""
     form.stored[:] = form.kept
+    uploaded: list[DocumentReference] = []
     for kind, upload in form.uploads:
         try:
             paper = await desk.parts.take_in(upload, kind, desk.actor.account_id, desk.now)
         except DomainError as refusal:
             refusal.concerns = (f"{PAPER_FIELD}{kind}",)
             raise
-        # A file chosen anew takes the place of the one kept for the same kind.
-        form.stored[:] = [kept for kept in form.stored if kept.kind != kind]
+        # A new file replaces those stored for the same kind; a scan can be several photos.
+        pages = uploaded if is_scan(kind) else []
+        form.stored[:] = [kept for kept in form.stored if kept.kind != kind or kept in pages]
         form.stored.append(paper)
+        uploaded.append(paper)
     return tuple(form.stored)
 
 

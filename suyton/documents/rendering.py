@@ -149,7 +149,8 @@ def _json_of(content: Content) -> str:
     """
     found = content.get("verification")
     if isinstance(found, dict):
-        picture = segno.make(str(found["address"]), error="m", micro=False).svg_inline(border=0)
+        url = str(found.get("qr_url", found["address"]))
+        picture = segno.make(url, error="m", micro=False).svg_inline(border=0)
         content = {**content, "verification": {**found, "picture": picture}}
     return json.dumps(printable(content), ensure_ascii=False)
 

@@ -107,6 +107,11 @@ def is_list(paper: str) -> bool:
     return paper.endswith("_list")
 
 
+def is_scan(paper: str) -> bool:
+    """Tell whether this kind of paper is the scan of a decision: a PDF, or a photo of each page."""
+    return paper == "paper_original"
+
+
 def kind_named(name: str) -> str:
     """The kind that a name's ending speaks of, in lower case; empty where it has no ending."""
     _, dot, ending = _without_folders(name).rpartition(".")

@@ -10,6 +10,7 @@ from unicodedata import normalize
 
 from suyton.domain.decision.decision import Decision, DecisionKind, Recipient
 from suyton.domain.decision.issue import day_of
+from suyton.domain.decision.prints import print_url
 from suyton.domain.documents import DocumentKind
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.papers.award_names import Honoured, award_facts, award_in_words, award_verb, own_grant
@@ -76,7 +77,15 @@ def content_of(
         "number": decision.refers_to_number,
         "dated": day_in_words(refers_on) if refers_on else "",
     }
-    return KINDS[decision.kind], content | verification_facts(address)
+    return KINDS[decision.kind], content | _footer(decision, address)
+
+
+def _footer(decision: Decision, address: str) -> Content:
+    """Return the lookup code, and on a print for signing by hand its version."""
+    if not decision.print_version or decision.is_on_paper:
+        return verification_facts(address)
+    url = print_url(address, decision.print_version)
+    return verification_facts(address, url) | {"print_version": decision.print_version}
 
 
 def _issued_by(decision: Decision, office: IssuingOffice, on: date) -> Content:

@@ -20,6 +20,7 @@ from suyton.persistence.laid_drafts import LaidDrafts
 from suyton.persistence.letters import Letters
 from suyton.persistence.marks import Marks
 from suyton.persistence.movements import Movements
+from suyton.persistence.paper_entries import PaperEntries
 from suyton.persistence.passkeys import Passkeys
 from suyton.persistence.past import read_what_lacks
 from suyton.persistence.people import People
@@ -93,6 +94,7 @@ class Database:
         self.revocations: RevocationStore = SqlRevocationStore(transactions)
         self.signing_batches: SigningBatches = SigningBatches(transactions)
         self.read_papers: ReadPapers = ReadPapers(transactions)
+        self.paper_entries: PaperEntries = PaperEntries(transactions)
         self.laid_drafts: LaidDrafts = LaidDrafts(transactions)
         self.handed_in: HandedIn = HandedIn(transactions)
         self.form_drafts: FormDrafts = FormDrafts(transactions)

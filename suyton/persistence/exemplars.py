@@ -1,6 +1,6 @@
 """Exemplary models: read, and written with each act's entry, tasks and notices in one transaction."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from datetime import datetime
 from functools import cache, partial
@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import PROCESS, Role
+from suyton.domain.decision.decision import Decision
 from suyton.domain.exemplar import following
 from suyton.domain.exemplar.exemplar import (
     Exemplar,
@@ -124,16 +125,29 @@ def update_exemplar(session: Session, step: Step[Nomination]) -> None:
     case, id_ = step.state, exemplar_id(step.state.id)
     act = Act(f"process:case:{case.revision}", PROCESS, step.entry.at)
     if session.scalar(select(ExemplarRow.id).where(ExemplarRow.id == id_)):
-        lock_chain(session, f"exemplar:{id_}")
-        model = _read_state(session, ExemplarRow, id_)
-        if followed := following.follow_case(model, case, _read_award(session, case), act):
-            _record(session, followed, case.unit_id)
+        _follow_case(session, case, act)
     elif step.entry.stage_from != case.stage == NominationStage.AWARDED:
         movement = find_movement(session, case)
         if movement and case.unit_id in movement.exemplary:
             begun = following.begin_exemplar(case, _read_award(session, case), act.at)
             named = replace(begun, title=movement.name)
             _record(session, following.step_by_process(named, ExemplarAct.OPEN, act), case.unit_id)
+
+
+def follow_publication(session: Session, cases: Iterable[Nomination], step: Step[Decision]) -> None:
+    """Update the models of these cases, which link to their decision only while it is public."""
+    by_model = {exemplar_id(case.id): case for case in cases}
+    act = Act(f"process:{step.state.chain}:{step.state.revision}", PROCESS, step.entry.at)
+    for id_ in session.scalars(select(ExemplarRow.id).where(ExemplarRow.id.in_(by_model))).all():
+        _follow_case(session, by_model[id_], act)
+
+
+def _follow_case(session: Session, case: Nomination, act: Act) -> None:
+    id_ = exemplar_id(case.id)
+    lock_chain(session, f"exemplar:{id_}")
+    model = _read_state(session, ExemplarRow, id_)
+    if followed := following.follow_case(model, case, _read_award(session, case), act):
+        _record(session, followed, case.unit_id)
 
 
 def _read_state(session: Session, row: type[CaseRow | ExemplarRow], id_: str) -> Any:

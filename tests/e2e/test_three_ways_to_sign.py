@@ -27,6 +27,7 @@ from tests.fixtures.service import running
 from tests.fixtures.temporal import running_dev_server
 from tests.support.itext import OwnBox
 from tests.support.not_run import needs_itext
+from tests.support.paper_office import photograph
 from tests.support.pki import Authority, Issued, government_chain, lay_keys
 
 pytestmark = pytest.mark.timeout(300)
@@ -407,6 +408,36 @@ async def test_signed_and_sealed_with_keys_in_the_service(province):
     await province.do(CLERK, f"{decision}/issue", {"secret": PIN, "publish": True})
 
     paper = read_sealed(await province.download(CLERK, f"{decision}/papers/issued"), keys)
+    assert (paper.signer, paper.units) == (PEOPLE[SIGNER][0], ["Sở Y tế"])
+    await compare_all(province, decision, paper)
+
+
+async def test_signed_on_paper_with_a_withdrawal_between_print_and_entry(province):
+    decision = await bring_to_signer(province, ("so-y-te", "so-xay-dung"))
+    clerk = await province.person(CLERK)
+
+    async def sign_by_hand(printed: bytes) -> Json:
+        uploads = [
+            await clerk.upload("trang.jpg", "paper_original", one) for one in photograph(printed)
+        ]
+        return {"number": 41, "signed_on": str(today()), "photos": [one.json() for one in uploads]}
+
+    first_print = await province.download(CLERK, f"{decision}/drawn/printed_draft")
+    assert read_print(first_print)[1] == ["Sở Y tế", "Sở Xây dựng"]
+    recipients = (await province.read(CLERK, decision))["recipients"]
+    (leaving,) = (one["nomination_id"] for one in recipients if one["unit_id"] == "so-xay-dung")
+    await province.do("so-xay-dung", f"/nominations/{leaving}/withdrawal", {"reason": "Xin rút."})
+    refusal = await province.act(
+        CLERK, f"{decision}/paper-original", await sign_by_hand(first_print)
+    )
+    assert code(refusal) == (409, "draft_changed")
+    assert "Sở Xây dựng is no longer named" in refusal.text
+
+    second_print = await province.download(CLERK, f"{decision}/drawn/printed_draft")
+    await province.do(CLERK, f"{decision}/paper-original", await sign_by_hand(second_print))
+
+    scan = await province.download(CLERK, f"{decision}/papers/issued")
+    paper = Paper(scan, "41/QĐ-UBND", today(), *read_print(second_print))
     assert (paper.signer, paper.units) == (PEOPLE[SIGNER][0], ["Sở Y tế"])
     await compare_all(province, decision, paper)
 

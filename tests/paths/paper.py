@@ -6,11 +6,13 @@ from api.engine.forgotten import SETTLED_AFTER, ForgottenActs
 from suyton.domain.decision.certificates import seal_of
 from suyton.domain.decision.decision import DecisionStage
 from suyton.domain.decision.requests import (
+    AnnulEntry,
     CorrectEntry,
     HandInSigned,
     Issue,
     Number,
     Renumber,
+    RequestAnnulment,
     SendBack,
     Sign,
     StrikeRecipient,
@@ -74,6 +76,49 @@ async def put_entry_right(office: Office, decision_id: str, number: int) -> None
     )
     case = DecisionCase(issued, office.rulebook, woken=True)
     await office.start("DecisionWorkflow", issued.chain, case, correcting)
+
+
+async def entry_annulled(office: Office) -> None:
+    """An entry on the wrong draft: the nominations are reopened, and later awarded by the right sheet."""
+    first, second, draft = await _entered_by_mistake(office)
+    issued = office.decision(draft)
+    case = DecisionCase(issued, office.rulebook, woken=True)
+    asking = RequestAnnulment(office.clerk, "Ghi nhầm dự thảo")
+    await office.start("DecisionWorkflow", issued.chain, case, asking)
+    await office.client.get_workflow_handle(issued.chain).result()
+    case = DecisionCase(office.decision(draft), office.rulebook, woken=True)
+    await office.start("DecisionWorkflow", issued.chain, case, AnnulEntry(office.signer))
+    await office.reaches((first, second), "in_signing")
+    await office.is_told(FIRST, "decision_entry_annulled")
+    for nomination in (first, second):
+        await office.note_run(nomination)
+    await office.withdraw(second)
+    await office.issue_on_paper(draft, 3130)
+    await office.reaches(first, "awarded")
+    assert office.case(first).decision_number == "3130/QĐ-UBND"
+
+
+async def annulled_and_forgotten(office: Office) -> None:
+    """The annulment is in the database alone. Entering the draft again must not strike the names
+    that are still awarded, and the restarted workflow reopens them."""
+    first, second, draft = await _entered_by_mistake(office)
+    await office.forget(office.decision(draft), AnnulEntry(office.signer, "Chưa ký"))
+    placing = office.database.register.find_placing(draft)
+    assert (placing.awaited, placing.ended) == (2, ())
+    assert await office.repairs.bring_back(f"decision:{draft}")
+    await office.reaches((first, second), "in_signing")
+    await office.sign(draft)
+    await office.reaches((first, second), "awarded")
+
+
+async def _entered_by_mistake(office: Office) -> tuple[str, str, str]:
+    first, second, draft = await office.bring_to_signer()
+    await office.issue_on_paper(draft, 3127)
+    for nomination in (first, second):
+        await office.reaches(nomination, "awarded")
+        await office.ends(nomination)
+    await office.client.get_workflow_handle(f"decision:{draft}").result()
+    return first, second, draft
 
 
 async def handed_in_by_the_office(office: Office) -> None:

@@ -22,6 +22,7 @@ from tests.support import binaries
 
 REQUIRE = "SUYTON_TEST_REQUIRE"
 PROOF_ALONE = (
+    "tests/e2e/test_paper_entries.py",
     "tests/faults/",
     "tests/demo/test_make_run.py",
     "tests/demo/test_season_played.py",
@@ -39,7 +40,7 @@ PROOF_ALONE = (
 """What takes minutes: processes are killed and waited for, the product is installed anew, a province's
 year is lived through, a new province is set up and signs, the worst
 values are sent in every field of every act, every way of a case is played on a real server (their
-histories are replayed in each run), each byte of a signed file is changed, every page is walked in
+histories are replayed in each run), each byte of a signed file is changed, sheets are printed and photographed, every page is walked in
 the second language too."""
 
 needs_postgresql = pytest.mark.needs_postgresql

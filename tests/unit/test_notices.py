@@ -15,6 +15,7 @@ from api.schemas.examples import EXEMPLAR, MOVEMENT
 from suyton.domain.authority import PROCESS, PaperAssignment, Role
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine, Turnout, Voter
 from suyton.domain.decision.assignment import ENDED, ENTERED, revoke_assignment
+from suyton.domain.decision.decision import PROCEDURE, DecisionStage, strike_nomination
 from suyton.domain.decision.requests import REQUESTS as ON_DECISIONS
 from suyton.domain.errors import BallotKeyMissing, PaperUnreadable
 from suyton.domain.exemplar.exemplar import ExemplarAct, Uptake, UptakeStanding
@@ -23,7 +24,7 @@ from suyton.domain.nomination.incidents import Complaint, Consultation
 from suyton.domain.nomination.nomination import NominationAct, NominationStage
 from suyton.domain.nomination.requests import REQUESTS as ON_NOMINATIONS
 from suyton.domain.nomination.requests import Consult
-from suyton.domain.procedure import Act, LastAct
+from suyton.domain.procedure import Act, LastAct, Step
 from suyton.domain.request import Request
 from suyton.domain.round.score_table import ScoreTable
 from suyton.domain.sitting.state import SittingStage
@@ -31,6 +32,7 @@ from suyton.persistence import assignments
 from suyton.persistence.exemplars import list_notices, list_reminders
 from suyton.persistence.laid_drafts import make_return_notice
 from suyton.persistence.movements import invitations
+from suyton.persistence.signer_notices import list_signer_notices
 from suyton.ports import Notice
 from suyton.wording import LANGUAGES, Wording
 from tests.unit.domain.cases import (
@@ -84,6 +86,7 @@ def nomination_notices() -> list[Awaitable[None]]:
         about.changed_by_decision(NominationAct.CORRECT),
         about.changed_by_decision(NominationAct.CANCEL),
         about.renumbered(),
+        about.entry_annulled("12/QĐ-UBND"),
         about.act_taken_back(replace(CASE, last_act=LastAct("return_for_supplement", Role.STANDING_OFFICER, ""))),
         *(about.told(some(request)) for request in ON_NOMINATIONS),
         about.told(replace(some(Consult), letter="")),
@@ -188,6 +191,14 @@ def assignment_notices():
         yield from assignments.list_notices(step, "Vi Thị Hoài An")
 
 
+def signer_notices():
+    before = replace(decision(), stage=DecisionStage.IN_SIGNING, dated_on=NOW.date())
+    step = strike_nomination(before, "n", Act("k", PROCESS, NOW, "Ghi nhầm"))
+    for row in PROCEDURE.transitions:
+        after = replace(step.state, signer_id="another")
+        yield from list_signer_notices(before, Step(after, replace(step.entry, tag=row.tag)))
+
+
 def test_every_notice_says_a_whole_sentence(sent):
     async def all_of_them() -> None:
         every = (nomination_notices, decision_notices, round_notices, sitting_notices)
@@ -200,6 +211,7 @@ def test_every_notice_says_a_whole_sentence(sent):
         make_return_notice(decision(), NOW),
         *exemplar_notices(),
         *assignment_notices(),
+        *signer_notices(),
     ]
     for notice in sent:
         for language in LANGUAGES:

@@ -147,6 +147,8 @@ NAMES = [
 def test_nothing_is_called_by_a_name_that_misleads(language, name, better):
     word = re.compile(rf"(?<!\w){re.escape(name)}(?!\w)")
     places = [place for place, text in said(language).items() if word.search(_without_quotes(text))]
+    if name in {"annul", "annulled"}:  # a mistaken paper entry is annulled; an award is cancelled
+        places = [place for place in places if "entry" not in said(language)[place]]
     assert places == [], f"say “{better}” instead of “{name}”"
 
 

@@ -16,6 +16,12 @@ ON_ISSUE = {
     DecisionKind.CANCEL: NominationAct.CANCEL,
 }
 """What each kind means to a recipient once it is issued."""
+ON_ANNULMENT = {
+    DecisionKind.GRANT: NominationAct.UNDO_DECISION,
+    DecisionKind.FORWARD: NominationAct.UNDO_DECISION,
+    DecisionKind.CORRECT: NominationAct.UNDO_CORRECTION,
+    DecisionKind.CANCEL: NominationAct.UNDO_CANCELLATION,
+}
 
 
 def when_placed(decision: Decision) -> Iterator[Done]:
@@ -40,7 +46,18 @@ def when_issued(decision: Decision) -> Iterator[Done]:
         elif decision.kind is DecisionKind.CANCEL and decision.ground is not None:
             facts = {"ground": decision.ground.value, "money": str(one.prize_vnd)}
         act = ON_ISSUE[decision.kind]
-        yield one.nomination_id, _make_act(decision, act, decision.explanation, facts)
+        yield one.nomination_id, _make_entry_act(decision, act, decision.explanation, facts)
+
+
+def when_annulled(decision: Decision) -> Iterator[Done]:
+    """Tell each nomination to undo what the last annulled entry did, unless it is issued again."""
+    if not decision.annulled_entries or decision.stage is DecisionStage.ISSUED:
+        return
+    entry = decision.annulled_entries[-1]
+    for one in decision.standing:
+        facts = {"number": entry.number} | ({"name": one.name} if one.corrected_name else {})
+        act = ON_ANNULMENT[decision.kind]
+        yield one.nomination_id, _make_entry_act(decision, act, entry.reason, facts)
 
 
 def when_renumbered(decision: Decision) -> Iterator[Done]:
@@ -49,7 +66,7 @@ def when_renumbered(decision: Decision) -> Iterator[Done]:
         "numbers_before": "; ".join(decision.numbers_before),
         "decided_on": day_of(decision).isoformat(),
     }
-    act = _make_act(decision, NominationAct.NOTE_NUMBER, facts=facts)
+    act = _make_entry_act(decision, NominationAct.NOTE_NUMBER, "", facts)
     act = replace(act, key=f"{act.key}:{len(decision.numbers_before)}")
     return ((one.nomination_id, act) for one in decision.standing)
 
@@ -83,6 +100,14 @@ def _to_all(decision: Decision, act: BodyAct) -> Iterator[Done]:
     if decision.kind.takes_from_lists:
         for one in decision.standing:
             yield one.nomination_id, act
+
+
+def _make_entry_act(
+    decision: Decision, act: NominationAct, reason: str, facts: Mapping[str, str]
+) -> BodyAct:
+    """Make an act that can recur after an annulment, with a new idempotency key each time."""
+    made, annulments = _make_act(decision, act, reason, facts), len(decision.annulled_entries)
+    return replace(made, key=f"{made.key}:annulled-{annulments}") if annulments else made
 
 
 def _make_act(

@@ -7,16 +7,18 @@ certificate. The records clerk numbers what is signed and puts the office's seal
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
-from datetime import date
+from datetime import date, datetime
 from typing import Annotated
 
 from suyton.domain import errors
 from suyton.domain.authority import Assignment, Role
 from suyton.domain.calendar import HANOI, end_of
 from suyton.domain.decision import decision as drafting
+from suyton.domain.decision.annulment import restore_draft
 from suyton.domain.decision.decision import (
     LETTERS_OF_A_MERIT,
     PROCEDURE,
+    AnnulmentRequest,
     Decision,
     DecisionAct,
     DecisionKind,
@@ -30,6 +32,7 @@ from suyton.domain.decision.decision import (
     scopes,
 )
 from suyton.domain.decision.issue import (
+    add_prizes,
     name_recipients,
     sign_by_hand,
     signing_capacity,
@@ -39,7 +42,7 @@ from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.limits import exchange_due, issue_due, signing_due
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import Act, Change, Scopes, Step, make_step
-from suyton.domain.request import File, LookedUp, Reason, Remark, Request, Text
+from suyton.domain.request import File, Files, LookedUp, Reason, Remark, Request, Text
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import BaseWage
 
@@ -276,7 +279,7 @@ class Sign(OnDecision):
         after = replace(after, signed_at=act.at, signed_paper=self.document, due_at=due_at)
         facts = {"capacity": after.capacity, "assignment": after.assignment_id}
         if self.act is DecisionAct.HAND_IN:
-            facts["signer"] = case.signer_name
+            facts |= {"signer": case.signer_name, "signer_id": case.signer_id}
         facts |= {**_money_facts(after), "sha256": self.document.sha256}
         chairman = self.assignment.chairman_id if self.assignment and after.assignment_id else ""
         return make_step(case, after, permission, act, facts, on_behalf_of=chairman)
@@ -382,6 +385,12 @@ class OnPaper(OnDecision):
     """In the office that they held on that day."""
     assignment: Annotated[Assignment | None, LookedUp] = None
     """By which they signed for the Chairman on that day."""
+    photos: Files = field(default=(), kw_only=True)
+    """One photo per page, in place of ``scan``. The API turns them into a PDF."""
+
+    def check_new(self, case: Decision, at: datetime) -> None:
+        if self.number < 1:
+            raise errors.NumberInvalid()
 
     def step(self, case: Decision, act: Act, rulebook: Rulebook) -> Step[Decision]:
         permission = self.permit(case, act.at)
@@ -410,6 +419,7 @@ class OnPaper(OnDecision):
         facts = {
             "dated_on": self.signed_on.isoformat(),
             "signer": signer.name,
+            "signer_id": signer.account_id,
             "capacity": after.capacity,
             "assignment": after.assignment_id,
             "sha256": after.issued_paper.sha256,
@@ -420,7 +430,8 @@ class OnPaper(OnDecision):
 @dataclass(frozen=True)
 class IssueOnPaper(OnPaper):
     """The records clerk issues a decision that was signed by hand: its original is on paper, and the
-    issued file is the scan."""
+    issued file is the scan. The entry is refused if the draft has changed since the print named by
+    `print_version`; without one, since the print that the scan shows, or else the last one."""
 
     golden_number: int | None = None
     """As in :class:`Number`."""
@@ -428,7 +439,8 @@ class IssueOnPaper(OnPaper):
     """As in :class:`Issue`."""
     base_wages: Annotated[tuple[BaseWage, ...], LookedUp] = ()
     drawn: Annotated[DrawnPaper | None, LookedUp] = None
-    """What was printed: the draft with the names and the money of that day."""
+    """The draft with the names and the money of the day that the sheet bears."""
+    print_version: int | None = field(default=None, kw_only=True)
     act = DecisionAct.ISSUE_ON_PAPER
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
@@ -438,24 +450,120 @@ class IssueOnPaper(OnPaper):
             named = name_recipients(self.drawn.draft, self.drawn.recipients)
             case = replace(named, paper=self.drawn.paper)
         entered = self.enter(case, act, rulebook)
-        after = count_from(entered.state, self.golden_number)
+        after = replace(entered.state, print_version=self.print_version or 0)
+        after = count_from(after, self.golden_number)
         return _issue(after, {**entered.facts, **_money_facts(after)}, act, publish=self.publish)
 
 
 @dataclass(frozen=True)
 class CorrectEntry(OnPaper):
     """The records clerk puts right what was entered of a paper: a mistyped number or day, another
-    signer, a wrong scan. Without a new scan the one that is there stays."""
+    signer, a wrong scan. Without a new scan the one that is there stays. Prizes follow the day."""
 
     reason: Reason = field(kw_only=True)
+    base_wages: Annotated[tuple[BaseWage, ...], LookedUp] = field(default=(), kw_only=True)
+    """Empty in histories from before prizes followed a corrected day."""
     act = DecisionAct.CORRECT_ENTRY
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
-        if not case.is_on_paper:
-            raise errors.NotOnPaper(number=case.number)
+        _check_on_paper(case)
         entered = self.enter(case, act, rulebook)
         after = replace(entered.state, numbers_before=(*case.numbers_before, case.number))
+        if self.base_wages and self.signed_on != case.dated_on:
+            rules = replace(rulebook, base_wages=self.base_wages)
+            after = add_prizes(after, rules, end_of(self.signed_on))
         return Change(after, {**entered.facts, "number_before": case.number})
+
+
+def _check_on_paper(case: Decision) -> None:
+    if not case.is_on_paper:
+        raise errors.NotOnPaper(number=case.number)
+
+
+@dataclass(frozen=True)
+class RequestAnnulment(OnDecision):
+    """The records clerk asks the signer to annul a paper entry that she made on the wrong draft.
+    The decision stays issued until the signer or the Chairman confirms."""
+
+    reason: Reason
+    act = DecisionAct.REQUEST_ANNULMENT
+
+    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        _check_on_paper(case)
+        if case.annulment_request is not None:
+            raise errors.AnnulmentPending(signer=case.signer_name)
+        request = AnnulmentRequest(act.actor.name, self.reason, act.at)
+        return Change(replace(case, annulment_request=request), {"number": case.number})
+
+
+@dataclass(frozen=True)
+class AnnulEntry(OnDecision):
+    """The signer or the Chairman annuls a paper entry: the decision is a draft again, its number is
+    free, and its nominations are where they were. The reason may be left out to confirm the records
+    clerk's request."""
+
+    reason: Remark = ""
+    act = DecisionAct.ANNUL_ENTRY
+
+    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        if not act.actor.holds(Role.CHAIRMAN, case.province_id, act.at):
+            check_signer(case, act.actor)
+        _check_on_paper(case)
+        request = case.annulment_request
+        reason = self.reason.strip() or (request.reason if request else "")
+        if not reason:
+            raise errors.ReasonMissing(act=self.act.value)
+        return Change(restore_draft(case, reason, act.at, rulebook), {"number": case.number})
+
+    def step(self, case: Decision, act: Act, rulebook: Rulebook) -> Step[Decision]:
+        step = super().step(case, act, rulebook)
+        return Step(step.state, replace(step.entry, reason=step.state.annulled_entries[-1].reason))
+
+
+@dataclass(frozen=True)
+class DeclineAnnulment(OnDecision):
+    """The signer or the Chairman keeps a paper entry, or the records clerk withdraws her request."""
+
+    reason: Reason
+    act = DecisionAct.DECLINE_ANNULMENT
+
+    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        roles = (Role.CHAIRMAN, Role.RECORDS_CLERK)
+        if not any(act.actor.holds(role, case.province_id, act.at) for role in roles):
+            check_signer(case, act.actor)
+        if case.annulment_request is None:
+            raise errors.NoAnnulmentPending()
+        return Change(replace(case, annulment_request=None), {"number": case.number})
+
+
+# --- the public list -----------------------------------------------------------------------------
+
+
+@dataclass(frozen=True)
+class UnpublishDecision(OnDecision):
+    """The records clerk takes an issued decision off the public list. It stays in force, and whoever
+    has its code can still verify it."""
+
+    reason: Reason
+    act = DecisionAct.UNPUBLISH
+
+    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        if case.published_at is None:
+            raise errors.NotPublished(number=case.number)
+        return Change(replace(case, published_at=None), {"number": case.number})
+
+
+@dataclass(frozen=True)
+class PublishDecision(OnDecision):
+    """The records clerk puts an issued decision on the public list."""
+
+    remark: Remark = ""
+    act = DecisionAct.PUBLISH
+
+    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        if not case.can_be_published:
+            raise errors.CannotPublish(number=case.number)
+        return Change(replace(case, published_at=act.at), {"number": case.number})
 
 
 def count_from(decision: Decision, golden_number: int | None) -> Decision:
@@ -477,6 +585,11 @@ REQUESTS: tuple[type[OnDecision], ...] = (
     Issue,
     IssueOnPaper,
     CorrectEntry,
+    RequestAnnulment,
+    AnnulEntry,
+    DeclineAnnulment,
+    UnpublishDecision,
+    PublishDecision,
     WordMerit,
     Reassign,
     StrikeRecipient,
@@ -484,3 +597,13 @@ REQUESTS: tuple[type[OnDecision], ...] = (
     TakeBackDraft,
 )
 """Everything that a person may do to a decision, in the order in which it is offered."""
+
+ON_ISSUED = (
+    CorrectEntry,
+    RequestAnnulment,
+    AnnulEntry,
+    DeclineAnnulment,
+    UnpublishDecision,
+    PublishDecision,
+)
+"""The requests for which the workflow of an issued decision is started again."""

@@ -212,6 +212,7 @@ def is_annulled(before: NominationStage | None, after: Nomination) -> bool:
         NominationStage.IN_RECOVERY,
         NominationStage.NOT_GRANTED,
         NominationStage.AWAITING_UNIT_DECISION,
+        NominationStage.IN_SIGNING,
     }
     return after.stage in taken_back and before is NominationStage.AWARDED
 

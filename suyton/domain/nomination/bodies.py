@@ -72,8 +72,14 @@ LISTED = {
 """For each kind of list: the stage at which it may take a nomination, the one it gets, and by what."""
 AFTER_THE_DECISION = frozenset({_A.CORRECT, _A.CANCEL})
 """Acts of a later decision that changes or cancels an award."""
+UNDOING_AN_ENTRY = frozenset({_A.UNDO_DECISION, _A.UNDO_CORRECTION, _A.UNDO_CANCELLATION})
+"""Acts of a decision whose paper entry was annulled."""
 _OF_SITTINGS = frozenset({*OFF_THE_AGENDA, _A.RECOMMEND, _A.NOT_RECOMMEND, _A.NOTE_PUT_OFF})
-_OF_DECISIONS = frozenset({_A.SEND_BACK, _A.AWARD, _A.FORWARD})
+_OF_DECISIONS = frozenset({_A.SEND_BACK, _A.AWARD, _A.FORWARD, _A.UNDO_DECISION})
+_OF_ANY_LIST = AFTER_THE_DECISION | {
+    *(_A.PLACE_ON_AGENDA, _A.PLACE_ON_DECISION, _A.NOTE_NUMBER),
+    *(_A.UNDO_CORRECTION, _A.UNDO_CANCELLATION),
+}
 
 
 def apply_body_act(
@@ -107,7 +113,7 @@ def _find_body(nomination: Nomination, body: BodyAct) -> str:
         return f"sitting:{nomination.sitting_id}"
     if body.act in _OF_DECISIONS:
         return f"decision:{nomination.decision_id}"
-    if body.act in {_A.PLACE_ON_AGENDA, _A.PLACE_ON_DECISION, _A.NOTE_NUMBER} | AFTER_THE_DECISION:
+    if body.act in _OF_ANY_LIST:
         return body.source
     return f"round:{nomination.round_id}"
 
@@ -120,6 +126,8 @@ def _change_by(case: Nomination, body: BodyAct, act: Act, rulebook: Rulebook) ->
             return _correct_name(case, body.facts["name"], body.decision_number)
         case _A.CANCEL:
             return _cancel_award(case, body)
+        case _A.UNDO_CORRECTION | _A.UNDO_CANCELLATION:
+            return _undo_change(case, body)
         case _A.PLACE_ON_AGENDA:
             sitting_id = body.source.removeprefix("sitting:")
             case = replace(case, sitting_id=sitting_id, council_id=body.council_id)
@@ -174,6 +182,14 @@ def _cancel_award(case: Nomination, body: BodyAct) -> Change[Nomination]:
     recovery = Recovery(number, ground, money_due_vnd=due)
     after = replace(case, recovery=recovery, outcome=f"cancelled_{ground.value}")
     return Change(after, {"ground": ground.value, "number": number})
+
+
+def _undo_change(case: Nomination, body: BodyAct) -> Change[Nomination]:
+    """Restore the award as it was before a correction or cancellation whose entry is annulled."""
+    facts = {"source": body.source, "number": body.facts["number"]}
+    if case.decided_at is not None:  # the honour on the subject's record gets this day back
+        facts["decided_on"] = case.decided_at.astimezone(HANOI).date().isoformat()
+    return Change(replace(case, subject_name=body.facts.get("name", case.subject_name)), facts)
 
 
 # --- lists ---------------------------------------------------------------------------------------

@@ -11,6 +11,7 @@ from suyton.domain.alphabet import place_in_alphabet
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage
 from suyton.domain.decision.issue import PaperStage
+from suyton.domain.decision.prints import PrintContent
 from suyton.domain.names import fold_for_search
 from suyton.domain.nomination.nomination import Nomination, NominationStage, awaited_tasks
 from suyton.domain.round.bloc_round import BlocRound
@@ -305,6 +306,19 @@ class DecisionFileRow(Base):
         ForeignKey("decisions.id", ondelete="CASCADE"), primary_key=True
     )
     stage: Mapped[PaperStage] = mapped_column(EnumText(PaperStage))
+
+
+class DecisionPrintRow(Base):
+    """What one version of a draft said when it was printed for signing by hand."""
+
+    __tablename__ = "decision_prints"
+
+    decision_id: Mapped[str] = mapped_column(
+        ForeignKey("decisions.id", ondelete="CASCADE"), primary_key=True
+    )
+    version: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
+    content: Mapped[PrintContent] = mapped_column(Structured(PrintContent))
+    printed_at: Mapped[datetime]
 
 
 class ScoreTableRow(Base):

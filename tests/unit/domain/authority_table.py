@@ -58,6 +58,9 @@ recover_part      | in_recovery                     | standing_officer        | 
 complain          | awarded, forwarded, not_acclaimed, refused, not_recommended, award_cancelled | unit_officer | = | reason
 answer_complaint  | awarded, forwarded, not_acclaimed, refused, not_recommended, award_cancelled, in_recovery | standing_officer council_secretary chairman | = | reason
 note_number       | awarded, forwarded, award_cancelled, in_recovery | process | = |
+undo_decision     | awarded, forwarded | process | in_signing | reason
+undo_correction   | awarded            | process | =          | reason
+undo_cancellation | in_recovery        | process | awarded    | reason
 take_back         | in_bloc, in_ballot, awaiting_fresh_ballot, acclaimed, awaiting_unit_decision, in_appraisal, awaiting_council, in_council, awaiting_decision, in_signing, returned, awarded, forwarded, not_acclaimed, refused, not_recommended, award_cancelled, withdrawn, not_granted, in_recovery | unit_officer standing_officer agency_officer bloc_leader bloc_deputy council_secretary chairman vice_chairman | = |
 keep_dossier      | awarded, forwarded, not_acclaimed, refused, not_recommended, award_cancelled, withdrawn, not_granted | records_clerk standing_officer | = | reason
 destroy_dossier   | awarded, forwarded, not_acclaimed, refused, not_recommended, award_cancelled, withdrawn, not_granted | records_clerk | = | reason
@@ -135,6 +138,11 @@ fill      | numbered   | process                | =          |
 issue     | numbered   | records_clerk          | issued     |
 issue_on_paper   | in_signing | records_clerk | issued |
 correct_entry    | issued     | records_clerk | =      | reason
+request_annulment  | issued | records_clerk          | =          | reason
+annul_entry        | issued | vice_chairman chairman | in_signing |
+decline_annulment  | issued | vice_chairman chairman records_clerk | = | reason
+unpublish_decision | issued | records_clerk          | =          | reason
+publish_decision   | issued | records_clerk          | =          |
 """
 
 ASSIGNMENT = """

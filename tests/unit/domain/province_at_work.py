@@ -10,20 +10,35 @@ from typing import TypeVar
 
 from suyton.domain.authority import PROCESS, Actor, Appointment, Role
 from suyton.domain.ballot.ballot import Ballot, Choice, Tally, count
+from suyton.domain.calendar import HANOI
 from suyton.domain.decision import decision as drafting
-from suyton.domain.decision import issue
+from suyton.domain.decision import issue, prints
 from suyton.domain.decision import outcomes as of_decision
-from suyton.domain.decision.decision import SIGNED, Decision, DecisionStage, recipients_of
+from suyton.domain.decision.annulment import check_annullable
+from suyton.domain.decision.decision import (
+    SIGNED,
+    Decision,
+    DecisionKind,
+    DecisionStage,
+    recipients_of,
+)
 from suyton.domain.decision.requests import (
+    AnnulEntry,
+    DeclineAnnulment,
     Draft,
     DrawnPaper,
     Issue,
+    IssueOnPaper,
     NamedCases,
     Number,
     Prepare,
+    PublishDecision,
+    RequestAnnulment,
     SendBack,
     Sign,
     StrikeRecipient,
+    UnpublishDecision,
+    check_named,
 )
 from suyton.domain.errors import AlreadySigned, DomainError, NominationNotReady
 from suyton.domain.nomination import requests as on_case
@@ -37,7 +52,12 @@ from suyton.domain.nomination.bodies import (
     is_released,
     note_silence,
 )
-from suyton.domain.nomination.incidents import AgencyAnswer, HoldCause, HoldConclusion
+from suyton.domain.nomination.incidents import (
+    AgencyAnswer,
+    CancellationGround,
+    HoldCause,
+    HoldConclusion,
+)
 from suyton.domain.nomination.nomination import Nomination, NominationStage
 from suyton.domain.nomination.nomination import awaited_tasks as case_tasks
 from suyton.domain.procedure import Act, CaseT
@@ -88,6 +108,8 @@ class ProvinceAtWork:
     """The sitting or decision that has taken a case, by its noun and the case; see the register."""
     before: dict[str, Nomination] = field(default_factory=dict)
     """Each case as it was before the last act of a person on it."""
+    printed: dict[str, prints.Print] = field(default_factory=dict)
+    """The last print of each draft."""
     words: tuple[tuple[str, BodyAct], ...] = ()
     acts: int = 0
 
@@ -100,6 +122,7 @@ class ProvinceAtWork:
             sittings=dict(self.sittings),
             decisions=dict(self.decisions),
             taken=dict(self.taken),
+            printed=dict(self.printed),
         )
 
     def act(self, actor: Actor, reason: str = "") -> Act:
@@ -307,6 +330,26 @@ class ProvinceAtWork:
             of_decision.when_placed(self._decide(new, Draft(OFFICE, named=NamedCases(listed))))
         )
 
+    def draft_change(self, grant: Decision, kind: DecisionKind = DecisionKind.CORRECT) -> None:
+        """Draft a correction or a cancellation for everyone whom a decision names."""
+        listed = [self.cases[one.nomination_id] for one in grant.standing]
+        names = {one.id: f"Tên {self.acts}" for one in listed if kind is DecisionKind.CORRECT}
+        new = replace(
+            samples.decision(),
+            id=f"d-{len(self.decisions)}",
+            award_id=grant.award_id,
+            recipients=drafting.recipients_of_change(grant, listed, names),
+            kind=kind,
+            refers_to=grant.id,
+            explanation="Theo kết luận",
+            ground=CancellationGround.LATER_FINDING,
+        )
+        self._decide(new, Draft(OFFICE, named=self._named_by(new)))
+
+    def _named_by(self, decision: Decision) -> NamedCases:
+        listed = tuple(self.cases[one.nomination_id] for one in decision.standing)
+        return NamedCases(listed, self.decisions.get(decision.refers_to))
+
     def _decide(self, laid: Decision, request: Request[Decision]) -> Decision:
         after = request.step(laid, self.by(request), self.rules).state
         return self._lay(after)
@@ -334,6 +377,48 @@ class ProvinceAtWork:
             laid = self._decide(laid, Number(CLERK))
         laid = replace(laid, number="12/QĐ-UBND", numbered_paper=paper("decision"))
         self.tell(of_decision.when_issued(self._decide(laid, Issue(CLERK, paper("decision")))))
+
+    def print_draft(self, draft: Decision) -> None:
+        self.printed[draft.id] = prints.Print(1, prints.print_content(draft), self.now)
+
+    def enter_sheet(self, draft: Decision) -> None:
+        """The clerk enters the last print as signed by hand."""
+        self.hear_all()  # as the workflow waits until every name lies in the draft
+        draft, assignment = self.decisions[draft.id], samples.assignment(until=None)
+        if draft.refers_to:
+            check_named(draft, self._named_by(draft))
+        if draft.id not in self.printed:
+            self.print_draft(draft)
+        prints.check_unchanged(self.printed[draft.id], prints.print_content(draft))
+        today, scan = self.now.astimezone(HANOI).date(), paper("paper_original")
+        entry = IssueOnPaper(CLERK, self.acts, today, scan=scan, assignment=assignment)
+        self.tell(of_decision.when_issued(self._decide(draft, entry)))
+
+    def request_annulment(self, issued: Decision) -> None:
+        self._check_annullable(issued)
+        self._decide(issued, RequestAnnulment(CLERK, "Ghi nhầm"))
+
+    def decline_annulment(self, issued: Decision) -> None:
+        self._decide(issued, DeclineAnnulment(SIGNER, "Ghi đúng"))
+
+    def annul(self, issued: Decision) -> None:
+        self._check_annullable(issued)
+        draft = self._decide(issued, AnnulEntry(SIGNER, "Chưa ký"))
+        if draft.kind.takes_from_lists:
+            self.taken |= {("decision", one.nomination_id): draft.chain for one in draft.standing}
+        self.tell(of_decision.when_annulled(draft))
+
+    def _check_annullable(self, issued: Decision) -> None:
+        grant_id = issued.refers_to or issued.id
+        changes = [one for one in self.decisions.values() if one.refers_to == grant_id]
+        others = [one for one in changes if one.id != issued.id]
+        check_annullable(issued, self._named_by(issued).nominations, others)
+
+    def publish(self, issued: Decision) -> None:
+        self._decide(issued, PublishDecision(CLERK))
+
+    def unpublish(self, issued: Decision) -> None:
+        self._decide(issued, UnpublishDecision(CLERK, "Công bố nhầm"))
 
     # --- whoever has a task does it --------------------------------------------------------------
 
@@ -377,6 +462,8 @@ class ProvinceAtWork:
                 self.call_off(self.sittings[name])
             case "decision" if task.act == "sign":
                 self.sign(self.decisions[name])
+            case "decision" if task.act == "annul_entry":
+                self.annul(self.decisions[name])
             case "decision":
                 self.issue(self.decisions[name])
 
@@ -389,6 +476,8 @@ class ProvinceAtWork:
             self.report()
         elif task.act == "place_on_agenda":
             self.convene()
+        elif task.act == "correct":
+            self.draft_change(self.decisions[case.decision_id])
         elif task.act == "place_on_decision":
             self.draft()
         elif task.act == "pass_appraisal" and case.lateness and not case.lateness.waived_by:

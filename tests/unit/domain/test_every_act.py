@@ -76,6 +76,7 @@ def test_what_bodies_do_to_a_nomination_is_done_or_refused(what):
         "ground": "forged_evidence",
         "cause": "press",
         "numbers_before": "",
+        "number": "12/QĐ-UBND",
         "decided_on": "2024-01-09",
     }
     for (case, book), stage in product(on_every_route(), NominationStage):

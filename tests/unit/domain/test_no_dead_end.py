@@ -4,14 +4,16 @@ from dataclasses import replace
 
 from hypothesis import Phase, settings
 from hypothesis import strategies as st
-from hypothesis.stateful import RuleBasedStateMachine, initialize, precondition, rule
+from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, precondition, rule
 
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Choice
+from suyton.domain.decision.decision import DecisionKind, DecisionStage
+from suyton.domain.decision.prints import print_content
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination import requests as on_case
 from suyton.domain.nomination.incidents import HoldConclusion
-from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.nomination import Nomination, NominationStage
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import MERIT_ROUTE, CommendationKind, CutOff, Route, Silence, Station
 from suyton.domain.sitting.requests import SetAsideItem
@@ -36,6 +38,8 @@ ROUTES = (
 )
 AT_WORK = (Role.STANDING_OFFICER, Role.BLOC_LEADER, Role.CHAIRMAN, Role.AGENCY_OFFICER)
 TASKS_AT_MOST = 60
+ON_A_DRAFT = ("leave_out", "send_back", "sign", "issue", "print_draft", "enter_sheet")
+ON_AN_ISSUED_DECISION = ("request_annulment", "decline_annulment", "annul", "publish", "unpublish")
 
 
 def begun(route: tuple[Station, ...], *, late: bool, silence: Silence) -> ProvinceAtWork:
@@ -149,7 +153,7 @@ class ACaseOnItsWay(RuleBasedStateMachine):
         elif what != "set_aside":
             self.tries(what, one)
 
-    @rule(data=st.data(), what=st.sampled_from(["leave_out", "send_back", "sign", "issue"]))
+    @rule(data=st.data(), what=st.sampled_from(ON_A_DRAFT))
     def the_signer_or_the_clerk_acts(self, data: st.DataObject, what: str) -> None:
         open_ = [one for one in self.province.decisions.values() if not one.is_closed]
         if not open_:
@@ -159,6 +163,50 @@ class ACaseOnItsWay(RuleBasedStateMachine):
             self.tries(what, one, data.draw(st.sampled_from(one.recipients)).nomination_id)
         else:
             self.tries(what, one)
+
+    @precondition(lambda self: self.issued())
+    @rule(data=st.data(), what=st.sampled_from(ON_AN_ISSUED_DECISION))
+    def an_issued_decision_is_changed(self, data: st.DataObject, what: str) -> None:
+        self.tries(what, data.draw(st.sampled_from(self.issued())))
+
+    @precondition(lambda self: self.issued())
+    @rule(data=st.data(), kind=st.sampled_from([DecisionKind.CORRECT, DecisionKind.CANCEL]))
+    def a_change_is_entered(self, data: st.DataObject, kind: DecisionKind) -> None:
+        known = set(self.province.decisions)
+        self.tries("draft_change", data.draw(st.sampled_from(self.issued())), kind)
+        for draft_id in self.province.decisions.keys() - known:
+            self.tries("enter_sheet", self.province.decisions[draft_id])
+
+    def issued(self):
+        return [
+            one for one in self.province.decisions.values() if one.stage is DecisionStage.ISSUED
+        ]
+
+    @invariant()
+    def an_entry_says_what_its_print_said(self) -> None:
+        for decision in self.issued():
+            if decision.is_on_paper:
+                assert print_content(decision) == self.province.printed[decision.id].content
+
+    @invariant()
+    def a_recovery_rests_on_an_issued_cancellation(self) -> None:
+        numbers = {one.number for one in self.issued() if one.kind is DecisionKind.CANCEL}
+        for case in self.province.cases.values():
+            if case.stage is NominationStage.IN_RECOVERY and not self.province.words:
+                assert case.recovery.cancelled_by in numbers
+
+    @invariant()
+    def an_award_rests_on_an_issued_decision_with_its_number(self) -> None:
+        if self.province.words:
+            return
+        for case in self.province.cases.values():
+            decision = self.province.decisions.get(case.decision_id)
+            if decision and case.stage is NominationStage.IN_SIGNING:
+                assert not decision.is_closed
+                assert not case.decision_number or case.complaint
+            elif decision and case.stage in {NominationStage.AWARDED, NominationStage.FORWARDED}:
+                assert decision.stage is DecisionStage.ISSUED
+                assert case.decision_number in {decision.number, "12/QĐ-TTg"}
 
     @rule(which=st.sampled_from([UNIT, OTHER_UNIT]))
     def an_agency_stays_silent(self, which: str) -> None:
@@ -181,3 +229,25 @@ ACaseOnItsWay.TestCase.settings = settings(
     phases=(Phase.generate, Phase.shrink),
 )
 TestACaseOnItsWay = ACaseOnItsWay.TestCase
+
+
+class ADraftOnPaper(ACaseOnItsWay):
+    """The same from a draft that is printed or entered, which a walk from the start seldom reaches."""
+
+    @initialize(route=st.sampled_from(ROUTES[2:]), is_entered=st.booleans())
+    def begin(self, route: tuple[Station, ...], is_entered: bool) -> None:
+        province = self.province = begun(route, late=False, silence=Silence.CONSENT)
+        while not province.decisions:
+            assert province.does(province.tasks()[0])
+            province.hear_all()
+            while waiting := [one for one in province.tasks() if one.act == "pass_appraisal"]:
+                assert province.does(waiting[0])
+        (draft,) = province.decisions.values()
+        province.print_draft(draft)
+        if is_entered:
+            province.enter_sheet(draft)
+            province.hear_all()
+
+
+ADraftOnPaper.TestCase.settings = ACaseOnItsWay.TestCase.settings
+TestADraftOnPaper = ADraftOnPaper.TestCase

@@ -88,12 +88,20 @@ AFTER_THE_END: dict[str, set[tuple[str, str]]] = {
     "record": {("part_records", "record_joined")},
     "movement": {("review_movement", "reviewed")},
     "round": {("open_ballot", "reported")},
-    "decision": {("correct_entry", "issued")},
+    "decision": {
+        (act, "issued")
+        for act in (
+            *("correct_entry", "request_annulment", "annul_entry", "decline_annulment"),
+            *("unpublish_decision", "publish_decision"),
+        )
+    },
     "nomination": {
         ("propose", "withdrawn"),
         ("resubmit", "refused"),
         ("correct", "awarded"),
         ("cancel_award", "awarded"),
+        *(("undo_decision", "awarded"), ("undo_decision", "forwarded")),
+        ("undo_correction", "awarded"),
         *(("note_number", stage) for stage in ("awarded", "forwarded", "award_cancelled")),
         *(
             (act, stage.value)
@@ -115,7 +123,7 @@ AFTER_THE_END: dict[str, set[tuple[str, str]]] = {
 """A withdrawn case may be proposed anew, and one refused for its papers sent again; a result may be
 complained of, corrected, cancelled; a bloc votes afresh after a complaint; a dossier is kept longer or
 destroyed, and the last act taken back; a higher level answers; who has left may come back; a
-movement's review is put right."""
+movement's review is put right; a paper entry is corrected or annulled, and publishing undone."""
 
 
 @each_that_ends

@@ -1,0 +1,78 @@
+"""Annulling the entry of a decision on paper that was made on the wrong draft.
+
+The decision becomes a draft again. This is not a cancellation (Law 06/2022/QH15 Art. 93), which is
+a decision of its own and ends an award that was really granted.
+"""
+
+from collections.abc import Iterable
+from dataclasses import replace
+from datetime import datetime
+
+from suyton.domain import errors
+from suyton.domain.decision.decision import (
+    AnnulledEntry,
+    Decision,
+    DecisionKind,
+    DecisionStage,
+    check_ready,
+)
+from suyton.domain.nomination.limits import signing_due
+from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.rules.rulebook import Rulebook
+
+STAGE_AFTER_ISSUE = {
+    DecisionKind.GRANT: NominationStage.AWARDED,
+    DecisionKind.FORWARD: NominationStage.FORWARDED,
+    DecisionKind.CORRECT: NominationStage.AWARDED,
+    DecisionKind.CANCEL: NominationStage.IN_RECOVERY,
+}
+"""Where an issued decision of each kind leaves its nominations."""
+
+
+def restore_draft(issued: Decision, reason: str, at: datetime, rulebook: Rulebook) -> Decision:
+    """Return the decision without anything that its entry brought, and with a new time limit."""
+    return replace(
+        issued,
+        annulled_entries=(*issued.annulled_entries, AnnulledEntry(issued.number, reason, at)),
+        annulment_request=None,
+        recipients=tuple(replace(one, golden_number=0) for one in issued.recipients),
+        due_at=signing_due(at, rulebook),
+        is_on_paper=False,
+        print_version=0,
+        number="",
+        numbers_before=(),
+        capacity="",
+        assignment_id="",
+        dated_on=None,
+        signed_at=None,
+        issued_at=None,
+        published_at=None,
+        paper=None,
+        issued_paper=None,
+    )
+
+
+def check_annullable(
+    issued: Decision, nominations: Iterable[Nomination], changes: Iterable[Decision]
+) -> None:
+    """Check that nothing has been built on the entry.
+
+    ``changes`` are the corrections and cancellations of the grant that ``issued`` is or changes.
+
+    Raises:
+        ChangedSinceEntry: a later decision, or a draft of one, concerns one of its names.
+        NominationNotReady: a nomination is no longer, or not yet, where the entry put it.
+        NominationBuiltOnEntry: a complaint is open, a recovery has begun, or the dossier is gone.
+    """
+    named = {one.nomination_id for one in issued.standing}
+    for change in changes:
+        is_dropped = change.stage in {DecisionStage.SENT_BACK, DecisionStage.LAPSED}
+        is_later = change.issued_at is None or change.issued_at > issued.stage_since
+        if is_later and not is_dropped and named & {one.nomination_id for one in change.standing}:
+            raise errors.ChangedSinceEntry(title=change.number or change.title)
+    for nomination in nominations:
+        check_ready([nomination], STAGE_AFTER_ISSUE[issued.kind])
+        recovery = nomination.recovery if issued.kind is DecisionKind.CANCEL else None
+        has_recovered = recovery and (recovery.artefact_returned or recovery.money_returned_vnd)
+        if has_recovered or nomination.open_complaint or nomination.destroyed_at:
+            raise errors.NominationBuiltOnEntry(nomination=nomination.id)

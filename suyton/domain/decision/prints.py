@@ -1,0 +1,191 @@
+"""Prints of a draft for signing by hand, and the checks that tie a signed sheet to its draft.
+
+Each print with new content gets the next version number. A signed sheet can be entered only while
+the draft still says what that print said.
+"""
+
+import json
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from datetime import date, datetime
+from enum import StrEnum
+from unicodedata import normalize
+
+from suyton.domain import errors
+from suyton.domain.authority import Assignment
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision.decision import Decision, Recipient
+from suyton.domain.decision.issue import LENGTH, shown_code
+
+CHANGES_NAMED = 10
+"""An error names this many differences and counts the others."""
+
+
+@dataclass(frozen=True)
+class PrintedName:
+    nomination_id: str
+    name: str
+    """With post and unit, as the sheet has it."""
+    merit: str
+    prize_vnd: int
+
+
+@dataclass(frozen=True)
+class PrintContent:
+    """The parts of a sheet that can change while the decision is a draft."""
+
+    signer_id: str
+    signer_name: str
+    names: tuple[PrintedName, ...]
+
+    @property
+    def total_vnd(self) -> int:
+        return sum(name.prize_vnd for name in self.names)
+
+
+@dataclass(frozen=True)
+class Print:
+    version: int
+    """Counts from 1 for each decision."""
+    content: PrintContent
+    printed_at: datetime
+    """When this version was first printed."""
+
+
+def printed_name(recipient: Recipient) -> str:
+    """Return the name with post and unit, as a decision prints it."""
+    return recipient.particulars.line(recipient.name, recipient.unit_name)
+
+
+def print_content(draft: Decision) -> PrintContent:
+    """Return what a print of this draft says."""
+    names = tuple(
+        PrintedName(one.nomination_id, printed_name(one), one.merit, one.prize_vnd)
+        for one in draft.standing
+    )
+    return PrintContent(draft.signer_id, draft.signer_name, names)
+
+
+def find_print(prints: Sequence[Print], version: int) -> Print | None:
+    """Return the print with this version, or for version 0 the last one, if there is any.
+
+    Raises PrintUnknown.
+    """
+    if not version:
+        return prints[-1] if prints else None
+    for candidate in prints:
+        if candidate.version == version:
+            return candidate
+    raise errors.PrintUnknown(version=version)
+
+
+class ChangedPart(StrEnum):
+    SIGNER = "signer"
+    REMOVED = "removed"
+    NAME = "name"
+    MERIT = "merit"
+    PRIZE = "prize"
+
+
+@dataclass(frozen=True)
+class DraftChange:
+    """One difference between a print and the draft."""
+
+    what: ChangedPart
+    name: str = ""
+    before: str = ""
+    after: str = ""
+
+
+def list_changes(printed: PrintContent, current: PrintContent) -> Iterator[DraftChange]:
+    """List the differences since a print. A draft can lose names but never gains one."""
+    if printed.signer_id != current.signer_id:
+        yield DraftChange(ChangedPart.SIGNER, "", printed.signer_name, current.signer_name)
+    remaining = {name.nomination_id: name for name in current.names}
+    for before in printed.names:
+        after = remaining.get(before.nomination_id)
+        if after is None:
+            yield DraftChange(ChangedPart.REMOVED, before.name)
+            continue
+        for what, old, new in (
+            (ChangedPart.NAME, before.name, after.name),
+            (ChangedPart.MERIT, before.merit, after.merit),
+            (ChangedPart.PRIZE, str(before.prize_vnd), str(after.prize_vnd)),
+        ):
+            if old != new:
+                yield DraftChange(what, before.name, old, new)
+
+
+def check_unchanged(printed: Print, current: PrintContent) -> None:
+    """Raise DraftChanged, with the differences, unless the draft still says what was printed."""
+    changes = list(list_changes(printed.content, current))
+    if changes:
+        raise errors.DraftChanged(
+            version=printed.version,
+            changes=json.dumps([vars(one) for one in changes[:CHANGES_NAMED]], ensure_ascii=False),
+            count=len(changes),
+        )
+
+
+def check_signing_day(day: date, drafted_at: datetime, changes: Iterable[Decision]) -> None:
+    """Check that a decision is dated after its draft and before the decisions that change it.
+
+    Raises DayBeforeDraft, DayAfterChange.
+    """
+    drafted_on = drafted_at.astimezone(HANOI).date()
+    if day < drafted_on:
+        raise errors.DayBeforeDraft(day=day.isoformat(), drafted_on=drafted_on.isoformat())
+    for change in changes:
+        if change.dated_on is not None and change.dated_on < day:
+            raise errors.DayAfterChange(number=change.number, day=change.dated_on.isoformat())
+
+
+def check_authority_at_print(assignment: Assignment, printed: Print, entered: Decision) -> None:
+    """Raise AuthorityEndedBeforePrint if the signer's authority ended before the sheet existed.
+
+    A sheet bears only a day, and an authority may have been revoked earlier on that day.
+    """
+    ended = assignment.valid_to is not None and assignment.valid_to <= printed.printed_at
+    if ended and entered.dated_on == printed.printed_at.astimezone(HANOI).date():
+        raise errors.AuthorityEndedBeforePrint(signer=entered.signer_name, version=printed.version)
+
+
+_QR_CODE = re.compile(rf"/verify/(?P<code>\w{{{LENGTH}}})(?:#print-(?P<version>\d{{1,6}}))?$")
+
+
+def print_url(verify_url: str, version: int) -> str:
+    """Return the URL in the QR code of a print, from which its scan tells the version."""
+    return f"{verify_url}#print-{version}"
+
+
+def read_print_version(decision: Decision, qr_codes: Iterable[str]) -> int:
+    """Return the print version in a scan's QR code, or 0 if none can be read.
+
+    Raises ScanOfOtherDecision if the QR code has the lookup code of another decision.
+    """
+    found = [match for match in map(_QR_CODE.search, qr_codes) if match]
+    own = [match for match in found if match["code"] == decision.code]
+    if found and not own:
+        raise errors.ScanOfOtherDecision(code=shown_code(found[0]["code"]))
+    return int(own[0]["version"] or 0) if own else 0
+
+
+_DRAFT_MARKS = ("Mã tra cứu", "Bản in số")
+"""What the footer of every draft says."""
+
+
+def check_not_draft(decision: Decision, text: str, *, has_image: bool) -> None:
+    """Raise ScanIsDraft for a draft as the service or Word wrote it: its text without any image.
+
+    The text decides and not the file's hash, because a draft may have been saved again.
+    """
+    if has_image:
+        return
+    words = _compact(text)
+    if any(_compact(mark) in words for mark in (*_DRAFT_MARKS, decision.signer_name)):
+        raise errors.ScanIsDraft()
+
+
+def _compact(text: str) -> str:
+    return "".join(normalize("NFC", text).casefold().split())

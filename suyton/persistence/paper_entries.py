@@ -1,0 +1,154 @@
+"""Decisions signed on paper: their prints, and the checks of an entry that need the database.
+
+The checks run in the transaction that records the act, so no caller can get around them.
+"""
+
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import datetime
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from suyton.domain.authority import Assignment
+from suyton.domain.decision import prints
+from suyton.domain.decision.annulment import check_annullable
+from suyton.domain.decision.decision import (
+    ANNULMENT_REQUESTED,
+    ENTRY_ANNULLED,
+    ENTRY_CORRECTED,
+    ISSUED_ON_PAPER,
+    Decision,
+)
+from suyton.domain.decision.issue import PaperStage, day_of, deduct_other_titles, papers_of
+from suyton.domain.decision.prints import Print, PrintContent
+from suyton.domain.errors import ScanIsDraft, ScanTaken
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.procedure import Step
+from suyton.persistence.book import lock_chain
+from suyton.persistence.mapping import from_row
+from suyton.persistence.signing import paid_by_other_titles
+from suyton.persistence.tables.bodies import AssignmentRow
+from suyton.persistence.tables.cases import (
+    DecisionFileRow,
+    DecisionPrintRow,
+    DecisionRow,
+    NominationRow,
+)
+from suyton.persistence.transactions import Queries
+
+
+class PaperEntries(Queries):
+    """Records prints, and tries an entry without recording it."""
+
+    def record_print(self, decision: Decision, at: datetime) -> int:
+        """Return the version of a print of this draft: the last one, or a new one if it changed."""
+        content = prints.print_content(decision)
+        with self._transactions.write() as session:
+            lock_chain(session, decision.chain)
+            last = prints.find_print(_list_prints(session, decision.id), 0)
+            if last is not None and last.content == content:
+                return last.version
+            version = last.version + 1 if last else 1
+            session.add(
+                DecisionPrintRow(
+                    decision_id=decision.id, version=version, content=content, printed_at=at
+                )
+            )
+            return version
+
+    def list_prints(self, decision_id: str) -> tuple[Print, ...]:
+        """List the prints of a decision, oldest first."""
+        with self._transactions.read() as session:
+            return _list_prints(session, decision_id)
+
+    def preview(self, step: Step[Decision]) -> Decision:
+        """Return the decision as recording this step would leave it. Raises as that would."""
+        with self._transactions.read() as session:
+            stored = session.get_one(DecisionRow, step.state.id)
+            return check_paper_step(session, step, stored).state
+
+
+def check_paper_step(session: Session, step: Step[Decision], stored: DecisionRow) -> Step[Decision]:
+    """Check an entry, its correction or its annulment, and return the step to record.
+
+    Any other step is returned as it is.
+    """
+    tag, before = step.entry.tag, stored.state
+    if tag in {ANNULMENT_REQUESTED, ENTRY_ANNULLED}:
+        changes = _list_changes(session, before.refers_to or before.id)
+        others = (change for change in changes if change.id != before.id)
+        check_annullable(before, list_nominations(session, before), others)
+    if tag not in {ISSUED_ON_PAPER, ENTRY_CORRECTED}:
+        return step
+    after = step.state
+    if after.dated_on != before.dated_on:
+        prints.check_signing_day(day_of(after), stored.drafted_at, _list_changes(session, after.id))
+    if after.issued_paper and after.issued_paper != before.issued_paper:
+        _check_scan_is_free(session, after.id, after.issued_paper.sha256)
+    if tag == ISSUED_ON_PAPER:
+        return _match_print(session, step, before)
+    return _follow_corrected_day(session, step, before)
+
+
+def list_nominations(session: Session, decision: Decision) -> Sequence[Nomination]:
+    """List the nominations that a decision still names."""
+    named = [recipient.nomination_id for recipient in decision.standing]
+    query = select(NominationRow.state).where(NominationRow.id.in_(named))
+    return session.scalars(query.order_by(NominationRow.id)).all()
+
+
+def _match_print(session: Session, step: Step[Decision], draft: Decision) -> Step[Decision]:
+    entered = step.state
+    printed = prints.find_print(_list_prints(session, entered.id), entered.print_version)
+    if printed is None:
+        return step
+    # The sheet names the draft's signer, although another may have signed in their place.
+    names = prints.print_content(entered).names
+    prints.check_unchanged(printed, PrintContent(draft.signer_id, draft.signer_name, names))
+    if assignment := session.get(AssignmentRow, entered.assignment_id):
+        prints.check_authority_at_print(from_row(assignment, Assignment), printed, entered)
+    facts = {**step.entry.facts, "print_version": str(printed.version)}
+    return Step(replace(entered, print_version=printed.version), replace(step.entry, facts=facts))
+
+
+def _follow_corrected_day(
+    session: Session, step: Step[Decision], before: Decision
+) -> Step[Decision]:
+    """Deduct what other titles paid on the corrected day, and log a total that has changed."""
+    after = step.state
+    if after.is_title and after.dated_on != before.dated_on:
+        after = deduct_other_titles(after, paid_by_other_titles(session, [after], day_of(after)))
+    if after.total_vnd == before.total_vnd:
+        return Step(after, step.entry)
+    totals = {"total_vnd": str(after.total_vnd), "total_vnd_before": str(before.total_vnd)}
+    return Step(after, replace(step.entry, facts={**step.entry.facts, **totals}))
+
+
+def _check_scan_is_free(session: Session, decision_id: str, sha256: str) -> None:
+    """Refuse a file that is an unsigned draft, or that another decision has now.
+
+    A scan that was replaced, or whose entry was annulled, is free for the decision it belongs to.
+    """
+    query = (
+        select(DecisionFileRow.stage, DecisionRow.state)
+        .join(DecisionRow, DecisionRow.id == DecisionFileRow.decision_id)
+        .where(DecisionFileRow.sha256 == sha256)
+    )
+    for stage, other in session.execute(query):
+        if stage is PaperStage.PREPARED:
+            raise ScanIsDraft()
+        current = papers_of(other)[stage]
+        if other.id != decision_id and current and current.sha256 == sha256:
+            raise ScanTaken(number=other.number or other.title)
+
+
+def _list_prints(session: Session, decision_id: str) -> tuple[Print, ...]:
+    query = select(DecisionPrintRow).filter_by(decision_id=decision_id)
+    rows = session.scalars(query.order_by(DecisionPrintRow.version))
+    return tuple(from_row(row, Print) for row in rows)
+
+
+def _list_changes(session: Session, grant_id: str) -> Sequence[Decision]:
+    query = select(DecisionRow.state).where(DecisionRow.refers_to == grant_id)
+    return session.scalars(query.order_by(DecisionRow.drafted_at)).all()

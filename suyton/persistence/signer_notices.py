@@ -1,0 +1,59 @@
+"""Notices about what the office enters in a signer's name.
+
+They are written in the transaction of the act, so there is no entry without its notice.
+"""
+
+from collections.abc import Iterator
+
+from suyton.domain.authority import Role
+from suyton.domain.decision.decision import (
+    ANNULMENT_DECLINED,
+    ANNULMENT_REQUESTED,
+    ENTRY_ANNULLED,
+    ENTRY_CORRECTED,
+    ISSUED_ON_PAPER,
+    SIGNED_FILE_HANDED_IN,
+    Decision,
+)
+from suyton.domain.procedure import Step
+from suyton.ports import Notice
+
+_TO_SIGNER = {
+    ISSUED_ON_PAPER: "entered_in_your_name",
+    ENTRY_CORRECTED: "entry_in_your_name_corrected",
+    SIGNED_FILE_HANDED_IN: "signed_file_handed_in",
+    ANNULMENT_REQUESTED: "annulment_requested",
+    ANNULMENT_DECLINED: "annulment_declined",
+    ENTRY_ANNULLED: "entry_annulled",
+}
+_TO_CLERK = frozenset({ANNULMENT_DECLINED, ENTRY_ANNULLED})
+
+
+def list_signer_notices(before: Decision, step: Step[Decision]) -> Iterator[Notice]:
+    """List the notices of a step on a decision: to its signer, and to whoever else must know."""
+    after, entry = step.state, step.entry
+    if entry.tag not in _TO_SIGNER:
+        return
+    shown = before if entry.tag == ENTRY_ANNULLED else after
+    facts = {
+        "title": shown.title,
+        "number": shown.number,
+        "dated_on": shown.dated_on.isoformat() if shown.dated_on else "",
+        "signer": shown.signer_name,
+        "by": entry.account_name,
+        "reason": entry.reason,
+    }
+
+    def notify(code: str, role: Role, scope_id: str, account_id: str = "") -> Notice:
+        key = f"{after.chain}:{after.revision}:{code}:{role}:{account_id or scope_id}"
+        return Notice(key, role, scope_id, after.chain, code, entry.at, account_id, facts)
+
+    code, province = _TO_SIGNER[entry.tag], after.province_id
+    if after.signer_id != entry.account_id:
+        yield notify(code, after.signer_role, province, after.signer_id)
+    if before.signer_id != after.signer_id:
+        yield notify("other_signer_entered", before.signer_role, province, before.signer_id)
+    if entry.tag in _TO_CLERK and entry.role != Role.RECORDS_CLERK:
+        yield notify(code, Role.RECORDS_CLERK, province)
+    if entry.tag == ENTRY_ANNULLED:
+        yield notify(code, Role.STANDING_OFFICER, after.standing_body_id)

@@ -1,0 +1,125 @@
+"""An office that signs on paper, driven through the API of a running service."""
+
+import asyncio
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from io import BytesIO
+from itertools import count
+
+import httpx
+import pypdfium2
+from PIL import ImageDraw
+
+from suyton.domain.calendar import HANOI
+from tests.api.callers import MERIT, Json, Program, fresh_key, program
+from tests.support.waiting import until
+
+DOSSIER = ("submission_letter", "achievement_report", "achievement_confirmation")
+_numbers = count(5000)
+
+
+def day(offset=0):
+    return (datetime.now(HANOI).date() + timedelta(days=offset)).isoformat()
+
+
+def photograph(printed: bytes, *, shows_footer=True) -> list[bytes]:
+    """Sign a print by hand and photograph each page. No two photos are the same."""
+    photos = []
+    for page in pypdfium2.PdfDocument(printed):
+        picture = page.render(scale=2.5).to_pil().convert("RGB")
+        pen = ImageDraw.Draw(picture)
+        pen.text((900, 1500), f"signed {next(_numbers)}", fill="blue", font_size=40)
+        if not shows_footer:
+            pen.rectangle((0, picture.height * 0.9, picture.width, picture.height), fill="white")
+        file = BytesIO()
+        picture.save(file, "JPEG")
+        photos.append(file.getvalue())
+    return photos
+
+
+async def settled(person: Program, path: str, body: Json) -> httpx.Response:
+    """Send an act again for as long as the service asks for that."""
+    key = fresh_key()
+    return await until(
+        lambda: person.act(path, body, key=key), lambda answer: answer.status_code != 503
+    )
+
+
+async def done(person: Program, path: str, body: Json) -> str:
+    """Do an act that must succeed, and return the id of its case."""
+    answer = await settled(person, path, body)
+    assert answer.is_success, answer.text
+    return answer.json()["chain"].partition(":")[2]
+
+
+@dataclass
+class PaperOffice:
+    client: httpx.AsyncClient
+    unit: Program
+    standing: Program
+    clerk: Program
+    signer: Program
+    chairman: Program
+
+    @classmethod
+    async def sign_in(cls, client):
+        logins = ("so-y-te", "so-noi-vu", "van-thu", "pho-chu-tich", "chu-tich")
+        return cls(client, *[await program(client, login) for login in logins])
+
+    async def draft(self, *names, signer_id="pho-chu-tich"):
+        """Bring one deed for each name into a draft; return its path and the nominations."""
+        dossier = [await self.unit.hand_in(kind) for kind in DOSSIER]
+        cases = []
+        for name in names:
+            proposal = {
+                "award_id": MERIT,
+                "kind": "sudden",
+                "subject_kind": "individual",
+                "subject_name": name,
+                "achievement": f"Cứu hộ {next(_numbers)}",
+                "dossier": dossier,
+            }
+            cases.append(await done(self.unit, "/nominations", proposal))
+            await done(self.standing, f"/nominations/{cases[-1]}/appraisal", {"remark": "Đủ"})
+        wanted = {"title": "Tặng Bằng khen", "award_id": MERIT, "signer_id": signer_id}
+        draft = await done(self.standing, "/decisions", wanted | {"nomination_ids": cases})
+        await self.reach("in_signing", *cases)
+        return f"/decisions/{draft}", cases
+
+    async def reach(self, stage, *cases):
+        for case in cases:
+            path = f"/nominations/{case}"
+            await until(lambda path=path: self.standing.read(path), lambda c: c["stage"] == stage)
+
+    async def print_draft(self, draft):
+        answer = await self.clerk.ask(f"{draft}/drawn/printed_draft")
+        assert answer.status_code == 200, answer.text
+        return answer.content
+
+    async def upload(self, content, name="trang.jpg"):
+        answer = await self.clerk.upload(name, "paper_original", content)
+        assert answer.status_code == 201, answer.text
+        return answer.json()
+
+    async def scan(self, printed, **how):
+        """Return the part of an entry that names the photos of this print."""
+        photos = await asyncio.to_thread(photograph, printed, **how)
+        return {"photos": [await self.upload(photo) for photo in photos]}
+
+    async def enter(self, draft, **entry):
+        entry = {"number": next(_numbers), "signed_on": day()} | entry
+        return await settled(self.clerk, f"{draft}/paper-original", entry)
+
+    async def issue(self, draft, **entry):
+        """Print, sign and enter a draft; return the issued decision."""
+        scan = await self.scan(await self.print_draft(draft))
+        answer = await self.enter(draft, **scan, **entry)
+        assert answer.status_code == 200, answer.text
+        return await self.clerk.read(draft)
+
+    async def notices(self, person, draft):
+        """List the codes of this person's notices about a decision."""
+        chain = draft.replace("/decisions/", "decision:")
+        return [
+            one["code"] for one in await person.read_list("/notices") if one["subject"] == chain
+        ]
