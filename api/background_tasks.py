@@ -244,7 +244,7 @@ class BatchSigner:
 
 
 class DraftReturner(Chore):
-    """Hands drafts back whose signer has left, or whose office or assignment has ended."""
+    """Updates the tasks of drafts after their signer's office, assignment or certificate changed."""
 
     name = "laid_drafts"
     pause_seconds = 30.0

@@ -566,7 +566,8 @@ def decision_papers(sources: PaperSources, decision: Decision) -> tuple[Decision
     if decision.stage is DecisionStage.SENT_BACK:
         return (DecisionPaper.DRAFT,)
     if decision.stage is DecisionStage.IN_SIGNING:
-        return OF_DRAFTS
+        ways = sources.office_of.own(decision.province_id).signing.ways_for(decision.stage_since)
+        return OF_DRAFTS if ways.on_paper else (DecisionPaper.DRAFT,)
     if decision.stage is not DecisionStage.ISSUED or decision.kind not in _WITH_CERTIFICATES:
         return ()
     if not as_it_stands(sources, decision).standing:

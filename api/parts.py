@@ -1,6 +1,6 @@
 """The parts of the running application, built once; the JSON routes and the pages take them here."""
 
-from collections.abc import AsyncIterator, Mapping
+from collections.abc import AsyncIterator, Callable, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Annotated, Self, cast
@@ -63,6 +63,8 @@ class Parts:
     client: Client
     """May be lazy: questions need no Temporal."""
     store: DocumentStore
+    has_key: Callable[[str], bool]
+    """Whether the service holds the signing key of an account or a seal."""
     checks: PublicChecks
     uploads: Uploads
     leafing: Leafing
@@ -151,6 +153,7 @@ class Parts:
             rulebooks=rulebooks,
             client=client,
             store=paperwork.store,
+            has_key=paperwork.has_key,
             checks=PublicChecks(database, examiner),
             uploads=uploads,
             leafing=Leafing(paperwork.store),

@@ -107,6 +107,7 @@ _WHERE_DONE = {
     "confirm_uptake": "/exemplars/{id}/edit#confirm_uptake",
     "report_uptake": "/exemplars/{id}/uptake?unit_id={scope}",
     "sign": "/signing?act=sign&decision_id={id}",
+    "sign_on_paper": "/decisions/{id}",
     "issue": "/signing?act=issue&decision_id={id}",
 }
 """Acts done on another page than the case's own."""

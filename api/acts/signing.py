@@ -18,7 +18,8 @@ from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.decision.certificates import BoundCertificate, seal_of
 from suyton.domain.decision.decision import Decision, DecisionStage, check_signer
-from suyton.domain.decision.requests import Issue, Number, Prepare, Sign
+from suyton.domain.decision.requests import Issue, IssueOnPaper, Number, Prepare, Sign
+from suyton.domain.decision.signing_mode import SigningWays
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import (
     DocumentMissing,
@@ -58,16 +59,40 @@ class SigningActs:
         certificates: Certificates,
         read_papers: ReadPapers,
         wages_of: Callable[[Decision], tuple[BaseWage, ...]],
+        ways_of: Callable[[Decision, datetime], SigningWays],
     ) -> None:
-        """``wages_of`` finds the base wages that are known now where a decision is made."""
+        """``wages_of`` finds the base wages that are known now where a decision is made, and
+        ``ways_of`` how its province lets a draft be signed."""
         self._engine = engine
         self._paperwork = paperwork
         self._certificates = certificates
         self._read_papers = read_papers
         self._wages_of = wages_of
+        self._ways_of = ways_of
         self._guesses = RateLimit(
             WRONG_SECRETS, REST_SECONDS, refusal=lambda seconds: KeyResting(seconds=seconds)
         )
+
+    def check_mode(self, sending: SentAct) -> None:
+        """Refuse a way of signing that the province does not use. Numbering and sealing are never
+        refused: what is signed already must be able to go on.
+
+        Raises:
+            SignsOnPaper, SignsDigitally.
+        """
+        request = sending.request
+        if not isinstance(request, Prepare | Sign | IssueOnPaper):
+            return
+        draft, now = self._engine.case(sending), datetime.now(UTC)
+        if draft.stage is not DecisionStage.IN_SIGNING:
+            return  # the workflow refuses it for its stage
+        ways = self._ways_of(draft, now)
+        if not (ways.digital and ways.on_paper):
+            request.permit(draft, now)  # without permission nobody learns the mode
+        if isinstance(request, IssueOnPaper):
+            ways.check_on_paper()
+        else:
+            ways.check_digital()
 
     async def check_ready(self, person: str, holder: str, secret: str, at: datetime) -> None:
         """The key opens, and its certificate is good and bound to the holder: asked before anything
@@ -106,6 +131,7 @@ class SigningActs:
         now = datetime.now(UTC)
         sending.request.permit(state, now)
         check_signer(state, actor)
+        await run_in_threadpool(self.check_mode, sending)
         await self.check_ready(actor.account_id, actor.account_id, secret, now)
         wages = await run_in_threadpool(self._wages_of, state)
         preparing = Prepare(actor, base_wages=wages)
@@ -126,6 +152,7 @@ class SigningActs:
         """The signer has signed the prepared file; whatever signed it, it is examined alike."""
         await run_in_threadpool(self._check_there, document)
         sending = SentAct(decision_id, Sign(actor, document), key)
+        await run_in_threadpool(self.check_mode, sending)
         state: Decision = await run_in_threadpool(self._engine.case, sending)
         wages = await run_in_threadpool(self._wages_of, state)
         signing = Sign(actor, document, base_wages=wages)

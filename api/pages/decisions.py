@@ -55,6 +55,7 @@ from api.pages.list_files import FileKind, as_file
 from api.pages.nomination_filter import list_with_chosen
 from api.pages.paper_entries import ENTRY_FORMS, closed_acts, enter_sheet, paper_offers, show_scan
 from api.pages.sent_forms import answers_form, store_files
+from api.pages.signing_options import SigningOptions, find_signing_options
 from api.pages.words import Options
 from api.question import says
 from api.routing import page_router
@@ -462,7 +463,8 @@ def _decision(desk: Desk, decision_id: str, part: str = "text") -> Response:
     records = desk.records
     decision = desk.find_decision(decision_id)
     (decision,) = with_expected_prizes(desk.parts.papers, (decision,), desk.moment)
-    acts, may_change = _acts(desk, decision), _may_change(desk, decision)
+    signing = find_signing_options(desk, decision)
+    acts, may_change = _acts(desk, decision, signing), _may_change(desk, decision)
     entries = records.chain(decision.chain)
     changes = [one for one in records.changes_of(decision.id) if may_read_decision(desk.sight, one)]
     return desk.page(
@@ -472,6 +474,7 @@ def _decision(desk: Desk, decision_id: str, part: str = "text") -> Response:
         tabs=_tabs(desk, decision, len(entries)),
         copies=_list_copies(desk, decision),
         acts=acts,
+        signing=signing,
         forms=_forms(desk, decision, acts),
         may_change=may_change,
         may_lay_again=decision.stage is DecisionStage.SENT_BACK
@@ -523,7 +526,10 @@ def _list_copies(desk: Desk, decision: Decision) -> Options:
     sources = replace(desk.parts.papers, records=desk.records)
     drawn = [
         (f"{here}/drawn/{one}{past}", desk.term("drawn", one))
-        for one in papers_for(sources, decision, Reader(desk.actor, desk.now, desk.sight))
+        for one in sorted(
+            papers_for(sources, decision, Reader(desk.actor, desk.now, desk.sight)),
+            key=lambda one: one is DecisionPaper.CERTIFICATE_OVERPRINT,  # after the money table
+        )
         if not (desk.on and one in OF_DRAFTS)  # a draft is drawn of today alone
     ]
     drafts = () if desk.on else decision_drafts(decision)
@@ -576,7 +582,7 @@ def _steps(desk: Desk, decision: Decision, drafted_at: datetime) -> tuple[Progre
     return drafted, *mark_steps(way, _WAY.index(decision.stage), is_late=is_late)
 
 
-def _acts(desk: Desk, decision: Decision) -> list[DecisionAct]:
+def _acts(desk: Desk, decision: Decision, signing: SigningOptions) -> list[DecisionAct]:
     """What this person may do to the draft; it lies before one signer, whatever others hold."""
     acts = PROCEDURE.open_acts(decision.stage, desk.acting_person, scopes(decision), desk.now)
     chairman = desk.actor.holds(Role.CHAIRMAN, decision.province_id, desk.now)
@@ -585,7 +591,7 @@ def _acts(desk: Desk, decision: Decision) -> list[DecisionAct]:
         barred |= _SIGNERS_OWN if chairman else {*_SIGNERS_OWN, *_OF_THE_DRAFT}
     if DecisionAct.HAND_IN in acts:
         barred.discard(DecisionAct.PREPARE)  # whoever hands it in prepares it too
-    return [one for one in acts if one not in barred]
+    return [one for one in acts if one not in barred | signing.hidden_acts]
 
 
 def _forms(desk: Desk, decision: Decision, acts: list[DecisionAct]) -> list[ActForm]:
@@ -694,7 +700,8 @@ async def sign_decision(decision_id: str, desk: SignedIn, form: Form) -> AnyRece
     signing = desk.parts.acts.signing
     if files := await store_files(desk, form):
         return await signing.signed_outside(desk.actor, form.key, decision_id, files[0])
-    return await signing.sign(desk.actor, form.key, decision_id, secret_of(form))
+    secret = secret_of(form, or_file="signed_paper")
+    return await signing.sign(desk.actor, form.key, decision_id, secret)
 
 
 @router.post("/{decision_id}/issue")
@@ -706,4 +713,5 @@ async def issue_decision(decision_id: str, desk: SignedIn, form: Form) -> AnyRec
     publish = form.text("publish") == "yes"
     if files := await store_files(desk, form):
         return await signing.sealed_outside(desk.actor, form.key, decision_id, files[0], publish)
-    return await signing.issue(desk.actor, form.key, decision_id, secret_of(form), publish)
+    secret = secret_of(form, or_file="sealed_paper")
+    return await signing.issue(desk.actor, form.key, decision_id, secret, publish)

@@ -306,8 +306,11 @@ async def sent_form(request: Request) -> Form:
     return Form(sent, language=language_of(request))
 
 
-def secret_of(form: Form) -> str:
-    """The password or PIN of a key; raises FormFault."""
+def secret_of(form: Form, or_file: str = "") -> str:
+    """Read the password or PIN of a key; raises FormFault. A form without that field lacks the
+    signed file of the kind ``or_file`` instead."""
+    if or_file and "secret" not in form.fields:
+        raise FormFault("file_missing", f"{PAPER_FIELD}{or_file}")
     if not form.fields.get("secret"):
         raise FormFault("secret_missing", "secret")
     return password_of(form, "secret")

@@ -1,7 +1,7 @@
 """The first page of each person: what waits for them, and what they work with, by their role."""
 
 from collections import Counter
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from functools import partial
@@ -22,19 +22,26 @@ from api.pages.nomination_filter import STATIONS, STATIONS_HERE, order_of
 from api.pages.nomination_list import ROWS, acts_for
 from api.pages.provinces import beginning, set_up
 from api.pages.rounds import may_propose, own_units, rulebook_of
+from api.pages.signing_options import find_signing_options, print_url
 from api.pages.sittings import convening
 from api.routing import page_router
 from api.sight import check_sight, may_read, may_read_nomination
 from suyton.domain.alphabet import place_in_alphabet
 from suyton.domain.authority import BLOC_ROLES, Role, bloc_of, bloc_year_scope
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.decision import DecisionStage
+from suyton.domain.decision.decision import (
+    SIGN_ON_PAPER,
+    SIGNER_TASKS,
+    Decision,
+    DecisionAct,
+    DecisionStage,
+)
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.record.record import Answer
 from suyton.domain.round.bloc_round import BlocRound, round_id
 from suyton.domain.task import Task
 from suyton.persistence.lists import CaseLine, CaseOrder, NominationFilter, StageCount, urgent_first
-from suyton.persistence.register_queries import DecisionFilter
+from suyton.persistence.register_queries import DecisionFilter, DecisionLine
 from suyton.persistence.todos import Todo, TodoSort
 from suyton.spreadsheets.sheet_writing import Value
 
@@ -373,20 +380,42 @@ def _of_papers(desk: Desk) -> Response:
     found = {one.chain: one for one in with_expected_prizes(desk.parts.papers, drafts, desk.now)}
     papers = [(one, found[one.task.subject]) for one in every if _is_paper(one)]
     is_clerk = bool(desk.actor.scopes(Role.RECORDS_CLERK, desk.now))
-    laid = DecisionFilter(stage=DecisionStage.IN_SIGNING, visible_to=desk.sight)
     return desk.page(
         "home/papers.html",
         papers=papers,
+        doing=_name_work(desk, *papers[0]) if papers else "",
+        print_url=print_url,
         money=sum(decision.total_vnd for _, decision in papers),
         named=sum(len(decision.standing) for _, decision in papers),
         todos=[one for one in every if not _is_paper(one)],
-        laid=desk.parts.records.decision_lines(laid).items if is_clerk else (),
+        laid=_list_printable(desk, found) if is_clerk else (),
         archive=f"/provinces/{desk.province_id}/archive" if is_clerk else "",
     )
 
 
 def _is_paper(one: Todo) -> bool:
-    return one.task.subject.startswith("decision:")
+    acts = (*SIGNER_TASKS, DecisionAct.ISSUE, DecisionAct.ISSUE_ON_PAPER)
+    return one.task.subject.startswith("decision:") and one.task.act in acts
+
+
+def _name_work(desk: Desk, first: Todo, decision: Decision) -> str:
+    """Name the work by its first task; a signer who cannot sign digitally signs on paper."""
+    if first.task.act == DecisionAct.SIGN:
+        options = find_signing_options(desk, decision)
+        if options.ways.on_paper and not options.is_digital:
+            return SIGN_ON_PAPER
+    return first.task.act
+
+
+def _list_printable(desk: Desk, tasked: Container[str]) -> list[DecisionLine]:
+    """List the drafts that the clerk has no task for, but that may still come back on paper."""
+    policy = desk.parts.papers.office_of.own(desk.province_id).signing
+    laid = DecisionFilter(stage=DecisionStage.IN_SIGNING, visible_to=desk.sight)
+    return [
+        one
+        for one in desk.parts.records.decision_lines(laid).items
+        if f"decision:{one.id}" not in tasked and policy.ways_for(one.stage_since).on_paper
+    ]
 
 
 def _of_council(desk: Desk) -> Response:

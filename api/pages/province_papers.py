@@ -36,9 +36,11 @@ from api.pages.provinces import check_archive, check_own, open_acts, show_part
 from api.pages.sent_forms import answer_form
 from api.routing import page_router
 from api.schemas.fields import Year
+from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.documents import DocumentKind, DraftPaper
 from suyton.domain.request import name_of
 from suyton.domain.units.centre import (
+    ChooseSigningMode,
     ContinueNumbers,
     DropTemplate,
     EnterOffice,
@@ -75,6 +77,7 @@ class PapersPart(StrEnum):
     OFFICE = "office"
     TEMPLATES = "templates"
     NUMBERS = "numbers"
+    SIGNING = "signing"
     ARCHIVE = "archive"
 
 
@@ -138,6 +141,22 @@ def list_number_series(province_id: str, desk: SignedIn) -> Response:
         PapersPart.NUMBERS,
         numbers=given,
         forms=build_forms(desk, [ContinueNumbers, ShareRegister], offers) if may else [],
+    )
+
+
+@router.get("/{province_id}/signing")
+def show_signing_mode(province_id: str, desk: SignedIn) -> Response:
+    """Show how the province signs; its administrator chooses it here."""
+    policy = desk.parts.papers.office_of.own(province_id).signing
+    offer = Offer(defaults={"signing_mode": policy.mode.value} if policy.chosen_at else {})
+    may_choose = ChooseSigningMode.act in open_acts(desk, province_id)
+    return show_part(
+        desk,
+        province_id,
+        PapersPart.SIGNING,
+        policy=policy,
+        modes=tuple(SigningMode),
+        form_to_choose=build_form(desk, ChooseSigningMode, offer) if may_choose else None,
     )
 
 
@@ -214,7 +233,7 @@ async def do_papers_act(province_id: str, part: PapersPart, name: str, desk: Sig
     again = partial(_PAGES[part], province_id, desk)
     if name == name_of(EnterOffice):
         return await answer_form(desk, partial(_enter, desk, province_id), then=here, again=again)
-    asked = (UseTemplate, DropTemplate, ContinueNumbers, ShareRegister, HandOver)
+    asked = (UseTemplate, DropTemplate, ContinueNumbers, ShareRegister, ChooseSigningMode, HandOver)
     return await do_act(desk, f"province:{province_id}", asked, name, again, then=here)
 
 
@@ -279,5 +298,6 @@ _PAGES: Mapping[PapersPart, Callable[..., Response]] = {
     PapersPart.OFFICE: show_office,
     PapersPart.TEMPLATES: list_templates,
     PapersPart.NUMBERS: list_number_series,
+    PapersPart.SIGNING: show_signing_mode,
     PapersPart.ARCHIVE: show_archive,
 }

@@ -23,6 +23,7 @@ from api.sight import check_centre, check_sight
 from suyton.domain.authority import Role
 from suyton.domain.decision.certificates import BoundCertificate
 from suyton.domain.decision.decision import format_number
+from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.errors import Unknown
 from suyton.domain.person import Office, Person
 from suyton.domain.round.bloc_round import round_id
@@ -113,6 +114,22 @@ def _parts(desk: Desk, province: Province, people: Iterable[Person]) -> Iterator
     if blocs:
         yield _rounds(desk, blocs, people)
 
+    yield from _signing(desk, province)
+
+    yield from _papers(desk, province)
+
+    yield _rules(desk, province)
+
+
+def _signing(desk: Desk, province: Province) -> Iterator[SetupPart]:
+    """Ask how the province signs; only digital signatures need authorities and certificates."""
+    say, policy = desk.say, desk.parts.papers.office_of.own(province.id).signing
+    is_chosen = policy.chosen_at is not None
+    said = desk.term("signing_mode", policy.mode) if is_chosen else say("page.set_up.no_mode")
+    yield SetupPart("signing_mode", is_chosen, said, f"/provinces/{province.id}/signing")
+    if policy.mode is SigningMode.PAPER:
+        return
+
     yield _authorities(desk, province)
 
     bound = desk.parts.database.certificates.all_bound(province.id)
@@ -131,10 +148,6 @@ def _parts(desk: Desk, province: Province, people: Iterable[Person]) -> Iterator
         said += " " + say("page.set_up.untried", names=_few(desk, untried))
     is_done = len(live) > 1 and not barred and not untried
     yield SetupPart("signatures", is_done, said, "/certificates")
-
-    yield from _papers(desk, province)
-
-    yield _rules(desk, province)
 
 
 def _is_tried(desk: Desk, bound: BoundCertificate) -> bool:
@@ -336,7 +349,7 @@ def show_part(desk: Desk, province_id: str, part: str, **facts: Any) -> Response
         parts = {"council": whole}
         parts |= {
             one: f"{whole}/{one}"
-            for one in ("office", "templates", "print", "numbers", "authorities")
+            for one in ("office", "templates", "print", "numbers", "signing", "authorities")
         }
     with suppress(Unknown):
         check_archive(desk, province_id)

@@ -13,7 +13,7 @@ from urllib.parse import quote
 
 from pydantic import SecretStr
 from starlette.concurrency import run_in_threadpool
-from starlette.responses import Response
+from starlette.responses import RedirectResponse, Response
 
 from api.case_papers import with_expected_prizes
 from api.pages.acts import build_form, read_act
@@ -21,8 +21,9 @@ from api.pages.decisions import looked_at, shares_register
 from api.pages.desk import Desk, Proved
 from api.pages.forms import AnyReceipt, Form, FormFault, secret_of
 from api.pages.sent_forms import answers_form
+from api.pages.signing_options import find_signing_options
 from api.routing import page_router
-from api.sight import check_sight, may_read_decision, own_batch
+from api.sight import check_sight, may_read_decision, own_batch, own_certificates
 from suyton.domain.authority import Assignment, Role
 from suyton.domain.decision.certificates import seal_of
 from suyton.domain.decision.decision import Decision, DecisionStage
@@ -34,7 +35,9 @@ from suyton.domain.decision.signing import (
     SigningBatch,
     sum_of_words,
 )
+from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.task import Task
+from suyton.persistence.todos import Todo
 
 router = page_router("/signing")
 
@@ -95,6 +98,10 @@ def show_signing_desk(desk: Proved, act: str = "", decision_id: str = "") -> Res
         next_number=desk.parts.records.next_number(here.decision, desk.register_year)
         if here and here.decision.stage is DecisionStage.SIGNED
         else "",
+        signing=find_signing_options(desk, here.decision) if here else None,
+        others=[] if here else _list_other_todos(desk),
+        may_try=bool(own_certificates(desk.parts.database.certificates, desk.actor, desk.now))
+        and desk.parts.papers.office_of.own(desk.province_id).signing.mode is not SigningMode.PAPER,
         returning=build_form(desk, SendBack) if doing is BatchAct.SIGN else None,
         honoured=partial(count_honoured, desk),
         batches=desk.parts.database.signing_batches.latest(desk.actor.account_id),
@@ -106,7 +113,17 @@ def show_signing_desk(desk: Proved, act: str = "", decision_id: str = "") -> Res
 def review_all(desk: Proved, act: BatchAct = BatchAct.SIGN) -> Response:
     """Everything that waits, the unread first, to be signed or issued on one confirmation."""
     taken = [one for one in _list_papers(desk, act) if one.is_due]
+    if taken and not find_signing_options(desk, taken[0].decision).has_key:
+        return RedirectResponse(taken[0].address, 303)  # a batch needs a key in the service
     return desk.page("signing/all.html", act=act, taken=taken)
+
+
+def _list_other_todos(desk: Desk) -> list[Todo]:
+    """List this person's tasks on decisions that are done on the decision's own page."""
+    if not any(one.subject.startswith("decision:") for one in desk.tasks):
+        return []
+    every = desk.parts.records.todos(desk.actor, desk.now)
+    return [one for one in every if one.task.subject.startswith("decision:")]
 
 
 def _list_papers(desk: Desk, act: BatchAct) -> tuple[DecisionToSign, ...]:

@@ -19,7 +19,7 @@ router = page_router("/signing/test")
 def show_own_certificates(desk: Proved) -> Response:
     """Each certificate that this person signs with, to be tried once before it is needed."""
     own = own_certificates(desk.parts.database.certificates, desk.actor, desk.now)
-    return desk.page("signing/test.html", own=own)
+    return desk.page("signing/test.html", own=own, has_key=desk.parts.has_key)
 
 
 @router.get("/{fingerprint}/papers/test")
@@ -39,6 +39,7 @@ def _own(desk: Desk, fingerprint: str) -> BoundCertificate:
 async def try_certificate(fingerprint: str, desk: Proved, form: Form) -> AnyReceipt:
     """The page is signed here by a PIN, or comes back signed."""
     acts, own = desk.parts.acts.signing, await run_in_threadpool(_own, desk, fingerprint)
-    if sent := form.file("signed"):
-        return await acts.tried_outside(desk.actor, form.key, own, await sent.read())
+    if form.file("signed") or "secret" not in form.fields:
+        signed = await form.needed_file("signed").read()
+        return await acts.tried_outside(desk.actor, form.key, own, signed)
     return await acts.try_signing(desk.actor, form.key, own, secret_of(form))

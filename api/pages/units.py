@@ -19,7 +19,7 @@ from api.sight import may_read
 from suyton.domain.alphabet import place_in_alphabet
 from suyton.domain.authority import PaperAssignment, Role
 from suyton.domain.decision import assignment as assigning
-from suyton.domain.decision.decision import DecisionAct
+from suyton.domain.decision.decision import SIGNER_TASKS
 from suyton.domain.procedure import Act
 from suyton.domain.rules.terms import UnitKind
 from suyton.domain.units.changes import (
@@ -76,7 +76,7 @@ def _laid_before(desk: Desk, signer_id: str) -> list[str]:
     """What people call the drafts that wait for this signer: without an assignment, in vain."""
     signer = desk.parts.database.accounts.actor(signer_id)
     tasks = desk.parts.records.tasks(signer, desk.now)
-    ids = [one.subject.partition(":")[2] for one in tasks if one.act == DecisionAct.SIGN]
+    ids = [one.subject.partition(":")[2] for one in tasks if one.act in SIGNER_TASKS]
     return [*map(desk.decision_name, desk.parts.records.decisions_by_id(ids).values())]
 
 

@@ -383,6 +383,7 @@ class Words:
             **dict.fromkeys(MOMENTS, lambda value: self.time(datetime.fromisoformat(value))),
             "aims": each(partial(self.term, "award_short")),
             "draft": partial(self.term, "draft"),
+            "signing_mode": partial(self.term, "signing_mode"),
             "taken_back": partial(self.term, "act"),
             "to_bring": each(partial(self.term, "paper")),
             **dict.fromkeys(("member_units", "honours", "exemplary"), each(self.names.unit)),

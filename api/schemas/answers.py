@@ -14,6 +14,7 @@ from suyton.domain.ballot.ballot import AwardBallotRule, BallotStage, Candidate,
 from suyton.domain.ballot.published import Arithmetic, Revealing, arithmetic, revealing
 from suyton.domain.decision.issue import prize_of
 from suyton.domain.decision.signing import BatchAct, BatchStanding, ItemStanding, SigningBatch
+from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.errors import PrizeUncertain
 from suyton.domain.rules.edition import Edition, Stated
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
@@ -47,6 +48,17 @@ class OfficeShown:
 
     today: OwnOffice
     own: OwnOffice
+
+
+@dataclass(frozen=True)
+class SigningShown:
+    """How a province signs its decisions."""
+
+    signing_mode: SigningMode
+    chosen_at: datetime | None
+    """Null while the province has not chosen; it then signs both ways."""
+    has_own_key: bool
+    """Whether the service holds the caller's signing key, so that a `secret` can open it."""
 
 
 @dataclass(frozen=True)

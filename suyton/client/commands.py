@@ -230,7 +230,8 @@ def _sign(suyton: Suyton, terminal: Terminal, asked: Namespace) -> int:
             (decision["id"], decision["title"], str(len(decision["recipients"])), str(file))
         )
     terminal.show(decisions, "decision", "title", "recipients", "file", rows=rows)
-    secret = _secret(terminal.say("pin")) if decisions else ""
+    has_key = decisions and suyton.organisation.signing(decisions[0]["province_id"])["has_own_key"]
+    secret = _secret(terminal.say("pin")) if has_key else ""
     if not secret:
         terminal.tell(terminal.say("not_signed"))
         return DONE

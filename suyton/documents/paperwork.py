@@ -31,4 +31,4 @@ def paperwork_of(
         IssuingOffices(settings.templates_dir, heading),
         settings.public_url,
     )
-    return Paperwork(papers, signing.signer, signing.checker, store)
+    return Paperwork(papers, signing.signer, signing.checker, store, signing.keys.has)

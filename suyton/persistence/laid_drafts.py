@@ -1,51 +1,72 @@
-"""Drafts that lie before a signer who cannot sign: handed back to the standing body."""
+"""The tasks of unsigned drafts, which depend on who can sign and on how the province signs."""
 
 from collections import defaultdict
+from collections.abc import Sequence
 from datetime import datetime
+from functools import cache, partial
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from suyton.domain.authority import Role
+from suyton.domain.decision.certificates import seal_of
 from suyton.domain.decision.decision import (
+    SIGNER_TASKS,
     Decision,
     DecisionAct,
     DecisionStage,
     SignerStanding,
     awaited_tasks,
+    signing_tasks,
 )
+from suyton.domain.decision.signing_mode import SigningPolicy, SigningWays
+from suyton.domain.task import Task
 from suyton.persistence.book import insert_notice, lock_chain, replace_tasks
-from suyton.persistence.signing import live_assignment
-from suyton.persistence.tables.bodies import AppointmentRow
+from suyton.persistence.signing import has_valid_certificate, live_assignment
+from suyton.persistence.tables.bodies import AppointmentRow, OwnPapersRow
 from suyton.persistence.tables.book import TaskRow
 from suyton.persistence.tables.cases import DecisionRow
 from suyton.persistence.transactions import Queries
 from suyton.ports import Notice
 
-_ACTS = (DecisionAct.SIGN.value, DecisionAct.REASSIGN.value)
+_ACTS = (*SIGNER_TASKS, DecisionAct.ISSUE_ON_PAPER.value, DecisionAct.REASSIGN.value)
 
 
 class LaidDrafts(Queries):
-    """What becomes of the drafts of those who cannot sign."""
+    """Keeps the tasks of unsigned drafts in step with who can sign, and how."""
+
+    def ways_of(self, draft: Decision, at: datetime) -> SigningWays:
+        """Return the ways in which this draft may be signed now."""
+        with self._transactions.read() as session:
+            return _ways_of(session, draft, at)
+
+    def has_certificate(self, holder: str, at: datetime) -> bool:
+        """Tell whether an account or a seal has a certificate that is bound and not expired."""
+        with self._transactions.read() as session:
+            return has_valid_certificate(session, holder, at)
 
     def hand_back(self, at: datetime) -> None:
-        """Have the standing body lay before another what its signer cannot sign, and tell it so once;
-        what the signer can sign again waits for them alone."""
+        """Update the tasks of every draft that an office, an assignment, a certificate or the
+        province's signing mode has outdated. The standing body is told once of a draft that its
+        signer cannot sign, to lay it before another."""
         acts: dict[str, set[str]] = defaultdict(set)
-        stuck: set[str] = set()
+        expected: dict[str, set[str]] = {}
         with self._transactions.read() as session:
-            wanted = select(TaskRow).where(TaskRow.act.in_(_ACTS))
-            standings: dict[tuple[str, Role, str], SignerStanding] = {}
-            for task in session.scalars(wanted):
+            standing = cache(partial(_standing, session, at))
+            certified = cache(partial(_has_certificates, session, at))
+            policy = cache(partial(_policy, session))
+            for task in session.scalars(select(TaskRow).where(TaskRow.act.in_(_ACTS))):
                 acts[task.subject].add(task.act)
-                if task.act == DecisionAct.SIGN:
-                    signer = task.account_id, task.role, task.scope_id
-                    if signer not in standings:
-                        standings[signer] = _standing(session, at, *signer)
-                    if standings[signer] is not SignerStanding.READY:
-                        stuck.add(task.subject)
+                signer_id, province_id = task.account_id, task.scope_id
+                if (
+                    task.act in SIGNER_TASKS
+                    and standing(signer_id, task.role, province_id) is SignerStanding.READY
+                ):
+                    has = certified(signer_id, province_id)
+                    ways = policy(province_id).ways_for(task.since, has_certificates=has)
+                    expected[task.subject] = set(signing_tasks(ways))
         for subject, there in acts.items():
-            if subject in stuck or DecisionAct.REASSIGN in there:
+            if there != expected.get(subject):
                 self._settle(subject, there, at)
 
     def _settle(self, subject: str, there: set[str], at: datetime) -> None:
@@ -56,12 +77,40 @@ class LaidDrafts(Queries):
                 return
             draft = row.state
             standing = _standing(session, at, draft.signer_id, draft.signer_role, draft.province_id)
-            tasks = awaited_tasks(draft, standing)
+            tasks = awaited_tasks(draft, standing, _ways_of(session, draft, at))
             if {one.act for one in tasks} == there:
                 return
-            replace_tasks(session, subject, tasks)
+            _store_tasks(session, draft, tasks, at)
             if standing is not SignerStanding.READY:
                 insert_notice(session, make_return_notice(draft, at))
+
+
+def update_tasks(session: Session, decision: Decision, at: datetime) -> None:
+    """Store the tasks of a decision after an act on it."""
+    is_draft = decision.stage is DecisionStage.IN_SIGNING
+    ways = _ways_of(session, decision, at) if is_draft else SigningWays()
+    _store_tasks(session, decision, awaited_tasks(decision, ways=ways), at)
+
+
+def _store_tasks(session: Session, decision: Decision, tasks: Sequence[Task], at: datetime) -> None:
+    replace_tasks(session, decision.chain, tasks)
+    if any(one.act == DecisionAct.ISSUE_ON_PAPER for one in tasks):
+        insert_notice(session, make_print_notice(decision, at))
+
+
+def _ways_of(session: Session, draft: Decision, at: datetime) -> SigningWays:
+    has = _has_certificates(session, at, draft.signer_id, draft.province_id)
+    return _policy(session, draft.province_id).ways_for(draft.stage_since, has_certificates=has)
+
+
+def _policy(session: Session, province_id: str) -> SigningPolicy:
+    own = session.get(OwnPapersRow, province_id)
+    return own.said.signing if own else SigningPolicy()
+
+
+def _has_certificates(session: Session, at: datetime, signer_id: str, province_id: str) -> bool:
+    holders = signer_id, seal_of(province_id)
+    return all(has_valid_certificate(session, holder, at) for holder in holders)
 
 
 def _standing(
@@ -88,4 +137,18 @@ def make_return_notice(draft: Decision, at: datetime) -> Notice:
         code="signer_unable",
         at=at,
         facts={"title": draft.title, "signer": draft.signer_name},
+    )
+
+
+def make_print_notice(draft: Decision, at: datetime) -> Notice:
+    """Tell the records clerk to print the draft, once for each signer that it names."""
+    until = draft.due_at.isoformat() if draft.due_at else ""
+    return Notice(
+        key=f"{draft.chain}:decision_to_print:{draft.signer_id}:{draft.stage_since.timestamp()}",
+        role=Role.RECORDS_CLERK,
+        scope_id=draft.province_id,
+        subject=draft.chain,
+        code="decision_to_print",
+        at=at,
+        facts={"title": draft.title, "signer": draft.signer_name, "until": until},
     )

@@ -114,6 +114,7 @@ PAGES = {
         "/provinces/bac-kan/office",
         "/provinces/bac-kan/templates",
         "/provinces/bac-kan/numbers",
+        "/provinces/bac-kan/signing",
         "/rules",
         "/rules/own",
         "/rules/own/council_ballot.quorum",

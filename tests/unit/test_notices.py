@@ -30,7 +30,7 @@ from suyton.domain.round.score_table import ScoreTable
 from suyton.domain.sitting.state import SittingStage
 from suyton.persistence import assignments
 from suyton.persistence.exemplars import list_notices, list_reminders
-from suyton.persistence.laid_drafts import make_return_notice
+from suyton.persistence.laid_drafts import make_print_notice, make_return_notice
 from suyton.persistence.movements import invitations
 from suyton.persistence.signer_notices import list_signer_notices
 from suyton.ports import Notice
@@ -209,6 +209,7 @@ def test_every_notice_says_a_whole_sentence(sent):
     sent += [
         *invitations(MOVEMENT, [UNIT], NOW),
         make_return_notice(decision(), NOW),
+        make_print_notice(replace(decision(), due_at=NOW), NOW),
         *exemplar_notices(),
         *assignment_notices(),
         *signer_notices(),

@@ -17,6 +17,7 @@ from suyton.domain import errors
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import format_number
+from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.documents import MEDIA_TYPES, DraftPaper
 from suyton.domain.names import code_of
 from suyton.domain.procedure import Act, Change, Procedure, Scopes, row, without_empty
@@ -47,6 +48,7 @@ class CentreAct(StrEnum):
     DROP_TEMPLATE = "drop_template"
     CONTINUE_NUMBERS = "continue_numbers"
     SHARE_REGISTER = "share_register"
+    CHOOSE_SIGNING = "choose_signing_mode"
     SET_RULE = "set_rule"
     TAKE_BACK_RULE = "take_back_rule"
     SET_DAY = "set_day"
@@ -76,6 +78,7 @@ PROCEDURE: Procedure[CentreAct, CentreStage] = Procedure(
         row(_A.DROP_TEMPLATE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:template:dropped"),
         row(_A.CONTINUE_NUMBERS, {_S.STANDING}, None, _NUMBERING, "province:numbers:continued", True),
         row(_A.SHARE_REGISTER, {_S.STANDING}, None, _NUMBERING, "province:register:shared"),
+        row(_A.CHOOSE_SIGNING, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:signing_mode:chosen"),
         row(_A.SET_RULE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:rule:set"),
         row(_A.TAKE_BACK_RULE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:rule:taken_back"),
         row(_A.SET_DAY, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:day:set"),
@@ -309,6 +312,20 @@ class ShareRegister(OnCentre):
 
 
 @dataclass(frozen=True)
+class ChooseSigningMode(OnCentre):
+    """The province signs its decisions digitally, on paper, or both ways. A decision that is signed
+    already can still be sealed, and a draft that may be printed already can still be entered."""
+
+    signing_mode: SigningMode
+    act = CentreAct.CHOOSE_SIGNING
+
+    def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+        before = case.papers or OwnPapers()
+        papers = replace(before, signing=before.signing.choose(self.signing_mode, act.at))
+        return Change(replace(case, papers=papers), {"signing_mode": self.signing_mode.value})
+
+
+@dataclass(frozen=True)
 class DemandKeys(OnCentre):
     """Holders of these roles use a passkey besides the password to sign, to issue, or to assign
     roles. It replaces the roles chosen before."""
@@ -483,6 +500,7 @@ REQUESTS: tuple[type[OnCentre], ...] = (
     DropTemplate,
     ContinueNumbers,
     ShareRegister,
+    ChooseSigningMode,
     HandOver,
 )
 """Everything that is done to a province that stands."""

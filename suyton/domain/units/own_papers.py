@@ -10,6 +10,7 @@ from datetime import date
 from decimal import Decimal
 from typing import Any
 
+from suyton.domain.decision.signing_mode import SigningPolicy
 from suyton.domain.documents import DocumentReference
 
 
@@ -99,3 +100,4 @@ class OwnPapers:
     """How much farther texts go on printed certificates, by award; under "" for all others."""
     fetches_revocations: bool = False
     """Whether the service fetches revocation lists and OCSP answers from the authorities."""
+    signing: SigningPolicy = field(default_factory=SigningPolicy)

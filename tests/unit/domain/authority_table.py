@@ -160,6 +160,7 @@ use_template   | standing | administrator | =        |
 drop_template  | standing | administrator | =        |
 continue_numbers | standing | records_clerk administrator | = | reason
 share_register | standing | records_clerk administrator | = |
+choose_signing_mode | standing | administrator | = |
 set_rule       | standing | administrator | =        |
 take_back_rule | standing | administrator | =        |
 set_day        | standing | administrator | =        |
