@@ -44,6 +44,7 @@ from suyton.domain.decision.issue import (
     signed_on,
     verify_address,
 )
+from suyton.domain.decision.signing_mode import SigningWays
 from suyton.domain.documents import DocumentKind, DocumentReference, DraftPaper
 from suyton.domain.errors import NotDrawn, PrizeUncertain, Unknown
 from suyton.domain.nomination.nomination import Nomination, NominationStage
@@ -566,8 +567,7 @@ def decision_papers(sources: PaperSources, decision: Decision) -> tuple[Decision
     if decision.stage is DecisionStage.SENT_BACK:
         return (DecisionPaper.DRAFT,)
     if decision.stage is DecisionStage.IN_SIGNING:
-        ways = sources.office_of.own(decision.province_id).signing.ways_for(decision.stage_since)
-        return OF_DRAFTS if ways.on_paper else (DecisionPaper.DRAFT,)
+        return OF_DRAFTS
     if decision.stage is not DecisionStage.ISSUED or decision.kind not in _WITH_CERTIFICATES:
         return ()
     if not as_it_stands(sources, decision).standing:
@@ -599,9 +599,15 @@ def papers_for(
 ) -> tuple[DecisionPaper, ...]:
     """List a decision's papers for this person. Certificates are for those who print them."""
     there = decision_papers(sources, decision)
+    if DecisionPaper.PRINTED_DRAFT in there and not _ways_of(sources, decision).on_paper:
+        return (DecisionPaper.DRAFT,)
     if may_print(decision, reader.actor, reader.at):
         return there
     return tuple(one for one in there if one not in _CERTIFICATES)
+
+
+def _ways_of(sources: PaperSources, draft: Decision) -> SigningWays:
+    return sources.office_of.own(draft.province_id).signing.ways_for(draft.stage_since)
 
 
 def notices(sight: Sight, nomination: Nomination) -> tuple[NoticePaper, ...]:
@@ -620,6 +626,8 @@ def decision_paper(
     """A paper of a decision; raises NotAuthorised for a certificate that others print."""
     decision = find_decision(sources.records, reader.sight, decision_id)
     check_paper_exists(wanted, decision_papers(sources, decision))
+    if wanted is DecisionPaper.PRINTED_DRAFT:
+        _ways_of(sources, decision).check_on_paper()
     if wanted in _CERTIFICATES:
         check_may_print(decision, reader.actor, reader.at)
     if wanted in OF_DRAFTS:

@@ -88,6 +88,7 @@ def show_signing_desk(desk: Proved, act: str = "", decision_id: str = "") -> Res
     laid = _list_papers(desk, doing)
     here = next((one for one in laid if one.decision.id == decision_id), None)
     here = here or next((one for one in laid if not one.is_read), next(iter(laid), None))
+    signing = find_signing_options(desk, here.decision) if here else None
     return desk.page(
         "signing/desk.html",
         act=doing,
@@ -98,10 +99,9 @@ def show_signing_desk(desk: Proved, act: str = "", decision_id: str = "") -> Res
         next_number=desk.parts.records.next_number(here.decision, desk.register_year)
         if here and here.decision.stage is DecisionStage.SIGNED
         else "",
-        signing=find_signing_options(desk, here.decision) if here else None,
+        signing=signing,
         others=[] if here else _list_other_todos(desk),
-        may_try=bool(own_certificates(desk.parts.database.certificates, desk.actor, desk.now))
-        and desk.parts.papers.office_of.own(desk.province_id).signing.mode is not SigningMode.PAPER,
+        may_try=signing.has_certificate if signing else _may_try(desk),
         returning=build_form(desk, SendBack) if doing is BatchAct.SIGN else None,
         honoured=partial(count_honoured, desk),
         batches=desk.parts.database.signing_batches.latest(desk.actor.account_id),
@@ -116,6 +116,13 @@ def review_all(desk: Proved, act: BatchAct = BatchAct.SIGN) -> Response:
     if taken and not find_signing_options(desk, taken[0].decision).has_key:
         return RedirectResponse(taken[0].address, 303)  # a batch needs a key in the service
     return desk.page("signing/all.html", act=act, taken=taken)
+
+
+def _may_try(desk: Desk) -> bool:
+    """Tell whether the person has a certificate to try, in a province that signs digitally."""
+    mode = desk.parts.papers.office_of.own(desk.province_id).signing.mode
+    own = own_certificates(desk.parts.database.certificates, desk.actor, desk.now)
+    return bool(own) and mode is not SigningMode.PAPER
 
 
 def _list_other_todos(desk: Desk) -> list[Todo]:

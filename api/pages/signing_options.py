@@ -1,6 +1,6 @@
 """What the pages offer a person for signing or sealing one decision."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from urllib.parse import quote
 
 from api.pages.desk import Desk
@@ -35,15 +35,13 @@ class SigningOptions:
 
 def find_signing_options(desk: Desk, decision: Decision) -> SigningOptions:
     """Look up the province's signing mode, and the key and certificate needed next."""
-    drafts, is_draft = desk.parts.database.laid_drafts, decision.stage is DecisionStage.IN_SIGNING
-    ways = drafts.ways_of(decision, desk.now) if is_draft else SigningWays(on_paper=False)
-    holder = decision.signer_id if is_draft else seal_of(decision.province_id)
-    return SigningOptions(
-        ways,
-        has_key=desk.parts.has_key(holder),
-        has_certificate=drafts.has_certificate(holder, desk.now),
-        print_url=print_url(decision) if ways.on_paper else "",
-    )
+    ways = desk.parts.database.laid_drafts.ways_of(decision, desk.now)
+    if decision.stage is not DecisionStage.IN_SIGNING:
+        has_key = desk.parts.has_key(seal_of(decision.province_id))
+        ways = replace(ways, digital=True, on_paper=False)
+        return SigningOptions(ways, has_key, ways.seal_has_certificate, print_url="")
+    has_key, url = desk.parts.has_key(decision.signer_id), print_url(decision)
+    return SigningOptions(ways, has_key, ways.signer_has_certificate, url if ways.on_paper else "")
 
 
 def print_url(decision: Decision) -> str:

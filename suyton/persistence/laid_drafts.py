@@ -9,7 +9,6 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from suyton.domain.authority import Role
-from suyton.domain.decision.certificates import seal_of
 from suyton.domain.decision.decision import (
     SIGNER_TASKS,
     Decision,
@@ -19,11 +18,12 @@ from suyton.domain.decision.decision import (
     awaited_tasks,
     signing_tasks,
 )
-from suyton.domain.decision.signing_mode import SigningPolicy, SigningWays
+from suyton.domain.decision.signing_mode import SigningWays
 from suyton.domain.task import Task
 from suyton.persistence.book import insert_notice, lock_chain, replace_tasks
-from suyton.persistence.signing import has_valid_certificate, live_assignment
-from suyton.persistence.tables.bodies import AppointmentRow, OwnPapersRow
+from suyton.persistence.signing import live_assignment
+from suyton.persistence.signing_modes import find_ways, read_signing_setup
+from suyton.persistence.tables.bodies import AppointmentRow
 from suyton.persistence.tables.book import TaskRow
 from suyton.persistence.tables.cases import DecisionRow
 from suyton.persistence.transactions import Queries
@@ -38,12 +38,7 @@ class LaidDrafts(Queries):
     def ways_of(self, draft: Decision, at: datetime) -> SigningWays:
         """Return the ways in which this draft may be signed now."""
         with self._transactions.read() as session:
-            return _ways_of(session, draft, at)
-
-    def has_certificate(self, holder: str, at: datetime) -> bool:
-        """Tell whether an account or a seal has a certificate that is bound and not expired."""
-        with self._transactions.read() as session:
-            return has_valid_certificate(session, holder, at)
+            return find_ways(session, draft, at)
 
     def hand_back(self, at: datetime) -> None:
         """Update the tasks of every draft that an office, an assignment, a certificate or the
@@ -53,8 +48,7 @@ class LaidDrafts(Queries):
         expected: dict[str, set[str]] = {}
         with self._transactions.read() as session:
             standing = cache(partial(_standing, session, at))
-            certified = cache(partial(_has_certificates, session, at))
-            policy = cache(partial(_policy, session))
+            setup = cache(partial(read_signing_setup, session, at))
             for task in session.scalars(select(TaskRow).where(TaskRow.act.in_(_ACTS))):
                 acts[task.subject].add(task.act)
                 signer_id, province_id = task.account_id, task.scope_id
@@ -62,8 +56,7 @@ class LaidDrafts(Queries):
                     task.act in SIGNER_TASKS
                     and standing(signer_id, task.role, province_id) is SignerStanding.READY
                 ):
-                    has = certified(signer_id, province_id)
-                    ways = policy(province_id).ways_for(task.since, has_certificates=has)
+                    ways = setup(province_id).ways_for(signer_id, task.since)
                     expected[task.subject] = set(signing_tasks(ways))
         for subject, there in acts.items():
             if there != expected.get(subject):
@@ -77,7 +70,7 @@ class LaidDrafts(Queries):
                 return
             draft = row.state
             standing = _standing(session, at, draft.signer_id, draft.signer_role, draft.province_id)
-            tasks = awaited_tasks(draft, standing, _ways_of(session, draft, at))
+            tasks = awaited_tasks(draft, standing, find_ways(session, draft, at))
             if {one.act for one in tasks} == there:
                 return
             _store_tasks(session, draft, tasks, at)
@@ -88,7 +81,7 @@ class LaidDrafts(Queries):
 def update_tasks(session: Session, decision: Decision, at: datetime) -> None:
     """Store the tasks of a decision after an act on it."""
     is_draft = decision.stage is DecisionStage.IN_SIGNING
-    ways = _ways_of(session, decision, at) if is_draft else SigningWays()
+    ways = find_ways(session, decision, at) if is_draft else SigningWays()
     _store_tasks(session, decision, awaited_tasks(decision, ways=ways), at)
 
 
@@ -96,21 +89,6 @@ def _store_tasks(session: Session, decision: Decision, tasks: Sequence[Task], at
     replace_tasks(session, decision.chain, tasks)
     if any(one.act == DecisionAct.ISSUE_ON_PAPER for one in tasks):
         insert_notice(session, make_print_notice(decision, at))
-
-
-def _ways_of(session: Session, draft: Decision, at: datetime) -> SigningWays:
-    has = _has_certificates(session, at, draft.signer_id, draft.province_id)
-    return _policy(session, draft.province_id).ways_for(draft.stage_since, has_certificates=has)
-
-
-def _policy(session: Session, province_id: str) -> SigningPolicy:
-    own = session.get(OwnPapersRow, province_id)
-    return own.said.signing if own else SigningPolicy()
-
-
-def _has_certificates(session: Session, at: datetime, signer_id: str, province_id: str) -> bool:
-    holders = signer_id, seal_of(province_id)
-    return all(has_valid_certificate(session, holder, at) for holder in holders)
 
 
 def _standing(

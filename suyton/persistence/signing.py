@@ -347,12 +347,6 @@ class SqlCertificates(Queries):
         return _in_order(self._list(wanted))
 
 
-def has_valid_certificate(session: Session, holder: str, at: datetime) -> bool:
-    """Tell whether the holder has a certificate that is bound and not expired."""
-    rows = session.scalars(select(CertificateRow).where(CertificateRow.holder == holder))
-    return any(one.is_live(at) and at < one.certificate.valid_to for one in map(_bound_from, rows))
-
-
 def _in_order(rows: Iterable[CertificateRow]) -> tuple[BoundCertificate, ...]:
     found = (_bound_from(row) for row in rows)
     return tuple(sorted(found, key=lambda one: (one.bound_at, one.certificate.fingerprint)))
@@ -517,6 +511,8 @@ def _find_batch(session: Session, batch_id: str) -> SigningBatch:
 
 def _with_items(session: Session, rows: Iterable[SigningBatchRow]) -> tuple[SigningBatch, ...]:
     rows = tuple(rows)
+    if not rows:
+        return ()
     wanted = (
         select(SigningBatchItemRow)
         .where(SigningBatchItemRow.batch_id.in_([row.id for row in rows]))

@@ -190,6 +190,8 @@ async def test_a_digital_province_takes_no_sheet_of_a_new_draft(province):
     assert await province.tasks(CLERK, draft) == []
     refused = await province.act(CLERK, f"{draft}/paper-original", await province.sheet())
     assert code(refused) == (409, "signs_digitally")
+    await province.page(CLERK, "/tasks")
+    assert (await province.browser.get(f"{draft}/papers/drawn/printed_draft")).status_code == 409
     page = await province.page(CLERK, draft)
     assert "issue_on_paper" not in acts_on(page)
     assert "chưa ký số được" in page.text

@@ -21,13 +21,14 @@ class SigningWays:
 
     digital: bool = True
     on_paper: bool = True
-    has_certificates: bool = True
-    """Whether both its signer and the office's seal have a valid certificate."""
+    signer_has_certificate: bool = True
+    seal_has_certificate: bool = True
 
     @property
     def expects_paper(self) -> bool:
         """Whether paper is the only way to issue it, so that the records clerk must print it."""
-        return self.on_paper and not (self.digital and self.has_certificates)
+        has_certificates = self.signer_has_certificate and self.seal_has_certificate
+        return self.on_paper and not (self.digital and has_certificates)
 
     def check_digital(self) -> None:
         """Raise SignsOnPaper unless the draft may be signed digitally."""
@@ -52,12 +53,11 @@ class SigningPolicy:
         """Return the policy after a choice. Choosing the same mode again changes nothing."""
         return self if self.chosen_at and mode is self.mode else SigningPolicy(mode, at)
 
-    def ways_for(self, drafted_at: datetime, *, has_certificates: bool = True) -> SigningWays:
+    def ways_for(self, drafted_at: datetime) -> SigningWays:
         """Return the ways open to a draft. One that is older than the change to digital signing
         may have been printed already, so its signed sheet can still be entered."""
         is_older = self.chosen_at is not None and drafted_at <= self.chosen_at
         return SigningWays(
             digital=self.mode is not SigningMode.PAPER,
             on_paper=self.mode is not SigningMode.DIGITAL or is_older,
-            has_certificates=has_certificates,
         )

@@ -66,6 +66,7 @@ _S = CentreStage
 _A = CentreAct
 _ADMINISTRATOR = (Role.ADMINISTRATOR,)
 _NUMBERING = (Role.RECORDS_CLERK, Role.ADMINISTRATOR)
+SIGNING_MODE_CHOSEN = "administrator:signing_mode:chosen"
 
 # fmt: off
 PROCEDURE: Procedure[CentreAct, CentreStage] = Procedure(
@@ -78,7 +79,7 @@ PROCEDURE: Procedure[CentreAct, CentreStage] = Procedure(
         row(_A.DROP_TEMPLATE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:template:dropped"),
         row(_A.CONTINUE_NUMBERS, {_S.STANDING}, None, _NUMBERING, "province:numbers:continued", True),
         row(_A.SHARE_REGISTER, {_S.STANDING}, None, _NUMBERING, "province:register:shared"),
-        row(_A.CHOOSE_SIGNING, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:signing_mode:chosen"),
+        row(_A.CHOOSE_SIGNING, {_S.STANDING}, None, _ADMINISTRATOR, SIGNING_MODE_CHOSEN),
         row(_A.SET_RULE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:rule:set"),
         row(_A.TAKE_BACK_RULE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:rule:taken_back"),
         row(_A.SET_DAY, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:day:set"),
