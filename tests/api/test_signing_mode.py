@@ -16,7 +16,7 @@ from tests.fixtures.province import settle
 from tests.fixtures.service import running
 from tests.fixtures.temporal import running_dev_server
 from tests.support.people import ADMINISTRATOR, LONG_AGO
-from tests.support.plain_papers import SECRET, bound_to
+from tests.support.plain_papers import SECRET, bound_to, pdf
 
 pytestmark = pytest.mark.timeout(300)
 
@@ -73,7 +73,7 @@ class Province:
 
     async def sheet(self):
         clerk = await program(self.api, CLERK)
-        scan = await clerk.hand_in("paper_original")
+        scan = (await clerk.upload("scan.pdf", "paper_original", pdf(fresh_key()))).json()
         today = datetime.now(HANOI).date().isoformat()
         return {"number": int(fresh_key()[-5:]) + 1000, "signed_on": today, "scan": scan}
 
