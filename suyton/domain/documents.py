@@ -109,7 +109,7 @@ def is_list(paper: str) -> bool:
 
 def is_scan(paper: str) -> bool:
     """Tell whether this kind of paper is the scan of a decision: a PDF, or a photo of each page."""
-    return paper == "paper_original"
+    return paper in {"paper_original", "assignment_scan"}
 
 
 def kind_named(name: str) -> str:

@@ -136,10 +136,12 @@ async def test_the_offices_form_starts_on_the_day_of_the_paper_too(without_engin
     typed = {"signer": "bac-kan/pho-chu-tich", "number": "15/QĐ-UBND", "decided_on": str(day)}
     sent = {**form.untouched, **typed}
     assert (await without_engine.post(form.action, data=sent)).status_code == 422
-    scan = {"paper:assignment_scan": ("quet.pdf", pdf(), "application/pdf")}
+    scan = [("paper:assignment_scan", ("a.jpg", photo(colour=one))) for one in ("white", "grey")]
     assert (await without_engine.post(form.action, data=sent, files=scan)).status_code == 303
     (entered,) = [one for one in sqlite_database.accounts.assignments("bac-kan") if one.paper]
     assert entered.valid_from == datetime.fromisoformat(f"{day}T00:00+07:00")
+    stored = await without_engine.get(f"{API}/documents/{entered.paper.scan.sha256}")
+    assert len(PdfDocument(stored.content)) == 2
 
 
 async def test_the_scan_is_a_pdf_or_photos_turned_into_one(clerk):

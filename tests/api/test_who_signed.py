@@ -119,6 +119,26 @@ async def test_after_a_correction_the_corrected_signer_is_named_once(caller, ser
     assert f"/decisions/{paper.id}" in (await open_page(caller, "/search", {"q": old})).links
 
 
+async def test_an_annulled_entry_is_no_signature_and_a_new_entry_is(caller, service, records):
+    paper = await enter_paper(caller, service, "so-xay-dung", "Bàn Văn Lộc")
+    here, question = f"/decisions/{paper.id}/paper-original", "Ai ký cho Bàn Văn Lộc"
+    signer = await program(caller, "pho-chu-tich")
+    await signer.do(f"{here}/annulment", {"reason": "Tôi chưa ký"})
+    await until(lambda: records.nomination(paper.nomination).stage == "in_signing")
+    await sign_in(caller, "kiem-toan")
+    assert (await ask(caller, question))[0] == "Không có ai ký"
+    assert (await ask(caller, f"Ai ký {paper.entry['number']}/QĐ-UBND"))[0] == "Không có ai ký"
+    history = (await open_page(caller, f"/nominations/{paper.nomination}/history")).text
+    assert f"ghi người ký là {SIGNER}; việc ghi này đã bị hủy" in history
+    assert f"{SIGNER} ký" not in history
+
+    scan = (await paper.clerk.upload("moi.pdf", "paper_original", pdf("ký lại"))).json()
+    await paper.clerk.do(here, paper.entry | {"scan": scan, "signer_id": "chu-tich"})
+    answer, _ = await ask(caller, question)
+    assert answer.startswith(f"{CHAIRMAN} ký Quyết định")
+    assert SIGNER not in answer
+
+
 async def test_programs_find_signatures_by_their_signer(caller, service, records):
     paper = await enter_paper(caller, service, "bao-hiem", "Hà Văn Tú")
     await paper.correct(records, number=paper.entry["number"] + 1, signer_id="chu-tich")

@@ -6,11 +6,11 @@ import pytest
 
 from suyton.domain.audit import Entry
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.signatures import (
+from suyton.domain.decision.decision import (
     ENTRY_ANNULLED,
     ENTRY_CORRECTED,
-    HANDED_IN,
     ISSUED_ON_PAPER,
+    SIGNED_FILE_HANDED_IN,
 )
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.persistence.book import NOBODY, append_entry, lock_chain
@@ -49,7 +49,7 @@ def signatures(database, **wanted):
     return [(one.signature.account_id, one.signature.status) for one in found if one.signature]
 
 
-@pytest.mark.parametrize("tag", [HANDED_IN, ISSUED_ON_PAPER])
+@pytest.mark.parametrize("tag", [SIGNED_FILE_HANDED_IN, ISSUED_ON_PAPER])
 def test_an_entry_without_the_signers_id_is_found_by_the_decisions_signer(database, write, tag):
     write((tag, VICE))
     assert signatures(database, signer_id="pho-chu-tich") == [("pho-chu-tich", "current")]

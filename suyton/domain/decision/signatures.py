@@ -10,15 +10,16 @@ from dataclasses import replace
 from datetime import date
 
 from suyton.domain.audit import Entry, RecordedSignature, SignatureStatus
-from suyton.domain.decision.decision import ENTRY_CORRECTED
+from suyton.domain.decision.decision import (
+    ENTRY_ANNULLED,
+    ENTRY_CORRECTED,
+    ISSUED_ON_PAPER,
+    SIGNED_FILE_HANDED_IN,
+)
 
 SIGNED = "signer:decision:signed"
-HANDED_IN = "office:decision:signed"
-ISSUED_ON_PAPER = "clerk:decision:issued_on_paper"
-ENTRY_ANNULLED = "signer:decision:entry_annulled"
-
 ON_PAPER = (ISSUED_ON_PAPER, ENTRY_CORRECTED)
-ENTERED_BY_OFFICE = (HANDED_IN, *ON_PAPER)
+ENTERED_BY_OFFICE = (SIGNED_FILE_HANDED_IN, *ON_PAPER)
 SIGNATURE_TAGS = (SIGNED, *ENTERED_BY_OFFICE)
 SUPERSEDING = (ENTRY_CORRECTED, ENTRY_ANNULLED)
 """Tags after which no earlier signature entry of the decision holds."""
