@@ -6,7 +6,7 @@ from dataclasses import fields, is_dataclass
 
 from suyton.domain.authority import Actor
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import SignUnprintable
+from suyton.domain.errors import NameHasLineBreak, SignUnprintable
 
 FORM_FIELD = {"achievement_name": "achievement"}
 """What a form calls a field otherwise."""
@@ -16,11 +16,21 @@ def check_signs(check: Callable[[str], None], *given: object) -> None:
     """Check each text in what somebody ``given`` typed; raises SignUnprintable, which names the field."""
     for one in given:
         for name, text in _typed_in(one):
-            try:
-                check(text)
-            except SignUnprintable as refusal:
-                refusal.concerns = (FORM_FIELD.get(name, name),)
-                raise
+            _check_field(check, name, text)
+
+
+def check_names(check: Callable[[str], None], **names: str) -> None:
+    """Check each name; a refusal names the field that it is given under."""
+    for field, name in names.items():
+        _check_field(check, field, name)
+
+
+def _check_field(check: Callable[[str], None], field: str, text: str) -> None:
+    try:
+        check(text)
+    except (SignUnprintable, NameHasLineBreak) as refusal:
+        refusal.concerns = (FORM_FIELD.get(field, field),)
+        raise
 
 
 def _typed_in(given: object, name: str = "") -> Iterator[tuple[str, str]]:

@@ -144,7 +144,7 @@ EXEMPLARS = (
 
 PEOPLE = (
     OpeningOperation(of_person.AdmitPerson, "", "Add a person", "at_work",
-              ("login_unfit", "login_taken", "office_unknown", "period_reversed", "deadline_in_past"),
+              ("name_has_line_break", "login_unfit", "login_taken", "office_unknown", "period_reversed", "deadline_in_past"),
               {"login": "nguyen.thi.lan", "name": "Nguyễn Thị Lan", "office": "unit_officer/ban-dan-toc", "begins_on": "2026-01-01"},
               by=Acts.admit_person, location="/{}/link", published_as={of_person.AdmitPerson: "NewPerson"}),
     Operation(of_person.Appoint, "/offices", "Assign a role", "at_work",
@@ -159,7 +159,7 @@ PEOPLE = (
               example={"remark": "Trở lại sớm"}),
     Operation(of_person.RenewAccess, "/access", "Reset a password", "at_work", ("own_account",),
               {"reason": "Quên mật khẩu"}),
-    Operation(of_person.RenamePerson, "/name", "Enter a person's new name", "at_work", ("own_account",),
+    Operation(of_person.RenamePerson, "/name", "Enter a person's new name", "at_work", ("own_account", "name_has_line_break"),
               {"name": "Nguyễn Thị Lan"}),
     Operation(of_person.DismissPerson, "/dismissal", "Close a person's account", "gone",
               ("own_account", "unknown", "office_not_held", "office_held"),
@@ -210,7 +210,7 @@ PROVINCES = (
     Operation(of_province.FetchRevocations, "/revocation-fetching", "Turn the fetching of revocation data on or off", "standing",
               example={"is_fetching": True}),
     Operation(of_province.UsePicture, "/pictures", "Choose the picture of a signature or the seal", "standing",
-              ("dossier_incomplete", "file_kind_refused", "unknown"),
+              ("dossier_incomplete", "file_kind_refused", "picture_damaged", "picture_too_large", "unknown"),
               {"holder": "pho-chu-tich", "picture": {**PAPER, "media_type": "image/png"}}),
     Operation(of_province.DropFile, "/files/end", "Stop using an authority, its list or a picture", "standing",
               ("unknown",), {"place": "pictures/pho-chu-tich.png", "reason": "Thay ảnh mới"}),

@@ -9,6 +9,7 @@ from api.pages.desk import Desk
 from api.pages.forms import Form
 from api.pages.grouping import group_by
 from suyton.domain.audit import Receipt, sum_of
+from suyton.domain.errors import NameHasLineBreak, SignUnprintable
 from suyton.domain.names import KnownNames, write_small
 from suyton.spreadsheets.choice_lists import ListEntry
 from suyton.spreadsheets.sheet_reading import CellFault
@@ -98,6 +99,15 @@ def find_capitals(row: ListEntry, column: str, *, is_person: bool = False) -> It
     better = write_small(name, is_person=is_person)
     if better != name:
         yield row.fault(column, "fault.in_capitals", better=better)
+
+
+def find_unprintable(desk: Desk, row: ListEntry, *columns: str) -> Iterator[CellFault]:
+    """Find the names in a row that no paper can show."""
+    for column in columns:
+        try:
+            desk.parts.papers.renderer.check_name(row.values[column])
+        except (SignUnprintable, NameHasLineBreak) as refusal:
+            yield row.fault(column, f"error.{refusal.code}", **refusal.facts)
 
 
 NAMES_TOLD = 12

@@ -7,7 +7,7 @@ from functools import partial
 from api.pages.accounts import list_offices
 from api.pages.desk import Desk
 from api.pages.forms import Form
-from api.pages.list_steps import ListOutcome, ListStep, find_capitals
+from api.pages.list_steps import ListOutcome, ListStep, find_capitals, find_unprintable
 from api.pages.proposal_lists import NAMES
 from suyton.domain.authority import Role
 from suyton.domain.names import code_of
@@ -76,6 +76,7 @@ def plan_people(desk: Desk, rows: Sequence[ListEntry], form: Form) -> ListOutcom
         if person is None and login not in new:
             new.add(login)
             outcome.faults += find_capitals(row, "name", is_person=True)
+            outcome.faults += find_unprintable(desk, row, "name")
             admit = AdmitPerson(desk.actor, login, name, office, desk.today)
             step = partial(acts.admit_person, desk.actor, wanted=admit)
             outcome.steps.append(ListStep("person", (f"{name} ({login})",), step))

@@ -8,7 +8,7 @@ from functools import partial
 from api.pages.blocs import year_to_plan
 from api.pages.desk import Desk
 from api.pages.forms import Form
-from api.pages.list_steps import ListOutcome, ListStep, Recognition, find_capitals
+from api.pages.list_steps import ListOutcome, ListStep, Recognition, find_capitals, find_unprintable
 from api.pages.words import in_alphabet
 from suyton.domain.names import KnownNames
 from suyton.domain.rules.terms import UnitKind
@@ -94,6 +94,7 @@ def plan_units(desk: Desk, rows: Sequence[ListEntry], form: Form) -> ListOutcome
         if bloc_id not in desk.names.blocs:
             row = next(iter(joined.values()))
             outcome.faults += find_capitals(row, "bloc")
+            outcome.faults += find_unprintable(desk, row, "bloc")
             found = partial(desk.parts.acts.found_bloc, desk.actor, name=row.values["bloc"])
             outcome.steps.append(ListStep("bloc", (row.values["bloc"],), found))
     known = set(map(_sort_members, desk.parts.database.units.bloc_years()))
@@ -172,6 +173,7 @@ def _check_units(desk: Desk, listed: Sequence[tuple[str, ListEntry]]) -> Iterato
             yield row.fault("short_name", "error.short_name_taken", name=short_name)
         elif unit_id not in desk.names.histories.by_id:
             yield from find_capitals(row, "name")
+            yield from find_unprintable(desk, row, "name", "short_name")
         there.add(unit_id)
         for one in filter(None, (name, short_name)):
             borne.add(unit_id, one)

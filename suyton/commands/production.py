@@ -18,7 +18,7 @@ from sqlalchemy.exc import SQLAlchemyError
 from suyton.data_file import DataFileFault
 from suyton.demo import province
 from suyton.demo import story as stories
-from suyton.demo.province_file import read_province
+from suyton.demo.province_file import ProvinceFile, read_province
 from suyton.documents.configured import store_of
 from suyton.documents.offices import IssuingOffices, drawn_samples, read_office
 from suyton.documents.paperwork import paperwork_of
@@ -153,7 +153,9 @@ def load_province(environ: Mapping[str, str], file: Path) -> int:
     """Load a province file into the register named by the settings; its office must be in order too."""
     try:
         settings = RegisterSettings.read(environ)
-        _check_office(settings, read_province(file).province.id)
+        wanted = read_province(file)
+        _check_names(settings, wanted, file)
+        _check_office(settings, wanted.province.id)
         with Database.connect(settings.database_url) as database:
             loaded = province.load(database, path=file)
             own = database.rulebooks.own(loaded.province.id)
@@ -168,6 +170,24 @@ def load_province(environ: Mapping[str, str], file: Path) -> int:
     for link in filter(None, links):
         _say(f"{link.account.login} chooses a password at SUYTON_PUBLIC_URL/join/{link.code}")
     return 0
+
+
+def _check_names(settings: RegisterSettings, wanted: ProvinceFile, file: Path) -> None:
+    """Raise DataFileFault for a name that no paper can show."""
+    units = (*wanted.units, *(one.name for one in wanted.later_names))
+    names = (
+        *(wanted.province.name, wanted.province.standing_body_name, wanted.council.name),
+        *(name for one in units for name in (one.name, one.short_name)),
+        *(one.name for one in wanted.blocs),
+        *(one.account.name for one in wanted.officers),
+    )
+    renderer = TypstRenderer(settings.templates_dir)
+    for name in names:
+        try:
+            renderer.check_name(name)
+        except DomainError as refusal:
+            problem, allowed = f"{name!r} cannot be printed", "one line of printable characters"
+            raise DataFileFault(str(file), "name", problem, allowed) from refusal
 
 
 def _check_office(settings: RegisterSettings, province_id: str) -> None:

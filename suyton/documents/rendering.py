@@ -18,7 +18,7 @@ from suyton.documents.paper_text import printable
 from suyton.documents.templates_folder import TemplatesFolder
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentKind
-from suyton.domain.errors import DomainError, SignUnprintable, TemplateFailed
+from suyton.domain.errors import DomainError, NameHasLineBreak, SignUnprintable, TemplateFailed
 
 Content = Mapping[str, object]
 """What a paper says, as JSON would hold it: text, whole numbers, lists and mappings."""
@@ -55,7 +55,9 @@ DRAWN_KEPT = 32
 STANDARDS: list[Any] = ["a-2a", "ua-1"]
 """For the archive (ISO 19005-2, level A) and for screen readers (ISO 14289-1)."""
 
-_EVERY_FACE_HAS = re.compile(r"[\s!-~\u00a0-\u017f\u01a0\u01a1\u01af\u01b0\u1ea0-\u1ef9–—‘’“”…•]*")
+_EVERY_FACE_HAS = re.compile(
+    r"[ \t\r\n!-~\u00a0-\u017f\u01a0\u01a1\u01af\u01b0\u1ea0-\u1ef9–—‘’“”…•]*"
+)
 """Whatever is typed in Vietnamese; only more than that is worth a drawing."""
 
 _FAULT = re.compile(r"^error: (?P<problem>.+?)\n\s*┌─ (?P<file>.+?):(?P<line>\d+):\d+", re.M | re.S)
@@ -110,6 +112,12 @@ class TypstRenderer:
                 )
             except typst.TypstError as error:
                 raise _failure(SIGNS, error) from error
+
+    def check_name(self, name: str) -> None:
+        """Check that a name can stand in a line of a paper. Raises NameHasLineBreak, SignUnprintable."""
+        if "".join(name.splitlines()) != name:
+            raise NameHasLineBreak()
+        self.check_signs(name)
 
     def _draw(self, kind: DocumentKind, said: str, at: datetime) -> Rendered:
         with self._one_at_a_time:

@@ -138,3 +138,12 @@ async def test_a_login_is_shown_as_the_spreadsheet_kept_it(keeper):
         "Trần Văn Số (912345678)"
         in (await send(keeper, listed, what="people", review="first")).text
     )
+
+
+async def test_a_list_with_a_name_that_no_paper_can_show_enters_nothing(keeper, sqlite_database):
+    answer = await send(keeper, table(HEADS, ["Sở Ngoại vụ"], ["Sở Vui vẻ 😀"]))
+    assert answer.status_code == 422
+    assert "A3: Không in được ký tự “😀”" in read_page(answer.text).words
+    assert "Sở Ngoại vụ" not in names_in(sqlite_database)
+    assert (await send(keeper, table(HEADS, ["Sở\nNgoại vụ"]))).status_code == 303
+    assert "Sở Ngoại vụ" in names_in(sqlite_database)

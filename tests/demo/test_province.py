@@ -194,3 +194,14 @@ def test_a_province_is_loaded_only_with_an_office_that_papers_can_bear(
     assert production.load_province(environ, BAC_KAN) == 2
     assert said in capsys.readouterr().err
     assert not sqlite_database.records.provinces()
+
+
+def test_a_province_with_a_name_that_no_paper_can_show_is_not_loaded(
+    sqlite_database, tmp_path, capsys
+):
+    file = tmp_path / "province.toml"
+    file.write_text(BAC_KAN.read_text("utf-8").replace('"Ban Dân tộc"', '"Ban 😀"'), "utf-8")
+    environ = {"SUYTON_DATABASE_URL": str(sqlite_database.engine.url)}
+    assert production.load_province(environ, file) == 2
+    assert "'Ban 😀' cannot be printed" in capsys.readouterr().err
+    assert not sqlite_database.records.provinces()

@@ -6,6 +6,7 @@ the post and the name; the office's seal is red, in its real size, over the sign
 """
 
 import json
+import struct
 import threading
 from datetime import datetime
 from io import BytesIO
@@ -19,12 +20,17 @@ from pyhanko.pdf_utils.writer import BasePdfFileWriter
 
 from suyton.documents.faces import faces
 from suyton.domain.calendar import HANOI
+from suyton.domain.errors import PictureDamaged, PictureTooLarge
 
 TEXT_POINTS, PERSON_POINTS, OFFICE_POINTS = 13, 10, 8
 """Number and date as the paper's own; name and time without a picture."""
 
 FREE_OF_SEAL = 2 / 3
 """What the seal's place does not share with the signature's."""
+
+MAX_PIXELS = 16_000_000
+"""A seal scanned at 1,200 dots an inch has 3 million; drawing takes 4 bytes or more for each."""
+_PNG_HEADER = struct.Struct(">12x4sII")
 
 _TEMPLATE = Path(__file__).with_name("appearance.typ")
 
@@ -53,15 +59,31 @@ class Appearances:
         if picture is None:
             time = f"{at.astimezone(HANOI):%H:%M %d/%m/%Y}"
             return self._draw(size, PERSON_POINTS, words=[name, time])
-        return self._draw(size, PERSON_POINTS, picture=str(picture.resolve()))
+        return self._draw_picture(picture, size)
 
     def seal(self, picture: Path | None, name: str, at: datetime, size: Size) -> bytes:
         """An office's: the picture alone; without one the name and the time, beside the person's."""
         if picture is not None:
-            return self._draw(size, OFFICE_POINTS, picture=str(picture.resolve()))
+            return self._draw_picture(picture, size)
         there = at.astimezone(HANOI)
         day, time = f"{there:%d/%m/%Y}", f"{there:%H:%M}"
         return self._draw(size, OFFICE_POINTS, words=[name, day, time], share=FREE_OF_SEAL)
+
+    def check_picture(self, picture: Path) -> None:
+        """Raise PictureDamaged or PictureTooLarge unless a signature can show this PNG file."""
+        self._draw_picture(picture, (10, 10))
+
+    def _draw_picture(self, picture: Path, size: Size) -> bytes:
+        try:
+            with picture.open("rb") as file:
+                chunk, width, height = _PNG_HEADER.unpack(file.read(_PNG_HEADER.size))
+            if chunk != b"IHDR":
+                raise PictureDamaged()
+            if width * height > MAX_PIXELS:
+                raise PictureTooLarge(width=width, height=height, limit=MAX_PIXELS // 10**6)
+            return self._draw(size, PERSON_POINTS, picture=str(picture.resolve()))
+        except (OSError, struct.error, typst.TypstError) as error:
+            raise PictureDamaged() from error
 
     def _draw(self, size: Size, points: int, **more: Any) -> bytes:
         usual = {

@@ -87,10 +87,13 @@ class PadesSigner:
         certificate would otherwise show only after a number was given.
 
         Raises, beside what the port names:
+            PictureDamaged, PictureTooLarge: the holder's picture cannot be drawn.
             TimeStampAbsent: the time-stamp authority gives no stamp.
         """
         with self._keys.open(holder, secret) as key:
             self._require_good(key, at)
+            if picture := self._keys.picture(holder):
+                self._appearances.check_picture(picture)
             trial = secrets.token_bytes(32)
             made = asyncio.run(key.async_sign_raw(trial, "sha256"))
             if not belongs_to(_certificate_of(key), trial, made):

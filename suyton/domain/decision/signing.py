@@ -26,6 +26,8 @@ FATAL = (
     errors.CertificateRevoked,
     errors.CertificateUntrusted,
     errors.WrongCertificate,
+    errors.PictureDamaged,
+    errors.PictureTooLarge,
     errors.TimeStampAbsent,
     errors.EngineAway,
 )

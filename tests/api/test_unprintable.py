@@ -1,0 +1,46 @@
+"""A picture or a name that would break a signature is refused when it is entered."""
+
+import pytest
+
+from tests.api.callers import code
+from tests.support.signature_pictures import BAD_PICTURES, GOOD_PICTURE
+
+DAY = "2031-01-01"
+NAMED = [
+    ("so-noi-vu", "/units", {"name": "?", "decision_number": "1"}),
+    ("so-noi-vu", "/units", {"name": "Sở Mới", "short_name": "?", "decision_number": "1"}),
+    ("so-noi-vu", "/units/ban-dan-toc/spelling", {"name": "?"}),
+    ("so-noi-vu", "/units/ban-dan-toc/names", {"name": "?", "valid_from": DAY, "decision_number": "1"}),
+    ("so-noi-vu", "/units/ban-dan-toc/merger", {"successor_id": "so-y-te", "ended_on": "2032-01-01", "decision_number": "?"}),
+    ("so-noi-vu", "/blocs", {"name": "?"}),
+    ("quan-tri", "/people/pho-chu-tich/name", {"name": "?"}),
+    ("quan-tri", "/people", {"login": "moi", "name": "?", "office": "vice_chairman/bac-kan", "begins_on": DAY}),
+]  # fmt: skip
+
+
+async def test_a_name_that_no_paper_can_show_is_refused_wherever_it_is_entered(office, keeper):
+    for number, (login, path, body) in enumerate(NAMED):
+        caller = office if login == "so-noi-vu" else keeper
+        for typed, refusal in (
+            ("Ban 😀", "sign_unprintable"),
+            ("Ban\r\nMới", "name_has_line_break"),
+            (f"Ban Đắk Lắk – Ŏ {number}", None),
+        ):
+            sent = {field: typed if one == "?" else one for field, one in body.items()}
+            answer = await caller.act(path, sent)
+            if refusal:
+                assert code(answer) == (422, refusal), (path, typed)
+            else:
+                assert answer.is_success, answer.text
+
+
+@pytest.mark.parametrize("holder", ["pho-chu-tich", "seal:bac-kan"])
+async def test_a_picture_that_cannot_be_drawn_is_refused(keeper, holder):
+    async def use(content):
+        uploaded = await keeper.upload("ky.png", "signature_picture", content)
+        wanted = {"holder": holder, "picture": uploaded.json()}
+        return await keeper.act("/provinces/bac-kan/pictures", wanted)
+
+    for content, refusal in BAD_PICTURES:
+        assert code(await use(content)) == (422, refusal)
+    assert (await use(GOOD_PICTURE)).status_code == 200
