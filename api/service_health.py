@@ -161,7 +161,7 @@ class ServiceHealth:
             yield Trouble("revocations_ended", {"since": min(ended.values())}, tuple(ended))
         lapsing = {
             one.name: one.revocations_to
-            for one in trusted.authorities()
+            for one in self.authorities()
             if one.revocations_to and one.revocations_to > now and one.lapses_by(now)
         }
         if lapsing:
@@ -177,7 +177,7 @@ class ServiceHealth:
     def authorities(self) -> tuple[Authority, ...]:
         """Whose certificates are trusted; none where the files cannot be read."""
         try:
-            return tuple(self._trust.now().authorities())
+            return self._trust.list_authorities()
         except (ValueError, OSError):
             return ()
 

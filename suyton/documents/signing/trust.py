@@ -5,7 +5,7 @@ folder, or a new answer that ``fetching`` has stored, is read at the next check.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import UTC, datetime, timedelta
 from hashlib import sha256
 from pathlib import Path
@@ -29,7 +29,7 @@ from pyhanko_certvalidator.sig_validate import (
 
 from suyton.documents.laid_files import nothing_laid
 from suyton.documents.signing.revocation_lists import RevocationList, read_list
-from suyton.domain.decision.revocation import RevocationSource, SourceKind
+from suyton.domain.decision.revocation import LIST_INTERVAL, RevocationSource, SourceKind
 from suyton.domain.errors import AuthorityUnreadable
 from suyton.ports.documents import RevocationStore
 
@@ -108,6 +108,8 @@ class Authority:
     """Who certifies it and is to be entered too; empty where nobody lacks."""
     ocsp_to: datetime | None = None
     """Until when its current OCSP answers hold; while there are any, it needs no list."""
+    fetched_at: datetime | None = None
+    """When its list was last fetched. While that works, nobody has to upload the next one."""
 
     def lapses_by(self, at: datetime) -> bool:
         """Whether something of it is missing, or its word on what it has revoked ends within days. A
@@ -118,6 +120,8 @@ class Authority:
             return True
         if self.revocations_to is None:
             return False
+        if self.fetched_at and at - self.fetched_at < 2 * LIST_INTERVAL:
+            return self.revocations_to <= at
         notice = min(NOTICE, (self.revocations_to - self.revocations_from) / 2)
         return self.revocations_to - notice <= at
 
@@ -320,6 +324,19 @@ class TrustFolder:
             )
             self._last = state, trusted
         return trusted
+
+    def list_authorities(self) -> tuple[Authority, ...]:
+        """List the authorities, each with the last successful fetch of its list."""
+        sources = self._fetched.sources() if self._fetched else ()
+        fetches = sorted(
+            (one.succeeded_at, one.authority)
+            for one in sources
+            if one.kind is SourceKind.CRL and one.succeeded_at
+        )
+        last = {name: at for at, name in fetches}
+        return tuple(
+            replace(one, fetched_at=last.get(one.name)) for one in self.now().authorities()
+        )
 
     def _load(self, sources: Iterable[RevocationSource]) -> tuple[bytes, ...]:
         return tuple(self._fetched.content(one.id) for one in sources) if self._fetched else ()

@@ -196,6 +196,15 @@ def test_a_source_is_asked_again_only_when_it_is_due(online, service, issued):
     assert replace(listed, failure="timeout").is_due(soon)
 
 
+def test_nobody_is_asked_to_upload_a_list_that_is_being_fetched(online, service, issued):
+    now = datetime.now(UTC)
+    daily = online.authority.crl(now - 20 * HOUR, now + 4 * HOUR)
+    online.replies |= {"/crl": (200, daily), "/ocsp": (404, b"")}
+    service.fetch(issued)
+    (authority,) = service.trust.list_authorities()
+    assert (authority.lapses_by(now), authority.lapses_by(now + 3 * HOUR)) == (False, True)
+
+
 def test_addresses_in_a_certificate_of_no_entered_authority_are_never_contacted(service):
     with online_authority() as namesake:
         assert service.fetch(namesake.issue("Người lạ")) == {}
