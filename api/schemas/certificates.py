@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 from suyton.domain.audit import Receipt
-from suyton.domain.decision import certificates
+from suyton.domain.decision.certificates import BoundCertificate
 from suyton.domain.decision.revocation import RevocationSource
 
 
@@ -18,11 +18,14 @@ class CertificateProblem:
 
 
 @dataclass(frozen=True)
-class BoundCertificate(certificates.BoundCertificate):
+class CertificateShown(BoundCertificate):
     """A bound certificate, with the result of validating its path now."""
 
-    # Generated clients know the schema by this class's name.
     problem: CertificateProblem | None = None
+
+
+# Generated clients know the schema by this name.
+CertificateShown.__name__ = CertificateShown.__qualname__ = "BoundCertificate"
 
 
 @dataclass(frozen=True)

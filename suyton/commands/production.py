@@ -174,10 +174,10 @@ def load_province(environ: Mapping[str, str], file: Path) -> int:
 
 def _check_names(settings: RegisterSettings, wanted: ProvinceFile, file: Path) -> None:
     """Raise DataFileFault for a name that no paper can show."""
-    units = (*wanted.units, *(one.name for one in wanted.later_names))
     names = (
         *(wanted.province.name, wanted.province.standing_body_name, wanted.council.name),
-        *(name for one in units for name in (one.name, one.short_name)),
+        *(name for one in wanted.units for name in (one.name, one.short_name)),
+        *(name for one in wanted.later_names for name in (one.name.name, one.name.short_name)),
         *(one.name for one in wanted.blocs),
         *(one.account.name for one in wanted.officers),
     )
