@@ -28,7 +28,7 @@ from suyton.documents.drafts.docx_drafts import DocxDrafts
 from suyton.documents.offices import IssuingOffices, drawn_samples
 from suyton.documents.page_pictures import PageWords, picture, words
 from suyton.documents.rendering import Content, TypstRenderer
-from suyton.domain.authority import Actor
+from suyton.domain.authority import Actor, Role
 from suyton.domain.ballot.ballot import BallotStage, LineResult
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.changes import apply_changes
@@ -50,6 +50,7 @@ from suyton.domain.errors import NotDrawn, PrizeUncertain, Unknown
 from suyton.domain.nomination.nomination import Nomination, NominationStage
 from suyton.domain.round.bloc_round import BlocRound, RoundStage
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
+from suyton.domain.sitting.course import read_course
 from suyton.domain.sitting.minutes import LineMinutes, minutes_of, minutes_of_round
 from suyton.domain.sitting.state import Sitting, SittingStage
 from suyton.domain.units.organisation import Unit
@@ -69,6 +70,7 @@ from suyton.papers.office import IssuingOffice
 from suyton.papers.submission_letter import proposed_at, submission_letter
 from suyton.papers.submission_to_chairman import SubmittedCase, submission_to_chairman
 from suyton.papers.vote_count import vote_count_of_round, vote_count_of_sitting
+from suyton.persistence.accounts import Accounts
 from suyton.persistence.lists import Sight
 from suyton.persistence.paper_entries import PaperEntries
 from suyton.persistence.register_queries import RegisterQueries
@@ -122,6 +124,7 @@ class PaperSources:
     wording: Wording
     names_on: Callable[[Decision, datetime], tuple[Recipient, ...]]
     """Whom a decision names, under the names of that day."""
+    accounts: Accounts
     public_url: str = ""
     """Where people outside verify papers."""
     prints: PaperEntries | None = None
@@ -318,10 +321,14 @@ def sitting_paper(
     items = [*sitting.agenda, *(one.item for one in sitting.set_aside)]
     cases = sources.records.nominations_by_id(one.nomination_id for one in items)
     office, awards = sources.office_of(sitting.province_id), sources.awards(cases.values())
+    course = read_course(one.entry for one in sources.records.chain(sitting.chain))
     if wanted is SittingPaper.COUNCIL_MINUTES:
-        said = council_minutes(sitting, office, awards)
+        at = course.opened_at or sitting.stage_since
+        holders = sources.accounts.holders({Role.COUNCIL_SECRETARY}, sitting.council_id, at)
+        secretaries = {account.id: account.name for account, _ in holders}
+        said = council_minutes(sitting, office, awards, course, secretaries)
     elif wanted is SittingPaper.VOTE_COUNT_RECORD:
-        said = vote_count_of_sitting(sitting, _counted_at(sources, sitting), office, awards)
+        said = vote_count_of_sitting(sitting, _counted_at(sources, sitting), office, awards, course)
     else:
         laid = {
             name: SubmittedCase(one.subject_kind, one.is_decided_above)

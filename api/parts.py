@@ -116,6 +116,7 @@ class Parts:
             paperwork.store,
             wording,
             database.register.recipients_on,
+            database.accounts,
             settings.public_url,
             database.paper_entries,
         )

@@ -41,6 +41,7 @@ def money_table_of(
         "committee": office.committee.name,
         "wage": in_figures(wage) if wage else "",
         "recipients": [row(one) for one in decision.standing],
+        "rounded_to": in_figures(rulebook.prize_rounding) if rulebook.prize_rounding > 1 else "",
         "pays_highest": any(one.paid_before_vnd for one in decision.standing),
         "total": in_figures(decision.total_vnd),
         "in_words": in_words(decision.total_vnd),

@@ -74,7 +74,7 @@ def sources_of(
     register = SimpleNamespace(recipients_on=lambda decision, _: decision.recipients)
     centres = SimpleNamespace(heading=unheard)
     database = SimpleNamespace(
-        records=records, subject_records=None, register=register, centres=centres
+        records=records, subject_records=None, accounts=None, register=register, centres=centres
     )
     return paper_sources(cast(Database, database), PACKS)
 

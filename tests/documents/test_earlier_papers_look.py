@@ -29,7 +29,7 @@ TOLD = {
     "council_minutes": (
         "1. Thời gian: 08 giờ 00 phút, ngày 26 tháng 12 năm 2023.",
         "3. Chủ trì: Đỗ Quốc Khánh, Chủ tịch Hội đồng.",
-        "Thư ký: Quỳnh Như, Thư ký.",
+        "Thư ký: Quỳnh Như.",
         "5. Thành viên có mặt: 03/05",
         "Bích Ngọ, dự thay Hoàng Giáng Hương theo văn bản số 12/GUQ, ngày 20 tháng 12 năm 2023.",
         "Khách mời (không bỏ phiếu): Diễm Kiều, Phó Chánh Văn phòng.",
@@ -37,7 +37,8 @@ TOLD = {
         "lý do: Chờ kết luận kiểm tra.",
         "được xin ý kiến bằng văn bản: 01; đã trả lời: 01",
         "4. Thành phần: Hội đồng thành lập theo Quyết định số 15/QĐ-UBND",
-        "Vũ Đức Thắng: đồng ý với Sở Văn hóa, Thể thao và Du lịch, bà Nguyễn Thị Phượng Huyền",
+        "Vũ Đức Thắng: đồng ý với Sở Văn hóa, Thể thao và Du lịch; bà Nguyễn Thị Phượng Huyền",
+        "Trường Cao đẳng Bắc Kạn. Không đồng ý với Sở Y tế.",
         "Ý kiến khác: Đề nghị rà soát hồ sơ của Sở Y tế.",
         "Trần Ngọc Ẩn (về Sở Y tế): Nên tổ chức thẩm định thực tế.",
         "Hội đồng thống nhất đề nghị khen thưởng 02 trường hợp:",
@@ -102,7 +103,7 @@ TOLD = {
 UNTOLD = {
     "council_minutes": ("Số phiếu bằng nhau ở vị trí cuối",),
     "submission_to_chairman": ("Sở Y tế",),
-    "submission_letter": ("- Tờ trình",),
+    "submission_letter": ("- Tờ trình", "kết quả bình xét"),
     "submission_letter_within_a_unit": ("Chủ tịch Ủy ban nhân dân tỉnh", "Sở Nội vụ"),
     "achievement_report": ("0009/QĐ-UBND", "nội bộ đoàn kết"),
     "achievement_report_of_a_person": ("Điểm thi đua trong khối",),

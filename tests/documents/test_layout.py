@@ -3,6 +3,7 @@
 import ctypes
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
+from datetime import date
 
 import pypdfium2
 import pypdfium2.raw as pdfium
@@ -11,7 +12,8 @@ import pytest
 from suyton.domain.rules.terms import SubjectKind
 from tests.documents.samples import draw, sample_pdf
 from tests.papers.drawn import DRAWN
-from tests.papers.samples import GRANT, long_grant, said
+from tests.papers.earlier import EARLIER
+from tests.papers.samples import GRANT, OFFICE, long_grant, said
 
 MM = 72 / 25.4
 PORTRAIT = [name for name in DRAWN if not name.startswith("certificate")]
@@ -185,3 +187,22 @@ def test_no_page_of_a_decision_is_left_half_empty_before_its_end(unit):
         for page in pages[:-1]:
             text = [letter.bottom for letter in page.letters if letter.size > 8]
             assert max(text) > 272 - 30, f"{names} names leave a gap"
+
+
+@pytest.mark.parametrize("name", ["submission_letter_for_a_person", "submission_to_chairman"])
+def test_a_letter_has_more_than_its_closing_sentence_on_a_second_page(name):
+    kind, content = EARLIER[name]
+    content = content | {"bases": OFFICE.bases_on(date(2026, 12, 1))}
+    lengths = set()
+    for count in range(1, 9):
+        longer = {"attachments": ["Báo cáo"] * count, "lines": content.get("lines", [])[:1] * count}
+        drawn = pypdfium2.PdfDocument(draw(content | longer, kind).pdf)
+        lengths.add(len(drawn))
+        lines = drawn[len(drawn) - 1].get_textpage().get_text_range().splitlines()
+        closing = max(
+            at
+            for at, line in enumerate(lines)
+            if "kính trình Chủ tịch Ủy" in line.replace("K", "k")
+        )
+        assert closing > 2, f"{count}: {lines}"  # the first line is the page number
+    assert 2 in lengths

@@ -123,7 +123,14 @@ TOLD = {
         "Bắc Kạn, ngày 05 tháng 01 năm 2024",
     ),
     "flag_order_sheet": ("TẶNG SỞ VĂN HÓA, THỂ THAO VÀ DU LỊCH", "Tổng số: 01 cờ."),
-    "money_table": ("Mức lương cơ sở: 1.800.000 đồng", "Sở Y tế", "1,5", "Tổng cộng", "8.100.000"),
+    "money_table": (
+        "Mức lương cơ sở: 1.800.000 đồng",
+        "Sở Y tế",
+        "1,5",
+        "làm tròn lên thành bội số của 10.000 đồng",
+        "Tổng cộng",
+        "8.100.000",
+    ),
     "yearly_table": ("BIỂU SỐ 0603.N/BNV-TĐKT", "Tổng số", "166", "Hộ gia đình", "15"),
     "notice_of_award": ("Kính gửi: Sở Y tế.", "Tiền thưởng kèm theo là 2.700.000 đồng"),
     "notice_of_non_award": (

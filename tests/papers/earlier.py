@@ -6,6 +6,7 @@ from suyton.domain.ballot.ballot import Meeting
 from suyton.domain.documents import DocumentKind as Kind
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.rules.terms import Station, SubjectKind
+from suyton.domain.sitting.course import Course
 from suyton.domain.units.organisation import Unit
 from suyton.papers.achievement_report import UnitScore, achievement_report
 from suyton.papers.bloc_minutes import bloc_minutes
@@ -67,12 +68,15 @@ EARLIER: dict[str, tuple[Kind, Content]] = {
     ),
     "vote_count_of_sitting": (
         Kind.VOTE_COUNT_RECORD,
-        vote_count_of_sitting(SITTING, AT, OFFICE, AWARDS),
+        vote_count_of_sitting(SITTING, AT, OFFICE, AWARDS, Course()),
     ),
-    "council_minutes": (Kind.COUNCIL_MINUTES, council_minutes(SITTING, OFFICE, AWARDS)),
+    "council_minutes": (
+        Kind.COUNCIL_MINUTES,
+        council_minutes(SITTING, OFFICE, AWARDS, Course(), {}),
+    ),
     "council_minutes_of_a_tie": (
         Kind.COUNCIL_MINUTES,
-        council_minutes(TIE_SETTLED, OFFICE, AWARDS),
+        council_minutes(TIE_SETTLED, OFFICE, AWARDS, Course(), {}),
     ),
     "bloc_minutes_of_a_team": (
         Kind.BLOC_MINUTES,
@@ -84,7 +88,7 @@ EARLIER: dict[str, tuple[Kind, Content]] = {
     ),
     "council_minutes_of_a_team": (
         Kind.COUNCIL_MINUTES,
-        council_minutes(replace(SITTING, meeting=MET), OFFICE, AWARDS),
+        council_minutes(replace(SITTING, meeting=MET), OFFICE, AWARDS, Course(), {}),
     ),
     "submission_to_chairman": (
         Kind.SUBMISSION_TO_CHAIRMAN,

@@ -186,7 +186,9 @@ def submission_letter() -> Any:
         italic=True,
     )
     body(document, "{%p if in_bloc %}")
-    body(document, "Căn cứ kết quả bình xét của khối thi đua năm {{ year }}.", italic=True)
+    body(
+        document, "Căn cứ kết quả tham gia phong trào của khối thi đua năm {{ year }}.", italic=True
+    )
     body(document, "{%p endif %}")
     body(
         document,

@@ -44,5 +44,6 @@ def paper_sources(database: Database, rulebooks: Rulebooks | None = None) -> Pap
         HeldFiles(),
         Wording.load(),
         database.register.recipients_on,
+        database.accounts,
         PUBLIC_URL,
     )

@@ -21,6 +21,9 @@
   total: ("", strong("Tổng cộng"), "", strong(facts.total), ""),
 )
 #par("Bằng chữ: " + facts.in_words + ".")
+#if facts.rounded_to != "" {
+  par("Số tiền của mỗi trường hợp bằng số lần nhân với mức lương cơ sở, làm tròn lên thành bội số của " + facts.rounded_to + " đồng.")
+}
 #if facts.pays_highest {
   par("Ai được tặng nhiều danh hiệu của cùng một năm trong cùng ngày thì chỉ hưởng mức cao nhất; phần đã nhận theo danh hiệu khác được trừ.")
 }

@@ -1,0 +1,70 @@
+"""The minutes say how the sitting really went."""
+
+from dataclasses import replace
+from datetime import timedelta
+
+import pytest
+
+from suyton.domain.audit import Entry
+from suyton.domain.documents import DocumentKind
+from suyton.domain.sitting.course import Course, read_course
+from suyton.papers.council_minutes import council_minutes
+from suyton.papers.vote_count import vote_count_of_sitting
+from tests.documents.samples import draw
+from tests.documents.test_papers_look import by_pypdf, squeezed
+from tests.papers.earlier import AWARDS
+from tests.papers.earlier_states import AT, SITTING
+from tests.papers.samples import OFFICE
+
+UNSEATED = replace(SITTING, seats=SITTING.seats[:-1])
+SECRETARIES = {"hang": "Đỗ Thị Hằng", "mai": "Vũ Thị Mai"}
+
+
+def entry(tag, minutes, **facts):
+    """Make an audit entry so many minutes after the time for which the sitting was convened."""
+    at = SITTING.meets_at + timedelta(minutes=minutes)
+    return Entry(SITTING.chain, "", f"council:{tag}", at, "hang", "", "", "", "", "", facts=facts)
+
+
+def read_minutes(sitting, *entries):
+    content = council_minutes(sitting, OFFICE, AWARDS, read_course(entries), SECRETARIES)
+    return by_pypdf(draw(content, DocumentKind.COUNCIL_MINUTES).pdf)
+
+
+def test_an_early_opening_a_late_arrival_and_an_added_item_are_on_record():
+    entries = (
+        entry("item:added", -90, added="2: n-2"),
+        entry("sitting:opened", -50),
+        entry("presence:corrected", -40, came="Trần Ngọc Ẩn"),
+    )
+    found = read_minutes(SITTING, *entries)
+    for words in (
+        "Thời gian: 07 giờ 10 phút, ngày 26 tháng 12 năm 2023 (triệu tập lúc 08 giờ 00 phút",
+        "Có mặt sau khi khai mạc (ghi nhận lúc 07 giờ 20 phút, ngày 26 tháng 12 năm 2023): Trần Ngọc Ẩn.",
+        "bổ sung vào chương trình sau khi triệu tập: - Sở Y tế: lúc 06 giờ 30 phút",
+    ):
+        assert squeezed(words) in found
+    record = vote_count_of_sitting(SITTING, AT, OFFICE, AWARDS, read_course(entries))
+    assert "07 giờ 10 phút" in str(record["conference"])
+
+
+def test_what_was_undone_is_not_on_record():
+    acts = entry("item:added", -9, added="2: n-2"), entry("sitting:opened", -5)
+    undo = entry("act:taken_back", -4)
+    assert read_course([acts[0], undo, acts[1], undo]) == Course()
+
+
+def test_presence_that_is_entered_late_does_not_move_the_sitting():
+    assert read_course([entry("sitting:opened", 600)]).held_at(SITTING) == SITTING.meets_at
+
+
+def test_the_secretary_who_opened_the_sitting_is_named_and_signs():
+    found = read_minutes(UNSEATED, entry("sitting:opened", 0))
+    assert found.count(squeezed("Đỗ Thị Hằng")) == 2
+    assert squeezed("Vũ Thị Mai") not in found
+
+
+@pytest.mark.parametrize("typed", ["12/QĐ-UBND", "Số 12/QĐ-UBND", "Quyết định số 12/QĐ-UBND"])
+def test_the_founding_decision_is_called_a_decision(typed):
+    found = read_minutes(replace(SITTING, founding_decision=typed))
+    assert squeezed("thành lập theo Quyết định số 12/QĐ-UBND;") in found
