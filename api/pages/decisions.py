@@ -54,6 +54,7 @@ from api.pages.higher_decisions import asked_above, way_to_answer
 from api.pages.list_files import FileKind, as_file
 from api.pages.nomination_filter import list_with_chosen
 from api.pages.paper_entries import ENTRY_FORMS, closed_acts, enter_sheet, paper_offers, show_scan
+from api.pages.recipient_labels import label_recipients
 from api.pages.sent_forms import answers_form, store_files
 from api.pages.signing_options import SigningOptions, find_signing_options
 from api.pages.words import Options
@@ -106,7 +107,8 @@ def choose_corrected(decision_id: str, desk: SignedIn) -> Response:
     may_change = _may_change(desk, decision)
     given, q = {*desk.sent.many("picked"), desk.sent.text(ALSO)}, desk.sent.text("q")
     now = as_it_stands(desk.parts.papers, decision) if may_change else decision
-    found = [one for one in now.standing if says(f"{one.honoured_name} {one.unit_name}", q)]
+    labels = label_recipients(desk, decision)
+    found = [one for one in now.standing if says(f"{labels[one.nomination_id]} {one.unit_name}", q)]
     return desk.page(
         "decision/correction.html",
         decision=decision,
@@ -115,7 +117,7 @@ def choose_corrected(decision_id: str, desk: SignedIn) -> Response:
         found=found,
         picked=[one for one in now.standing if one.nomination_id in given],
         signers=_signers_of(desk, decision) if may_change else None,
-        subject=subject_of_correction(decision) if may_change else "",
+        labels=labels,
     )
 
 
@@ -126,7 +128,8 @@ async def draft_correction(decision_id: str, desk: SignedIn, form: Form) -> AnyR
     if form.text(ALSO):
         raise ConfirmationNeeded
     names, more = await run_in_threadpool(_read_corrections, desk, form, decision_id)
-    title = read_subject(form)
+    issued = await run_in_threadpool(desk.find_decision, decision_id)
+    title = read_subject(form) or subject_of_correction(issued, names, more)
     change = read_opening(
         form, Correction, title=title, decision_id=decision_id, names=names, corrections=more
     )
@@ -164,9 +167,13 @@ def _change_said(desk: Desk, change: Correction | Cancellation) -> list[tuple[st
     """Say whose right ends and how much money comes back, or which name becomes which."""
     decision = desk.find_decision(change.decision_id)
     concerned = [one for one in decision.standing if one.nomination_id in change.nomination_ids]
-    said = [(desk.say("page.decision.refers_to"), decision.number)]
+    labels = label_recipients(desk, decision)
+    said = [
+        (desk.say("page.decision.refers_to"), decision.number),
+        (desk.say("page.decisions.subject"), change.title),
+    ]
     if change.kind is DecisionKind.CANCEL:
-        names = "; ".join(one.honoured_name for one in concerned)
+        names = "; ".join(labels[one.nomination_id] for one in concerned)
         said.append((desk.say("page.decision.right_ends"), names))
         if back := sum(one.prize_vnd for one in concerned):
             money = desk.say("page.decisions.money", vnd=back)
@@ -180,7 +187,7 @@ def _change_said(desk: Desk, change: Correction | Cancellation) -> list[tuple[st
             check_capitals(name, f"{NAME_FIELD}{one.nomination_id}", is_person=is_person)
             more = change.corrections.get(one.nomination_id, AS_PRINTED)
             new = "; ".join(filter(None, (name, more.post, more.unit, more.merit)))
-            said.append((one.honoured_name, f"→ {new}"))
+            said.append((desk.say("page.decisions.for"), f"{labels[one.nomination_id]} → {new}"))
     signer = desk.names.people.get(change.signer_id, "")
     return [
         *said,
@@ -480,7 +487,7 @@ def _decision(desk: Desk, decision_id: str, part: str = "text") -> Response:
         may_lay_again=decision.stage is DecisionStage.SENT_BACK
         and decision.kind.takes_from_lists
         and _province(desk, decision) in drafting(desk),
-        standing=_standing(decision),
+        standing=[*label_recipients(desk, decision).items()],
         archived=desk.sight.has_all_of(decision.province_id)
         and find_archived(desk.parts.database, desk.parts.rulebooks, decision),
         signers=_signers_of(desk, decision) if may_change else None,
@@ -596,15 +603,10 @@ def _acts(desk: Desk, decision: Decision, signing: SigningOptions) -> list[Decis
 
 def _forms(desk: Desk, decision: Decision, acts: list[DecisionAct]) -> list[ActForm]:
     """What this person may do to the draft; signing and sealing have forms of their own."""
-    names, signers = _standing(decision), _signers_of(desk, decision)
+    names, signers = [*label_recipients(desk, decision).items()], _signers_of(desk, decision)
     is_shared = shares_register(desk, decision.province_id)
     offers: Offers = {
         of_decision.StrikeRecipient: Offer({"nomination_id": names}, is_grave=True),
-        of_decision.WordMerit: Offer(
-            {"nomination_ids": names} if len(names) > 1 else {},
-            {"merit": decision.recipients[0].merit},
-            hidden=("nomination_ids",),
-        ),
         of_decision.Reassign: Offer(
             {"signer_id": signers.ready}, barred={"signer_id": signers.barred}
         ),
@@ -625,12 +627,11 @@ def _forms(desk: Desk, decision: Decision, acts: list[DecisionAct]) -> list[ActF
     }
     elsewhere = {
         of_decision.Draft,
+        of_decision.WordMerit,
         of_decision.Sign,
         of_decision.Issue,
         *([of_decision.StrikeRecipient] if len(names) < 2 else []),
     }
-    if not decision.kind.takes_from_lists:
-        elsewhere.add(of_decision.WordMerit)
     if decision.paper is None:
         elsewhere.add(of_decision.HandInSigned)
     offered = [one for one in of_decision.REQUESTS if one.act in acts and one not in elsewhere]
@@ -649,11 +650,6 @@ def shares_register(desk: Desk, province_id: str) -> bool:
 def _number_lead(desk: Desk, decision: Decision) -> str:
     following = desk.records.next_number(decision, desk.register_year)
     return desk.say("page.decision_paper.number_lead", next=following)
-
-
-def _standing(decision: Decision) -> Options:
-    """Offer those whom the decision still names, to choose from."""
-    return [(one.nomination_id, one.honoured_name) for one in decision.standing]
 
 
 def _subject_of_cancellation(desk: Desk, decision: Decision) -> str:

@@ -4,11 +4,11 @@ Facts alone: the words around them stand in the templates, where a province can 
 """
 
 import re
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import date
 from unicodedata import normalize
 
-from suyton.domain.decision.decision import Decision, DecisionKind, Recipient
+from suyton.domain.decision.decision import CorrectedDetails, Decision, DecisionKind, Recipient
 from suyton.domain.decision.issue import day_of
 from suyton.domain.decision.prints import print_url
 from suyton.domain.documents import DocumentKind
@@ -43,9 +43,17 @@ def subject_of_grant(award: AwardRule, year: int, those: Honoured = ()) -> str:
     return f"{granted[0].upper()}{granted[1:]} năm {year}"
 
 
-def subject_of_correction(issued: Decision) -> str:
-    """What a decision that corrects the names in ``issued`` is about, unless written otherwise."""
-    return f"Sửa đổi tên trong {_cite(issued)}"
+def subject_of_correction(
+    issued: Decision, names: Mapping[str, str], corrections: Mapping[str, CorrectedDetails]
+) -> str:
+    """Say what a correction of ``issued`` is about, for when nobody writes it otherwise."""
+    corrected = {"tên"} if names else set()
+    for one in corrections.values():
+        said = {"chức vụ": one.post, "đơn vị": one.unit, "thành tích": one.merit}
+        corrected |= {what for what, new in said.items() if new}
+    return (
+        f"Sửa đổi {corrected.pop() if len(corrected) == 1 else 'thông tin'} trong {_cite(issued)}"
+    )
 
 
 def subject_of_cancellation(issued: Decision, award: AwardRule) -> str:

@@ -70,6 +70,7 @@ PAGES = {
         f"{IN_APPRAISAL}/history",
         f"/many?act=pass_appraisal&nomination_id={IN_APPRAISAL.rpartition('/')[2]}",
         "/decisions",
+        "/decisions/d-1/citations",
         "/decisions/new?award_id=provincial_certificate_of_merit",
         "/statistics",
         "/nominations?on=2024-12-24",

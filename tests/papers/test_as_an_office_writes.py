@@ -6,7 +6,7 @@ from datetime import UTC, date, datetime
 import pytest
 
 from suyton.domain.ballot.ties import SecondBallot
-from suyton.domain.decision.decision import DecisionKind, order_by_kind
+from suyton.domain.decision.decision import CorrectedDetails, DecisionKind, order_by_kind
 from suyton.domain.nomination import incidents
 from suyton.domain.record.record import Honour
 from suyton.domain.rules.terms import Station, SubjectKind
@@ -119,7 +119,10 @@ def test_a_decision_is_about_what_it_grants_or_changes():
     title = RULES.award("provincial_emulation_fighter")
     assert subject_of_grant(title, 2023) == ("Tặng danh hiệu “Chiến sĩ thi đua cấp tỉnh” năm 2023")
     cited = "Quyết định số 0051/QĐ-UBND ngày 05 tháng 01 năm 2024"
-    assert subject_of_correction(ISSUED) == f"Sửa đổi tên trong {cited}"
+    name, merit = {"n-1": "Sở Du lịch"}, {"n-2": CorrectedDetails(merit="Đã cứu người")}
+    assert subject_of_correction(ISSUED, name, {}) == f"Sửa đổi tên trong {cited}"
+    assert subject_of_correction(ISSUED, {}, merit) == f"Sửa đổi thành tích trong {cited}"
+    assert subject_of_correction(ISSUED, name, merit) == f"Sửa đổi thông tin trong {cited}"
     assert subject_of_cancellation(ISSUED, CERTIFICATE_RULE) == (
         f"Hủy bỏ việc tặng Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh tại {cited}"
     )

@@ -138,22 +138,32 @@ class WordMerit(OnDecision):
     """Whose; none: everyone's."""
     act = DecisionAct.WORD_MERIT
 
-    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+    @property
+    def citation(self) -> str:
+        """The text as it is printed, on one line."""
+        return " ".join(self.merit.split())
+
+    def check_citation(self, case: Decision) -> None:
+        """Raise NotAGrant, MeritTooLong or NotARecipient if the draft cannot take this change."""
         if not case.kind.takes_from_lists:
             raise errors.NotAGrant()
-        merit = " ".join(self.merit.split())
-        if len(merit) > LETTERS_OF_A_MERIT:
-            raise errors.MeritTooLong(letters=len(merit), most=LETTERS_OF_A_MERIT)
-        named = {one.nomination_id for one in case.standing}
-        whose = set(self.nomination_ids) or named
-        for nomination_id in whose - named:
+        if len(self.citation) > LETTERS_OF_A_MERIT:
+            raise errors.MeritTooLong(letters=len(self.citation), most=LETTERS_OF_A_MERIT)
+        for nomination_id in {*self.nomination_ids} - {one.nomination_id for one in case.standing}:
             raise errors.NotARecipient(number=case.number or case.title, nomination=nomination_id)
+
+    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        self.check_citation(case)
+        names = {one.nomination_id: one.honoured_name for one in case.standing}
+        whose = {*(self.nomination_ids or names)}
         recipients = tuple(
-            replace(one, merit=merit) if one.nomination_id in whose else one
+            replace(one, merit=self.citation) if one.nomination_id in whose else one
             for one in case.recipients
         )
-        after = replace(case, recipients=recipients, paper=None)
-        return Change(after, {"merit": merit, "recipients": str(len(whose))})
+        facts = {"merit": self.citation, "recipients": str(len(whose))}
+        if len(self.nomination_ids) == 1:
+            facts |= {"nomination": self.nomination_ids[0], "unit": names[self.nomination_ids[0]]}
+        return Change(replace(case, recipients=recipients, paper=None), facts)
 
 
 @dataclass(frozen=True)

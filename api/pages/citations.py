@@ -1,0 +1,76 @@
+"""The page on which the standing body changes the citation of one name in a draft."""
+
+from dataclasses import replace
+
+from starlette.concurrency import run_in_threadpool
+from starlette.responses import Response
+
+from api.pages.desk import Desk, SignedIn
+from api.pages.forms import AnyReceipt, Form
+from api.pages.recipient_labels import label_recipients
+from api.pages.sent_forms import answers_form
+from api.question import says
+from api.routing import page_router
+from suyton.domain.decision.decision import PROCEDURE, Decision, DecisionAct, scopes
+from suyton.domain.decision.requests import WordMerit
+
+router = page_router("/decisions")
+
+
+@router.get("/{decision_id}/citations")
+def choose_citation(decision_id: str, desk: SignedIn) -> Response:
+    """List the draft's names with their citations, and show the form for the chosen one."""
+    decision = desk.find_decision(decision_id)
+    acts = PROCEDURE.open_acts(decision.stage, desk.acting_person, scopes(decision), desk.now)
+    labels, q, wanted = label_recipients(desk, decision), desk.given("q"), desk.given("chosen")
+    if len(labels) == 1 and not wanted:
+        (wanted,) = labels
+    return desk.page(
+        "decision/citations.html",
+        decision=decision,
+        may_change=DecisionAct.WORD_MERIT in acts and decision.kind.takes_from_lists,
+        labels=labels,
+        q=q,
+        found=[one for one in decision.standing if says(labels[one.nomination_id], q)],
+        chosen=next((one for one in decision.standing if one.nomination_id == wanted), None),
+        alike=len(_list_cited_alike(decision, wanted)),
+    )
+
+
+@router.post("/{decision_id}/citations")
+@answers_form(choose_citation)
+async def change_citation(decision_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+    """Change the chosen name's citation, or on request that of all names with the same text."""
+    request = await run_in_threadpool(_read_request, desk, form, decision_id)
+    return await desk.parts.acts.do(decision_id, form.key, request)
+
+
+def _read_request(desk: Desk, form: Form, decision_id: str) -> WordMerit:
+    decision = desk.find_decision(decision_id)
+    chosen, for_all = form.needed("chosen"), form.text("whose") == "alike"
+    # The hash covers only what was typed: once the act is done, other names share the text.
+    request = WordMerit(desk.actor, form.needed("merit"), (chosen,)).with_content_sum(for_all)
+    if for_all:
+        request = replace(request, nomination_ids=_list_cited_alike(decision, chosen) or (chosen,))
+    if form.text("review") == "first":
+        form.check_reviewed(_describe_change(desk, decision, request))
+    return request
+
+
+def _list_cited_alike(decision: Decision, nomination_id: str) -> tuple[str, ...]:
+    """List the nominations that have the same citation as this one, itself included."""
+    merits = {one.nomination_id: one.merit for one in decision.standing}
+    return tuple(one for one, merit in merits.items() if merit == merits.get(nomination_id))
+
+
+def _describe_change(desk: Desk, decision: Decision, request: WordMerit) -> list[tuple[str, str]]:
+    """Say whose citation changes from what to what; raise DomainError if it would be refused."""
+    request.permit(decision, desk.now)
+    request.check_citation(decision)
+    labels, ids = label_recipients(desk, decision), request.nomination_ids
+    old = next(one.merit for one in decision.standing if one.nomination_id in ids)
+    return [
+        (desk.say("page.citation.names", count=len(ids)), "; ".join(labels[one] for one in ids)),
+        (desk.say("page.citation.old"), old),
+        (desk.say("page.citation.new"), request.citation),
+    ]
