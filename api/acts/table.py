@@ -410,6 +410,8 @@ DECISIONS = (
               {"number": None, "golden_number": None, "remark": ""}),
     Operation(of_decision.Renumber, "/number-correction", "Correct a number before the seal", "numbered",
               ("number_taken",), {"number": 3128, "reason": "Gõ nhầm số."}),
+    Operation(of_decision.ReleaseNumber, "/number-release", "Free a number before the seal", "signed",
+              example={"reason": "Chứng thư của người ký đã bị thu hồi."}),
     Operation(of_decision.IssueOnPaper, "/paper-original", "Issue a decision signed by hand", "issued",
               (*_BY_HAND, "signs_digitally", "dossier_incomplete", "already_cancelled", "draft_changed", "print_unknown",
                "authority_ended_before_print"),

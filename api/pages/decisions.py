@@ -612,6 +612,7 @@ def _forms(desk: Desk, decision: Decision, acts: list[DecisionAct]) -> list[ActF
         ),
         of_decision.SendBack: Offer(is_grave=True),
         of_decision.Renumber: Offer(is_grave=True),
+        of_decision.ReleaseNumber: Offer(is_grave=True),
         **paper_offers(desk, decision),
         of_decision.HandInSigned: Offer(
             lead=[desk.say("page.decision_paper.signed_hint")],

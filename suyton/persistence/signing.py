@@ -16,6 +16,7 @@ from suyton.domain.decision import certificates
 from suyton.domain.decision.certificates import BoundCertificate, Certificate
 from suyton.domain.decision.decision import (
     ENTRY_CORRECTED,
+    NUMBER_RELEASED,
     RENUMBERED,
     SIGNED,
     Decision,
@@ -80,7 +81,7 @@ def complete_step(
         if decision.is_on_paper:
             _check_assigned_on(session, decision)
         return _put_number_right(session, step)
-    if decision.stage is before:
+    if decision.stage is before or step.entry.tag == NUMBER_RELEASED:
         return step
     if decision.is_on_paper and decision.dated_on is not None:
         _check_assigned_on(session, decision)
@@ -193,6 +194,17 @@ def _put_number_right(session: Session, step: Step[Decision]) -> Step[Decision]:
     return Step(
         decision, replace(step.entry, facts={**step.entry.facts, "number": decision.number})
     )
+
+
+def release_number(session: Session, decision: Decision) -> None:
+    """Free a decision's number. If it was the last one given, it is given again next."""
+    session.execute(delete(NumberGivenRow).filter_by(decision_id=decision.id))
+    if decision.is_on_paper:
+        return  # a signed sheet may bear the number, and is still to be entered
+    series = Series(decision.province_id, day_of(decision).year, decision.symbol)
+    number = int(decision.number.partition("/")[0])
+    was_last = update(DecisionNumberRow).filter_by(**asdict(series), last=number)
+    session.execute(was_last.values(last=number - 1))
 
 
 def next_number(session: Session, series: Series) -> int:

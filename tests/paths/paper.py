@@ -11,6 +11,7 @@ from suyton.domain.decision.requests import (
     HandInSigned,
     Issue,
     Number,
+    ReleaseNumber,
     Renumber,
     RequestAnnulment,
     SendBack,
@@ -200,6 +201,20 @@ async def number_put_right(office: Office) -> None:
     assert len(papers) == 2
     await office.issue(draft)
     await office.reaches(first, "awarded")
+
+
+async def number_released(office: Office) -> None:
+    """A numbered decision that cannot be sealed goes back, and the next one takes its numbers."""
+    first, second, draft = await office.bring_to_signer()
+    await office.prepare_and_sign(draft)
+    await office.number(draft)
+    numbered = office.decision(draft)
+    await office.act(numbered.chain, ReleaseNumber(office.clerk, "Chứng thư bị thu hồi"))
+    await office.act(numbered.chain, SendBack(office.signer, "Ký lại"))
+    await office.reaches((first, second), "awaiting_decision")
+    again = office.decision(await office.award(first, second))
+    assert (office.decision(draft).number, again.number) == ("", numbered.number)
+    assert again.standing[0].golden_number == numbered.standing[0].golden_number
 
 
 async def withdrawn_after_it_was_signed(office: Office) -> None:

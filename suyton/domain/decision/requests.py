@@ -320,7 +320,7 @@ class Number(OnDecision):
     """The records clerk numbers what is signed; the register gives the number with this act.
 
     It is the next of the year, unless the clerk takes one from the office's own register, where other
-    papers have those in between. A decision that has its number can only go forward.
+    papers have those in between.
     """
 
     number: int | None = None
@@ -347,6 +347,20 @@ class Renumber(OnDecision):
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         after = replace(case, number=format_number(self.number, case.symbol), numbered_paper=None)
+        return Change(after, {"number_before": case.number})
+
+
+@dataclass(frozen=True)
+class ReleaseNumber(OnDecision):
+    """The records clerk frees the number of a decision that is not sealed yet, for instance because
+    its signature has turned out invalid. The signer can then send it back."""
+
+    reason: Reason
+    act = DecisionAct.RELEASE_NUMBER
+
+    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        recipients = tuple(replace(one, golden_number=0) for one in case.recipients)
+        after = replace(case, number="", dated_on=None, numbered_paper=None, recipients=recipients)
         return Change(after, {"number_before": case.number})
 
 
@@ -592,6 +606,7 @@ REQUESTS: tuple[type[OnDecision], ...] = (
     HandInSigned,
     Number,
     Renumber,
+    ReleaseNumber,
     Issue,
     IssueOnPaper,
     CorrectEntry,

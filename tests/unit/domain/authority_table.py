@@ -134,6 +134,7 @@ sign      | in_signing | vice_chairman chairman | signed     |
 send_back | in_signing, signed | vice_chairman chairman | sent_back  | reason
 number    | signed     | records_clerk          | numbered   |
 renumber  | numbered   | records_clerk          | =          | reason
+release_number | numbered | records_clerk       | signed     | reason
 fill      | numbered   | process                | =          |
 issue     | numbered   | records_clerk          | issued     |
 issue_on_paper   | in_signing | records_clerk | issued |

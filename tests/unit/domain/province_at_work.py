@@ -33,6 +33,7 @@ from suyton.domain.decision.requests import (
     Number,
     Prepare,
     PublishDecision,
+    ReleaseNumber,
     RequestAnnulment,
     SendBack,
     Sign,
@@ -377,6 +378,12 @@ class ProvinceAtWork:
             laid = self._decide(laid, Number(CLERK))
         laid = replace(laid, number="12/QĐ-UBND", numbered_paper=paper("decision"))
         self.tell(of_decision.when_issued(self._decide(laid, Issue(CLERK, paper("decision")))))
+
+    def number(self, signed: Decision) -> None:
+        self._decide(signed, Number(CLERK))
+
+    def release_number(self, numbered: Decision) -> None:
+        self._decide(numbered, ReleaseNumber(CLERK, "Chữ ký không hợp lệ"))
 
     def print_draft(self, draft: Decision) -> None:
         self.printed[draft.id] = prints.Print(1, prints.print_content(draft), self.now)

@@ -38,7 +38,16 @@ ROUTES = (
 )
 AT_WORK = (Role.STANDING_OFFICER, Role.BLOC_LEADER, Role.CHAIRMAN, Role.AGENCY_OFFICER)
 TASKS_AT_MOST = 60
-ON_A_DRAFT = ("leave_out", "send_back", "sign", "issue", "print_draft", "enter_sheet")
+ON_A_DRAFT = (
+    "leave_out",
+    "send_back",
+    "sign",
+    "number",
+    "release_number",
+    "issue",
+    "print_draft",
+    "enter_sheet",
+)
 ON_AN_ISSUED_DECISION = ("request_annulment", "decline_annulment", "annul", "publish", "unpublish")
 
 
