@@ -1,0 +1,75 @@
+"""What must hold after any sequence of acts, by name.
+
+docs/invariants.md says where each invariant is enforced and how a violation is repaired.
+"""
+
+from dataclasses import dataclass
+from enum import StrEnum
+
+
+class Invariant(StrEnum):
+    """A rule that spans acts. Its value is stored and reported, so it never changes."""
+
+    ONE_VOICE = "one_voice"
+    TWO_ACCOUNTS = "two_accounts"
+    CONFIRM_WHAT_YOU_SAW = "confirm_what_you_saw"
+    DATES_IN_ORDER = "dates_in_order"
+    MONEY_FOLLOWS_DATE = "money_follows_date"
+    ONE_SOURCE = "one_source"
+    PAPER_MATCHES_PRINT = "paper_matches_print"
+    UNIQUE_NUMBERS = "unique_numbers"
+    NO_DEAD_END = "no_dead_end"
+    OUTCOME_ANNOUNCED = "outcome_announced"
+    VISIBILITY = "visibility"
+
+    @property
+    def statement(self) -> str:
+        return _STATEMENTS[self]
+
+
+_STATEMENTS = {
+    Invariant.ONE_VOICE: (
+        "A member has one voice on each item, so no count exceeds the electorate."
+    ),
+    Invariant.TWO_ACCOUNTS: (
+        "No account gives itself a role, or issues on paper a decision that it drafted."
+    ),
+    Invariant.CONFIRM_WHAT_YOU_SAW: (
+        "An act that names the revision it was shown is refused if that has changed."
+    ),
+    Invariant.DATES_IN_ORDER: (
+        "No decision is dated in the future, or before the draft or nomination that it decides."
+    ),
+    Invariant.MONEY_FOLLOWS_DATE: (
+        "A prize is calculated from the base wage of the day on which its decision was signed."
+    ),
+    Invariant.ONE_SOURCE: (
+        "Case, record and decisions agree on the standing, number, day and name of an award."
+    ),
+    Invariant.PAPER_MATCHES_PRINT: (
+        "A decision entered from paper says what the print that was signed said."
+    ),
+    Invariant.UNIQUE_NUMBERS: (
+        "No decision number and no golden-book number is given twice in a province and year."
+    ),
+    Invariant.NO_DEAD_END: "Every open case awaits somebody, and every task can be done.",
+    Invariant.OUTCOME_ANNOUNCED: "Every outcome and every cancelled sitting has its notice.",
+    Invariant.VISIBILITY: "No view shows what its reader may not read at the source.",
+}
+
+
+@dataclass(frozen=True)
+class Violation:
+    """One place where an invariant does not hold."""
+
+    invariant: Invariant
+    subject: str
+    """The audit chain of the case, record or account, such as ``nomination:3f2a``."""
+    detail: str
+    """What disagrees, for an operator. It names ids, numbers and days, and no person."""
+    repair: str = ""
+    """The command or act that repairs it."""
+
+    def __str__(self) -> str:
+        found = f"{self.subject}: {self.invariant}: {self.detail}"
+        return f"{found}. Repair: {self.repair}" if self.repair else found
