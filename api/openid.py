@@ -78,15 +78,17 @@ def claims_of(provider: Provider, back: str, sent: str, attempt: Attempt) -> Map
             token["id_token"], KeySet.import_key_set({"keys": keys}), algorithms=SIGNED_BY
         ).claims
         rules.validate(claims)
+        more: Mapping[str, Any] | None = {}
         if provider.lacking(claims) and "userinfo_endpoint" in there:
-            claims = {**_of_person(provider, there["userinfo_endpoint"], token, claims), **claims}
+            more = _of_person(provider, there["userinfo_endpoint"], token, claims)
     except (requests.RequestException, AuthlibBaseError, JoseError, KeyError, ValueError) as fault:
         raise ProviderRefused(provider.id, fault) from fault
+    claims = {**(more or {}), **claims}
     if lacking := provider.lacking(claims):
         log.warning(
             "sign_in.claims_absent", extra={"provider": provider.id, "claims": sorted(lacking)}
         )
-    return claims
+    return claims if more is None else provider.fill_empty(claims)
 
 
 def _is_ours(key: Mapping[str, Any]) -> bool:
@@ -96,8 +98,8 @@ def _is_ours(key: Mapping[str, Any]) -> bool:
 
 def _of_person(
     provider: Provider, address: str, token: Mapping[str, Any], claims: Mapping[str, Any]
-) -> Mapping[str, Any]:
-    """Ask for what the token leaves out (OpenID Connect Core, 5.4). Nothing where it is not told;
+) -> Mapping[str, Any] | None:
+    """Ask for what the token leaves out (OpenID Connect Core, 5.4). None without an answer;
     raises ValueError where it is of somebody else."""
     try:
         said = _ask_address(address, {"Authorization": f"Bearer {token['access_token']}"})
@@ -105,7 +107,7 @@ def _of_person(
         log.warning(
             "sign_in.userinfo", extra={"provider": provider.id, "fault": type(fault).__name__}
         )
-        return {}
+        return None
     if said.get("sub") != claims["sub"]:
         raise ValueError("sub")
     return said

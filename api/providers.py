@@ -17,7 +17,7 @@ from suyton.data_file import Section
 @dataclass(frozen=True)
 class ClaimedOffice:
     """Whoever has ``value`` among the claim's values holds the office, and loses it with that. A claim
-    that was left out says nothing."""
+    that the provider withheld says nothing."""
 
     claim: str
     value: str
@@ -72,6 +72,17 @@ class Provider:
         """List the claims that are asked of it and that it left out."""
         asked = {self.login_claim, *(one.claim for one in self.offices)} - {""}
         return frozenset(one for one in asked if claims.get(one) is None)
+
+    def fill_empty(self, claims: Mapping[str, Any]) -> Mapping[str, Any]:
+        """Return the claims with an empty list for each role claim that is absent and not withheld.
+
+        Keycloak leaves an empty claim out. Entra leaves out a long one, and says so in
+        ``_claim_names`` (OpenID Connect Core, 5.6.2) or ``hasgroups``.
+        """
+        withheld = {*(claims.get("_claim_names") or ()), self.login_claim}
+        if claims.get("hasgroups"):
+            withheld.add("groups")
+        return {**claims, **{name: [] for name in self.lacking(claims) - withheld}}
 
 
 def read_providers(file: Path | None) -> Mapping[str, Provider]:

@@ -224,13 +224,13 @@ def _waiting(desk: Desk, person: Person) -> tuple[str, ...]:
 
 def _colleagues(desk: Desk, absent: Person) -> Options:
     """Who may stand in for somebody, told apart by their offices: those who work where they do; an
-    administrator names anyone."""
+    administrator names anyone else."""
     where = {one.scope_id for one in absent.held(desk.now)}
     anyone = absent.id != desk.actor.account_id
     return [
         (one.id, desk.tell_apart(one))
         for one in desk.parts.database.people.every(absent.province_id)
-        if one.may_stand_in_for(absent, desk.now)
+        if one.may_stand_in_for(absent, desk.now) and one.id != desk.actor.account_id
         if anyone or where & {held.scope_id for held in one.held(desk.now)}
     ]
 
@@ -243,12 +243,13 @@ def show_leaving(account_id: str, desk: SignedIn) -> Response:
     held = [one for one in person.held(desk.now) if not one.in_place_of]
     waiting = desk.parts.records.tasks(desk.parts.database.accounts.actor(account_id), desk.now)
     own = {one.role: one for one in held}
-    tasks = defaultdict(list)
+    # Counts only: a task's title names a nominee, whom the administrator may not read.
+    tasks: defaultdict[Appointment | None, Counter[str]] = defaultdict(Counter)
     for task in waiting:
         # Who leads a bloc follows from the unit that they work for.
         office = Office(task.role, task.scope_id)
         kept = next(filter(office.is_of, held), own.get(Role.UNIT_OFFICER))
-        tasks[kept].append(task)
+        tasks[kept][task.act] += 1
     return desk.page(
         "people/leaving.html",
         waiting=_waiting(desk, person),

@@ -109,7 +109,7 @@ async def _follow(
     desk: Desk, provider: Provider, account: Account, claims: Mapping[str, Any]
 ) -> None:
     """Give and end the offices that the provider decides on; others stay as they are, and so do
-    those of which it says nothing."""
+    those whose claim it withheld."""
     person = await run_in_threadpool(desk.parts.database.people.person, account.id)
     held = {f"{one.role}/{one.scope_id}" for one in person.held(desk.now) if not one.in_place_of}
     said = {one.office for one in provider.offices if one.is_in(claims)}

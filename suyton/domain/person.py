@@ -59,6 +59,8 @@ PASSED_ON = (
 the council, to sign, to look into everything, to keep accounts."""
 _ONESELF = (Role.ADMINISTRATOR, *PASSED_ON)
 ABSENCE = "account:absence:entered"
+DISMISSED = "administrator:account:closed"
+APPOINTED = "administrator:office:given"
 SOLE = frozenset({Role.CHAIRMAN})
 """Offices that one person holds at a time."""
 
@@ -68,12 +70,12 @@ PROCEDURE: Procedure[PersonAct, PersonStage] = Procedure(
     (
         row(_A.ADMIT, {_S.NEW}, _S.AT_WORK, _ADMINISTRATOR, "administrator:account:admitted"),
         row(_A.RENAME, {_S.AT_WORK}, None, _ADMINISTRATOR, "administrator:account:renamed"),
-        row(_A.APPOINT, {_S.AT_WORK}, None, _GIVING, "administrator:office:given"),
+        row(_A.APPOINT, {_S.AT_WORK}, None, _GIVING, APPOINTED),
         row(_A.RELIEVE, {_S.AT_WORK}, None, _GIVING, "administrator:office:ended", True),
         row(_A.RENEW_ACCESS, {_S.AT_WORK}, None, _GIVING, "administrator:access:renewed", True),
         row(_A.LEAVE, {_S.AT_WORK}, None, _ONESELF, ABSENCE, True),
         row(_A.COME_BACK, {_S.AT_WORK}, None, _ONESELF, "account:absence:ended"),
-        row(_A.DISMISS, {_S.AT_WORK}, _S.GONE, _ADMINISTRATOR, "administrator:account:closed", True),
+        row(_A.DISMISS, {_S.AT_WORK}, _S.GONE, _ADMINISTRATOR, DISMISSED, True),
         row(_A.READMIT, {_S.GONE, _S.AT_WORK}, _S.AT_WORK, _ADMINISTRATOR, "administrator:account:reopened", True),
     ),
     binds=True,
@@ -164,6 +166,11 @@ class Person:
             and self.stage is PersonStage.AT_WORK
             and not any(one.role is Role.AUDITOR for one in self.held(at))
         )
+
+    def is_away_during(self, begins: datetime, ends: datetime) -> bool:
+        """Tell whether the person is absent, or has left, at some moment of this period."""
+        has_left = self.closes_at is not None and self.closes_at < ends
+        return has_left or any(_overlap(one.held, begins, ends) for one in self.stand_ins)
 
     def away(self, at: datetime) -> tuple[Substitute, ...]:
         """List who stands in for the person now, or will."""
@@ -292,7 +299,7 @@ class RenewAccess(OnPerson):
 @dataclass(frozen=True)
 class DismissPerson(OnPerson):
     """The person signs in no more after their last day, or from now on, and every office ends. Whoever
-    follows in one holds it from then on."""
+    follows in one holds it from then on. A new last day moves the offices' ends and the successors."""
 
     reason: Reason
     last_day: date | None = None
@@ -318,7 +325,8 @@ class DismissPerson(OnPerson):
 
 @dataclass(frozen=True)
 class ReadmitPerson(OnPerson):
-    """Somebody who had left comes back, or does not leave after all; offices are given anew."""
+    """Somebody who had left comes back, and offices are given anew. Before their last day it calls
+    the leaving off: they keep their offices, and no successor takes over."""
 
     reason: Reason
     act = PersonAct.READMIT
@@ -332,8 +340,8 @@ class ReadmitPerson(OnPerson):
 
 @dataclass(frozen=True)
 class EnterAbsence(OnPerson):
-    """Somebody holds the person's offices while they are away. It takes the place of an absence that
-    was entered before."""
+    """Somebody holds the person's offices while they are away. It replaces an earlier absence that
+    it overlaps. Nobody names themselves as the substitute."""
 
     substitute: str
     begins_on: date
@@ -342,11 +350,17 @@ class EnterAbsence(OnPerson):
     act = PersonAct.LEAVE
     by_oneself = True
 
+    def period(self, at: datetime) -> tuple[datetime, datetime]:
+        """Return when the absence begins, at ``at`` at the earliest, and when it is over."""
+        return max(midnight(self.begins_on), at), midnight(self.ends_on + _DAY)
+
     def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
+        if self.substitute == act.actor.account_id != case.id:
+            raise errors.OwnSubstitute()
         if self.ends_on < self.begins_on:
             first, last = self.begins_on.isoformat(), self.ends_on.isoformat()
             raise errors.PeriodReversed(first=first, last=last)
-        begins, ends = max(midnight(self.begins_on), act.at), midnight(self.ends_on + _DAY)
+        begins, ends = self.period(act.at)
         check_future(ends, begins)
         passed = tuple(
             Substitute(
@@ -359,7 +373,7 @@ class EnterAbsence(OnPerson):
         )
         if not passed:
             raise errors.NothingToPassOn(name=case.name)
-        before = _end_stand_ins(case.stand_ins, act.at)
+        before = _make_room(case.stand_ins, begins, ends, act.at)
         facts = {
             "substitute": self.substitute,
             "begins_on": self.begins_on.isoformat(),
@@ -370,14 +384,17 @@ class EnterAbsence(OnPerson):
 
 @dataclass(frozen=True)
 class EndAbsence(OnPerson):
-    """The person is back, and their stand-in's authority ends."""
+    """The person is back, and their stand-in's authority ends. Later absences stay; if none has
+    begun, they are called off."""
 
     remark: Remark = ""
     act = PersonAct.COME_BACK
     by_oneself = True
 
     def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
-        return Change(replace(case, stand_ins=_end_stand_ins(case.stand_ins, act.at)))
+        is_away = any(one.held.is_live(act.at) for one in case.stand_ins)
+        later = (one for one in case.stand_ins if is_away and one.held.valid_from > act.at)
+        return Change(replace(case, stand_ins=(*_end_stand_ins(case.stand_ins, act.at), *later)))
 
 
 REQUESTS: tuple[type[OnPerson], ...] = (
@@ -474,6 +491,18 @@ def _end_stand_ins(
         for one in stand_ins
     )
     return tuple(replace(one, held=held) for one, held in cut if held)
+
+
+def _make_room(
+    stand_ins: Iterable[Substitute], begins: datetime, ends: datetime, at: datetime
+) -> Iterator[Substitute]:
+    """Yield what stays beside a new absence. One that it overlaps runs until the new one begins,
+    or is dropped if it has not begun at ``at``."""
+    for one in stand_ins:
+        if not _overlap(one.held, begins, ends):
+            yield one
+        elif one.held.valid_from < at:
+            yield replace(one, held=replace(one.held, valid_to=begins))
 
 
 def _cut(one: Appointment, at: datetime) -> Appointment | None:

@@ -10,7 +10,7 @@ from datetime import datetime
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from suyton.domain.authority import Assignment
+from suyton.domain.authority import Assignment, Role
 from suyton.domain.decision import prints
 from suyton.domain.decision.annulment import check_annullable
 from suyton.domain.decision.decision import (
@@ -22,13 +22,14 @@ from suyton.domain.decision.decision import (
 )
 from suyton.domain.decision.issue import PaperStage, day_of, deduct_other_titles, papers_of
 from suyton.domain.decision.prints import Print, PrintContent
-from suyton.domain.errors import ScanIsDraft, ScanTaken
+from suyton.domain.errors import DrafterCannotIssue, ScanIsDraft, ScanTaken
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import Step
 from suyton.persistence.book import lock_chain
 from suyton.persistence.mapping import from_row
 from suyton.persistence.signing import paid_by_other_titles
-from suyton.persistence.tables.bodies import AssignmentRow
+from suyton.persistence.tables.bodies import AccountRow, AppointmentRow, AssignmentRow
+from suyton.persistence.tables.book import EntryRow
 from suyton.persistence.tables.cases import (
     DecisionFileRow,
     DecisionPrintRow,
@@ -82,6 +83,8 @@ def check_paper_step(session: Session, step: Step[Decision], stored: DecisionRow
     if tag not in {ISSUED_ON_PAPER, ENTRY_CORRECTED}:
         return step
     after = step.state
+    if tag == ISSUED_ON_PAPER:
+        _check_not_drafter(session, step)
     if after.dated_on != before.dated_on:
         prints.check_signing_day(day_of(after), stored.drafted_at, _list_changes(session, after.id))
     if after.issued_paper and after.issued_paper != before.issued_paper:
@@ -96,6 +99,25 @@ def list_nominations(session: Session, decision: Decision) -> Sequence[Nominatio
     named = [recipient.nomination_id for recipient in decision.standing]
     query = select(NominationRow.state).where(NominationRow.id.in_(named))
     return session.scalars(query.order_by(NominationRow.id)).all()
+
+
+def _check_not_drafter(session: Session, step: Step[Decision]) -> None:
+    """Refuse an entry by the account that drafted the decision: no key vouches for a paper."""
+    entry = step.entry
+    drafter = select(EntryRow.account_id).filter_by(chain=entry.chain, sequence=1)
+    if session.scalar(drafter) != entry.account_id:
+        return
+    clerks = (
+        select(AccountRow.name)
+        .join(AppointmentRow, AppointmentRow.account_id == AccountRow.id)
+        .where(AppointmentRow.role == Role.RECORDS_CLERK, AppointmentRow.scope_id == entry.scope_id)
+        .where(AccountRow.id != entry.account_id, AppointmentRow.valid_from <= entry.at)
+        .where(AppointmentRow.valid_to.is_(None) | (AppointmentRow.valid_to > entry.at))
+    )
+    names = ", ".join(sorted(set(session.scalars(clerks))))
+    if not names:
+        raise DrafterCannotIssue(clerks=names, variant="no_other_clerk")
+    raise DrafterCannotIssue(clerks=names)
 
 
 def _match_print(session: Session, step: Step[Decision], draft: Decision) -> Step[Decision]:

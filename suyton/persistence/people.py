@@ -1,6 +1,6 @@
 """Accounts as the administrator keeps them: each act with its line, in one transaction."""
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from datetime import UTC, datetime
 
 from sqlalchemy import delete, select
@@ -9,15 +9,23 @@ from sqlalchemy.orm import Session
 from suyton.domain.alphabet import place_in_alphabet
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Appointment, bloc_of
-from suyton.domain.errors import LoginTaken, OfficeUnknown, SubstituteUnfit, Unknown
+from suyton.domain.errors import LoginTaken, OfficeUnknown, SubstituteAway, SubstituteUnfit, Unknown
+from suyton.domain.leaving import PlannedLeaving
 from suyton.domain.person import (
+    APPOINTED,
+    DISMISSED,
+    SOLE,
     AdmitPerson,
     Appoint,
+    DismissPerson,
     EnterAbsence,
+    Office,
     OnPerson,
     Person,
     PersonStage,
+    ReadmitPerson,
     Substitute,
+    Successor,
     chain_of,
     offices,
 )
@@ -28,8 +36,10 @@ from suyton.persistence.book import (
     NOBODY,
     append_entry,
     find_receipt_by_key,
+    insert_notice,
     insert_unless_there,
     lock_chain,
+    read_chain,
 )
 from suyton.persistence.mapping import from_row, to_columns, to_row
 from suyton.persistence.passwords import NOT_CHOSEN, no_password
@@ -39,6 +49,7 @@ from suyton.persistence.register_queries import (
     require_found,
     units_under,
 )
+from suyton.persistence.substitute_notices import list_absence_notices
 from suyton.persistence.tables.bodies import (
     AccountRow,
     AppointmentRow,
@@ -48,7 +59,7 @@ from suyton.persistence.tables.bodies import (
     TokenRow,
     UnitRow,
 )
-from suyton.persistence.tables.book import ChainRow
+from suyton.persistence.tables.book import ChainRow, EntryRow
 from suyton.persistence.transactions import Queries
 
 
@@ -81,21 +92,73 @@ class People(Queries):
         """
         request = request.with_content_sum()
         with self._transactions.write() as session:
-            others = dict(request.follow(case, at))
+            others = dict(_follow(request, case, _find_leaving(session, request, case, at), at))
             # Whoever locks several chains does so in one order, so that nobody waits in a ring.
-            for chain in sorted(map(chain_of, others)):
+            for chain in sorted(map(chain_of, {case.id, *others})):
                 lock_chain(session, chain)
-            receipt = _do_one(session, case, request, key, at, rulebook)
-            for account_id, following in request.follow(case, at):
+            (tag,) = request.tags
+            if receipt := find_receipt_by_key(session, case.chain, tag, request.to_act(key, at)):
+                return receipt
+            leaving = _find_leaving(session, request, case, at)
+            receipt = _do_one(session, case, request, key, at, rulebook, leaving)
+            for number, (account_id, following) in enumerate(_follow(request, case, leaving, at)):
                 other = _person(session, require_account(session, account_id))
                 if other.province_id != case.province_id:
                     raise Unknown(noun="account", id=account_id)
-                _do_one(session, other, following.with_content_sum(), key, at, rulebook)
+                # One account may get several entries, and a key is unique within its chain.
+                own_key = f"{key}:{number}" if number else key
+                _do_one(session, other, following.with_content_sum(), own_key, at, rulebook)
             return receipt
 
 
+def _follow(
+    request: OnPerson, case: Person, leaving: PlannedLeaving | None, at: datetime
+) -> Iterator[tuple[str, OnPerson]]:
+    if leaving and isinstance(request, DismissPerson | ReadmitPerson):
+        return leaving.follow(request, case, at)
+    return request.follow(case, at)
+
+
+def _find_leaving(
+    session: Session, request: OnPerson, case: Person, at: datetime
+) -> PlannedLeaving | None:
+    """Find the planned leaving that this request moves or calls off."""
+    if not isinstance(request, DismissPerson | ReadmitPerson):
+        return None
+    closes_at = session.scalar(select(AccountRow.closes_at).filter_by(id=case.id))
+    if closes_at is None or closes_at <= at:
+        return None
+    entries = [one.entry for one in read_chain(session, case.chain)]
+    planned = [one for one in entries if one.tag == DISMISSED][-1]
+    assigned = select(EntryRow.chain, EntryRow.facts).where(
+        EntryRow.tag == APPOINTED,
+        EntryRow.at == planned.at,
+        EntryRow.key.startswith(planned.key, autoescape=True),
+    )
+    named = {(chain, facts["office"]) for chain, facts in session.execute(assigned)}
+    later = select(AppointmentRow).where(
+        AppointmentRow.account_id != case.id,
+        AppointmentRow.in_place_of == "",
+        AppointmentRow.valid_from >= closes_at,
+    )
+    successors, filled = [], set()
+    for row in session.scalars(later.order_by(AppointmentRow.role, AppointmentRow.scope_id)):
+        office = Office(row.role, row.scope_id)
+        if row.valid_from == closes_at and (chain_of(row.account_id), str(office)) in named:
+            successors.append(Successor(str(office), row.account_id))
+        elif row.role in SOLE:
+            filled.add(office)
+    return PlannedLeaving(closes_at, entries, tuple(successors), frozenset(filled))
+
+
 def _do_one(
-    session: Session, case: Person, request: OnPerson, key: str, at: datetime, rulebook: Rulebook
+    session: Session,
+    case: Person,
+    request: OnPerson,
+    key: str,
+    at: datetime,
+    rulebook: Rulebook,
+    leaving: PlannedLeaving | None = None,
 ) -> Receipt:
     act = request.to_act(key, at)
     (tag,) = request.tags
@@ -109,11 +172,13 @@ def _do_one(
             raise LoginTaken(login=case.login)
     else:
         case = _person(session, require_found(row, "account", case.id))
-    step = request.step(case, act, rulebook)
+    step = request.step(leaving.restore(case) if leaving else case, act, rulebook)
     if isinstance(request, AdmitPerson | Appoint):
         _check_office(session, case.province_id, request.office)
     if isinstance(request, EnterAbsence):
-        _check_substitute(session, case, request.substitute, at)
+        substitute = _require_substitute(session, case, request, at)
+        for notice in list_absence_notices(step.entry, case, substitute):
+            insert_notice(session, notice)
     _keep(session, step.state, ends_access=request.ends_access(case, step.state), at=at)
     return append_entry(session, head, step.entry, NOBODY)
 
@@ -146,10 +211,16 @@ def _check_office(session: Session, province_id: str, office: str) -> None:
         raise OfficeUnknown(office=office)
 
 
-def _check_substitute(session: Session, absent: Person, account_id: str, at: datetime) -> None:
-    row = session.get(AccountRow, account_id)
-    if row is None or not _person(session, row).may_stand_in_for(absent, at):
+def _require_substitute(
+    session: Session, absent: Person, request: EnterAbsence, at: datetime
+) -> Person:
+    row = session.get(AccountRow, request.substitute)
+    substitute = _person(session, row) if row else None
+    if substitute is None or not substitute.may_stand_in_for(absent, at):
         raise SubstituteUnfit()
+    if substitute.is_away_during(*request.period(at)):
+        raise SubstituteAway(name=substitute.name)
+    return substitute
 
 
 def _person(session: Session, row: AccountRow) -> Person:

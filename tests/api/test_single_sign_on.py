@@ -134,15 +134,35 @@ async def test_what_the_token_leaves_out_is_asked_for(visitor, issuer, sqlite_da
     assert "records_clerk" in held
 
 
-async def test_a_claim_that_is_left_out_takes_no_office(visitor, issuer, sqlite_database):
+@pytest.mark.parametrize(
+    ("claims", "userinfo_answers", "is_kept"),
+    [
+        ({}, True, False),  # Keycloak, after the last group
+        ({"_claim_names": {"groups": "src1"}}, True, True),  # Entra, beyond 200 groups
+        ({"hasgroups": True}, True, True),
+        ({}, False, True),
+    ],
+)
+async def test_an_absent_claim_ends_the_role_unless_it_was_withheld(
+    visitor, issuer, sqlite_database, monkeypatch, claims, userinfo_answers, is_kept
+):
+    ask = openid._ask_address
+
+    def ask_without_userinfo(address, headers=None):
+        if headers:
+            raise openid.requests.Timeout
+        return ask(address)
+
+    if not userinfo_answers:
+        monkeypatch.setattr(openid, "_ask_address", ask_without_userinfo)
     known(issuer, "u1", preferred_username="so-y-te", groups=["van-thu"])
     await visitor.get(await there(visitor, "u1"))
-    known(issuer, "u1", preferred_username="so-y-te")  # as Entra does beyond 200 groups
+    known(issuer, "u1", preferred_username="so-y-te", **claims)
     visitor.cookies.clear()
     await visitor.get(await there(visitor, "u1"))
     offices = sqlite_database.people.person("so-y-te").offices
     (kept,) = (one for one in offices if one.role == "records_clerk")
-    assert kept.valid_to is None
+    assert (kept.valid_to is None) is is_kept
 
 
 async def test_a_key_that_nobody_here_can_read_refuses_nobody(visitor, issuer, monkeypatch):

@@ -2,7 +2,9 @@
 
 from datetime import UTC, datetime, timedelta
 
+from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
+from suyton.domain.person import midnight
 from tests.api.callers import Json, Program, code, program
 
 TODAY = datetime.now(UTC).astimezone(HANOI).date()
@@ -67,3 +69,87 @@ async def test_only_oneself_and_the_administrator_enter_an_absence(without_engin
     for unfit in ("van-thu", "nobody"):
         refused = await keeper.act("/people/van-thu/absences", AWAY | {"substitute": unfit})
         assert code(refused) == (422, "substitute_unfit")
+
+
+def days(first: int, last: int) -> Json:
+    return {"begins_on": f"{TODAY + timedelta(first)}", "ends_on": f"{TODAY + timedelta(last)}"}
+
+
+def is_clerk(database, account_id: str, *days_ahead: int) -> list[bool]:
+    actor = database.accounts.actor(account_id)
+    moments = (max(midnight(TODAY + timedelta(one)), datetime.now(UTC)) for one in days_ahead)
+    return [actor.holds(Role.RECORDS_CLERK, "bac-kan", at) for at in moments]
+
+
+async def test_the_administrator_cannot_name_themselves_as_a_substitute(keeper):
+    refused = await keeper.act("/people/van-thu/absences", AWAY | {"substitute": "quan-tri"})
+    assert code(refused) == (403, "own_substitute")
+    assert {one["role"] for one in await offices(keeper)} == {"administrator"}
+
+
+async def test_the_absent_person_is_notified_of_the_substitute_and_of_their_acts(
+    without_engine, keeper, office
+):
+    await keeper.do_twice("/people/so-noi-vu/absences", AWAY)
+    other = await program(without_engine, "so-y-te")
+    assert [one["code"] for one in await other.read_list("/notices")] == ["named_substitute"]
+    for name in ("Chuyển đổi số", "Cải cách hành chính"):
+        await other.do("/movements", MOVEMENT | {"name": name}, 201)
+    notices = [one["code"] for one in await office.read_list("/notices")]
+    assert notices == ["acted_in_your_place", "substitute_named"]
+
+
+async def test_only_overlapping_absences_replace_each_other(keeper, sqlite_database):
+    await keeper.do("/people/van-thu/absences", AWAY | days(0, 5))
+    await keeper.do("/people/van-thu/absences", AWAY | days(40, 45))
+    assert is_clerk(sqlite_database, "so-y-te", 0, 5, 6, 40) == [True, True, False, True]
+
+    await keeper.do("/people/van-thu/absences", AWAY | days(3, 8) | {"substitute": "ban-dan-toc"})
+    await keeper.do("/people/van-thu/absences", AWAY | days(42, 47))
+    assert is_clerk(sqlite_database, "so-y-te", 2, 3, 40, 47) == [True, False, False, True]
+
+    await keeper.do("/people/van-thu/absences/end", {})
+    assert is_clerk(sqlite_database, "so-y-te", 0, 47) == [False, True]
+    await keeper.do("/people/van-thu/absences/end", {})
+    assert is_clerk(sqlite_database, "so-y-te", 47) == [False]
+    assert list(sqlite_database.records.broken_links()) == []
+
+
+async def test_a_substitute_who_is_away_too_is_refused(keeper):
+    await keeper.do("/people/so-y-te/absences", AWAY | days(2, 4) | {"substitute": "ban-dan-toc"})
+    assert code(await keeper.act("/people/van-thu/absences", AWAY)) == (409, "substitute_away")
+    await keeper.do("/people/van-thu/absences", AWAY | days(0, 1))
+
+
+async def test_roles_and_successors_follow_a_last_day_that_is_moved_or_called_off(
+    keeper, sqlite_database
+):
+    clerk, unit = "records_clerk/bac-kan", "unit_officer/ban-dan-toc"
+    await keeper.do("/people", {"login": "lan", "name": "Lan", "office": clerk} | days(0, 30), 201)
+    await keeper.do("/people/lan/offices", {"office": unit, "begins_on": f"{TODAY}"})
+    successors = [{"office": one, "account_id": "so-y-te"} for one in (clerk, unit)]
+
+    def leaves(days_ahead: int) -> Json:
+        return {"reason": "Nghỉ hưu", "last_day": f"{TODAY + timedelta(days_ahead)}"}
+
+    await keeper.do_twice("/people/lan/dismissal", leaves(3) | {"successors": successors})
+    await keeper.do_twice("/people/lan/dismissal", leaves(20))
+    assert is_clerk(sqlite_database, "lan", 20, 21) == [True, False]
+    assert is_clerk(sqlite_database, "so-y-te", 20, 21) == [False, True]
+
+    await keeper.do_twice("/people/lan/return", {"reason": "Ở lại"})
+    assert is_clerk(sqlite_database, "lan", 30, 31) == [True, False], "its own end stays"
+    assert is_clerk(sqlite_database, "so-y-te", 21) == [False]
+    assert list(sqlite_database.records.broken_links()) == []
+
+
+async def test_a_chairman_who_stays_does_not_regain_a_role_given_to_another(
+    keeper, sqlite_database
+):
+    why = {"reason": "Nghỉ hưu"}
+    await keeper.do("/people/chu-tich/dismissal", why | {"last_day": f"{TODAY + timedelta(3)}"})
+    await keeper.do("/people/pho-chu-tich/offices", {"office": "chairman/bac-kan"} | days(4, 90))
+    await keeper.do("/people/chu-tich/return", why)
+    at = midnight(TODAY + timedelta(5))
+    held = sqlite_database.accounts.holders({Role.CHAIRMAN}, "bac-kan", at)
+    assert [account.id for account, _ in held] == ["pho-chu-tich"]

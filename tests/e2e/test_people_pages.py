@@ -1,5 +1,6 @@
 """The administrator's page of people, the link by which somebody joins, and one's own account."""
 
+import re
 from datetime import datetime, timedelta
 from urllib.parse import urlsplit
 
@@ -60,6 +61,16 @@ async def test_nobody_becomes_chairman_unless_chosen_and_looked_at(visitor):
     done = await visitor.post(confirming.action, data=confirming.fields)
     assert done.headers["location"] == "/people/tran.thi.hoa", done.text
     assert "Chưa có vai trò nào" in (await visitor.get("/people/chu-tich")).text
+
+
+async def test_the_leaving_page_counts_tasks_and_names_no_nominee(visitor, populated):
+    database = populated.database
+    tasks = database.records.tasks(database.accounts.actor("so-noi-vu"), datetime.now(HANOI))
+    await sign_in(visitor, "quan-tri")
+    page = await visitor.get("/people/so-noi-vu/leaving")
+    rows = page.text.partition('<td class="within">')[2].partition("</td>")[0]
+    assert sum(map(int, re.findall(r"\((\d+)\)", rows))) == len(tasks) > 0
+    assert not [one.title for one in tasks if one.title and one.title in rows]
 
 
 async def test_the_leaving_page_lists_what_waits_in_each_office(visitor):

@@ -1,0 +1,38 @@
+"""One account cannot both draft a decision and issue it on paper."""
+
+from dataclasses import replace
+
+import pytest
+
+from suyton.domain.authority import Role
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision.requests import IssueOnPaper
+from suyton.domain.errors import DrafterCannotIssue
+from suyton.domain.nomination.nomination import NominationStage
+from suyton.persistence.accounts import Account
+from suyton.wording import Wording
+from tests.persistence import samples
+from tests.persistence.samples import ASSIGNMENT, CHAIRMAN, CLERK, NOW, PAPER, STANDING
+
+
+def test_the_drafter_is_refused_and_told_who_can_enter_the_paper(database):
+    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", NOW)
+    listed = samples.store(database, NominationStage.AWAITING_DECISION)
+    draft = database.register.record_decision(samples.drafted((listed,))).decision
+    drafter = samples.someone(STANDING.account_id, (Role.RECORDS_CLERK, "bac-kan"))
+    entry = IssueOnPaper(drafter, 7, NOW.astimezone(HANOI).date(), "", PAPER, None, ASSIGNMENT)
+
+    def refusal() -> str:
+        with pytest.raises(DrafterCannotIssue) as refused:
+            database.register.record_decision(samples.done(draft, entry, "enter"))
+        return Wording.load().say("en", "error.drafter_cannot_issue", **refused.value.facts)
+
+    for one, name in ((drafter, "Soạn Thảo"), (CLERK, "Triệu Thị Nga")):
+        database.accounts.save_account(Account(one.account_id, one.account_id, name), None)
+    database.accounts.appoint(drafter.account_id, *drafter.appointments)
+    assert "Ask the administrator" in refusal()
+    database.accounts.appoint(CLERK.account_id, *CLERK.appointments)
+    assert refusal().endswith("enter it: Triệu Thị Nga.")
+
+    by_clerk = samples.done(draft, replace(entry, actor=CLERK), "enter")
+    assert database.register.record_decision(by_clerk).decision.stage == "issued"
