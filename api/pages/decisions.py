@@ -502,7 +502,10 @@ def _decision(desk: Desk, decision_id: str, part: str = "text") -> Response:
         readable={
             one.nomination_id for one in decision.recipients if may_read(desk.sight, one.unit_id)
         },
-        awaited=records.awaited(decision.chain),
+        # The clerk's task on paper has the signer's limit, which is shown once.
+        awaited=[
+            one for one in records.awaited(decision.chain) if one.act != DecisionAct.ISSUE_ON_PAPER
+        ],
         asked_above=asked_above(desk, decision),
         placing=_placing(desk, decision),
         to_answer=way_to_answer(desk, decision),

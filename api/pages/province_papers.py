@@ -148,15 +148,13 @@ def list_number_series(province_id: str, desk: SignedIn) -> Response:
 def show_signing_mode(province_id: str, desk: SignedIn) -> Response:
     """Show how the province signs; its administrator chooses it here."""
     policy = desk.parts.papers.office_of.own(province_id).signing
-    offer = Offer(defaults={"signing_mode": policy.mode.value} if policy.chosen_at else {})
-    may_choose = ChooseSigningMode.act in open_acts(desk, province_id)
     return show_part(
         desk,
         province_id,
         PapersPart.SIGNING,
         policy=policy,
         modes=tuple(SigningMode),
-        form_to_choose=build_form(desk, ChooseSigningMode, offer) if may_choose else None,
+        may_choose=ChooseSigningMode.act in open_acts(desk, province_id),
     )
 
 

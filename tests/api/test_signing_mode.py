@@ -1,19 +1,24 @@
 """A province signs digitally, on paper or both; acts, tasks and pages follow its choice."""
 
 import asyncio
+import re
 from dataclasses import replace
-from datetime import UTC, datetime
+from datetime import UTC, date, datetime
 
 import httpx
 import pytest
 
+from suyton.documents.configured import store_of
+from suyton.documents.paperwork import paperwork_of
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.certificates import seal_of
+from suyton.domain.letters import MailWish
+from suyton.post import OfficePost
 from tests.api.callers import MERIT, code, fresh_key, program
 from tests.e2e.page_reading import read_page, send
 from tests.e2e.signing_in import open_as
 from tests.fixtures.province import settle
-from tests.fixtures.service import running
+from tests.fixtures.service import running, settings_for
 from tests.fixtures.temporal import running_dev_server
 from tests.support.people import ADMINISTRATOR, LONG_AGO
 from tests.support.plain_papers import SECRET, bound_to, pdf
@@ -184,6 +189,16 @@ async def test_on_paper_the_clerk_prints_and_nobody_signs_digitally(province):
     assert issued.index("drawn/money_table") < issued.index("Các bản khác")
 
 
+async def test_the_clerks_e_mail_names_the_draft_to_print_and_its_limit(province, site):
+    await province.choose("paper")
+    site.database.letters.choose(MailWish(CLERK, "van-thu@example.vn", "vi", datetime.now(UTC)))
+    await province.draft(CERTIFIED)
+    OfficePost(site.database).deliver(date(2024, 3, 5))  # a working day
+    (letter,) = site.database.letters.written(CLERK)
+    assert re.search(r"In dự thảo, ghi văn bản đã ký: Tặng Bằng khen, hạn .*\d", letter.text)
+    assert "ký tay, rồi ghi văn bản đã ký" in letter.text
+
+
 async def test_a_digital_province_takes_no_sheet_of_a_new_draft(province):
     await province.choose("digital")
     draft = await province.draft(UNCERTIFIED)
@@ -264,3 +279,10 @@ async def test_whoever_has_a_key_in_the_service_is_asked_for_its_pin(province):
     draft = await province.draft(CERTIFIED)
     for path in (draft, "/signing", "/signing/all", "/signing/test"):
         assert await province.asks_for_a_pin(CERTIFIED, path)
+
+
+def test_the_service_has_the_keys_that_are_in_its_folder(tmp_path):
+    (tmp_path / "seal_bac-kan.p12").touch()
+    settings = settings_for(tmp_path, signing_keys_dir=tmp_path)
+    has_key = paperwork_of(settings, store_of(settings)).has_key
+    assert (has_key(seal_of("bac-kan")), has_key(CERTIFIED)) == (True, False)
