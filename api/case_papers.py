@@ -416,7 +416,8 @@ def _find_own_score(sources: PaperSources, nomination: Nomination) -> UnitScore 
 def _counted_at(sources: PaperSources, case: BlocRound | Sitting) -> datetime:
     """When its ballot was counted, however the case went on."""
     book = sources.records.chain(f"ballot:{case.tally.ballot_id}") if case.tally else ()
-    counts = (one.entry.at for one in book if one.entry.stage_to == BallotStage.COUNTED)
+    ended = {BallotStage.COUNTED, BallotStage.VOID}
+    counts = (one.entry.at for one in book if one.entry.stage_to in ended)
     return next(counts, case.stage_since)
 
 

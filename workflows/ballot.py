@@ -13,8 +13,8 @@ from temporalio.exceptions import ApplicationError
 
 from activities.ballots import BallotActivities, BallotCount, BoxAct, RollChange
 from activities.failures import refusal_in
-from suyton.domain.ballot.ballot import Ballot, Choice, Tally
-from suyton.domain.errors import BallotKeyMissing, DomainError, PaperUnreadable
+from suyton.domain.ballot.ballot import Ballot, Choice, Tally, Turnout
+from suyton.domain.errors import BallotKeyMissing, DomainError, PaperUnreadable, TooManyVotes
 from workflows.messages import VotesCast
 from workflows.options import COUNT_AGAIN_AFTER, COUNT_WITHIN
 from workflows.writing import call_activity
@@ -35,6 +35,8 @@ class BallotWatch:
     def __init__(self, ballot_id: str, votes_cast: int) -> None:
         """``ballot_id`` is the ballot whose box is set up already, if any."""
         self.votes_cast = votes_cast
+        self.closed_turnout: Turnout | None = None
+        """The turnout of the box that was closed last."""
         self._ballot_id = ballot_id
 
     async def open(self, ballot: Ballot) -> None:
@@ -85,7 +87,8 @@ class BallotWatch:
 
     async def close(self, ballot_id: str) -> None:
         """Take no more papers."""
-        await call_activity(BallotActivities.close_box, BoxAct(ballot_id, "close", workflow.now()))
+        closing = BoxAct(ballot_id, "close", workflow.now())
+        self.closed_turnout = await call_activity(BallotActivities.close_box, closing)
 
     async def count(
         self,
@@ -94,6 +97,7 @@ class BallotWatch:
         hindered: Hindered,
         withdrawn: frozenset[str],
         opinions: tuple[Mapping[str, Choice], ...] = (),
+        authors: tuple[str, ...] = (),
         ranking: tuple[tuple[str, ...], ...] = (),
         electorate: int | None = None,
         until: datetime | None = None,
@@ -102,12 +106,13 @@ class BallotWatch:
 
         ``electorate`` is N where the count takes another than the ballot was opened with. While
         the papers cannot be opened it says so once and tries again; None when they stay shut
-        ``until`` then (a day, if nothing else is said), so that the body must vote again.
+        ``until`` then (a day, if nothing else is said), so that the body must vote again. None at
+        once if somebody would be counted twice.
         """
         slate = tuple(line for line in ballot.slate if line.nomination_id not in withdrawn)
         members = ballot.electorate if electorate is None else electorate
         counted = replace(ballot, slate=slate, electorate=members)
-        wanted = BallotCount(counted, opinions, ranking, "count", workflow.now())
+        wanted = BallotCount(counted, opinions, ranking, "count", workflow.now(), authors)
         end = until or workflow.now() + COUNT_WITHIN
         told = False
         while True:
@@ -115,12 +120,12 @@ class BallotWatch:
                 return await call_activity(BallotActivities.count_box, wanted)
             except ApplicationError as failure:
                 refusal = refusal_in(failure)
-                if not isinstance(refusal, BallotKeyMissing | PaperUnreadable):
+                if not isinstance(refusal, BallotKeyMissing | PaperUnreadable | TooManyVotes):
                     raise
             if not told:
                 await hindered(refusal)
                 told = True
-            if workflow.now() + COUNT_AGAIN_AFTER > end:
+            if isinstance(refusal, TooManyVotes) or workflow.now() + COUNT_AGAIN_AFTER > end:
                 return await self.void(ballot.id)
             await workflow.sleep(COUNT_AGAIN_AFTER)
 

@@ -63,7 +63,7 @@ def _make_profile(case: Nomination, round_: BlocRound | None) -> CandidateProfil
     place, score = (0, None) if case.subject_id else _place(round_, case.unit_id)
     votes = 0, 0
     if tally := round_.tally:
-        mine = (line for line in tally.lines if line.nomination_id == case.id)
+        mine = (line for line in tally.counted_lines if line.nomination_id == case.id)
         votes = next(((line.yes, tally.electorate - line.recused) for line in mine), votes)
     name = _name(case, round_.bloc_name)
     return CandidateProfile(*name, order, round_.bloc_name, score, place, *votes)

@@ -4,6 +4,7 @@ The protocol is Temporal's: JSON of its protobuf ``Payloads``, in and out.
 """
 
 import json
+from dataclasses import MISSING, fields
 from typing import Any
 
 from fastapi import APIRouter, Request, Response
@@ -14,17 +15,34 @@ from starlette.types import ASGIApp, Receive, Scope, Send
 from temporalio.api.common.v1 import Payload, Payloads
 from temporalio.converter import PayloadCodec
 
+from activities.ballots import BallotCount
 from api.errors import ApiFault
 from api.identity import Asking
 from api.parts import TheParts
 from api.sight import may_read_histories
+from suyton.domain.ballot.ballot import TELLS_VOTE
+from suyton.domain.sitting.requests import REQUESTS
+from suyton.domain.sitting.state import Opinion
 from suyton.payloads.cipher import PayloadUnreadable
 
 PREFIX = "/codec"
 
-VOTES = frozenset({"choices", "opinions", "remark"})
-"""Fields of messages and states that say how a council's member voted in writing. Secret papers
-never reach Temporal."""
+
+def _find_vote_fields(*kinds: type) -> dict[str, set[str]]:
+    """Map each required field marked ``TELLS_VOTE`` to all marked fields of its class.
+
+    JSON does not name its class, so an object is recognised by such a required field.
+    """
+    found: dict[str, set[str]] = {}
+    for kind in kinds:
+        marked = [one for one in fields(kind) if one.metadata == TELLS_VOTE]
+        for required in (one for one in marked if one.default is MISSING):
+            found.setdefault(required.name, set()).update(one.name for one in marked)
+    return found
+
+
+VOTES = _find_vote_fields(*REQUESTS, Opinion, BallotCount)
+"""What says how a council's member voted in writing. Secret papers never reach Temporal."""
 
 router = APIRouter(prefix=PREFIX)
 
@@ -50,8 +68,8 @@ class OpenToTemporal:
 
 @router.post("/decode")
 async def decode(request: Request, caller: Asking, parts: TheParts) -> Response:
-    """The payloads opened, without votes. One whose key is gone comes back as it was, so that the
-    rest is read.
+    """The payloads opened, without votes. One whose key is gone, or that is not valid JSON, comes back
+    as it was, so that the rest is read.
 
     Raises:
         ApiFault: not_signed_in; not_found for whoever may not read every history; request_invalid.
@@ -73,16 +91,15 @@ async def _open_payload(codec: PayloadCodec | None, closed: Payload) -> Payload:
     except PayloadUnreadable:
         return closed
     if opened.metadata.get("encoding") == b"json/plain":
-        said = _without_votes(json.loads(opened.data))
-        opened.data = json.dumps(said, ensure_ascii=False).encode()
+        try:
+            said = json.loads(opened.data, object_hook=_hide_votes)
+            opened.data = json.dumps(said, ensure_ascii=False).encode()
+        except (ValueError, RecursionError):
+            return closed
     return opened
 
 
-def _without_votes(part: Any) -> Any:
-    """A vote in writing is open in the minutes, but nobody may read it before the count."""
-    if isinstance(part, dict):
-        return {
-            name: "…" if name in VOTES and held else _without_votes(held)
-            for name, held in part.items()
-        }
-    return [_without_votes(held) for held in part] if isinstance(part, list) else part
+def _hide_votes(part: dict[str, Any]) -> dict[str, Any]:
+    """Hide the fields of one JSON object that tell a vote, which nobody reads before the count."""
+    hidden = {name for key in VOTES.keys() & part.keys() for name in VOTES[key]}
+    return {name: "…" if name in hidden else held for name, held in part.items()}

@@ -233,6 +233,22 @@ class SqlBallotBox:
             entry = _entry(row.id, "counted", act_key, at, (_CLOSED, _COUNTED), facts)
             _append(session, row, entry)
 
+    def record_missed_quorum(self, tally: Tally, act_key: str, at: datetime) -> None:
+        with self._transactions.write() as session:
+            row = _lock_ballot(session, tally.ballot_id)
+            if row.tally is not None:
+                return
+            _check_closed(row)
+            row.stage, row.tally = BallotStage.VOID, tally
+            take_papers_out(session, row.id)
+            facts = {"cast": str(tally.cast), "quorum": str(tally.quorum_needed)}
+            _append(session, row, _entry(row.id, "unopened", act_key, at, (_CLOSED, _VOID), facts))
+
+    def list_voters(self, ballot_id: str) -> tuple[str, ...]:
+        with self._transactions.read() as session:
+            row = _require_ballot(session.get(BallotRow, ballot_id), ballot_id)
+            return tuple(one.voter_id for one in row.roll if one.has_voted)
+
     def tally(self, ballot_id: str) -> Tally | None:
         with self._transactions.read() as session:
             return _require_ballot(session.get(BallotRow, ballot_id), ballot_id).tally

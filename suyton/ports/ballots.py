@@ -82,6 +82,14 @@ class BallotBox(Protocol):
         gone; repeating changes nothing."""
         ...
 
+    def record_missed_quorum(self, tally: Tally, act_key: str, at: datetime) -> None:
+        """Record the turnout of a closed box and destroy its papers unopened; idempotent."""
+        ...
+
+    def list_voters(self, ballot_id: str) -> tuple[str, ...]:
+        """List who has cast a paper."""
+        ...
+
     def tally(self, ballot_id: str) -> Tally | None:
         """The count, or None where it is not recorded."""
         ...

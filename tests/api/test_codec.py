@@ -3,6 +3,7 @@
 import base64
 import json
 import re
+from dataclasses import asdict, fields
 from pathlib import Path
 from typing import Any
 
@@ -11,6 +12,10 @@ import pytest
 from google.protobuf.json_format import MessageToDict
 from temporalio.api.common.v1 import Payload, Payloads
 
+from suyton.domain.ballot.ballot import TELLS_VOTE, Choice
+from suyton.domain.documents import DocumentReference
+from suyton.domain.sitting.requests import REQUESTS, GiveOpinion, RecordOpinion
+from suyton.domain.sitting.state import Opinion
 from suyton.payloads.codec import AesGcmCodec
 from suyton.payloads.keys import PayloadKeys, new_file
 from suyton.persistence.database import Database
@@ -18,6 +23,8 @@ from tests.api.callers import Json, code, program
 from tests.fixtures.province import PASSWORD, settle
 from tests.fixtures.service import NO_SERVER, application, settings_for
 from tests.support.in_process import visit
+from tests.unit.domain.cases import NOW
+from tests.unit.domain.sitting_cases import SECRETARY
 from workflows.connection import connect
 
 UI = "http://temporal.test"
@@ -76,6 +83,43 @@ async def test_how_members_voted_in_writing_is_not_said(site, keys):
         (opened,) = answer.json()["payloads"]
         assert set(said(opened)) == set(held)
         assert not {"no", SECRET} & set(re.findall(r'"([^"]*)"', json.dumps(said(opened))))
+
+
+async def decode(site: httpx.AsyncClient, asked: Json) -> Json:
+    headers = (await program(site, "kiem-toan")).headers
+    answer = await site.post("/codec/decode", json=asked, headers=headers)
+    assert answer.status_code == 200
+    return answer.json()["payloads"][0]
+
+
+async def test_neither_the_rest_of_an_opinion_nor_its_scan_is_shown(site, keys):
+    scan = DocumentReference("5c" * 32, 9, "application/pdf", "y-kien.pdf", "written_opinion")
+    for held in (
+        GiveOpinion(SECRETARY, {}, SECRET, Choice.NO),
+        RecordOpinion(SECRETARY, "uy-vien-14", {}, scan, SECRET, Choice.NO),
+        Opinion("uy-vien-14", "A", {"n-1": Choice.NO}, NOW, SECRET, scan),
+    ):
+        plain = json.loads(json.dumps({"first_opinions": [asdict(held)]}, default=str))
+        shown = json.dumps(said(await decode(site, await closed(keys, plain))), ensure_ascii=False)
+        assert [one for one in ('"no"', SECRET, scan.sha256, "{}") if one in shown] == []
+    appointment = {"member_id": "uy-vien-14", "paper": asdict(scan)}
+    assert said(await decode(site, await closed(keys, appointment))) == appointment
+
+
+def test_every_field_of_a_request_that_holds_a_choice_is_marked():
+    holding = [one for kind in REQUESTS for one in fields(kind) if "Choice" in str(one.type)]
+    assert holding
+    assert [one.name for one in holding if one.metadata != TELLS_VOTE] == []
+
+
+@pytest.mark.parametrize(
+    "data", [b"", b"no", b"\xff", b'"\\ud800"', b"[" * 100_000], ids=lambda data: str(data[:9])
+)
+async def test_a_plain_payload_that_is_no_json_comes_back_as_it_was(site, data):
+    asked = MessageToDict(
+        Payloads(payloads=[Payload(metadata={"encoding": b"json/plain"}, data=data)])
+    )
+    assert await decode(site, asked) == asked["payloads"][0]
 
 
 async def test_nobody_else_reads_it(site, keys):

@@ -117,7 +117,7 @@ def test_every_example_fits_its_own_schema(described):
 def test_every_problem_is_documented_somewhere(described):
     text = str(described)
     everywhere = {"internal_error", "not_found", "method_not_allowed"}
-    at_the_count = {"ballot_key_missing", "paper_unreadable"}  # met by the process, not by a caller
+    at_the_count = {"ballot_key_missing", "paper_unreadable", "too_many_votes"}  # met by no caller
     by_command = {"certificate_taken", "certificate_unreadable"}  # no caller binds certificates
     by_page = {"key_refused"}  # programs have none
     at_the_portal = {"bloc_takes_none"}  # where whoever filed there reads it

@@ -56,6 +56,7 @@ async def sitting_cancelled(office: Office) -> None:
     """The office calls it off; the item waits for another sitting and finds one."""
     sitting, nomination = await office.bring_to_council()
     await office.act(f"sitting:{sitting}", Cancel(office.secretary, "Trùng lịch"))
+    assert [(await office.notices(one))["sitting_cancelled"] for one in office.members] == [1] * 15
     await office.reaches(nomination, "awaiting_council")
     await office.put_on_agenda(nomination)
 

@@ -17,7 +17,7 @@ from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine, Turnout, V
 from suyton.domain.decision.assignment import ENDED, ENTERED, revoke_assignment
 from suyton.domain.decision.decision import PROCEDURE, DecisionStage, strike_nomination
 from suyton.domain.decision.requests import REQUESTS as ON_DECISIONS
-from suyton.domain.errors import BallotKeyMissing, PaperUnreadable
+from suyton.domain.errors import BallotKeyMissing, PaperUnreadable, TooManyVotes
 from suyton.domain.exemplar.exemplar import ExemplarAct, Uptake, UptakeStanding
 from suyton.domain.exemplar.following import step_by_process
 from suyton.domain.nomination.incidents import Complaint, Consultation
@@ -27,14 +27,17 @@ from suyton.domain.nomination.requests import Consult
 from suyton.domain.procedure import Act, LastAct, Step
 from suyton.domain.request import Request
 from suyton.domain.round.score_table import ScoreTable
-from suyton.domain.sitting.state import SittingStage
+from suyton.domain.sitting.requests import Cancel
+from suyton.domain.sitting.state import Opinion, SittingStage
 from suyton.persistence import assignments
 from suyton.persistence.exemplars import list_notices, list_reminders
 from suyton.persistence.laid_drafts import make_print_notice, make_return_notice
+from suyton.persistence.member_notices import list_member_notices
 from suyton.persistence.movements import invitations
 from suyton.persistence.signer_notices import list_signer_notices
 from suyton.ports import Notice
 from suyton.wording import LANGUAGES, Wording
+from tests.unit.domain import cases
 from tests.unit.domain.cases import (
     NOW,
     OTHER_UNIT,
@@ -62,7 +65,11 @@ CASE = replace(
     consultations=(ASKED,),
     complaint=Complaint("Sai", NOW, answer="Đúng"),
 )
-REFUSALS = (BallotKeyMissing(ballot="b", folder="keys"), PaperUnreadable(ballot="b", papers=2))
+REFUSALS = (
+    BallotKeyMissing(ballot="b", folder="keys"),
+    PaperUnreadable(ballot="b", papers=2),
+    TooManyVotes(ballot="b"),
+)
 
 
 def tally(result: LineResult) -> Tally:
@@ -199,6 +206,14 @@ def signer_notices():
         yield from list_signer_notices(before, Step(after, replace(step.entry, tag=row.tag)))
 
 
+def member_notices():
+    convened, voting = sitting(SittingStage.CONVENED), sitting(SittingStage.VOTING)
+    step = cases.done(convened, Cancel(someone(Role.COUNCIL_SECRETARY), "Trùng lịch"))
+    entered = replace(voting, opinions=(Opinion("a", "A", {}, NOW, paper=cases.paper("other")),))
+    for before, after in ((convened, step.state), (voting, entered), (entered, voting)):
+        yield from list_member_notices(before, Step(after, step.entry))
+
+
 def test_every_notice_says_a_whole_sentence(sent):
     async def all_of_them() -> None:
         every = (nomination_notices, decision_notices, round_notices, sitting_notices)
@@ -213,6 +228,7 @@ def test_every_notice_says_a_whole_sentence(sent):
         *exemplar_notices(),
         *assignment_notices(),
         *signer_notices(),
+        *member_notices(),
     ]
     for notice in sent:
         for language in LANGUAGES:

@@ -17,6 +17,10 @@ class Choice(StrEnum):
     ABSTAIN = "abstain"
 
 
+TELLS_VOTE = {"tells_vote": True}
+"""Metadata of a dataclass field that shows how somebody voted. The codec hides such fields."""
+
+
 @dataclass(frozen=True)
 class Candidate:
     """A nomination on the ballot."""
@@ -115,7 +119,7 @@ class BallotStage(StrEnum):
     CLOSED = "closed"
     COUNTED = "counted"
     VOID = "void"
-    """Its sealed papers could not be opened, and are gone unread."""
+    """Its sealed papers are gone unread: they were too few, or could not be counted."""
 
 
 @dataclass(frozen=True)
@@ -208,10 +212,17 @@ class Tally:
         """The line of a candidate; KeyError for one who was not on the slate."""
         return {line.nomination_id: line for line in self.lines}[nomination_id]
 
+    @property
+    def counted_lines(self) -> tuple[TallyLine, ...]:
+        """The lines, or none where the papers were destroyed unopened for lack of a quorum."""
+        is_opened = self.quorum_met or any(one.yes + one.no + one.abstain for one in self.lines)
+        return self.lines if is_opened else ()
+
     def facts(self) -> dict[str, str]:
         """List for the book, by nomination, the votes, the votes needed and the result."""
         return {
-            line.nomination_id: f"{line.yes}/{line.needed} {line.result}" for line in self.lines
+            line.nomination_id: f"{line.yes}/{line.needed} {line.result}"
+            for line in self.counted_lines
         }
 
 
@@ -258,6 +269,22 @@ def count_lines(ballot: Ballot, cast: int, lines_said: Lines, ranking: Ranking =
     lines = [_line(ballot, one, lines_said[one.nomination_id], quorum_met) for one in ballot.slate]
     lines = within_quotas(lines, ballot.rules, ranking)
     return Tally(ballot.id, ballot.electorate, cast, quorum_needed, quorum_met, tuple(lines))
+
+
+def count_turnout(
+    ballot: Ballot, voters: Collection[str], opinions: int, authors: Sequence[str]
+) -> Tally:
+    """Return what is known before a paper is opened: the turnout, and whether it makes the quorum.
+
+    ``voters`` have cast a paper. ``authors`` are the accounts whose seat gave one of the opinions.
+
+    Raises:
+        TooManyVotes: somebody would be counted twice, or there are more votes than voters.
+    """
+    cast, everyone = len(voters) + opinions, (*voters, *authors)
+    if cast > ballot.electorate or len(set(everyone)) < len(everyone):
+        raise errors.TooManyVotes(ballot=ballot.id)
+    return count_lines(ballot, cast, {one.nomination_id: () for one in ballot.slate})
 
 
 def within_quotas(

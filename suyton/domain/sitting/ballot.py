@@ -7,7 +7,9 @@ from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, rule
 from suyton.domain.rules.rulebook import BallotRule, Rulebook
 from suyton.domain.rules.terms import TieRule, VoteBy
 from suyton.domain.sitting import items as sitting_items
+from suyton.domain.sitting import voice
 from suyton.domain.sitting.state import ItemVote, Sitting
+from suyton.domain.units.organisation import Seat
 
 
 def rules(
@@ -35,11 +37,10 @@ def ballot(sitting: Sitting, rulebook: Rulebook) -> Ballot:
 
 
 def asked_in_writing(
-    sitting: Sitting, rulebook: Rulebook
+    sitting: Sitting, seat: Seat, rulebook: Rulebook
 ) -> tuple[tuple[Candidate, ...], tuple[AwardBallotRule, ...]]:
-    """What an absent member answers, with its rules: all that is left of the list at once, also where
-    those who are there vote item by item."""
-    slate = sitting_items.left_to_vote_on(sitting)
+    """Return the items that a member answers in writing, all at once, and their rules."""
+    slate = voice.list_unanswered(sitting, seat)
     if sitting.second is not None:
         return slate, sitting.second.rules
     return slate, rules(sitting, slate, rulebook)
@@ -52,7 +53,8 @@ def item_ballot(sitting: Sitting, vote: ItemVote, rulebook: Rulebook) -> Ballot:
         replace(line, rule=replace(line.rule, quota=None))
         for line in rules(sitting, slate, rulebook)
     )
-    return replace(_ballot(sitting, vote.ballot_id, slate, alone), opens_at=vote.opened_at)
+    found = _ballot(sitting, vote.ballot_id, slate, alone)
+    return replace(found, opens_at=vote.opened_at, roll=voice.find_roll(sitting, vote))
 
 
 def ballot_now(sitting: Sitting, rulebook: Rulebook) -> Ballot | None:

@@ -12,7 +12,7 @@ from suyton.domain.errors import ItemCounted, ItemUnknown, VotingFormFixed
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import Act, Step, make_step
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.domain.rules.terms import Unreturned, VoteBy, VotingForms
+from suyton.domain.rules.terms import VoteBy, VotingForms
 from suyton.domain.sitting.state import (
     Aside,
     ItemVote,
@@ -22,7 +22,6 @@ from suyton.domain.sitting.state import (
     SittingStage,
     permit,
 )
-from suyton.domain.units.organisation import Seat
 
 
 def voting_form(rulebook: Rulebook, wanted: VoteBy | None) -> VoteBy:
@@ -183,25 +182,16 @@ def close_item_vote(sitting: Sitting, ballot_id: str, act: Act) -> Step[Sitting]
     vote = open_vote(sitting)
     if vote is None or vote.ballot_id != ballot_id:
         raise ItemUnknown(nomination=ballot_id)
-    done = replace(vote, is_closed=True, roll=len(sitting.roll))
+    done = replace(vote, is_closed=True, roll=len(sitting.roll), off_roll=list_off_roll(sitting))
     votes = tuple(done if one is vote else one for one in sitting.item_votes)
     facts = {"nomination": vote.nomination_id, "present": str(len(sitting.roll))}
     return make_step(sitting, replace(sitting, item_votes=votes), permission, act, facts)
 
 
-def list_unreturned(sitting: Sitting) -> tuple[Seat, ...]:
-    """The absent members whose written opinion was asked for and has not come."""
-    answered = {opinion.account_id for opinion in sitting.opinions}
-    return tuple(seat for seat in sitting.absent if seat.account_id not in answered)
-
-
-def electorate(sitting: Sitting, rulebook: Rulebook) -> int:
-    """N as the count takes it: the voting membership, by some packs without those who never answered.
-
-    Source: Decree 98/2023 Art. 30.7 (on the total membership).
-    """
-    left_out = rulebook.unreturned_opinions is Unreturned.LEFT_OUT
-    return sitting.members - (len(list_unreturned(sitting)) if left_out else 0)
+def list_off_roll(sitting: Sitting) -> tuple[str, ...]:
+    """List the accounts of the members and stand-ins who cannot cast a paper now."""
+    on_roll = {one.id for one in sitting.roll}
+    return tuple(one.id for one in sitting.possible_voters if one.id not in on_roll)
 
 
 def opinions_on(sitting: Sitting, nomination_id: str) -> tuple[Mapping[str, Choice], ...]:

@@ -13,7 +13,7 @@ from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Recusal
-from suyton.domain.sitting.items import list_unreturned, vote_on
+from suyton.domain.sitting.items import vote_on
 from suyton.domain.sitting.state import (
     DifferingOpinion,
     Guest,
@@ -23,6 +23,7 @@ from suyton.domain.sitting.state import (
     StandIn,
     TieBreak,
 )
+from suyton.domain.sitting.voice import list_asked, list_unreturned
 from suyton.domain.units.organisation import Seat
 
 
@@ -57,7 +58,7 @@ class LineMinutes:
 
 @dataclass(frozen=True)
 class MinutesData:
-    """The figures of a sitting. Before the count ``lines`` is empty."""
+    """The figures of a sitting. ``lines`` is empty before the count, and without a quorum."""
 
     subject: str
     members: int
@@ -112,7 +113,7 @@ def hundredths(votes: int, of: int) -> int:
 def minutes_of(sitting: Sitting) -> MinutesData:
     """Collect what the minutes of a sitting state, as far as it has come."""
     tally = sitting.tally
-    lines = tuple(_line_of(sitting, tally, line) for line in tally.lines) if tally else ()
+    lines = tuple(_line_of(sitting, tally, line) for line in tally.counted_lines) if tally else ()
     present = [seat for seat in sitting.seats if seat.account_id in sitting.present]
     return MinutesData(
         subject=sitting.chain,
@@ -124,7 +125,7 @@ def minutes_of(sitting: Sitting) -> MinutesData:
         without_vote=tuple(seat for seat in present if not seat.votes),
         guests=sitting.guests,
         stand_ins=sitting.standing_in,
-        opinions_asked=sitting.absent if sitting.closes_at else (),
+        opinions_asked=list_asked(sitting) if sitting.closes_at else (),
         opinions=sitting.opinions,
         first_opinions=sitting.first_opinions,
         opinions_unreturned=list_unreturned(sitting) if sitting.closes_at else (),
@@ -153,7 +154,7 @@ def minutes_of_round(round_: BlocRound, rulebook: Rulebook | None) -> RoundMinut
         of = tally.electorate - (line.recused if line.award_id in dropping else 0)
         return _line(line, of, tally.electorate, 0, returned=None if line.ballot_id else tally.cast)
 
-    lines = tuple(map(line_of, tally.lines))
+    lines = tuple(map(line_of, tally.counted_lines))
     return RoundMinutes(
         subject=round_.chain,
         electorate=tally.electorate,

@@ -5,13 +5,19 @@ no act on the sitting; see the ballot.
 """
 
 from collections.abc import Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from datetime import date, datetime, timedelta
 from typing import Annotated, Self
 
 from suyton.domain import errors
 from suyton.domain.ballot import ties
-from suyton.domain.ballot.ballot import Choice, complete_paper, meeting_facts, meeting_of
+from suyton.domain.ballot.ballot import (
+    TELLS_VOTE,
+    Choice,
+    complete_paper,
+    meeting_facts,
+    meeting_of,
+)
 from suyton.domain.calendar import HANOI, check_extension, check_future
 from suyton.domain.decision import decision
 from suyton.domain.documents import DocumentReference
@@ -23,6 +29,7 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import StandIns, VoteBy
 from suyton.domain.sitting import items as sitting_items
 from suyton.domain.sitting import people as sitting_people
+from suyton.domain.sitting import voice
 from suyton.domain.sitting.ballot import asked_in_writing
 from suyton.domain.sitting.sitting import chair_of, quorum_needed
 from suyton.domain.sitting.state import (
@@ -138,6 +145,12 @@ class TakeBackSittingAct(OnSitting):
                 items_opened=case.items_opened,
                 numbered=case.numbered,
                 returned=case.returned,
+                # An earlier release may have stored ``before`` without these.
+                asks_absent_only=case.asks_absent_only,
+                item_votes=tuple(
+                    sitting_items.vote_on(case, one.nomination_id) or one
+                    for one in before.item_votes
+                ),
             )
         return step_back(case, before, permission, act)
 
@@ -301,28 +314,42 @@ class RecordPresence(OnSitting):
 class CorrectPresence(OnSitting):
     """The office enters who came late, or was ticked wrongly, while the vote goes on.
 
-    Whoever is there votes by paper, whoever is not answers in writing. Nobody changes who has
-    voted or answered already.
+    Whoever is there votes by paper. Members answer in writing the items that they miss, before they
+    come or after they leave. An opinion that the office entered for a member who comes is removed.
     """
 
     present: tuple[str, ...]
     """Everyone who is there now."""
+    asks_absent_only: Annotated[bool, LookedUp] = False
+    """True in the histories of earlier releases; see the sitting's field."""
     act = SittingAct.CORRECT_PRESENCE
 
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         _check_open(case, act.at)
-        after = sitting_people.record_arrivals(case, tuple(dict.fromkeys(self.present)))
+        after = sitting_people.record_arrivals(
+            voice.fill_in_rolls(case), tuple(dict.fromkeys(self.present))
+        )
         there, needed = len(after.roll), quorum_needed(case, rulebook)
         if there < needed:
             raise errors.QuorumLost(present=there, quorum=needed)
-        answered = {one.account_id for one in case.opinions}
-        for seat in case.absent:
-            if seat.account_id in answered and seat not in after.absent:
-                raise errors.AlreadyVoted(voter=seat.name)
+        arrived = [seat for seat in case.absent if seat not in after.absent]
+        after = voice.remove_entered(after, *arrived)
+        for seat in arrived:
+            _check_may_get_papers(after, seat)
+        after = replace(after, asks_absent_only=self.asks_absent_only)
         came = (one.name for one in after.roll if one not in case.roll)
         left = (one.name for one in case.roll if one not in after.roll)
         facts = {"present": str(there), "came": ", ".join(came), "left": ", ".join(left)}
         return Change(after, {name: said for name, said in facts.items() if said})
+
+
+def _check_may_get_papers(sitting: Sitting, seat: Seat) -> None:
+    """Raise AlreadyVoted if the member has answered an item on which papers are still taken."""
+    closed = {vote.nomination_id for vote in voice.list_closed_votes(sitting)}
+    gone = {one.item.nomination_id for one in sitting.set_aside} if closed else set()
+    for opinion in voice.list_opinions_of(sitting, seat.account_id):
+        if opinion.choices.keys() - closed - gone:
+            raise errors.AlreadyVoted(voter=seat.name)
 
 
 # --- answers -------------------------------------------------------------------------------------
@@ -330,12 +357,15 @@ class CorrectPresence(OnSitting):
 
 @dataclass(frozen=True)
 class GiveOpinion(OnSitting):
-    """An absent member answers in writing, once; it is open and part of the minutes."""
+    """A member answers in writing the items that they missed; it is open and part of the minutes.
 
-    choices: Mapping[str, Choice]
-    remark: Text = ""
+    It replaces what the office entered for them. Answers on their other items are left out.
+    """
+
+    choices: Mapping[str, Choice] = field(metadata=TELLS_VOTE)
+    remark: Text = field(default="", metadata=TELLS_VOTE)
     """The book is read while the vote is open, so what the opinion says is entered with the count."""
-    rest: Choice | None = None
+    rest: Choice | None = field(default=None, metadata=TELLS_VOTE)
     """The answer on each item that ``choices`` leaves out."""
     act = SittingAct.GIVE_OPINION
 
@@ -345,7 +375,9 @@ class GiveOpinion(OnSitting):
 
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         seat = _voting_seat(case, act.actor.account_id, name=act.actor.name)
-        return Change(_with_opinion(case, seat, self, act, rulebook))
+        cleared = voice.remove_entered(case, seat)
+        after = _with_opinion(cleared, seat, self, act, rulebook)
+        return Change(after, {} if cleared == case else {"replaces_opinion_of": seat.name})
 
 
 @dataclass(frozen=True)
@@ -353,14 +385,14 @@ class RecordOpinion(OnSitting):
     """The office enters what an absent member answered on paper, with the scan.
 
     Minutes and audit log say that it came on paper. Like every opinion it is read with the count,
-    and so is the scan.
+    and so is the scan. The member is notified.
     """
 
     member_id: str
-    choices: Mapping[str, Choice]
-    paper: File = None
-    remark: Text = ""
-    rest: Choice | None = None
+    choices: Mapping[str, Choice] = field(metadata=TELLS_VOTE)
+    paper: File = field(default=None, metadata=TELLS_VOTE)
+    remark: Text = field(default="", metadata=TELLS_VOTE)
+    rest: Choice | None = field(default=None, metadata=TELLS_VOTE)
     """The answer on each item that ``choices`` leaves out."""
     act = SittingAct.RECORD_OPINION
 
@@ -371,6 +403,13 @@ class RecordOpinion(OnSitting):
     def to_act(self, key: str, at: datetime) -> Act:
         """The act without the scan, which the book names with the count."""
         return replace(super().to_act(key, at), attachments=())
+
+    def check_new(self, case: Sitting, at: datetime) -> None:
+        """Raise ScanOfAnotherMember if the scan was entered for somebody else."""
+        for one in (*case.first_opinions, *case.opinions):
+            is_same = one.paper and self.paper and one.paper.sha256 == self.paper.sha256
+            if is_same and one.account_id != self.member_id:
+                raise errors.ScanOfAnotherMember(member=one.name)
 
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         seat = _voting_seat(case, self.member_id, name=self.member_id)
@@ -388,16 +427,36 @@ def _with_opinion(
     rulebook: Rulebook,
     paper: DocumentReference | None = None,
 ) -> Sitting:
-    """The sitting with an absent member's answer; each is asked once."""
-    if seat not in case.absent:
+    """Add a member's answer on the items on which they have had no voice."""
+    slate, rules = asked_in_writing(case, seat, rulebook)
+    if seat not in voice.list_unreturned(case):
+        has_answered = voice.list_opinions_of(case, seat.account_id)
+        if has_answered or seat in case.absent:
+            raise errors.AlreadyVoted(voter=seat.name)
         raise errors.NotAbsent()
-    if any(opinion.account_id == seat.account_id for opinion in case.opinions):
-        raise errors.AlreadyVoted(voter=seat.name)
     _check_open(case, act.at)
-    slate, rules = asked_in_writing(case, rulebook)
-    choices = complete_paper(slate, rules, asked.choices, rest=asked.rest)
+    # A signed paper, or a client's request, may answer the whole list.
+    not_asked = {one.nomination_id for one in sitting_items.left_to_vote_on(case)}
+    not_asked -= {one.nomination_id for one in slate}
+    said = {name: choice for name, choice in asked.choices.items() if name not in not_asked}
+    choices = complete_paper(slate, rules, said, rest=asked.rest)
     opinion = Opinion(seat.account_id, seat.name, choices, act.at, asked.remark, paper)
     return replace(case, opinions=(*case.opinions, opinion))
+
+
+@dataclass(frozen=True)
+class RemoveOpinion(OnSitting):
+    """The office removes what it entered for a member, until the count. The member is notified."""
+
+    member_id: str
+    reason: Reason
+    act = SittingAct.REMOVE_OPINION
+
+    def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        seat = _voting_seat(case, self.member_id, name=self.member_id)
+        if seat not in voice.list_entered(case):
+            raise errors.NoOpinionEntered(member=seat.name)
+        return Change(voice.remove_entered(case, seat), {"member": seat.name})
 
 
 @dataclass(frozen=True)
@@ -460,6 +519,11 @@ class SetAsideItem(OnSitting):
     counting: Annotated[bool, LookedUp] = False
     """The boxes are closed and being counted."""
     act = SittingAct.SET_ASIDE
+
+    def check_new(self, case: Sitting, at: datetime) -> None:
+        """Raise OnlyUnitWithdraws: the nomination would never hear of such an act."""
+        if self.way is Aside.WITHDRAWN:
+            raise errors.OnlyUnitWithdraws()
 
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         item = sitting_items.item_of(case, self.nomination_id)
@@ -574,6 +638,7 @@ REQUESTS: tuple[type[OnSitting], ...] = (
     CloseItem,
     GiveOpinion,
     RecordOpinion,
+    RemoveOpinion,
     BreakTie,
     HoldSecondBallot,
     RecordStandIn,

@@ -103,6 +103,7 @@ correct_presence | voting          | council_secretary standing_officer | =     
 miss_quorum     | convened         | council_secretary standing_officer | =         |
 give_opinion    | voting           | council_member                     | =         |
 record_opinion  | voting           | council_secretary standing_officer | =         |
+remove_opinion  | voting           | council_secretary standing_officer | =         | reason
 extend_sitting  | voting           | council_secretary standing_officer | =         | reason
 conclude        | voting           | process                            | concluded |
 record_tie      | voting           | process                            | tied      |

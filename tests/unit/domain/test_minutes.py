@@ -13,10 +13,10 @@ from suyton.domain.ballot.ties import SecondBallot
 from suyton.domain.round.bloc_round import RoundStage
 from suyton.domain.rules.terms import Recusal, Unreturned
 from suyton.domain.sitting import sitting as council
-from suyton.domain.sitting.items import electorate
 from suyton.domain.sitting.minutes import hundredths, minutes_of, minutes_of_round
 from suyton.domain.sitting.requests import BreakTie
 from suyton.domain.sitting.state import Guest, ItemVote, Opinion, Sitting, SittingStage
+from suyton.domain.sitting.voice import electorate
 from suyton.domain.units.organisation import Seat
 from tests.unit.domain.cases import (
     FLAG,

@@ -1,0 +1,53 @@
+"""A box is opened only if enough have voted, and nobody twice."""
+
+from dataclasses import replace
+
+import pytest
+from temporalio.exceptions import ApplicationError
+
+from activities.ballots import BallotActivities, BallotCount
+from activities.failures import refusal_in
+from suyton.domain.ballot.ballot import BallotStage, Choice
+from suyton.domain.errors import TooManyVotes, WrongStage
+from suyton.persistence.database import Database
+from tests.persistence import samples
+from tests.persistence.samples import NOW, officer
+
+BALLOT = samples.unit_ballot()
+PAPER = {one.nomination_id: Choice.NO for one in BALLOT.slate}
+WANTED = BallotCount(BALLOT, (), (), "count", NOW)
+
+
+def fill_box(database: Database, *voters: str) -> BallotActivities:
+    database.box.open(BALLOT, "open", NOW)
+    for voter in voters:
+        database.box.cast(BALLOT.id, officer(voter), PAPER, f"{voter}:k", NOW)
+    database.box.close(BALLOT.id, "close", NOW)
+    return BallotActivities(database.box)
+
+
+def test_too_few_papers_are_destroyed_unopened(database, ballot_keys):
+    activities = fill_box(database, "u0")
+    tally = activities.count_box(WANTED)
+    assert (tally.cast, tally.quorum_met, tally.facts()) == (1, False, {})
+    assert [line.no for line in tally.lines] == [0, 0]
+    assert activities.count_box(WANTED) == tally
+    view = database.records.ballot(BALLOT.id)
+    assert (view.stage, view.tally) == (BallotStage.VOID, None)
+    with pytest.raises(WrongStage):
+        database.box.published(BALLOT.id)
+    assert not ballot_keys.file_of(BALLOT.id).exists()
+    assert list(database.records.broken_links()) == []
+
+
+@pytest.mark.parametrize(
+    "authors",
+    [("u0",), tuple(f"x{n}" for n in range(BALLOT.electorate - 2))],
+    ids=["twice", "over"],
+)
+def test_nobody_is_counted_twice_and_no_count_exceeds_the_electorate(database, authors):
+    activities = fill_box(database, "u0", "u1", "u2")
+    with pytest.raises(ApplicationError) as failure:
+        activities.count_box(replace(WANTED, opinions=(PAPER,) * len(authors), authors=authors))
+    assert isinstance(refusal_in(failure.value), TooManyVotes)
+    assert database.box.tally(BALLOT.id) is None
