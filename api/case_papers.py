@@ -32,6 +32,7 @@ from suyton.domain.authority import Actor, Role
 from suyton.domain.ballot.ballot import BallotStage, LineResult
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.changes import apply_changes
+from suyton.domain.decision.citing import follow_grant
 from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage, Recipient
 from suyton.domain.decision.issue import (
     add_prizes,
@@ -725,8 +726,18 @@ def as_laid(
     sources: PaperSources, decision: Decision, rulebook: Rulebook, at: datetime
 ) -> Decision:
     """The draft with the names and the money of the day."""
-    priced = add_prizes(decision, rulebook, at)
+    priced = add_prizes(with_current_grant(sources.records, decision), rulebook, at)
     return name_recipients(priced, sources.names_on(priced, at))
+
+
+def with_current_grant(records: RegisterQueries, decision: Decision) -> Decision:
+    """Return a draft correction or cancellation as it describes its grant now, without a prepared
+    file that says otherwise. Any other decision is returned as it is."""
+    if not decision.refers_to or decision.stage is not DecisionStage.IN_SIGNING:
+        return decision
+    grant = records.decision(decision.refers_to)
+    current = follow_grant(decision, grant, records.changes_of(grant.id))
+    return decision if current == decision else replace(current, paper=None)
 
 
 def notice_of(
@@ -786,7 +797,7 @@ def with_expected_prizes(
 ) -> tuple[Decision, ...]:
     """Return decisions, each draft with the money that preparing it at ``at`` would put in it, and
     without the paper that says another."""
-    every = tuple(decisions)
+    every = tuple(with_current_grant(sources.records, one) for one in decisions)
     firsts = sources.records.nominations_by_id(
         one.recipients[0].nomination_id for one in every if one.stage is DecisionStage.IN_SIGNING
     )

@@ -290,7 +290,7 @@ def refusal_as_told(
     """The refusal, or that there is no such case: to say why an act is not possible on one that is out
     of sight would tell that it is there. ``named`` are fields, such as ``round_id``, with their ids."""
     cases = [(name.removesuffix("s").removesuffix("_id"), subject) for name, subject in named]
-    cases = [(noun, subject) for noun, subject in cases if noun in HIDING]
+    cases = [(noun, subject) for noun, subject in cases if noun in HIDING and subject]
     if not cases:
         return error
     sight = sight_of(database.records, actor, datetime.now(UTC))

@@ -369,7 +369,7 @@ _BY_HAND = ("day_ahead", "day_before_draft", "no_live_assignment", "chairman_alo
             "scan_of_other_decision", "scan_of_other_print", "file_too_hard", "checker_busy", "prize_uncertain")
 """What may be wrong with whatever is entered of a paper signed by hand."""
 _CHANGING = ("not_a_grant", "not_a_recipient", "already_cancelled", "nomination_not_ready", "no_candidates",
-             "reason_missing", "no_live_assignment", "chairman_alone")
+             "dossier_destroyed", "reason_missing", "no_live_assignment", "chairman_alone")
 _ANNULLING = ("not_on_paper", "changed_since_entry", "nomination_not_ready", "nomination_built_on_entry")
 _SCAN = PAPER | {"kind": "paper_original"}
 
@@ -408,7 +408,7 @@ DECISIONS = (
                "certificate_expired", "certificate_revoked", "certificate_untrusted", "signs_on_paper", *_DRAWING),
               {"document": PAPER | {"kind": "signed_paper"}}),
     Operation(of_decision.Number, "/number", "Number a signed decision", "numbered",
-              ("document_not_prepared", "number_missing", "number_taken", "wage_changed", "earlier_signature_invalid"),
+              ("document_not_prepared", "number_missing", "number_taken", "wage_changed", "grant_changed", "earlier_signature_invalid"),
               {"number": None, "golden_number": None, "remark": ""}),
     Operation(of_decision.Renumber, "/number-correction", "Correct a number before the seal", "numbered",
               ("number_taken",), {"number": 3128, "reason": "Gõ nhầm số."}),

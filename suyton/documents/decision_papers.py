@@ -5,14 +5,14 @@ from datetime import date, datetime
 
 from suyton.documents.rendering import TypstRenderer
 from suyton.documents.signing.number_fields import NumberFields
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import HANOI, day_in_words
 from suyton.domain.decision.certificates import BoundCertificate
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.issue import verify_address
 from suyton.domain.documents import DocumentKind
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.papers.decision import content_of
-from suyton.papers.office import IssuingOffice, day_in_words
+from suyton.papers.office import IssuingOffice
 
 BY_HAND = "\u00a0" * 7
 """Room for a few figures in handwriting."""

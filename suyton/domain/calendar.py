@@ -19,6 +19,12 @@ def end_of(day: date) -> datetime:
     return datetime.combine(day, time.max, HANOI)
 
 
+def day_in_words(on: date) -> str:
+    """Such as ``ngày 05 tháng 01 năm 2024`` (Decree 30/2020/NĐ-CP, Annex I, II.4)."""
+    month = f"{on.month:02}" if on.month < 3 else str(on.month)
+    return f"ngày {on.day:02} tháng {month} năm {on.year}"
+
+
 def is_over(day: date, at: datetime) -> bool:
     """Whether a day in Vietnam has ended."""
     return day < at.astimezone(HANOI).date()

@@ -8,12 +8,13 @@ border are taken from Art. 104 and stay unconfirmed.
 from dataclasses import asdict
 from datetime import date
 
+from suyton.domain.calendar import day_in_words
 from suyton.domain.decision.decision import Decision, Recipient
 from suyton.domain.names import without_mark
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import SubjectKind
 from suyton.papers.award_names import award_facts, award_name, award_verb
-from suyton.papers.office import IssuingOffice, day_in_words
+from suyton.papers.office import IssuingOffice
 from suyton.papers.phrases import Content, posts, recipient_facts, verification_facts
 
 

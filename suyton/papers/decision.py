@@ -8,13 +8,14 @@ from collections.abc import Mapping, Sequence
 from datetime import date
 from unicodedata import normalize
 
+from suyton.domain.calendar import day_in_words
 from suyton.domain.decision.decision import CorrectedDetails, Decision, DecisionKind, Recipient
 from suyton.domain.decision.issue import day_of
 from suyton.domain.decision.prints import print_url
 from suyton.domain.documents import DocumentKind
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.papers.award_names import Honoured, award_facts, award_in_words, award_verb, own_grant
-from suyton.papers.office import IssuingOffice, day_in_words
+from suyton.papers.office import IssuingOffice
 from suyton.papers.phrases import (
     Content,
     correction_facts,

@@ -9,6 +9,7 @@ from collections.abc import Mapping
 from dataclasses import asdict, dataclass, field, replace
 from datetime import date
 
+from suyton.domain.calendar import day_in_words
 from suyton.domain.decision.decision import GOLDEN_BOOK, DecisionKind
 from suyton.domain.errors import BasesMissing, PeriodReversed, SymbolFaulty
 from suyton.domain.units.organisation import Province
@@ -347,9 +348,3 @@ def _own_basis(own: OwnBasis) -> Basis:
 def _rank(basis: Basis) -> int:
     of = basis.text.removeprefix(NAMED_BY)
     return next((place for place, kind in enumerate(RANKS) if of.startswith(kind)), len(RANKS))
-
-
-def day_in_words(on: date) -> str:
-    """Such as ``ngày 05 tháng 01 năm 2024`` (Decree 30/2020/NĐ-CP, Annex I, II.4)."""
-    month = f"{on.month:02}" if on.month < 3 else str(on.month)
-    return f"ngày {on.day:02} tháng {month} năm {on.year}"

@@ -6,11 +6,11 @@ Source: Law 06/2022/QH15 Art. 90.4 (the council advises), Art. 79.4 (the Chairma
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from suyton.domain.calendar import HANOI
+from suyton.domain.calendar import HANOI, day_in_words
 from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.sitting.minutes import minutes_of
 from suyton.domain.sitting.state import Sitting
-from suyton.papers.office import IssuingOffice, day_in_words
+from suyton.papers.office import IssuingOffice
 from suyton.papers.phrases import Awards, Content, TermLookup, list_carried, two_digits
 
 

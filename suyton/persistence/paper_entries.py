@@ -21,11 +21,12 @@ from suyton.domain.decision.decision import (
     Decision,
 )
 from suyton.domain.decision.issue import PaperStage, day_of, deduct_other_titles, papers_of
-from suyton.domain.decision.prints import Print, PrintContent
+from suyton.domain.decision.prints import Print
 from suyton.domain.errors import DrafterCannotIssue, ScanIsDraft, ScanTaken
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import Step
 from suyton.persistence.book import lock_chain
+from suyton.persistence.decision_changes import list_changes
 from suyton.persistence.mapping import from_row
 from suyton.persistence.signing import paid_by_other_titles
 from suyton.persistence.tables.bodies import AccountRow, AppointmentRow, AssignmentRow
@@ -77,7 +78,7 @@ def check_paper_step(session: Session, step: Step[Decision], stored: DecisionRow
     """
     tag, before = step.entry.tag, stored.state
     if tag in {ANNULMENT_REQUESTED, ENTRY_ANNULLED}:
-        changes = _list_changes(session, before.refers_to or before.id)
+        changes = list_changes(session, before.refers_to or before.id)
         others = (change for change in changes if change.id != before.id)
         check_annullable(before, list_nominations(session, before), others)
     if tag not in {ISSUED_ON_PAPER, ENTRY_CORRECTED}:
@@ -86,7 +87,7 @@ def check_paper_step(session: Session, step: Step[Decision], stored: DecisionRow
     if tag == ISSUED_ON_PAPER:
         _check_not_drafter(session, step)
     if after.dated_on != before.dated_on:
-        prints.check_signing_day(day_of(after), stored.drafted_at, _list_changes(session, after.id))
+        prints.check_signing_day(day_of(after), stored.drafted_at, list_changes(session, after.id))
     if after.issued_paper and after.issued_paper != before.issued_paper:
         _check_scan_is_free(session, after.id, after.issued_paper.sha256)
     if tag == ISSUED_ON_PAPER:
@@ -126,8 +127,8 @@ def _match_print(session: Session, step: Step[Decision], draft: Decision) -> Ste
     if printed is None:
         return step
     # The sheet names the draft's signer, although another may have signed in their place.
-    names = prints.print_content(entered).names
-    prints.check_unchanged(printed, PrintContent(draft.signer_id, draft.signer_name, names))
+    as_drafted = replace(entered, signer_id=draft.signer_id, signer_name=draft.signer_name)
+    prints.check_unchanged(printed, prints.print_content(as_drafted))
     if assignment := session.get(AssignmentRow, entered.assignment_id):
         prints.check_authority_at_print(from_row(assignment, Assignment), printed, entered)
     facts = {**step.entry.facts, "print_version": str(printed.version)}
@@ -169,8 +170,3 @@ def _list_prints(session: Session, decision_id: str) -> tuple[Print, ...]:
     query = select(DecisionPrintRow).filter_by(decision_id=decision_id)
     rows = session.scalars(query.order_by(DecisionPrintRow.version))
     return tuple(from_row(row, Print) for row in rows)
-
-
-def _list_changes(session: Session, grant_id: str) -> Sequence[Decision]:
-    query = select(DecisionRow.state).where(DecisionRow.refers_to == grant_id)
-    return session.scalars(query.order_by(DecisionRow.drafted_at)).all()

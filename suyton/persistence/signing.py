@@ -14,6 +14,7 @@ from suyton.domain.authority import Actor, Assignment
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision import certificates
 from suyton.domain.decision.certificates import BoundCertificate, Certificate
+from suyton.domain.decision.changes import apply_changes
 from suyton.domain.decision.decision import (
     ENTRY_CORRECTED,
     NUMBER_RELEASED,
@@ -48,6 +49,7 @@ from suyton.persistence.book import (
     read_chain,
     receipt_of,
 )
+from suyton.persistence.decision_changes import follow_grant, list_changes
 from suyton.persistence.mapping import from_row, to_columns, to_row
 from suyton.persistence.tables.bodies import AssignmentRow, OwnPapersRow
 from suyton.persistence.tables.cases import (
@@ -98,7 +100,9 @@ def complete_step(
 
 def recipients_on(session: Session, decision: Decision, at: datetime) -> tuple[Recipient, ...]:
     """The recipients under the names that are valid on the day in Hanoi, with the money that is left
-    to them beside other titles of that day."""
+    to them beside other titles of that day. A correction or cancellation names them as its grant does."""
+    if decision.refers_to:
+        return follow_grant(session, decision).recipients
     day = at.astimezone(HANOI).date()
     named = named_on(session, decision.recipients, day)
     if not decision.is_title:
@@ -111,7 +115,7 @@ def paid_by_other_titles(
     session: Session, decisions: Collection[Decision], day: date
 ) -> Mapping[str, int]:
     """What titles signed elsewhere bring those whom these decisions name, for the same year and on the
-    same day, by nomination."""
+    same day, by nomination. A cancelled title brings nothing."""
     if not decisions:
         return {}
     since = datetime.combine(day, time.min, HANOI)
@@ -123,7 +127,12 @@ def paid_by_other_titles(
         DecisionRow.id.not_in([one.id for one in decisions]),
     )
     others = [one for one in session.scalars(signed) if one.is_title and day_of(one) == day]
-    paid = {one.nomination_id: one.prize_vnd for other in others for one in other.standing}
+    changes = list_changes(session, *(one.id for one in others)) if others else ()
+    in_force = (
+        apply_changes(other, (one for one in changes if one.refers_to == other.id))
+        for other in others
+    )
+    paid = {one.nomination_id: one.prize_vnd for other in in_force for one in other.standing}
     if not paid:
         return {}
     named = [one.nomination_id for decision in decisions for one in decision.standing]

@@ -9,13 +9,13 @@ from pypdf import PdfWriter
 from sqlalchemy import update
 
 from suyton.persistence.tables.cases import DecisionRow
-from tests.api.callers import API, code, program
+from tests.api.callers import API, MERIT, code, program
 from tests.e2e.files import text_of
 from tests.e2e.page_reading import open_page, read_page, send
 from tests.e2e.signing_in import open_as
 from tests.fixtures.service import running
 from tests.fixtures.temporal import running_dev_server
-from tests.support.paper_office import PaperOffice, day, done, photograph, settled
+from tests.support.paper_office import DOSSIER, PaperOffice, day, done, photograph, settled
 from tests.support.paper_sources import drawn_papers
 from tests.support.plain_papers import SECRET, pdf
 from tests.support.waiting import until
@@ -202,7 +202,7 @@ async def test_an_entry_on_the_wrong_draft_is_annulled_and_both_drafts_are_then_
     nomination = await office.unit.read(f"/nominations/{case}")
     assert (nomination["decision_number"], nomination["reason"]) == ("", WHY["reason"])
     record = await office.unit.read(f"/subjects/{nomination['subject_id']}")
-    assert [fact["standing"] for fact in record["facts"]] == ["annulled"]
+    assert [fact["standing"] for fact in record["facts"]] == ["struck"]
     assert (await office.client.get(f"{API}/verify/{issued['code']}")).status_code == 404
     assert issued["code"] not in (await office.client.get(f"{API}/published")).text
     assert (await check_file(office, pdf("mười")))["is_replaced"]
@@ -273,6 +273,80 @@ async def test_a_correction_and_a_cancellation_entered_by_mistake_are_undone(off
     assert (await office.client.get(lookup)).json()["changes"] == []
     await office.issue(cancellation)
     await office.reach("in_recovery", case)
+
+
+async def draft_change(office, grant, path, **change):
+    wanted = {"title": "Sửa", "signer_id": "pho-chu-tich", **WHY} | change
+    return f"/decisions/{await done(office.standing, f'{grant}/{path}', wanted)}"
+
+
+async def test_a_cancellation_cites_the_number_that_its_grant_has_now(office):
+    grant, (case,) = await office.draft("Ma Văn Mười")
+    await office.issue(grant, number=209)
+    await office.reach("awarded", case)
+    terms = {"nomination_ids": [case], "ground": "later_finding"}
+    title = "Hủy bỏ Quyết định số 209/QĐ-UBND"
+    on_paper, signed = [
+        await draft_change(office, grant, "cancellations", title=title, **terms) for _ in range(2)
+    ]
+    old_sheet = await office.scan(await office.print_draft(on_paper))
+    await done(office.signer, f"{signed}/signature", {"secret": SECRET})
+    entry = {"number": 213, "signed_on": day(), **WHY}
+    await done(office.clerk, f"{grant}/paper-original/correction", entry)
+
+    assert code(await settled(office.clerk, f"{signed}/number", {})) == (409, "grant_changed")
+    await done(office.signer, f"{signed}/sending-back", WHY)
+    refused = await office.enter(on_paper, **old_sheet)
+    assert code(refused) == (409, "draft_changed")
+    assert "213/QĐ-UBND" in refused.text
+    assert (await office.standing.read(on_paper))["refers_to_number"] == "213/QĐ-UBND"
+    printed = text_of(await office.print_draft(on_paper))
+    assert ("213/QĐ-UBND" in printed, "209/QĐ" in printed) == (True, False)
+    issued = await office.issue(on_paper)
+    assert (issued["refers_to_number"], issued["title"]) == (
+        "213/QĐ-UBND",
+        title.replace("209", "213"),
+    )
+
+
+async def test_corrections_count_in_the_order_of_issue_and_each_names_what_it_replaces(office):
+    grant, (case,) = await office.draft("Ma Văn Đầu")
+    await office.issue(grant)
+    await office.reach("awarded", case)
+    here = f"/nominations/{case}"
+
+    async def wait_for(name, post):
+        said = lambda found: (found["subject_name"], found["particulars"]["post"])  # noqa: E731
+        found = await until(lambda: office.unit.read(here), lambda one: said(one) == (name, post))
+        record = await office.unit.read(f"/subjects/{found['subject_id']}")
+        assert name in repr(record)
+        assert name in text_of((await office.clerk.ask(f"{grant}/drawn/money_table")).content)
+
+    last, first = [
+        await draft_change(
+            office, grant, "corrections", names={case: name}, corrections={case: {"post": post}}
+        )
+        for name, post in (("Ma Văn Cuối", "Trưởng khoa"), ("Ma Văn Giữa", "Phó khoa"))
+    ]
+    old_sheet = await office.scan(await office.print_draft(last))
+    await done(office.signer, f"{last}/preparation", {})
+    await office.issue(first)
+    await wait_for("Ma Văn Giữa", "Phó khoa")
+    assert (await office.signer.read(last))["paper"] is None
+    assert code(await office.enter(last, **old_sheet)) == (409, "draft_changed")
+    (replaced,) = (await office.issue(last))["recipients"]
+    assert (replaced["name"], replaced["particulars"]["post"]) == ("Ma Văn Giữa", "Phó khoa")
+    await wait_for("Ma Văn Cuối", "Trưởng khoa")
+    await done(office.signer, f"{last}/paper-original/annulment", WHY)
+    await wait_for("Ma Văn Giữa", "Phó khoa")
+
+
+async def test_a_proposal_with_empty_ids_that_is_already_there_is_told_so(office):
+    dossier = [await office.unit.hand_in(kind) for kind in DOSSIER]
+    proposal = {"award_id": MERIT, "kind": "sudden", "achievement": "Chống lũ", "dossier": dossier}
+    proposal |= {"subject_id": "", "round_id": ""}
+    await done(office.unit, "/nominations", proposal)
+    assert code(await settled(office.unit, "/nominations", proposal)) == (409, "already_proposed")
 
 
 async def test_an_open_complaint_is_answered_before_the_entry_is_annulled(office):

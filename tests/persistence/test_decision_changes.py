@@ -7,7 +7,7 @@ import pytest
 
 from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage
 from suyton.domain.decision.requests import Draft
-from suyton.domain.errors import AlreadyCancelled
+from suyton.domain.errors import AlreadyCancelled, DossierDestroyed, Unknown
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.procedure import Step
@@ -45,12 +45,14 @@ def test_two_series_are_each_without_a_gap_whoever_numbers_at_once(database):
         assert series == list(range(1, count + 1))
 
 
-def _cancelling(database: Database, name: str, kind: DecisionKind) -> Step[Decision]:
+def _cancelling(
+    database: Database, name: str, kind: DecisionKind, grant_id: str = "d-old"
+) -> Step[Decision]:
     item = samples.at_stage(NominationStage.AWARDED)
     draft = replace(
         samples.new_decision((item.state,), name),
         kind=kind,
-        refers_to="d-old",
+        refers_to=grant_id,
         refers_to_number="1/QĐ-UBND",
         explanation="Kết luận",
         ground=CancellationGround.FORGED_EVIDENCE,
@@ -99,3 +101,21 @@ def test_what_a_decision_says_and_who_refers_to_it_is_read_back(database):
     assert (found.id, found.kind, found.ground) == ("c-1", step.state.kind, step.state.ground)
     assert found.explanation == "Kết luận"
     assert database.records.changes_of("c-1") == ()
+
+
+def test_an_award_granted_again_is_cancelled_by_its_new_grant_only(database):
+    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
+    database.register.record_nomination(samples.at_stage(NominationStage.AWARDED))
+    database.register.record_decision(_cancelling(database, "c-1", DecisionKind.CANCEL))
+    with pytest.raises(AlreadyCancelled):
+        _cancelling(database, "c-2", DecisionKind.CANCEL)
+    with pytest.raises(Unknown):
+        database.records.decision("c-2")
+    of_new_grant = _cancelling(database, "c-3", DecisionKind.CANCEL, "d-new")
+    assert database.register.record_decision(of_new_grant).decision.number == "02/QĐ-UBND"
+
+
+def test_no_change_is_drafted_that_a_destroyed_dossier_could_not_record(database):
+    samples.store(database, NominationStage.AWARDED, destroyed_at=samples.NOW)
+    with pytest.raises(DossierDestroyed):
+        _cancelling(database, "c-1", DecisionKind.CANCEL)

@@ -5,14 +5,14 @@ from datetime import timedelta
 
 import pytest
 
-from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.errors import DocumentNotPrepared
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.procedure import Step
 from suyton.persistence.database import Database
 from tests.persistence import samples
 from tests.persistence.samples import CHAIRMAN, LONG_AGO, NOW
-from tests.persistence.signing_walk import to_be_signed
+from tests.persistence.signing_walk import to_be_numbered, to_be_signed
 
 
 def title(database: Database, name: str, prize: int, year: int = 2023) -> Step[Decision]:
@@ -42,3 +42,25 @@ def test_a_paper_that_pays_twice_is_not_signed(database):
     database.register.record_decision(to_be_signed(database, title(database, "flag", 8)))
     with pytest.raises(DocumentNotPrepared):
         database.register.record_decision(signing)
+
+
+def issue(database, draft):
+    decision = database.register.record_decision(to_be_numbered(database, draft)).decision
+    for step in (samples.filled, samples.issued):
+        decision = database.register.record_decision(step(decision)).decision
+    return decision
+
+
+def test_a_cancelled_title_takes_nothing_off_another(database):
+    database.accounts.assign(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
+    flag = issue(database, title(database, "flag", 8))
+    cancelling = samples.altered(
+        samples.drafted((database.records.nomination("flag"),), "c-1"),
+        recipients=flag.recipients,
+        kind=DecisionKind.CANCEL,
+        refers_to=flag.id,
+        refers_to_number=flag.number,
+    )
+    issue(database, cancelling)
+    again = database.register.record_decision(title(database, "again", 8)).decision
+    assert [one.prize_vnd for one in database.register.recipients_on(again, NOW)] == [8]

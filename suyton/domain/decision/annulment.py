@@ -72,6 +72,8 @@ def check_annullable(
             raise errors.ChangedSinceEntry(title=change.number or change.title)
     for nomination in nominations:
         check_ready([nomination], STAGE_AFTER_ISSUE[issued.kind])
+        if nomination.decision_id != (issued.refers_to or issued.id):  # decided anew since
+            raise errors.ChangedSinceEntry(title=nomination.decision_number)
         recovery = nomination.recovery if issued.kind is DecisionKind.CANCEL else None
         has_recovered = recovery and (recovery.artefact_returned or recovery.money_returned_vnd)
         if has_recovered or nomination.open_complaint or nomination.destroyed_at:

@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 
+from suyton.domain.decision.changes import correct_recipient
 from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage, Recipient
 from suyton.domain.decision.issue import day_of
 from suyton.domain.nomination.bodies import BodyAct, Done
@@ -42,7 +43,7 @@ def when_issued(decision: Decision) -> Iterator[Done]:
     for one in decision.standing:
         facts = {"decided_on": day_of(decision).isoformat()}
         if decision.kind is DecisionKind.CORRECT:
-            facts = {"name": one.corrected_name}
+            facts = {"name": ""} | _corrected_parts(one, correct_recipient(one, one))
         elif decision.kind is DecisionKind.CANCEL and decision.ground is not None:
             facts = {"ground": decision.ground.value, "money": str(one.prize_vnd)}
         act = ON_ISSUE[decision.kind]
@@ -55,20 +56,31 @@ def when_annulled(decision: Decision) -> Iterator[Done]:
         return
     entry = decision.annulled_entries[-1]
     for one in decision.standing:
-        facts = {"number": entry.number} | ({"name": one.name} if one.corrected_name else {})
+        facts = {"number": entry.number} | _corrected_parts(one, one)
         act = ON_ANNULMENT[decision.kind]
         yield one.nomination_id, _make_entry_act(decision, act, entry.reason, facts)
 
 
+def _corrected_parts(correcting: Recipient, printed: Recipient) -> dict[str, str]:
+    """Return name, unit and post as ``printed`` has them, each only if it is being corrected."""
+    parts = (
+        ("name", correcting.corrected_name, printed.honoured_name),
+        ("unit", correcting.corrected.unit, printed.unit_name),
+        ("post", correcting.corrected.post, printed.particulars.post),
+    )
+    return {part: value for part, is_corrected, value in parts if is_corrected}
+
+
 def when_renumbered(decision: Decision) -> Iterator[Done]:
-    """Tell each nomination the number and the day that the decision has, and not those entered first."""
+    """Tell each nomination the number, the day and the prize that the corrected entry has."""
     facts = {
         "numbers_before": "; ".join(decision.numbers_before),
         "decided_on": day_of(decision).isoformat(),
     }
     act = _make_entry_act(decision, NominationAct.NOTE_NUMBER, "", facts)
     act = replace(act, key=f"{act.key}:{len(decision.numbers_before)}")
-    return ((one.nomination_id, act) for one in decision.standing)
+    for one in decision.standing:
+        yield one.nomination_id, replace(act, facts=facts | {"money": str(one.prize_vnd)})
 
 
 def so_far(decision: Decision) -> Iterator[Iterable[Done]]:

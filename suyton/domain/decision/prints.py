@@ -38,6 +38,8 @@ class PrintContent:
     signer_id: str
     signer_name: str
     names: tuple[PrintedName, ...]
+    grant: str = ""
+    """In a correction or cancellation: the number and day of the decision that it changes."""
 
     @property
     def total_vnd(self) -> int:
@@ -64,7 +66,9 @@ def print_content(draft: Decision) -> PrintContent:
         PrintedName(one.nomination_id, printed_name(one), one.merit, one.prize_vnd)
         for one in draft.standing
     )
-    return PrintContent(draft.signer_id, draft.signer_name, names)
+    day = draft.refers_to_day
+    grant = f"{draft.refers_to_number} ({day:%d/%m/%Y})" if day else ""
+    return PrintContent(draft.signer_id, draft.signer_name, names, grant)
 
 
 def find_print(prints: Sequence[Print], version: int) -> Print | None:
@@ -82,6 +86,7 @@ def find_print(prints: Sequence[Print], version: int) -> Print | None:
 
 class ChangedPart(StrEnum):
     SIGNER = "signer"
+    GRANT = "grant"
     REMOVED = "removed"
     NAME = "name"
     MERIT = "merit"
@@ -102,6 +107,8 @@ def list_changes(printed: PrintContent, current: PrintContent) -> Iterator[Draft
     """List the differences since a print. A draft can lose names but never gains one."""
     if printed.signer_id != current.signer_id:
         yield DraftChange(ChangedPart.SIGNER, "", printed.signer_name, current.signer_name)
+    if printed.grant and printed.grant != current.grant:
+        yield DraftChange(ChangedPart.GRANT, "", printed.grant, current.grant)
     remaining = {name.nomination_id: name for name in current.names}
     for before in printed.names:
         after = remaining.get(before.nomination_id)

@@ -5,17 +5,25 @@ the book keeps who let it pass; or it is refused, where the province says so (``
 """
 
 import json
-from collections.abc import Container, Iterable, Iterator
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, replace
 from datetime import date, datetime, timedelta
 
 from suyton.domain import errors
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.incidents import Outcome, RefusalGround
-from suyton.domain.nomination.nomination import CLOSED, Nomination, NominationStage
-from suyton.domain.procedure import Step
+from suyton.domain.nomination.nomination import (
+    CANCELLED_STAGES,
+    CLOSED,
+    Nomination,
+    NominationAct,
+    NominationStage,
+    tags_of,
+)
+from suyton.domain.procedure import Act, Step
+from suyton.domain.record import keeping
 from suyton.domain.record.eligibility import judge
-from suyton.domain.record.keeping import Subject
+from suyton.domain.record.keeping import FactStanding, RecordedFact, Subject
 from suyton.domain.record.record import Answer, Claim, Finding, Honour, SubjectRecord, Verdict
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Measure, Unproven
@@ -198,23 +206,17 @@ def honour_id(nomination: Nomination) -> str:
     return f"h-{nomination.id}"
 
 
-def is_granted(
-    before: NominationStage | None, after: Nomination, facts: Container[str] = ()
-) -> bool:
-    """Whether the step is the award itself, or enters anew, by its ``facts``, who decided on it when."""
-    is_new = before is not NominationStage.AWARDED or "decided_on" in facts
-    return after.stage is NominationStage.AWARDED and is_new
+def name_on_record(on_record: str, before: Nomination, step: Step[Nomination]) -> str:
+    """Return the name that the subject's record has after a step.
 
-
-def is_annulled(before: NominationStage | None, after: Nomination) -> bool:
-    """Whether the step takes the award back: a decision cancels it, or it was entered by mistake."""
-    taken_back = {
-        NominationStage.IN_RECOVERY,
-        NominationStage.NOT_GRANTED,
-        NominationStage.AWAITING_UNIT_DECISION,
-        NominationStage.IN_SIGNING,
-    }
-    return after.stage in taken_back and before is NominationStage.AWARDED
+    A correction renames it. A proposal made again and an annulled correction do so only while the
+    record has the name that they replace: another award's correction may have renamed it since.
+    """
+    name = step.state.subject_name
+    if not name or name == before.subject_name:
+        return on_record
+    is_corrected = step.entry.tag in tags_of(NominationAct.CORRECT)
+    return name if is_corrected or on_record == before.subject_name else on_record
 
 
 def honour_of(step: Step[Nomination]) -> Honour:
@@ -233,10 +235,22 @@ def honour_of(step: Step[Nomination]) -> Honour:
     )
 
 
+def follow_case(
+    subject: Subject, fact: RecordedFact, step: Step[Nomination], act: Act
+) -> Step[RecordedFact]:
+    """Update a recorded honour after its award was cancelled, undone or renumbered."""
+    stage, honour = step.state.stage, honour_of(step)
+    is_cancelled = stage in CANCELLED_STAGES
+    if not is_cancelled and stage is not NominationStage.AWARDED:
+        return keeping.retract_honour(subject, fact, act)
+    if is_cancelled and fact.standing is FactStanding.DECIDED:
+        return keeping.annul_honour(subject, fact, honour, act)
+    return keeping.amend_honour(subject, fact, replace(honour, cancelled=is_cancelled), act)
+
+
 def _decided_on(step: Step[Nomination]) -> date:
-    """The day a unit says its head decided; else the day, in Vietnam, of the award itself."""
-    said = step.entry.facts.get("decided_on", "")
-    return date.fromisoformat(said) if said else step.entry.at.astimezone(HANOI).date()
+    """Return the day, in Vietnam, that the decision bears."""
+    return (step.state.decided_at or step.state.stage_since).astimezone(HANOI).date()
 
 
 _S = NominationStage

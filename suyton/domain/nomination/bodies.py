@@ -94,16 +94,26 @@ def apply_body_act(
         raise NominationNotReady(
             nomination=nomination.id, stage=nomination.stage.value, wanted=body.source
         )
-    is_void = body.act is _A.TAKE_OFF_SLATE and nomination.has_complained_rightly
     return step(
         nomination,
         body.act,
         act,
-        to=_S.AWAITING_FRESH_BALLOT if is_void else None,
+        to=_leads_to(nomination, body),
         outcome=body.outcome,
         clock=clock_after(nomination, body.act, act.at, rulebook),
         brings=lambda case: _change_by(case, body, act, rulebook),
     )
+
+
+def _leads_to(case: Nomination, body: BodyAct) -> NominationStage | None:
+    """Return the next stage where neither the procedure's table nor the route says it."""
+    if body.act is _A.TAKE_OFF_SLATE and case.has_complained_rightly:
+        return _S.AWAITING_FRESH_BALLOT
+    if body.act is _A.NOTE_NUMBER and case.recovery and case.recovery.is_whole:
+        corrected = _follow_prize(case, body)
+        if corrected and not corrected.is_whole:  # the prize was higher than what came back
+            return _S.IN_RECOVERY
+    return None
 
 
 def _find_body(nomination: Nomination, body: BodyAct) -> str:
@@ -123,11 +133,11 @@ def _change_by(case: Nomination, body: BodyAct, act: Act, rulebook: Rulebook) ->
     facts = {"source": body.source, **body.facts}
     match body.act:
         case _A.CORRECT:
-            return _correct_name(case, body.facts["name"], body.decision_number)
+            return _correct(case, body)
         case _A.CANCEL:
             return _cancel_award(case, body)
-        case _A.UNDO_CORRECTION | _A.UNDO_CANCELLATION:
-            return _undo_change(case, body)
+        case _A.UNDO_DECISION | _A.UNDO_CORRECTION | _A.UNDO_CANCELLATION:
+            return _undo_entry(case, body)
         case _A.PLACE_ON_AGENDA:
             sitting_id = body.source.removeprefix("sitting:")
             case = replace(case, sitting_id=sitting_id, council_id=body.council_id)
@@ -153,43 +163,71 @@ def _enter_decision(case: Nomination, body: BodyAct, act: Act) -> Nomination:
 
 
 def _renumber(case: Nomination, body: BodyAct, act: Act) -> Change[Nomination]:
-    """The number of the decision that grants or cancels the award was entered wrongly. One of a higher
-    level, entered since, stands."""
-    before = body.facts["numbers_before"].split("; ")
+    """Take the corrected number, day and prize of the decision that grants or cancels the award.
+
+    A higher level's answer, entered since, stands.
+    """
     facts = {"number": body.decision_number}
-    if case.recovery and case.recovery.cancelled_by in before:
+    if body.source == f"decision:{case.decision_id}":
+        if case.is_decided_above and case.stage is not _S.FORWARDED:
+            return Change(case)
+        after = replace(_enter_decision(case, body, act), recovery=_follow_prize(case, body))
+        return Change(after, facts | {"decided_on": body.facts["decided_on"]})
+    if case.recovery and _is_cancelled_by(case.recovery, body):
         recovery = replace(case.recovery, cancelled_by=body.decision_number)
         return Change(replace(case, recovery=recovery), facts)
-    if case.decision_number not in before:
-        return Change(case)
-    after = _enter_decision(case, body, act)
-    return Change(after, facts | {"decided_on": body.facts["decided_on"]})
+    return Change(case)
 
 
-def _correct_name(case: Nomination, name: str, number: str) -> Change[Nomination]:
-    """A later decision corrects the printed name; the award and its number stand."""
-    complaint = case.complaint and replace(case.complaint, is_settled=True)
-    if not name:  # post, unit or merit alone
-        return Change(replace(case, complaint=complaint), {"number": number})
-    facts = {"before": case.honoured_name, "after": name, "number": number}
-    return Change(replace(case, subject_name=name, complaint=complaint), facts)
+def _is_cancelled_by(recovery: Recovery, body: BodyAct) -> bool:
+    if recovery.decision_id:
+        return body.source == f"decision:{recovery.decision_id}"
+    return recovery.cancelled_by in body.facts["numbers_before"].split("; ")
+
+
+def _follow_prize(case: Nomination, body: BodyAct) -> Recovery | None:
+    """Return the recovery with the prize that the case's grant has after its entry was corrected."""
+    if case.recovery and "money" in body.facts and body.source == f"decision:{case.decision_id}":
+        return replace(case.recovery, money_due_vnd=int(body.facts["money"]))
+    return case.recovery
+
+
+def _correct(case: Nomination, body: BodyAct) -> Change[Nomination]:
+    """Take what a later decision corrects; the award and its number stand."""
+    after = _reprint(case, body.facts).settle_complaints(body.source)
+    names = {"before": case.honoured_name, "after": after.honoured_name}
+    return Change(after, (names if body.facts["name"] else {}) | {"number": body.decision_number})
+
+
+def _reprint(case: Nomination, printed: Mapping[str, str]) -> Nomination:
+    """Set the name, unit and post that ``printed`` has. A unit's own name is ``unit_name``."""
+    name = printed.get("name") or case.honoured_name
+    if "post" in printed:
+        case = replace(case, particulars=replace(case.particulars, post=printed["post"]))
+    if not case.subject_name:
+        return replace(case, unit_name=name)
+    return replace(case, subject_name=name, unit_name=printed.get("unit", case.unit_name))
 
 
 def _cancel_award(case: Nomination, body: BodyAct) -> Change[Nomination]:
     """A later decision cancels the award; artefact and money (VND) are to be taken back."""
     ground, number = CancellationGround(body.facts["ground"]), body.decision_number
     due = int(body.facts["money"]) if "money" in body.facts else None
-    recovery = Recovery(number, ground, money_due_vnd=due)
+    by = body.source.removeprefix("decision:")
+    recovery = Recovery(number, ground, money_due_vnd=due, decision_id=by)
     after = replace(case, recovery=recovery, outcome=f"cancelled_{ground.value}")
     return Change(after, {"ground": ground.value, "number": number})
 
 
-def _undo_change(case: Nomination, body: BodyAct) -> Change[Nomination]:
-    """Restore the award as it was before a correction or cancellation whose entry is annulled."""
-    facts = {"source": body.source, "number": body.facts["number"]}
-    if case.decided_at is not None:  # the honour on the subject's record gets this day back
-        facts["decided_on"] = case.decided_at.astimezone(HANOI).date().isoformat()
-    return Change(replace(case, subject_name=body.facts.get("name", case.subject_name)), facts)
+def _undo_entry(case: Nomination, body: BodyAct) -> Change[Nomination]:
+    """Restore the case as it was before a decision whose entry is annulled."""
+    if body.act is _A.UNDO_DECISION:  # the result that they were about is gone
+        case = case.settle_complaints()
+    after = _reprint(case, body.facts).with_complaints(
+        replace(one, is_settled=False, settled_by="") if one.settled_by == body.source else one
+        for one in case.complaints
+    )
+    return Change(after, {"source": body.source, "number": body.facts["number"]})
 
 
 # --- lists ---------------------------------------------------------------------------------------

@@ -17,6 +17,7 @@ from suyton.domain.nomination.incidents import (
 )
 from suyton.domain.nomination.nomination import (
     ADDS_PAPERS,
+    CANCELLED_STAGES,
     PROCEDURE,
     Nomination,
     NominationAct,
@@ -32,6 +33,7 @@ _A = NominationAct
 PROPOSED = tags_of(_A.PROPOSE)
 _WRITTEN = tags_of(_A.PROPOSE, _A.RESUBMIT)
 _BRINGS_PAPERS = tags_of(*ADDS_PAPERS)
+_UNDO = tags_of(_A.TAKE_BACK)
 _KEPT = tags_of(_A.KEEP)
 _ACTS = {row.tag: row.act for row in PROCEDURE.transitions}
 
@@ -46,16 +48,17 @@ def without_what_came_since(case: Nomination, book: Sequence[Entry], at: datetim
     since = {entry.tag for entry in book[len(so_far) :]}
     if not since:
         return case
+    revision, so_far = len(so_far), _without_undone(so_far)
     done = {entry.tag for entry in so_far}
     is_received = case.received_at is not None and case.received_at <= at
     late, published = case.lateness, case.publication
     if late and not done & tags_of(_A.WAIVE_LATENESS):
         late = replace(late, waived_by="", reason="")
     kept = next((one for one in reversed(so_far) if one.tag in _KEPT), None)
-    return leave_out(
+    then = leave_out(
         case,
         lambda field: field.past in {Past.IN_BOOK, Past.FORGOTTEN},
-        revision=len(so_far),
+        revision=revision,
         reason=next((one.reason for one in reversed(so_far) if _has_set_result(one)), ""),
         summary="" if since & _WRITTEN else case.summary,
         particulars=Particulars() if since & _WRITTEN else case.particulars,
@@ -68,10 +71,21 @@ def without_what_came_since(case: Nomination, book: Sequence[Entry], at: datetim
             _consultation(one, at) for one in case.consultations if one.asked_at <= at
         ),
         publication=_publication(published, done, at) if published and is_received else None,
-        complaint=_complaint(case.complaint, at),
-        recovery=case.recovery if done & tags_of(_A.CANCEL) else None,
+        recovery=case.recovery if case.stage in CANCELLED_STAGES else None,
         kept_until=date.fromisoformat(kept.facts["until"]) if kept else None,
     )
+    return then.with_complaints(_complaint(one, at) for one in case.complaints if one.at <= at)
+
+
+def _without_undone(book: Sequence[Entry]) -> list[Entry]:
+    """Leave out each undo, and the act before it, which it took back."""
+    standing: list[Entry] = []
+    for entry in book:
+        if entry.tag in _UNDO:
+            standing.pop()
+        else:
+            standing.append(entry)
+    return standing
 
 
 def _has_set_result(entry: Entry) -> bool:
@@ -118,8 +132,6 @@ def _objection(one: Objection, at: datetime) -> Objection:
     return one if is_answered else replace(one, answer="", answered_at=None)
 
 
-def _complaint(one: Complaint | None, at: datetime) -> Complaint | None:
-    if one is None or one.at > at:
-        return None
+def _complaint(one: Complaint, at: datetime) -> Complaint:
     is_answered = one.answered_at is not None and one.answered_at <= at
     return one if is_answered else replace(one, upheld=None, answer="", answered_at=None)

@@ -37,7 +37,6 @@ from suyton.domain.nomination.limits import (
 from suyton.domain.nomination.nomination import (
     PROCEDURE,
     STOPPED_BY_HOLD,
-    UNDER_WAY,
     Nomination,
     NominationAct,
     NominationStage,
@@ -605,8 +604,9 @@ class Complain(OnNomination):
         if case.open_complaint is not None:
             raise errors.Unknown(noun="answer", id=case.id)
         due_at, answerer = complaint_due(act.at, rulebook), answerer_of(case)
-        complaint = Complaint(self.reason, act.at, due_at, answerer=answerer)
-        return Change(replace(case, complaint=complaint), {"outcome": complaint.outcome.value})
+        made = Complaint(self.reason, act.at, due_at, answerer=answerer, about=case.stage.value)
+        after = case.with_complaints((*case.complaints, made))
+        return Change(after, {"outcome": made.outcome.value})
 
     def tells(self, case: Nomination) -> tuple[Role, str]:
         return answerer_of(case), "complaint_made"
@@ -619,7 +619,7 @@ class Complain(OnNomination):
 @dataclass(frozen=True)
 class AnswerComplaint(OnNomination):
     """Whoever made the decision answers a complaint about it. If it is right, the case goes on where
-    it went wrong."""
+    it went wrong, unless another result has replaced the one complained of."""
 
     upheld: bool
     reason: Reason
@@ -627,6 +627,8 @@ class AnswerComplaint(OnNomination):
     """Whether an upheld complaint leads anywhere; it did not in the histories of older cases."""
     votes_afresh: Annotated[bool, LookedUp] = True
     """Whether one about a bloc's vote leads back to the bloc; in older cases it led on from there."""
+    spares_later_result: Annotated[bool, LookedUp] = True
+    """Whether a result that came after the complaint stands; in older cases it was undone."""
     act = NominationAct.ANSWER_COMPLAINT
     told = (UNIT, "complaint_answered")
 
@@ -638,6 +640,8 @@ class AnswerComplaint(OnNomination):
     def leads_to(self, case: Nomination) -> NominationStage | None:
         if not (self.upheld and self.goes_on):
             return None
+        if self.spares_later_result and case.complaint and not case.has_result_of(case.complaint):
+            return None
         if case.stage is NominationStage.NOT_ACCLAIMED and not self.votes_afresh:
             return stage_after(case, NominationAct.REPORT)
         return stage_reopened(case)
@@ -647,10 +651,13 @@ class AnswerComplaint(OnNomination):
         if complaint is None:
             raise errors.Unknown(noun="complaint", id=case.id)
         said = replace(complaint, upheld=self.upheld, answer=self.reason, answered_at=act.at)
-        after = replace(case, complaint=said)
-        if case.stage in UNDER_WAY:
-            after = _reopen(replace(after, complaint=replace(said, is_settled=True)), act, rulebook)
-        return Change(after, {"outcome": said.outcome.value})
+        return Change(replace(case, complaint=said), {"outcome": said.outcome.value})
+
+    def step(self, case: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:
+        answered = super().step(case, act, rulebook)
+        if answered.state.stage is case.stage:
+            return answered
+        return Step(_reopen(answered.state, act, rulebook), answered.entry)
 
     @staticmethod
     def is_called_for(case: Nomination) -> bool:
@@ -676,7 +683,7 @@ def _reopen(case: Nomination, act: Act, rulebook: Rulebook) -> Nomination:
     cleared = HoldConclusion.NO_FAULT
     holds = tuple(replace(one, conclusion=cleared) if one.closed_at else one for one in case.holds)
     case = replace(
-        case,
+        case.settle_complaints(),
         holds=holds,
         recovery=None,
         decided_at=None,

@@ -54,6 +54,8 @@ class FactAct(StrEnum):
     STRIKE = "strike_fact"
     GRANT = "grant_honour"
     ANNUL = "annul_honour"
+    AMEND = "amend_honour"
+    RETRACT = "retract_honour"
 
 
 class YearStanding(StrEnum):
@@ -80,6 +82,8 @@ PROCEDURE: Procedure[FactAct, FactStanding] = Procedure(
         row(_A.STRIKE, {_S.DECLARED, _S.CONFIRMED}, _S.STRUCK, _STANDING, "standing:fact:struck", True),
         row(_A.GRANT, {_S.NEW}, _S.DECIDED, _PROCESS, "decision:honour:granted"),
         row(_A.ANNUL, {_S.DECIDED}, _S.ANNULLED, _PROCESS, "decision:honour:annulled"),
+        row(_A.AMEND, {_S.DECIDED, _S.ANNULLED}, None, _PROCESS, "decision:honour:amended"),
+        row(_A.RETRACT, {_S.DECIDED}, _S.STRUCK, _PROCESS, "decision:honour:retracted"),
     ),
 )
 YEARS: Procedure[YearAct, YearStanding] = Procedure(
@@ -219,6 +223,21 @@ def annul_honour(
     """Mark an honour on the record as cancelled by a later decision."""
     permission = _permit(subject, FactAct.ANNUL, fact.standing, act)
     after = replace(fact, standing=FactStanding.ANNULLED, content=replace(honour, cancelled=True))
+    return _step(subject, fact.standing, after, permission, act)
+
+
+def amend_honour(
+    subject: Subject, fact: RecordedFact, honour: Honour, act: Act
+) -> Step[RecordedFact]:
+    """Give an honour the corrected number and day of its decision."""
+    permission = _permit(subject, FactAct.AMEND, fact.standing, act)
+    return _step(subject, fact.standing, replace(fact, content=honour), permission, act)
+
+
+def retract_honour(subject: Subject, fact: RecordedFact, act: Act) -> Step[RecordedFact]:
+    """Strike an honour whose decision was entered by mistake. No decision has cancelled it."""
+    permission = _permit(subject, FactAct.RETRACT, fact.standing, act)
+    after = replace(fact, standing=FactStanding.STRUCK)
     return _step(subject, fact.standing, after, permission, act)
 
 

@@ -56,7 +56,7 @@ record_higher_refusal  | forwarded, awarded, not_granted | standing_officer reco
 record_recovery   | in_recovery                     | standing_officer        | award_cancelled   | reason
 recover_part      | in_recovery                     | standing_officer        | =                 | reason
 complain          | awarded, forwarded, not_acclaimed, refused, not_recommended, award_cancelled | unit_officer | = | reason
-answer_complaint  | awarded, forwarded, not_acclaimed, refused, not_recommended, award_cancelled, in_recovery | standing_officer council_secretary chairman | = | reason
+answer_complaint  | in_bloc, in_ballot, awaiting_fresh_ballot, acclaimed, awaiting_unit_decision, in_appraisal, awaiting_council, in_council, awaiting_decision, in_signing, returned, awarded, forwarded, not_acclaimed, refused, not_recommended, award_cancelled, withdrawn, not_granted, in_recovery | standing_officer council_secretary chairman | = | reason
 note_number       | awarded, forwarded, award_cancelled, in_recovery | process | = |
 undo_decision     | awarded, forwarded | process | in_signing | reason
 undo_correction   | awarded            | process | =          | reason
@@ -201,6 +201,8 @@ confirm_fact | declared            | standing_officer              | confirmed |
 strike_fact  | declared, confirmed | standing_officer              | struck    | reason
 grant_honour | new                 | process                       | decided   |
 annul_honour | decided             | process                       | annulled  |
+amend_honour | decided, annulled   | process                       | =         |
+retract_honour | decided           | process                       | struck    |
 """
 
 RECORD = """

@@ -11,12 +11,13 @@ from typing import TypeVar
 from suyton.domain.authority import PROCESS, Actor, Appointment, Role
 from suyton.domain.ballot.ballot import Ballot, Choice, Tally, count
 from suyton.domain.calendar import HANOI
+from suyton.domain.decision import citing, issue, prints
 from suyton.domain.decision import decision as drafting
-from suyton.domain.decision import issue, prints
 from suyton.domain.decision import outcomes as of_decision
 from suyton.domain.decision.annulment import check_annullable
 from suyton.domain.decision.decision import (
     SIGNED,
+    CorrectedDetails,
     Decision,
     DecisionKind,
     DecisionStage,
@@ -24,6 +25,7 @@ from suyton.domain.decision.decision import (
 )
 from suyton.domain.decision.requests import (
     AnnulEntry,
+    CorrectEntry,
     DeclineAnnulment,
     Draft,
     DrawnPaper,
@@ -61,7 +63,7 @@ from suyton.domain.nomination.incidents import (
 )
 from suyton.domain.nomination.nomination import Nomination, NominationStage
 from suyton.domain.nomination.nomination import awaited_tasks as case_tasks
-from suyton.domain.procedure import Act, CaseT
+from suyton.domain.procedure import Act, CaseT, Step
 from suyton.domain.request import Request
 from suyton.domain.round import ballot as round_ballot
 from suyton.domain.round import bloc_round
@@ -107,6 +109,8 @@ class ProvinceAtWork:
     decisions: dict[str, Decision] = field(default_factory=dict)
     taken: dict[tuple[str, str], str] = field(default_factory=dict)
     """The sitting or decision that has taken a case, by its noun and the case; see the register."""
+    steps: tuple[Step[Nomination], ...] = ()
+    """Every act on a case, with the state after it."""
     before: dict[str, Nomination] = field(default_factory=dict)
     """Each case as it was before the last act of a person on it."""
     printed: dict[str, prints.Print] = field(default_factory=dict)
@@ -136,7 +140,9 @@ class ProvinceAtWork:
 
     # --- what is kept of them, as the register does ----------------------------------------------
 
-    def _keep(self, after: Nomination) -> None:
+    def _keep(self, step: Step[Nomination]) -> None:
+        after = step.state
+        self.steps += (step,)
         before = self.cases[after.id].stage
         self.cases[after.id] = after
         for noun in LISTED:
@@ -183,7 +189,7 @@ class ProvinceAtWork:
         if isinstance(request, on_case.TakeBack):
             request = replace(request, before=self.before[case_id])
         left = self.cases[case_id]
-        self._keep(request.step(case, self.by(request), self.rules).state)
+        self._keep(request.step(case, self.by(request), self.rules))
         self.before[case_id] = left
         if isinstance(request, on_case.Withdraw):
             self._leave(case.sitting_id, case_id)
@@ -208,7 +214,7 @@ class ProvinceAtWork:
         for asked in self.cases[case_id].consultations:
             case = self.cases[case_id]
             if asked.answer is AgencyAnswer.PENDING and not case.is_closed:
-                self._keep(note_silence(case, asked.id, self.rules, self.act(PROCESS, "–")).state)
+                self._keep(note_silence(case, asked.id, self.rules, self.act(PROCESS, "–")))
 
     def has_waited(self) -> None:
         """All time-limits are over, whoever has answered or voted."""
@@ -226,7 +232,7 @@ class ProvinceAtWork:
         self.words = tuple(rest)
         act = self.act(PROCESS, body.reason)
         try:
-            self._keep(apply_body_act(self.cases[case_id], body, act, self.rules).state)
+            self._keep(apply_body_act(self.cases[case_id], body, act, self.rules))
         except DomainError:
             if body.act in PLACING:
                 noun, _, list_id = body.source.partition(":")
@@ -335,17 +341,35 @@ class ProvinceAtWork:
         """Draft a correction or a cancellation for everyone whom a decision names."""
         listed = [self.cases[one.nomination_id] for one in grant.standing]
         names = {one.id: f"Tên {self.acts}" for one in listed if kind is DecisionKind.CORRECT}
+        posts = {name: CorrectedDetails(post=f"Chức vụ {self.acts}") for name in names}
         new = replace(
             samples.decision(),
             id=f"d-{len(self.decisions)}",
             award_id=grant.award_id,
-            recipients=drafting.recipients_of_change(grant, listed, names),
+            recipients=drafting.recipients_of_change(grant, listed, names, posts),
             kind=kind,
             refers_to=grant.id,
             explanation="Theo kết luận",
             ground=CancellationGround.LATER_FINDING,
         )
-        self._decide(new, Draft(OFFICE, named=self._named_by(new)))
+        self._decide(self._as_rendered(new), Draft(OFFICE, named=self._named_by(new)))
+        self._check_change(self.decisions[new.id])
+
+    def changes_of(self, grant_id: str) -> list[Decision]:
+        return [one for one in self.decisions.values() if one.refers_to == grant_id]
+
+    def _as_rendered(self, draft: Decision) -> Decision:
+        grant = self.decisions.get(draft.refers_to)
+        return citing.follow_grant(draft, grant, self.changes_of(grant.id)) if grant else draft
+
+    def _check_change(self, change: Decision) -> None:
+        """Check a correction or cancellation as its workflow and the register do."""
+        if change.refers_to:
+            named, changes = self._named_by(change), self.changes_of(change.refers_to)
+            if change.stage is DecisionStage.IN_SIGNING:
+                check_named(change, named)
+            citing.check_changeable(change, changes, named.nominations)
+            citing.check_follows_grant(change, named.referred, changes)
 
     def _named_by(self, decision: Decision) -> NamedCases:
         listed = tuple(self.cases[one.nomination_id] for one in decision.standing)
@@ -364,7 +388,8 @@ class ProvinceAtWork:
 
     def sign(self, laid: Decision) -> None:
         self.hear_all()  # as the workflow waits until every name lies in the draft
-        laid, for_him = self.decisions[laid.id], samples.assignment(until=None)
+        laid, for_him = self._as_rendered(self.decisions[laid.id]), samples.assignment(until=None)
+        self._check_change(laid)
         drawn = DrawnPaper(
             issue.signing_capacity(laid, for_him, self.act(SIGNER)),
             laid.recipients,
@@ -374,9 +399,10 @@ class ProvinceAtWork:
         self._decide(laid, Sign(SIGNER, paper("decision"), for_him, is_looked_up=True))
 
     def issue(self, laid: Decision) -> None:
+        self._check_change(laid)
         if laid.stage is DecisionStage.SIGNED:
             laid = self._decide(laid, Number(CLERK))
-        laid = replace(laid, number="12/QĐ-UBND", numbered_paper=paper("decision"))
+        laid = replace(laid, number=f"{self.acts}/QĐ-UBND", numbered_paper=paper("decision"))
         self.tell(of_decision.when_issued(self._decide(laid, Issue(CLERK, paper("decision")))))
 
     def number(self, signed: Decision) -> None:
@@ -386,20 +412,29 @@ class ProvinceAtWork:
         self._decide(numbered, ReleaseNumber(CLERK, "Chữ ký không hợp lệ"))
 
     def print_draft(self, draft: Decision) -> None:
-        self.printed[draft.id] = prints.Print(1, prints.print_content(draft), self.now)
+        self.printed[draft.id] = prints.Print(
+            1, prints.print_content(self._as_rendered(draft)), self.now
+        )
 
     def enter_sheet(self, draft: Decision) -> None:
         """The clerk enters the last print as signed by hand."""
         self.hear_all()  # as the workflow waits until every name lies in the draft
-        draft, assignment = self.decisions[draft.id], samples.assignment(until=None)
-        if draft.refers_to:
-            check_named(draft, self._named_by(draft))
+        draft = self._as_rendered(self.decisions[draft.id])
+        assignment = samples.assignment(until=None)
+        self._check_change(draft)
         if draft.id not in self.printed:
             self.print_draft(draft)
         prints.check_unchanged(self.printed[draft.id], prints.print_content(draft))
         today, scan = self.now.astimezone(HANOI).date(), paper("paper_original")
         entry = IssueOnPaper(CLERK, self.acts, today, scan=scan, assignment=assignment)
         self.tell(of_decision.when_issued(self._decide(draft, entry)))
+
+    def correct_entry(self, issued: Decision) -> None:
+        """Give a paper entry another number."""
+        assignment = samples.assignment(until=None)
+        day, why = issued.dated_on, "Gõ nhầm"
+        entry = CorrectEntry(CLERK, self.acts, day, assignment=assignment, reason=why)
+        self.tell(of_decision.when_renumbered(self._decide(issued, entry)))
 
     def request_annulment(self, issued: Decision) -> None:
         self._check_annullable(issued)
@@ -416,8 +451,7 @@ class ProvinceAtWork:
         self.tell(of_decision.when_annulled(draft))
 
     def _check_annullable(self, issued: Decision) -> None:
-        grant_id = issued.refers_to or issued.id
-        changes = [one for one in self.decisions.values() if one.refers_to == grant_id]
+        changes = self.changes_of(issued.refers_to or issued.id)
         others = [one for one in changes if one.id != issued.id]
         check_annullable(issued, self._named_by(issued).nominations, others)
 
@@ -467,12 +501,30 @@ class ProvinceAtWork:
                 self.meet(self.sittings[name])
             case "sitting":
                 self.call_off(self.sittings[name])
-            case "decision" if task.act == "sign":
-                self.sign(self.decisions[name])
-            case "decision" if task.act == "annul_entry":
-                self.annul(self.decisions[name])
             case "decision":
-                self.issue(self.decisions[name])
+                self._on_decision(task, self.decisions[name])
+
+    def _on_decision(self, task: Task, decision: Decision) -> None:
+        if self._is_overtaken(decision):
+            if decision.stage is DecisionStage.NUMBERED:
+                self.release_number(decision)
+            self.send_back(self.decisions[decision.id])
+        elif task.act == "sign":
+            self.sign(decision)
+        elif task.act == "annul_entry":
+            self.annul(decision)
+        else:
+            self.issue(decision)
+
+    def _is_overtaken(self, change: Decision) -> bool:
+        """Whether the refusal of a correction or cancellation asks to send it back."""
+        if change.is_closed:
+            return False
+        try:
+            self._check_change(change if change.stage in SIGNED else self._as_rendered(change))
+        except DomainError:
+            return True
+        return False
 
     def _on_case(self, task: Task, name: str) -> None:
         case = self.cases[name]

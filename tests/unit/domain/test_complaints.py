@@ -15,7 +15,7 @@ from suyton.domain.nomination.nomination import (
     NominationStage,
     awaited_tasks,
 )
-from tests.unit.domain.cases import NOW, act, done, nomination, paper, rulebook, someone
+from tests.unit.domain.cases import DAY, NOW, act, done, nomination, paper, rulebook, someone
 
 S = NominationStage
 UNIT, OFFICE = someone(Role.UNIT_OFFICER), someone(Role.STANDING_OFFICER)
@@ -102,3 +102,23 @@ def test_a_dossier_refused_for_its_papers_may_come_again_and_no_other():
     assert of_nomination.Resubmit not in of_nomination.open_requests(other, UNIT, NOW)
     with pytest.raises(WrongStage):
         done(other, again)
+
+
+def test_an_upheld_complaint_about_an_award_leaves_its_later_cancellation():
+    made = done(ended(S.AWARDED), of_nomination.Complain(UNIT, "the name is wrong")).state
+    cancelled = replace(made, stage=S.CANCELLED, stage_since=NOW + DAY)
+    of_earlier_version = replace(cancelled, complaint=replace(made.complaint, about=""))
+    for case in (cancelled, of_earlier_version):
+        after = done(case, of_nomination.AnswerComplaint(CHAIRMAN, True, "it is")).state
+        assert (after.stage, awaited_tasks(after)) == (S.CANCELLED, ())
+
+
+def test_a_correction_stays_owed_through_another_complaint_and_an_annulled_entry():
+    case = ended(S.AWARDED)
+    for upheld in (True, False):
+        case = done(case, of_nomination.Complain(UNIT, "the name is wrong")).state
+        case = done(case, of_nomination.AnswerComplaint(CHAIRMAN, upheld, "seen")).state
+    for what, owed in ((NominationAct.CORRECT, []), (NominationAct.UNDO_CORRECTION, ["correct"])):
+        said = BodyAct(what, "decision:d-2", what, facts={"name": "", "number": "2"})
+        case = apply_body_act(case, said, act(PROCESS, "a slip"), rulebook()).state
+        assert [one.act for one in awaited_tasks(case)] == owed

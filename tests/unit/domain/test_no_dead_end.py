@@ -129,6 +129,8 @@ class ACaseOnItsWay(RuleBasedStateMachine):
             request = replace(request, agrees=data.draw(st.booleans()))
         elif isinstance(request, on_case.AnswerComplaint):
             request = replace(request, upheld=data.draw(st.booleans()))
+        elif isinstance(request, on_case.RecordHigherDecision):
+            request = replace(request, granted=data.draw(st.booleans()), remark="Theo văn bản")
         self.tries("on", case.id, request)
 
     @rule(what=st.sampled_from(["convene", "draft", "open_ballot", "report", "hear_all"]))

@@ -104,8 +104,7 @@ AFTER_THE_END: dict[str, set[tuple[str, str]]] = {
         ("undo_correction", "awarded"),
         *(("note_number", stage) for stage in ("awarded", "forwarded", "award_cancelled")),
         *(
-            (act, stage.value)
-            for act in ("complain", "answer_complaint")
+            ("complain", stage.value)
             for stage in CLOSED - {NominationStage.WITHDRAWN, NominationStage.NOT_GRANTED}
         ),
         *(
@@ -115,10 +114,11 @@ AFTER_THE_END: dict[str, set[tuple[str, str]]] = {
         ),
         *(
             (act, stage.value)
-            for act in ("keep_dossier", "destroy_dossier", "take_back")
+            for act in ("keep_dossier", "destroy_dossier", "take_back", "answer_complaint")
             for stage in CLOSED
         ),
     },
+    "fact": {("amend_honour", "annulled")},
 }
 """A withdrawn case may be proposed anew, and one refused for its papers sent again; a result may be
 complained of, corrected, cancelled; a bloc votes afresh after a complaint; a dossier is kept longer or

@@ -1,0 +1,90 @@
+"""What a correction or cancellation says of the grant that it changes.
+
+Number, day, names and prizes are derived from the grant each time the paper is rendered. A paper that
+no longer agrees with the grant is not signed, numbered or issued.
+"""
+
+import re
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+
+from suyton.domain import errors
+from suyton.domain.calendar import HANOI, day_in_words
+from suyton.domain.decision.changes import apply_changes
+from suyton.domain.decision.decision import AS_PRINTED, Decision, DecisionKind, Recipient
+from suyton.domain.decision.issue import day_of, name_recipients
+from suyton.domain.decision.namesakes import mark_namesakes
+from suyton.domain.nomination.nomination import Nomination
+
+_DAY_IN_WORDS = r" ngày \d+ tháng \d+ năm \d+"
+
+
+def cite_grant(change: Decision, grant: Decision) -> Decision:
+    """Return the change with the number and day that the grant has now, in its title too."""
+    day = day_of(grant)
+    cited = rf"(?<!\d){re.escape(change.refers_to_number or grant.number)}({_DAY_IN_WORDS})?"
+    title = re.sub(
+        cited,
+        lambda old: f"{grant.number} {day_in_words(day)}" if old[1] else grant.number,
+        change.title,
+    )
+    return replace(change, title=title, refers_to_number=grant.number, refers_to_day=day)
+
+
+def follow_grant(change: Decision, grant: Decision, changes: Iterable[Decision]) -> Decision:
+    """Return the change as it describes the grant now. ``changes`` are all that refer to the grant."""
+    current = apply_changes(grant, (one for one in changes if one.id != change.id)).standing
+    granted = {one.nomination_id: one for one in current}
+
+    def describe(one: Recipient) -> Recipient:
+        now = granted.get(one.nomination_id)
+        if now is None or one.struck:
+            return one
+        return replace(
+            one,
+            name=now.name,
+            unit_name=now.unit_name,
+            name_at_achievement=now.name_at_achievement,
+            particulars=now.particulars,
+            merit="" if one.corrected == AS_PRINTED else now.merit,
+            prize_vnd=now.prize_vnd if change.kind is DecisionKind.CANCEL else 0,
+        )
+
+    named = mark_namesakes(map(describe, change.recipients), grant.standing, current)
+    return name_recipients(cite_grant(change, grant), named)
+
+
+def check_follows_grant(change: Decision, grant: Decision, changes: Iterable[Decision]) -> None:
+    """Raise GrantChanged unless the change's paper describes the grant as it is now."""
+    now = follow_grant(change, grant, changes)
+    if change.refers_to_day is None:  # rendered by an earlier version, which kept only the number
+        is_current = change.refers_to_number == grant.number
+    else:
+        is_current = _read_citation(change) == _read_citation(now)
+    if not is_current:
+        raise errors.GrantChanged(number=grant.number)
+
+
+def _read_citation(change: Decision) -> tuple[object, ...]:
+    return change.refers_to_number, change.refers_to_day, change.standing
+
+
+def check_changeable(
+    change: Decision, changes: Iterable[Decision], nominations: Sequence[Nomination]
+) -> None:
+    """Check that the grant's awards can still be changed. ``changes`` are all that refer to it.
+
+    Raises:
+        AlreadyCancelled: another decision that has its number cancels one. It stays cancelled also
+            if a later decision has granted the award again.
+        DossierDestroyed: a nomination can record no more acts.
+    """
+    named = {one.nomination_id for one in change.standing}
+    for other in changes:
+        if other.id != change.id and other.kind is DecisionKind.CANCEL and other.stage.has_number:
+            for one in other.standing:
+                if one.nomination_id in named:
+                    raise errors.AlreadyCancelled(nomination=one.nomination_id)
+    for case in nominations:
+        if case.destroyed_at is not None:
+            raise errors.DossierDestroyed(on=f"{case.destroyed_at.astimezone(HANOI):%d/%m/%Y}")

@@ -1,0 +1,52 @@
+"""Corrections and cancellations, compared with their grant in the transaction that records them."""
+
+from collections.abc import Sequence
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from suyton.domain.decision import citing
+from suyton.domain.decision.decision import SIGNED, Decision, DecisionStage
+from suyton.domain.errors import DocumentNotPrepared, GrantChanged
+from suyton.persistence.tables.cases import DecisionRow, NominationRow
+
+
+def list_changes(session: Session, *grant_ids: str) -> Sequence[Decision]:
+    """List the corrections and cancellations of these grants, drafts too."""
+    query = select(DecisionRow.state).where(DecisionRow.refers_to.in_(grant_ids))
+    return session.scalars(query.order_by(DecisionRow.drafted_at)).all()
+
+
+def follow_grant(session: Session, change: Decision) -> Decision:
+    """Return a correction or cancellation as it describes its grant now."""
+    grant = session.scalar(select(DecisionRow.state).filter_by(id=change.refers_to))
+    return citing.follow_grant(change, grant, list_changes(session, grant.id)) if grant else change
+
+
+def check_change(session: Session, change: Decision, before: DecisionStage | None) -> None:
+    """Check a correction or cancellation when it is drafted, signed, numbered or issued.
+
+    Raises:
+        AlreadyCancelled, DossierDestroyed: see :func:`citing.check_changeable`.
+        DocumentNotPrepared, GrantChanged: the grant has changed since the paper was rendered.
+    """
+    is_released = before is DecisionStage.NUMBERED and change.stage is DecisionStage.SIGNED
+    advances = change.stage in SIGNED and change.stage is not before and not is_released
+    if not change.refers_to or not (advances or before is None):
+        return
+    # Locked first, so that two changes of one award, or a corrected entry, come one after another.
+    of_grant = select(DecisionRow.state).filter_by(id=change.refers_to)
+    grant = session.scalar(of_grant.with_for_update())
+    named = NominationRow.id.in_([one.nomination_id for one in change.standing])
+    cases = select(NominationRow.state).where(named).order_by(NominationRow.id)
+    nominations = session.scalars(cases.with_for_update(key_share=True)).all()
+    changes = list_changes(session, change.refers_to)
+    citing.check_changeable(change, changes, nominations)
+    if grant is None or not advances:
+        return
+    try:
+        citing.check_follows_grant(change, grant, changes)
+    except GrantChanged as changed:
+        if before is DecisionStage.IN_SIGNING:
+            raise DocumentNotPrepared(title=change.title) from changed
+        raise
