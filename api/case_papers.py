@@ -22,6 +22,8 @@ from api.sight import (
     find_round,
     find_sitting,
     may_read,
+    note_discipline_read,
+    read_nominee_record,
     seen_nomination,
 )
 from suyton.documents.drafts.docx_drafts import DocxDrafts
@@ -74,6 +76,7 @@ from suyton.papers.vote_count import vote_count_of_round, vote_count_of_sitting
 from suyton.persistence.accounts import Accounts
 from suyton.persistence.lists import Sight
 from suyton.persistence.paper_entries import PaperEntries
+from suyton.persistence.personal import Personal
 from suyton.persistence.register_queries import RegisterQueries
 from suyton.ports import DecisionPapers, DocumentStore, Rulebooks, SubjectRecords
 from suyton.wording import Language, Wording
@@ -109,6 +112,15 @@ _FOREIGN = re.compile(r"[^A-Za-z0-9.-]+")
 
 
 @dataclass(frozen=True)
+class Reader:
+    """Who asks, when, and what they may read."""
+
+    actor: Actor
+    at: datetime
+    sight: Sight
+
+
+@dataclass(frozen=True)
 class PaperSources:
     """Built once in ``create_app``; papers take what they need from here."""
 
@@ -130,6 +142,8 @@ class PaperSources:
     """Where people outside verify papers."""
     prints: PaperEntries | None = None
     """Where prints for signing by hand get their version."""
+    readers: Personal | None = None
+    """Where it is noted who read of a disciplinary measure."""
 
     def record_print(self, draft: Decision) -> int:
         """Return the version for a print of this draft; 0 for a draft as of a past day."""
@@ -340,20 +354,24 @@ def sitting_paper(
 
 
 def nomination_paper(
-    sources: PaperSources, nomination_id: str, wanted: NominationPaper, sight: Sight
+    sources: PaperSources, nomination_id: str, wanted: NominationPaper, reader: Reader
 ) -> Response:
     """A paper of a nomination, as its unit could have written it when it proposed."""
-    nomination = seen_nomination(sources.records, sight, nomination_id)
-    check_paper_exists(wanted, nomination_papers(sight, nomination))
-    said, at = _say_for_unit(sources, nomination, wanted), proposed_at(nomination)
+    nomination = seen_nomination(sources.records, reader.sight, nomination_id)
+    check_paper_exists(wanted, nomination_papers(reader.sight, nomination))
+    said, at = _say_for_unit(sources, nomination, wanted, reader), proposed_at(nomination)
     return sources.drawn(DocumentKind(wanted.value), said, at, nomination_id)
 
 
 def paper_before_sending(
-    sources: PaperSources, nomination: Nomination, wanted: NominationPaper, ending: Ending
+    sources: PaperSources,
+    nomination: Nomination,
+    wanted: NominationPaper,
+    ending: Ending,
+    reader: Reader,
 ) -> Response:
     """A paper of a nomination that is not sent yet, to be signed and handed in with it."""
-    kind, said = DocumentKind(wanted.value), _say_for_unit(sources, nomination, wanted)
+    kind, said = DocumentKind(wanted.value), _say_for_unit(sources, nomination, wanted, reader)
     if ending is Ending.DOCX:
         return sources.drafted(kind, said, nomination.province_id, nomination.id)
     drawn = sources.drawn(kind, said, nomination.stage_since, nomination.id)
@@ -363,10 +381,10 @@ def paper_before_sending(
 
 
 def _say_for_unit(
-    sources: PaperSources, nomination: Nomination, wanted: NominationPaper
+    sources: PaperSources, nomination: Nomination, wanted: NominationPaper, reader: Reader
 ) -> Content:
     if wanted is NominationPaper.ACHIEVEMENT_REPORT:
-        return _report_of(sources, nomination)
+        return _report_of(sources, nomination, reader)
     unit = _unit_of(sources, nomination)
     award = sources.rulebooks.of(nomination).award(nomination.award_id)
     office = sources.office(nomination, proposed_at(nomination))
@@ -379,11 +397,15 @@ def check_paper_exists(wanted: StrEnum, there: tuple[StrEnum, ...]) -> None:
         raise NotDrawn(paper=wanted.value)
 
 
-def _report_of(sources: PaperSources, nomination: Nomination) -> Content:
+def _report_of(sources: PaperSources, nomination: Nomination, reader: Reader) -> Content:
     at = proposed_at(nomination)
     # A unit that is to mend its report needs what has come on record since.
     until = None if nomination.stage is NominationStage.RETURNED else at
-    record = sources.subject_records.record(nomination.honoured_id, until)
+    record = read_nominee_record(sources.subject_records, nomination, reader.sight, until)
+    if record.disciplines and sources.readers:
+        note_discipline_read(
+            sources.readers, record.subject_id, record.unit_id, reader.actor, reader.at
+        )
     granted = sources.records.nominations_by_id(one.nomination_id for one in record.honours)
     return achievement_report(
         nomination,
@@ -453,13 +475,13 @@ class BasisShown:
 def nomination_draft(
     sources: PaperSources,
     nomination_id: str,
-    sight: Sight,
+    reader: Reader,
     wanted: NominationPaper = NominationPaper.SUBMISSION_LETTER,
 ) -> Response:
     """The letter or the report of a nomination; raises Unknown, NotDrawn, TemplateFailed."""
-    nomination = seen_nomination(sources.records, sight, nomination_id)
-    check_paper_exists(wanted, nomination_papers(sight, nomination))
-    said = _say_for_unit(sources, nomination, wanted)
+    nomination = seen_nomination(sources.records, reader.sight, nomination_id)
+    check_paper_exists(wanted, nomination_papers(reader.sight, nomination))
+    said = _say_for_unit(sources, nomination, wanted, reader)
     province_id = sources.office(nomination, proposed_at(nomination)).province_id
     return sources.drafted(DocumentKind(wanted.value), said, province_id, nomination_id)
 
@@ -543,15 +565,6 @@ class NoticePaper(StrEnum):
 
     NOTICE_OF_AWARD = DocumentKind.NOTICE_OF_AWARD.value
     NOTICE_OF_NON_AWARD = DocumentKind.NOTICE_OF_NON_AWARD.value
-
-
-@dataclass(frozen=True)
-class Reader:
-    """Who asks, when, and what they may read."""
-
-    actor: Actor
-    at: datetime
-    sight: Sight
 
 
 OF_DRAFTS = (DecisionPaper.DRAFT, DecisionPaper.PRINTED_DRAFT)

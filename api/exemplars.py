@@ -9,8 +9,9 @@ from starlette.responses import Response
 from api.files import stream_file
 from api.parts import Parts
 from api.sight import check_sight, may_read
+from suyton.documents.uploads.kinds import kind_of
 from suyton.domain.calendar import HANOI
-from suyton.domain.documents import DocumentReference, name_to_give
+from suyton.domain.documents import MEDIA_TYPES, DocumentReference, name_to_give
 from suyton.domain.exemplar.exemplar import Exemplar, ExemplarCounts, ExemplarStage, count_year
 from suyton.domain.exemplar.showing import ShownExemplar, show_exemplar
 from suyton.persistence.lists import Sight
@@ -57,7 +58,10 @@ def send_method_file(parts: Parts, model: Exemplar, sha256: str) -> Response:
     """A file that the model shows now, a picture as we draw it; raises Unknown."""
     found = next((one for one in model.method.papers if one.sha256 == sha256), None)
     paper = require_found(found, "document", sha256[:64])
-    if paper in model.method.pictures:
+    with parts.store.open(sha256) as content:
+        # The media type in a reference is the sender's word.
+        is_picture = MEDIA_TYPES.get(kind_of(content), "").startswith("image/")
+    if is_picture or paper in model.method.pictures:
         return Response(parts.leafing.photo(sha256), media_type="image/jpeg")
     return stream_file(parts.store.open(sha256), name_to_give(paper.name or sha256))
 

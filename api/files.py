@@ -9,8 +9,10 @@ import asyncio
 import tempfile
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, is_dataclass, replace
+from dataclasses import fields as dataclass_fields
 from datetime import UTC, datetime, timedelta
+from functools import partial
 from hashlib import sha256
 from pathlib import Path
 from typing import IO, Any, BinaryIO
@@ -21,7 +23,14 @@ from starlette.datastructures import FormData, UploadFile
 from starlette.responses import Response, StreamingResponse
 
 from api.errors import ApiFault
-from api.sight import check_sight, find_decision, may_read_case, may_read_decision, sight_of
+from api.sight import (
+    check_sight,
+    find_decision,
+    may_read_case,
+    may_read_decision,
+    seen_nomination,
+    sight_of,
+)
 from suyton.documents.confined import AT_ONCE
 from suyton.documents.signing.apart import ConfinedExaminer
 from suyton.documents.uploads.kinds import kind_of
@@ -49,7 +58,8 @@ from suyton.domain.round.scores import table_of
 from suyton.persistence.database import Database
 from suyton.persistence.documents import HandedIn
 from suyton.persistence.lists import Sight
-from suyton.persistence.register_queries import RegisterQueries
+from suyton.persistence.register_queries import HistoryFilter, RegisterQueries
+from suyton.persistence.transactions import read_all
 from suyton.ports import DocumentStore
 from suyton.spreadsheets.sheet_writing import SheetToFill, write
 from suyton.transparency.proofs import LoggedEntry, Proof
@@ -132,7 +142,7 @@ def _chunks(content: BinaryIO) -> Iterator[bytes]:
 
 
 class FileSight:
-    """Who may fetch a file: whoever handed it in, and whoever may read something that names it.
+    """Who may fetch a file: whoever handed it in, and whoever is shown a field or entry that names it.
 
     A file is asked for by its SHA-256, which cannot be guessed but can be passed on, so that having
     it is no leave to read.
@@ -153,19 +163,26 @@ class FileSight:
         chains = handed_in.chains_naming(sha256)
         if sight.everything and (chains or actor.scopes(Role.AUDITOR, at)):
             return True
-        if any(self._proves_own_uptake(sight, chain, sha256) for chain in chains):
-            return True
-        return any(may_read_case(self._database, sight, chain) for chain in chains) or any(
-            may_read_decision(sight, decision)
+        return any(self._is_shown_in(chain, sight, sha256) for chain in chains) or any(
+            sight.has_all_of(decision.province_id)
+            or (may_read_decision(sight, decision) and _names_file(decision, sha256))
             for _, decision in self._records.decisions_of_file(sha256)
         )
 
-    def _proves_own_uptake(self, sight: Sight, chain: str, sha256: str) -> bool:
-        """Of another unit's model a unit reads what it has handed in there itself."""
+    def _is_shown_in(self, chain: str, sight: Sight, sha256: str) -> bool:
+        """Tell whether the file is named by a part of the case that this reader is shown."""
         noun, _, subject = chain.partition(":")
-        uptakes = self._records.exemplar(subject).uptakes if noun == "exemplar" else {}
-        own = (one.proof for unit_id, one in uptakes.items() if unit_id in sight.unit_ids)
-        return any(proof and proof.sha256 == sha256 for proof in own)
+        if noun == "exemplar":
+            wanted = HistoryFilter(chain=chain, visible_to=sight)
+            return _names_file(tuple(read_all(partial(self._records.history, wanted))), sha256)
+        if not may_read_case(self._database, sight, chain):
+            return False
+        if noun == "nomination":
+            case = seen_nomination(self._records, sight, subject)
+            return _names_file(case, sha256) or _names_file(
+                self._records.chain(chain, sight), sha256
+            )
+        return noun != "decision" or _names_file(self._records.chain(chain, sight), sha256)
 
     def opened(self, actor: Actor, sha256: str, at: datetime) -> BinaryIO:
         """The file's bytes.
@@ -200,6 +217,15 @@ class FileSight:
             pdf, now = scan.document, datetime.now(UTC)
             self._database.handed_in.note(pdf, actor.account_id, pdf.name, now)
         return scan
+
+
+def _names_file(shown: object, sha256: str) -> bool:
+    """Tell whether a state or an audit entry refers to the file, in whichever field."""
+    if isinstance(shown, DocumentReference):
+        return shown.sha256 == sha256
+    if is_dataclass(shown):
+        shown = [getattr(shown, one.name) for one in dataclass_fields(shown)]
+    return isinstance(shown, tuple | list) and any(_names_file(one, sha256) for one in shown)
 
 
 def decision_file(

@@ -1,14 +1,16 @@
 """Units, or the people of one, with the awards of each year: for programs and the pages alike."""
 
-from datetime import datetime
+from collections.abc import Collection
+from datetime import date, datetime
 
 from api.sight import looked_through
 from suyton.domain.alphabet import place_in_alphabet
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
-from suyton.domain.record.honoured import YearsHonoured, list_honoured
+from suyton.domain.record.honoured import YearsHonoured, follow_mergers, list_honoured
 from suyton.domain.record.record import SubjectRecord
 from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.units.organisation import UnitHistories
 from suyton.persistence.database import Database
 from suyton.persistence.lists import Sight
 
@@ -21,7 +23,7 @@ def find_honoured(
     units, today = database.records.unit_histories(), at.astimezone(HANOI).date()
     looked_at, with_people = looked_through(sight, actor, units, unit_id, at)
     names = {one: units.of(one).name_on(today) for one in looked_at}
-    records = database.subject_records.records(looked_at, with_people=with_people)
+    records = _read_records(database, looked_at, with_people=with_people)
     known = {one.subject_id for one in records}
     unheard = (
         SubjectRecord(one, SubjectKind.COLLECTIVE, name, one)
@@ -29,7 +31,36 @@ def find_honoured(
         if one not in known
     )
     every = sorted(
-        (*records, *unheard),
+        follow_mergers((*records, *unheard), units, today),
         key=lambda one: place_in_alphabet(names.get(one.subject_id, one.name)),
     )
     return list_honoured(every, award_id)
+
+
+def find_prospect_records(
+    database: Database,
+    units: UnitHistories,
+    unit_ids: Collection[str],
+    day: date,
+    *,
+    with_people: bool,
+) -> tuple[SubjectRecord, ...]:
+    """Read the records of these units that can still be nominated: none of a unit that has ended,
+    but those of its people if a successor carries on."""
+    return tuple(
+        one
+        for one in _read_records(database, unit_ids, with_people=with_people)
+        if (successor := units.successor_on(one.unit_id, day))
+        if one.subject_id != one.unit_id or successor == one.unit_id
+    )
+
+
+def _read_records(
+    database: Database, unit_ids: Collection[str], *, with_people: bool
+) -> tuple[SubjectRecord, ...]:
+    """Read the records, and only the newer one of a person who moved between these units."""
+    stored = database.subject_records
+    subjects = (one for unit in unit_ids if with_people for one in stored.subjects_of(unit))
+    moved = {one.earlier_id for one in subjects}
+    records = stored.records(unit_ids, with_people=with_people)
+    return tuple(one for one in records if one.subject_id not in moved)

@@ -119,6 +119,7 @@ class Parts:
             database.accounts,
             settings.public_url,
             database.paper_entries,
+            database.personal,
         )
         subscribed = SubscriptionStarter(database.subscriptions, client)
         nudges = relay.nudge, subscribed.nudge

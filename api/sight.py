@@ -18,7 +18,7 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.decision.certificates import BoundCertificate, seal_of
 from suyton.domain.decision.decision import Decision, DecisionStage
 from suyton.domain.decision.signing import SigningBatch
-from suyton.domain.errors import DomainError, Unknown, Unsettled
+from suyton.domain.errors import DomainError, SubjectElsewhere, Unknown, Unsettled
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.outline import as_told, matter_as_told, outline_of
 from suyton.domain.person import Person
@@ -32,6 +32,7 @@ from suyton.domain.subscription import Subscription
 from suyton.domain.units.organisation import Province, UnitHistories
 from suyton.persistence.database import Database
 from suyton.persistence.lists import Sight
+from suyton.persistence.personal import Personal
 from suyton.persistence.register_queries import (
     BallotView,
     HistoryFilter,
@@ -216,8 +217,8 @@ def find_sitting(records: RegisterQueries, sight: Sight, sitting_id: str) -> Sit
 
 
 def find_decision(records: RegisterQueries, sight: Sight, decision_id: str) -> Decision:
-    """The decision, for whoever may read it."""
-    found = records.decision(decision_id)
+    """Find a decision as this reader may know it; raises Unknown."""
+    found = records.decision(decision_id, sight)
     check_sight(may_read_decision(sight, found), "decision", decision_id)
     return found
 
@@ -311,23 +312,31 @@ def looked_through(
     sight: Sight, actor: Actor, units: UnitHistories, unit_id: str, at: datetime
 ) -> tuple[list[str], bool]:
     """Choose whose records are looked through for prospects, and whether with their people: of the
-    unit that is named, or one's own, all of them; else every unit in sight by itself."""
-    named, day = [unit_id] if unit_id else actor.scopes(Role.UNIT_OFFICER, at), at.astimezone(HANOI)
+    unit that is named, or one's own, all of them; else every unit in sight by itself. Units that
+    have ended are among them, and a unit brings those merged into it."""
+    named = [unit_id] if unit_id else actor.scopes(Role.UNIT_OFFICER, at)
+    day = at.astimezone(HANOI).date()
     found = [
         one
-        for one in named or units.by_id
-        if may_read(sight, one) and one in units.by_id and units.of(one).is_active_on(day.date())
+        for one in units.by_id
+        if may_read(sight, one)
+        and (not named or one in named or units.successor_on(one, day) in named)
     ]
     return found, bool(named)
 
 
 def note_reader(database: Database, file: SubjectFile, actor: Actor, at: datetime) -> None:
     """Note who reads of a disciplinary measure, but for the unit's own people."""
-    subject = file.subject
-    measured = any(one.kind is FactKind.DISCIPLINE for one in file.facts)
-    if measured and not actor.holds(Role.UNIT_OFFICER, subject.unit_id, at):
-        day = at.astimezone(HANOI).date()
-        database.personal.note_reader(subject.id, actor.account_id, day)
+    if any(one.kind is FactKind.DISCIPLINE for one in file.facts):
+        note_discipline_read(database.personal, file.subject.id, file.subject.unit_id, actor, at)
+
+
+def note_discipline_read(
+    readers: Personal, subject_id: str, unit_id: str, actor: Actor, at: datetime
+) -> None:
+    """Note that somebody outside the subject's unit read of a disciplinary measure."""
+    if not actor.holds(Role.UNIT_OFFICER, unit_id, at):
+        readers.note_reader(subject_id, actor.account_id, at.astimezone(HANOI).date())
 
 
 def check_sight(allowed: bool, noun: str, subject: str) -> None:
@@ -361,6 +370,26 @@ def stored_record(records: SubjectRecords, subject_id: str, sight: Sight) -> Sub
     """Read what counts on a subject's record, for its unit and the centre alone. Raises Unknown."""
     check_sight(may_read(sight, records.subject(subject_id).unit_id), "subject", subject_id)
     return record_as_told(records.record(subject_id), sight)
+
+
+def read_nominee_record(
+    records: SubjectRecords, nomination: Nomination, sight: Sight, until: datetime | None
+) -> SubjectRecord:
+    """Read the record of whom a nomination names; an empty one before their first nomination.
+
+    Raises:
+        Unknown: the reader may not read the records of the nominating unit.
+        SubjectElsewhere: the nominee is on record with another unit.
+    """
+    subject_id, unit_id = nomination.honoured_id, nomination.unit_id
+    check_sight(may_read(sight, unit_id), "subject", subject_id)
+    try:
+        record = records.record(subject_id, until)
+    except Unknown:
+        return SubjectRecord(subject_id, nomination.subject_kind, nomination.honoured_name, unit_id)
+    if record.unit_id != unit_id:
+        raise SubjectElsewhere(subject=subject_id)
+    return record_as_told(record, sight)
 
 
 def record_as_told(record: SubjectRecord, sight: Sight) -> SubjectRecord:

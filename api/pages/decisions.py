@@ -60,7 +60,7 @@ from api.pages.signing_options import SigningOptions, find_signing_options
 from api.pages.words import Options
 from api.question import says
 from api.routing import page_router
-from api.sight import may_read, may_read_decision
+from api.sight import may_read
 from suyton.documents.uploads.leafing import PICTURED
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
@@ -339,7 +339,7 @@ def looked_at(desk: Desk, decision: Decision) -> dict[str, Any]:
 
 def _wage_changed(desk: Desk, decision: Decision) -> tuple[int, int] | None:
     """The base wages by which a draft's money was reckoned last, and is now, where they differ."""
-    before, now = desk.records.decision(decision.id).wage_vnd, decision.wage_vnd
+    before, now = desk.find_decision(decision.id).wage_vnd, decision.wage_vnd
     return (before, now) if before and before != now and not desk.on else None
 
 
@@ -472,8 +472,8 @@ def _decision(desk: Desk, decision_id: str, part: str = "text") -> Response:
     (decision,) = with_expected_prizes(desk.parts.papers, (decision,), desk.moment)
     signing = find_signing_options(desk, decision)
     acts, may_change = _acts(desk, decision, signing), _may_change(desk, decision)
-    entries = records.chain(decision.chain)
-    changes = [one for one in records.changes_of(decision.id) if may_read_decision(desk.sight, one)]
+    entries = records.chain(decision.chain, desk.sight)
+    changes = records.changes_of(decision.id, desk.sight)
     return desk.page(
         f"decision/{part}.html",
         decision=decision,

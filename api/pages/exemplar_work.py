@@ -23,6 +23,7 @@ from api.pages.sent_forms import answers_form
 from api.routing import page_router
 from api.sight import check_sight, may_read, seen_nomination
 from suyton.domain.authority import Role
+from suyton.domain.errors import ConsentWithdrawn
 from suyton.domain.exemplar import requests as of_exemplar
 from suyton.domain.exemplar.exemplar import (
     PROCEDURE,
@@ -114,14 +115,19 @@ def _offer_to_makers(desk: Desk, model: Exemplar, acts: tuple[ExemplarAct, ...])
     told = (unit_id for unit_id, one in model.uptakes.items() if one.reached is not None)
     consenting = [(one.name, one.name) for one in model.people if one.consents]
     lacking = [(name, name) for name in model.without_consent]
+    withdrawn = [(name, name) for name in model.withdrawn if model.is_public]
+    warning = ConsentWithdrawn(names="; ".join(model.withdrawn))
     offers: Offers = {
         of_exemplar.PublishExemplar: Offer(
-            defaults={"revision": model.revision}, hidden=["revision"]
+            defaults={"revision": model.revision},
+            hidden=["revision"] if model.withdrawn else ["revision", "remark"],
+            required={"remark": bool(model.withdrawn)},
+            lead=[desk.refused(warning)] if model.withdrawn else (),
         ),
         of_exemplar.RecordConsent: Offer(
             {"person": lacking}, papers=[FileField("consent", needed=True)]
         ),
-        of_exemplar.WithdrawConsent: Offer({"person": consenting}),
+        of_exemplar.WithdrawConsent: Offer({"person": [*consenting, *withdrawn]}),
         of_exemplar.ConfirmUptake: Offer({"unit_id": desk.names.to_choose(told)}),
         of_exemplar.ForgetExemplar: Offer(is_grave=True),
     }

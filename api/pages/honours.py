@@ -22,10 +22,12 @@ def list_honours(desk: SignedIn, award_id: str = "", since: int = 0, unit_id: st
     years = range(desk.year - YEARS_SHOWN + 1, desk.year + 1)
     since = since or years.start
     found = _find(desk, award_id, unit_id)
+    waiting = {one.subject.subject_id for one in found if one.last < since}
+    lacking = set(filter(desk.names.is_active, waiting))
     return desk.page(
         "record/honours.html",
-        lacking=[one for one in found if one.last < since],
-        others=[one for one in found if one.last >= since],
+        lacking=[one for one in found if one.subject.subject_id in lacking],
+        others=[one for one in found if one.subject.subject_id not in lacking],
         years=years,
         since=since,
         award_id=award_id,

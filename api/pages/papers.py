@@ -71,7 +71,8 @@ def download_unit_draft(
     nomination_id: str, paper: case_papers.NominationPaper, desk: SignedIn
 ) -> Response:
     """The letter or the report to be edited by hand."""
-    return case_papers.nomination_draft(desk.parts.papers, nomination_id, desk.sight, paper)
+    reader = Reader(desk.actor, desk.now, desk.sight)
+    return case_papers.nomination_draft(desk.parts.papers, nomination_id, reader, paper)
 
 
 @router.get("/decisions/{decision_id}/papers/drafts/decision")
@@ -99,8 +100,9 @@ def nomination_paper(
     nomination_id: str, kind: NominationPaper, desk: SignedIn, page: int = 0
 ) -> Response:
     """Letter and report of a nomination."""
+    reader = Reader(desk.actor, desk.now, desk.sight)
     return _show_page(
-        case_papers.nomination_paper(desk.parts.papers, nomination_id, kind, desk.sight), page
+        case_papers.nomination_paper(desk.parts.papers, nomination_id, kind, reader), page
     )
 
 

@@ -14,7 +14,7 @@ from starlette.responses import RedirectResponse, Response
 from api.acts.openings import draft_nomination, judging
 from api.acts.signs import check_signs
 from api.acts.unsaid import whom
-from api.case_papers import Ending, NominationPaper, paper_before_sending
+from api.case_papers import Ending, NominationPaper, Reader, paper_before_sending
 from api.explaining import EligibilityShown, eligibility_shown, judged_now
 from api.limits import takes_files
 from api.pages.desk import Desk, SignedIn
@@ -357,7 +357,8 @@ def download_paper_to_sign(
         papers = begun.papers if begun else ()
         desk.refusal = Refusal(desk.refused(lacking), typed, 422, papers=papers)
         return _form(desk, round_, wanted)
-    return paper_before_sending(desk.parts.papers, case, paper, ending)
+    reader = Reader(desk.actor, desk.now, desk.sight)
+    return paper_before_sending(desk.parts.papers, case, paper, ending, reader)
 
 
 def papers_to_sign(round_: BlocRound | None, wanted: Candidature) -> Mapping[str, Drafts]:

@@ -6,6 +6,7 @@ from urllib.parse import urlencode
 
 from starlette.responses import Response
 
+from api.honours import find_prospect_records
 from api.pages.desk import Desk, SignedIn
 from api.pages.proposals import OpenAwards, openings
 from api.pages.words import in_alphabet
@@ -44,7 +45,9 @@ def list_prospects(
     units, with_people = looked_through(
         desk.sight, desk.actor, desk.names.histories, unit_id, desk.now
     )
-    records = desk.parts.database.subject_records.records(units, with_people=with_people)
+    records = find_prospect_records(
+        desk.parts.database, desk.names.histories, units, desk.today, with_people=with_people
+    )
     found = [*_due(desk, year, records)]
     return desk.page(
         "record/prospects.html",
@@ -53,7 +56,9 @@ def list_prospects(
         years=(*desk.years, desk.years[-1] + 1),
         year=year,
         unit_id=unit_id,
-        units=() if with_people else in_alphabet(desk.names.to_choose(units)),
+        units=()
+        if with_people
+        else in_alphabet(desk.names.to_choose(filter(desk.names.is_active, units))),
     )
 
 

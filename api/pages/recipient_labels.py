@@ -9,7 +9,7 @@ from suyton.domain.decision.namesakes import find_namesake_places
 def label_recipients(desk: Desk, decision: Decision) -> dict[str, str]:
     """Label each recipient, by nomination: name, post and unit as corrected so far, and for a
     namesake the place in the list."""
-    current = apply_changes(decision, desk.records.changes_of(decision.id)).standing
+    current = apply_changes(decision, desk.records.changes_of(decision.id, desk.sight)).standing
     places = find_namesake_places(decision.standing, current)
     labels = {}
     for one in (*decision.standing, *current):

@@ -206,7 +206,7 @@ def _note_read(desk: Desk, form: Form, decision_id: str) -> None:
     decision says something else by now. What no longer waits for them needs no reading."""
     if not _waits(desk, decision_id):
         return
-    found = desk.records.decision(decision_id)
+    found = desk.find_decision(decision_id)
     (decision,) = with_expected_prizes(desk.parts.papers, [found], desk.now)
     if form.needed("words") != sum_of_words(decision):
         raise FormFault("changed_since_read", names=desk.decision_name(decision))

@@ -10,12 +10,14 @@ from starlette.responses import PlainTextResponse
 from starlette.routing import Match
 from starlette.types import Scope
 
+from api.errors import ApiFault
 from api.identity import Key, SignedIn
 from api.limits import takes_files
 from api.parts import TheParts
 from api.routes.nominations import propose
 from api.routes.people import issue_token
 from api.routing import QuickRoute, json_router
+from api.schemas.fields import check_file_label
 from api.schemas.people import ProgramSignIn
 from api.schemas.request_bodies import Proposal
 from suyton.domain.audit import Receipt
@@ -69,10 +71,14 @@ async def propose_with_papers(
     """Each file is the kind of paper that its field is called."""
     async with request.form(max_files=MOST_FILES) as sent:
         wanted = read_form(Proposal, sent)
+        files = [(kind, one) for kind, one in sent.multi_items() if isinstance(one, UploadFile)]
+        try:
+            for kind, _ in files:
+                check_file_label(kind)
+        except ValueError as fault:
+            raise ApiFault("request_invalid", **{"body.dossier": str(fault)}) from None
         papers = [
-            await parts.take_in(file, kind, caller.account.id, caller.at)
-            for kind, file in sent.multi_items()
-            if isinstance(file, UploadFile)
+            await parts.take_in(one, kind, caller.account.id, caller.at) for kind, one in files
         ]
     wanted = wanted.model_copy(update={"dossier": tuple(papers)})
     return await propose(wanted, caller, key, response, parts)

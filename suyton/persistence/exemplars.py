@@ -12,7 +12,8 @@ from sqlalchemy.orm import Session
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import PROCESS, Role
 from suyton.domain.decision.decision import Decision
-from suyton.domain.exemplar import following
+from suyton.domain.errors import ConsentPaperShown
+from suyton.domain.exemplar import consents, following
 from suyton.domain.exemplar.exemplar import (
     Exemplar,
     ExemplarAct,
@@ -22,7 +23,13 @@ from suyton.domain.exemplar.exemplar import (
     awaited_tasks,
     exemplar_id,
 )
-from suyton.domain.exemplar.requests import OnExemplar, OpenExemplar
+from suyton.domain.exemplar.requests import (
+    OnExemplar,
+    OpenExemplar,
+    PublishExemplar,
+    RecordConsent,
+    WriteExemplar,
+)
 from suyton.domain.exemplar.suggestions import ExemplarSuggestion, suggest_exemplar
 from suyton.domain.nomination.nomination import Nomination, NominationStage
 from suyton.domain.procedure import Act, Step
@@ -33,12 +40,14 @@ from suyton.persistence.book import (
     find_receipt_by_key,
     insert_notice,
     lock_chain,
+    read_chain,
     replace_tasks,
 )
 from suyton.persistence.forgetting import forget_chain
 from suyton.persistence.lists import Sight, visible_rows
 from suyton.persistence.movements import find_movement
 from suyton.persistence.tables.bodies import ExemplarRow
+from suyton.persistence.tables.book import EntryRow
 from suyton.persistence.tables.cases import (
     CaseRow,
     DecisionRow,
@@ -108,7 +117,15 @@ class Exemplars(Queries):
                 model = replace(model or following.begin_exemplar(case, award, at), award=award)
                 request.permit(model, at)
                 following.check_awarded(case)
-            return _record(session, request.step(model, act, rulebook), request.concerns(model))
+            entries = [one.entry for one in read_chain(session, chain)]
+            # Earlier releases kept withdrawals in the audit log only.
+            model = replace(model, withdrawn=consents.list_withdrawn(entries))
+            step = request.step(model, act, rulebook)
+            if isinstance(request, RecordConsent):
+                consents.check_paper_is_new(step.entry, entries)
+            if isinstance(request, WriteExemplar | PublishExemplar):
+                _check_no_consent_paper(session, step.state)
+            return _record(session, step, request.concerns(model))
 
     def remind(self, at: datetime) -> None:
         """Remind each unit whose result is soon due; once, however often this is done."""
@@ -118,6 +135,15 @@ class Exemplars(Queries):
         with self._transactions.write() as session:
             for notice in due:
                 insert_notice(session, notice)
+
+
+def _check_no_consent_paper(session: Session, model: Exemplar) -> None:
+    """Refuse a file of the model that is a consent paper of this model or any other."""
+    recorded = session.scalars(select(EntryRow.attachments).filter_by(tag=consents.RECORDED))
+    private = {paper.sha256 for papers in recorded for paper in papers}
+    for paper in model.method.papers:
+        if paper.sha256 in private:
+            raise ConsentPaperShown(name=paper.name or paper.sha256)
 
 
 def update_exemplar(session: Session, step: Step[Nomination]) -> None:

@@ -393,12 +393,9 @@ def sort_conditions(
 
 
 def visible_rows(
-    sight: Sight,
-    row: type[CaseRow] | type[NominationCountRow] = NominationRow,
-    stage: ColumnElement[Any] | None = None,
+    sight: Sight, row: type[CaseRow] | type[NominationCountRow] = NominationRow
 ) -> list[ColumnElement[bool]]:
-    """Cases of one kind that may be read: the rules of ``api/sight.py``, as the database knows them.
-    ``stage`` is that of a decision, where another than today's is asked about."""
+    """Cases of one kind that may be read: the rules of ``api/sight.py``, as the database knows them."""
     if sight.everything:
         return []
     if row is RoundRow:
@@ -407,7 +404,7 @@ def visible_rows(
         return [SittingRow.province_id.in_(sight.province_ids)]
     if row is DecisionRow:
         is_central = DecisionRow.province_id.in_(sight.province_ids)
-        is_issued = (DecisionRow.stage if stage is None else stage) == DecisionStage.ISSUED
+        is_issued = DecisionRow.stage == DecisionStage.ISSUED
         return [or_(is_issued, is_central)]
     if row is NominationCountRow:
         of_round = tuple_(NominationCountRow.year, NominationCountRow.bloc_id).in_(

@@ -63,7 +63,7 @@ def sources_of(
 ) -> PaperSources:
     """Papers over a register that holds these alone."""
     records = SimpleNamespace(
-        decision=lambda _: decision,
+        decision=lambda *_: decision,
         changes_of=lambda _: (),
         nomination=lambda _: nomination,
         sitting=lambda _: SITTING,
@@ -240,7 +240,7 @@ def test_a_letter_bears_the_name_that_the_unit_had_when_it_proposed():
     renamed = Unit("so-y-te", "Sở Y tế và Dân số", "Sở YT&DS")
     sources = sources_of(unit=lambda _: renamed)
     kind = NominationPaper.SUBMISSION_LETTER
-    text = told(case_papers.nomination_paper(sources, "n-2", kind, SEES))
+    text = told(case_papers.nomination_paper(sources, "n-2", kind, CLERK))
     assert "SỞ Y TẾ" in text
     assert "TTr-SYT" in text
     assert "Dân số" not in text

@@ -10,7 +10,7 @@ import pytest
 from api.files import FileSight
 from suyton.domain.authority import Actor, Role
 from suyton.domain.nomination.incidents import Consultation
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.nomination import NominationAct, NominationStage
 from suyton.domain.record.record import Rating, RatingLevel
 from tests.api.callers import Json, Program, code, program
 from tests.e2e.page_reading import send
@@ -24,14 +24,17 @@ from tests.persistence.samples import (
     NOW,
     PAPER,
     STANDING,
+    act,
     at_stage,
     drafted,
     filled,
     issued,
     later,
+    move,
     officer,
     proposed,
     someone,
+    store,
 )
 from tests.persistence.signing_walk import to_be_numbered
 from tests.support.plain_papers import HeldFiles, pdf
@@ -165,3 +168,19 @@ def test_evidence_on_a_record_is_for_its_unit_whoever_of_it_handed_it_in(
     )
     sight = FileSight(HeldFiles(), sqlite_database)
     assert sight.may_fetch(reader, PAPER.sha256, NOW) is may
+
+
+def test_a_file_on_a_hidden_entry_is_hidden_with_it(sqlite_database):
+    settle(sqlite_database)
+    letter = replace(PAPER, sha256="c" * 64)
+    case = store(sqlite_database, NominationStage.IN_APPRAISAL)
+    returning = replace(act("return", STANDING, reason="Thiếu"), attachments=(letter,))
+    move(sqlite_database, case, NominationAct.RETURN, returning)
+    files = FileSight(HeldFiles(), sqlite_database)
+    readers = (STANDING, officer("ban-dan-toc"), officer("so-y-te"), LEADER)
+    assert [files.may_fetch(one, letter.sha256, NOW) for one in readers] == [
+        True,
+        True,
+        False,
+        False,
+    ]

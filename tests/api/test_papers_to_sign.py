@@ -2,13 +2,21 @@
 
 import io
 import re
+from dataclasses import replace
+from datetime import UTC, date, datetime
 from html import unescape
 
 import docx
+import pytest
 
-from tests.api.callers import MERIT, program
+from suyton.domain.authority import Role
+from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.record.record import Discipline
+from tests.api.callers import API, MERIT, code, fresh_key, program
 from tests.e2e.page_reading import read_page
 from tests.e2e.signing_in import sign_in
+from tests.persistence.samples import someone, store
+from tests.support.plain_papers import pdf
 
 WANTED = {"award_id": MERIT, "unit_id": "so-khoa-hoc", "kind": "sudden", "achievement": "Chở đò"}
 
@@ -35,3 +43,48 @@ async def test_a_program_gets_them_without_a_dossier(caller):
     unit = await program(caller, "so-khoa-hoc")
     letter = await unit.act("/nominations/drafts/submission_letter", WANTED)
     assert "kính đề nghị" in text_of(letter.content)
+
+
+REPORT = "/nominations/drafts/achievement_report"
+PERSON = {"subject_kind": "individual", "occupation": "worker", "subject_name": "Lý Văn Năm"}
+
+
+async def test_somebody_without_a_record_gets_a_report(without_engine):
+    unit = await program(without_engine, "so-khoa-hoc")
+    assert "Lý Văn Năm" in text_of((await unit.act(REPORT, WANTED | PERSON)).content)
+
+
+async def test_a_draft_shows_no_record_of_another_unit(without_engine, sqlite_database):
+    store(sqlite_database, NominationStage.IN_APPRAISAL, "so-y-te", subject_id="nam")
+    unit = await program(without_engine, "so-khoa-hoc")
+    for subject_id in ("nam", "ban-dan-toc"):
+        refused = await unit.act(REPORT, WANTED | PERSON | {"subject_id": subject_id})
+        assert code(refused) == (404, "unknown")
+
+
+async def test_reading_a_disciplinary_measure_in_a_report_is_noted(caller, service):
+    unit, office = await program(caller, "so-khoa-hoc"), await program(caller, "so-noi-vu")
+    proposal = await unit.sudden_proposal("so-khoa-hoc", "Vớt người") | PERSON
+    case = await unit.open_case("/nominations", proposal)
+    database, long_ago = service.database, datetime(2020, 1, 1, tzinfo=UTC)
+    subject = database.records.nomination(case).subject_id
+    body = someone("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu"))
+    body = replace(body, appointments=(replace(body.appointments[0], valid_from=long_ago),))
+    measure = Discipline("warning", date(2019, 1, 1), date(2019, 7, 1))
+    database.subject_records.declare(subject, "measure", measure, None, body, "d", long_ago)
+    database.subject_records.confirm(subject, "measure", body, "c", long_ago)
+    for reader in (unit, office):
+        assert (await reader.ask(f"/nominations/{case}/drafts/achievement_report")).is_success
+    assert [who for _, who in database.personal.list_record_readers(subject)] == ["so-noi-vu"]
+
+
+@pytest.mark.parametrize("kind", ["a" * 1500, "a\x7fb"])
+async def test_a_form_names_no_kind_of_paper_that_json_could_not(without_engine, kind):
+    unit = await program(without_engine, "so-khoa-hoc")
+    headers = unit.headers | {"Idempotency-Key": fresh_key()}
+    files = {kind: ("a.pdf", pdf("A paper"))}
+    sent = await without_engine.post(
+        f"{API}/nominations", data=WANTED, files=files, headers=headers
+    )
+    assert code(sent) == (422, "request_invalid")
+    assert "dossier" in sent.text

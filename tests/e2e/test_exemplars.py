@@ -9,6 +9,7 @@ from io import BytesIO
 import pytest
 from PIL import Image
 
+from api.files import FileSight
 from api.identity import LANGUAGE_COOKIE
 from bench.year.populated import AWAITED, AWARDED, BY_TABLE, LEADER, MODEL
 from suyton.demo.exemplar_story import METHOD, NAMED, PERSON
@@ -22,6 +23,7 @@ from tests.api.callers import API, MERIT, code, program
 from tests.e2e.page_reading import open_page, read_page
 from tests.e2e.signing_in import open_as, sign_in
 from tests.support.in_process import build_app
+from tests.support.plain_papers import HeldFiles
 
 HERE = f"/exemplars/{MODEL}"
 PUBLIC = f"{API}/exemplars/published/{MODEL}"
@@ -49,9 +51,9 @@ async def taker(visitor):
     return await program(visitor, AWAITED)
 
 
-async def publish(office, here=HERE):
+async def publish(office, here=HERE, **more):
     revision = (await office.read(here))["revision"]
-    return await office.act(f"{here}/publication", {"revision": revision})
+    return await office.act(f"{here}/publication", {"revision": revision, **more})
 
 
 def awaited(there, chain=f"exemplar:{MODEL}"):
@@ -92,10 +94,67 @@ async def test_withdrawn_consent_hides_the_model_until_the_person_is_gone(
     refused = await office.act(f"{HERE}/publication", {"revision": 7})
     assert code(refused) == (409, "exemplar_changed")
     assert code(await publish(unit)) == (403, "not_authorised")
-    assert (await publish(office)).is_success
+    assert code(await publish(office)) == (422, "consent_withdrawn")
+    page = await open_as(visitor, "so-noi-vu", f"{HERE}/edit")
+    assert "đã rút lại sự đồng ý: Hà Thị Na" in page.text
+    assert "remark" in page.form("publish_exemplar").fields
+    assert (await publish(office, remark="Đã bỏ ảnh và số điện thoại")).is_success
     refused = await office.act(f"{HERE}/correction", METHOD | {"reason": "Thêm"})
     assert code(refused) == (409, "consent_missing")
     assert "1.240" in (await visitor.get(HERE)).text
+    await unit.do(f"{HERE}/consents/end", {"person": "Hà Thị Na"})
+    assert (await visitor.get(PUBLIC)).status_code == 404, "she can withdraw again"
+
+
+async def test_a_consent_paper_is_not_published_and_not_reused_after_a_withdrawal(office, unit):
+    withdrawal, paper = {"person": "Hà Thị Na"}, await unit.hand_in("consent")
+    await unit.do(f"{HERE}/consents/end", withdrawal)
+    await unit.do_twice(f"{HERE}/consents", withdrawal | {"paper": paper})
+    refused = await unit.act(f"{HERE}/method", METHOD | {"papers": [paper | {"kind": "other"}]})
+    assert code(refused) == (422, "consent_paper_shown")
+    await unit.do(f"{HERE}/consents/end", withdrawal)
+    refused = await unit.act(f"{HERE}/consents", withdrawal | {"paper": paper})
+    assert code(refused) == (422, "consent_paper_withdrawn")
+    await unit.do(f"{HERE}/consents", withdrawal | {"paper": await unit.hand_in("new_consent")})
+    await unit.do(f"{HERE}/method", METHOD | {"people": ["Hà Thị Na"]})
+    assert (await publish(office)).is_success
+
+
+async def test_a_consent_does_not_pass_to_a_corrected_name(visitor, there, office, unit):
+    case = awarded(there, subject_kind=SubjectKind.INDIVIDUAL, subject_id="m", subject_name=PERSON)
+    await office.do("/exemplars", NAMED | {"nomination_id": case.id}, 201)
+    id_ = exemplar_id(case.id)
+    here = f"/exemplars/{id_}"
+    await unit.do(f"{here}/method", METHOD | {"people": []})
+    await unit.do(f"{here}/consents", {"person": PERSON, "paper": await unit.hand_in("consent")})
+    assert (await publish(office, here)).is_success
+    there.process(case, NominationAct.CORRECT, subject_name="Đặng Thị Khác")
+    assert (await visitor.get(f"{API}/exemplars/published/{id_}")).status_code == 404
+    assert there.database.records.exemplar(id_).without_consent == ("Đặng Thị Khác",)
+    assert awaited(there, f"exemplar:{id_}") == {("write_exemplar", "ban-dan-toc")}
+
+
+async def test_a_photo_declared_as_a_pdf_loses_its_metadata_too(visitor, office):
+    photo, place = BytesIO(), Image.Exif()
+    place[0x010E] = "where it was taken"
+    Image.new("RGB", (80, 60)).save(photo, "JPEG", exif=place)
+    picture = (await office.upload("anh.jpg", "picture", photo.getvalue())).json()
+    papers = [picture | {"media_type": "application/pdf"}]
+    await office.do(
+        f"{HERE}/correction", METHOD | {"people": [], "papers": papers, "reason": "Ảnh"}
+    )
+    shown = await visitor.get(f"{PUBLIC}/papers/{picture['sha256']}")
+    assert (shown.status_code, b"was taken" in shown.content) == (200, False)
+
+
+async def test_a_proof_is_for_the_unit_that_reported_it_and_the_centre(there, unit, taker):
+    proof = await taker.hand_in("uptake_proof")
+    await taker.do(f"{UPTAKE}/result", {"reached": "6", "proof": proof})
+    address = f"/documents/{proof['sha256']}"
+    assert code(await unit.ask(address)) == (404, "unknown")
+    files = FileSight(HeldFiles(), there.database)
+    for reader in (replace(there.actor(AWAITED), account_id="colleague"), there.actor("van-thu")):
+        assert files.may_fetch(reader, proof["sha256"], there.now)
 
 
 async def test_an_honoured_person_is_asked_though_the_unit_names_nobody(there, office, unit, taker):

@@ -70,6 +70,7 @@ KNOWN = {
     "version": "1",
     "province_id": "bac-kan",
     "provider_id": "vneid",
+    "member_id": "uy-vien-01",
     "what": "units",
     "group": "propose",
     "fingerprint": "0" * 64,  # stands in every paper that the certificate has signed

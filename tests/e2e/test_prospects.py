@@ -1,6 +1,6 @@
 """Before the year's round a unit and the standing body see who is due for what."""
 
-from datetime import datetime
+from datetime import datetime, timedelta
 
 import pytest
 
@@ -10,9 +10,12 @@ from suyton.domain.record.record import Fact, Honour, Rating, RatingLevel
 from suyton.domain.rules.terms import SubjectKind
 from suyton.persistence.tables.records import SubjectRow
 from suyton.persistence.transactions import Transactions
+from tests.api.callers import MERIT, program
+from tests.api.test_units import MERGER
 from tests.e2e.page_reading import open_page
 from tests.e2e.signing_in import open_as, sign_in
 from tests.fixtures.province import rule_packs
+from tests.support.in_process import build_app, visit
 
 UNIT, PERSON = "so-y-te", "bac-si-lan"
 YEAR = rule_packs().years_worked_on(datetime.now(HANOI).date())[0]
@@ -94,3 +97,38 @@ async def test_whoever_has_waited_longest_for_an_award_stands_first(visitor):
     assert "Bác sĩ Lan" in others
     table = await visitor.get(asked.replace("/honours?", "/honours.csv?"))
     assert "Bác sĩ Lan" in table.text
+
+
+async def test_honours_stay_listed_after_a_merger(there, tmp_path):
+    today, body = datetime.now(HANOI).date(), there.actor("so-noi-vu")
+    with Transactions(there.database.engine).write() as session:
+        session.add(
+            SubjectRow(
+                id=PERSON,
+                kind=SubjectKind.INDIVIDUAL,
+                name="Bác sĩ Lan",
+                unit_id=UNIT,
+                standing_body_id="so-noi-vu",
+            )
+        )
+    before = (UNIT, Honour(MERIT, YEAR - 5, decided_on=today - timedelta(days=1)))
+    after = (UNIT, Honour(MERIT, YEAR - 4, decided_on=today))
+    for number, (subject, fact) in enumerate((*FACTS, before, after)):
+        records, name = there.database.subject_records, f"past-{number}"
+        records.declare(subject, name, fact, None, body, f"d-{name}", there.now)
+        records.confirm(subject, name, body, f"c-{name}", there.now)
+    async with visit(await build_app(there.database, tmp_path)) as client:
+        office, successor = await program(client, "so-noi-vu"), "so-khoa-hoc"
+        due = await office.read_list("/prospects", unit_id=UNIT)
+        await office.do(
+            f"/units/{UNIT}/merger", MERGER | {"successor_id": successor, "ended_on": f"{today}"}
+        )
+        assert PERSON in repr(await office.read_list("/honours", unit_id=UNIT))
+        officer = await program(client, successor)
+        awards = {one["subject_id"]: one["awards"] for one in await officer.read_list("/honours")}
+        assert f"{YEAR - 1}" in awards[PERSON]
+        assert [f"{YEAR - ago}" in awards[UNIT] for ago in (5, 4)] == [True, False]
+        assert [f"{YEAR - ago}" in awards[successor] for ago in (5, 4)] == [False, True]
+        assert {UNIT, PERSON} == {one["subject_id"] for one in due}
+        due = {one["subject_id"] for one in await officer.read_list("/prospects")}
+        assert due & {UNIT, PERSON} == {PERSON}

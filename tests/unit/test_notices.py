@@ -24,6 +24,7 @@ from suyton.domain.nomination.incidents import Complaint, Consultation
 from suyton.domain.nomination.nomination import NominationAct, NominationStage
 from suyton.domain.nomination.requests import REQUESTS as ON_NOMINATIONS
 from suyton.domain.nomination.requests import Consult
+from suyton.domain.person import Person, PersonStage
 from suyton.domain.procedure import Act, LastAct, Step
 from suyton.domain.request import Request
 from suyton.domain.round.score_table import ScoreTable
@@ -35,6 +36,7 @@ from suyton.persistence.laid_drafts import make_print_notice, make_return_notice
 from suyton.persistence.member_notices import list_member_notices
 from suyton.persistence.movements import invitations
 from suyton.persistence.signer_notices import list_signer_notices
+from suyton.persistence.substitute_notices import list_absence_notices, make_acted_for_notice
 from suyton.ports import Notice
 from suyton.wording import LANGUAGES, Wording
 from tests.unit.domain import cases
@@ -214,6 +216,15 @@ def member_notices():
         yield from list_member_notices(before, Step(after, step.entry))
 
 
+def substitute_notices():
+    facts = {"begins_on": "2026-01-05", "ends_on": "2026-01-09", "in_place_of": "lan"}
+    step = cases.done(sitting(SittingStage.CONVENED), Cancel(someone(Role.COUNCIL_SECRETARY), "x"))
+    entry = replace(step.entry, facts=facts)
+    people = (Person(one, one, one, "bac-kan", PersonStage.AT_WORK, NOW) for one in ("lan", "mai"))
+    yield from list_absence_notices(entry, *people)
+    yield make_acted_for_notice(entry)
+
+
 def test_every_notice_says_a_whole_sentence(sent):
     async def all_of_them() -> None:
         every = (nomination_notices, decision_notices, round_notices, sitting_notices)
@@ -229,6 +240,7 @@ def test_every_notice_says_a_whole_sentence(sent):
         *assignment_notices(),
         *signer_notices(),
         *member_notices(),
+        *substitute_notices(),
     ]
     for notice in sent:
         for language in LANGUAGES:

@@ -202,6 +202,8 @@ class Exemplar:
     uptakes: Mapping[str, Uptake] = field(default_factory=dict)
     """By unit."""
     revision: int = 0
+    withdrawn: tuple[str, ...] = ()
+    """Who withdrew their consent and has not given it again, also if no longer among ``people``."""
 
     @property
     def chain(self) -> str:

@@ -18,6 +18,7 @@ from suyton.domain.exemplar.exemplar import (
     ExemplarStage,
     Gain,
     Method,
+    ShownPerson,
     exemplar_id,
 )
 from suyton.domain.names import is_same
@@ -85,19 +86,22 @@ def follow_case(
     if award == model.award:
         return None
     was, now = model.award.honoured_name, award.honoured_name
+    # A consent is for the name that was signed: a corrected name may be another person's.
     people = tuple(
-        replace(one, name=now) if is_same(one.name, was) else one for one in model.people
+        ShownPerson(now, one.consents and is_same(was, now)) if is_same(one.name, was) else one
+        for one in model.people
     )
-    return step_by_process(
-        replace(model, award=award, people=people), ExemplarAct.FOLLOW_AWARD, act
-    )
+    after = replace(model, award=award, people=people)
+    hidden = ExemplarStage.TO_WRITE if after.is_public and after.without_consent else None
+    return step_by_process(after, ExemplarAct.FOLLOW_AWARD, act, hidden)
 
 
-def step_by_process(model: Exemplar, what: ExemplarAct, act: Act) -> Step[Exemplar]:
+def step_by_process(
+    model: Exemplar, what: ExemplarAct, act: Act, to: ExemplarStage | None = None
+) -> Step[Exemplar]:
     """Enter a model as it is now, by an act that no person does."""
-    return make_step(
-        model, model, PROCEDURE.permit(what, model.stage, act.actor, {}, act.at), act, {}
-    )
+    permission = PROCEDURE.permit(what, model.stage, act.actor, {}, act.at)
+    return make_step(model, model, permission, act, {}, to=to)
 
 
 def forget_exemplar(model: Exemplar) -> Exemplar:

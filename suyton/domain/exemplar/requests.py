@@ -140,24 +140,31 @@ class WithdrawConsent(OnExemplar):
 
 
 def _set_consent(case: Exemplar, name: str, *, consents: bool) -> Change[Exemplar]:
-    meant = next((one for one in case.people if is_same(one.name, name)), None)
+    known = (*(one.name for one in case.people), *case.withdrawn)
+    meant = next((one for one in known if is_same(one, name)), None)
     if meant is None:
         raise errors.Unknown(noun="shown_person", id=name)
-    people = (replace(one, consents=consents) if one is meant else one for one in case.people)
-    return Change(replace(case, people=tuple(people)), {"person": meant.name})
+    people = (replace(one, consents=consents) if one.name == meant else one for one in case.people)
+    others = tuple(one for one in case.withdrawn if not is_same(one, meant))
+    withdrawn = others if consents else (*others, meant)
+    return Change(replace(case, people=tuple(people), withdrawn=withdrawn), {"person": meant})
 
 
 @dataclass(frozen=True)
 class PublishExemplar(OnExemplar):
-    """The standing body shows the model to everybody, as it read it at ``revision``."""
+    """The standing body shows the model to everybody, as it read it at ``revision``. If somebody has
+    withdrawn their consent, `remark` says how it checked that no word or picture shows them."""
 
     revision: int
+    remark: Remark = ""
     act = ExemplarAct.PUBLISH
 
     def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
         _check_consent(case)
         if self.revision != case.revision:
             raise errors.ExemplarChanged()
+        if case.withdrawn and not self.remark.strip():
+            raise errors.ConsentWithdrawn(names="; ".join(case.withdrawn))
         return Change(replace(case, published_on=case.published_on or _day_of(act.at)))
 
 

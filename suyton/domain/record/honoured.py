@@ -1,9 +1,12 @@
 """Who was honoured in which year, and for whom it is long ago."""
 
-from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import date
 
-from suyton.domain.record.record import SubjectRecord
+from suyton.domain.record.record import Honour, SubjectRecord
+from suyton.domain.units.organisation import UnitHistories
 
 
 @dataclass(frozen=True)
@@ -22,6 +25,27 @@ def list_honoured(records: Iterable[SubjectRecord], award_id: str = "") -> list[
     any) first."""
     found = [_read_years(one, award_id) for one in records]
     return sorted(found, key=lambda one: one.last)
+
+
+def follow_mergers(
+    records: Sequence[SubjectRecord], units: UnitHistories, today: date
+) -> Iterator[SubjectRecord]:
+    """Yield the records as the list shows them.
+
+    An award decided after its unit's merger is printed for the successor, and listed there. A unit
+    that has ended is listed only if it has other awards.
+    """
+    listed = {one.subject_id for one in records}
+    honours: defaultdict[str, list[Honour]] = defaultdict(list)
+    for record in records:
+        for one in record.honours:
+            holder = units.successor_on(record.subject_id, one.decided_on or date.min)
+            honours[holder if holder in listed else record.subject_id].append(one)
+    for record in records:
+        own = tuple(honours[record.subject_id])
+        has_ended = units.successor_on(record.subject_id, today) != record.subject_id
+        if not has_ended or any(not one.cancelled for one in own):
+            yield replace(record, honours=own)
 
 
 def _read_years(record: SubjectRecord, award_id: str) -> YearsHonoured:

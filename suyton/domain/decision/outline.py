@@ -1,0 +1,37 @@
+"""An issued decision as accounts outside the province's centre read it: what its paper says.
+
+Who was struck from the draft and why, and why an entry was corrected or annulled, are internal.
+"""
+
+from dataclasses import replace
+
+from suyton.domain.audit import SealedEntry
+from suyton.domain.decision.decision import RENUMBERED, Decision
+from suyton.domain.decision.signatures import SIGNATURE_TAGS
+
+_WITH_PUBLIC_FACTS = frozenset(
+    {*SIGNATURE_TAGS, RENUMBERED, "clerk:decision:numbered", "clerk:decision:issued"}
+)
+"""Entries whose facts stand on the paper. The facts of any other entry are hidden."""
+
+
+def outline_decision(decision: Decision) -> Decision:
+    """Return the decision without struck names, annulments and internal reasons."""
+    return replace(
+        decision,
+        recipients=decision.standing,
+        reason="",
+        annulment_request=None,
+        annulled_entries=(),
+    )
+
+
+def outline_decision_entry(sealed: SealedEntry) -> SealedEntry:
+    """Reduce an audit entry of a decision to what was done, when and by whom."""
+    entry = replace(sealed.entry, reason="", attachments=())
+    if entry.tag not in _WITH_PUBLIC_FACTS:
+        # The key of an entry that strikes a name contains the nomination's id.
+        entry = replace(entry, facts={}, key="")
+    if entry == sealed.entry:
+        return sealed
+    return replace(sealed, entry=replace(entry, salt=""), is_outline=True)

@@ -1,0 +1,32 @@
+"""What a model's audit entries say of consents: who withdrew, and which papers no longer count."""
+
+from collections.abc import Iterable, Sequence
+
+from suyton.domain.audit import Entry
+from suyton.domain.errors import ConsentPaperWithdrawn
+from suyton.domain.names import is_same, spell_alike
+
+RECORDED, WITHDRAWN = "unit:consent:recorded", "unit:consent:withdrawn"
+
+
+def list_withdrawn(entries: Iterable[Entry]) -> tuple[str, ...]:
+    """List the people who withdrew their consent and have not given it again."""
+    last = {
+        spell_alike(one.facts["person"]): one
+        for one in entries
+        if one.tag in {RECORDED, WITHDRAWN} and "person" in one.facts
+    }
+    return tuple(one.facts["person"] for one in last.values() if one.tag == WITHDRAWN)
+
+
+def check_paper_is_new(consent: Entry, earlier: Sequence[Entry]) -> None:
+    """Refuse a consent whose paper was on file when that person withdrew."""
+    name, on_file = consent.facts["person"], set[str]()
+    given = {paper.sha256 for paper in consent.attachments}
+    for one in earlier:
+        if one.tag == RECORDED:
+            on_file |= {paper.sha256 for paper in one.attachments}
+        elif (
+            one.tag == WITHDRAWN and is_same(one.facts.get("person", ""), name) and given & on_file
+        ):
+            raise ConsentPaperWithdrawn(name=name)
