@@ -130,11 +130,12 @@ class PaperSources:
     prints: PaperEntries | None = None
     """Where prints for signing by hand get their version."""
 
-    def record_print(self, draft: Decision) -> int:
-        """Return the version for a print of this draft; 0 for a draft as of a past day."""
+    def record_print(self, draft: Decision, *, shows_version: bool = False) -> int:
+        """Record a downloaded copy of a draft, which somebody may print and sign, and return its
+        version. Return 0 for a draft as of a past day."""
         if self.prints is None or self.records.day is not None:
             return 0
-        return self.prints.record_print(draft, datetime.now(UTC))
+        return self.prints.record_print(draft, datetime.now(UTC), shows_version=shows_version)
 
     def address_of(self, decision: Decision) -> str:
         """Where an issued decision can be verified; empty for those of before codes."""
@@ -518,7 +519,7 @@ def _decision_of(sources: PaperSources, decision: Decision) -> Content:
     rulebook = rules_of(sources, decision)
     if decision.stage is DecisionStage.IN_SIGNING:
         decision = as_laid(sources, decision, rulebook, datetime.now(UTC))
-        sources.record_print(decision)  # offices also print the Word draft and sign that
+        sources.record_print(decision)
     office = sources.office_of(decision.province_id)
     day = decision.stage_since.astimezone(HANOI).date()
     return content_of(decision, office, rulebook, day)[1]
@@ -628,7 +629,12 @@ def notices(sight: Sight, nomination: Nomination) -> tuple[NoticePaper, ...]:
 
 
 def decision_paper(
-    sources: PaperSources, decision_id: str, wanted: DecisionPaper, reader: Reader
+    sources: PaperSources,
+    decision_id: str,
+    wanted: DecisionPaper,
+    reader: Reader,
+    *,
+    is_download: bool = False,
 ) -> Response:
     """A paper of a decision; raises NotAuthorised for a certificate that others print."""
     decision = find_decision(sources.records, reader.sight, decision_id)
@@ -638,7 +644,8 @@ def decision_paper(
     if wanted in _CERTIFICATES:
         check_may_print(decision, reader.actor, reader.at)
     if wanted in OF_DRAFTS:
-        return _draft(sources, decision, is_printed=wanted is DecisionPaper.PRINTED_DRAFT)
+        is_printed = wanted is DecisionPaper.PRINTED_DRAFT
+        return _draft(sources, decision, is_printed=is_printed, is_download=is_download)
     office, rulebook = sources.office_of(decision.province_id), rules_of(sources, decision)
     granted = as_it_stands(sources, decision)
     on = day_of(granted)
@@ -651,7 +658,9 @@ def decision_paper(
     return sources.drawn(DocumentKind(wanted.value), said, decision.stage_since, decision_id)
 
 
-def _draft(sources: PaperSources, decision: Decision, *, is_printed: bool) -> Response:
+def _draft(
+    sources: PaperSources, decision: Decision, *, is_printed: bool, is_download: bool
+) -> Response:
     """The very file that preparing it now lays before its signer: what is read is what is signed.
     Printed, it has room for number and day, and its version in the footer."""
     rulebook = rules_of(sources, decision)
@@ -660,7 +669,9 @@ def _draft(sources: PaperSources, decision: Decision, *, is_printed: bool) -> Re
     at = decision.stage_since if was_sent_back else datetime.now(UTC)
     laid = as_laid(sources, decision, rulebook, at)
     if is_printed:
-        laid = replace(laid, print_version=sources.record_print(laid))
+        laid = replace(laid, print_version=sources.record_print(laid, shows_version=True))
+    elif is_download and not was_sent_back:
+        sources.record_print(laid)
     refers_on = day_of(referred) if referred else None
     pdf = sources.papers.prepare(laid, rulebook, refers_on, decision.stage_since)
     if is_printed:

@@ -1,5 +1,6 @@
 """What the API adds to the entry of a decision signed on paper before it goes to the workflow."""
 
+from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
 
@@ -7,14 +8,16 @@ from api.case_papers import PaperSources, as_laid, rules_of
 from api.files import FileSight
 from suyton.domain.calendar import end_of
 from suyton.domain.decision.decision import Decision
-from suyton.domain.decision.prints import check_not_draft, read_print_version
+from suyton.domain.decision.prints import Print, check_not_draft, choose_version, read_print_version
 from suyton.domain.decision.requests import CorrectEntry, IssueOnPaper
-from suyton.domain.errors import ScanOfOtherPrint
 from suyton.domain.procedure import Step
 
 
 def attach_scan(
-    files: FileSight, decision: Decision, request: IssueOnPaper | CorrectEntry
+    files: FileSight,
+    decision: Decision,
+    prints: Sequence[Print],
+    request: IssueOnPaper | CorrectEntry,
 ) -> IssueOnPaper | CorrectEntry:
     """Return the request with its scan as one PDF, and with the print version that the scan shows.
 
@@ -24,13 +27,13 @@ def attach_scan(
     if not request.attached:
         return request
     scan = files.read_scan(request.actor, request.attached)
-    check_not_draft(decision, scan.text, has_image=scan.has_image)
     on_scan = read_print_version(decision, scan.qr_codes)
-    named = request.print_version if isinstance(request, IssueOnPaper) else decision.print_version
-    if on_scan and named and on_scan != named:
-        raise ScanOfOtherPrint(on_scan=on_scan, version=named)
+    check_not_draft(decision, scan.text, has_image=scan.has_image)
     if isinstance(request, IssueOnPaper):
-        request = replace(request, print_version=named or on_scan or None)
+        version = choose_version(request.print_version, on_scan, prints)
+        request = replace(request, print_version=version)
+    else:
+        choose_version(decision.print_version, on_scan, prints)
     return replace(request, scan=scan.document, photos=())
 
 

@@ -17,7 +17,7 @@ from api.rendering import case_address
 from suyton.domain.audit import sum_of
 from suyton.domain.authority import Role
 from suyton.domain.decision.decision import Decision, DecisionAct, DecisionKind
-from suyton.domain.decision.prints import PrintContent, print_content
+from suyton.domain.decision.prints import Print, PrintContent, print_content
 from suyton.domain.decision.requests import (
     PAPER_ORIGINAL,
     AnnulEntry,
@@ -93,13 +93,12 @@ def _offer_entry(desk: Desk, decision: Decision) -> Offer:
 
 
 def _list_prints(desk: Desk, decision: Decision) -> Options:
-    return [
-        (
-            str(one.version),
-            desk.say("page.paper_entry.print", version=one.version, at=one.printed_at),
-        )
-        for one in desk.parts.database.paper_entries.list_prints(decision.id)
-    ]
+    def describe(one: Print) -> str:
+        key = "page.paper_entry.print" if one.shows_version else "page.paper_entry.copy"
+        return desk.say(key, version=one.version, at=one.printed_at)
+
+    prints = desk.parts.database.paper_entries.list_prints(decision.id)
+    return [(str(one.version), describe(one)) for one in prints]
 
 
 def show_scan(desk: Desk, scan: DocumentReference, url: str) -> PaperShown:

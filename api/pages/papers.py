@@ -109,7 +109,8 @@ def decision_paper(decision_id: str, kind: DecisionPaper, desk: AnyDay, page: in
     """Certificates, the order of flags, the table of money; as of a past day where one is asked for."""
     reader = Reader(desk.actor, desk.now, desk.sight)
     sources = replace(desk.parts.papers, records=desk.records)
-    return _show_page(case_papers.decision_paper(sources, decision_id, kind, reader), page)
+    paper = case_papers.decision_paper(sources, decision_id, kind, reader, is_download=not page)
+    return _show_page(paper, page)
 
 
 @router.get("/nominations/{nomination_id}/papers/notices/{kind}")
@@ -203,12 +204,15 @@ def _page(
     verdict = standing.verdict if standing else ""
     if checked and checked.stage is not PaperStage.ISSUED:
         verdict = "replaced" if checked.is_replaced else "earlier" if checked.stage else "other"
+    if unknown:
+        is_annulled = desk.parts.records.has_annulled_entry(read_code(typed))
+        verdict = "annulled" if is_annulled else "unknown"
     answer = desk.page(
         "decision/verify.html",
         checked=checked,
         standing=standing,
         in_log=in_log,
-        verdict="unknown" if unknown else verdict,
+        verdict=verdict,
         is_published=standing is not None and _is_published(desk, standing),
         shown_code=shown_code,
         typed=typed,

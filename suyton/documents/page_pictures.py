@@ -78,6 +78,15 @@ def is_blank(pdf: bytes, page: int, box: Box, besides: Box | None = None) -> boo
     return min(drawn.crop(dots(box)).tobytes(), default=255) > NEARLY_WHITE
 
 
+def can_open(pdf: bytes) -> bool:
+    """Tell whether PDFium finds a page in the file."""
+    try:
+        with _open_pdf(pdf) as document:
+            return len(document) > 0
+    except DocumentDamaged:
+        return False
+
+
 @contextmanager
 def _open_pdf(pdf: bytes) -> Iterator[Any]:
     """Raises DocumentDamaged for what is no PDF."""

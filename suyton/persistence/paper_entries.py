@@ -41,21 +41,21 @@ from suyton.persistence.transactions import Queries
 class PaperEntries(Queries):
     """Records prints, and tries an entry without recording it."""
 
-    def record_print(self, decision: Decision, at: datetime) -> int:
-        """Return the version of a print of this draft: the last one, or a new one if it changed."""
+    def record_print(self, decision: Decision, at: datetime, *, shows_version: bool) -> int:
+        """Return the version of a copy of this draft: the last one, or a new one if it changed."""
         content = prints.print_content(decision)
         with self._transactions.write() as session:
             lock_chain(session, decision.chain)
-            last = prints.find_print(_list_prints(session, decision.id), 0)
-            if last is not None and last.content == content:
-                return last.version
-            version = last.version + 1 if last else 1
-            session.add(
-                DecisionPrintRow(
+            query = select(DecisionPrintRow).filter_by(decision_id=decision.id)
+            row = session.scalars(query.order_by(DecisionPrintRow.version.desc())).first()
+            if row is None or row.content != content:
+                version = row.version + 1 if row else 1
+                row = DecisionPrintRow(
                     decision_id=decision.id, version=version, content=content, printed_at=at
                 )
-            )
-            return version
+                session.add(row)
+            row.shows_version = shows_version or bool(row.shows_version)
+            return row.version
 
     def list_prints(self, decision_id: str) -> tuple[Print, ...]:
         """List the prints of a decision, oldest first."""

@@ -51,8 +51,9 @@ def list_signer_notices(before: Decision, step: Step[Decision]) -> Iterator[Noti
     code, province = _TO_SIGNER[entry.tag], after.province_id
     if after.signer_id != entry.account_id:
         yield notify(code, after.signer_role, province, after.signer_id)
-    if before.signer_id != after.signer_id:
-        yield notify("other_signer_entered", before.signer_role, province, before.signer_id)
+    if before.signer_id not in {after.signer_id, entry.account_id}:
+        told = code if entry.tag == ENTRY_ANNULLED else "other_signer_entered"
+        yield notify(told, before.signer_role, province, before.signer_id)
     if entry.tag in _TO_CLERK and entry.role != Role.RECORDS_CLERK:
         yield notify(code, Role.RECORDS_CLERK, province)
     if entry.tag == ENTRY_ANNULLED:

@@ -106,6 +106,31 @@ async def test_a_word_draft_counts_as_a_print_and_a_new_signer_as_a_change(offic
     assert "the signer changed" in refused.text
 
 
+async def test_a_copy_without_a_version_does_not_pass_as_the_last_print(office):
+    draft, _ = await office.draft("Lý Văn Chép")
+    scan = await office.scan((await office.clerk.ask(f"{draft}/drawn/draft")).content)
+    await done(office.standing, f"{draft}/merits", {"merit": "Đã dập cháy"})
+    assert code(await office.enter(draft, **scan)) == (409, "draft_changed")
+    await office.print_draft(draft)
+    assert code(await office.enter(draft, **scan)) == (409, "draft_changed")
+
+
+async def test_the_copy_for_digital_signing_counts_as_a_print(office):
+    draft, _ = await office.draft("Lý Văn Trình")
+    await done(office.clerk, f"{draft}/preparation", {})
+    scan = await office.scan((await office.clerk.ask(f"{draft}/papers/prepared")).content)
+    await done(office.standing, f"{draft}/merits", {"merit": "Đã dập cháy"})
+    assert code(await office.enter(draft, **scan)) == (409, "draft_changed")
+
+
+async def test_reading_a_changed_draft_does_not_make_it_the_last_print(office):
+    draft, _ = await office.draft("Lý Văn Đọc")
+    scan = await office.scan(await office.print_draft(draft), shows_footer=False)
+    await done(office.standing, f"{draft}/merits", {"merit": "Đã dập cháy"})
+    assert (await office.signer.ask(f"{draft}/drawn/draft")).status_code == 200
+    assert code(await office.enter(draft, **scan)) == (409, "draft_changed")
+
+
 async def test_only_a_scan_of_this_decision_is_taken(office):
     draft, _ = await office.draft("Lý Văn Năm")
     other, _ = await office.draft("Lý Văn Sáu")
@@ -139,6 +164,7 @@ async def test_the_public_check_calls_a_replaced_scan_replaced(office, browser):
     assert (wrong["is_replaced"], wrong["stage"]) == (True, None)
     current = await check_file(office, await issued_file(office, draft))
     assert (current["is_replaced"], current["stage"]) == (False, "issued")
+    assert current["examination"]["readable"]
     page = read_page((await browser.post("/verify", files={"file": ("x.pdf", pdf("nhầm"))})).text)
     assert page.headings[0].strip() == "Bản quét này đã bị thay thế"
     assert "trùng khớp" not in page.words
@@ -169,13 +195,23 @@ async def test_the_day_is_not_before_the_draft_and_prizes_follow_it(office, site
 
 
 async def test_the_signer_is_notified_of_what_is_entered_in_her_name(office):
-    draft, _ = await office.draft("Lý Văn Chín")
+    draft, (case,) = await office.draft("Lý Văn Chín")
     number = int((await office.issue(draft))["number"].partition("/")[0])
     assert "entered_in_your_name" in await office.notices(office.signer, draft)
     other_signer = {"number": number, "signed_on": day(), "signer_id": "chu-tich", **WHY}
     await done(office.clerk, f"{draft}/paper-original/correction", other_signer)
     assert "other_signer_entered" in await office.notices(office.signer, draft)
     assert await office.notices(office.chairman, draft) == ["entry_in_your_name_corrected"]
+    assert (await office.clerk.read(draft))["numbers_before"] == [], "units hear of no new number"
+
+    await office.reach("awarded", case)
+    annulment = f"{draft}/paper-original/annulment"
+    assert code(await settled(office.signer, annulment, WHY)) == (403, "entry_of_other_signer")
+    await done(office.chairman, annulment, WHY)
+    restored = await office.clerk.read(draft)
+    assert restored["signer_id"] == "pho-chu-tich"
+    assert "việc ghi đó đã bị hủy" in (await office.client.get(f"/verify/{restored['code']}")).text
+    assert (await office.issue(draft))["print_version"] == 1
 
 
 async def test_an_entry_on_the_wrong_draft_is_annulled_and_both_drafts_are_then_issued(office):
@@ -353,8 +389,7 @@ async def test_the_review_shows_the_scan_beside_names_sum_signer_and_day(office,
 
 async def test_without_a_print_a_change_during_the_review_is_shown_again(office, browser):
     draft, _ = await office.draft("Ma Văn Tám")
-    reading_copy = (await office.clerk.ask(f"{draft}/drawn/draft")).content
-    shown = await review(browser, draft, reading_copy, number="808")
+    shown = await review(browser, draft, pdf("printed elsewhere"), number="808")
     assert "chưa in bản nào" in read_page(shown.text).words
     await done(office.standing, f"{draft}/merits", {"merit": "Đã cứu cả bản"})
     again = await confirm(browser, shown)

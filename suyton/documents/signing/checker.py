@@ -16,6 +16,7 @@ from pyhanko.pdf_utils.misc import PdfError
 from pyhanko.pdf_utils.reader import PdfFileReader
 from pyhanko.sign.validation import EmbeddedPdfSignature
 
+from suyton.documents.page_pictures import can_open
 from suyton.documents.signing.certificates import fingerprint_of, name_of, require_good
 from suyton.documents.signing.evidence import SignatureEvidence, SignedFile
 from suyton.documents.signing.number_fields import proof_in
@@ -86,7 +87,7 @@ class PadesChecker:
         except Exception as error:
             # Anybody may send anything here, and a broken file is a finding.
             _log.info("a file cannot be examined: %s", type(error).__name__)
-            return Examination(sha256, readable=False)
+            return Examination(sha256, readable=_is_unsigned_pdf(pdf))
 
     def _examined(self, file: SignedFile, signature: EmbeddedPdfSignature) -> SignatureFacts:
         trusted = self._trust.now()
@@ -139,6 +140,14 @@ def _facts(evidence: SignatureEvidence, distrust: str = "", *, fault: str) -> Si
         level=evidence.level,
         fault=fault,
     )
+
+
+def _is_unsigned_pdf(pdf: bytes) -> bool:
+    """Tell whether a PDF viewer opens the file, and it has no signature.
+
+    Scanners write files that the strict parser for signatures refuses.
+    """
+    return b"/ByteRange" not in pdf and can_open(pdf)
 
 
 def _unreadable(field: str) -> SignatureFacts:

@@ -16,6 +16,7 @@ from suyton.domain.decision.decision import (
     DecisionStage,
     check_ready,
 )
+from suyton.domain.decision.issue import with_signer
 from suyton.domain.nomination.limits import signing_due
 from suyton.domain.nomination.nomination import Nomination, NominationStage
 from suyton.domain.rules.rulebook import Rulebook
@@ -32,7 +33,8 @@ STAGE_AFTER_ISSUE = {
 def restore_draft(issued: Decision, reason: str, at: datetime, rulebook: Rulebook) -> Decision:
     """Return the decision without anything that its entry brought, and with a new time limit."""
     return replace(
-        issued,
+        with_signer(issued, issued.draft_signer) if issued.draft_signer else issued,
+        draft_signer=None,
         annulled_entries=(*issued.annulled_entries, AnnulledEntry(issued.number, reason, at)),
         annulment_request=None,
         recipients=tuple(replace(one, golden_number=0) for one in issued.recipients),

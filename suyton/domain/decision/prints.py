@@ -51,6 +51,8 @@ class Print:
     content: PrintContent
     printed_at: datetime
     """When this version was first printed."""
+    shows_version: bool = True
+    """False if it was downloaded only as a copy without a version, such as the Word draft."""
 
 
 def printed_name(recipient: Recipient) -> str:
@@ -70,10 +72,13 @@ def print_content(draft: Decision) -> PrintContent:
 def find_print(prints: Sequence[Print], version: int) -> Print | None:
     """Return the print with this version, or for version 0 the last one, if there is any.
 
+    A copy without a version counts as the last print only if no sheet was printed for signing.
+
     Raises PrintUnknown.
     """
     if not version:
-        return prints[-1] if prints else None
+        candidates = [one for one in prints if one.shows_version] or prints
+        return candidates[-1] if candidates else None
     for candidate in prints:
         if candidate.version == version:
             return candidate
@@ -159,8 +164,8 @@ def print_url(verify_url: str, version: int) -> str:
     return f"{verify_url}#print-{version}"
 
 
-def read_print_version(decision: Decision, qr_codes: Iterable[str]) -> int:
-    """Return the print version in a scan's QR code, or 0 if none can be read.
+def read_print_version(decision: Decision, qr_codes: Iterable[str]) -> int | None:
+    """Return the print version in a scan's QR code: 0 if it has none, None without a readable code.
 
     Raises ScanOfOtherDecision if the QR code has the lookup code of another decision.
     """
@@ -168,7 +173,19 @@ def read_print_version(decision: Decision, qr_codes: Iterable[str]) -> int:
     own = [match for match in found if match["code"] == decision.code]
     if found and not own:
         raise errors.ScanOfOtherDecision(code=shown_code(found[0]["code"]))
-    return int(own[0]["version"] or 0) if own else 0
+    return int(own[0]["version"] or 0) if own else None
+
+
+def choose_version(named: int | None, on_scan: int | None, prints: Sequence[Print]) -> int | None:
+    """Return the version that a sheet is compared with; None means the last print.
+
+    A sheet that shows no version may be any copy of the draft, so it is compared with the first.
+    Raises ScanOfOtherPrint if the clerk names one version and the scan shows another.
+    """
+    if on_scan and named and on_scan != named:
+        raise errors.ScanOfOtherPrint(on_scan=on_scan, version=named)
+    first = prints[0].version if prints and on_scan == 0 else None
+    return named or on_scan or first
 
 
 _DRAFT_MARKS = ("Mã tra cứu", "Bản in số")

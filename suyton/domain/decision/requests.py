@@ -492,11 +492,19 @@ class CorrectEntry(OnPaper):
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         _check_on_paper(case)
         entered = self.enter(case, act, rulebook)
-        after = replace(entered.state, numbers_before=(*case.numbers_before, case.number))
+        after = entered.state
+        if (after.number, after.dated_on) != (case.number, case.dated_on):
+            after = replace(after, numbers_before=(*case.numbers_before, case.number))
         if self.base_wages and self.signed_on != case.dated_on:
             rules = replace(rulebook, base_wages=self.base_wages)
             after = add_prizes(after, rules, end_of(self.signed_on))
         return Change(after, {**entered.facts, "number_before": case.number})
+
+
+def _check_signer_or(case: Decision, act: Act, *roles: Role) -> None:
+    has_role = any(act.actor.holds(role, case.province_id, act.at) for role in roles)
+    if not has_role and act.actor.account_id != case.signer_id:
+        raise errors.EntryOfOtherSigner(signer=case.signer_name)
 
 
 def _check_on_paper(case: Decision) -> None:
@@ -530,8 +538,7 @@ class AnnulEntry(OnDecision):
     act = DecisionAct.ANNUL_ENTRY
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
-        if not act.actor.holds(Role.CHAIRMAN, case.province_id, act.at):
-            check_signer(case, act.actor)
+        _check_signer_or(case, act, Role.CHAIRMAN)
         _check_on_paper(case)
         request = case.annulment_request
         reason = self.reason.strip() or (request.reason if request else "")
@@ -552,9 +559,7 @@ class DeclineAnnulment(OnDecision):
     act = DecisionAct.DECLINE_ANNULMENT
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
-        roles = (Role.CHAIRMAN, Role.RECORDS_CLERK)
-        if not any(act.actor.holds(role, case.province_id, act.at) for role in roles):
-            check_signer(case, act.actor)
+        _check_signer_or(case, act, Role.CHAIRMAN, Role.RECORDS_CLERK)
         if case.annulment_request is None:
             raise errors.NoAnnulmentPending()
         return Change(replace(case, annulment_request=None), {"number": case.number})

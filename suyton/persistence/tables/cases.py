@@ -319,6 +319,7 @@ class DecisionPrintRow(Base):
     version: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
     content: Mapped[PrintContent] = mapped_column(Structured(PrintContent))
     printed_at: Mapped[datetime]
+    shows_version: Mapped[bool]
 
 
 class ScoreTableRow(Base):

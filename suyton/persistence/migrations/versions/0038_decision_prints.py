@@ -24,4 +24,5 @@ def upgrade() -> None:
         sa.Column("version", sa.Integer(), primary_key=True, autoincrement=False),
         sa.Column("content", sa.JSON().with_variant(JSONB(), "postgresql"), nullable=False),
         sa.Column("printed_at", MOMENT, nullable=False),
+        sa.Column("shows_version", sa.Boolean(), nullable=False),
     )
