@@ -68,3 +68,12 @@ def test_the_secretary_who_opened_the_sitting_is_named_and_signs():
 def test_the_founding_decision_is_called_a_decision(typed):
     found = read_minutes(replace(SITTING, founding_decision=typed))
     assert squeezed("thành lập theo Quyết định số 12/QĐ-UBND;") in found
+
+
+def test_the_record_of_a_count_without_its_quorum_has_no_figures():
+    unread = tuple(replace(line, yes=0, no=0, abstain=0) for line in SITTING.tally.lines)
+    missed = replace(SITTING, tally=replace(SITTING.tally, quorum_met=False, lines=unread))
+    record = vote_count_of_sitting(missed, AT, OFFICE, AWARDS, read_course(()))
+    found = by_pypdf(draw(record, DocumentKind.VOTE_COUNT_RECORD).pdf)
+    assert squeezed("phiếu được hủy, không mở và không kiểm") in found
+    assert squeezed(unread[0].unit_name) not in found

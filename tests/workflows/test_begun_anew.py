@@ -28,6 +28,8 @@ from suyton.domain.decision.requests import Prepare
 from suyton.domain.errors import Unavailable
 from suyton.domain.nomination.nomination import Nomination, NominationStage
 from suyton.domain.round.requests import OpenBallot
+from suyton.domain.sitting.requests import SetAsideItem
+from suyton.domain.sitting.state import Aside
 from suyton.persistence.database import Database
 from suyton.persistence.tables.cases import NominationRow
 from suyton.process import free_port
@@ -126,6 +128,19 @@ async def test_a_nomination_that_was_lost_while_its_bloc_voted_hears_what_came_o
     await office.repairs.mend(found)
     await office.reaches(lost, "in_appraisal")
     assert await differing(office) == []
+
+
+async def test_repair_frees_an_item_that_the_office_had_set_aside_as_withdrawn(office, monkeypatch):
+    sitting, nomination = await office.bring_to_council()
+    monkeypatch.delattr(SetAsideItem, "check_new")  # as in the release that allowed it
+    await office.set_aside(sitting, nomination, Aside.WITHDRAWN)
+    await office.concludes(sitting)
+    await office.client.get_workflow_handle(f"sitting:{sitting}").result()
+    assert office.stage(nomination) == "in_council"
+    found = await differing(office)
+    assert [(one.chain, one.gap) for one in found] == [(f"sitting:{sitting}", Gap.UNHEARD)]
+    await office.repairs.mend(found)
+    await office.reaches(nomination, "awaiting_council")
 
 
 async def test_a_case_that_knows_less_than_the_register_begins_anew_and_tells_what_follows(office):
