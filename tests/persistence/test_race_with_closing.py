@@ -3,23 +3,26 @@
 import random
 from collections import Counter, defaultdict
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 from itertools import product
 
 import pytest
 
 from activities.ballots import BallotActivities, BallotCount
-from suyton.domain.ballot.ballot import BallotReceipt, Choice, Choices
+from suyton.domain.ballot.ballot import AwardBallotRule, BallotReceipt, Choice, Choices
 from suyton.domain.ballot.published import CAST_TAG, PublishedCount, examine
 from suyton.domain.errors import AlreadyVoted, BallotClosed
+from suyton.domain.rules.terms import Ratio
 from suyton.persistence.database import Database
 from suyton.sealing.key_folder import FolderKeys
 from tests.persistence import samples
 from tests.persistence.racing import race
 from tests.persistence.samples import NOW, officer
 
-BALLOT = samples.unit_ballot(voters=800)
+# Without a quorum rule, so that the box is opened however early the closing comes.
+RULE = AwardBallotRule(samples.FLAG, replace(samples.RULE, quorum=Ratio(0, 1)))
+BALLOT = replace(samples.unit_ballot(voters=800), rules=(RULE,))
 NAMES = tuple(candidate.nomination_id for candidate in BALLOT.slate)
 PATIENCE_SECONDS = 100
 PAPERS = tuple(dict(zip(NAMES, said, strict=True)) for said in product(Choice, repeat=len(NAMES)))
