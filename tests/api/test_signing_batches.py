@@ -12,14 +12,20 @@ from tests.support.plain_papers import SECRET
 
 
 async def drafted(caller: httpx.AsyncClient, *signers: str) -> list[str]:
-    """One draft before each of these signers: corrections of what the story issued."""
+    """One draft before each of these signers: corrections of what the story issued, each of another
+    award, since a correction outdates a signed one of the same name."""
     office = await program(caller, "so-noi-vu")
     items = await office.read_list("/decisions")
     granted = [one for one in items if one["stage"] == "issued" and one["kind"] == "grant"]
-    first_named = {one["id"]: one["recipients"][0]["nomination_id"] for one in granted}
-    decision_id, named = [one for one in first_named.items() if one[1].startswith("2023.")][-1]
+    awards = [
+        (one["id"], recipient["nomination_id"])
+        for one in reversed(granted)
+        for recipient in one["recipients"]
+        if recipient["nomination_id"].startswith("2023.") and not recipient["struck"]
+    ]
     ids = []
     for number, signer in enumerate(signers):
+        decision_id, named = awards[number]
         wanted = {
             "title": f"Sửa đổi {number}",
             "reason": "In sai tên",
