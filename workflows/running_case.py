@@ -381,7 +381,12 @@ class CaseWorkflow(ABC, Generic[T]):
         return self._case.state
 
     def _judge_of(self, request: Request[T]) -> Take[T]:
-        return lambda act: self._fill_in_looked_up(request).step(self._state, act, self._rulebook)
+        def take(act: Act) -> Step[T]:
+            step = self._fill_in_looked_up(request).step(self._state, act, self._rulebook)
+            request.check_revision(self._state)  # last, so that a stranger learns nothing
+            return step
+
+        return take
 
     def _fill_in_looked_up(self, request: Request[T]) -> Request[T]:
         """The request with what only this run knows, such as who has withdrawn since the count."""

@@ -7,15 +7,15 @@ kind allows; what stands in the address is not asked again.
 import inspect
 import re
 from collections.abc import Awaitable, Callable, Mapping, Sequence
-from dataclasses import MISSING, dataclass, field, fields, is_dataclass
+from dataclasses import MISSING, dataclass, field, fields, is_dataclass, replace
 from datetime import date, datetime
 from decimal import Decimal
-from functools import cache
+from functools import cache, partial
 from types import UnionType
 from typing import Annotated, Any, Union, get_args, get_origin, get_type_hints
 from urllib.parse import quote
 
-from fastapi import APIRouter, Response
+from fastapi import APIRouter, Query, Response
 from pydantic import BaseModel, Field, create_model
 
 from api.acts import Acts
@@ -47,6 +47,17 @@ from suyton.domain.request import Request, asked_of, kinds, name_of
 
 AnyRequest = type[Request[Any]]
 
+WORKFLOW_NOUNS = frozenset({"nomination", "round", "sitting", "decision"})
+ExpectedRevision = Annotated[
+    int | None,
+    Query(
+        ge=0,
+        le=2**31,
+        description="Refuse the act unless the case is still at this revision, which is the "
+        "`sequence` of its last receipt or history entry.",
+    ),
+]
+
 
 @dataclass(frozen=True)
 class Operation:
@@ -69,6 +80,12 @@ class Operation:
     @property
     def first_act(self) -> AnyRequest:
         return self.request.first_act if issubclass(self.request, Opening) else self.request
+
+    @property
+    def takes_revision(self) -> bool:
+        """Whether it acts on an existing case whose workflow checks ``expected_revision``."""
+        is_opening = isinstance(self, OpeningOperation)
+        return not is_opening and self.first_act.procedure.noun in WORKFLOW_NOUNS
 
 
 def _open_case(acts: Acts, actor: Actor, key: str, wanted: Opening) -> Awaitable[Receipt]:
@@ -111,6 +128,7 @@ def _route(operation: Operation, noun: str, prefix: str) -> Callable[..., Any]:
             }
         asked = kind(**values) if issubclass(kind, Opening) else kind(actor, **values)
         if not isinstance(operation, OpeningOperation):
+            asked = replace(asked, expected_revision=given.get("expected_revision"))
             return await acts.do(given[f"{noun}_id"], key, asked)
         receipt = await operation.by(acts, actor, key, asked)
         where = operation.location.format(quote(receipt.chain.partition(":")[2]))
@@ -122,13 +140,11 @@ def _route(operation: Operation, noun: str, prefix: str) -> Callable[..., Any]:
     takes: dict[str, Any] = {"response": Response} if opens else {f"{noun}_id": str}
     takes |= dict.fromkeys(in_path, str) | ({} if body is None else {"wanted": body})
     takes |= {"caller": SignedIn, "key": Key, "parts": TheParts}
-    handle.__signature__ = inspect.Signature(  # type: ignore[attr-defined]
-        [
-            inspect.Parameter(name, inspect.Parameter.KEYWORD_ONLY, annotation=hint)
-            for name, hint in takes.items()
-        ],
-        return_annotation=Receipt,
-    )
+    parameter = partial(inspect.Parameter, kind=inspect.Parameter.KEYWORD_ONLY)
+    parameters = [parameter(name, annotation=hint) for name, hint in takes.items()]
+    if operation.takes_revision:
+        parameters.append(parameter("expected_revision", annotation=ExpectedRevision, default=None))
+    handle.__signature__ = inspect.Signature(parameters, return_annotation=Receipt)  # type: ignore[attr-defined]
     handle.__doc__ = kind.__doc__
     return handle
 
@@ -148,6 +164,8 @@ def _refusals(operation: Operation) -> tuple[str, ...]:
         found.add("reason_missing")
     if {"files", "file"} & {*kinds(request).values()}:
         found.add("document_missing")
+    if operation.takes_revision:
+        found.add("case_changed")
     return tuple(sorted(found))
 
 

@@ -24,8 +24,10 @@ from api.pages.forms import (
     AnyReceipt,
     Form,
     FormFault,
+    count_of,
     read_all,
 )
+from api.pages.news import skip_clocks
 from api.pages.sent_forms import ShowPage, answer_form, store_files
 from api.pages.words import Options
 from api.rendering import case_address
@@ -39,6 +41,7 @@ from suyton.domain.names import is_seen
 from suyton.domain.nomination.requests import Consult, ReturnForSupplement
 from suyton.domain.openings import Opening
 from suyton.domain.person import AdmitPerson, RenamePerson, Successor
+from suyton.domain.procedure import TAKING_BACK, UNDOING
 from suyton.domain.request import Figure, Request, asked_of, kinds, name_of
 from suyton.domain.sitting.state import Guest
 from suyton.domain.units.centre import FoundProvince
@@ -153,8 +156,17 @@ def build_form(desk: Desk, kind: type[Request[Any]], offer: Offer = NOTHING_MORE
     ]
     # What is chosen comes before what is said of it.
     shown.sort(key=lambda one: one.control in _WORDS)
-    extra = offer.papers, offer.lead, offer.is_grave, offer.reveals, offer.outlook
+    lead = (*_describe_undo(desk, kind), *offer.lead)
+    extra = offer.papers, lead, offer.is_grave, offer.reveals, offer.outlook
     return ActForm(name_of(kind), tuple(shown), *extra, _onward(desk, kind))
+
+
+def _describe_undo(desk: Desk, kind: type[Request[Any]]) -> list[str]:
+    """Say which act an undo on the page of a case would take back, and whose it is."""
+    if kind.act not in TAKING_BACK or not desk.case:
+        return []
+    last = desk.parts.database.watching.written_at({(desk.case, desk.seen)}).values()
+    return [desk.say("page.undoes", by=one.account_name, **desk.entry_facts(one)) for one in last]
 
 
 def said_before(desk: Desk, kind: type[Request[Any]]) -> tuple[str, ...]:
@@ -264,7 +276,9 @@ async def do_act(
         request = await run_in_threadpool(completed, asked)
         if form.text("review") == "first":
             form.check_reviewed(await run_in_threadpool(_outlook, desk, case, request))
-        return await do_each(desk, case.partition(":")[2], form.key, spread(form, request))
+        is_strict = kind.act in UNDOING or form.is_confirmation
+        seen = count_of(form.text("seen")) if is_strict else None
+        return await do_each(desk, case.partition(":")[2], form.key, spread(form, request), seen)
 
     return await answer_form(desk, doing, then=then or case_address(case), again=again)
 
@@ -288,19 +302,29 @@ def spread(form: Form, request: Request[Any]) -> tuple[Request[Any], ...]:
 
 
 async def do_each(
-    desk: Desk, case_id: str, key: str, requests: Sequence[Request[Any]]
+    desk: Desk, case_id: str, key: str, requests: Sequence[Request[Any]], seen: int | None = None
 ) -> AnyReceipt:
     """Do several acts on one case, one after the other; an agency that is asked already is passed over
-    where there are others."""
+    where there are others. The first is refused if the case has changed since revision ``seen``."""
     receipts: list[AnyReceipt] = []
+    chain = f"{requests[0].procedure.noun}:{case_id}"
+    expected = await run_in_threadpool(find_expected_revision, desk, chain, seen)
     for nth, request in enumerate(requests):
         try:
             done_as = f"{key}:{nth}" if nth else key
-            receipts.append(await desk.parts.acts.do(case_id, done_as, request))
+            guarded = replace(request, expected_revision=None if receipts else expected)
+            receipts.append(await desk.parts.acts.do(case_id, done_as, guarded))
         except AlreadyConsulted:
             if nth == len(requests) - 1 and not receipts:
                 raise
     return receipts[-1]
+
+
+def find_expected_revision(desk: Desk, chain: str, seen: int | None) -> int | None:
+    """Find the revision that a case has now if nobody has changed it since a page showed ``seen``."""
+    if seen is None:
+        return None
+    return skip_clocks(seen, desk.parts.database.watching.since(chain, seen))
 
 
 def _outlook(desk: Desk, case: str, request: Request[Any]) -> Outlook:
@@ -308,6 +332,7 @@ def _outlook(desk: Desk, case: str, request: Request[Any]) -> Outlook:
     noun, _, subject = case.partition(":")
     state = getattr(desk.parts.records, noun)(subject)
     stage = request.permit(state, desk.now).transition.to
+    desk.seen = min(desk.seen, state.revision)  # the review names the revision that it describes
     after = desk.term("stage.office", stage or state.stage)
     said = [(desk.say("page.review.case"), desk.case_title(case) or desk.term("noun", noun))]
     said.append((desk.say("page.review.after"), after))

@@ -5,8 +5,9 @@ from dataclasses import replace
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
+from api.pages.acts import do_each
 from api.pages.desk import Desk, SignedIn
-from api.pages.forms import AnyReceipt, Form
+from api.pages.forms import AnyReceipt, Form, count_of
 from api.pages.recipient_labels import label_recipients
 from api.pages.sent_forms import answers_form
 from api.question import says
@@ -42,7 +43,8 @@ def choose_citation(decision_id: str, desk: SignedIn) -> Response:
 async def change_citation(decision_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
     """Change the chosen name's citation, or on request that of all names with the same text."""
     request = await run_in_threadpool(_read_request, desk, form, decision_id)
-    return await desk.parts.acts.do(decision_id, form.key, request)
+    seen = count_of(form.text("seen")) if form.is_confirmation else None
+    return await do_each(desk, decision_id, form.key, [request], seen)
 
 
 def _read_request(desk: Desk, form: Form, decision_id: str) -> WordMerit:

@@ -127,9 +127,11 @@ async def enter_list(what: str, desk: SignedIn) -> Response:
             if not outcome.faults:
                 outcome = listing.plan(desk, filled.rows, form)
             # What looks like a fault may be none, once it is said who is meant.
-            if outcome.doubts or (not outcome.faults and form.text("review") == "first"):
+            hashes = [step.content_hash for step in outcome.steps]
+            is_unseen = form.text("review") == "first" or not form.confirms(hashes)
+            if outcome.doubts or (is_unseen and not outcome.faults):
                 said = (*tell_steps(desk, outcome), *tell_passed(desk, filled.passed))
-                raise ConfirmationNeeded(said, "province/list_review.html")
+                raise ConfirmationNeeded(said, "province/list_review.html", hashes)
         if outcome.faults:
             raise FormFault("list_faulty", count=str(len(outcome.faults)))
 

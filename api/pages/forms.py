@@ -43,7 +43,7 @@ MOST_FILES = 1000
 
 PAPER_FIELD = "paper:"
 """A file field is named ``paper:<kind>``; a paper kept from an earlier try ``kept``."""
-OWN_FIELDS = frozenset({"csrf", "act", "key", "kept", "review", "seen", "onward"})
+OWN_FIELDS = frozenset({"csrf", "act", "key", "kept", "review", "seen", "onward", "confirms"})
 """What every form brings along without being asked for it."""
 SECRETS = frozenset({"secret", "password", "again"})
 PASTED = "pasted"
@@ -140,6 +140,18 @@ class Form:
         """
         if self.text("review") == "first":
             raise ConfirmationNeeded(tuple(said))
+
+    @property
+    def is_confirmation(self) -> bool:
+        """Whether the form comes from a review page."""
+        return bool(self.text("confirms"))
+
+    def confirms(self, hashes: Iterable[str]) -> bool:
+        """Return whether the preview that this form confirms, if any, showed all these steps.
+
+        Fewer steps than were shown are fine: the form may have been sent before.
+        """
+        return not self.is_confirmation or set(hashes) <= set(self.many("confirms"))
 
     @property
     def act(self) -> str:

@@ -26,6 +26,11 @@ class ListStep:
     act: partial[Coroutine[Any, Any, Receipt]]
     """It still wants its key."""
 
+    @property
+    def content_hash(self) -> str:
+        """The hash by which a confirmation names the step that its preview showed."""
+        return sum_of(self.what, self.whom, self.act.keywords)[:16]
+
     async def take(self, key: str) -> Receipt:
         """Do it; once, however often the list is sent."""
         content = sum_of(self.act.func.__name__, self.act.keywords)

@@ -18,18 +18,19 @@ from api.pages.acts import (
     Offer,
     build_form,
     do_each,
+    find_expected_revision,
     list_agencies,
     read_act,
     said_before,
     spread,
 )
 from api.pages.desk import Desk, SignedIn
-from api.pages.forms import Form, FormFault, local_path
+from api.pages.forms import Form, FormFault, count_of, local_path
 from api.pages.grouping import group_by
 from api.pages.sent_forms import answers_form, store_files
 from api.routing import page_router
 from api.sight import may_read_nomination
-from suyton.domain.errors import DomainError
+from suyton.domain.errors import ActedOnSince, CaseChanged, DomainError
 from suyton.domain.event import TO_UNDO
 from suyton.domain.many import ManyActs
 from suyton.domain.nomination import requests as of_nomination
@@ -90,7 +91,7 @@ def show_chosen(
         return RedirectResponse(local_path(back), 303)
     if act in PAGES:
         return RedirectResponse(f"{PAGES[act]}?{_encode_cases(desk, act, ids[:MOST])}", 303)
-    return _review(desk, act, ids, local_path(back))
+    return _review(desk, act, ids, local_path(back), of)
 
 
 def _list_waiting(desk: Desk, act: str, scope_id: str) -> list[str]:
@@ -119,11 +120,20 @@ class ChosenCase:
     """Why the act cannot be done on it now."""
 
 
-def _review(desk: Desk, act: str, ids: list[str], back: str) -> Response:
-    """Only those on which the act can be done now can be sent; the others are named with the reason."""
+def _review(desk: Desk, act: str, ids: list[str], back: str, of: str = "") -> Response:
+    """Only those on which the act can be done now can be sent; the others are named with the reason.
+
+    ``of`` is the id of the batch that an undo means.
+    """
     found = desk.parts.records.nominations_by_id(ids[:MOST])
     cases = [found[one] for one in ids[:MOST] if one in found]
-    chosen = [_look_at(desk, act, one) for one in cases if may_read_nomination(desk.sight, one)]
+    cases = [one for one in cases if may_read_nomination(desk.sight, one)]
+    is_undo = act == of_nomination.TakeBack.act
+    changed = _find_overtaken(desk, cases, of) if of and is_undo else _find_changed(desk, cases)
+    chosen = [
+        ChosenCase(one, refusal=changed[one.id]) if one.id in changed else _look_at(desk, act, one)
+        for one in cases
+    ]
     fit = [one for one in chosen if not one.refusal]
     unclear = [one for one in fit if one.open]
     answers = desk.given("consultation_id" if desk.refusal else "agency_id")
@@ -141,6 +151,32 @@ def _review(desk: Desk, act: str, ids: list[str], back: str) -> Response:
         beyond=len(ids[MOST:]),
         back=back,
     )
+
+
+def _find_overtaken(desk: Desk, cases: Sequence[Nomination], many_id: str) -> dict[str, str]:
+    """Find the cases whose last act is not that of this batch, each with the refusal in words."""
+    last = desk.parts.database.watching.written_at({(one.chain, one.revision) for one in cases})
+    of_batch = update_id(desk.actor.account_id, f"{many_id}:")
+    return {
+        one.id: desk.refused(ActedOnSince())
+        for one in cases
+        if not last[one.chain, one.revision].key.startswith(of_batch)
+    }
+
+
+def _find_changed(desk: Desk, cases: Sequence[Nomination]) -> dict[str, str]:
+    """Find the cases that have changed since the review that is shown again was first shown."""
+    return {
+        one.id: desk.refused(CaseChanged())
+        for one in cases
+        if (seen := _read_seen(desk.sent, one.id)) not in {None, one.revision}
+        and find_expected_revision(desk, one.chain, seen) != one.revision
+    }
+
+
+def _read_seen(form: Form, case_id: str) -> int | None:
+    """Read the revision at which the review showed a case."""
+    return count_of(form.text(f"seen:{case_id}"))
 
 
 def _offer(desk: Desk, act: str, agency_id: str, *, is_explained: bool) -> Offer:
@@ -243,8 +279,9 @@ async def begin_many_acts(desk: SignedIn, form: Form) -> ManyActs:
     if isinstance(request, of_nomination.PassAppraisal) and not request.remark:
         await run_in_threadpool(_check_explained, desk, ids)
     requests = spread(form, request)
+    seen_at = {one: _read_seen(form, one) for one in ids}
     await desk.parts.many_acts.begin(
-        many, lambda case_id, key: do_each(desk, case_id, key, requests)
+        many, lambda case_id, key: do_each(desk, case_id, key, requests, seen_at[case_id])
     )
     return many
 

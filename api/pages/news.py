@@ -27,6 +27,18 @@ def news_of(entries: Iterable[Entry]) -> Entry | None:
     return moving[-1] if moving else None
 
 
+def skip_clocks(seen: int, entries: Iterable[Entry]) -> int:
+    """Return the revision ``seen``, advanced past the clocks and counts that directly follow it.
+
+    They raise the revision of a case but leave it at its stage, and change nobody's mind.
+    """
+    for entry in entries:
+        if entry.role != Role.PROCESS or entry.stage_from != entry.stage_to:
+            break
+        seen += 1
+    return seen
+
+
 def news_before(act: str, entries: Iterable[Entry], actor: Actor, at: datetime) -> Entry | None:
     """The last entry that whoever is about to do ``act`` must know of: somebody moved the case, or
     did the same for those for whom this person would do it again.

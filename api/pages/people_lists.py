@@ -10,7 +10,7 @@ from api.pages.forms import Form
 from api.pages.list_steps import ListOutcome, ListStep, find_capitals, find_unprintable
 from api.pages.proposal_lists import NAMES
 from suyton.domain.authority import Role
-from suyton.domain.names import code_of
+from suyton.domain.names import code_of, is_same
 from suyton.domain.person import LOGIN, AdmitPerson, Appoint, Office, Person
 from suyton.domain.units.centre import NEEDED
 from suyton.spreadsheets.choice_lists import Column, ListEntry
@@ -61,7 +61,8 @@ def plan_people(desk: Desk, rows: Sequence[ListEntry], form: Form) -> ListOutcom
     known = {
         one.login: one for one in desk.parts.database.people.every(desk.find_staffed_province())
     }
-    new: set[str] = set()
+    owners = {login: one.name for login, one in known.items()}
+    roles = {str(one): _name_office(desk, one, desk.language) for one in list_offices(desk)}
     for row in rows:
         name, login, office = (row.values[one] for one in ("name", "login", "office"))
         login = login.lower()
@@ -72,31 +73,34 @@ def plan_people(desk: Desk, rows: Sequence[ListEntry], form: Form) -> ListOutcom
         if person and is_named_after and _holds(person, office, desk.now):
             outcome.known += 1
             continue  # the same list again
-        outcome.faults += _check_person(row, login, is_taken=bool(person) or login in new)
-        if person is None and login not in new:
-            new.add(login)
+        outcome.faults += _check_person(row, login, owners.get(login))
+        role = roles.get(office, office)
+        if login not in owners:
+            owners[login] = name
             outcome.faults += find_capitals(row, "name", is_person=True)
             outcome.faults += find_unprintable(desk, row, "name")
             admit = AdmitPerson(desk.actor, login, name, office, desk.today)
             step = partial(acts.admit_person, desk.actor, wanted=admit)
-            outcome.steps.append(ListStep("person", (f"{name} ({login})",), step))
+            outcome.steps.append(ListStep("person", (f"{name} ({login}): {role}",), step))
         elif person is None or not _holds(person, office, desk.now):
             appoint = Appoint(desk.actor, office, desk.today)
             step = partial(acts.do, login, request=appoint)
-            outcome.steps.append(ListStep("office", (name or login,), step))
+            outcome.steps.append(ListStep("office", (f"{owners[login]} ({login}): {role}",), step))
         else:
             outcome.known += 1
     return outcome
 
 
-def _check_person(row: ListEntry, login: str, *, is_taken: bool) -> Iterator[CellFault]:
+def _check_person(row: ListEntry, login: str, owner: str | None) -> Iterator[CellFault]:
     """What lacks, and a login that is another's or none."""
     for needed in ("name", "office"):
         if not row.values[needed]:
             yield row.fault(needed, "fault.missing")
-    if not row.values["login"] and is_taken:
+    if not row.values["login"] and owner is not None:
         # Two people may bear one name, and one person two offices: only a login tells.
         yield row.fault("login", "cell_fault.namesake", login=login)
+    elif owner and row.values["name"] and not is_same(owner, row.values["name"]):
+        yield row.fault("login", "cell_fault.login_of_another", login=login, owner=owner)
     elif row.values["name"] and not LOGIN.fullmatch(login):
         yield row.fault("login", "error.login_unfit", login=login)
 

@@ -29,7 +29,7 @@ from api.pages.sent_forms import answer_form, store_files
 from api.routing import page_router
 from api.schemas.fields import LETTERS_OF_A_LINE, LETTERS_OF_A_TEXT, UNPRINTABLE
 from api.spoken import finding_said, word_facts
-from suyton.domain.audit import Receipt
+from suyton.domain.audit import Receipt, sum_of
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import AlreadyProposed, DomainError, Unknown
 from suyton.domain.many import ManyActs
@@ -275,6 +275,11 @@ class ListedProposal:
         """What the page says once of all of whom it is true."""
         return self.wanted.award_id, self.answer or "", self.findings
 
+    @property
+    def content_hash(self) -> str:
+        """The hash by which a confirmation names the row that its preview showed."""
+        return sum_of(self.wanted, self.summary, self.answer)[:16]
+
 
 @dataclass(frozen=True)
 class ReadList:
@@ -507,6 +512,8 @@ async def send_proposal_list(desk: SignedIn) -> Response:
         read = await run_in_threadpool(read_list, desk, offer, form, papers)
         if form.text("review") == "first" or read.faults or read.lacking or not read.new:
             raise ConfirmationNeeded
+        if not form.confirms(one.content_hash for one in read.new):
+            raise FormFault("plan_changed")
         return await _begin_many(desk, offer, many_id, read, papers)
 
     return await answer_form(

@@ -147,3 +147,37 @@ async def test_a_list_with_a_name_that_no_paper_can_show_enters_nothing(keeper, 
     assert "Sở Ngoại vụ" not in names_in(sqlite_database)
     assert (await send(keeper, table(HEADS, ["Sở\nNgoại vụ"]))).status_code == 303
     assert "Sở Ngoại vụ" in names_in(sqlite_database)
+
+
+PEOPLE = ["Họ và tên", "Tài khoản", "Vai trò"]
+OFFICER = "Cán bộ đơn vị, Sở Y tế"
+
+
+async def preview(keeper, *rows):
+    shown = await send(keeper, table(PEOPLE, *rows), what="people", review="first")
+    return read_page(shown.text).form("enter_people")
+
+
+async def test_a_known_login_under_another_name_is_a_fault_that_names_its_owner(keeper):
+    answer = await send(
+        keeper, table(PEOPLE, ["Sằm Văn Quý", "so-van-hoa", OFFICER]), what="people"
+    )
+    assert (answer.status_code, "là của Hoàng Thu Giang" in answer.text) == (422, True)
+    twice = table(
+        PEOPLE, ["Nông Thị Lan", "lan.nt", OFFICER], ["Nguyễn Thị Lan", "lan.nt", OFFICER]
+    )
+    assert "là của Nông Thị Lan" in (await send(keeper, twice, what="people")).text
+
+
+async def test_a_plan_that_changed_since_its_preview_is_shown_again(keeper, sqlite_database):
+    form = await preview(keeper, ["Nông Thị Lan", "lan.nt", OFFICER])
+    assert f"Nông Thị Lan (lan.nt): {OFFICER}" in form.text
+    other = table(PEOPLE, ["Nông Thị Lan", "lan.nt", "Cán bộ đơn vị, Ban Dân tộc"])
+    assert (await send(keeper, other, what="people")).status_code == 303
+    again = await keeper.post(form.action, data=form.fields)
+    assert (again.status_code, "đã khác lần xem trước" in again.text) == (200, True)
+    assert len(sqlite_database.accounts.actor("lan.nt").appointments) == 1
+    form = read_page(again.text).form("enter_people")
+    for _ in range(2):
+        assert (await keeper.post(form.action, data=form.fields)).status_code == 303
+    assert len(sqlite_database.accounts.actor("lan.nt").appointments) == 2

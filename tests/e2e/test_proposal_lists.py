@@ -119,3 +119,18 @@ async def test_every_fault_is_named_by_its_cell_and_nobody_is_proposed(clerk, to
     again = await clerk.post("/proposals/list", data=shown.form("propose").fields)
     assert "Chưa gửi gì" in again.text
     assert not told.sent
+
+
+async def test_a_list_exchanged_after_its_preview_is_shown_again(clerk, told):
+    def another(page: Worksheet) -> None:
+        forty(page)
+        page["A4"] = "Lý Thị Khác"
+
+    await sign_in(clerk, UNIT)
+    papers = ("submission_letter", "achievement_report", "selection_minutes", "ballot_result")
+    shown = await looked_at(clerk, await filled(clerk, forty), *papers, "initiative_recognition")
+    files = {"paper:proposal_list": ("danh-sach.xlsx", await filled(clerk, another), XLSX)}
+    data = without_papers(shown.form("propose").fields)
+    answer = await clerk.post("/proposals/list", data=data, files=files)
+    assert (answer.status_code, "Lý Thị Khác" in answer.text) == (422, True)
+    assert not told.sent

@@ -1,10 +1,12 @@
 """A nomination is on one agenda, and in one draft, at a time, until it has heard that it is free."""
 
+from dataclasses import replace
+
 import pytest
 
-from suyton.domain.authority import PROCESS
+from suyton.domain.authority import PROCESS, Role
 from suyton.domain.decision.requests import SendBack
-from suyton.domain.errors import CaseHeld, NominationNotReady, Unknown
+from suyton.domain.errors import ActedOnSince, CaseHeld, NominationNotReady, Unknown
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
 from suyton.domain.nomination.nomination import Nomination, NominationAct, NominationStage
@@ -15,8 +17,9 @@ from suyton.domain.nomination.requests import (
     PassAppraisal,
     Resubmit,
     ReturnForSupplement,
+    TakeBack,
 )
-from suyton.domain.procedure import Act
+from suyton.domain.procedure import Act, LastAct
 from suyton.domain.sitting.requests import Cancel
 from suyton.persistence.database import Database
 from tests.persistence import samples
@@ -131,3 +134,13 @@ def test_what_was_returned_before_it_heard_of_an_agenda_is_free_for_another(data
     again = ReturnForSupplement(STANDING, "Thiếu báo cáo"), Resubmit(unit), PassAppraisal(STANDING)
     ready = _after(database, item, *again)
     database.register.record_sitting(samples.convened((ready,), "s-2"))
+
+
+def test_an_appraisal_cannot_be_undone_once_a_list_has_taken_the_nomination(database):
+    item = samples.store(database, NominationStage.AWAITING_COUNCIL)
+    database.register.record_sitting(samples.convened((item,)))
+    passed = LastAct("pass_appraisal", Role.STANDING_OFFICER, item.standing_body_id)
+    before = replace(item, stage=NominationStage.IN_APPRAISAL, revision=item.revision - 1)
+    undo = done(replace(item, last_act=passed), TakeBack(STANDING, before=before), "undo")
+    with pytest.raises(ActedOnSince):
+        database.register.record_nomination(undo)

@@ -37,6 +37,7 @@ from suyton.persistence.member_notices import list_member_notices
 from suyton.persistence.movements import invitations
 from suyton.persistence.signer_notices import list_signer_notices
 from suyton.persistence.substitute_notices import list_absence_notices, make_acted_for_notice
+from suyton.persistence.undo_notices import make_undo_notice
 from suyton.ports import Notice
 from suyton.wording import LANGUAGES, Wording
 from tests.unit.domain import cases
@@ -225,6 +226,12 @@ def substitute_notices():
     yield make_acted_for_notice(entry)
 
 
+def undo_notice():
+    draft = replace(decision(), stage=DecisionStage.IN_SIGNING)
+    entry = strike_nomination(draft, "n", Act("k", PROCESS, NOW, "Ghi nhầm")).entry
+    return make_undo_notice(entry, entry, draft.title)
+
+
 def test_every_notice_says_a_whole_sentence(sent):
     async def all_of_them() -> None:
         every = (nomination_notices, decision_notices, round_notices, sitting_notices)
@@ -241,6 +248,7 @@ def test_every_notice_says_a_whole_sentence(sent):
         *signer_notices(),
         *member_notices(),
         *substitute_notices(),
+        undo_notice(),
     ]
     for notice in sent:
         for language in LANGUAGES:

@@ -1,0 +1,130 @@
+"""An undo, an act on many and a review are refused if the case has changed since it was shown."""
+
+import httpx
+import pytest
+
+from tests.api.callers import code, fresh_key, program
+from tests.api.test_inbox import joined
+from tests.api.test_many_acts import UNITS, proposed
+from tests.api.test_taking_back import stage_of
+from tests.e2e.page_reading import open_page, read_page
+from tests.e2e.signing_in import sign_in
+
+WHY = {"reason": "Kê khai không đúng"}
+PASSED = {"remark": "Đã đối chiếu bản giấy"}
+QUESTION = {"agency_id": "so-tai-chinh", "question": "Có nợ thuế không?", "letter": "12/SNV-TĐKT"}
+
+
+@pytest.fixture(scope="module")
+async def colleague(service):
+    async with httpx.AsyncClient(base_url=service.base_url, timeout=60) as client:
+        yield await joined(client, "dong-nghiep", "standing_officer/so-noi-vu")
+
+
+async def send(caller, form, **typed):
+    """Send a form, and return the page that follows once the work is done."""
+    page = await caller.post(form.action, data=form.untouched | typed, follow_redirects=True)
+    while "refresh" in page.headers:
+        page = await caller.get(page.url)
+    return page
+
+
+async def review_many(caller, act, cases):
+    await sign_in(caller, "so-noi-vu")
+    return (await open_page(caller, "/many", {"act": act, "nomination_id": cases})).form(act)
+
+
+async def return_and_resubmit(caller, colleague, case):
+    await colleague.do(f"/nominations/{case}/return", WHY)
+    unit = await program(caller, UNITS[0])
+    await unit.do(f"/nominations/{case}/resubmission", {"summary": "Thành tích khác"})
+
+
+async def test_an_undo_left_open_does_not_take_back_a_later_act(caller, colleague, service):
+    case = await proposed(caller, UNITS[0], "Giữ kè")
+    await sign_in(caller, "so-noi-vu")
+    passing = (await open_page(caller, f"/nominations/{case}")).form("pass_appraisal")
+    receipt = read_page((await send(caller, passing, **PASSED)).text).form("take_back")
+    recent = (await open_page(caller, "/recent")).forms
+    (listed,) = [one for one in recent if f"/{case}/acts/" in one.action]
+    await colleague.do(f"/nominations/{case}/refusal", WHY)
+    for undo in (receipt, listed):
+        answer = await send(caller, undo)
+        assert answer.is_client_error
+        assert stage_of(service, case) == "refused"
+    assert "Phần mềm quản lý cán bộ" in read_page(answer.text).form("take_back").text
+
+
+async def test_an_undo_is_refused_after_an_act_that_keeps_the_stage(caller, colleague, service):
+    case = await proposed(caller, UNITS[0], "Giữ cầu")
+    office = await program(caller, "so-noi-vu")
+    await office.do(f"/nominations/{case}/consultations", QUESTION)
+    await sign_in(caller, "so-noi-vu")
+    undo = (await open_page(caller, f"/nominations/{case}")).form("take_back")
+    (asked,) = service.database.records.nomination(case).consultations
+    await colleague.do(f"/nominations/{case}/consultations/{asked.id}/closing", WHY)
+    answer = await send(caller, undo)
+    assert (answer.status_code, "hồ sơ đã thay đổi" in answer.text) == (409, True)
+    assert service.database.records.nomination(case).last_act.act == "close_consultation"
+
+
+async def test_the_undo_of_a_batch_leaves_what_a_colleague_did(caller, colleague, service):
+    cases = [await proposed(caller, UNITS[0], f"Cứu lúa {nth}") for nth in range(3)]
+    done = await send(caller, await review_many(caller, "pass_appraisal", cases), **PASSED)
+    (link,) = [one for one in read_page(done.text).links if one.startswith("/many?act=take_back")]
+    await colleague.do(f"/nominations/{cases[0]}/refusal", WHY)
+    undo = (await open_page(caller, link)).form("take_back")
+    assert set(undo.fields["nomination_id"]) == set(cases[1:])
+    await colleague.do(f"/nominations/{cases[1]}/return", WHY)
+    assert "1 xong, 1 chưa được" in (await send(caller, undo)).text
+    assert [stage_of(service, one) for one in cases] == ["refused", "returned", "in_appraisal"]
+
+
+async def test_a_dossier_sent_again_during_a_review_does_not_pass(caller, colleague, service):
+    cases = [await proposed(caller, UNITS[0], f"Cứu ngô {nth}") for nth in range(2)]
+    review = await review_many(caller, "pass_appraisal", cases)
+    await return_and_resubmit(caller, colleague, cases[0])
+    without_remark = read_page((await send(caller, review)).text)
+    assert "hồ sơ đã thay đổi" in without_remark.text
+    assert f"seen:{cases[0]}" not in without_remark.form("pass_appraisal").fields
+    assert "1 xong, 1 chưa được" in (await send(caller, review, **PASSED)).text
+    assert stage_of(service, cases[0]) == "in_appraisal"
+
+
+async def test_the_review_of_a_grave_act_is_refused_after_a_change(caller, colleague, service):
+    case = await proposed(caller, UNITS[0], "Giữ đập")
+    await sign_in(caller, UNITS[0])
+    form = (await open_page(caller, f"/nominations/{case}")).form("withdraw")
+    review = read_page((await send(caller, form, review="first", **WHY)).text).form("withdraw")
+    await colleague.do(f"/nominations/{case}/consultations", QUESTION)
+    assert (await send(caller, review)).status_code == 409
+    assert stage_of(service, case) == "in_appraisal"
+
+
+async def test_the_api_takes_a_revision_and_notifies_whose_act_is_undone(
+    caller, colleague, service
+):
+    case = await proposed(caller, UNITS[0], "Giữ rừng")
+    office = await program(caller, "so-noi-vu")
+    seen = (await office.do(f"/nominations/{case}/return", WHY))["sequence"]
+    undo = f"/nominations/{case}/taking-back?expected_revision="
+    assert code(await colleague.act(f"{undo}{seen - 1}", {})) == (409, "case_changed")
+    stranger = await program(caller, UNITS[1])
+    assert code(await stranger.act(f"{undo}{seen - 1}", {}))[0] in {403, 404}
+    key = fresh_key()
+    receipt = await colleague.do(f"{undo}{seen}", {}, key=key)
+    assert await colleague.do(f"{undo}{seen}", {}, key=key) == receipt
+    assert await colleague.do(undo.partition("?")[0], {}, key=key) == receipt
+
+    await office.do(f"/nominations/{case}/return", WHY)
+    await office.do(f"/nominations/{case}/taking-back", {})
+    told = [one for one in await office.read_list("/notices") if one["subject"].endswith(case)]
+    assert [one["code"] for one in told].count("your_act_undone") == 1
+
+
+async def test_the_button_that_stays_on_the_case_names_its_act(caller):
+    case, _ = [await proposed(caller, unit, "Giữ chợ") for unit in UNITS]
+    await sign_in(caller, "so-noi-vu")
+    page = await open_page(caller, f"/nominations/{case}")
+    assert "Hồ sơ đạt, ở lại hồ sơ này" in page.text
+    assert "Lưu, ở lại" not in page.text

@@ -1,0 +1,18 @@
+"""A clock or a count raises the revision of a case, and does not make a page out of date."""
+
+from datetime import UTC, datetime
+
+from api.pages.news import skip_clocks
+from suyton.domain.audit import Entry
+
+
+def entry(role, stage_to="in_appraisal"):
+    at = datetime.now(UTC)
+    return Entry("nomination:n", "k", "tag", at, "a", "A", role, "", "in_appraisal", stage_to)
+
+
+def test_only_what_the_process_does_within_the_stage_is_skipped():
+    clock = entry("process")
+    assert skip_clocks(3, [clock, clock]) == 5
+    assert skip_clocks(3, [clock, entry("standing_officer"), clock]) == 4
+    assert skip_clocks(3, [entry("process", "in_council"), clock]) == 3
