@@ -320,7 +320,7 @@ SITTINGS = (
     Operation(of_sitting.Cancel, "/cancellation", "Cancel a sitting", "cancelled",
               example={"reason": "Chưa đủ hồ sơ để xét."}),
     Operation(of_sitting.RecordStandIn, "/stand-ins", "Record a stand-in", "convened",
-              ("stand_ins_not_allowed", "not_a_seat", "stand_in_has_seat", "stand_in_incomplete",
+              ("stand_ins_not_allowed", "own_substitute", "not_a_seat", "stand_in_has_seat", "stand_in_incomplete",
                "stand_in_not_appointed"),
               {"member_id": "uy-vien-09", "account_id": "pho-giam-doc-so-y-te", "number": "12/GUQ-SYT",
                "dated_on": "2024-01-12", "paper": PAPER | {"kind": "stand_in_appointment"}}),

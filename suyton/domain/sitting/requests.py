@@ -216,6 +216,11 @@ class RecordStandIn(OnSitting):
     name: Annotated[str, LookedUp] = ""
     act = SittingAct.RECORD_STAND_IN
 
+    def check_new(self, case: Sitting, at: datetime) -> None:
+        super().check_new(case, at)
+        if self.account_id == self.actor.account_id:
+            raise errors.OwnSubstitute()
+
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         if rulebook.stand_ins is not StandIns.ALLOWED:
             raise errors.StandInsNotAllowed(pack=rulebook.pack_id)

@@ -148,3 +148,9 @@ def test_a_member_may_have_a_differing_opinion_on_record_but_a_stranger_may_not(
         differ("01", "No", "not-listed")
     with pytest.raises(errors.NotASeat):
         differ("99", "No")
+
+
+def test_the_secretary_cannot_record_themselves_as_a_stand_in():
+    SENT.check_new(CONVENED, NOW)
+    with pytest.raises(errors.OwnSubstitute):
+        replace(SENT, account_id=SECRETARY.account_id).check_new(CONVENED, NOW)
