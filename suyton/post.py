@@ -14,11 +14,11 @@ from datetime import UTC, date, datetime, timedelta
 from email import policy
 from email.message import EmailMessage
 from email.utils import format_datetime
-from functools import partial
-from hashlib import sha256
+from functools import cache, cached_property, partial
 from typing import Self, cast
 from urllib.parse import unquote, urlsplit
 
+from suyton.domain.audit import sum_of
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import is_working_day
 from suyton.domain.letters import ADDRESS, LetterTopic, MailWish, Rhythm
@@ -27,6 +27,7 @@ from suyton.persistence.database import Database
 from suyton.persistence.letters import KEPT, Letter
 from suyton.persistence.transactions import read_all
 from suyton.ports import PostAway
+from suyton.rules import RulePacks
 from suyton.settings import Settings
 from suyton.wording import Wording
 
@@ -65,12 +66,27 @@ class Mailbox:
             server.send_message(letter)
 
 
+def _short_hash(*parts: object) -> str:
+    return sum_of(*parts)[:16]
+
+
+def _task_id(part: LetterTopic, task: Task) -> str:
+    """Identify a task, so that one that recurs, gets another limit or becomes due is new."""
+    return _short_hash(part, task.subject, task.act, task.scope_id, task.since, task.until)
+
+
 class OfficePost:
     """Writes, sends and notes each letter. Without a mailbox they are only shown on people's pages."""
 
     def __init__(
-        self, database: Database, public_url: str = "", mailbox: Mailbox | None = None
+        self,
+        database: Database,
+        public_url: str = "",
+        mailbox: Mailbox | None = None,
+        overlay: str = "",
     ) -> None:
+        """``overlay`` names the province's rules file, which may have a calendar of its own."""
+        self._overlay = overlay
         self._database = database
         self._wording = Wording.load()
         self._at = public_url
@@ -80,7 +96,7 @@ class OfficePost:
     def of(cls, settings: Settings, database: Database) -> Self:
         """Build the post from the settings."""
         mailbox = Mailbox(settings.smtp_url, settings.mail_from) if settings.smtp_url else None
-        return cls(database, settings.public_url, mailbox)
+        return cls(database, settings.public_url, mailbox, settings.province_overlay)
 
     def deliver(self, day: date) -> int:
         """Everyone's morning letter of this day; raises PostAway."""
@@ -97,11 +113,11 @@ class OfficePost:
         return sent + self._deliver(Rhythm.AT_ONCE, day)
 
     def _deliver(self, rhythm: Rhythm, day: date) -> int:
-        newest = self._database.rulebooks.newest()
-        if newest and not is_working_day(day, newest):
-            return 0  # nobody is at the office
-        sent = 0
-        for wish in self._database.letters.wanted(rhythm):
+        sent, database = 0, self._database
+        is_open = cache(partial(self._is_working_day, day))
+        for wish in database.letters.wanted(rhythm):
+            if not is_open(database.people.person(wish.account_id).province_id):
+                continue
             before = self._database.letters.written(wish.account_id)
             of_the_day = {one.rhythm for one in before if one.day == day}
             if rhythm is Rhythm.MORNING and rhythm in of_the_day:
@@ -111,61 +127,86 @@ class OfficePost:
                 sent += 1
         return sent
 
+    @cached_property
+    def _packs(self) -> RulePacks:
+        return RulePacks.load(overlay=self._overlay)
+
+    def _is_working_day(self, day: date, province_id: str) -> bool:
+        """Ask the current calendar, with the days that the province has set itself."""
+        own = self._database.rulebooks.own(self._database.records.province(province_id).id)
+        days = self._packs.calendar.with_own(own.days)
+        rulebook = self._packs.packs()[-1]
+        return is_working_day(
+            day, replace(rulebook, days_off=days.days_off, days_worked=days.days_worked)
+        )
+
     def _letter(
         self, wish: MailWish, rhythm: Rhythm, day: date, before: Sequence[Letter]
     ) -> Letter | None:
         """None where there is nothing to tell."""
         now = datetime.now(UTC)
         # What was put off until its day was over never arrived.
-        arrived = (one for one in before if one.day == day or not one.is_put_off)
-        known = Counter(
-            line.removeprefix("- ") for one in arrived for line in one.text.splitlines()
-        )
+        arrived = [one for one in before if one.day == day or not one.is_put_off]
+        reported = {id_ for one in arrived for id_ in one.reported or ()}
+        older = (one.text.splitlines() for one in arrived if one.reported is None)
+        known_by_text = Counter(line.removeprefix("- ") for lines in older for line in lines)
         person = self._database.accounts.actor(wish.account_id)
 
-        def untold(part: LetterTopic, lines: list[str]) -> list[str]:
-            """Every morning tells all that is to be done; whatever else is told once."""
-            if part is LetterTopic.NEWS:  # the same may happen again
-                return [*(Counter(lines) - known).elements()]
-            return [line for line in lines if rhythm is Rhythm.MORNING or line not in known]
+        def untold(part: LetterTopic, items: Mapping[str, str]) -> Iterator[str]:
+            """Yield the ids to report: every task in the morning, anything else once."""
+            is_daily = rhythm is Rhythm.MORNING and part is not LetterTopic.NEWS
+            for id_, line in items.items():
+                if is_daily or (id_ not in reported and known_by_text[line] <= 0):
+                    yield id_
+                elif id_ not in reported:
+                    known_by_text[line] -= 1
 
-        news = self._news(wish, person, wish.of(rhythm), now)
-        parts = {part: untold(part, lines) for part, lines in news}
+        news = dict(self._news(wish, person, wish.of(rhythm), now))
+        ids = {part: [*untold(part, items)] for part, items in news.items()}
+        parts = {part: [news[part][id_] for id_ in new] for part, new in ids.items()}
         if not any(parts.values()):
             return None
         text = "\n".join(self._lines(wish, person.name, parts))
         first, lines = next((part, lines) for part, lines in parts.items() if lines)
         subject = self._wording.say(wish.language, f"mail.subject_{first}", count=len(lines))
-        return Letter(person.account_id, day, subject, text, now, rhythm)
+        every = tuple(id_ for new in ids.values() for id_ in new)
+        return Letter(person.account_id, day, subject, text, now, rhythm, reported=every)
 
     def _news(
         self, wish: MailWish, person: Actor, wanted: Collection[LetterTopic], now: datetime
-    ) -> Iterator[tuple[LetterTopic, list[str]]]:
-        """Each part that is wanted, as the lines of a letter."""
+    ) -> Iterator[tuple[LetterTopic, dict[str, str]]]:
+        """Yield each part that is wanted, with its lines by the id of their task or notice."""
         records, say = self._database.records, partial(self._wording.say, wish.language)
         todos = [one.task for one in records.todos(person, now) if not one.agencies]
         soon = {one for one in todos if one.until and one.until < now + SOON}
         if LetterTopic.DUE in wanted:
-            due = [
-                say("mail.by", act=self._act(wish, one), title=one.title, until=one.until)
+            due = {
+                _task_id(LetterTopic.DUE, one): say(
+                    "mail.by", act=self._act(wish, one), title=one.title, until=one.until
+                )
                 for one in todos
                 if one in soon
-            ]
+            }
             yield LetterTopic.DUE, due
         if LetterTopic.WAITING in wanted:
-            waiting = [
-                say("mail.until", act=self._act(wish, one), title=one.title, until=one.until)
+            waiting = {
+                _task_id(LetterTopic.WAITING, one): say(
+                    "mail.until", act=self._act(wish, one), title=one.title, until=one.until
+                )
                 if one.until
                 else f"{self._act(wish, one)}: {one.title}"
                 for one in todos
                 if one not in soon or LetterTopic.DUE not in wanted
                 if wish.waiting is Rhythm.MORNING or one.since > wish.chosen_at
-            ]
+            }
             yield LetterTopic.WAITING, waiting
         if LetterTopic.NEWS in wanted:
             since = max(wish.chosen_at, now - KEPT)
             notices = read_all(partial(records.notices, person, now, since=since))
-            news = [say(f"notice.{one.code}", **self._told(wish, one.told)) for one in notices]
+            news = {
+                _short_hash(one.key): say(f"notice.{one.code}", **self._told(wish, one.told))
+                for one in notices
+            }
             yield LetterTopic.NEWS, news
 
     def _lines(
@@ -198,7 +239,7 @@ class OfficePost:
         message["From"], message["To"] = self._mailbox.sender, wish.address
         message["Subject"], message["Date"] = letter.subject, format_datetime(letter.sent_at)
         # The same for the same letter: one that was sent twice is shown once.
-        host, text = urlsplit(self._at).hostname, sha256(letter.text.encode()).hexdigest()[:16]
+        host, text = urlsplit(self._at).hostname, _short_hash(letter.text, letter.reported)
         message["Message-ID"] = f"<{letter.day}.{text}.{letter.account_id}@{host}>"
         message["Auto-Submitted"] = "auto-generated"
         message.set_content(letter.text)

@@ -26,6 +26,8 @@ class Letter:
     rhythm: Rhythm
     refusal: str = ""
     """Why their mailbox did not take it."""
+    reported: tuple[str, ...] | None = None
+    """The ids of all tasks and notices that it names or counts; None in a letter of an older version."""
 
     @property
     def is_put_off(self) -> bool:

@@ -66,10 +66,6 @@ class SqlRulebookArchive(Queries):
         named = select(RuleEditionRow.content).where(RuleEditionRow.id == edition_id)
         return self._find(named.order_by(RuleEditionRow.kept_at.desc()).limit(1))
 
-    def newest(self) -> Rulebook | None:
-        latest = select(RulebookRow.content).order_by(RulebookRow.kept_at.desc()).limit(1)
-        return self._find(latest)
-
     def in_use(self) -> frozenset[tuple[str, str]]:
         with self._transactions.read() as session:
             found: set[tuple[str, str]] = set()

@@ -7,7 +7,14 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from suyton.domain.letters import Rhythm
 from suyton.domain.many import ManyActs
-from suyton.persistence.tables.base import BIG_ID, Base, EnumText, StateRow, kept_as_value
+from suyton.persistence.tables.base import (
+    BIG_ID,
+    Base,
+    EnumText,
+    StateRow,
+    Structured,
+    kept_as_value,
+)
 
 LONG_AGO = "2026-01-01T00:00:00.000000+00:00"
 """When those chose their letters who did so before that was noted."""
@@ -60,6 +67,7 @@ class LetterRow(Base):
     text: Mapped[str]
     refusal: Mapped[str]
     rhythm: Mapped[Rhythm] = mapped_column(EnumText(Rhythm), server_default="morning")
+    reported: Mapped[tuple[str, ...] | None] = mapped_column(Structured(tuple[str, ...]))
 
 
 class RecordReaderRow(Base):
