@@ -8,6 +8,7 @@ from sqlalchemy.orm import Session
 from suyton.domain.decision import citing
 from suyton.domain.decision.decision import SIGNED, Decision, DecisionStage
 from suyton.domain.errors import DocumentNotPrepared, GrantChanged
+from suyton.domain.nomination.nomination import Nomination
 from suyton.persistence.tables.cases import DecisionRow, NominationRow
 
 
@@ -50,3 +51,11 @@ def check_change(session: Session, change: Decision, before: DecisionStage | Non
         if before is DecisionStage.IN_SIGNING:
             raise DocumentNotPrepared(title=change.title) from changed
         raise
+
+
+def check_restored(session: Session, before: Nomination, after: Nomination) -> None:
+    """Refuse an undo that would bring back a number or day that was corrected since."""
+    if after.is_closed and after.decision_id and not before.decision_id:
+        ids = {after.decision_id, after.recovery.decision_id if after.recovery else ""}
+        decisions = session.scalars(select(DecisionRow.state).where(DecisionRow.id.in_(ids)))
+        citing.check_restorable(after, decisions.all())

@@ -88,3 +88,17 @@ def check_changeable(
     for case in nominations:
         if case.destroyed_at is not None:
             raise errors.DossierDestroyed(on=f"{case.destroyed_at.astimezone(HANOI):%d/%m/%Y}")
+
+
+def check_restorable(restored: Nomination, decisions: Iterable[Decision]) -> None:
+    """Check that an undo leads a reopened nomination back to its decisions as they are now.
+
+    While it was reopened, it did not follow their corrected entries. Raises ActedOnSince.
+    """
+    recovery, decided_at = restored.recovery, restored.decided_at
+    cited = restored.decision_number, decided_at and decided_at.astimezone(HANOI).date()
+    for one in (one for one in decisions if one.numbers_before):
+        if one.id == restored.decision_id and cited != (one.number, day_of(one)):
+            raise errors.ActedOnSince()
+        if recovery and one.id == recovery.decision_id and recovery.cancelled_by != one.number:
+            raise errors.ActedOnSince()

@@ -142,6 +142,8 @@ class ProvinceAtWork:
 
     def _keep(self, step: Step[Nomination]) -> None:
         after = step.state
+        if after.is_closed and not self.cases[after.id].decision_id:
+            citing.check_restorable(after, self.decisions.values())
         self.steps += (step,)
         before = self.cases[after.id].stage
         self.cases[after.id] = after

@@ -1,10 +1,9 @@
 """After any order of complaints, corrections, cancellations and undos, all views of an award agree."""
 
 from dataclasses import replace
+from random import Random
 
-from hypothesis import settings
-from hypothesis import strategies as st
-from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, rule
+import pytest
 
 from suyton.domain.authority import Role
 from suyton.domain.decision.changes import apply_changes
@@ -19,16 +18,21 @@ from tests.unit.domain import test_no_dead_end as walk
 from tests.unit.domain.cases import NOW, UNIT, someone
 from tests.unit.domain.province_at_work import OFFICE, holder
 
+STEPS = 80
+OPEN = (DecisionStage.IN_SIGNING, DecisionStage.SIGNED)
 CASE = f"n-{UNIT}"
 IN_LISTS = [name for name, one in disclosures(Nomination).items() if one.past is Past.IN_LISTS]
+ROUTES = (walk.ROUTES[2], *walk.ROUTES[1:])
+"""The province's own decision comes twice, because the most can follow it."""
 COMPLAINING = on_case.Complain(someone(Role.UNIT_OFFICER), "Sai")
 
 
-class AfterTheOutcome(RuleBasedStateMachine):
+class AfterTheOutcome:
     """Spends every step on one case that has ended. Drafts stay open across steps."""
 
-    @initialize(route=st.sampled_from(walk.ROUTES[1:]), is_person=st.booleans())
-    def begin(self, route, is_person):
+    def __init__(self, seed):
+        self.random = Random(seed)
+        route, is_person = ROUTES[seed % len(ROUTES)], self.random.random() < 0.5
         self.province = walk.begun(route, late=False, silence=Silence.CONSENT)
         person = {
             "subject_id": "p",
@@ -57,7 +61,46 @@ class AfterTheOutcome(RuleBasedStateMachine):
         self.province.hear_all()
         return True
 
-    @rule()
+    def moves(self):
+        """List what could be done now, each as a method and its arguments."""
+        case = self.case
+        if not case.is_closed:
+            yield (self.everybody_works_until_the_case_is_closed,)
+        for is_in_favour in (True, False):
+            if case.open_complaint:
+                yield self.the_complaint_is_answered, is_in_favour
+            elif case.is_closed:
+                yield (self.the_unit_complains,)
+            if case.is_decided_above and case.is_closed:
+                yield self.the_higher_level_answers, is_in_favour
+        if case.last_act:
+            yield (self.the_last_act_is_undone,)
+        yield from self.moves_on_decisions()
+
+    def moves_on_decisions(self):
+        drafts = [one for one in self.decisions(*OPEN) if one.refers_to]
+        for draft in drafts:
+            by_hand = draft.stage is DecisionStage.IN_SIGNING
+            for what in ("enter_sheet", "sign", "print_draft") if by_hand else ("issue",):
+                yield self.a_change_goes_on, what, draft
+            yield self.tries, "send_back", draft
+        issued = self.decisions(DecisionStage.ISSUED)
+        for grant in issued:
+            if (
+                grant.kind is DecisionKind.GRANT
+                and self.case.stage == "awarded"
+                and len(drafts) < 2
+            ):
+                for kind in (DecisionKind.CORRECT, DecisionKind.CORRECT, DecisionKind.CANCEL):
+                    yield self.tries, "draft_change", grant, kind
+        for entered in (one for one in issued if one.is_on_paper):
+            yield self.an_entry_is_changed, entered
+
+    def somebody_acts(self):
+        move, *given = self.random.choice([*self.moves()])
+        print(move.__name__, *(getattr(one, "id", one) for one in given))
+        move(*given)
+
     def everybody_works_until_the_case_is_closed(self):
         while not self.case.is_closed:
             draft = self.province.decisions.get(self.case.decision_id)
@@ -67,12 +110,10 @@ class AfterTheOutcome(RuleBasedStateMachine):
             assert any(self.province.does(task) for task in tasks)
             self.province.hear_all()
 
-    @rule()
     def the_unit_complains(self):
         if self.tries("on", CASE, COMPLAINING):
             self.complained_of = self.case.stage
 
-    @rule(upheld=st.booleans())
     def the_complaint_is_answered(self, upheld):
         before, owed = self.case, self.is_correction_owed()
         for task in self.province.tasks():
@@ -85,47 +126,31 @@ class AfterTheOutcome(RuleBasedStateMachine):
     def is_correction_owed(self):
         return any(task.act == "correct" for task in self.province.tasks())
 
-    @rule(granted=st.booleans())
     def the_higher_level_answers(self, granted):
         number = f"{self.province.acts}/QĐ-TTg"
         answer = on_case.RecordHigherDecision(OFFICE, granted, number, NOW.date(), remark=number)
         self.tries("on", CASE, answer)
 
-    @rule()
     def the_last_act_is_undone(self):
         if last := self.case.last_act:
             self.tries("on", CASE, on_case.TakeBack(someone(last.role, last.scope_id)))
 
-    @rule(data=st.data(), kind=st.sampled_from([DecisionKind.CORRECT, DecisionKind.CANCEL]))
-    def a_change_is_drafted(self, data, kind):
-        if grants := [one for one in self.decisions(DecisionStage.ISSUED) if not one.refers_to]:
-            self.tries("draft_change", data.draw(st.sampled_from(grants)), kind)
+    def a_change_goes_on(self, what, change):
+        before = self.case
+        if self.tries(what, change) and what in {"enter_sheet", "issue"}:
+            issued = self.province.decisions[change.id]
+            (named,) = issued.standing
+            assert issued.refers_to == before.decision_id
+            assert issued.refers_to_number == before.decision_number
+            assert named.particulars.line(named.name, named.unit_name) == before.name_on_paper
 
-    @rule(data=st.data(), what=st.sampled_from(["enter_sheet", "print_draft", "sign", "issue"]))
-    def a_change_goes_on(self, data, what):
-        open_ = self.decisions(DecisionStage.IN_SIGNING, DecisionStage.SIGNED)
-        if changes := [one for one in open_ if one.refers_to]:
-            change, before = data.draw(st.sampled_from(changes)), self.case
-            is_issuing = self.tries(what, change) and what in {"enter_sheet", "issue"}
-            if is_issuing:
-                issued = self.province.decisions[change.id]
-                (named,) = issued.standing
-                assert issued.refers_to == before.decision_id
-                assert issued.refers_to_number == before.decision_number
-                assert named.particulars.line(named.name, named.unit_name) == before.name_on_paper
+    def an_entry_is_changed(self, entered):
+        self.tries(self.random.choice(["correct_entry", "annul"]), entered)
 
-    @rule(data=st.data(), what=st.sampled_from(["correct_entry", "annul"]))
-    def an_entry_is_changed(self, data, what):
-        entered = [one for one in self.decisions(DecisionStage.ISSUED) if one.is_on_paper]
-        if entered:
-            self.tries(what, data.draw(st.sampled_from(entered)))
-
-    @invariant()
     def every_task_can_be_done(self):
         for task in self.province.tasks():
             assert self.province.copy().does(task), (task.act, self.case.stage)
 
-    @invariant()
     def the_case_says_what_its_decisions_say(self):
         case, grant = self.case, self.province.decisions.get(self.case.decision_id)
         if not grant or grant.kind is not DecisionKind.GRANT or not grant.is_closed:
@@ -143,7 +168,7 @@ class AfterTheOutcome(RuleBasedStateMachine):
             assert (named.name, named.unit_name) == (case.subject_name, case.unit_name)
             assert named.particulars == case.particulars
 
-    def teardown(self):
+    def each_past_moment_is_as_it_was(self):
         """Each past moment shows the reason and the complaints that the case had then."""
         steps = [step for step in self.province.steps if step.state.id == CASE]
         book = [step.entry for step in steps]
@@ -156,7 +181,11 @@ class AfterTheOutcome(RuleBasedStateMachine):
             assert [one.at for one in told.complaints] == made
 
 
-AfterTheOutcome.TestCase.settings = settings(
-    walk.ACaseOnItsWay.TestCase.settings, max_examples=150, stateful_step_count=40
-)
-TestAfterTheOutcome = AfterTheOutcome.TestCase
+@pytest.mark.parametrize("seed", range(40))
+def test_all_views_agree_after_any_order_of_acts(seed):
+    story = AfterTheOutcome(seed)
+    for _ in range(STEPS):
+        story.somebody_acts()
+        story.every_task_can_be_done()
+        story.the_case_says_what_its_decisions_say()
+    story.each_past_moment_is_as_it_was()
