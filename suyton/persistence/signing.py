@@ -198,13 +198,15 @@ def _put_number_right(session: Session, step: Step[Decision]) -> Step[Decision]:
 
 def release_number(session: Session, decision: Decision) -> None:
     """Free a decision's number. If it was the last one given, it is given again next."""
-    session.execute(delete(NumberGivenRow).filter_by(decision_id=decision.id))
-    if decision.is_on_paper:
-        return  # a signed sheet may bear the number, and is still to be entered
-    series = Series(decision.province_id, day_of(decision).year, decision.symbol)
-    number = int(decision.number.partition("/")[0])
-    was_last = update(DecisionNumberRow).filter_by(**asdict(series), last=number)
-    session.execute(was_last.values(last=number - 1))
+    given = session.scalar(select(NumberGivenRow).filter_by(decision_id=decision.id))
+    if given is None:
+        return
+    # After an annulment a signed sheet may bear the number, and is still to be entered.
+    if not decision.is_on_paper:
+        series = Series(given.province_id, given.year, given.symbol)
+        was_last = update(DecisionNumberRow).filter_by(**asdict(series), last=given.number)
+        session.execute(was_last.values(last=given.number - 1))
+    session.delete(given)
 
 
 def next_number(session: Session, series: Series) -> int:
