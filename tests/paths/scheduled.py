@@ -1,16 +1,19 @@
 """The workflows that are no case: each looks through the book, or tells somebody of it."""
 
 import asyncio
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from unittest.mock import patch
 from uuid import uuid4
 
 import activities.subscriptions
+from suyton.domain.calendar import HANOI
 from suyton.domain.letters import MailWish
 from suyton.domain.subscription import EndSubscription, Subscribe
 from suyton.payloads.cipher import Secrets
 from suyton.persistence.accounts import Account
 from suyton.webhooks import with_fresh_key
+from tests.persistence.test_own_rules import DAY, PROVINCE, set_by
 from tests.support.desk import FIRST
 from tests.support.office import Office
 from tests.support.people import ADMINISTRATOR
@@ -59,6 +62,9 @@ async def letters_sent(office: Office) -> None:
     accounts.save_account(Account(officer.account_id, officer.account_id, officer.name), None)
     for held in officer.appointments:
         accounts.appoint(officer.account_id, held)
+    office.database.organisation.save_province(PROVINCE)
+    today = replace(DAY, day=now.astimezone(HANOI).date(), is_worked=True)
+    set_by(office.database, today, "today")  # also when the tests run on a day off
     office.database.letters.choose(MailWish(officer.account_id, "a@example.vn", "vi", now))
     await office.open_round()
     handle = await office.run(LettersWorkflow.run, f"letters:{uuid4().hex}")
