@@ -129,6 +129,8 @@ class ServiceHealth:
             if last.broken:
                 facts = {"broken": last.broken, "chains": last.chains, "at": last.ended_at}
                 yield Trouble("book_broken", facts, tuple(link.chain for link in last.links))
+            if last.violated:
+                yield Trouble("invariants_violated", {"count": last.violated, "at": last.ended_at})
             if last.undestroyed:
                 yield Trouble("files_undestroyed", named=last.undestroyed)
         if since < datetime.now(UTC) - VERIFIED_WITHIN:

@@ -132,6 +132,13 @@ def _keeping(commands: "argparse._SubParsersAction[argparse.ArgumentParser]") ->
         action="store_true",
         help="also where Temporal knows more, which is then lost, or does not answer",
     )
+    what = repair.add_subparsers(dest="what", metavar="WHAT")
+    data = what.add_parser("data", help="repair violations of invariants that can be derived")
+    accept = what.add_parser("accept", help="stop listing a violation that was reviewed")
+    accept.add_argument("code", help="as `suyton verify invariants` prints it")
+    accept.add_argument("--reason", required=True, help="recorded in the audit log")
+    for action in (data, accept):
+        action.add_argument("--var", type=Path, default=VAR, help="an embedded service's folder")
 
 
 def _client(commands: "argparse._SubParsersAction[argparse.ArgumentParser]") -> None:
@@ -188,6 +195,13 @@ def _witness(witness: argparse.ArgumentParser) -> None:
 
 def _of_a_file(verify: argparse.ArgumentParser) -> None:
     what = verify.add_subparsers(dest="what", metavar="WHAT")
+    invariants = what.add_parser("invariants", help="check only that cases agree with each other")
+    invariants.add_argument(
+        "--var", type=Path, default=argparse.SUPPRESS, help="an embedded service's folder"
+    )
+    invariants.add_argument(
+        "--at-once", action="store_true", help="also cases with an act in the last ten minutes"
+    )
     case = what.add_parser("case", help="check a case file for an inspector, and tell what it says")
     case.add_argument("file", type=Path)
     case.add_argument(
@@ -308,7 +322,32 @@ def _verifying(asked: argparse.Namespace) -> int:
             from suyton.commands.paper_proof import verify_paper
 
             return verify_paper(asked)
+        case "invariants":
+            return _on_invariants(asked)
     return _in_production(asked)
+
+
+def _repairing(asked: argparse.Namespace) -> int:
+    if asked.what and (asked.only_look or asked.by_register):
+        sys.stderr.write(
+            f"`suyton repair {asked.what}` takes neither --only-look nor --by-register. "
+            "To look, run `suyton verify invariants`.\n"
+        )
+        return 2
+    return _on_invariants(asked) if asked.what else _keep(asked)
+
+
+def _on_invariants(asked: argparse.Namespace) -> int:
+    from suyton.commands import invariants
+    from suyton.commands.production import run_on_database
+
+    run = partial(run_on_database, os.environ, asked.var)
+    match asked.what:
+        case "data":
+            return run(invariants.repair_data)
+        case "accept":
+            return run(partial(invariants.accept_violation, code=asked.code, reason=asked.reason))
+    return run(partial(invariants.verify_invariants, at_once=asked.at_once))
 
 
 def _binding(asked: argparse.Namespace) -> int:
@@ -397,7 +436,8 @@ COMMANDS: Mapping[str, Callable[[argparse.Namespace], int]] = {
     "witness": _witnessing,
     "worker": _working,
     "check-worker": _checking_worker,
-    **dict.fromkeys(("repair", "backup", "restore"), _keep),
+    "repair": _repairing,
+    **dict.fromkeys(("backup", "restore"), _keep),
     **dict.fromkeys(("sign-in", "tasks", "submit", "sign", "history"), _from_elsewhere),
 }
 """Every other command works on the service as it is set up; see :func:`_in_production`."""

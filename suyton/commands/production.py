@@ -15,6 +15,7 @@ import uvicorn
 import uvloop
 from sqlalchemy.exc import SQLAlchemyError
 
+from suyton.commands.invariants import report_violations
 from suyton.data_file import DataFileFault
 from suyton.demo import province
 from suyton.demo import story as stories
@@ -59,14 +60,27 @@ def verify(
     """Look through the whole book; 1 when something does not hold, 2 when that cannot be told.
 
     ``checkpoints`` of its log were kept elsewhere. Without settings: the embedded service's book.
+    Violations of invariants are listed on standard error, and do not change the status.
     """
-    try:
+    if sum_file is None and "SUYTON_DATABASE_URL" not in environ:
+        sum_file = home / "book-sum"
+
+    def check(database: Database) -> int:
         kept = [Checkpoint.read(file.read_text("utf-8")) for file in checkpoints]
-        settings = _stores(environ, home)
-        if sum_file is None and "SUYTON_DATABASE_URL" not in environ:
-            sum_file = home / "book-sum"
-        with _register(settings) as database:
-            return verify_register(database, store_of(settings), sum_file, kept)
+        status = verify_register(database, store_of(_stores(environ, home)), sum_file, kept)
+        report_violations(database.consistency.find_violations(), sys.stderr)
+        return status
+
+    return run_on_database(environ, home, check)
+
+
+def run_on_database(
+    environ: Mapping[str, str], home: Path, command: Callable[[Database], int]
+) -> int:
+    """Return the status of a command on the service's database, or 2 if it cannot be run."""
+    try:
+        with _register(_stores(environ, home)) as database:
+            return command(database)
     except (SettingsFault, CannotStart, ProofFault, OSError, UnicodeError) as fault:
         sys.stderr.write(f"{fault}\n")
     except SQLAlchemyError as fault:

@@ -3,6 +3,7 @@
 import asyncio
 import sys
 from collections.abc import Collection, Iterator, Mapping
+from datetime import timedelta
 
 from temporalio.client import Client
 
@@ -10,6 +11,7 @@ from api.engine.repairs import TO_MEND, CaseGap, Gap, Repairs
 from suyton.commands.production import rulebooks_of
 from suyton.monitoring.logs import start_logging
 from suyton.payloads.keys import keys_of
+from suyton.persistence.consistency import SETTLING
 from suyton.persistence.database import Database
 from suyton.process import CannotStart
 from suyton.settings import Settings
@@ -47,8 +49,25 @@ async def _repair(settings: Settings, only_look: bool, by_register: bool) -> int
         found = await repairs.compare()
         mended = [one for one in found if not only_look and (by_register or one.gap in TO_MEND)]
         await repairs.mend(mended)
+        # After the urgent part: this reads every case.
+        unheard = await asyncio.to_thread(find_unheard, database, {one.chain for one in found})
+        found = (*found, *unheard)
+        if not only_look:
+            await repairs.mend(unheard)
+            mended += unheard
     sys.stdout.writelines(f"{line}\n" for line in report_gaps(found, mended, only_look=only_look))
     return int(len(mended) < len(found))
+
+
+def find_unheard(
+    database: Database, known: Collection[str], settling: timedelta = SETTLING
+) -> list[CaseGap]:
+    """List the rounds, sittings and decisions whose signal a nomination has missed."""
+    senders = {one.sender for one in database.consistency.find_violations(settling) if one.sender}
+    revisions = {one: database.registered.standing(one).revision for one in senders - {*known}}
+    return [
+        CaseGap(one, Gap.UNHEARD, last, last) for one, last in sorted(revisions.items()) if last
+    ]
 
 
 def report_gaps(

@@ -3,8 +3,14 @@
 docs/invariants.md says where each invariant is enforced and how a violation is repaired.
 """
 
+import hashlib
 from dataclasses import dataclass
 from enum import StrEnum
+
+RECORD_REPAIRED = "process:record:repaired"
+DECISION_REPAIRED = "process:decision:repaired"
+VIOLATION_ACCEPTED = "process:violation:accepted"
+"""The audit tags that ``suyton repair data`` and ``suyton repair accept`` write."""
 
 
 class Invariant(StrEnum):
@@ -38,10 +44,10 @@ _STATEMENTS = {
         "An act that names the revision it was shown is refused if that has changed."
     ),
     Invariant.DATES_IN_ORDER: (
-        "No decision is dated in the future, or before the draft or nomination that it decides."
+        "No decision is dated in the future, before its draft, or before what it rewards or changes."
     ),
     Invariant.MONEY_FOLLOWS_DATE: (
-        "A prize is calculated from the base wage of the day on which its decision was signed."
+        "A prize is calculated from the base wage of its decision's day, as known at the signature."
     ),
     Invariant.ONE_SOURCE: (
         "Case, record and decisions agree on the standing, number, day and name of an award."
@@ -69,6 +75,15 @@ class Violation:
     """What disagrees, for an operator. It names ids, numbers and days, and no person."""
     repair: str = ""
     """The command or act that repairs it."""
+    sender: str = ""
+    """The chain of the round, sitting or decision whose signal the case has missed, if any."""
+
+    @property
+    def code(self) -> str:
+        """A short id by which an operator accepts this violation, and no other."""
+        return hashlib.sha256(
+            f"{self.invariant} {self.subject} {self.detail}".encode()
+        ).hexdigest()[:10]
 
     def __str__(self) -> str:
         found = f"{self.subject}: {self.invariant}: {self.detail}"

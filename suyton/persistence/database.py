@@ -13,6 +13,8 @@ from suyton.persistence.book_order import BookOrder
 from suyton.persistence.case_progress import ProgressQueries
 from suyton.persistence.centres import Centres
 from suyton.persistence.change_queries import ChangeQueries
+from suyton.persistence.consistency import ConsistencyChecks
+from suyton.persistence.data_repairs import DataRepairs
 from suyton.persistence.documents import HandedIn
 from suyton.persistence.exemplars import Exemplars
 from suyton.persistence.form_drafts import FormDrafts
@@ -82,6 +84,8 @@ class Database:
         self.verifications: SqlVerifications = SqlVerifications(
             transactions, self.records, self.marks, self.log
         )
+        self.consistency: ConsistencyChecks = ConsistencyChecks(transactions)
+        self.data_repairs: DataRepairs = DataRepairs(transactions, self.register)
         self.registered: ProgressQueries = ProgressQueries(transactions)
         self.subject_records: SubjectRecords = SqlSubjectRecords(transactions)
         self.accounts: Accounts = Accounts(transactions, hasher)

@@ -1,7 +1,6 @@
 """Walks over the whole book that were made, the latest first."""
 
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import asdict
 from datetime import UTC, datetime
 from itertools import islice
 
@@ -10,8 +9,9 @@ from sqlalchemy import select
 from suyton.domain.audit import BrokenLink, Verification
 from suyton.domain.errors import StoreAway
 from suyton.persistence.book import insert_unless_there
+from suyton.persistence.consistency import ConsistencyChecks
 from suyton.persistence.forgetting import FILES_TO_DESTROY
-from suyton.persistence.mapping import from_row
+from suyton.persistence.mapping import from_row, to_columns
 from suyton.persistence.marks import Marks
 from suyton.persistence.register_queries import RegisterQueries
 from suyton.persistence.tables.book import VerificationRow
@@ -77,6 +77,7 @@ class SqlVerifications(Queries):
     def _walked(self, key: str, documents: DocumentStore | None, before: str) -> Verification:
         began_at = datetime.now(UTC)
         broken = tuple(self.walk(documents, before))
+        violations = tuple(ConsistencyChecks(self._transactions).find_violations())
         found = Verification(
             id=key,
             began_at=began_at,
@@ -86,11 +87,11 @@ class SqlVerifications(Queries):
             links=broken[:LINKS_KEPT],
             book_sum=self._marks.to_keep(before),
             undestroyed=tuple(islice(self._destroy_what_is_left(documents), LINKS_KEPT)),
+            violated=len(violations),
+            violations=violations[:LINKS_KEPT],
         )
         with self._transactions.write() as session:
-            insert_unless_there(
-                session, VerificationRow, **(asdict(found) | {"links": found.links})
-            )
+            insert_unless_there(session, VerificationRow, **to_columns(found, VerificationRow))
         return found
 
     def _destroy_what_is_left(self, documents: DocumentStore | None) -> Iterator[str]:

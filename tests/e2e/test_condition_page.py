@@ -27,3 +27,14 @@ async def test_each_night_stands_there_with_what_was_found(visitor, populated):
     page = re.sub(r"\s+", " ", (await visitor.get("/condition")).text)
     assert "1 chuỗi không nguyên vẹn" in page
     assert "sitting:s-1" in page
+
+
+async def test_a_violated_invariant_is_shown_with_its_repair(visitor, populated):
+    await sign_in(visitor, "quan-tri")
+    with populated.database.engine.begin() as connection:
+        connection.execute(text("DELETE FROM tasks WHERE subject LIKE 'round:%'"))
+    populated.database.verifications.verify("tonight")
+    page = re.sub(r"\s+", " ", (await visitor.get("/condition")).text)
+    assert "Không ai xử lý tiếp được hồ sơ" in page
+    assert "suyton repair data" in page
+    assert "Nguyên vẹn" in page

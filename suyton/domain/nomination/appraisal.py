@@ -219,9 +219,8 @@ def name_on_record(on_record: str, before: Nomination, step: Step[Nomination]) -
     return name if is_corrected or on_record == before.subject_name else on_record
 
 
-def honour_of(step: Step[Nomination]) -> Honour:
+def honour_of(case: Nomination) -> Honour:
     """Build the honour that an award writes on the record."""
-    case = step.state
     return Honour(
         award_id=case.award_id,
         year=case.year,
@@ -230,7 +229,7 @@ def honour_of(step: Step[Nomination]) -> Honour:
         achievement_name=case.achievement_name,
         initiatives=case.initiatives,
         decision_number=case.decision_number,
-        decided_on=_decided_on(step),
+        decided_on=_decided_on(case),
         nomination_id=case.id,
     )
 
@@ -239,7 +238,7 @@ def follow_case(
     subject: Subject, fact: RecordedFact, step: Step[Nomination], act: Act
 ) -> Step[RecordedFact]:
     """Update a recorded honour after its award was cancelled, undone or renumbered."""
-    stage, honour = step.state.stage, honour_of(step)
+    stage, honour = step.state.stage, honour_of(step.state)
     is_cancelled = stage in CANCELLED_STAGES
     if not is_cancelled and stage is not NominationStage.AWARDED:
         return keeping.retract_honour(subject, fact, act)
@@ -248,9 +247,9 @@ def follow_case(
     return keeping.amend_honour(subject, fact, replace(honour, cancelled=is_cancelled), act)
 
 
-def _decided_on(step: Step[Nomination]) -> date:
+def _decided_on(case: Nomination) -> date:
     """Return the day, in Vietnam, that the decision bears."""
-    return (step.state.decided_at or step.state.stage_since).astimezone(HANOI).date()
+    return (case.decided_at or case.stage_since).astimezone(HANOI).date()
 
 
 _S = NominationStage

@@ -8,6 +8,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 from suyton.domain.audit import BrokenLink
 from suyton.domain.authority import Role
 from suyton.domain.documents import DocumentReference
+from suyton.domain.invariants import Violation
 from suyton.persistence.tables.base import (
     BIG_ID,
     Base,
@@ -144,6 +145,8 @@ class VerificationRow(Base):
     links: Mapped[tuple[BrokenLink, ...]] = mapped_column(Structured(tuple[BrokenLink, ...]))
     book_sum: Mapped[str]
     undestroyed: Mapped[tuple[str, ...]] = mapped_column(Structured(tuple[str, ...]))
+    violated: Mapped[int]
+    violations: Mapped[tuple[Violation, ...]] = mapped_column(Structured(tuple[Violation, ...]))
 
 
 class BackupRow(Base):
@@ -187,7 +190,11 @@ class TaskRow(Base):
 
 class NoticeRow(Base):
     __tablename__ = "notices"
-    __table_args__ = (Index(None, "account_id"), Index(None, "role", "scope_id"))
+    __table_args__ = (
+        Index(None, "account_id"),
+        Index(None, "role", "scope_id"),
+        Index(None, "subject"),
+    )
 
     id: Mapped[int] = mapped_column(BIG_ID, primary_key=True)
     key: Mapped[str] = mapped_column(unique=True)

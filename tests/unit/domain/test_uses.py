@@ -5,7 +5,6 @@ from datetime import date
 
 import pytest
 
-from suyton.domain.authority import PROCESS
 from suyton.domain.errors import AchievementRewarded, InitiativeUsed
 from suyton.domain.nomination.appraisal import (
     LETTING_GO,
@@ -13,13 +12,10 @@ from suyton.domain.nomination.appraisal import (
     Use,
     already_used_error,
     honour_of,
-    is_annulled,
-    is_granted,
     starts_using,
     uses_of,
 )
-from suyton.domain.nomination.nomination import CLOSED, NominationAct, NominationStage, step
-from suyton.domain.procedure import Act, Step
+from suyton.domain.nomination.nomination import CLOSED, NominationStage
 from tests.unit.domain import cases
 
 CASE = replace(cases.nomination(), achievement_id="lu-2023", initiatives=("sk-2", "sk-1", "sk-2"))
@@ -67,19 +63,8 @@ def test_a_refusal_names_the_other_case_and_its_decision(decision, said):
         assert (refusal.facts["nomination"], refusal.facts["decision"]) == ("n-1", said)
 
 
-def test_an_award_is_written_once_and_marked_when_it_is_cancelled():
-    awarded = replace(CASE, stage=Stage.AWARDED)
-    assert is_granted(Stage.IN_SIGNING, awarded)
-    assert not is_granted(Stage.AWARDED, awarded)
-    recovering = replace(CASE, stage=Stage.IN_RECOVERY)
-    assert is_annulled(Stage.AWARDED, recovering)
-    assert not is_annulled(Stage.IN_RECOVERY, recovering)
-
-
-def test_an_honour_is_of_the_day_the_unit_says_or_of_the_award_in_vietnam():
-    late = Act("w1", PROCESS, cases.NOW.replace(hour=20))
-    signing = replace(CASE, stage=Stage.IN_SIGNING)
-    entry = step(signing, NominationAct.AWARD, late).entry
-    assert honour_of(Step(CASE, entry)).decided_on == date(2023, 12, 28)
-    said = replace(entry, facts={"decided_on": "2023-11-30"})
-    assert honour_of(Step(CASE, said)).decided_on == date(2023, 11, 30)
+def test_an_honour_is_of_the_day_in_vietnam_that_its_decision_bears():
+    late = cases.NOW.replace(hour=20)
+    assert honour_of(replace(CASE, stage_since=late)).decided_on == date(2023, 12, 28)
+    decided = replace(CASE, decided_at=late.replace(month=11, day=29))
+    assert honour_of(decided).decided_on == date(2023, 11, 30)

@@ -1,0 +1,1 @@
+"""Checks of the invariants that span cases, as pure functions of what is stored."""

@@ -1,0 +1,260 @@
+"""Check a decision against its history, its print, the base wages and the cases that it names."""
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import date, datetime
+
+from suyton.domain.calendar import HANOI
+from suyton.domain.consistency import remedies
+from suyton.domain.consistency.nominations import decided_on
+from suyton.domain.decision.changes import apply_changes
+from suyton.domain.decision.decision import (
+    ISSUED_ON_PAPER,
+    PROCEDURE,
+    Decision,
+    DecisionAct,
+    DecisionKind,
+    DecisionStage,
+    Recipient,
+    awaited_tasks,
+)
+from suyton.domain.decision.issue import day_of, wage_on
+from suyton.domain.decision.outcomes import when_renumbered
+from suyton.domain.decision.prints import ChangedPart, PrintContent, list_changes, print_content
+from suyton.domain.invariants import Invariant, Violation
+from suyton.domain.nomination.bodies import BodyAct
+from suyton.domain.nomination.nomination import CANCELLED_STAGES, Nomination, NominationStage
+from suyton.domain.rules.terms import BaseWage
+from suyton.domain.task import Task
+
+_A = DecisionAct
+_S = NominationStage
+_CHANGING_THE_DRAFT = {
+    row.tag
+    for row in PROCEDURE.transitions
+    if row.act in {_A.STRIKE, _A.STRIKE_RECIPIENT, _A.WORD_MERIT}
+}
+
+
+@dataclass(frozen=True)
+class LoggedAct:
+    """What the checks need of an audit entry."""
+
+    tag: str
+    account_id: str
+    at: datetime
+
+    @property
+    def day(self) -> date:
+        return self.at.astimezone(HANOI).date()
+
+
+def check_two_accounts(decision: Decision, log: Sequence[LoggedAct]) -> Iterator[Violation]:
+    """Check that the paper entry in force was not made by the account that drafted it."""
+    issuers = [act.account_id for act in log if act.tag == ISSUED_ON_PAPER]
+    if decision.is_on_paper and issuers and issuers[-1] == log[0].account_id:
+        detail = f"the account {issuers[-1]} both drafted it and issued it on paper"
+        yield Violation(Invariant.TWO_ACCOUNTS, decision.chain, detail, remedies.REVIEW)
+
+
+def check_day(
+    decision: Decision, log: Sequence[LoggedAct], grant: Decision | None
+) -> Iterator[Violation]:
+    """Check that a decision is dated between its draft and its last act, and after its grant."""
+    day = day_of(decision)
+    if day < log[0].day:
+        detail = f"it is dated {day}, but was drafted on {log[0].day}"
+    elif day > (last := max(act.day for act in log)):
+        detail = f"it is dated {day}, but was entered on {last}"
+    elif grant is not None and day < day_of(grant):
+        detail = f"it is dated {day}, but changes {grant.number} of {day_of(grant)}"
+    else:
+        return
+    yield Violation(Invariant.DATES_IN_ORDER, decision.chain, detail, _remedy_for(decision))
+
+
+def check_print(
+    decision: Decision, log: Sequence[LoggedAct], printed: PrintContent | None
+) -> Iterator[Violation]:
+    """Check a paper entry against its print; without one, that the draft did not change after the
+    day of the signature."""
+    if not decision.is_on_paper:
+        return
+    if printed is None:
+        day = day_of(decision)
+        late = [act.day for act in log if act.tag in _CHANGING_THE_DRAFT and act.day > day]
+        detail = f"it was signed on {day}, and its draft changed on {late[0]}" if late else ""
+    else:
+        # Another may sign in the named signer's place, and prizes follow a corrected day.
+        free = {ChangedPart.SIGNER, *([ChangedPart.PRIZE] if decision.numbers_before else [])}
+        changed = {one.what for one in list_changes(printed, print_content(decision))} - free
+        parts = ", ".join(sorted(changed))
+        detail = f"it differs from print {decision.print_version}: {parts}" if changed else ""
+    if detail:
+        yield Violation(Invariant.PAPER_MATCHES_PRINT, decision.chain, detail, remedies.REVIEW)
+
+
+def check_awaits(decision: Decision, tasks: Collection[Task]) -> Iterator[Violation]:
+    """Check that a decision has tasks exactly while it is open or its annulment is asked for."""
+    if bool(tasks) != bool(awaited_tasks(decision)):
+        detail = f"it is {decision.stage} and has {len(tasks)} tasks"
+        yield Violation(Invariant.NO_DEAD_END, decision.chain, detail, remedies.REPAIR_DATA)
+
+
+def check_wage(
+    decision: Decision, tables: Collection[Sequence[BaseWage]], changes: Collection[Decision]
+) -> Iterator[Violation]:
+    """Check that the prizes were calculated from a base wage of the decision's day.
+
+    ``tables`` are all wage tables that were ever in force: a wage that was entered after the
+    signature does not change the money.
+    """
+    day = day_of(decision)
+    wages = {wage.vnd for table in tables if (wage := wage_on(table, day))}
+    if decision.wage_vnd and wages and decision.wage_vnd not in wages:
+        detail = f"its prizes follow a base wage of {decision.wage_vnd}, which is not that of {day}"
+        # Where a sealed file or a cancellation states the wrong sum, only people can change it.
+        is_stated = not decision.is_on_paper or bool(_list_cancellations(changes))
+        remedy = remedies.REVIEW if is_stated else remedies.REPAIR_DATA
+        yield Violation(Invariant.MONEY_FOLLOWS_DATE, decision.chain, detail, remedy)
+
+
+def check_deductions(
+    decision: Decision, titles: Collection[Decision], cases: Mapping[str, Nomination]
+) -> Iterator[Violation]:
+    """Check that no more was deducted from a prize than the subject's other titles of that year
+    paid on that day. An earlier grant of the same nomination was cancelled, and does not count."""
+    paid: defaultdict[tuple[str, int], list[Recipient]] = defaultdict(list)
+    for title in titles:
+        for one in title.standing if day_of(title) == day_of(decision) else ():
+            if case := cases.get(one.nomination_id):
+                paid[case.honoured_id, case.year].append(one)
+    for one in decision.standing:
+        if case := cases.get(one.nomination_id):
+            same = paid[case.honoured_id, case.year]
+            others = sum(other.prize_vnd for other in same if other.nomination_id != case.id)
+            if one.paid_before_vnd > others:
+                detail = (
+                    f"{one.paid_before_vnd} was deducted from the prize of {case.id}, "
+                    f"but other titles of that day paid {others}"
+                )
+                chain = decision.chain
+                yield Violation(Invariant.MONEY_FOLLOWS_DATE, chain, detail, remedies.REVIEW)
+
+
+def check_cases(
+    decision: Decision, changes: Collection[Decision], cases: Collection[Nomination]
+) -> Iterator[Violation]:
+    """Check that the cases of a decision say what it and the decisions that change it say."""
+    if decision.stage is not DecisionStage.ISSUED:
+        for case in cases:
+            if case.decision_id == decision.id and case.stage in {_S.AWARDED, _S.FORWARDED}:
+                detail = f"it is {case.stage}, but {decision.chain} is {decision.stage}"
+                yield _disagrees(case, detail, remedies.RESEND, decision.chain)
+    elif decision.kind is DecisionKind.GRANT:
+        cancellations = _list_cancellations(changes)
+        current = {one.nomination_id: one for one in apply_changes(decision, changes).recipients}
+        for case in cases:
+            if cancellation := cancellations.get(case.id):
+                yield from _check_cancelled(case, decision, cancellation)
+            else:
+                yield from _check_awarded(case, decision, current[case.id])
+
+
+def list_number_notes(case: Nomination, decisions: Collection[Decision]) -> Iterator[BodyAct]:
+    """List the acts that give a case the numbers of its grant and cancellation, where it has others.
+
+    ``decisions`` are the case's decision and those that change it.
+    """
+    wrong = [one for one in decisions if one.id == case.decision_id and _misnames(case, one)]
+    cancellation = _list_cancellations(decisions).get(case.id)
+    if cancellation and case.recovery and case.recovery.cancelled_by != cancellation.number:
+        wrong.append(replace(cancellation, numbers_before=(case.recovery.cancelled_by,)))
+    for decision in wrong:
+        yield from (act for named, act in when_renumbered(decision) if named == case.id)
+
+
+def _list_cancellations(changes: Iterable[Decision]) -> dict[str, Decision]:
+    """Return the issued cancellations by nomination id."""
+    return {
+        one.nomination_id: change
+        for change in changes
+        if change.kind is DecisionKind.CANCEL and change.stage is DecisionStage.ISSUED
+        for one in change.standing
+    }
+
+
+def _check_awarded(case: Nomination, grant: Decision, named: Recipient) -> Iterator[Violation]:
+    if case.stage is not _S.AWARDED or case.decision_id != grant.id:
+        detail = f"it is {case.stage}, but {grant.number} grants it"
+        yield _disagrees(case, detail, remedies.RESEND, grant.chain)
+        return
+    yield from _check_number(case, grant)
+    # A unit's own name follows its renamings, and a destroyed dossier has no name.
+    if case.subject_id and not case.destroyed_at and case.subject_name != named.name:
+        detail = f"its name is not the one that {grant.number} and its corrections give"
+        yield _disagrees(case, detail, remedies.REVIEW)
+
+
+def _check_cancelled(
+    case: Nomination, grant: Decision, cancellation: Decision
+) -> Iterator[Violation]:
+    if case.decision_id != grant.id:  # a complaint of the cancellation was upheld
+        return
+    if case.stage not in CANCELLED_STAGES:
+        detail = f"it is {case.stage}, but {cancellation.number} cancels it"
+        yield _disagrees(case, detail, remedies.RESEND, cancellation.chain)
+        return
+    yield from _check_number(case, grant)
+    if case.recovery and case.recovery.cancelled_by != cancellation.number:
+        detail = f"it names {case.recovery.cancelled_by}, but {cancellation.number} cancels it"
+        yield _disagrees(case, detail, remedies.REPAIR_DATA)
+
+
+def _check_number(case: Nomination, grant: Decision) -> Iterator[Violation]:
+    if _misnames(case, grant):
+        detail = (
+            f"it names {case.decision_number} of {decided_on(case)}, "
+            f"but its decision is {grant.number} of {day_of(grant)}"
+        )
+        yield _disagrees(case, detail, remedies.REPAIR_DATA)
+
+
+def _misnames(case: Nomination, grant: Decision) -> bool:
+    """Tell whether a case has another number or day than its grant. A destroyed dossier takes no
+    more acts, and before decisions were dated a case kept the moment at which it heard of one."""
+    if grant.kind is not DecisionKind.GRANT or not grant.issued_paper or case.destroyed_at:
+        return False
+    is_same_day = grant.dated_on is None or decided_on(case) in {None, grant.dated_on}
+    return case.decision_number != grant.number or not is_same_day
+
+
+class GivenNumbers:
+    """The decision numbers and golden-book numbers seen so far, to find one that is given twice."""
+
+    def __init__(self) -> None:
+        self._holders: defaultdict[tuple[str, int], dict[str | int, str]] = defaultdict(dict)
+
+    def add(self, decision: Decision) -> Iterator[Violation]:
+        year, chain = day_of(decision).year, decision.chain
+        holders = self._holders[decision.province_id, year]
+        golden = (one.golden_number for one in decision.standing if one.golden_number)
+        numbers: list[str | int] = [decision.number, *golden]
+        for number in numbers:
+            if number not in holders:
+                holders[number] = chain
+            elif number == decision.number:
+                detail = f"{holders[number]} has the number {number} of {year} too"
+                yield Violation(Invariant.UNIQUE_NUMBERS, chain, detail, _remedy_for(decision))
+            else:
+                detail = f"{holders[number]} has the golden-book number {number} of {year} too"
+                yield Violation(Invariant.UNIQUE_NUMBERS, chain, detail, remedies.REVIEW)
+
+
+def _remedy_for(decision: Decision) -> str:
+    return remedies.CORRECT_ENTRY if decision.is_on_paper else remedies.REVIEW
+
+
+def _disagrees(case: Nomination, detail: str, remedy: str, sender: str = "") -> Violation:
+    return Violation(Invariant.ONE_SOURCE, case.chain, detail, remedy, sender)

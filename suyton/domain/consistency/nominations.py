@@ -1,0 +1,112 @@
+"""Check a nomination against its lists, tasks and notices."""
+
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass
+from datetime import date, datetime
+
+from suyton.domain.authority import Role
+from suyton.domain.calendar import HANOI
+from suyton.domain.consistency import remedies
+from suyton.domain.invariants import Invariant, Violation
+from suyton.domain.nomination.nomination import (
+    PROCEDURE,
+    Nomination,
+    NominationStage,
+    awaited_tasks,
+)
+from suyton.domain.task import Task
+
+_S = NominationStage
+
+
+@dataclass(frozen=True)
+class SentNotice:
+    """What the checks need of a notice to the nomination's unit."""
+
+    code: str
+    at: datetime
+    number: str
+
+
+def decided_on(case: Nomination) -> date | None:
+    """Return the day in Hanoi that the decision on a case bears."""
+    return case.decided_at.astimezone(HANOI).date() if case.decided_at else None
+
+
+def holder_of(case: Nomination) -> str:
+    """Return the chain of the round, sitting or decision that a case waits for, if any."""
+    match case.stage:
+        case _S.IN_BLOC | _S.IN_BALLOT | _S.ACCLAIMED:
+            return f"round:{case.round_id}"
+        case _S.IN_COUNCIL:
+            return f"sitting:{case.sitting_id}"
+        case _S.IN_SIGNING:
+            return f"decision:{case.decision_id}"
+    return ""
+
+
+def check_holder(case: Nomination, *, is_listed: bool) -> Iterator[Violation]:
+    """Check that the list that a case waits for is open and still has it."""
+    if holder_of(case) and not is_listed:
+        detail = f"it is {case.stage} and waits for {holder_of(case)}, which is done with it"
+        yield Violation(Invariant.NO_DEAD_END, case.chain, detail, remedies.RESEND, holder_of(case))
+
+
+def check_tasks(case: Nomination, stored: Collection[Task]) -> Iterator[Violation]:
+    """Check that the stored tasks are those of the case, and that each of them can be done."""
+    tasks = awaited_tasks(case)
+    yield from check_stored_tasks(case.chain, tasks, stored)
+    if not (case.is_closed or tasks or holder_of(case)):
+        detail = f"it is {case.stage} and awaits nobody"
+        yield Violation(Invariant.NO_DEAD_END, case.chain, detail, remedies.REVIEW)
+    for task in tasks:
+        if not _can_be_done(case, task):
+            detail = f"{task.role} cannot do the task {task.act} while it is {case.stage}"
+            yield Violation(Invariant.NO_DEAD_END, case.chain, detail, remedies.REVIEW)
+
+
+def check_stored_tasks(
+    chain: str, tasks: Collection[Task], stored: Collection[Task]
+) -> Iterator[Violation]:
+    """Check that the stored tasks of any case are the ``tasks`` that follow from its state."""
+    wanted, found = (
+        {(one.act, one.role, one.scope_id, one.account_id) for one in some}
+        for some in (tasks, stored)
+    )
+    if differing := sorted({act for act, *_ in wanted ^ found}):
+        detail = f"its task list is wrong about {', '.join(differing)}"
+        yield Violation(Invariant.NO_DEAD_END, chain, detail, remedies.REPAIR_DATA)
+
+
+def _can_be_done(case: Nomination, task: Task) -> bool:
+    """A task whose act is the process's is done on another case, such as by drafting a decision."""
+    return case.destroyed_at is None and any(
+        row.act == task.act and case.stage in row.at and {task.role, Role.PROCESS} & {*row.roles}
+        for row in PROCEDURE.transitions
+    )
+
+
+def check_announced(case: Nomination, notices: Collection[SentNotice]) -> Iterator[Violation]:
+    """Check that the unit was notified of the outcome, and of its decision's current number."""
+    if not case.is_closed or case.destroyed_at:  # its notices are destroyed with a dossier
+        return
+    since = [notice for notice in notices if notice.at >= case.stage_since]
+    if not any(notice.code == f"nomination_{case.stage}" for notice in since):
+        detail = f"its unit was not notified that it is {case.stage}"
+    elif not any(notice.number == case.decision_number for notice in since):
+        detail = f"its unit was not notified of the number {case.decision_number}"
+    else:
+        return
+    yield Violation(Invariant.OUTCOME_ANNOUNCED, case.chain, detail, remedies.REPAIR_DATA)
+
+
+def check_day(case: Nomination) -> Iterator[Violation]:
+    """Check the day that was typed for the decision of a unit or of a higher level."""
+    day = decided_on(case)
+    is_typed = case.stage is not _S.FORWARDED and (case.is_decided_above or not case.decision_id)
+    if day is None or not is_typed:
+        return
+    first = max(date(case.year, 1, 1), case.achieved_from or date.min)
+    if day < first:
+        detail = f"its decision is dated {day}, before the achievement began on {first}"
+        yield Violation(Invariant.DATES_IN_ORDER, case.chain, detail, remedies.REENTER_DECISION)

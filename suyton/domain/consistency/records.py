@@ -1,0 +1,100 @@
+"""Check the record of a person or unit against its cases and their decisions."""
+
+from collections.abc import Collection, Iterator
+from dataclasses import replace
+from datetime import datetime
+
+from suyton.domain.authority import PROCESS
+from suyton.domain.consistency import remedies
+from suyton.domain.consistency.nominations import decided_on
+from suyton.domain.decision.decision import Decision, DecisionStage
+from suyton.domain.invariants import Invariant, Violation
+from suyton.domain.nomination.appraisal import honour_id, honour_of
+from suyton.domain.nomination.nomination import CANCELLED_STAGES, Nomination, NominationStage
+from suyton.domain.record.keeping import FactStanding, RecordedFact, Subject
+from suyton.domain.record.record import Honour
+
+
+def derive_honour(
+    case: Nomination, fact: RecordedFact | None, *, was_cancelled: bool
+) -> RecordedFact | None:
+    """Return what the record should have of a case's award, given what it has.
+
+    ``was_cancelled``: the case last left the stage ``awarded`` by a decision, not by an undo.
+    """
+    if fact is None or not isinstance(fact.content, Honour):
+        if case.stage is not NominationStage.AWARDED:
+            return fact
+        new = honour_id(case), case.honoured_id, honour_of(case)
+        return RecordedFact(*new, FactStanding.DECIDED, PROCESS.account_id)
+    honour = fact.content
+    if case.stage is NominationStage.AWARDED or case.stage in CANCELLED_STAGES:
+        day = decided_on(case) or honour.decided_on
+        honour = replace(honour, decision_number=case.decision_number, decided_on=day)
+    if case.stage is NominationStage.AWARDED:
+        standing = FactStanding.DECIDED
+    elif case.stage in CANCELLED_STAGES or was_cancelled:
+        standing = FactStanding.ANNULLED
+    else:
+        standing = FactStanding.STRUCK
+    honour = replace(honour, cancelled=standing is FactStanding.ANNULLED)
+    return replace(fact, standing=standing, content=honour)
+
+
+def check_honour(
+    case: Nomination, fact: RecordedFact | None, *, was_cancelled: bool
+) -> Iterator[Violation]:
+    """Check that the record has the honour with the standing, number and day of the case."""
+    right = derive_honour(case, fact, was_cancelled=was_cancelled)
+    if right != fact:
+        detail = f"its honour on the record is {_describe(fact)}, and should be {_describe(right)}"
+        yield Violation(Invariant.ONE_SOURCE, case.chain, detail, remedies.REPAIR_DATA)
+
+
+def _describe(fact: RecordedFact | None) -> str:
+    if fact is None or not isinstance(fact.content, Honour):
+        return "missing"
+    return f"{fact.standing} ({fact.content.decision_number} of {fact.content.decided_on})"
+
+
+def derive_name(
+    subject: Subject, cases: Collection[Nomination], decisions: Collection[Decision]
+) -> str:
+    """Return the name that a record should have: that of its last correction, else one that its
+    cases have. ``decisions`` are the cases' grants and the decisions that change them."""
+    ids = {case.id for case in cases}
+    issued = (one for one in decisions if one.stage is DecisionStage.ISSUED)
+    named = [
+        (decision.stage_since, recipient)
+        for decision in sorted(issued, key=lambda one: one.stage_since)
+        for recipient in decision.standing
+        if recipient.nomination_id in ids
+    ]
+    for at, recipient in reversed(named):
+        if recipient.corrected_name not in {"", recipient.name}:
+            is_renamed_since = any(
+                case.subject_name == subject.name != "" and _may_have_renamed(case, at)
+                for case in cases
+            )
+            return subject.name if is_renamed_since else recipient.corrected_name
+    newest_last = sorted(cases, key=lambda case: case.proposed_at or case.stage_since)
+    names = [case.subject_name for case in newest_last if case.subject_name]
+    if subject.name and (subject.name in names or len(names) < len(cases)):
+        return subject.name  # a destroyed dossier may have had it
+    return [subject.name, *(recipient.name for _, recipient in named), *names][-1]
+
+
+def _may_have_renamed(case: Nomination, since: datetime) -> bool:
+    """A case renames its record when it is proposed again, and by a correction of a grant that it
+    no longer names after an upheld complaint."""
+    is_later = case.proposed_at is not None and case.proposed_at > since
+    return is_later or any(complaint.upheld for complaint in case.complaints)
+
+
+def check_name(subject: Subject, right: str) -> Iterator[Violation]:
+    """Check a record's name against the result of :func:`derive_name`."""
+    if not right:
+        yield Violation(Invariant.ONE_SOURCE, subject.chain, "it has no name", remedies.REVIEW)
+    elif subject.name != right:
+        detail = "its name is not the one that its cases and their corrections give"
+        yield Violation(Invariant.ONE_SOURCE, subject.chain, detail, remedies.REPAIR_DATA)

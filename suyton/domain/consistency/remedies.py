@@ -1,0 +1,18 @@
+"""The commands and acts that repair violations, as an operator reads them."""
+
+REPAIR_DATA = "run `suyton repair data`"
+RESEND = "run `suyton repair`"
+CORRECT_ENTRY = "the records clerk corrects the paper entry"
+REENTER_DECISION = (
+    "whoever entered the decision undoes that, or enters it again; "
+    "if the dossier is destroyed, run `suyton repair accept`"
+)
+REVIEW = (
+    "the standing body reviews it, and has the award corrected or cancelled if it is wrong; "
+    "then run `suyton repair accept`"
+)
+REVIEW_ROLE = (
+    "another administrator ends the role and reads the account's acts in the audit log; "
+    "then run `suyton repair accept`"
+)
+APPOINT = "an administrator gives somebody this role"

@@ -1,0 +1,44 @@
+"""Check the counts of a round or sitting, and that a cancelled sitting was announced."""
+
+from collections.abc import Collection, Iterator, Mapping
+from datetime import datetime
+
+from suyton.domain.ballot.ballot import Tally
+from suyton.domain.consistency import remedies
+from suyton.domain.consistency.nominations import SentNotice
+from suyton.domain.invariants import Invariant, Violation
+from suyton.domain.sitting.state import Sitting, SittingStage
+
+_CALLING_OFF = {"sitting_cancelled", "sitting_act_taken_back"}
+
+
+def check_count(chain: str, tally: Tally | None, electorate: int) -> Iterator[Violation]:
+    """Check that no item has more votes than there are voters."""
+    for line in tally.lines if tally else ():
+        votes = line.yes + line.no + line.abstain
+        if votes > electorate:
+            detail = f"{line.nomination_id} has {votes} votes of {electorate} voters"
+            yield Violation(Invariant.ONE_VOICE, chain, detail, remedies.REVIEW)
+
+
+def check_voices(sitting: Sitting, voters: Mapping[str, Collection[str]]) -> Iterator[Violation]:
+    """Check that nobody both cast a paper and answered in writing on one item. That can turn a
+    result although the count stays below the electorate. ``voters`` are by ballot id."""
+    seats = {one.account_id: one.member_id for one in sitting.standing_in}
+    opinions = sitting.first_opinions if sitting.second else sitting.opinions
+    for vote in sitting.item_votes:
+        voted = {seats.get(voter, voter) for voter in voters.get(vote.ballot_id, ())}
+        twice = voted & {one.account_id for one in opinions if vote.nomination_id in one.choices}
+        if twice:
+            detail = f"{len(twice)} voted on {vote.nomination_id} both by paper and in writing"
+            yield Violation(Invariant.ONE_VOICE, sitting.chain, detail, remedies.REVIEW)
+
+
+def check_called_off(
+    sitting: Sitting, notices: Collection[SentNotice], now: datetime
+) -> Iterator[Violation]:
+    """Check that members know of a cancellation, as long as they could still come for nothing."""
+    is_told = any(one.code in _CALLING_OFF and one.at >= sitting.stage_since for one in notices)
+    if sitting.stage is SittingStage.CANCELLED and sitting.meets_at > now and not is_told:
+        detail = "its members were not notified that it is cancelled"
+        yield Violation(Invariant.OUTCOME_ANNOUNCED, sitting.chain, detail, remedies.REPAIR_DATA)

@@ -1,0 +1,20 @@
+"""Ask the invariants of a database on which tests have acted."""
+
+from datetime import UTC, datetime, timedelta
+
+from suyton.domain.invariants import Violation
+from suyton.persistence.database import Database
+from tests.fixtures.province import rule_packs
+from tests.support.waiting import until
+
+
+def list_violations(database: Database) -> list[Violation]:
+    """List the violations at once. Vacant roles are left out: these actors have no accounts."""
+    found = database.consistency.find_violations(settling=timedelta())
+    return [one for one in found if not one.subject.startswith("role:")]
+
+
+async def assert_invariants_hold(database: Database) -> None:
+    """Wait until the last signals have arrived and nothing is violated."""
+    database.rulebooks.keep(rule_packs().packs(), datetime.now(UTC))  # for the base wages
+    await until(lambda: list_violations(database), lambda found: not found)

@@ -1,0 +1,72 @@
+"""Repairs of violated invariants that concern running workflows."""
+
+from dataclasses import replace
+from datetime import UTC, datetime, timedelta
+
+from suyton.commands.repair import find_unheard
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision.decision import DecisionKind
+from suyton.domain.decision.requests import IssueOnPaper
+from suyton.domain.nomination.incidents import CancellationGround
+from suyton.domain.nomination.requests import RecordRecovery
+from suyton.domain.procedure import Act
+from suyton.domain.sitting.state import Aside, SetAside, SittingStage
+from tests.paths.decision import granted
+from tests.persistence.wrong_data import Awards
+from tests.support.invariants import assert_invariants_hold, list_violations
+
+CANCELLING = {
+    "kind": DecisionKind.CANCEL,
+    "explanation": "Kết luận thanh tra",
+    "ground": CancellationGround.FALSE_DECLARATION,
+}
+
+
+async def resend(office, chain):
+    unheard = find_unheard(office.database, (), timedelta())
+    assert [one.chain for one in unheard] == [chain]
+    await office.repairs.mend(unheard)
+
+
+async def test_a_cancellation_that_its_case_never_heard_of_is_sent_again(office):
+    nomination, grant = await granted(office)
+    draft = office.decision(await office.draft_change(grant, **CANCELLING))
+    await office.client.get_workflow_handle(draft.chain).terminate("lost")
+    now, register = await office.now(), office.database.register
+    today = now.astimezone(HANOI).date()
+    scan, authority = office.keep(b"%PDF-1.7 scanned"), register.assignment_on(draft, today)
+    entry = IssueOnPaper(office.clerk, 9, today, scan=scan, assignment=authority)
+    register.record_decision(entry.step(draft, Act("entry", office.clerk, now), office.rulebook))
+
+    await resend(office, draft.chain)
+    await office.reaches(nomination, "in_recovery")
+    await assert_invariants_hold(office.database)
+
+
+async def test_an_item_marked_withdrawn_by_the_office_awaits_another_sitting(office):
+    sitting_id, nomination = await office.bring_to_council()
+    sitting = office.sitting(sitting_id)
+    await office.client.get_workflow_handle(sitting.chain).terminate("it is over")
+    aside = SetAside(sitting.agenda[0], Aside.WITHDRAWN, "Đã rút", await office.now())
+    Awards(office.database).rewrite(
+        sitting.chain, stage=SittingStage.CONCLUDED, agenda=(), set_aside=(aside,)
+    )
+
+    await resend(office, sitting.chain)
+    await office.reaches(nomination, "awaiting_council")
+
+
+async def test_a_running_case_goes_on_from_its_repaired_number(office):
+    nomination, grant = await granted(office)
+    await office.sign(await office.draft_change(grant, **CANCELLING))
+    await office.reaches(nomination, "in_recovery")
+    case, awards = office.case(nomination), Awards(office.database)
+    wrong = replace(case.recovery, cancelled_by="195/QĐ-UBND")
+    awards.rewrite(case.chain, {"at": await office.now()}, recovery=wrong)
+
+    (violation,) = list_violations(office.database)
+    office.database.data_repairs.repair(violation, datetime.now(UTC))
+    recovered = RecordRecovery(office.standing, True, case.recovery.money_due_vnd, "Đã thu")
+    after = await office.on(nomination, recovered)
+    assert (after.stage, after.recovery.cancelled_by) == ("award_cancelled", "02/QĐ-UBND")
+    await assert_invariants_hold(office.database)
