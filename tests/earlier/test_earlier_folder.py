@@ -58,6 +58,8 @@ def test_what_version_1_0_began_goes_on(home, tmp_path):
         assert serving.wait(20) == 0
         verified = started.run("verify", "--var", str(home))
         assert verified.returncode == 0, verified.stdout
+        checked = started.run("verify", "invariants", "--var", str(home))
+        assert checked.returncode == 0, checked.stdout
 
 
 @needs_postgresql
@@ -69,6 +71,7 @@ def test_it_goes_on_in_postgresql_too(home, postgres_server, monkeypatch):
             go_on(machine.base_url)
             status, told = machine.verify()
             assert status == 0, told
+            machine.assert_invariants_hold()
 
 
 def move_register(file: Path, url: str) -> None:

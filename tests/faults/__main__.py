@@ -4,7 +4,8 @@
 
 The same seed gives the same faults. Plan, journal, logs and, if anything was found, a dump of the
 register are left in FOLDER (``var/faults``). Ends with status 1 if an act was lost or done twice, a
-number given twice or left out, a ballot miscounted, a seal or a paper broken, or a case stuck.
+number given twice or left out, a ballot miscounted, a seal or a paper broken, a case stuck, or an
+invariant violated.
 """
 
 import os
@@ -89,9 +90,10 @@ def run(seed: int, minutes: float, folder: Path) -> int:
         print(f"Ended by itself and started again: {dict(service.ended) or 'nothing'}", flush=True)
         asked = (checker.__file__, journal, service.database_url, service.folder)
         status = subprocess.run([sys.executable, *map(str, asked)]).returncode
-        verified = service.run("verify")
-        print(verified.stdout, verified.stderr)
-        status = status or verified.returncode
+        for command in (("verify",), ("verify", "invariants", "--at-once")):
+            verified = service.run(*command)
+            print(verified.stdout, verified.stderr)
+            status = status or verified.returncode
         if status:
             service.leave(folder)
     return status

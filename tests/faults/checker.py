@@ -197,17 +197,59 @@ STILL_OPEN = " UNION ALL ".join(
 )
 
 
+def wait_for_none(evidence: Evidence, question: str) -> list[Row]:
+    """Ask until no row is left or the patience is over, and return the last answer."""
+    give_up_at = time.monotonic() + PATIENCE_SECONDS
+    while (left := evidence.ask(question)) and time.monotonic() < give_up_at:
+        time.sleep(1)
+    return left
+
+
 def stuck(evidence: Evidence) -> Iterator[str]:
     """Somebody could not do their part, or everyone has and the case does not come to its end."""
     yield from (f"{one['path']}: {one['gave_up']}" for one in evidence.journal if "gave_up" in one)
-    give_up_at = time.monotonic() + PATIENCE_SECONDS
-    while (left := evidence.ask(STILL_OPEN)) and time.monotonic() < give_up_at:
-        time.sleep(1)
+    left = wait_for_none(evidence, STILL_OPEN)
     yield from (f"{row['noun']} {row['id']}: {row['stage']}" for row in left)
+
+
+DISAGREEING = """
+SELECT n.id, n.stage, n.decision_number, f.standing, f.content, d.number, d.dated_on
+FROM nominations n
+LEFT JOIN facts f ON f.id = 'h-' || n.id
+LEFT JOIN decisions d ON d.id = n.decision_id AND d.kind = 'grant' AND d.stage = 'issued'
+"""
+
+
+def disagreeing(evidence: Evidence) -> Iterator[str]:
+    """A case is awarded exactly when its honour stands, with the number and day of its decision."""
+    for row in evidence.ask(DISAGREEING):
+        if (row["stage"] == "awarded") != (row["standing"] == "decided"):
+            yield f"{row['id']}: it is {row['stage']}, its honour is {row['standing']}"
+        elif row["stage"] == "awarded":
+            numbers = {row["decision_number"], row["content"]["decision_number"]}
+            day = row["content"]["decided_on"]
+            if (numbers, day) != ({row["number"]}, str(row["dated_on"])):
+                yield f"{row['id']}: {numbers} of {day}, by {row['number']} of {row['dated_on']}"
+
+
+UNANNOUNCED = """
+SELECT id, stage FROM nominations n WHERE is_closed AND NOT EXISTS (
+    SELECT 1 FROM notices WHERE subject = 'nomination:' || n.id AND scope_id = n.unit_id
+    AND code = 'nomination_' || n.stage AND at >= n.stage_since
+    AND facts->>'number' = n.decision_number
+)
+"""
+
+
+def unannounced(evidence: Evidence) -> Iterator[str]:
+    """Each outcome has a notice to its unit, which the workflow writes after the outcome."""
+    yield from (f"{row['id']}: {row['stage']}" for row in wait_for_none(evidence, UNANNOUNCED))
 
 
 QUESTIONS: dict[str, Callable[[Evidence], Iterable[str]]] = {
     "stuck": stuck,
+    "unannounced": unannounced,
+    "disagreeing": disagreeing,
     "lost": lost,
     "doubled": doubled,
     "misnumbered": misnumbered,
@@ -217,7 +259,7 @@ QUESTIONS: dict[str, Callable[[Evidence], Iterable[str]]] = {
     "left keys": left_keys,
     "refused": refused,
 }
-"""The first one waits for what is still under way, so that the others see the end."""
+"""The first two wait for what is still under way, so that the others see the end."""
 
 
 def examine(evidence: Evidence) -> dict[str, list[str]]:

@@ -55,6 +55,7 @@ async def test_a_decision_is_issued_once_whatever_dies_on_the_way_of_its_paper(
     assert said == TAGS
     status, told = machine.verify()
     assert status == 0, told
+    machine.assert_invariants_hold()
 
 
 async def at_work(machine: Machine, database: Database) -> Office:

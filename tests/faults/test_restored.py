@@ -46,6 +46,7 @@ def test_people_go_on_from_a_backup_that_was_taken_while_they_worked(postgres_ma
     status, told = machine.verify()
     assert status == 0, told
     assert machine.run("repair")[0] == 0
+    machine.assert_invariants_hold()
 
 
 def while_working(work: Callable[[], None], machine: Machine, backups: Path) -> None:

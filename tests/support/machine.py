@@ -1,5 +1,6 @@
 """A service as real processes on one machine, each of which a test may kill and start again."""
 
+import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -11,6 +12,7 @@ from suyton.persistence.database import Database
 from suyton.persistence.migrating import let_serve
 from suyton.process import free_port
 from tests.support.processes import Processes, answers, processes, suyton, temporal_server
+from tests.support.waiting import PATIENCE_SECONDS
 
 
 def service_address(owners: str) -> str:
@@ -93,6 +95,12 @@ class Machine:
     def verify(self) -> tuple[int, str]:
         """What ``suyton verify`` says of the book."""
         return self.run("verify")
+
+    def assert_invariants_hold(self) -> None:
+        """Wait until the last signals have arrived and ``suyton verify invariants`` finds nothing."""
+        give_up_at = time.monotonic() + PATIENCE_SECONDS
+        while (found := self.run("verify", "invariants", "--at-once"))[0]:
+            assert time.monotonic() < give_up_at, found[1]
 
     @contextmanager
     def database(self) -> Iterator[Database]:

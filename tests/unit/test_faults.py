@@ -65,7 +65,11 @@ def evidence(tmp_path: Path) -> Evidence:
     ballot = {"id": "b", "tally": {"cast": 1, "lines": [line]}, "published": "sealed"}
     numbered = [{"number": f"{n}/QĐ-UBND", "dated_on": proposed.at.date()} for n in (1, 2)]
     heads = [{"chain": row["chain"], "length": 1, "hash": row["hash"]} for row in book]
+    awarded = {"id": "n", "stage": "awarded", "decision_number": "1/QĐ-UBND"} | numbered[0]
+    honour = {"decision_number": "1/QĐ-UBND", "decided_on": "2026-12-18"}
     answers: dict[str, list[Row]] = {
+        "FROM notices": [],
+        "JOIN facts": [awarded | {"standing": "decided", "content": honour}],
         "FROM audit_entries": book,
         "FROM audit_chains": heads,
         "FROM ballots": [ballot],
@@ -106,6 +110,8 @@ PLANTED: dict[str, Callable[[Evidence], object]] = {
     "stuck": lambda there: there.ask("FROM nominations").append(
         {"noun": "nominations", "id": "n", "stage": "in_appraisal"}
     ),
+    "unannounced": lambda there: there.ask("FROM notices").append({"id": "n", "stage": "refused"}),
+    "disagreeing": lambda there: there.ask("JOIN facts")[0].update(number="2/QĐ-UBND"),
     "lost": lambda there: there.journal[0]["told"].update(sequence=2),
     "doubled": lambda there: there.book.append(there.book[0] | {"key": "u:2", "sequence": 2}),
     "misnumbered": lambda there: there.ask("FROM decisions").pop(0),

@@ -11,6 +11,7 @@ import pytest
 
 from tests.fixtures.offices import office_on
 from tests.support.every_path import PATHS, PATHS_OVER_TIME, Path
+from tests.support.invariants import assert_invariants_hold
 from tests.support.not_run import needs_postgresql
 
 
@@ -26,6 +27,7 @@ def played(paths: Mapping[str, Path]) -> Iterator[Any]:
 async def test_a_case_can_go_this_way(path, dev_server, database):
     async with office_on(dev_server, database) as office:
         await path(office)
+        await assert_invariants_hold(database)
         assert list(database.records.broken_links()) == []
 
 
@@ -35,4 +37,5 @@ async def test_a_case_can_go_this_way(path, dev_server, database):
 async def test_a_case_can_go_this_way_over_time(path, time_skipping, database):
     async with office_on(time_skipping, database) as office:
         await path(office)
+        await assert_invariants_hold(database)
         assert list(database.records.broken_links()) == []
