@@ -281,7 +281,8 @@ def _broken_before(chain: Chain) -> BrokenLink | None:
 def _broken_bloc(session: Session, chain: Chain) -> BrokenLink | None:
     """Check that each year of a bloc is led by whom the last act on it named."""
     noun, _, bloc_id = chain.name.partition(":")
-    last = {sealed.entry.facts["year"]: sealed for sealed in chain.entries if noun == "bloc"}
+    rotations = [one for one in chain.entries if noun == "bloc" and "year" in one.entry.facts]
+    last = {sealed.entry.facts["year"]: sealed for sealed in rotations}
     for year, sealed in last.items():
         row = session.get(BlocYearRow, (bloc_id, int(year)))
         leaders = (row.leader_unit_id, row.deputy_unit_id) if row else ()

@@ -141,6 +141,11 @@ def test_a_rotation_is_entered_once_and_takes_over_the_members(province):
         province.units.rotate("elsewhere", 2024, ("x", "ban-dan-toc"), STANDING, "k2", NOW)
 
 
+def test_the_audit_log_of_a_newly_founded_bloc_verifies(province):
+    province.units.found_bloc(Bloc("moi", "Khối mới", "bac-kan"), STANDING, "k1", NOW)
+    assert list(province.records.broken_links()) == []
+
+
 def test_a_year_whose_round_is_open_keeps_its_leaders(province):
     province.register.record_round(samples.opened_round())
     with pytest.raises(WrongStage):
