@@ -7,7 +7,12 @@ from sqlalchemy.orm import Session
 
 from suyton.domain.decision import citing
 from suyton.domain.decision.decision import SIGNED, Decision, DecisionStage
-from suyton.domain.errors import DocumentNotPrepared, GrantChanged
+from suyton.domain.errors import (
+    AlreadyCancelled,
+    DocumentNotPrepared,
+    DossierDestroyed,
+    GrantChanged,
+)
 from suyton.domain.nomination.nomination import Nomination
 from suyton.persistence.tables.cases import DecisionRow, NominationRow
 
@@ -22,6 +27,30 @@ def follow_grant(session: Session, change: Decision) -> Decision:
     """Return a correction or cancellation as it describes its grant now."""
     grant = session.scalar(select(DecisionRow.state).filter_by(id=change.refers_to))
     return citing.follow_grant(change, grant, list_changes(session, grant.id)) if grant else change
+
+
+def lock_signed_changes(session: Session, grant_id: str) -> Sequence[Decision]:
+    """Lock and list the changes of a grant that are signed and not yet issued."""
+    unissued = DecisionRow.stage.in_([DecisionStage.SIGNED, DecisionStage.NUMBERED])
+    query = select(DecisionRow.state).where(DecisionRow.refers_to == grant_id, unissued)
+    return session.scalars(query.order_by(DecisionRow.id).with_for_update()).all()
+
+
+def is_overtaken(session: Session, change: Decision) -> bool:
+    """Tell whether a signed change can no longer be issued, since its grant or award has changed."""
+    if not change.refers_to or change.stage not in SIGNED or change.is_closed:
+        return False
+    grant = session.scalar(select(DecisionRow.state).filter_by(id=change.refers_to))
+    named = NominationRow.id.in_([one.nomination_id for one in change.standing])
+    nominations = session.scalars(select(NominationRow.state).where(named)).all()
+    changes = list_changes(session, change.refers_to)
+    try:
+        citing.check_changeable(change, changes, nominations)
+        if grant is not None:
+            citing.check_follows_grant(change, grant, changes)
+    except (AlreadyCancelled, DossierDestroyed, GrantChanged):
+        return True
+    return False
 
 
 def check_change(session: Session, change: Decision, before: DecisionStage | None) -> None:

@@ -16,11 +16,13 @@ from suyton.domain.decision.decision import (
     DecisionStage,
     SignerStanding,
     awaited_tasks,
+    overtaken_tasks,
     signing_tasks,
 )
 from suyton.domain.decision.signing_mode import SigningWays
 from suyton.domain.task import Task
 from suyton.persistence.book import insert_notice, lock_chain, replace_tasks
+from suyton.persistence.decision_changes import is_overtaken, lock_signed_changes
 from suyton.persistence.signing import live_assignment
 from suyton.persistence.signing_modes import find_ways, read_signing_setup
 from suyton.persistence.tables.bodies import AppointmentRow
@@ -79,10 +81,19 @@ class LaidDrafts(Queries):
 
 
 def update_tasks(session: Session, decision: Decision, at: datetime) -> None:
-    """Store the tasks of a decision after an act on it."""
+    """Store the tasks of a decision after an act on it, and of the signed corrections and
+    cancellations that the act may have overtaken."""
     is_draft = decision.stage is DecisionStage.IN_SIGNING
     ways = find_ways(session, decision, at) if is_draft else SigningWays()
     _store_tasks(session, decision, awaited_tasks(decision, ways=ways), at)
+    update_tasks_of_changes(session, decision.refers_to or decision.id, at)
+
+
+def update_tasks_of_changes(session: Session, grant_id: str, at: datetime) -> None:
+    """Store the tasks of a grant's signed changes, by whether each can still be issued."""
+    for change in lock_signed_changes(session, grant_id):
+        list_tasks = overtaken_tasks if is_overtaken(session, change) else awaited_tasks
+        _store_tasks(session, change, list_tasks(change), at)
 
 
 def _store_tasks(session: Session, decision: Decision, tasks: Sequence[Task], at: datetime) -> None:

@@ -94,6 +94,17 @@ def test_an_award_stays_cancelled_once_its_cancellation_is_issued(database):
     assert database.records.decision("c-2").number == ""
 
 
+def test_a_signed_change_that_another_has_overtaken_awaits_its_signer_and_not_the_clerk(database):
+    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
+    database.register.record_nomination(samples.at_stage(NominationStage.AWARDED))
+    late = _cancelling(database, "c-2", DecisionKind.CANCEL).state
+    assert [task.act for task in database.records.awaited(late.chain)] == ["issue"]
+    database.register.record_decision(_cancelling(database, "c-1", DecisionKind.CANCEL))
+    (task,) = database.records.awaited(late.chain)
+    assert (task.act, task.account_id) == ("send_back", late.signer_id)
+    assert [task.act for task in database.records.awaited("decision:c-1")] == ["issue"]
+
+
 def test_what_a_decision_says_and_who_refers_to_it_is_read_back(database):
     database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
     step = _cancelling(database, "c-1", DecisionKind.CANCEL)
