@@ -7,7 +7,7 @@ PORT ?= 8080
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help run try test proof faults check bench pictures lock provide
+.PHONY: help run try test proof faults simulate check bench pictures lock provide
 
 help: ## List these commands
 	@grep -hE '^[a-z]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-8s %s\n", $$1, $$2}'
@@ -30,6 +30,10 @@ TESTS := $(BIN)/python -m pytest -n $(PROCESSES)
 faults: .venv/test provide ## Let everything fail under people at work: SEED=1 MINUTES=10
 	$(BIN)/python -m tests.faults $(SEED) $(MINUTES)
 
+simulate: .venv/test ## Check the invariants under random acts: SEED=1 MINUTES=10 DATABASE=sqlite
+	$(BIN)/python -m tests.simulation --seed $(SEED) --minutes $(MINUTES) --database $(DATABASE)
+
+DATABASE ?= sqlite
 SEED ?= 1
 MINUTES ?= 10
 

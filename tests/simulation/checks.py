@@ -1,0 +1,406 @@
+"""The invariants, as questions to the service's views and the ledger after each step."""
+
+import re
+from collections import Counter
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import date, datetime
+from typing import Any
+
+from api.case_papers import as_it_stands
+from api.honours import find_honoured
+from api.sight import sight_of
+from suyton.domain.authority import Actor
+from suyton.domain.calendar import HANOI
+from suyton.domain.invariants import Invariant
+from suyton.domain.nomination.nomination import CLOSED
+from tests.simulation.ledger import Award, Ledger
+from tests.simulation.moves import MOVES, ROWS, STARTED_BY
+from tests.simulation.view import View
+from tests.simulation.world import OUTSIDER, Step, World
+from tests.support.invariants import list_violations
+
+BASE_WAGES = {date(2023, 7, 1): 1_800_000, date(2024, 7, 1): 2_340_000, date(2026, 7, 1): 2_530_000}
+UNDOS = {"nomination.take_back", "round.take_back_round_act", "sitting.take_back_sitting_act"}
+LASTING_REFUSALS = {"wrong_stage", "not_authorised"}
+"""Whoever is awaited for an act must not get one of these."""
+OVERTAKEN = {"already_cancelled", "grant_changed", "dossier_destroyed"}
+MAY_RENAME = re.compile(r"^(decision|record|unit)\.|propose|_decision$|take_back$")
+"""The moves that may change the name on a record."""
+
+
+@dataclass(frozen=True)
+class Finding:
+    rule: Invariant | str
+    """An invariant, or a rule of the service as a whole, such as ``no_server_error``."""
+    kind: str
+    """What is wrong, in the same words wherever it is found."""
+    detail: str = ""
+
+    def __str__(self) -> str:
+        return f"{self.rule}: {self.kind}: {self.detail}"
+
+
+Findings = Iterator[Finding]
+
+
+@dataclass(frozen=True)
+class Turn:
+    """A step, its answer, and how things were before it."""
+
+    step: Step
+    status: int
+    answer: dict[str, Any]
+    actor: Actor | None
+    state: Any
+    tasks: list
+
+    @property
+    def is_done(self) -> bool:
+        return self.step.move in MOVES and self.status < 300
+
+
+def compare(rule: Invariant, kind: str, where: str, found: Any, expected: Any) -> Findings:
+    if found != expected:
+        yield Finding(rule, kind, f"{where} has {found!r}, expected {expected!r}")
+
+
+class Checks:
+    def __init__(self, world: World, view: View, ledger: Ledger) -> None:
+        self._world, self._view, self._ledger = world, view, ledger
+        self._records = world.records
+        self._record_names: dict[str, str] = {}
+        self._past: dict[str, dict[date, Any]] = {}
+
+    # --- the act itself, before the ledger has it ------------------------------------------------
+
+    def check_answer(self, turn: Turn) -> Findings:
+        step, code = turn.step, turn.answer.get("code", "")
+        if turn.status >= 500:
+            yield Finding("no_server_error", f"{step.move} answers {turn.status} {code}", step.path)
+        if step.move not in MOVES or turn.actor is None:
+            return
+        if turn.is_done:
+            yield from self._check_who_acted(turn)
+            yield from self._check_who_is_notified(step)
+            yield from self._check_what_was_seen(turn)
+            yield from self._check_what_is_cited(step)
+        elif code in LASTING_REFUSALS and self._is_awaited(turn):
+            yield Finding(Invariant.NO_DEAD_END, f"the task {step.move} gets {code}", step.chain)
+        elif code in OVERTAKEN and self._is_awaited(turn):
+            yield from self._check_overtaken(turn.state, code)
+        elif (step.move, code) == ("sitting.give_opinion", "already_voted"):
+            has_answered = (step.chain, step.login) in self._ledger.answered
+            kind = "an opinion entered by the office shuts out the member's own"
+            yield from compare(Invariant.ONE_VOICE, kind, step.chain, has_answered, True)
+
+    def _check_overtaken(self, change, code: str) -> Findings:
+        """Check the refusal of a correction or cancellation that another decision has overtaken."""
+        find_award = self._ledger.find_award
+        awards = [find_award(one.nomination_id, change.refers_to) for one in change.standing]
+        is_being_cancelled = any(
+            (one.kind, one.refers_to) == ("cancel", change.refers_to)
+            for one in self._view.list_states("decision", "numbered")
+        )
+        is_cancelled = is_being_cancelled or any(award.cancellation for award in awards)
+        if code == "already_cancelled" and not is_cancelled:
+            kind = "an award that stands cannot be changed"
+            yield Finding(Invariant.NO_DEAD_END, kind, change.chain)
+        elif change.stage != "in_signing":  # a signer answers by sending the draft back
+            kind = "the clerk is awaited for a decision that cannot be issued"
+            yield Finding(Invariant.NO_DEAD_END, kind, change.chain)
+
+    def _is_awaited(self, turn: Turn) -> bool:
+        step = turn.step
+        return any(
+            (task.subject, task.account_id or step.login) == (step.chain, step.login)
+            and task.act in MOVES[step.move].acts
+            and turn.actor.holds(task.role, task.scope_id, step.at)
+            for task in turn.tasks
+        )
+
+    def _check_who_acted(self, turn: Turn) -> Findings:
+        step, rows = turn.step, MOVES[turn.step.move].rows
+        held = {one.role for one in turn.actor.appointments if one.is_live(step.at)}
+        if rows and not any(held.intersection(row.transition.roles) for row in rows):
+            yield Finding("authority", f"{step.move} is done without its role", step.login)
+        after = self._view.actors.get(step.login, turn.actor)
+        if gained := _list_roles(after) - _list_roles(turn.actor):
+            yield Finding(Invariant.TWO_ACCOUNTS, "an account gives itself a role", str(gained))
+        draft = self._ledger.drafts.get(step.chain.partition(":")[2])
+        if step.move == "decision.issue_on_paper" and draft.login == step.login:
+            yield Finding(Invariant.TWO_ACCOUNTS, "the drafter issues on paper", step.chain)
+
+    def _check_who_is_notified(self, step: Step) -> Findings:
+        acted_for = {
+            "sitting.record_opinion": step.body.get("member_id"),
+            "decision.issue_on_paper": step.body.get("signer_id"),
+            "account.enter_absence": step.chain.partition(":")[2],
+        }.get(step.move, step.login)
+        notified = {step.login, *(one.account_id for one in self._view.notices)}
+        if acted_for not in notified:
+            kind = f"whoever {step.move} acts for is not notified"
+            yield Finding(Invariant.TWO_ACCOUNTS, kind, acted_for)
+
+    def _check_what_was_seen(self, turn: Turn) -> Findings:
+        step = turn.step
+        is_outdated = step.revision is not None and step.revision != turn.state.revision
+        if is_outdated and (step.move in UNDOS or MOVES[step.move].takes_revision):
+            kind = f"{step.move} is accepted from an outdated form"
+            yield Finding(Invariant.CONFIRM_WHAT_YOU_SAW, kind, step.chain)
+        is_consent = step.move == "exemplar.record_consent"
+        if is_consent and (step.chain, step.body["paper"]["sha256"]) in self._ledger.withdrawn:
+            yield Finding(Invariant.VISIBILITY, "a withdrawn consent counts again", step.chain)
+
+    def _check_what_is_cited(self, step: Step) -> Findings:
+        """A correction or cancellation describes the award as it is when it is signed."""
+        if step.move not in {"decision.sign", "decision.issue_on_paper"}:
+            return
+        decision = self._view.states[step.chain]
+        for one in decision.standing if decision.refers_to else ():
+            award = self._ledger.find_award(one.nomination_id, decision.refers_to)
+            if award is None or award.cancellation:
+                kind = "a decision changes an award that does not stand"
+                yield Finding(Invariant.ONE_SOURCE, kind, step.chain)
+                continue
+            cited = {
+                "number": (decision.refers_to_number, award.grant.number),
+                "name": (one.honoured_name, award.name),
+                "post": (one.particulars.post, award.post),
+            }
+            for what, pair in cited.items():
+                kind = f"a later decision cites an outdated {what}"
+                yield from compare(Invariant.ONE_SOURCE, kind, step.chain, *pair)
+
+    # --- the cases that it touched -----------------------------------------------------------------
+
+    def check_cases(self, step: Step) -> Findings:
+        view = self._view
+        chains = set(view.touched) & set(view.states)
+        for decision in [view.states[one] for one in chains if one.startswith("decision:")]:
+            chains |= {f"nomination:{one.nomination_id}" for one in decision.recipients}
+        for chain in sorted(chains):
+            state = view.states[chain]
+            match chain.partition(":")[0]:
+                case "nomination":
+                    yield from self._check_nomination(state, step)
+                case "decision":
+                    yield from self._check_decision(state, step.at)
+                case "sitting":
+                    yield from self._check_counts(state)
+        yield from self._check_announced(step)
+        yield from self._check_tasks()
+
+    def _check_nomination(self, case, step: Step) -> Findings:
+        if case.chain in self._view.touched:
+            times = [one.at for one in self._view.entries if one.chain == case.chain]
+            *earlier, last = (at.astimezone(HANOI).date() for at in times)
+            days = self._past.setdefault(case.id, {})
+            for day in earlier:  # a wait went through these days, and nobody saw how they ended
+                days.pop(day, None)
+            days[last] = case
+        record = self._view.database.subject_records.record(case.honoured_id)
+        name_before = self._record_names.setdefault(case.honoured_id, record.name)
+        self._record_names[case.honoured_id] = record.name
+        if case.subject_id and not MAY_RENAME.search(step.move):
+            kind = "an act that names nobody renames the record"
+            yield from compare(Invariant.ONE_SOURCE, kind, case.id, record.name, name_before)
+        honours = [one for one in record.honours if one.nomination_id == case.id]
+        standing = [one for one in honours if not one.cancelled]
+        kind = "the record and the case differ on whether the award stands"
+        expected = int(case.stage == "awarded")
+        yield from compare(Invariant.ONE_SOURCE, kind, case.id, len(standing), expected)
+        award, notes = self._ledger.find_award(case.id), self._ledger.notes[case.id]
+        if award is not None:
+            yield from self._check_award(case, award, honours)
+        elif len(honours) > len(standing):
+            kind = "the record shows a cancellation that no decision made"
+            yield Finding(Invariant.ONE_SOURCE, kind, case.id)
+        elif standing:
+            found = standing[0].decision_number, standing[0].decided_on
+            kind = "the record has another number or day than was entered"
+            yield from compare(Invariant.ONE_SOURCE, kind, case.id, found, notes.entered)
+        for one in standing:
+            if not date(case.year, 1, 1) <= one.decided_on <= step.at.date():
+                kind = "an award is dated before its year or in the future"
+                yield Finding(Invariant.DATES_IN_ORDER, kind, f"{case.id} {one.decided_on}")
+
+    def _check_award(self, case, award: Award, honours: list) -> Findings:
+        notes, grant = self._ledger.notes[case.id], award.grant
+        pairs = {}
+        if award.cancellation is None:
+            papers = as_it_stands(self._world.parts.papers, self._records.decision(grant.id))
+            printed = [one for one in papers.standing if one.nomination_id == case.id]
+            shown = [(one.honoured_name, one.particulars.post) for one in printed]
+            pairs["the standing of a granted award"] = case.stage, "awarded"
+            pairs["the number in the case"] = case.decision_number, grant.number
+            if case.destroyed_at is None:
+                # A renamed unit's case keeps the name under which it was proposed.
+                if case.subject_id or award.name != grant.printed[case.id][0]:
+                    pairs["the name in the case"] = case.honoured_name, award.name
+                pairs["the post in the case"] = case.particulars.post, award.post
+                pairs["name and post on the certificate"] = shown, [(award.name, award.post)]
+            if notes.is_owed_change and not any(
+                (task.subject, task.act) == (case.chain, "correct") for task in self._view.tasks
+            ):
+                kind = "what an upheld complaint is owed is nobody's task"
+                yield Finding(Invariant.NO_DEAD_END, kind, case.id)
+        elif not notes.is_reopened:
+            is_cancelled = case.stage in {"in_recovery", "award_cancelled"}
+            pairs["the standing of a cancelled award"] = is_cancelled, True
+            if case.recovery:
+                numbers = case.recovery.cancelled_by, award.cancellation.number
+                pairs["the number of the cancellation"] = numbers
+        if honours and (award.cancellation is None or not notes.is_reopened):
+            latest = min(
+                honours, key=lambda one: (one.cancelled, one.decision_number != grant.number)
+            )
+            pairs["the number on the record"] = latest.decision_number, grant.number
+            pairs["the day on the record"] = latest.decided_on, grant.day
+        for what, pair in pairs.items():
+            yield from compare(Invariant.ONE_SOURCE, f"{what} is wrong", case.id, *pair)
+
+    def _check_decision(self, decision, now: datetime) -> Findings:
+        issued = self._ledger.issued.get(decision.id)
+        if issued is None:
+            return
+        where, found = decision.chain, (decision.number, decision.dated_on)
+        kind = "a decision has another number or day than was entered"
+        yield from compare(Invariant.ONE_SOURCE, kind, where, found, (issued.number, issued.day))
+        if not self._ledger.drafts[decision.id].at.date() <= issued.day <= now.date():
+            kind = "a decision is dated before its draft or in the future"
+            yield Finding(Invariant.DATES_IN_ORDER, kind, f"{where} {issued.day}")
+        numbers = Counter((one.number, one.day.year) for one in self._ledger.issued.values())
+        if numbers[issued.number, issued.day.year] > 1:
+            yield Finding(Invariant.UNIQUE_NUMBERS, "two decisions have one number", issued.number)
+        if decision.kind == "grant":
+            yield from self._check_money(decision, issued.day)
+
+    def _check_money(self, decision, day: date) -> Findings:
+        rule, where = Invariant.MONEY_FOLLOWS_DATE, decision.chain
+        wage = max((vnd for since, vnd in BASE_WAGES.items() if since <= day), default=0)
+        if decision.total_vnd and decision.is_on_paper:
+            kind = "the money is not of the decision's day"
+            yield from compare(rule, kind, where, decision.wage_vnd, wage)
+        total = sum(one.prize_vnd for one in decision.standing)
+        yield from compare(rule, "the total is not the sum", where, decision.total_vnd, total)
+
+    def _check_counts(self, sitting) -> Findings:
+        voters = self._ledger.voters
+        for line in sitting.tally.lines if sitting.tally else ():
+            heard = voters[sitting.chain, line.nomination_id] | voters[sitting.chain, ""]
+            if (counted := line.yes + line.no + line.abstain) > min(len(heard), sitting.members):
+                detail = f"{sitting.chain}: {counted} votes of {sorted(heard)}"
+                yield Finding(Invariant.ONE_VOICE, "more votes than members who answered", detail)
+        scans = [one.paper.sha256 for one in sitting.opinions if one.paper]
+        if len(set(scans)) < len(scans):
+            yield Finding(Invariant.ONE_VOICE, "one scan answers for two members", sitting.chain)
+        for ballot in self._records.ballots(sitting.chain):
+            lines = ballot.tally.lines if ballot.tally and not ballot.tally.quorum_met else ()
+            if any(line.yes or line.no for line in lines):
+                kind = "a count without a quorum is opened"
+                yield Finding(Invariant.VISIBILITY, kind, ballot.ballot.id)
+
+    def _check_announced(self, step: Step) -> Findings:
+        rule, notices = Invariant.OUTCOME_ANNOUNCED, self._view.notices
+        for entry in self._view.entries:
+            sent = [one for one in notices if one.subject == entry.chain]
+            if entry.tag == "council:sitting:cancelled":
+                if not any(one.role == "council_member" for one in sent):
+                    yield Finding(rule, "members are not told of a cancellation", entry.chain)
+            elif entry.chain.startswith("nomination:") and entry.stage_to in CLOSED:
+                is_new = entry.stage_from != entry.stage_to or "higher_decision" in entry.tag
+                is_told = any(one.role == "unit_officer" for one in sent)
+                if is_new and not is_told and step.move not in UNDOS:
+                    kind = f"the unit is not told of {entry.tag}"
+                    yield Finding(rule, kind, entry.chain)
+
+    def _check_tasks(self) -> Findings:
+        states, rule = self._view.states, Invariant.NO_DEAD_END
+        awaited = {task.subject for task in self._view.tasks}
+        for task in self._view.tasks:
+            if task.subject in states and task.act not in STARTED_BY:
+                stage = states[task.subject].stage
+                rows = (row.transition for row in ROWS if task.subject.startswith(row.noun))
+                if not any(row.act == task.act and stage in row.at for row in rows):
+                    yield Finding(rule, f"no row allows the task {task.act}", f"{task.subject}")
+        for case in self._view.list_states("nomination"):
+            if not (case.is_closed or case.chain in awaited or self._lies_with_open_list(case)):
+                yield Finding(rule, f"a nomination {case.stage} awaits nobody", case.id)
+        for case in (*self._view.list_states("decision"), *self._view.list_states("round")):
+            is_voting = case.stage == "balloting"  # which ends by its deadline
+            if not (case.is_closed or is_voting or case.chain in awaited):
+                yield Finding(rule, f"a case {case.stage} awaits nobody", case.chain)
+
+    def _lies_with_open_list(self, case) -> bool:
+        states = self._view.states
+        if case.stage == "in_council":
+            sitting = states[f"sitting:{case.sitting_id}"]
+            return not sitting.is_closed and case.id in {i.nomination_id for i in sitting.agenda}
+        if case.stage == "in_signing":
+            draft = states[f"decision:{case.decision_id}"]
+            return not draft.is_closed and case.id in {one.nomination_id for one in draft.standing}
+        in_round = case.stage in {"in_bloc", "in_ballot", "acclaimed"}
+        return in_round and not states[f"round:{case.round_id}"].is_closed
+
+    # --- what others read --------------------------------------------------------------------------
+
+    def check_read(self, step: Step, status: int, text: str) -> Findings:
+        if step.login != OUTSIDER or status >= 300:
+            return
+        route = "/".join(step.path.split("/")[1::2])
+        if self._ledger.secrets.intersection(map(int, re.findall(r"Lý do #(\d+)\.", text))):
+            kind = f"another unit reads a confidential reason in {route}"
+            yield Finding(Invariant.VISIBILITY, kind, step.path)
+        subject = (step.body or {}).get("subject_id")
+        if any(one.id == subject for one in self._view.list_subjects() if subject):
+            kind = "another unit gets a paper from a person's record"
+            yield Finding(Invariant.VISIBILITY, kind, subject)
+
+    async def check_issued(self, step: Step) -> list[Finding]:
+        """Read each decision that the step has issued as another unit."""
+        found = []
+        for entry in self._view.entries:
+            if entry.chain.startswith("decision:") and entry.stage_to == "issued":
+                path = f"/decisions/{entry.chain.partition(':')[2]}"
+                answer = await self._world.request(OUTSIDER, path)
+                reading = Step(step.number, step.at, OUTSIDER, "read", path)
+                found += self.check_read(reading, answer.status_code, answer.text)
+        return found
+
+    # --- at the end of a run -----------------------------------------------------------------------
+
+    async def check_all(self, now: datetime) -> list[Finding]:
+        found = list(self._check_lists(now))
+        for case_id, days in sorted(self._past.items()):
+            for day, case in days.items():
+                if day < now.date() and not self._view.states[case.chain].destroyed_at:
+                    path = f"/nominations/{case_id}?on={day}"
+                    shown = (await self._world.request("so-noi-vu", path)).json()
+                    kind = "a past day is shown otherwise than it ended"
+                    pair = (shown.get("stage"), shown.get("reason")), (case.stage, case.reason)
+                    found += compare(Invariant.ONE_SOURCE, kind, path, *pair)
+        for one in list_violations(self._view.database):
+            found.append(Finding(one.invariant, f"suyton verify reports {one.invariant}", str(one)))
+        if broken := list(self._records.broken_links()):
+            found.append(Finding("audit_log", "its hash chain is broken", str(broken)))
+        return found
+
+    def _check_lists(self, now: datetime) -> Findings:
+        database, office = self._view.database, self._view.actors["so-noi-vu"]
+        sight = sight_of(self._records, office, now)
+        listed = {
+            honour.nomination_id
+            for unit in self._records.units()
+            for line in find_honoured(database, sight, office, "", unit.id, now)
+            for honour in line.subject.honours
+        }
+        for case in self._view.list_states("nomination", "awarded"):
+            if case.id not in listed:
+                yield Finding(Invariant.ONE_SOURCE, "an award is in no list of honours", case.id)
+
+
+def _list_roles(actor: Actor) -> set[tuple[str, str]]:
+    """List the roles held at any time. Those in a bloc come with the unit, and are left out."""
+    held = actor.appointments
+    return {(one.role.value, one.scope_id) for one in held if not one.role.startswith("bloc_")}

@@ -1,0 +1,63 @@
+"""One simulated time for the API, the activities and the workflows.
+
+Temporal's time-skipping server hangs on some sequences of signals, so the simulation uses the real
+one and fires the workflows' deadlines itself.
+"""
+
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from datetime import UTC, datetime, timedelta
+from unittest.mock import patch
+
+import time_machine
+from temporalio import workflow
+
+from suyton.domain.calendar import HANOI
+
+START = datetime(2026, 6, 22, 8, tzinfo=HANOI)
+"""Every run starts here, whatever the real date is: nine days before the base wage rises."""
+
+
+class Clock:
+    """Ticks as the real clock does, from the moment to which it was last set."""
+
+    def __init__(self, traveller) -> None:
+        self._traveller = traveller
+        self._server_now, self._wait_condition = workflow.now, workflow.wait_condition
+        self._offsets: list[tuple[datetime, timedelta]] = []
+        """Each with the real time from which it holds, so that a replay reads the same times."""
+        self.deadlines: dict[object, tuple[datetime, str]] = {}
+        """Until when workflows are waiting, each with its workflow's id."""
+        self.set(START)
+
+    def set(self, moment: datetime) -> None:
+        real = time_machine.escape_hatch.datetime.datetime.now(UTC)
+        self._offsets.append((real, moment - real))
+        self._traveller.move_to(moment.timestamp())
+
+    def workflow_now(self) -> datetime:
+        real = self._server_now()
+        return real + next(offset for since, offset in reversed(self._offsets) if since <= real)
+
+    async def wait_condition(self, is_met: Callable[[], bool], **options) -> None:
+        """Wait without a timer. Any signal after the deadline ends the wait."""
+        if (timeout := options.get("timeout")) is None:
+            await self._wait_condition(is_met)
+            return
+        until, token = self.workflow_now() + timeout, object()
+        self.deadlines[token] = until, workflow.info().workflow_id
+        try:
+            await self._wait_condition(lambda: is_met() or self.workflow_now() >= until)
+        finally:
+            self.deadlines.pop(token, None)
+        if not is_met():
+            raise TimeoutError
+
+
+@contextmanager
+def simulated_time() -> Iterator[Clock]:
+    """Set this whole process to ``START``."""
+    with time_machine.travel(START.timestamp()) as traveller:
+        clock = Clock(traveller)
+        with patch.multiple(workflow, now=clock.workflow_now, wait_condition=clock.wait_condition):
+            yield clock

@@ -1,0 +1,495 @@
+"""Fills in a move's address and body: by a field's name, else by its type, else from the example."""
+
+import re
+from dataclasses import dataclass, field
+from datetime import date, datetime, timedelta
+from enum import EnumType
+from random import Random
+from types import UnionType
+from typing import Annotated, Any, Union, get_args, get_origin
+
+from pydantic import AwareDatetime
+
+from suyton.domain.authority import Role
+from suyton.domain.rules.terms import CommendationKind
+from suyton.ports.documents import SIGNATURE
+from tests.fixtures.province import rule_packs
+from tests.simulation.moves import Move
+from tests.simulation.view import Case, View
+from tests.simulation.world import BLOC, COUNCIL, PROVINCE, UNITS, make_file, refer_to
+from tests.support.plain_papers import SECRET, certificate_of, signed_by
+
+NAMES = ("Lý Đức Tâm", "Triệu Thị Mai")
+"""Every unit has people of these names."""
+POSTS = ("Chuyên viên", "Trưởng phòng", "Kế toán")
+CLAIMS = {
+    ("provincial_certificate_of_merit", "sudden"): 10,
+    ("provincial_certificate_of_merit", "merit"): 3,
+    ("provincial_emulation_fighter", "merit"): 3,
+    ("excellent_labour_collective", "merit"): 1,
+    ("letter_of_praise", "sudden"): 2,
+    ("prime_minister_certificate_of_merit", "sudden"): 3,
+    ("state_order", "sudden"): 1,
+}
+"""Awards and kinds of commendation outside a bloc, with their weights: one for each route."""
+BLOC_AWARDS = ("provincial_emulation_flag", "provincial_certificate_of_merit")
+OFFICES = (
+    "records_clerk/bac-kan",
+    "standing_officer/so-noi-vu",
+    "unit_officer/so-y-te",
+    f"council_member/{COUNCIL}",
+)
+LEFT_OUT = object()
+
+
+class NothingFits(Exception):
+    """The move needs something that does not exist now."""
+
+
+@dataclass
+class Form:
+    """One move being filled in by one person."""
+
+    rng: Random
+    view: View
+    move: Move
+    case: Case | None
+    """What it is done to; for a move that opens a case, the nomination that it is wanted for."""
+    login: str
+    number: int
+    now: datetime
+    files: list[bytes] = field(default_factory=list)
+
+    def fill(self) -> tuple[str, dict[str, Any]]:
+        """Return the address and the body. Raises NothingFits."""
+        is_possible = NEEDS.get(self.move.name)
+        if is_possible and not is_possible(self.state) and self.chance(0.98):
+            raise NothingFits
+        chosen = WHOLE_FORMS.get(self.move.name, lambda _: {})(self)
+        in_path = re.findall(r"{(\w+)}", self.move.path)
+        values = {
+            name: chosen[name] if name in chosen else self._fill_field(name, name in in_path)
+            for name in (*in_path, *self.move.fields)
+        }
+        path = self.move.path.format(**{name: values.pop(name) for name in in_path})
+        return path, {name: one for name, one in values.items() if one is not LEFT_OUT}
+
+    def _fill_field(self, name: str, is_in_path: bool) -> Any:
+        for key in (f"{self.move.name}.{name}", f"{self.move.noun}.{name}", name):
+            if key in BY_NAME:
+                return BY_NAME[key](self)
+        if is_in_path:
+            return self.pick([self.case] if self.case else []).id
+        info, example = self.move.fields[name], self.move.example.get(name, LEFT_OUT)
+        if example is LEFT_OUT and not info.is_required() and self.chance(0.6):
+            return LEFT_OUT
+        kind = info.annotation
+        while get_origin(kind) in {Annotated, Union, UnionType}:
+            kind = get_args(kind)[0]
+        if isinstance(kind, EnumType):
+            return self.pick(kind).value
+        by_type = {
+            bool: lambda: self.chance(0.65),
+            date: lambda: self.day(0),
+            AwareDatetime: self.deadline,
+        }
+        return by_type.get(kind, lambda: self._with_files(example))()
+
+    def _with_files(self, example: Any) -> Any:
+        """Replace the files that an example names with real ones."""
+        if isinstance(example, dict) and "sha256" in example:
+            return self.file(example["kind"], example["media_type"])
+        if isinstance(example, dict):
+            return {name: self._with_files(one) for name, one in example.items()}
+        return [self._with_files(one) for one in example] if isinstance(example, list) else example
+
+    def file(self, kind: str, media_type: str = "application/pdf") -> dict[str, Any]:
+        """Return a new file or, by a slip, one that was used before."""
+        label = kind if self.chance(0.15) else f"{kind} {self.number}"
+        content, reference = make_file(label, kind, media_type)
+        self.files.append(content)
+        return reference
+
+    def chance(self, probability: float) -> bool:
+        return self.rng.random() < probability
+
+    def pick(self, options):
+        if not (options := list(options)):
+            raise NothingFits
+        return self.rng.choice(options)
+
+    def day(self, ahead: int) -> str:
+        return (self.now + timedelta(days=ahead)).date().isoformat()
+
+    def typed_day(self) -> str:
+        """Return today as people type it: sometimes with the wrong day, month or year."""
+        return self.day(self.rng.choices((0, -1, -3, -30, -4000, 2), (14, 2, 2, 1, 1, 0.5))[0])
+
+    def deadline(self, days: int = 2) -> str:
+        """Return a time between two steps, so that no timer races with an act."""
+        return (self.now + timedelta(days=days, seconds=150)).isoformat()
+
+    @property
+    def state(self) -> Any:
+        return self.pick([self.case] if self.case and self.case.state else []).state
+
+    @property
+    def unit(self) -> str:
+        """The sender's own unit."""
+        held = self.view.actors[self.login].appointments
+        own = [one.scope_id for one in held if one.role == "unit_officer" and one.is_live(self.now)]
+        return self.pick([one for one in own if one in UNITS] or UNITS)
+
+    def nomination(self, *stages: str) -> Any:
+        """Return the nomination that the move is wanted for, or any at these stages."""
+        if self.case and self.case.chain.startswith("nomination:"):
+            return self.case.state
+        return self.pick(self.view.list_states("nomination", *stages))
+
+    def alike(self, first: Any, *same: str) -> list[str]:
+        """Return a nomination's id with those of others that can be on one list with it."""
+        others = [
+            one.id
+            for one in self.view.list_states("nomination", first.stage)
+            if one.id != first.id and all(getattr(one, n) == getattr(first, n) for n in same)
+        ]
+        if not others and self.chance(0.75):  # wait for a longer list
+            raise NothingFits
+        return [first.id, *(one for one in others[:3] if self.chance(0.8))]
+
+
+def _propose(form: Form) -> dict[str, Any]:
+    rounds = form.view.list_states("round", "launched", "scoring", "adopted")
+    body = dict.fromkeys(form.move.fields, LEFT_OUT) | {"unit_id": form.unit}
+    award, kind = form.rng.choices(list(CLAIMS), list(CLAIMS.values()))[0]
+    withdrawn = form.view.list_states("nomination", "withdrawn")
+    if own := [one for one in withdrawn if one.unit_id == body["unit_id"] and form.chance(0.3)]:
+        award, kind = own[0].award_id, own[0].kind.value
+    rule = rule_packs().for_year(2026).award(award)
+    if rounds and form.chance(0.4):
+        award, kind = form.pick(BLOC_AWARDS), "merit"
+        rule = rule_packs().for_year(2026).award(award)
+        body |= {"round_id": form.pick(rounds).id}
+    elif "individual" in rule.subjects and (kind == "merit" or form.chance(0.85)):
+        person = form.rng.randrange(len(NAMES))
+        name = NAMES[person] + ("h" if form.chance(0.15) else "")
+        body |= {"subject_kind": "individual", "post": form.pick(POSTS)}
+        body |= {"subject_id": f"{body['unit_id']}-{person}", "subject_name": name}
+    if kind == "sudden":
+        body |= {"achievement": f"Cứu người lần {form.rng.randint(1, 4)}"}
+        body |= {"achieved_from": form.day(-form.pick((1, 5, 150)))}
+    elif body["round_id"] is LEFT_OUT:
+        body |= {"year": form.now.year - form.pick((0, 0, 1))}
+    if rule.orders:
+        body |= {"state_order": rule.orders[0]}
+    dossier = [form.file(one) for one in rule.papers(CommendationKind(kind), "")]
+    return body | {"award_id": award, "kind": kind, "summary": "Thành tích", "dossier": dossier}
+
+
+def _convene(form: Form) -> dict[str, Any]:
+    first = form.nomination("awaiting_council")
+    return {
+        "nomination_ids": form.alike(first, "review_body", "pack_id"),
+        "body": (first.review_body or "council") + "",
+        "vote_by": form.pick((None, "item_by_item")),
+    }
+
+
+def _draft(form: Form) -> dict[str, Any]:
+    first = form.nomination("awaiting_decision")
+    named = form.alike(first, "award_id", "pack_id")
+    return {"award_id": first.award_id, "nomination_ids": named, "effective_on": LEFT_OUT}
+
+
+def _pick_award(form: Form) -> tuple[str, str]:
+    """Return an issued grant and a name on it; sometimes a grant that was since replaced."""
+    named = [
+        (grant.id, one.nomination_id)
+        for grant in form.view.list_states("decision", "issued")
+        for one in grant.standing
+        if grant.kind == "grant"
+        and (form.view.states[f"nomination:{one.nomination_id}"].stage == "awarded")
+    ]
+    wanted = [one for one in named if form.case and one[1] == form.case.id]
+    return form.pick(wanted or named)
+
+
+def _correct(form: Form) -> dict[str, Any]:
+    grant, nomination = _pick_award(form)
+    names = {nomination: f"{form.pick(NAMES)} {form.number}"} if form.chance(0.65) else {}
+    is_person = form.view.states[f"nomination:{nomination}"].subject_id
+    details = {"post": f"{form.pick(POSTS)} {form.number}"} if is_person else {"merit": "Đã sửa"}
+    corrections = {nomination: details} if not names or form.chance(0.3) else {}
+    return {"decision_id": grant, "names": names, "corrections": corrections}
+
+
+def _cancel(form: Form) -> dict[str, Any]:
+    grant, nomination = _pick_award(form)
+    return {"decision_id": grant, "nomination_ids": [nomination]}
+
+
+def _vote(form: Form) -> dict[str, Any]:
+    """Say yes to most. In a bloc everybody often agrees to all, which makes ties."""
+    if form.move.noun == "ballot":
+        items = form.view.database.records.ballot(form.case.id).ballot.slate
+    else:
+        items = form.state.agenda
+    if form.chance(0.6):
+        return {"choices": {}, "rest": "yes"}
+    marks = ("yes", "yes", "yes", "no")
+    return {"choices": {one.nomination_id: form.pick(marks) for one in items}, "rest": "yes"}
+
+
+def _hand_in_signed(form: Form) -> dict[str, Any]:
+    """Sign the prepared file as a signer's own program would."""
+    prepared = form.pick([form.state.paper] if form.state.paper else [])
+    with form.view.store.open(prepared.sha256) as file:
+        fingerprint = certificate_of(form.state.signer_id).fingerprint
+        signed = signed_by(file.read(), SIGNATURE, fingerprint)
+    form.files.append(signed)
+    return {"document": refer_to(signed, "signed_paper", "application/pdf")}
+
+
+def _recover(form: Form) -> dict[str, Any]:
+    left = (form.state.recovery and form.state.recovery.money_left_vnd) or 0
+    is_whole = form.chance(0.8)
+    back = {"artefact_returned": is_whole, "money_returned_vnd": left if is_whole else left // 2}
+    return back | {"is_final": is_whole}
+
+
+def _assign(form: Form) -> dict[str, Any]:
+    paper = {"number": str(form.number), "decided_on": form.typed_day(), "scan": form.file("scan")}
+    paper = LEFT_OUT if form.login == "chu-tich" else paper
+    return {"signer_id": "pho-chu-tich", "valid_from": None, "valid_to": None, "paper": paper}
+
+
+def _rotate(form: Form) -> dict[str, Any]:
+    leader, deputy = form.rng.sample(UNITS[:3], 2)
+    leaders = {"leader_unit_id": leader, "deputy_unit_id": deputy, "member_unit_ids": UNITS[:3]}
+    return leaders | {"year": form.now.year + form.pick((0, 1))}
+
+
+def _set_rule(form: Form) -> dict[str, Any]:
+    rule, value, award = form.pick(RULES)
+    return {"rule": rule, "value": [value], "award_id": award, "is_checked": True}
+
+
+RULES = (
+    ("council_ballot.quota", "1", "provincial_emulation_fighter"),
+    ("council_ballot.tie", "casting", ""),
+    ("council_ballot.second_ballots", "1", "provincial_emulation_fighter"),
+    ("bloc_ballot.tie", "casting", ""),
+    ("bloc_ballot.second_ballots", "0", "provincial_emulation_flag"),
+    ("policy.stand_ins", "allowed", ""),
+    ("publication", "2", "provincial_emulation_fighter"),
+    ("cut_off", "31/03", "provincial_emulation_fighter"),
+)
+"""What a province may set that opens further rows: ties, objections and late dossiers."""
+
+NEEDS = {
+    "nomination.record_higher_decision": lambda case: case.is_decided_above,
+    "nomination.waive_lateness": lambda case: case.lateness,
+    "nomination.record_objection": lambda case: case.publication,
+    "nomination.answer_complaint": lambda case: case.open_complaint,
+    "nomination.complain": lambda case: not case.open_complaint,
+    "decision.annul_entry": lambda case: case.is_on_paper,
+    "decision.request_annulment": lambda case: case.is_on_paper,
+    "decision.decline_annulment": lambda case: case.annulment_request,
+    "decision.word_merit": lambda case: case.kind == "grant",
+    "round.dispute_check": lambda case: any(one.is_checked_otherwise for one in case.scores),
+    "sitting.record_opinion": lambda case: case.absent,
+}
+"""What a move needs besides its row's stage. Without it, it is seldom tried."""
+
+WHOLE_FORMS = {
+    "nomination.propose": _propose,
+    "nomination.record_recovery": _recover,
+    "sitting.convene": _convene,
+    "sitting.give_opinion": _vote,
+    "sitting.record_opinion": _vote,
+    "ballot.cast": _vote,
+    "decision.draft": _draft,
+    "decision.correct": _correct,
+    "decision.cancel": _cancel,
+    "decision.hand_in_signed": _hand_in_signed,
+    "assignment.assign": _assign,
+    "bloc.rotate": _rotate,
+    "province.set_rule": _set_rule,
+    "province.take_back_rule": _set_rule,
+}
+"""Moves whose fields depend on one another."""
+
+
+def _left_out(_: Form) -> Any:
+    return LEFT_OUT
+
+
+def _reason(form: Form) -> str:
+    """Return a text that names its step, so that the checks know it wherever it shows up."""
+    return f"Lý do #{form.number}."
+
+
+def _present(form: Form) -> list[str]:
+    seats = [seat.account_id for seat in form.state.seats]
+    away = form.rng.sample(seats, form.rng.choices((0, 1, 2), (4, 6, 1))[0])
+    came = [one.account_id for one in form.state.stand_ins if one.member_id in away]
+    return [one for one in seats if one not in away] + came
+
+
+def _stand_in(form: Form) -> str:
+    """Return somebody who has joined the council since the sitting was convened."""
+    seated = {seat.account_id for seat in form.state.seats}
+    return form.pick(
+        login
+        for login, actor in form.view.actors.items()
+        if login not in seated and actor.holds(Role.COUNCIL_MEMBER, COUNCIL, form.now)
+    )
+
+
+def _unvoted(form: Form) -> str:
+    sitting = form.state
+    if sitting.vote_by != "item_by_item" or not all(one.is_closed for one in sitting.item_votes):
+        raise NothingFits
+    voted = {one.nomination_id for one in sitting.item_votes}
+    return form.pick(one.nomination_id for one in sitting.agenda if one.nomination_id not in voted)
+
+
+def _other_unit(form: Form) -> str:
+    own = form.unit
+    return form.pick(line.unit_id for line in form.state.scores if line.unit_id != own)
+
+
+def _tied(form: Form) -> list[str]:
+    lines = form.state.tally.lines if form.state.tally else ()
+    return [form.pick(one.nomination_id for one in lines if one.result == "tie_open")]
+
+
+def _facts(form: Form, *standings: str) -> list[str]:
+    facts = form.view.database.subject_records.file(form.case.id).facts
+    return sorted(one.id for one in facts if one.standing in standings)
+
+
+def _spare_account(form: Form) -> str:
+    """Return an account that the province can do without."""
+    if not form.case.id.startswith(("nguoi-", "so-noi-vu-2")):
+        raise NothingFits
+    return form.case.id
+
+
+def _spare_unit(form: Form) -> str:
+    """Return a unit that the bloc can do without."""
+    return form.pick([] if form.case.id in UNITS[:2] else [form.case.id])
+
+
+def _scores(form: Form) -> list[dict[str, Any]]:
+    scored = (line for line in form.state.scores if line.self_score is not None)
+    return [{"unit_id": one.unit_id, "score": "95", "reason": _reason(form)} for one in scored]
+
+
+def _lines(form: Form) -> list[dict[str, Any]]:
+    line = {"code": "I.1", "points": "95", "reason": _reason(form)}
+    return [line | {"evidence": [form.file("evidence")]}, line | {"code": "T.1", "points": "0"}]
+
+
+BY_NAME = {
+    **dict.fromkeys(("reason", "remark", "question"), _reason),
+    **dict.fromkeys(("signed_on", "decided_on", "dated_on", "received_on"), Form.typed_day),
+    **dict.fromkeys(("document", "golden_number", "print_version", "photos"), _left_out),
+    "secret": lambda f: SECRET,
+    "province_id": lambda f: PROVINCE,
+    "council_id": lambda f: COUNCIL,
+    "bloc_id": lambda f: BLOC,
+    "unit_id": lambda f: f.unit,
+    "year": lambda f: f.now.year - f.pick((0, 0, 1, 2)),
+    "begins_on": lambda f: f.day(0),
+    "ends_on": lambda f: f.day(f.pick((1, 30))),
+    "signer_id": lambda f: f.pick(("chu-tich", "chu-tich", "pho-chu-tich")),
+    # nominations
+    "hold_id": lambda f: f.pick(f.state.open_holds).id,
+    "conclusion": lambda f: "no_fault" if f.chance(0.8) else "fault",
+    "agency_id": lambda f: "so-xay-dung",
+    "consultation_id": lambda f: f.pick(f.state.open_consultations).id,
+    "objection_id": lambda f: f.pick(getattr(f.state.publication, "open_objections", ())).id,
+    "nomination.number": lambda f: f"{f.number}/QĐ",
+    "nomination.until": lambda f: f.day(f.pick((30, 9000))),
+    "nomination.post": lambda f: f.pick(POSTS) if f.state.subject_id else LEFT_OUT,
+    "nomination.honorific": _left_out,
+    # sittings
+    "meets_at": lambda f: f.deadline(0),
+    "postpone_to": lambda f: f.deadline(0),
+    "sitting.until": lambda f: f.deadline(4),
+    "present": _present,
+    "sitting.remove_opinion.member_id": lambda f: f.pick(f.state.opinions).account_id,
+    "member_id": lambda f: f.pick(f.state.absent or f.state.seats).account_id,
+    "sitting.account_id": _stand_in,
+    "sitting.nomination_id": lambda f: f.pick(f.state.agenda).nomination_id,
+    "sitting.ballot_id": lambda f: f.pick(
+        one.ballot_id for one in f.state.item_votes if not one.is_closed
+    ),
+    "sitting.add_items.nomination_ids": lambda f: [f.nomination("awaiting_council").id],
+    "sitting.open_item.nomination_id": _unvoted,
+    "sitting.break_tie.nomination_ids": _tied,
+    "sitting.cause": lambda f: "inspection",
+    # rounds
+    "round.break_tie.nomination_ids": _tied,
+    "round.until": lambda f: f.deadline(4),
+    "round.cross_check_score.unit_id": _other_unit,
+    "round.cross_check_sheet.unit_id": _other_unit,
+    "by_unit_id": lambda f: f.unit,
+    "checks": lambda f: [{"unit_id": _other_unit(f), "by_unit_id": f.unit}],
+    "score": lambda f: f.pick(("95", "95", "96")),
+    "lines": _lines,
+    "table_version": lambda f: f.pick([f.state.table] if f.state.table else []).version,
+    "round.adopt_scores.finals": _scores,
+    "round.adopt_sheets.finals": lambda f: [
+        {"unit_id": one["unit_id"], "lines": _lines(f), "reason": _reason(f)} for one in _scores(f)
+    ],
+    # decisions: a few numbers, so that one that was freed is used again
+    "decision.number": lambda f: f.rng.randint(1, 12 + 3 * len(f.view.list_states("decision"))),
+    "decision.number.number": lambda f: f.pick((LEFT_OUT, LEFT_OUT, 1000 + f.number)),
+    "decision.nomination_id": lambda f: f.pick(f.state.standing[1:]).nomination_id,
+    "decision.nomination_ids": lambda f: [f.pick(f.state.standing).nomination_id],
+    "decision.correct_entry.signer_id": lambda f: f.pick(
+        [f.state.signer_id] if f.state.is_on_paper else []
+    ),
+    "decision.issue_on_paper.signer_id": lambda f: f.state.signer_id,
+    # people
+    "login": lambda f: f"nguoi-{f.number}",
+    "office": lambda f: f.pick(OFFICES),
+    "account.relieve.office": lambda f: f.pick(
+        f"{one.role}/{one.scope_id}" for one in f.state.offices
+    ),
+    "account.relieve.account_id": _spare_account,
+    "account.dismiss_person.account_id": _spare_account,
+    "account.renew_access.account_id": _spare_account,
+    "substitute": lambda f: f.pick((f.login, "so-noi-vu-2", "van-thu", "thu-ky")),
+    **dict.fromkeys(("successors", "last_day"), _left_out),
+    # movements and models of good practice
+    **dict.fromkeys(("movement.honours", "movement.exemplary"), lambda f: []),
+    "exemplar.nomination_id": lambda f: f.nomination("awarded").id,
+    "exemplar.revision": lambda f: f.state.revision,
+    "exemplar.until": lambda f: f.day(30),
+    "exemplar.confirm_uptake.unit_id": lambda f: f.pick(sorted(f.state.uptakes)),
+    "person": lambda f: f.pick(f.state.people).name,
+    # records, units and the province
+    "fact_id": lambda f: f.pick(_facts(f, "declared", "confirmed")),
+    "fact.confirm.fact_id": lambda f: f.pick(_facts(f, "declared")),
+    "fact.kind": lambda f: "rating",
+    "fact.content": lambda f: {"year": f.now.year - f.pick((1, 2)), "level": "excellent"},
+    "record.unit_id": lambda f: f.pick(UNITS),
+    "unit.unit_id": lambda f: f.case.id,
+    "unit.merge.unit_id": _spare_unit,
+    "unit.dissolve.unit_id": lambda f: f.pick([] if f.case.id in UNITS else [f.case.id]),
+    "unit.kind": lambda f: "department",
+    "unit.name": lambda f: f"Sở số {f.number}",
+    "unit.valid_from": lambda f: f.day(0),
+    "successor_id": lambda f: UNITS[0],
+    "chair": lambda f: "uy-vien-01",
+    "committee": lambda f: ["uy-vien-01", "uy-vien-02", "uy-vien-03"],
+    "keyed_roles": lambda f: [],
+    "province.day": lambda f: f"{f.now.year}-12-15",
+    "province.is_worked": lambda f: False,
+    "province.year": lambda f: f.pick((2026, f.now.year)),
+    "province.number": lambda f: 100 + f.number,
+}
+"""Keys are ``noun.move.field``, ``noun.field`` or ``field``; the longest one counts."""

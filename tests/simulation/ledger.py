@@ -1,0 +1,144 @@
+"""The simulation's own account of what people were told is done. It uses none of the domain's rules."""
+
+from collections import defaultdict
+from dataclasses import dataclass, field, replace
+from datetime import date
+from typing import Any
+
+from tests.simulation.view import View
+from tests.simulation.world import Step
+
+
+@dataclass
+class Issued:
+    """A decision as it was issued, or as its paper entry was last corrected."""
+
+    id: str
+    kind: str
+    refers_to: str
+    number: str
+    day: date
+    printed: dict[str, tuple[str, str]]
+    """Name and post, by nomination."""
+
+
+@dataclass(frozen=True)
+class Notes:
+    """What people have entered on one nomination. An undo restores the notes before."""
+
+    entered: tuple[str, date] | None = None
+    """Number and day of a unit's or a higher level's decision."""
+    complained_of: str = ""
+    """The stage at which the last complaint was made."""
+    is_reopened: bool = False
+    """A complaint about the cancellation was upheld."""
+    is_owed_change: bool = False
+    """A complaint about the award was upheld, and no decision has answered it."""
+
+
+@dataclass(frozen=True)
+class Award:
+    """What must be true of a nomination that a decision of the province has granted."""
+
+    grant: Issued
+    name: str
+    post: str
+    cancellation: Issued | None
+
+
+@dataclass
+class Ledger:
+    issued: dict[str, Issued] = field(default_factory=dict)
+    """In the order of issue."""
+    drafts: dict[str, Step] = field(default_factory=dict)
+    notes: dict[str, Notes] = field(default_factory=lambda: defaultdict(Notes))
+    voters: dict[tuple[str, str], set[str]] = field(default_factory=lambda: defaultdict(set))
+    """Who has voted, by sitting and item; with an empty item, whose opinion was given or entered."""
+    answered: set[tuple[str, str]] = field(default_factory=set)
+    """Sitting and member, where the member has voted or answered in person."""
+    scans: dict[tuple[str, str], str] = field(default_factory=dict)
+    """Whose opinion or consent a file is, by case and hash."""
+    withdrawn: set[tuple[str, str]] = field(default_factory=set)
+    """Case and hash of the consents that were withdrawn."""
+    secrets: set[int] = field(default_factory=set)
+    """The steps whose reasons no outsider may read."""
+    _notes_before: dict[str, Notes] = field(default_factory=dict)
+
+    def enter(self, step: Step, receipt: dict[str, Any], view: View) -> None:
+        """Note an act that was accepted."""
+        noun, _, move = step.move.partition(".")
+        case_id = receipt.get("chain", step.chain).partition(":")[2]
+        if noun in {"nomination", "sitting"} or move == "strike_recipient":
+            self.secrets.add(step.filled_in)
+        if noun == "nomination":
+            self._enter_on_nomination(case_id, move, step.body, receipt["stage"])
+        elif noun == "decision":
+            self._enter_on_decision(view.states[receipt["chain"]], move, step)
+        elif noun == "ballot":
+            ballot = view.database.records.ballot(case_id).ballot
+            for item in ballot.slate:
+                self.voters[ballot.owner, item.nomination_id].add(step.login)
+            self.answered.add((ballot.owner, step.login))
+        elif move in {"give_opinion", "record_opinion"}:
+            self.voters[step.chain, ""].add(step.body.get("member_id", step.login))
+            if move == "give_opinion":
+                self.answered.add((step.chain, step.login))
+        elif move == "record_consent":
+            self.scans[step.chain, step.body["paper"]["sha256"]] = step.body["person"]
+        elif move == "withdraw_consent":
+            own = (key for key, person in self.scans.items() if person == step.body["person"])
+            self.withdrawn |= {key for key in own if key[0] == step.chain}
+
+    def _enter_on_nomination(self, case_id: str, move: str, body: dict, stage: str) -> None:
+        notes = before = self.notes[case_id]
+        if move == "take_back":
+            notes = self._notes_before.get(case_id, Notes())
+        elif move in {"record_unit_decision", "record_higher_decision"}:
+            notes = replace(notes, entered=(body["number"], date.fromisoformat(body["decided_on"])))
+        elif move == "complain":
+            notes = replace(notes, complained_of=stage)
+        elif move == "answer_complaint" and body["upheld"]:
+            if notes.complained_of == "award_cancelled":
+                notes = replace(notes, is_reopened=True)
+            elif notes.complained_of == stage == "awarded":
+                notes = replace(notes, is_owed_change=True)
+        self.notes[case_id], self._notes_before[case_id] = notes, before
+
+    def _enter_on_decision(self, decision, move: str, step: Step) -> None:
+        if move in {"draft", "correct", "cancel"}:
+            self.drafts[decision.id] = step
+        elif move in {"issue", "issue_on_paper"}:
+            printed = {
+                one.nomination_id: (one.honoured_name, one.particulars.post)
+                for one in decision.standing
+            }
+            facts = decision.kind, decision.refers_to, decision.number, step.at.date(), printed
+            self.issued[decision.id] = Issued(decision.id, *facts)
+            if move == "issue":
+                self.issued[decision.id].day = decision.dated_on  # it may be numbered days before
+            for one in printed:
+                is_reopened = self.notes[one].is_reopened and decision.kind != "cancel"
+                self.notes[one] = replace(
+                    self.notes[one], is_owed_change=False, is_reopened=is_reopened
+                )
+        elif move == "annul_entry":
+            for one in self.issued.pop(decision.id).printed:
+                self.notes[one] = replace(self.notes[one], is_owed_change=False)
+        if move in {"issue_on_paper", "correct_entry"}:
+            issued = self.issued[decision.id]
+            issued.number = f"{step.body['number']:02}/{decision.symbol}"
+            issued.day = date.fromisoformat(step.body["signed_on"])
+
+    def find_award(self, nomination_id: str, grant_id: str = "") -> Award | None:
+        """Work out an award from its latest grant, or a named one, and the decisions since."""
+        named = [one for one in self.issued.values() if nomination_id in one.printed]
+        grants = [one for one in named if one.kind == "grant" and grant_id in {"", one.id}]
+        if not grants:
+            return None
+        (name, post), cancellation = grants[-1].printed[nomination_id], None
+        for later in (one for one in named if one.refers_to == grants[-1].id):
+            typed = self.drafts[later.id].body
+            name = typed.get("names", {}).get(nomination_id, name)
+            post = typed.get("corrections", {}).get(nomination_id, {}).get("post", post)
+            cancellation = later if later.kind == "cancel" else cancellation
+        return Award(grants[-1], name, post, cancellation)

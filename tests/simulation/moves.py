@@ -1,0 +1,123 @@
+"""What can be done, read from the procedures' tables and the API's routes."""
+
+import importlib
+import pkgutil
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from typing import Any, get_args
+
+import suyton.domain
+from api.routes import ROUTES
+from api.routing import PREFIX
+from suyton.domain.procedure import Procedure, Transition
+
+
+@dataclass(frozen=True)
+class Row:
+    """One row of one procedure."""
+
+    noun: str
+    transition: Transition
+
+    def __str__(self) -> str:
+        return f"{self.noun}.{self.transition.act} from {'|'.join(sorted(self.transition.at))}"
+
+
+@dataclass(frozen=True)
+class Move:
+    """A route that does an act."""
+
+    noun: str
+    name: str
+    path: str
+    fields: Mapping[str, Any]
+    """Of its JSON body, as pydantic describes them."""
+    example: Mapping[str, Any]
+    rows: tuple[Row, ...]
+    takes_revision: bool
+
+    @property
+    def opens(self) -> bool:
+        return any("new" in row.transition.at for row in self.rows)
+
+    @property
+    def acts(self) -> set[str]:
+        return {row.transition.act for row in self.rows}
+
+
+REVISION = "expected_revision"
+"""The query parameter by which a request names the revision that its form was shown."""
+
+SAME_ROUTE = {
+    "assign": "enter_assignment",
+    "revoke_assignment": "end_entered_assignment",
+    "record_higher_decision": "record_higher_refusal",
+    "record_recovery": "recover_part",
+    "record_presence": "miss_quorum",
+}
+"""Acts that the route of another act does, depending on its body or its sender."""
+
+
+def _find_rows() -> Iterator[Row]:
+    found = {}
+    for module in pkgutil.walk_packages(suyton.domain.__path__, "suyton.domain."):
+        for one in vars(importlib.import_module(module.name)).values():
+            if isinstance(one, Procedure):
+                found[one.noun] = one
+    for noun, procedure in sorted(found.items()):
+        yield from (Row(noun, transition) for transition in procedure.transitions)
+
+
+def _find_moves() -> Iterator[Move]:
+    """Match routes and rows by the audit tag in each route's documented receipt."""
+    for route in ROUTES:
+        tag = re.search(r"'tag': '([^']+)'", str(route.responses))
+        hints = [one.field_info.annotation for one in route.dependant.body_params]
+        bodies = [(get_args(hint) or (hint,))[0] for hint in hints]  # a body may be optional
+        takes_upload = not bodies and "requestBody" in (route.openapi_extra or {})
+        if "POST" not in route.methods or takes_upload or not (tag or route.name == "cast"):
+            continue
+        noun, rows = "ballot", ()
+        if tag:
+            first = next(row for row in ROWS if row.transition.tag == tag[1])
+            noun, acts = first.noun, {first.transition.act, SAME_ROUTE.get(first.transition.act)}
+            rows = tuple(row for row in ROWS if row.noun == noun and row.transition.act in acts)
+        fields = bodies[0].model_fields if bodies else {}
+        example = bodies[0].model_config["json_schema_extra"]["examples"][0] if bodies else {}
+        takes_revision = any(one.name == REVISION for one in route.dependant.query_params)
+        path = route.path.removeprefix(PREFIX)
+        yield Move(noun, f"{noun}.{route.name}", path, fields, example, rows, takes_revision)
+
+
+ROWS = tuple(_find_rows())
+MOVES = {move.name: move for move in _find_moves()}
+READS = tuple(route.path.removeprefix(PREFIX) for route in ROUTES if "GET" in route.methods)
+
+STARTED_BY = {
+    "place_on_agenda": ("sitting.convene", "sitting.convene", "sitting.add_items"),
+    "place_on_decision": ("decision.draft",),
+    "place_on_fresh_ballot": ("round.open_ballot",),
+    "correct": ("decision.correct", "decision.cancel"),
+    "sign": ("decision.sign", "decision.issue_on_paper"),
+    "issue": ("decision.issue", "decision.issue", "decision.number"),
+    "annul_entry": ("decision.annul_entry", "decision.decline_annulment"),
+    "give_opinion": ("sitting.give_opinion", "sitting.give_opinion", "sitting.record_opinion"),
+    "sign_on_paper": ("decision.issue_on_paper",),
+    "cast": ("ballot.cast",),
+}
+"""Tasks that are done by other moves than the one of their own name, or by several."""
+
+
+def find_moves_for(subject: str, act: str) -> list[Move]:
+    """Return the moves by which the task ``act`` on the case ``subject`` is done."""
+    if act in STARTED_BY:
+        return [MOVES[name] for name in STARTED_BY[act]]
+    noun = subject.partition(":")[0].replace("subject", "fact")
+    return [move for move in MOVES.values() if move.noun == noun and act in move.acts]
+
+
+def find_row(tag: str, stage_from: str) -> Row | None:
+    """Return the row that an audit entry took."""
+    rows = [row for row in ROWS if row.transition.tag == tag]
+    return next((row for row in rows if stage_from in row.transition.at), None)

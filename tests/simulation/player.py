@@ -1,0 +1,259 @@
+"""Chooses the next step by seeded chance: a task, any act that a row allows, a read, or a wait."""
+
+import re
+from collections import Counter
+from dataclasses import replace
+from datetime import datetime, timedelta
+from itertools import count
+from random import Random
+
+from suyton.domain.authority import Role
+from tests.simulation.clock import START
+from tests.simulation.forms import Form, NothingFits
+from tests.simulation.moves import MOVES, READS, REVISION, Move, Row, find_moves_for
+from tests.simulation.view import Case, View
+from tests.simulation.world import BLOC, OUTSIDER, UNITS, Step
+
+WEIGHTS = {
+    "nomination": 0.8,
+    "nomination.propose": 14,
+    "nomination.refuse": 1.5,
+    "nomination.complain": 5,
+    "nomination.take_back": 5,
+    "nomination.keep_dossier": 1.5,
+    "nomination.record_higher_decision": 8,
+    "nomination.destroy_dossier": 1.5,
+    "decision": 0.8,
+    "decision.correct": 2.5,
+    "decision.cancel": 1.2,
+    "decision.correct_entry": 3,
+    "decision.annul_entry": 2,
+    "decision.strike_recipient": 10,
+    "sitting": 1.2,
+    "sitting.open_item": 80,
+    "sitting.correct_presence": 8,
+    "sitting.record_opinion": 10,
+    "sitting.close_item": 3,
+    "round": 0.4,
+    "exemplar": 0.5,
+    "exemplar.open_exemplar": 0.2,
+    "account.enter_absence": 0.8,
+    "decision.renumber": 6,
+    "decision.release_number": 4,
+    "sitting.remove_opinion": 6,
+    "nomination.record_objection": 20,
+    "nomination.invite_objections": 3,
+    "nomination.waive_lateness": 20,
+    "round.dispute_check": 4,
+    "exemplar.take_up_exemplar": 3,
+    "exemplar.report_uptake": 4,
+    "exemplar.give_up_exemplar": 1.5,
+    "province.set_rule": 1,
+    "province.take_back_rule": 0.3,
+    "unit.merge": 0.3,
+}
+"""By move, else by noun, else ``RARE``. They put most steps after a nomination's first outcome."""
+RARE = 0.08
+NEW_ROW = 1.2
+"""Added for the first few tries of a move that has a row which this run has not taken yet."""
+LEAP_AFTER = 600
+"""From this step on, a run may skip once to when dossiers can be destroyed."""
+
+
+class Player:
+    """Everybody in the province. The same seed and the same answers give the same steps."""
+
+    def __init__(self, seed: int, view: View, taken: set[Row]) -> None:
+        self._rng = Random(seed)
+        self._view = view
+        self._taken = taken
+        self._tried: Counter[str] = Counter()
+        self._refused: Counter = Counter()
+        self._left_open: list[Step] = []
+        self._recent: list[str] = []
+        self._forms = count(1)
+        self._number, self._now = 0, START
+        # Each seed has favourites of its own, which reaches further than one mix for all.
+        self._bias = {
+            name: self._rng.choice((0.4, 1, 1, 2))
+            for name in sorted({*MOVES, *(move.noun for move in MOVES.values())})
+        }
+
+    def hear(self, step: Step, is_done: bool) -> None:
+        """Learn from an answer, so that few steps go to what is refused again and again."""
+        for what in (step.move, (step.move, step.chain)):
+            self._refused[what] = 0 if is_done else self._refused[what] + 1
+
+    def choose(self, number: int, now: datetime) -> Step:
+        self._number, self._now = number, now
+        if number % 300 == 0:  # what was not possible earlier may be now
+            self._tried.clear()
+        self._recent = [*self._view.touched, *self._recent][:4]
+        ways = {
+            self._do_task: 65,
+            self._vote: 90,
+            self._act: 42,
+            self._send_late: 5,
+            self._read: 7,
+            self._wait: 1.5,
+        }
+        while True:
+            try:
+                return self._rng.choices(list(ways), list(ways.values()))[0]()
+            except NothingFits:
+                continue
+
+    def _pick(self, options, chain_of=None):
+        """Pick one; mostly one about a case that was just acted on, if ``chain_of`` is given."""
+        options = list(options)
+        if chain_of and self._rng.random() < 0.5:
+            options = [one for one in options if self._is_recent(chain_of(one))] or options
+        if not options:
+            raise NothingFits
+        return self._rng.choice(options)
+
+    def _is_recent(self, chain: str) -> bool:
+        return chain in self._recent
+
+    def _vote(self) -> Step:
+        """Do a task of a vote: each needs many, and would else seldom reach its count."""
+        return self._do_task("cast", "give_opinion")
+
+    def _do_task(self, *acts: str) -> Step:
+        tasks = (task for task in self._view.tasks if not acts or task.act in acts)
+        task = self._pick(tasks, lambda one: one.subject)
+        move = self._pick(find_moves_for(task.subject, task.act))
+        noun = task.subject.partition(":")[0].replace("subject", "fact")
+        case = self._pick(one for one in self._view.list_cases(noun) if one.chain == task.subject)
+        if move.name == "round.open_ballot" and noun == "nomination":
+            round_ = self._view.states[f"round:{case.state.round_id}"]
+            case = Case(round_.chain, round_.stage, round_)
+        elif (move.noun != noun and not move.opens) or task.act not in move.acts | {"cast"}:
+            return self._start(move, case if move.opens or move.noun == noun else None)
+        holders = (
+            login
+            for login, actor in self._view.actors.items()
+            if actor.holds(task.role, task.scope_id, self._now)
+        )
+        return self._fill(move, case, task.account_id or self._pick(holders))
+
+    def _weigh(self, move: Move) -> float:
+        weight = WEIGHTS.get(move.name, WEIGHTS.get(move.noun, RARE))
+        is_new = self._tried[move.name] < 3 and not self._taken.issuperset(move.rows)
+        weight = weight * self._bias[move.name] * self._bias[move.noun] + NEW_ROW * is_new
+        return weight / (1 + self._refused[move.name])
+
+    def _act(self) -> Step:
+        moves = list(MOVES.values())
+        for move in self._rng.choices(moves, list(map(self._weigh, moves)), k=30):
+            try:
+                step = self._start(move)
+            except NothingFits:
+                continue
+            self._tried[move.name] += 1
+            return step
+        raise NothingFits
+
+    def _start(self, move: Move, case: Case | None = None) -> Step:
+        """Find a case at a stage of one of the move's rows, and somebody in a role of that row."""
+        row = self._pick(move.rows).transition
+        if move.name == "nomination.propose" and self._rng.random() * self._count_open() > 4:
+            raise NothingFits
+        if case is None and (not move.opens or move.noun == "fact"):
+            cases = self._view.list_cases(move.noun)
+            cases = [one for one in cases if not one.stage or one.stage in row.at]
+            if "take_back" in move.name and "draft" not in move.name:
+                cases = [one for one in cases if getattr(one.state, "last_act", None)]
+            case = self._pick(cases, lambda one: one.chain)
+        if self._rng.random() < 0.04:
+            return self._fill(move, case, self._pick(self._view.actors))
+        return self._fill(move, case, self._pick(self._list_holders(move, row.roles, case)))
+
+    def _count_open(self) -> int:
+        return sum(not one.is_closed and not one.round_id for one in self._nominations)
+
+    @property
+    def _nominations(self) -> list:
+        return self._view.list_states("nomination")
+
+    def _list_holders(self, move: Move, roles: tuple[Role, ...], case: Case | None) -> list[str]:
+        state = case.state if case else None
+        if "take_back" in move.name and (last := getattr(state, "last_act", None)):
+            roles = (last.role,)
+        if move.noun == "account" and state and "absence" in move.name:
+            return [state.id, "quan-tri"]
+        if Role.VICE_CHAIRMAN in roles and move.noun == "decision" and self._rng.random() < 0.8:
+            return [state.signer_id]
+        units = {state.unit_id} if hasattr(state, "unit_id") else set(UNITS)
+        if move.name == "exemplar.take_up_exemplar":
+            units = set(UNITS) - units
+        elif move.name in {"exemplar.give_up_exemplar", "exemplar.report_uptake"}:
+            units = set(state.uptakes)
+        places = {Role.UNIT_OFFICER: units}
+        if move.noun != "account" and hasattr(state, "year"):
+            places[Role.BLOC_LEADER] = places[Role.BLOC_DEPUTY] = {f"{BLOC}/{state.year}"}
+        return [
+            login
+            for login, actor in self._view.actors.items()
+            for held in actor.appointments
+            if held.role in roles
+            and held.is_live(self._now)
+            and held.scope_id in places.get(held.role, {held.scope_id})
+        ]
+
+    def _fill(self, move: Move, case: Case | None, login: str) -> Step:
+        chain = case.chain if case and not move.opens else ""
+        if self._rng.random() > max(
+            0.25 ** self._refused[move.name, chain], 0.01 if chain else 0.3
+        ):
+            raise NothingFits
+        form = Form(self._rng, self._view, move, case, login, next(self._forms), self._now)
+        path, body = form.fill()
+        step = Step(
+            self._number, self._now, login, move.name, path, body, chain, filled_in=form.number
+        )
+        step = replace(step, files=tuple(form.files), is_sent_twice=self._rng.random() < 0.04)
+        if chain in self._view.states and self._rng.random() < (
+            0.3 if "take_back" in move.name else 0.04
+        ):
+            revision = self._view.states[chain].revision
+            path += f"?{REVISION}={revision}" if move.takes_revision else ""
+            self._left_open.append(replace(step, revision=revision, path=path))
+            raise NothingFits
+        return step
+
+    def _send_late(self) -> Step:
+        """Send a form that was filled in before a colleague acted on its case."""
+        states = self._view.states
+        step = self._pick(s for s in self._left_open if states[s.chain].revision != s.revision)
+        self._left_open.remove(step)
+        return replace(step, number=self._number, at=self._now)
+
+    def _read(self) -> Step:
+        """Read any address of the API; or ask for a paper about another unit's employee."""
+        login = self._pick((OUTSIDER, self._pick(self._view.actors)))
+        if self._rng.random() < 0.1:
+            propose = MOVES["nomination.propose"]
+            author = self._pick(UNITS)
+            form = Form(self._rng, self._view, propose, None, author, self._number, self._now)
+            body = form.fill()[1] | {"unit_id": OUTSIDER, "dossier": []}
+            path = "/nominations/drafts/achievement_report"
+            return Step(self._number, self._now, OUTSIDER, "read", path, body)
+        path = re.sub(r"{(\w+)}", lambda name: self._pick_id(name[1]), self._pick(READS))
+        return Step(self._number, self._now, login, "read", path)
+
+    def _pick_id(self, name: str) -> str:
+        noun = name.removesuffix("_id").replace("subject", "fact")
+        return self._pick(self._view.list_cases(noun), lambda one: one.chain).id
+
+    def _wait(self) -> Step:
+        days = self._rng.choices((1, 3, 12, 45), (5, 3, 2, 1))[0]
+        if (
+            self._number > LEAP_AFTER
+            and self._now.year < START.year + 2
+            and self._rng.random() < 0.3
+        ):
+            days = 22 * 365
+        return Step(
+            self._number, self._now + timedelta(days=days), "", "wait", f"{days} days later"
+        )

@@ -1,0 +1,56 @@
+"""Cuts the steps of a failure down to those that it needs (delta debugging)."""
+
+import time
+from collections.abc import Awaitable, Callable, Sequence
+from typing import TypeVar
+
+from tests.simulation.checks import Finding
+from tests.simulation.run import Report, replay
+from tests.simulation.world import Step
+
+T = TypeVar("T")
+
+
+async def minimise(
+    items: Sequence[T], fails: Callable[[list[T]], Awaitable[bool]], seconds: float
+) -> list[T]:
+    """Leave out ever smaller runs of items while the rest fails, until the time is over."""
+    items, give_up_at = list(items), time.monotonic() + seconds
+    size = max(len(items) // 2, 1)
+    while size:
+        for end in range(len(items), 0, -size):
+            if time.monotonic() > give_up_at:
+                return items
+            rest = items[: max(end - size, 0)] + items[end:]
+            if await fails(rest):
+                items = rest
+        size //= 2
+    return items
+
+
+def _find_related(report: Report, finding: Finding, steps: list[Step]) -> list[Step]:
+    """Keep the last step, and those that changed the finding's cases or what these rest on."""
+    known = {chain for chains in report.touched.values() for chain in chains}
+    wanted = {one for one in known if one.partition(":")[2] in finding.detail} | {steps[-1].chain}
+    kept = []
+    for step in reversed(steps):
+        touched = report.touched.get(step.number, set())
+        if step is steps[-1] or touched & wanted:
+            kept.insert(0, step)
+            wanted |= touched | {one for one in known if one.partition(":")[2] in str(step)}
+    return kept
+
+
+async def shrink(
+    report: Report, kind: str, seconds: float, postgres_server: str = ""
+) -> list[Step]:
+    """Return a short sequence that still leads to the report's finding of this kind."""
+
+    async def fails(steps: list[Step]) -> bool:
+        return kind in (await replay(steps, postgres_server)).findings
+
+    finding, played = report.findings[kind]
+    steps = report.steps[:played]
+    if await fails(related := _find_related(report, finding, steps)):
+        steps = related
+    return await minimise(steps, fails, seconds)

@@ -1,0 +1,76 @@
+"""Tells when the workflows have done all that follows from an act, so that no step races with it."""
+
+import asyncio
+from collections.abc import Awaitable
+
+from temporalio import client, worker, workflow
+
+TIME_PASSED = "time_passed"
+"""The signal that wakes a workflow whose deadline has come."""
+
+
+class Traffic(client.Interceptor, worker.Interceptor):
+    """Notes every workflow that gets an update or a signal, or is started by another."""
+
+    def __init__(self) -> None:
+        self.stirred: set[str] = set()
+        self._under_way: set[object] = set()
+
+    async def wait_until_quiet(self, temporal: client.Client) -> None:
+        while self._under_way or self.stirred:
+            if not self.stirred:
+                await asyncio.sleep(0.01)
+                continue
+            workflow_id = self.stirred.pop()
+            run = (await temporal.get_workflow_handle(workflow_id).describe()).raw_description
+            if run.HasField("pending_workflow_task") or run.pending_activities:
+                self.stirred.add(workflow_id)
+                await asyncio.sleep(0.01)
+
+    async def follow(self, receiver: str, sending: Awaitable):
+        """Note a workflow's message to another. The answer gives its sender work too."""
+        token, sender = object(), workflow.info().workflow_id
+        self._under_way.add(token)
+        try:
+            answer = await sending
+            self.stirred.add(receiver)
+            return answer
+        finally:
+            self.stirred.add(sender)
+            self._under_way.discard(token)
+
+    def intercept_client(self, following):
+        stirred = self.stirred
+
+        class Outbound(client.OutboundInterceptor):
+            async def signal_workflow(self, call):
+                await super().signal_workflow(call)
+                stirred.add(call.id)
+
+        return Outbound(following)
+
+    def workflow_interceptor_class(self, call):
+        traffic = self
+
+        class Outbound(worker.WorkflowOutboundInterceptor):
+            async def signal_external_workflow(self, call):
+                await traffic.follow(call.workflow_id, super().signal_external_workflow(call))
+
+            async def start_child_workflow(self, call):
+                return await traffic.follow(call.id, super().start_child_workflow(call))
+
+        class Inbound(worker.WorkflowInboundInterceptor):
+            def init(self, outbound):
+                super().init(Outbound(outbound))
+
+            async def execute_workflow(self, call):
+                # Conditions are evaluated again only after a signal that has a handler.
+                workflow.set_signal_handler(TIME_PASSED, lambda *_: None)
+                traffic.stirred.add(workflow.info().workflow_id)
+                return await super().execute_workflow(call)
+
+            async def handle_update_handler(self, call):
+                traffic.stirred.add(workflow.info().workflow_id)
+                return await super().handle_update_handler(call)
+
+        return Inbound

@@ -1,0 +1,102 @@
+"""What the database holds after the last step."""
+
+from dataclasses import dataclass
+from typing import Any
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from suyton.domain.authority import Actor
+from suyton.persistence.tables.book import EntryRow, NoticeRow, TaskRow
+from tests.simulation.world import BLOC, OUTSIDER, PROVINCE, UNITS, World
+from workflows.addresses import is_workflow
+
+
+@dataclass(frozen=True)
+class Case:
+    """Something to act on."""
+
+    chain: str
+    stage: str
+    state: Any = None
+
+    @property
+    def id(self) -> str:
+        return self.chain.partition(":")[2]
+
+
+class View:
+    """Follows the audit log, and reads again only the cases that it names."""
+
+    def __init__(self, world: World) -> None:
+        self.database = world.database
+        self.store = world.parts.store
+        self.states: dict[str, Any] = {}
+        """Of nominations, rounds, sittings and decisions, by chain."""
+        self.actors: dict[str, Actor] = {}
+        self.entries: list[EntryRow] = []
+        """Those written since the refresh before; so are the notices."""
+        self.notices: list[NoticeRow] = []
+        self.tasks: list[TaskRow] = []
+        self._last_ids = {EntryRow: 0, NoticeRow: 0}
+        self.refresh()
+
+    def refresh(self) -> None:
+        with Session(self.database.engine) as session:
+            self.entries = self._read_new(session, EntryRow)
+            self.notices = self._read_new(session, NoticeRow)
+            tasks = session.scalars(select(TaskRow)).all()
+        self.tasks = sorted(tasks, key=lambda t: (t.subject, t.act, t.scope_id, t.account_id))
+        for chain in filter(is_workflow, self.touched):
+            self.states[chain] = self.database.records.case(chain)
+        if not self.actors or not all(map(is_workflow, self.touched)):
+            accounts = self.database.accounts
+            everyone = sorted(accounts.accounts(), key=lambda one: one.id)
+            self.actors = {one.id: accounts.actor(one.id) for one in everyone if one.active}
+
+    def _read_new(self, session: Session, table) -> list:
+        newer = select(table).where(table.id > self._last_ids[table]).order_by(table.id)
+        rows = list(session.scalars(newer))
+        if rows:
+            self._last_ids[table] = rows[-1].id
+        return rows
+
+    @property
+    def touched(self) -> list[str]:
+        return sorted({entry.chain for entry in self.entries})
+
+    def list_states(self, noun: str, *stages: str) -> list[Any]:
+        found = (self.states[one] for one in sorted(self.states) if one.startswith(f"{noun}:"))
+        return [state for state in found if not stages or state.stage in stages]
+
+    def list_subjects(self) -> list[Any]:
+        subjects_of = self.database.subject_records.subjects_of
+        return sorted((one for unit in UNITS for one in subjects_of(unit)), key=lambda one: one.id)
+
+    def list_cases(self, noun: str) -> list[Case]:
+        """List what the acts of a procedure can be done to. An empty stage matches every row."""
+        return sorted(self._find_cases(noun), key=lambda case: case.chain)
+
+    def _find_cases(self, noun: str) -> list[Case]:
+        database = self.database
+        stored = {
+            "movement": database.movements.every,
+            "exemplar": database.exemplars.every,
+            "account": lambda: [
+                one for one in database.people.every(PROVINCE) if one.id != OUTSIDER
+            ],
+            "subscription": lambda: database.subscriptions.of_provinces([PROVINCE]),
+        }
+        stageless = {
+            "province": lambda: [PROVINCE],
+            "bloc": lambda: [BLOC],
+            "unit": lambda: set(database.records.units_kept(PROVINCE)) - {OUTSIDER},
+            "ballot": lambda: {t.subject[7:] for t in self.tasks if t.subject[:7] == "ballot:"},
+            "assignment": lambda: [one.id for one in database.accounts.assignments(PROVINCE)],
+        }
+        if noun in stageless:
+            return [Case(f"{noun}:{one}", "") for one in stageless[noun]()]
+        if noun in {"fact", "fact_year", "record"}:
+            return [Case(f"subject:{one.id}", "", one) for one in self.list_subjects()]
+        states = stored[noun]() if noun in stored else self.list_states(noun)
+        return [Case(one.chain, one.stage, one) for one in states]

@@ -1,0 +1,188 @@
+"""The service under simulation: API, worker, Temporal and database, called over HTTP in process."""
+
+import asyncio
+import hashlib
+import io
+import json
+import logging
+from collections.abc import AsyncIterator
+from contextlib import ExitStack, asynccontextmanager
+from dataclasses import dataclass, field
+from datetime import UTC, datetime
+from logging.handlers import BufferingHandler
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import Any
+
+import httpx
+from PIL import Image
+from temporalio.client import Client
+
+from api.background_tasks import TurnoutRelay, send_signal
+from bench.year.registers import LOG_KEYS, QUICK_HASHER
+from suyton.demo import province
+from suyton.documents.configured import store_of
+from suyton.payloads.converter import DATA_CONVERTER
+from suyton.payloads.rules_by_sum import naming_rules
+from suyton.persistence.database import Database
+from suyton.sealing.configured import ballot_keys_of
+from tests.fixtures.database import new_postgres_database
+from tests.fixtures.province import rule_packs
+from tests.fixtures.service import application, settings_for
+from tests.fixtures.temporal import running_dev_server
+from tests.simulation.clock import START, Clock, simulated_time
+from tests.simulation.traffic import TIME_PASSED, Traffic
+from tests.support.plain_papers import bind_plain, pdf, plain_paperwork
+from worker import build_worker
+
+PROVINCE_FILE = Path(__file__).with_name("province.toml")
+PROVINCE, COUNCIL, BLOC = "bac-kan", "hoi-dong-tdkt", "vhxh"
+UNITS = ("so-y-te", "ban-dan-toc", "so-van-hoa", "so-xay-dung")
+OUTSIDER = "thanh-tra"
+"""A unit, and its officer, that has no part in any case."""
+
+PATIENCE_SECONDS = 60
+"""In real time. A request or a workflow that takes longer is stuck."""
+
+
+@dataclass(frozen=True)
+class Step:
+    """One request, complete in itself, so that any selection of steps can be played again."""
+
+    number: int
+    at: datetime
+    login: str
+    move: str
+    """``noun.route``, or ``read`` for a request that changes nothing."""
+    path: str
+    body: dict[str, Any] | None = None
+    """None for a GET."""
+    chain: str = ""
+    """The case that it is about, if that exists."""
+    revision: int | None = None
+    """Of that case when the form was filled in, if the form was then left open."""
+    files: tuple[bytes, ...] = field(default=(), repr=False)
+    is_sent_twice: bool = False
+    filled_in: int = 0
+    """The number that its reasons bear."""
+
+    def __str__(self) -> str:
+        body = (
+            "" if self.body is None else json.dumps(_without_files(self.body), ensure_ascii=False)
+        )
+        stale = "" if self.revision is None else f" (filled in at revision {self.revision})"
+        return f"{self.number:5} {self.at:%Y-%m-%d %H:%M} {self.login}: {self.path} {body}{stale}"
+
+
+def _without_files(value: Any) -> Any:
+    if isinstance(value, dict):
+        is_file = "sha256" in value
+        return "<file>" if is_file else {key: _without_files(one) for key, one in value.items()}
+    return [_without_files(one) for one in value] if isinstance(value, list) else value
+
+
+def make_file(label: str, kind: str, media_type: str) -> tuple[bytes, dict[str, Any]]:
+    """Return a small file, and the reference by which a request names it."""
+    content = pdf(label)
+    if media_type == "image/png":
+        Image.new("RGB", (60, 30), "navy").save(picture := io.BytesIO(), "PNG")
+        content = picture.getvalue()
+    return content, refer_to(content, kind, media_type)
+
+
+def refer_to(content: bytes, kind: str, media_type: str) -> dict[str, Any]:
+    name = f"{kind}.{media_type.partition('/')[2]}"
+    known = {"size": len(content), "media_type": media_type, "name": name, "kind": kind}
+    return {"sha256": hashlib.sha256(content).hexdigest(), **known}
+
+
+class World:
+    """A running service that takes steps."""
+
+    def __init__(self, app, http: httpx.AsyncClient, clock: Clock, traffic: Traffic) -> None:
+        self.parts = app.state.parts
+        self.database: Database = self.parts.database
+        self.records = self.database.records
+        self._http = http
+        self._clock = clock
+        self._traffic = traffic
+        self.repairs = BufferingHandler(capacity=1000)
+        """What the API logs when it finds a case without its workflow."""
+        self._tokens: dict[str, str] = {}
+        self._relay = next(one for one in self.parts.beside if isinstance(one, TurnoutRelay))
+
+    async def advance_to(self, moment: datetime) -> None:
+        """Let the workflows finish, then let time pass and fire the deadlines on the way.
+
+        Raises TimeoutError if a workflow is stuck.
+        """
+        temporal, deadlines = self.parts.client, self._clock.deadlines
+        await self._relay.take_turn()
+        while True:
+            async with asyncio.timeout(PATIENCE_SECONDS):
+                await self._traffic.wait_until_quiet(temporal)
+            waiting = dict(deadlines)
+            token = min(waiting, key=waiting.get, default=None)
+            if token is None or waiting[token][0] > moment:
+                break
+            until, workflow_id = deadlines.pop(token)
+            self._clock.set(max(until, datetime.now(UTC)))
+            await send_signal(temporal, workflow_id, TIME_PASSED, None)
+        self._clock.set(moment)
+
+    async def send(self, step: Step) -> httpx.Response:
+        """Upload the step's files and send its request. Raises TimeoutError."""
+        for content in step.files:
+            stored = self.parts.store.put(io.BytesIO(content), "application/pdf", "file", "other")
+            self.database.handed_in.note(stored, step.login, stored.name, datetime.now(UTC))
+        return await self.request(step.login, step.path, step.body, f"step-{step.number}")
+
+    async def request(self, login: str, path: str, body=None, key: str = "") -> httpx.Response:
+        """POST the body below the API's prefix, or GET without one. Raises TimeoutError."""
+        if login not in self._tokens:
+            issued = self.database.accounts.issue_token(login, "simulation", START, None)
+            self._tokens[login] = issued[0]
+        headers = {"Authorization": f"Bearer {self._tokens[login]}", "Idempotency-Key": key}
+        async with asyncio.timeout(PATIENCE_SECONDS):
+            method = "GET" if body is None else "POST"
+            answer = await self._http.request(method, path, json=body, headers=headers)
+        if answer.status_code == httpx.codes.UNAUTHORIZED:  # a password reset ends tokens
+            del self._tokens[login]
+        return answer
+
+
+@asynccontextmanager
+async def new_world(postgres_server: str = "") -> AsyncIterator[World]:
+    """Start a service with an empty province, on SQLite unless a PostgreSQL server is given.
+
+    Of the API's background work only the turnout relay runs, so nothing is sent or fetched.
+    """
+    async with running_dev_server() as server:
+        with ExitStack() as stack:
+            clock, traffic = stack.enter_context(simulated_time()), Traffic()
+            settings = settings_for(Path(stack.enter_context(TemporaryDirectory())))
+            url = settings.database_url
+            if postgres_server:
+                url = stack.enter_context(new_postgres_database(postgres_server))
+            keys = {"ballot_keys": ballot_keys_of(settings), "log_keys": LOG_KEYS}
+            database = stack.enter_context(Database.connect(url, hasher=QUICK_HASHER, **keys))
+            database.migrate()
+            province.load(database, path=PROVINCE_FILE)
+            bind_plain(database)
+            database.rulebooks.keep(rule_packs().packs(), START)
+            converter = naming_rules(DATA_CONVERTER, database.rulebooks)
+            client = Client(
+                **server.client.config() | {"data_converter": converter, "interceptors": [traffic]}
+            )
+            app = application(settings, database, client)
+            transport = httpx.ASGITransport(app, raise_app_exceptions=False)
+            async with (
+                build_worker(client, database, plain_paperwork(store_of(settings))),
+                httpx.AsyncClient(
+                    transport=transport, base_url="http://service.test/api/v1"
+                ) as http,
+            ):
+                world, log = World(app, http, clock, traffic), logging.getLogger("suyton.repairs")
+                log.addHandler(world.repairs)
+                stack.callback(log.removeHandler, world.repairs)
+                yield world
