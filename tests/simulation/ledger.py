@@ -117,17 +117,22 @@ class Ledger:
             if move == "issue":
                 self.issued[decision.id].day = decision.dated_on  # it may be numbered days before
             for one in printed:
-                is_reopened = self.notes[one].is_reopened and decision.kind != "cancel"
-                self.notes[one] = replace(
-                    self.notes[one], is_owed_change=False, is_reopened=is_reopened
-                )
+                self._settle(one)
+                if decision.kind == "cancel":
+                    self.notes[one] = replace(self.notes[one], is_reopened=False)
         elif move == "annul_entry":
             for one in self.issued.pop(decision.id).printed:
-                self.notes[one] = replace(self.notes[one], is_owed_change=False)
+                self._settle(one)
         if move in {"issue_on_paper", "correct_entry"}:
             issued = self.issued[decision.id]
             issued.number = f"{step.body['number']:02}/{decision.symbol}"
             issued.day = date.fromisoformat(step.body["signed_on"])
+
+    def _settle(self, nomination_id: str) -> None:
+        """Note that the award has changed, which also meets a complaint that is still open."""
+        notes = self.notes[nomination_id]
+        about = "" if notes.complained_of == "awarded" else notes.complained_of
+        self.notes[nomination_id] = replace(notes, is_owed_change=False, complained_of=about)
 
     def find_award(self, nomination_id: str, grant_id: str = "") -> Award | None:
         """Work out an award from its latest grant, or a named one, and the decisions since."""
