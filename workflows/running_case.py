@@ -406,11 +406,11 @@ class CaseWorkflow(ABC, Generic[T]):
     async def _wait_for_reopening(self) -> bool:
         """Wait for the act for which an ended case was woken. False if it does not come."""
         before = self._state.revision
-        has_reopened = await wait_until(
+        await wait_until(
             lambda: self._state.revision > before, self._first_act_by, "the reopening act"
         )
         await workflow.wait_condition(workflow.all_handlers_finished)
-        return has_reopened
+        return self._state.revision > before  # the act may have arrived as the time ran out
 
     @property
     def _first_act_by(self) -> datetime:
