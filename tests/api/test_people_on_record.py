@@ -17,10 +17,12 @@ async def proposal(unit: Program, unit_id: str) -> Json:
 async def test_a_person_put_forward_has_a_record_that_their_unit_keeps(caller):
     unit, other = await program(caller, "bao-hiem"), await program(caller, "cao-dang")
     assert code(await unit.ask(f"/subjects/{PERSON}")) == (404, "unknown")
+    before = {one["id"] for one in await unit.read_list("/subjects", unit_id="bao-hiem")}
     proposed = await unit.act("/nominations", await proposal(unit, "bao-hiem"))
     assert proposed.status_code == 201, proposed.text
     listed = await unit.read_list("/subjects", unit_id="bao-hiem")
-    assert [one["id"] for one in listed] == ["bao-hiem", PERSON]
+    others = before - {"bao-hiem"}  # tests that share the service propose people too
+    assert [one["id"] for one in listed if one["id"] not in others] == ["bao-hiem", PERSON]
     initiative = {
         "kind": "initiative",
         "content": {
