@@ -245,5 +245,5 @@ async def test_a_client_that_is_generated_from_it_reads_the_answers(caller, tmp_
     nominations = import_module("theirs.api.follow_cases.nominations_list")
     monkeypatch.setattr(caller.client, "headers", httpx.Headers(caller.headers))
     client = theirs.Client("http://api.test").set_async_httpx_client(caller.client)
-    found = await nominations.asyncio(client=client)
+    found = await nominations.asyncio(client=client, year=2023)
     assert {one.unit_name for one in found.items} > {"Ban Dân tộc"}

@@ -143,6 +143,8 @@ def test_a_closed_case_moves_only_when_proposed_again_cancelled_or_decided_above
     assert moved == {
         ("withdrawn", "propose", "unit_officer"),
         ("awarded", "cancel_award", "process"),
+        ("awarded", "undo_decision", "process"),  # its paper entry was annulled
+        ("forwarded", "undo_decision", "process"),
         ("forwarded", "record_higher_decision", "standing_officer"),
         ("forwarded", "record_higher_refusal", "standing_officer"),
         ("awarded", "record_higher_refusal", "standing_officer"),
