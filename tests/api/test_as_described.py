@@ -246,4 +246,4 @@ async def test_a_client_that_is_generated_from_it_reads_the_answers(caller, tmp_
     monkeypatch.setattr(caller.client, "headers", httpx.Headers(caller.headers))
     client = theirs.Client("http://api.test").set_async_httpx_client(caller.client)
     found = await nominations.asyncio(client=client, year=2023)
-    assert {one.unit_name for one in found.items} > {"Ban Dân tộc"}
+    assert {one.unit_id for one in found.items} > {"ban-dan-toc"}

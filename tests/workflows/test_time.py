@@ -88,11 +88,12 @@ async def test_a_unit_without_a_score_is_reminded_and_the_leader_told(
 async def test_a_ballot_closes_at_its_extended_deadline(time_skipping, sqlite_database):
     async with office_on(time_skipping, sqlite_database) as office:
         nomination = await office.bring_one("in_bloc")
-        await office.open_ballot(timedelta(days=10))
-        until = await office.soon(days=20)
+        # Long enough that no holidays, wherever the shared clock stands, bring a reminder at once.
+        await office.open_ballot(timedelta(days=30))
+        until = await office.soon(days=40)
         await office.act(office.round_chain, ExtendBallot(office.leader, until, "Thêm thời gian"))
         await office.vote(office.officers[:4], [nomination])
-        await time_skipping.sleep(timedelta(days=15))
+        await time_skipping.sleep(timedelta(days=35))
         assert office.stage(nomination) == "in_ballot"
         await time_skipping.sleep(timedelta(days=6))
         await office.reaches(nomination, "acclaimed")
