@@ -141,9 +141,9 @@ class PaperSources:
     public_url: str = ""
     """Where people outside verify papers."""
     prints: PaperEntries | None = None
-    """Where prints for signing by hand get their version."""
+    """Records downloaded drafts and gives each its print version."""
     readers: Personal | None = None
-    """Where it is noted who read of a disciplinary measure."""
+    """Records who read a disciplinary measure."""
 
     def record_print(self, draft: Decision, *, shows_version: bool = False) -> int:
         """Record a downloaded copy of a draft, which somebody may print and sign, and return its

@@ -286,7 +286,7 @@ class CheckedFile:
     stood: LoggedEntry | None = None
     """Its place in the transparency log, by the proof that the file brings along."""
     is_replaced: bool = False
-    """Whether it was entered as a decision's scan, and then replaced or its entry annulled."""
+    """True for a former scan of a decision: it was replaced, or its entry was annulled."""
 
 
 def proof_of(database: Database, standing: PaperStanding) -> Proof | None:

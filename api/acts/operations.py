@@ -83,7 +83,7 @@ class Operation:
 
     @property
     def takes_revision(self) -> bool:
-        """Whether it acts on an existing case whose workflow checks ``expected_revision``."""
+        """Tell whether it acts on an existing case whose workflow checks ``expected_revision``."""
         is_opening = isinstance(self, OpeningOperation)
         return not is_opening and self.first_act.procedure.noun in WORKFLOW_NOUNS
 

@@ -20,8 +20,7 @@ from pyhanko_certvalidator.path import ValidationPath
 from pyhanko_certvalidator.validate import async_validate_path
 
 from suyton.documents.signing.revocation import require_unrevoked
-from suyton.documents.signing.trust import ALGORITHMS, SignatureVerifier, Trusted
-from suyton.documents.signing.trust import name_of as name_of
+from suyton.documents.signing.trust import ALGORITHMS, SignatureVerifier, Trusted, name_of
 from suyton.domain.decision.certificates import Certificate
 from suyton.domain.errors import (
     CertificateExpired,

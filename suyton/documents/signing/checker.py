@@ -17,11 +17,11 @@ from pyhanko.pdf_utils.reader import PdfFileReader
 from pyhanko.sign.validation import EmbeddedPdfSignature
 
 from suyton.documents.page_pictures import can_open
-from suyton.documents.signing.certificates import fingerprint_of, name_of, require_good
+from suyton.documents.signing.certificates import fingerprint_of, require_good
 from suyton.documents.signing.evidence import SignatureEvidence, SignedFile
 from suyton.documents.signing.number_fields import proof_in
 from suyton.documents.signing.one_added import the_one_added
-from suyton.documents.signing.trust import Trusted, TrustFolder
+from suyton.documents.signing.trust import Trusted, TrustFolder, name_of
 from suyton.domain.decision.signing import Examination, SignatureFacts
 from suyton.domain.errors import DocumentAltered, DomainError, WeakDigest, WrongCertificate
 

@@ -25,14 +25,13 @@ from suyton.documents.signing.appearance import Appearances, into
 from suyton.documents.signing.certificates import (
     belongs_to,
     describe_certificate,
-    name_of,
     require_good,
 )
 from suyton.documents.signing.keys import KeyRing
 from suyton.documents.signing.number_fields import size_of
 from suyton.documents.signing.revision import Revision
 from suyton.documents.signing.revocation import require_unrevoked
-from suyton.documents.signing.trust import TrustFolder
+from suyton.documents.signing.trust import TrustFolder, name_of
 from suyton.domain.decision.certificates import Certificate
 from suyton.domain.errors import DocumentAltered, KeyMissing, TimeStampAbsent
 from suyton.ports.documents import SEAL, SigningWish
