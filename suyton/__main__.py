@@ -82,10 +82,9 @@ def _parser() -> argparse.ArgumentParser:
     actions = province.add_subparsers(dest="action", required=True, metavar="ACTION")
     load = actions.add_parser("load", help="load a province file; again changes nothing")
     load.add_argument("file", type=Path)
-    keys = commands.add_parser("payload-keys", help="keys that encrypt what Temporal carries")
-    changes = keys.add_subparsers(dest="action", required=True, metavar="ACTION")
-    for action, told in KEY_ACTIONS.items():
-        changes.add_parser(action, help=told).add_argument("file", type=Path)
+    _payload_keys(
+        commands.add_parser("payload-keys", help="keys that encrypt what Temporal carries")
+    )
     log_key = commands.add_parser("log-key", help="make the key that signs the transparency log")
     log_key.add_argument("file", type=Path)
     log_key.add_argument("name", help="of the log, for good: its address, as thidua.example.vn/log")
@@ -94,6 +93,13 @@ def _parser() -> argparse.ArgumentParser:
     _rules(commands.add_parser("rules", help="check, list, explain and compare the rule packs"))
     _client(commands)
     return parser
+
+
+def _payload_keys(keys: argparse.ArgumentParser) -> None:
+    actions = keys.add_subparsers(dest="action", required=True, metavar="ACTION")
+    for action, told in KEY_ACTIONS.items():
+        actions.add_parser(action, help=told).add_argument("file", type=Path)
+    actions.add_parser("check", help="tell whether the older keys are still needed")
 
 
 def _of_console(command: argparse.ArgumentParser) -> None:
@@ -392,6 +398,10 @@ def _in_production(asked: argparse.Namespace) -> int:
             return commands.renew_access(os.environ, asked.var, asked.login, asked.reason)
         case "province":
             return commands.load_province(os.environ, asked.file)
+        case "payload-keys" if asked.action == "check":
+            from suyton.commands.key_usage import check_keys
+
+            return check_keys(os.environ)
         case "payload-keys":
             return commands.change_keys(asked.action, asked.file)
         case "migrate":

@@ -14,7 +14,7 @@ from temporalio.service import RetryConfig, RPCError, TLSConfig
 from suyton.payloads.codec import encrypting
 from suyton.payloads.converter import DATA_CONVERTER
 from suyton.payloads.keys import PayloadKeys
-from suyton.payloads.rules_by_sum import naming_rules
+from suyton.payloads.rules_by_sum import RunQuery, naming_rules
 from suyton.ports import RulebookArchive
 from suyton.settings import Settings
 from workflows.addresses import TASK_QUEUE
@@ -32,6 +32,7 @@ async def connect(
     lazy: bool = False,
     keys: PayloadKeys | None = None,
     rules: RulebookArchive | None = None,
+    run_query: RunQuery = asyncio.to_thread,
     runtime: Runtime | None = None,
     interceptors: Sequence[Interceptor] = (),
 ) -> Client:
@@ -40,8 +41,9 @@ async def connect(
     ``lazy`` puts off the connection to the first call, so that the API can start, and answer
     questions, while Temporal is away. With ``keys`` everything that Temporal is given is
     encrypted; all processes of one province need the same keys. Whoever starts or runs cases gives
-    ``rules``, where those are kept that cases name by their sum. ``runtime`` and ``interceptors``
-    are what watches over this process (``suyton.monitoring``). With an ``api_key`` TLS is on.
+    ``rules``, where those are kept that cases name by their sum; ``run_query`` runs the queries
+    for them. ``runtime`` and ``interceptors`` are what watches over this process
+    (``suyton.monitoring``). With an ``api_key`` TLS is on.
 
     Raises:
         RuntimeError: the server cannot be reached (unless ``lazy``).
@@ -53,7 +55,7 @@ async def connect(
         api_key=api_key or None,
         tls=tls,
         lazy=lazy,
-        data_converter=naming_rules(converter, rules) if rules else converter,
+        data_converter=naming_rules(converter, rules, run_query) if rules else converter,
         retry_config=IMPATIENT,
         runtime=runtime,
         interceptors=interceptors,
@@ -65,6 +67,7 @@ async def connect_by(
     keys: PayloadKeys | None = None,
     *,
     rules: RulebookArchive | None = None,
+    run_query: RunQuery = asyncio.to_thread,
     lazy: bool = False,
     runtime: Runtime | None = None,
     interceptors: Sequence[Interceptor] = (),
@@ -78,6 +81,7 @@ async def connect_by(
         lazy=lazy,
         keys=keys,
         rules=rules,
+        run_query=run_query,
         runtime=runtime,
         interceptors=interceptors,
     )

@@ -1,6 +1,9 @@
 """How the workflow of a case is started, by its first act or anew from the register."""
 
+import asyncio
+import logging
 from dataclasses import dataclass
+from time import monotonic
 from typing import TypedDict
 
 from temporalio.client import Client, RPCError
@@ -33,6 +36,10 @@ from workflows.search_attributes import search_attributes_of
 
 UNKNOWN = {RPCStatusCode.INVALID_ARGUMENT, RPCStatusCode.UNIMPLEMENTED}
 """The namespace has no such attribute, or the server (one for tests) no search at all."""
+RECHECK_SECONDS = 60
+"""How long a missing attribute is not asked for again: a server limits such queries."""
+
+log = logging.getLogger("suyton.starts")
 
 
 @dataclass(frozen=True)
@@ -88,6 +95,8 @@ class Starts:
         self._task_queue = task_queue
         self._known: set[str] = set()
         """The search attributes that the namespace has, as far as that was asked."""
+        self._recheck_at = 0.0
+        self._check: asyncio.Task[None] | None = None
 
     async def options(self, chain: str, case: AnyCase) -> StartOptions:
         """Build what Temporal is told to start the case of this chain. One that runs already is
@@ -104,11 +113,23 @@ class Starts:
     async def _search_attributes(self, chain: str, case: AnyCase) -> TypedSearchAttributes:
         """Return the search attributes that the namespace knows. It refuses a case with any
         other."""
-        for key in SEARCH_ATTRIBUTES:
-            if key.name not in self._known and await self._is_known(key.name):
-                self._known.add(key.name)
+        if len(self._known) < len(SEARCH_ATTRIBUTES) and monotonic() >= self._recheck_at:
+            if self._check is None or self._check.done():
+                self._check = asyncio.create_task(self._check_attributes())
+            await asyncio.shield(self._check)  # starts at the same time share one check
         pairs = search_attributes_of(chain, case)
         return TypedSearchAttributes([pair for pair in pairs if pair.key.name in self._known])
+
+    async def _check_attributes(self) -> None:
+        """Ask for the missing attributes. If that fails, the case starts without them."""
+        try:
+            for key in SEARCH_ATTRIBUTES:
+                if key.name not in self._known and await self._is_known(key.name):
+                    self._known.add(key.name)
+        except RPCError as fault:
+            log.warning("search_attributes.unchecked", extra={"why": fault.status.name})
+        else:
+            self._recheck_at = monotonic() + RECHECK_SECONDS
 
     async def _is_known(self, name: str) -> bool:
         try:

@@ -1,7 +1,7 @@
 """The keys that encrypt what Temporal carries: a small file, the key in use first.
 
 A line is ``id base64``; lines that begin with ``#`` are remarks. Every key in the file opens what
-it has closed, so a key may leave the file only when no history that it closed is kept any more.
+it has closed, so a key may leave the file only when ``suyton payload-keys check`` finds no use.
 """
 
 import base64

@@ -6,9 +6,9 @@ it is.
 
 import asyncio
 import hashlib
-from collections.abc import Sequence
+from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import replace
-from functools import lru_cache
+from functools import lru_cache, partial
 
 from pydantic_core import from_json, to_json
 from temporalio.api.common.v1 import Payload
@@ -24,11 +24,20 @@ RULES_SUM = "rules-sha256"
 MOST_HELD = 128
 """So many are held in memory, each of 30 to 120 kB."""
 
+RunQuery = Callable[[Callable[[], Payload]], Awaitable[Payload]]
+"""Runs a conversion that needs the database, outside the event loop."""
+
 
 class RulesBySum(PayloadCodec):
     """Takes the rules out of a message before the ``next_codec`` has it, and puts them back after."""
 
-    def __init__(self, archive: RulebookArchive, next_codec: PayloadCodec | None = None) -> None:
+    def __init__(
+        self,
+        archive: RulebookArchive,
+        next_codec: PayloadCodec | None = None,
+        run_query: RunQuery = asyncio.to_thread,
+    ) -> None:
+        self._run = run_query
         self._archive = archive
         self._next = next_codec
         self._rules_named = lru_cache(MOST_HELD)(self._read_rules)
@@ -36,7 +45,7 @@ class RulesBySum(PayloadCodec):
     async def encode(self, payloads: Sequence[Payload]) -> list[Payload]:
         """The rules are in the register before Temporal hears of their sum."""
         named = [
-            await asyncio.to_thread(self._take_rules_out, one) if _may_hold_rules(one) else one
+            await self._run(partial(self._take_rules_out, one)) if _may_hold_rules(one) else one
             for one in payloads
         ]
         return await self._next.encode(named) if self._next else named
@@ -45,7 +54,9 @@ class RulesBySum(PayloadCodec):
         """Each payload as it was; raises PayloadUnreadable."""
         named = await self._next.decode(payloads) if self._next else payloads
         return [
-            await asyncio.to_thread(self._put_rules_back, one) if RULES_SUM in one.metadata else one
+            await self._run(partial(self._put_rules_back, one))
+            if RULES_SUM in one.metadata
+            else one
             for one in named
         ]
 
@@ -80,6 +91,8 @@ def _may_hold_rules(payload: Payload) -> bool:
     return is_json and f'"{FIELD}":{{'.encode() in payload.data
 
 
-def naming_rules(converter: DataConverter, archive: RulebookArchive) -> DataConverter:
+def naming_rules(
+    converter: DataConverter, archive: RulebookArchive, run_query: RunQuery = asyncio.to_thread
+) -> DataConverter:
     """The converter with rules named by their sum, before whatever else it does to payloads."""
-    return replace(converter, payload_codec=RulesBySum(archive, converter.payload_codec))
+    return replace(converter, payload_codec=RulesBySum(archive, converter.payload_codec, run_query))

@@ -1,0 +1,52 @@
+"""Starting a case does not use up Temporal's limit on visibility queries."""
+
+import asyncio
+from dataclasses import dataclass
+
+from temporalio.service import RPCError, RPCStatusCode
+
+from api.engine.starts import RECHECK_SECONDS, Starts
+from api.schemas.examples import NOMINATION
+from tests.fixtures.province import rule_packs
+from workflows.messages import NominationCase
+from workflows.search_attributes import ALL
+
+
+@dataclass
+class Visibility:
+    """A client whose visibility queries fail with ``status``, if there is one."""
+
+    status: RPCStatusCode | None
+    asked: int = 0
+
+    async def count_workflows(self, _query, **_options):
+        self.asked += 1
+        await asyncio.sleep(0)
+        if self.status:
+            raise RPCError("refused", self.status, b"")
+
+
+async def attributes(starts):
+    case = NominationCase(NOMINATION, rule_packs().for_year(2023))
+    return (await starts.options(NOMINATION.chain, case))["search_attributes"]
+
+
+async def test_missing_attributes_are_asked_for_once_a_minute(monkeypatch):
+    monkeypatch.setattr("api.engine.starts.monotonic", lambda: 1000)
+    server = Visibility(RPCStatusCode.INVALID_ARGUMENT)
+    starts = Starts(server)
+    assert not any(await asyncio.gather(*(attributes(starts) for _ in range(16))))
+    server.status = None  # somebody adds them
+    assert not await attributes(starts)
+    assert server.asked == len(ALL)
+    monkeypatch.setattr("api.engine.starts.monotonic", lambda: 1000 + RECHECK_SECONDS)
+    assert await attributes(starts)
+
+
+async def test_a_case_starts_without_attributes_when_the_query_fails():
+    server = Visibility(RPCStatusCode.RESOURCE_EXHAUSTED)
+    starts = Starts(server)
+    assert not any(await asyncio.gather(*(attributes(starts) for _ in range(16))))
+    assert server.asked == 1
+    server.status = None
+    assert await attributes(starts)
