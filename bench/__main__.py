@@ -1,5 +1,8 @@
 """``make bench``: one table of what a whole nomination costs, and what the engine alone costs.
 
+``python -m bench --against COMMIT`` runs this checkout and another version at the same moment, and
+compares their counts and processor time. ``python -m bench --help`` lists the options of both.
+``python -m bench december`` measures acts on cold and warm cases among 15,000 open ones.
 ``python -m bench eligibility`` measures the eligibility engine alone; it needs no Temporal.
 ``python -m bench ballots`` measures casting and counting, against bare commits and updates.
 ``python -m bench papers`` measures drawing a decision by its number of recipients, and a paper
@@ -13,11 +16,15 @@ entries the book has, three million where none is given.
 it says how many nominations these have, 6,000 where none is given.
 """
 
+import argparse
 import sys
 from collections.abc import Callable
+from dataclasses import replace
 
-from bench import eligibility, exports, pages, papers, past, signing, whole
+from bench import against, eligibility, exports, pages, papers, past, signing, whole
 from bench.ballots import run
+from bench.december import run as december
+from bench.measuring import at_least
 from suyton.process import end
 
 MEASURES: dict[str, Callable[[], None]] = {
@@ -33,17 +40,50 @@ OF_ANY_SIZE: dict[str, Callable[..., None]] = {
 }
 
 
+def measure_whole() -> None:
+    """Measure whole nominations as the options say."""
+    parser = argparse.ArgumentParser(
+        "python -m bench", description=__doc__, formatter_class=argparse.RawTextHelpFormatter
+    )
+    add = parser.add_argument
+    add("--against", metavar="VERSION", help="a commit, or the folder of a checkout")
+    add("--blocs", type=at_least(1), default=whole.SHAPE.blocs, help="at once (%(default)s)")
+    add("--units", type=at_least(3), default=whole.SHAPE.units, help="in a bloc (%(default)s)")
+    add(
+        "--sql",
+        type=at_least(0),
+        default=0,
+        metavar="N",
+        help="list the N most frequent statements",
+    )
+    asked = parser.parse_args()
+    shape = replace(whole.SHAPE, blocs=asked.blocs, units=asked.units)
+    if asked.against:
+        against.report(asked.against, shape, asked.sql)
+    else:
+        whole.report(shape, asked.sql)
+
+
 def main() -> None:
     """Measure what the arguments name, or else the whole nomination, and print."""
     match sys.argv[1:]:
         case []:
-            whole.report()
+            measure_whole()
+        case [option, *_] if option.startswith("-"):
+            measure_whole()
+        case ["december", *options]:
+            december.report(options)
         case [name] if name in MEASURES:
             MEASURES[name]()
         case [name, *count] if name in OF_ANY_SIZE:
             OF_ANY_SIZE[name](*map(int, count[:1]))
         case _:
-            known = [*MEASURES, *(f"{name} [COUNT]" for name in OF_ANY_SIZE)]
+            known = [
+                "--help",
+                "december [--help]",
+                *MEASURES,
+                *(f"{name} [COUNT]" for name in OF_ANY_SIZE),
+            ]
             sys.exit(f"python -m bench [{' | '.join(known)}]")
     end(0)
 

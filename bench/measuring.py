@@ -1,7 +1,9 @@
 """What every measurement needs: a folder of its own, a clock, and the machine's name."""
 
+import argparse
 import os
 import platform
+import sys
 import tempfile
 import time
 from collections.abc import Callable, Iterator
@@ -9,7 +11,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 PYTHON = f"Python {platform.python_version()}"
-MACHINE = f"{PYTHON}, {os.cpu_count()} cores"
+MACHINE = f"{PYTHON} ({os.path.realpath(sys.executable)}), {os.cpu_count()} cores"
 
 
 @contextmanager
@@ -24,3 +26,20 @@ def seconds_of(work: Callable[[], object]) -> float:
     begun = time.perf_counter()
     work()
     return time.perf_counter() - begun
+
+
+def at_least(least: int) -> Callable[[str], int]:
+    """Make the argparse type of a whole number with a lower bound."""
+
+    def number(text: str) -> int:
+        if int(text) < least:
+            raise argparse.ArgumentTypeError(f"must be at least {least}")
+        return int(text)
+
+    return number
+
+
+def row(name: str, *cells: float | str, digits: int = 0) -> str:
+    """Format one line of a table."""
+    texts = (cell if isinstance(cell, str) else f"{cell:.{digits}f}" for cell in cells)
+    return f"{name:<40}" + "".join(f"{text:>12}" for text in texts)

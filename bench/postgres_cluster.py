@@ -78,7 +78,12 @@ class Cluster:
         self._port = free_port()
         self.url = f"postgresql://suyton@127.0.0.1:{self._port}"
         """Without a database's name."""
-        self._run_initdb()
+        if not self._data.exists():
+            self._run_initdb()
+
+    @property
+    def pid(self) -> int:
+        return self._server.pid
 
     def _run_initdb(self) -> None:
         access = ("-U", "suyton", "-A", "trust")

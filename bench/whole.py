@@ -1,25 +1,42 @@
 """What a whole nomination costs, each figure beside the bare engine's on the same machine."""
 
 import asyncio
+import re
+import time
 from collections import Counter
-from dataclasses import dataclass
-from statistics import fmean, median
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterator, Sequence
+from contextlib import asynccontextmanager
+from dataclasses import dataclass, replace
+from datetime import UTC, datetime
+from pathlib import Path
+from statistics import median
 
 import httpx
 import uvloop
-from temporalio.client import Client
 
-from bench.bare import BareRun, Workload, run_bare
+from bench.bare import BareLoad, Workload, bare_worker
 from bench.by_hand import run_by_hand
-from bench.load import PASSWORD, Measured, run_through_api
-from bench.measuring import MACHINE, seconds_of
+from bench.counts import TEMPORAL_COUNTS, Histories, read_histories
+from bench.launcher import BACKGROUND, COMMIT, FEED, REQUESTS
+from bench.load import PASSWORD, TimedPlayer, play_blocs, sign_in_all
+from bench.measuring import MACHINE, row, seconds_of
 from bench.world import World, running
 from suyton.demo.council_story import STANDING_OFFICER
+from suyton.demo.site import Site
+from suyton.process import HOME
 from workflows.connection import connect
 
-BLOCS = 8
-SHAPE = Workload(blocs=BLOCS + 2, units=3, members=15)
-"""Two more blocs than are measured at once: one to warm up, one for a lone person's waiting."""
+SHAPE = Workload(blocs=4, units=10, members=15)
+SERVICE = ("Temporal", "worker", "api")
+
+SQL_SOURCES = {
+    "API, requests": ("api", REQUESTS),
+    "API, event feed": ("api", FEED),
+    "API, background": ("api", BACKGROUND),
+    "worker": ("worker", BACKGROUND),
+}
+"""The event feed and the API's background tasks look once a second, so their counts grow on a slow
+machine."""
 
 PAGES = ("/sign-in", "/tasks", "/nominations", "/blocs", "/decisions", "/history", "/statistics")
 
@@ -41,46 +58,131 @@ ACTS = {
 
 
 @dataclass(frozen=True)
-class Whole:
-    """What whole nominations took."""
+class Run:
+    """What some nominations took from proposal to award."""
 
-    loaded: Measured
-    lone: Measured
-    """The same acts by people who have the service to themselves."""
-    bare: tuple[BareRun, BareRun]
-    """Before and after the service's run: how far they differ is the machine's noise."""
-    by_hand_seconds: float
-    """Of processor time for each nomination by a state machine without an engine."""
-    history_bytes: tuple[float, float]
-    """What a nomination's own workflow leaves with the engine, and a bare one."""
-    resident: tuple[dict[str, int], dict[str, int]]
-    """Bytes of memory of each process, at rest and once all is done."""
-    visits: tuple[list[float], list[float]]
-    """Seconds that each page took its first visitor, and its second."""
+    nominations: int
+    seconds: float
+    worked: Counter[str]
+    """Seconds of processor time, by process."""
+    sql: Counter[tuple[str, str, str]]
+    """By process, cause and statement."""
+    histories: Histories
+    writes: Counter[str]
+
+    def processor_ms(self, *processes: str) -> float:
+        """Sum the processor time of these processes for one nomination."""
+        return sum(self.worked[name] for name in processes) * 1000 / self.nominations
+
+    def count_sql(self, sources: Sequence[tuple[str, str]], *, commits: bool) -> float:
+        """Count the commits, or else the statements, for one nomination."""
+        counts = (
+            count
+            for (process, cause, statement), count in self.sql.items()
+            if (process, cause) in sources and (statement == COMMIT) == commits
+        )
+        return sum(counts) / self.nominations
+
+    def count_in_temporal(self, name: str) -> float:
+        """Give one of ``TEMPORAL_COUNTS`` for one nomination."""
+        counts = self.histories.counts + self.writes
+        total = counts["history bytes"] / 1e3 if name == "history kB" else counts[name]
+        return total / self.nominations
 
 
-async def _measure() -> Whole:
-    async with running(SHAPE) as world:
+async def measure(world: World, nominations: int, work: Callable[[], Awaitable[object]]) -> Run:
+    """Measure ``work``, with what the service still does after the last answer."""
+    await world.come_to_rest()
+    writes, since = world.temporal.count_writes(), datetime.now(UTC)
+    sql, worked, start = world.count_sql(), world.worked(), time.perf_counter()
+    await work()
+    seconds = time.perf_counter() - start
+    await world.come_to_rest()
+    worked, sql = world.worked() - worked, world.count_sql() - sql
+    await asyncio.sleep(1)  # Temporal publishes its metrics once a second
+    writes = world.temporal.count_writes() - writes
+    histories = await read_histories(await connect(world.temporal.address), since)
+    return Run(nominations, seconds, worked, sql, histories, writes)
 
-        async def play(first_bloc: int, blocs: int) -> Measured:
-            return await asyncio.to_thread(
-                run_through_api, world.base_url, SHAPE, first_bloc, blocs, world.worked
-            )
 
+@dataclass(frozen=True)
+class Service:
+    """A running service and its players. It has two blocs beyond ``shape``, to be played alone."""
+
+    world: World
+    player: TimedPlayer
+    shape: Workload
+
+    async def play_alone(self, spare_bloc: int) -> dict[str, list[float]]:
+        """Play spare bloc 0 or 1, and return the seconds of its acts."""
+        self.player.acts.clear()
+        bloc = self.shape.blocs + spare_bloc
+        await asyncio.to_thread(play_blocs, self.player, self.shape, range(bloc, bloc + 1))
+        return dict(self.player.acts)
+
+    async def play_all(self) -> Run:
+        """Measure all blocs of the shape at once."""
+        self.player.acts.clear()
+        arguments = self.player, self.shape, range(self.shape.blocs)
+        return await measure(
+            self.world, self.shape.nominations, lambda: asyncio.to_thread(play_blocs, *arguments)
+        )
+
+
+@asynccontextmanager
+async def signed_in(shape: Workload, checkout: Path = HOME) -> AsyncIterator[Service]:
+    """Run the service of a checkout with everyone signed in."""
+    province = replace(shape, blocs=shape.blocs + 2)
+    # Without the overlay's quota of two certificates a bloc, every nomination goes the whole way.
+    async with running(province, checkout, SUYTON_PROVINCE_OVERLAY="") as world:
+        with Site(world.base_url, PASSWORD) as site:
+            player = TimedPlayer(site)
+            await asyncio.to_thread(sign_in_all, player, province)
+            yield Service(world, player, shape)
+
+
+async def _report(shape: Workload, statements: int) -> None:
+    async with signed_in(shape) as service:
+        world = service.world
         await world.come_to_rest()
         at_rest = world.resident()
         visits = await asyncio.to_thread(_visit_twice, world)
-        await play(BLOCS, 1)
-        lone = await play(BLOCS + 1, 1)
-        client = await connect(world.temporal_address)
-        shape = Workload(BLOCS, SHAPE.units, SHAPE.members)
-        before = await run_bare(client, shape, world.worked)
-        loaded = await play(0, BLOCS)
-        bare = before, await run_bare(client, shape, world.worked)
-        histories = await _weigh(client, "NominationWorkflow"), await _weigh(client, "BareCase")
-        resident = at_rest, world.resident()
-    by_hand = await asyncio.to_thread(run_by_hand)
-    return Whole(loaded, lone, bare, by_hand, histories, resident, visits)
+        await service.play_alone(0)  # to warm up
+        alone = await service.play_alone(1)
+        loaded = await service.play_all()
+        afterwards = world.resident()
+        client = await connect(world.temporal.address)
+        async with bare_worker(client):
+            bare_alone = BareLoad(client, replace(shape, blocs=1))
+            await bare_alone.run()
+            bare = await measure(world, shape.nominations, BareLoad(client, shape).run)
+    bare = replace(bare, sql=Counter())  # that of the idle service beside it
+    acts = service.player.acts
+    lines = (
+        f"{describe(shape)}, {sum(map(len, acts.values()))} acts\n",
+        row("", "service", "bare engine"),
+        *count_rows(loaded, bare),
+        *_time_rows(loaded, bare),
+        row("  by hand, no engine", await asyncio.to_thread(run_by_hand) * 1000),
+        "",
+        row("MB of memory", "at rest", "afterwards"),
+        *(row(f"  {name}", at_rest[name] / 1e6, afterwards[name] / 1e6) for name in at_rest),
+        "",
+        row("ms a page", "first", "second"),
+        *(
+            row(f"  {page}", first * 1000, second * 1000)
+            for page, first, second in zip(PAGES, *visits, strict=True)
+        ),
+        "",
+        row("ms an act (median)", "alone", "loaded"),
+        row("  on the bare engine", median(bare_alone.acts) * 1000, digits=1),
+        *(
+            row(f"  {name}", median(alone[act]) * 1000, median(acts[act]) * 1000, digits=1)
+            for act, name in ACTS.items()
+        ),
+        *statement_rows(loaded, statements),
+    )
+    print("\n".join(lines))
 
 
 def _visit_twice(world: World) -> tuple[list[float], list[float]]:
@@ -94,67 +196,56 @@ def _visit_twice(world: World) -> tuple[list[float], list[float]]:
     return list(first), list(second)
 
 
-async def _weigh(client: Client, workflow: str) -> float:
-    runs = client.list_workflows(f'WorkflowType = "{workflow}"')
-    ids = [one.id async for one in runs if "nomination:" in one.id]
-    told = [await client.get_workflow_handle(one).describe() for one in ids]
-    return fmean(one.raw_info.history_size_bytes for one in told)
+def describe(shape: Workload) -> str:
+    """Name the machine and the load."""
+    return f"{MACHINE}; {shape.nominations} nominations of {shape.blocs} blocs at once"
 
 
-def _row(name: str, *cells: float | str, digits: int = 0) -> str:
-    said = (cell if isinstance(cell, str) else f"{cell:.{digits}f}" for cell in cells)
-    return f"{name:<40}" + "".join(f"{cell:>12}" for cell in said)
-
-
-def _table(whole: Whole) -> str:
-    loaded, count = whole.loaded, whole.loaded.nominations
-    bare_seconds = fmean(run.seconds for run in whole.bare)
-    bare_worked: Counter[str] = sum((run.worked for run in whole.bare), Counter())
-    each = {
-        name: (seconds * 1000 / count, bare_worked[name] * 1000 / count / len(whole.bare))
-        for name, seconds in loaded.worked.items()
-    }
-    bare_act = median(took for run in whole.bare for took in run.lone_acts) * 1000
-    return "\n".join(
-        (
-            f"{MACHINE}; {count} nominations of {BLOCS} blocs at once, {loaded.acts_done} acts",
-            "",
-            _row("", "service", "bare engine"),
-            _row("nominations a second", count / loaded.seconds, count / bare_seconds, digits=2),
-            _row("  ratio", bare_seconds / loaded.seconds, digits=2),
-            _row("  before and after", "", *(count / run.seconds for run in whole.bare), digits=2),
-            _row("kB of history for each", *(one / 1e3 for one in whole.history_bytes), digits=1),
-            _row(
-                "ms of wall time for each",
-                *(s * 1000 / count for s in (loaded.seconds, bare_seconds)),
-            ),
-            "ms of processor time for each",
-            *(_row(f"  {name}", *both) for name, both in each.items()),
-            _row("  by hand, no engine", whole.by_hand_seconds * 1000),
-            "(the bare engine's worker runs in the bench; “others” is all else on this machine)",
-            "",
-            _row("MB of memory", "at rest", "afterwards"),
-            *(
-                _row(f"  {name}", *(held[name] / 1e6 for held in whole.resident))
-                for name in whole.resident[0]
-            ),
-            "",
-            _row("ms a page", "first", "second"),
-            *(
-                _row(f"  {page}", first * 1000, second * 1000)
-                for page, first, second in zip(PAGES, *whole.visits, strict=True)
-            ),
-            "",
-            _row("ms an act (median)", "alone", "loaded"),
-            _row("  on the bare engine", bare_act, digits=1),
-            *(
-                _row(f"  {name}", whole.lone.median_ms(act), loaded.median_ms(act), digits=1)
-                for act, name in ACTS.items()
-            ),
-        )
+def count_rows(*runs: Run) -> Iterator[str]:
+    """Format the counts for one nomination and the longest workflow task, a column for each run."""
+    for title, commits in (("SQL statements for each", False), ("commits for each", True)):
+        sources = {title: list(SQL_SOURCES.values())}
+        sources |= {f"  {name}": [source] for name, source in SQL_SOURCES.items()}
+        for name, some in sources.items():
+            cells = (run.count_sql(some, commits=commits) if run.sql else "" for run in runs)
+            yield row(name, *cells, digits=1)
+    yield "in Temporal for each"
+    for name in TEMPORAL_COUNTS:
+        yield row(f"  {name}", *(run.count_in_temporal(name) for run in runs), digits=1)
+    histories = [run.histories for run in runs]
+    yield row(
+        "longest workflow task, s (timeout 10)", *(h.longest_task for h in histories), digits=2
     )
+    yield row("  longest wait for the worker, s", *(h.longest_wait for h in histories), digits=2)
+    yield row("  tasks that timed out", *(h.timeouts for h in histories))
+    yield ""
 
 
-def report() -> None:
-    """Measure, and print the table."""
-    print(_table(uvloop.run(_measure())))
+def _time_rows(service: Run, bare: Run) -> Iterator[str]:
+    runs = service, bare
+    totals = service.processor_ms(*SERVICE), bare.processor_ms("Temporal", "players")
+    yield row("nominations a second", *(run.nominations / run.seconds for run in runs), digits=2)
+    yield row("  ratio", bare.seconds / service.seconds, digits=2)
+    yield row("ms of processor time for each", *totals)
+    yield row("  ratio, bare engine to service", totals[1] / totals[0], digits=2)
+    yield row("  Temporal", *(run.processor_ms("Temporal") for run in runs))
+    yield row(
+        "  worker (bare: with its client)",
+        service.processor_ms("worker"),
+        bare.processor_ms("players"),
+    )
+    yield row("  api", service.processor_ms("api"))
+    yield row("  players, not in the sum", service.processor_ms("players"))
+
+
+def statement_rows(run: Run, most: int) -> Iterator[str]:
+    """Format the most frequent statements, with how often each runs for one nomination."""
+    for (process, cause, statement), count in run.sql.most_common(most):
+        text = " ".join(statement.split())
+        short = re.sub(r"^SELECT (.{30}).*? FROM ", r"SELECT \1… FROM ", text)[:150]
+        yield f"{count / run.nominations:6.1f}  {process if process != 'api' else cause:<11}{short}"
+
+
+def report(shape: Workload = SHAPE, statements: int = 0) -> None:
+    """Measure, and print the table with so many of the most frequent statements."""
+    uvloop.run(_report(shape, statements))

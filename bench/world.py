@@ -8,22 +8,28 @@ import contextlib
 import os
 import subprocess
 import sys
+import time
 from collections import Counter
 from collections.abc import AsyncIterator, Mapping, Sequence
 from dataclasses import dataclass
+from multiprocessing import Pipe
+from multiprocessing.connection import Connection
 from pathlib import Path
 
 import httpx
 from argon2 import PasswordHasher
 
+from bench import launcher
 from bench.bare import Workload
+from bench.counts import count_writes, fetch_metrics
 from bench.load import PROVINCE, province_toml
 from bench.measuring import temporary_home
+from bench.process_tree import processor_seconds
 from suyton.demo import province, signing
 from suyton.demo.province_file import read_province
 from suyton.documents.offices import OFFICES
 from suyton.persistence.database import Database
-from suyton.process import free_port
+from suyton.process import HOME, free_port
 from suyton.temporal_server import TemporalServer
 
 READY_WITHIN_SECONDS = 300
@@ -32,33 +38,83 @@ AT_REST_SECONDS = 0.03
 """Of processor time in a second: what a process that waits for work still takes."""
 
 
+PREPARE = """
+import sys
+from pathlib import Path
+from bench.bare import Workload
+from bench.world import prepare
+from bench.year.registers import QUICK_HASHER
+home, url, *shape = sys.argv[1:]
+prepare(Path(home), Workload(*map(int, shape)), url, QUICK_HASHER)
+"""
+"""Run in the checkout that is measured: each version needs its own schema."""
+
+
+class MeteredTemporal(TemporalServer):
+    """The development server with its metrics at a known address."""
+
+    def __init__(self, home: Path, *, is_durable: bool = True) -> None:
+        super().__init__(home / "temporal.db", home / "temporal.log")
+        self.metrics_port = free_port()
+        self._is_durable = is_durable
+
+    def _command(self, program: str) -> list[str]:
+        command = [*super()._command(program), "--metrics-port", str(self.metrics_port)]
+        if not self._is_durable:
+            command[command.index("synchronous=FULL")] = "synchronous=OFF"
+        return command
+
+    def count_writes(self) -> Counter[str]:
+        """Count its writes so far."""
+        names = "persistence_requests", "visibility_persistence_requests"
+        return count_writes(fetch_metrics(f"127.0.0.1:{self.metrics_port}", *names))
+
+
+@dataclass(frozen=True)
+class Process:
+    """The worker or the API, started by :mod:`bench.launcher`."""
+
+    pid: int
+    pipe: Connection
+
+    def count_sql(self) -> Counter[tuple[str, str]]:
+        """Ask for its statements so far, by cause and text."""
+        self.pipe.send("count")
+        counts: Counter[tuple[str, str]] = self.pipe.recv()
+        return counts
+
+
 @dataclass(frozen=True)
 class World:
     home: Path
     base_url: str
-    temporal_address: str
-    pids: Mapping[str, int]
-    """The processes that make the service."""
+    temporal: MeteredTemporal
+    processes: Mapping[str, Process]
+
+    @property
+    def pids(self) -> dict[str, int]:
+        return {"Temporal": self.temporal.pid} | {
+            name: process.pid for name, process in self.processes.items()
+        }
 
     def worked(self) -> Counter[str]:
-        """Seconds that a processor worked so far for each of them, for the bench, and for others."""
-        tick = os.sysconf("SC_CLK_TCK")
-        # After the name, which may hold blanks, user and system time are the 12th and 13th field.
-        stats = {
-            name: Path(f"/proc/{pid}/stat").read_text("utf-8").rpartition(")")[2].split()
-            for name, pid in {**self.pids, "bench": os.getpid()}.items()
-        }
-        ticks = {name: sum(map(int, one[11:13])) for name, one in stats.items()}
-        user, nice, system, _, _, hard, soft, stolen = map(
-            int, Path("/proc/stat").read_text("utf-8").split()[1:9]
+        """Read the processor seconds so far of each process, and of this one as ``players``."""
+        return Counter(processor_seconds(self.pids) | {"players": time.process_time()})
+
+    def count_sql(self) -> Counter[tuple[str, str, str]]:
+        """Count the statements so far, by process, cause and text."""
+        return Counter(
+            {
+                (name, *key): count
+                for name, process in self.processes.items()
+                for key, count in process.count_sql().items()
+            }
         )
-        ticks["others"] = user + nice + system + hard + soft + stolen - sum(ticks.values())
-        return Counter({name: count / tick for name, count in ticks.items()})
 
     async def come_to_rest(self) -> None:
-        """Wait until worker and API have done what they do at their start."""
+        """Wait until worker and API have been idle for a second."""
         before, now = Counter[str](), self.worked()
-        while any(now[name] - before[name] > AT_REST_SECONDS for name in ("worker", "api")):
+        while any(now[name] - before[name] > AT_REST_SECONDS for name in self.processes):
             await asyncio.sleep(1)
             before, now = now, self.worked()
 
@@ -72,23 +128,37 @@ class World:
 
 
 @contextlib.asynccontextmanager
-async def running(shape: Workload) -> AsyncIterator[World]:
-    """The service over a province of this shape; everything ends with the block."""
+async def running(shape: Workload, checkout: Path = HOME, **changed: str) -> AsyncIterator[World]:
+    """Run the service of a checkout over a new province of this shape, with ``changed`` settings."""
     with temporary_home() as home:
-        environ = settings(home)
-        await asyncio.to_thread(prepare, home, shape, environ["SUYTON_DATABASE_URL"])
-        async with running_temporal(home) as temporal:
-            environ["SUYTON_TEMPORAL_ADDRESS"] = temporal.address
-            async with serving(home, environ, ("worker", "api"), "/health/ready") as (url, pids):
-                yield World(home, url, temporal.address, {"engine": temporal.pid, **pids})
+        environ = settings(home) | changed
+        arguments = (home, environ["SUYTON_DATABASE_URL"], shape.blocs, shape.units, shape.members)
+        command = [sys.executable, "-c", PREPARE, *map(str, arguments)]
+        await asyncio.to_thread(subprocess.run, command, cwd=checkout, check=True)
+        async with running_service(home, environ, checkout) as world:
+            yield world
 
 
 @contextlib.asynccontextmanager
-async def running_temporal(home: Path) -> AsyncIterator[TemporalServer]:
+async def running_service(
+    home: Path, environ: Mapping[str, str], checkout: Path = HOME, *, is_durable: bool = True
+) -> AsyncIterator[World]:
+    """Run Temporal, worker and API over a prepared ``home`` until the block ends."""
+    async with running_temporal(home, is_durable=is_durable) as temporal:
+        environ = {**environ, "SUYTON_TEMPORAL_ADDRESS": temporal.address}
+        commands = "worker", "api"
+        async with serving(home, environ, commands, "/health/ready", checkout) as (url, processes):
+            yield World(home, url, temporal, processes)
+
+
+@contextlib.asynccontextmanager
+async def running_temporal(
+    home: Path, *, is_durable: bool = True
+) -> AsyncIterator[MeteredTemporal]:
     """A server that takes requests until the block ends, with its state in ``home``."""
-    temporal = TemporalServer(home / "temporal.db", home / "temporal.log")
-    await temporal.start()
+    temporal = MeteredTemporal(home, is_durable=is_durable)
     try:
+        await temporal.start()
         yield temporal
     finally:
         await temporal.stop()
@@ -96,25 +166,35 @@ async def running_temporal(home: Path) -> AsyncIterator[TemporalServer]:
 
 @contextlib.asynccontextmanager
 async def serving(
-    home: Path, environ: Mapping[str, str], commands: Sequence[str], sign: str
-) -> AsyncIterator[tuple[str, dict[str, int]]]:
-    """Run these commands, each a process; their address and ids, once the API answers at ``sign``."""
+    home: Path,
+    environ: Mapping[str, str],
+    commands: Sequence[str],
+    sign: str,
+    checkout: Path = HOME,
+) -> AsyncIterator[tuple[str, dict[str, Process]]]:
+    """Run each command as a process; yield the API's URL and them once it answers at ``sign``."""
+    started, processes = [], {}
     with (home / "processes.log").open("ab") as log:
-        started = {
-            name: subprocess.Popen(  # noqa: ASYNC220 (returns at once)
-                [sys.executable, "-m", "suyton", name],
-                env=os.environ | environ,
-                stdout=log,
-                stderr=log,
-            )
-            for name in commands
-        }
+        for name in commands:
+            ours, theirs = Pipe()
+            # Only the worker's metrics are read, and two processes cannot share their port.
+            own = {} if name == "worker" else {"SUYTON_METRICS_ADDRESS": ""}
+            with theirs:
+                process = subprocess.Popen(  # noqa: ASYNC220 (returns at once)
+                    [sys.executable, "-P", launcher.__file__, name],
+                    env={**os.environ, **environ, **own, "PYTHONPATH": str(checkout)},
+                    stdin=theirs.fileno(),
+                    stdout=log,
+                    stderr=log,
+                )
+            started.append(process)
+            processes[name] = Process(process.pid, ours)
         base_url = f"http://127.0.0.1:{environ['SUYTON_API_PORT']}"
         try:
-            await _wait_until_ready(base_url + sign, home / "processes.log")
-            yield base_url, {name: process.pid for name, process in started.items()}
+            await _wait_until_ready(base_url + sign, home / "processes.log", started)
+            yield base_url, processes
         finally:
-            await asyncio.to_thread(_stop, list(started.values()))
+            await asyncio.to_thread(_stop, started)
 
 
 def settings(home: Path) -> dict[str, str]:
@@ -157,16 +237,20 @@ def prepare(
         )
 
 
-async def _wait_until_ready(address: str, log: Path) -> None:
+async def _wait_until_ready(
+    address: str, log: Path, started: list["subprocess.Popen[bytes]"]
+) -> None:
     """Wait until the API serves; raises RuntimeError with the end of its log."""
     async with httpx.AsyncClient() as http:
         for _ in range(READY_WITHIN_SECONDS * 10):
+            if any(process.poll() is not None for process in started):
+                break
             with contextlib.suppress(httpx.TransportError):
                 if (await http.get(address)).is_success:
                     return
             await asyncio.sleep(0.1)
     said = await asyncio.to_thread(log.read_text, "utf-8")
-    message = f"the API did not start:\n{said[-2000:]}"
+    message = f"the service did not start:\n{said[-2000:]}"
     raise RuntimeError(message)
 
 

@@ -32,7 +32,7 @@ LONE_BALLOTS = 4
 async def report() -> None:
     """Four ballots of fifty voters one by one, then one where all fifty press at once."""
     async with running(Workload(1, 3, MEMBERS)) as world:
-        client = await connect(world.temporal_address)
+        client = await connect(world.temporal.address)
         with migrated(world.home) as database, _voters(world.base_url) as voters:
             async with working(client, database):
                 lone: list[float] = []

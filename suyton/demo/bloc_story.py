@@ -74,14 +74,24 @@ def score_by_totals(player: Player, script: RoundScript) -> None:
 def score_all(player: Player, script: RoundScript) -> None:
     """Each unit scores itself, then the next one in the list checks it."""
     for candidate in script.candidates:
-        unit, score = candidate.unit_id, str(candidate.self_score)
-        body, told = {"unit_id": unit, "score": score}, f"Tự chấm {score} điểm"
-        act_on_round(player, script, unit, "self-scores", f"self:{unit}", body, told)
+        self_score(player, script, candidate)
     for candidate in script.candidates:
-        unit, score = candidate.unit_id, str(candidate.checked_score)
-        checker, told = script.checker_of(candidate), f"Chấm chéo {unit}: {score} điểm"
-        body = {"unit_id": unit, "by_unit_id": checker, "score": score, "reason": CHECK_REASON}
-        act_on_round(player, script, checker, "cross-checks", f"check:{unit}", body, told)
+        cross_check(player, script, candidate)
+
+
+def self_score(player: Player, script: RoundScript, candidate: CandidateScript) -> None:
+    """Submit the unit's own score."""
+    unit, score = candidate.unit_id, str(candidate.self_score)
+    body, told = {"unit_id": unit, "score": score}, f"Tự chấm {score} điểm"
+    act_on_round(player, script, unit, "self-scores", f"self:{unit}", body, told)
+
+
+def cross_check(player: Player, script: RoundScript, candidate: CandidateScript) -> None:
+    """Check the unit's score, as the next unit in the list."""
+    unit, score = candidate.unit_id, str(candidate.checked_score)
+    checker, told = script.checker_of(candidate), f"Chấm chéo {unit}: {score} điểm"
+    body = {"unit_id": unit, "by_unit_id": checker, "score": score, "reason": CHECK_REASON}
+    act_on_round(player, script, checker, "cross-checks", f"check:{unit}", body, told)
 
 
 def adopt(player: Player, script: RoundScript) -> None:

@@ -71,7 +71,8 @@ def vote(player: Player, sitting: str, script: SittingScript) -> Json:
     agenda = {item["nomination_id"]: item["award_id"] for item in case["agenda"]}
 
     def answer(login: str, to: str, step: str, told: str) -> None:
-        _keep_open(player, path)
+        if case["stage"] == "voting" and _is_nearly_over(case):  # the deadline only moves later
+            _keep_open(player, path)
         choices = choices_of(script, login, agenda)
         player.act(login, to, f"{sitting}:{step}:{login}", {"choices": choices}, told)
 
@@ -110,10 +111,14 @@ def choices_of(script: SittingScript, login: str, agenda: dict[str, str]) -> dic
     }
 
 
+def _is_nearly_over(sitting: Json) -> bool:
+    return instant(sitting["closes_at"]) - datetime.now(UTC) <= NEARLY_OVER
+
+
 def _keep_open(player: Player, path: str) -> None:
     """On a slow machine the room may need more time than planned; extending takes a reason."""
     case = player.read(SECRETARY, path)
-    if case["stage"] != "voting" or instant(case["closes_at"]) - datetime.now(UTC) > NEARLY_OVER:
+    if case["stage"] != "voting" or not _is_nearly_over(case):
         return
     until = instant(case["closes_at"]) + VOTING_TIME
     player.act(

@@ -1,0 +1,83 @@
+"""Two versions under the same load at the same moment, compared by counts and processor time.
+
+The same code differs by a third from one run to the next, so runs one after the other cannot show
+a gain of a tenth. Both versions use this interpreter, its libraries and these players; the players'
+own time is the control, and should be the same for both.
+"""
+
+import asyncio
+import multiprocessing
+import subprocess
+import sys
+from collections.abc import Iterator
+from concurrent.futures import ProcessPoolExecutor, as_completed
+from contextlib import contextmanager
+from pathlib import Path
+from threading import Barrier
+
+import uvloop
+
+from bench.bare import Workload
+from bench.measuring import row, temporary_home
+from bench.whole import SERVICE, Run, count_rows, describe, signed_in, statement_rows
+from suyton.process import HOME
+
+
+@contextmanager
+def checked_out(version: str) -> Iterator[Path]:
+    """Yield the folder that ``version`` names, or else a temporary copy of that commit."""
+    if (Path(version) / "worker.py").is_file():
+        yield Path(version).resolve()
+        return
+    command = ["git", "archive", "--end-of-options", version]
+    archive = subprocess.run(command, cwd=HOME, capture_output=True, check=False)
+    if archive.returncode:
+        sys.exit(f"{version} is neither the folder of a checkout nor a commit of this repository.")
+    with temporary_home() as folder:
+        subprocess.run(["tar", "-x"], input=archive.stdout, cwd=folder, check=True)
+        yield folder
+
+
+async def _play(checkout: Path, shape: Workload, both: Barrier) -> Run:
+    async with signed_in(shape, checkout) as service:
+        await service.play_alone(0)  # to warm up
+        await asyncio.to_thread(both.wait)
+        return await service.play_all()
+
+
+def _measure(checkout: Path, shape: Workload, both: Barrier) -> Run:
+    return uvloop.run(_play(checkout, shape, both))
+
+
+def _measure_both(other: Path, shape: Workload) -> list[Run]:
+    """Give each version's players a process of their own, so that their time can be told apart."""
+    context = multiprocessing.get_context("spawn")
+    with context.Manager() as manager, ProcessPoolExecutor(2, context) as pool:
+        both = manager.Barrier(2)
+        runs = [pool.submit(_measure, checkout, shape, both) for checkout in (HOME, other)]
+        try:
+            next(as_completed(runs)).result()
+        finally:
+            both.abort()  # if one has failed to start, the other must not wait for it
+        return [run.result() for run in runs]
+
+
+def report(version: str, shape: Workload, statements: int = 0) -> None:
+    """Measure this checkout beside ``version``, and print the table."""
+    with checked_out(version) as other:
+        ours, theirs = _measure_both(other, shape)
+
+    def compare(name: str, *processes: str) -> str:
+        here, there = ours.processor_ms(*processes), theirs.processor_ms(*processes)
+        return row(name, here, there, f"{here / there:.2f}")
+
+    lines = (
+        f"{describe(shape)}; the other version is {version}\n",
+        row("", "this", "other", "ratio"),
+        *count_rows(ours, theirs),
+        compare("ms of processor time for each", *SERVICE),
+        *(compare(f"  {name}", name) for name in SERVICE),
+        compare("control: the players' own", "players"),
+        *statement_rows(ours, statements),
+    )
+    print("\n".join(lines))

@@ -1,0 +1,128 @@
+"""Fill an installation with open nominations, each a running workflow that awaits its appraisal.
+
+Each proposal is judged by the domain and recorded, and its workflow is started from the database,
+as ``suyton repair`` does. That spares the HTTP request and the update.
+"""
+
+import asyncio
+from dataclasses import replace
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+
+from pydantic import TypeAdapter
+from temporalio.client import Client
+
+from api.acts.openings import draft_nomination, judging
+from api.engine.forgotten import LOOKS_BACK
+from api.engine.starts import Starts
+from bench.december.installation import SHAPE, Installation
+from bench.load import PASSWORD, units_of
+from bench.signing import KINDS
+from bench.world import running_service
+from bench.year.blanks import MERIT
+from suyton.commands.production import rulebooks_of
+from suyton.demo.site import Site
+from suyton.domain.documents import DocumentReference
+from suyton.domain.nomination.nomination import Candidature, route_of
+from suyton.domain.nomination.requests import Propose
+from suyton.domain.rules.terms import CommendationKind
+from suyton.payloads.keys import keys_of
+from suyton.persistence.database import Database
+from suyton.settings import Settings
+from workflows.connection import connect_by
+from workflows.messages import NominationCase
+
+Dossier = tuple[DocumentReference, ...]
+
+AT_ONCE = 20
+SUMMARY = "Kịp thời sơ tán và cứu trợ nhân dân trong đợt lũ."
+UNITS = [unit for bloc in range(SHAPE.blocs) for unit in units_of(SHAPE, bloc)]
+AGE = LOOKS_BACK + timedelta(hours=1)
+"""Of a younger act without an update, the API would suspect that Temporal has forgotten it."""
+
+
+def filled_cases(home: Path) -> list[str]:
+    """List the workflow ids of the cases that the folder holds."""
+    file = home / "cases.txt"
+    return file.read_text("utf-8").split() if file.exists() else []
+
+
+class Proposals:
+    """Records numbered proposals for a sudden achievement; the same number twice is one."""
+
+    def __init__(self, settings: Settings, database: Database, dossier: Dossier) -> None:
+        self._database = database
+        self._dossier = dossier
+        self._at = datetime.now(UTC) - AGE
+        accounts = database.accounts
+        self._actors = {one.login: accounts.actor(one.id) for one in accounts.accounts()}
+        self._province = database.records.province_of(UNITS[0])
+        rulebooks = rulebooks_of(settings, database)
+        rulebook = judging(rulebooks, self._candidature(0), self._province, self._at.date())
+        self._rulebook = rulebook.only([MERIT])
+
+    def _candidature(self, number: int) -> Candidature:
+        return Candidature(
+            UNITS[number % len(UNITS)],
+            MERIT,
+            self._at.year,
+            kind=CommendationKind.SUDDEN,
+            ground_id="collective_sudden",
+            achievement_id=f"flood-{number}",
+            achievement_name=f"Flood {number}",
+            achieved_from=self._at.date(),
+        )
+
+    def record(self, number: int) -> NominationCase:
+        """Record one, and return the input of its workflow."""
+        wanted = self._candidature(number)
+        draft = draft_nomination(wanted, self._province, self._rulebook, self._at)
+        draft = replace(draft, route=route_of(wanted, self._rulebook.award(MERIT)))
+        request = Propose(self._actors[wanted.unit_id], SUMMARY, self._dossier)
+        step = request.step(draft, request.to_act(f"december-{number}", self._at), self._rulebook)
+        self._database.register.record_nomination(step)
+        return NominationCase(self._database.records.nomination(draft.id), self._rulebook)
+
+
+async def _start_all(client: Client, starts: Starts, cases: list[NominationCase]) -> None:
+    """Start their workflows, and wait until the worker has run the last one."""
+    options = [await starts.options(case.nomination.chain, case) for case in cases]
+    *_, last = await asyncio.gather(
+        *(
+            client.start_workflow("NominationWorkflow", case, **its_options)
+            for case, its_options in zip(cases, options, strict=True)
+        )
+    )
+    await last.query("known")
+
+
+async def fill(installation: Installation, count: int) -> None:
+    """Add cases until there are ``count``. It can be interrupted at any time and run again."""
+    home, environ = installation.home, installation.environ
+    async with running_service(home, environ, is_durable=False) as world:
+        settings = Settings.read(environ | {"SUYTON_TEMPORAL_ADDRESS": world.temporal.address})
+        with Database.connect(settings.database_url) as database:
+            proposals = Proposals(settings, database, _upload_dossier(world.base_url))
+            client = await connect_by(settings, keys_of(settings), rules=database.rulebooks)
+            starts = Starts(client)
+            for first in range(len(filled_cases(home)), count, AT_ONCE):
+                numbers = range(first, min(first + AT_ONCE, count))
+                cases = [proposals.record(number) for number in numbers]
+                await _start_all(client, starts, cases)
+                _note_filled(home, cases)
+                if numbers.stop % 1000 == 0:
+                    print(f"{numbers.stop} of {count} cases", flush=True)
+            await world.come_to_rest()
+    with Database.connect(settings.database_url) as database, database.engine.begin() as connection:
+        connection.exec_driver_sql("ANALYZE")
+
+
+def _upload_dossier(base_url: str) -> Dossier:
+    with Site(base_url, PASSWORD) as site:
+        uploads = [site.person(UNITS[0]).upload(f"{kind}.txt", kind, kind) for kind in KINDS]
+    return TypeAdapter(Dossier).validate_python(uploads)
+
+
+def _note_filled(home: Path, cases: list[NominationCase]) -> None:
+    with (home / "cases.txt").open("a", encoding="utf-8") as file:
+        file.write("".join(f"{case.nomination.chain}\n" for case in cases))

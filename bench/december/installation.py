@@ -1,0 +1,56 @@
+"""A province of 510 units in one folder: PostgreSQL, Temporal, documents and payload keys."""
+
+import shutil
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+
+from bench.bare import Workload
+from bench.postgres_cluster import Cluster
+from bench.world import prepare, settings
+from bench.year.registers import QUICK_HASHER
+from suyton.payloads.keys import new_file
+from suyton.persistence.database import Database
+from suyton.process import free_port
+
+SHAPE = Workload(blocs=17, units=30, members=15)
+KEYS_FILE = "payload.keys"
+
+
+@dataclass(frozen=True)
+class Installation:
+    """A running database, and the settings of a service over it."""
+
+    home: Path
+    cluster: Cluster
+    environ: dict[str, str]
+
+
+@contextmanager
+def installed(home: Path, postgres_settings: tuple[str, ...]) -> Iterator[Installation]:
+    """Run the folder's PostgreSQL with today's schema; set the province up if it is not there."""
+    keys = home / KEYS_FILE
+    if not keys.exists():  # it is written last, so all else is from an interrupted attempt
+        for folder in ("postgres", "templates", "signing-keys", "trust"):
+            shutil.rmtree(home / folder, ignore_errors=True)
+        (home / "postgres").mkdir()
+    cluster = Cluster(home / "postgres", postgres_settings)
+    cluster.start()
+    try:
+        url = f"{cluster.url}/postgres"
+        if keys.exists():
+            with Database.connect(url) as database:
+                database.migrate()
+        else:
+            prepare(home, SHAPE, url, QUICK_HASHER)
+            new_file(keys)
+        changed = {
+            "SUYTON_DATABASE_URL": url,
+            "SUYTON_PAYLOAD_KEYS_FILE": str(keys),
+            "SUYTON_PROVINCE_OVERLAY": "",
+            "SUYTON_METRICS_ADDRESS": f"127.0.0.1:{free_port()}",
+        }
+        yield Installation(home, cluster, settings(home) | changed)
+    finally:
+        cluster.stop()

@@ -1,0 +1,199 @@
+"""Measure acts on cold and warm cases, in a copy of the filled folder so that it can be repeated.
+
+The measured cases are made anew through the API, so their histories are those of today's code. The
+service is then restarted, and the worker's cache is filled with other cases.
+"""
+
+import argparse
+import asyncio
+import signal
+import subprocess
+import sys
+from collections import Counter
+from collections.abc import Callable, Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass, field
+from functools import partial
+from pathlib import Path
+from statistics import median
+
+import uvloop
+from prometheus_client.parser import text_string_to_metric_families
+from temporalio.client import Client
+
+from bench.counts import fetch_metrics
+from bench.december.fill import AT_ONCE, fill, filled_cases
+from bench.december.installation import KEYS_FILE, SHAPE, Installation, installed
+from bench.load import PASSWORD, TimedPlayer, script_of
+from bench.measuring import MACHINE, at_least, row, seconds_of, temporary_home
+from bench.postgres_cluster import DURABLE, QUICK, lack_of_cluster
+from bench.process_tree import processor_seconds
+from bench.world import World, running_service
+from suyton.demo import bloc_story, council_story
+from suyton.demo.player import Player
+from suyton.demo.site import Site
+from suyton.demo.story_file import RoundScript
+from suyton.payloads.keys import PayloadKeys
+from suyton.process import CannotStart, Instance
+from workflows.connection import connect
+
+CASES = 15_000
+REPORTED = script_of(SHAPE, 0)
+"""Its nominations have been through the bloc's ballot and await their appraisal."""
+SCORED = [script_of(SHAPE, bloc) for bloc in range(1, 6)]
+"""Rounds that lack only the last two cross-checks."""
+AFTER_ACT_SECONDS = 0.3
+"""What the service does for an act after its answer counts as the act's processor time."""
+
+
+@dataclass
+class Acts:
+    """Acts of one kind, one at a time."""
+
+    seconds: list[float] = field(default_factory=list)
+    worked: Counter[str] = field(default_factory=Counter)
+    events: list[int] = field(default_factory=list)
+    """The length of the history after each."""
+
+
+def _score_nearly_all(player: Player, script: RoundScript) -> None:
+    bloc_story.open_round(player, script)
+    for candidate in script.candidates:
+        bloc_story.self_score(player, script, candidate)
+    for candidate in script.candidates[:-2]:
+        bloc_story.cross_check(player, script, candidate)
+
+
+def _make_cases(player: Player) -> None:
+    with ThreadPoolExecutor(2) as threads:
+        year = threads.submit(bloc_story.play_year, player, REPORTED, bloc_story.score_by_totals)
+        list(threads.map(partial(_score_nearly_all, player), SCORED))
+        year.result()
+
+
+def _read_cache(installation: Installation) -> Counter[str]:
+    """Read the size and the evictions of the worker's cache from its metrics."""
+    prefix = "temporal_sticky_cache_"
+    text = fetch_metrics(installation.environ["SUYTON_METRICS_ADDRESS"], prefix)
+    return Counter(
+        {
+            sample.name.removeprefix(prefix): int(sample.value)
+            for family in text_string_to_metric_families(text)
+            for sample in family.samples
+        }
+    )
+
+
+async def _fill_cache(installation: Installation, client: Client) -> int:
+    """Query cases until the worker evicts one, or all are queried; return how many it holds."""
+    cases = filled_cases(installation.home)
+    for first in range(0, len(cases), AT_ONCE):
+        handles = map(client.get_workflow_handle, cases[first : first + AT_ONCE])
+        await asyncio.gather(*(handle.query("known") for handle in handles))
+        if first % (10 * AT_ONCE) == 0 and _read_cache(installation)["total_forced_eviction"]:
+            break
+    return _read_cache(installation)["size"]
+
+
+async def _time_acts(
+    installation: Installation, world: World, client: Client, player: Player
+) -> dict[str, Acts]:
+    """Act on cold and warm cases in turn, so that both meet the same machine."""
+    pids = world.pids | {"PostgreSQL": installation.cluster.pid}
+    kinds = {
+        f"{noun}, {state}": Acts() for noun in ("nomination", "round") for state in ("cold", "warm")
+    }
+
+    async def time_act(acts: Acts, case: str, act: Callable[[], object]) -> None:
+        before = processor_seconds(pids)
+        acts.seconds.append(await asyncio.to_thread(seconds_of, act))
+        await asyncio.sleep(AFTER_ACT_SECONDS)
+        acts.worked.update({name: s - before[name] for name, s in processor_seconds(pids).items()})
+        acts.events.append((await client.get_workflow_handle(case).describe()).history_length)
+
+    # The first act of each kind in a process compiles its statements, and is not counted.
+    for place, nomination in enumerate(bloc_story.nomination_ids(REPORTED)):
+        case, state = f"nomination:{nomination}", ("cold", "warm")[place % 2]
+        if state == "warm":
+            await client.get_workflow_handle(case).query("known")
+        acts = kinds[f"nomination, {state}"] if place >= 2 else Acts()
+        await time_act(acts, case, partial(council_story.appraise, player, nomination))
+    for place, script in enumerate(SCORED):
+        for state, candidate in zip(("cold", "warm"), script.candidates[-2:], strict=True):
+            acts = kinds[f"round, {state}"] if place else Acts()
+            check = partial(bloc_story.cross_check, player, script, candidate)
+            await time_act(acts, f"round:{script.id}", check)
+    return kinds
+
+
+def _act_rows(kinds: dict[str, Acts]) -> Iterator[str]:
+    every = kinds.values()
+    yield row("", *(name.partition(", ")[0] for name in kinds))
+    yield row("", *(name.partition(", ")[2] for name in kinds))
+    yield row("acts", *(len(acts.seconds) for acts in every))
+    yield row("history events after the act", *(median(acts.events) for acts in every))
+    yield row("ms an act, median", *(median(acts.seconds) * 1000 for acts in every))
+    yield row("  slowest", *(max(acts.seconds) * 1000 for acts in every))
+    yield row("ms of processor time", *(a.worked.total() * 1000 / len(a.seconds) for a in every))
+    for name in next(iter(every)).worked:
+        yield row(f"  {name}", *(a.worked[name] * 1000 / len(a.seconds) for a in every))
+
+
+async def _measure(installation: Installation) -> None:
+    home, environ = installation.home, installation.environ
+    async with running_service(home, environ) as world:
+        # Not left by ``with``, which would sign everyone out: the tokens outlive the restart.
+        site = Site(world.base_url, PASSWORD)
+        player = TimedPlayer(site)
+        await asyncio.to_thread(_make_cases, player)
+        await world.come_to_rest()
+    async with running_service(home, environ) as world:
+        client = await connect(world.temporal.address, keys=PayloadKeys.read(home / KEYS_FILE))
+        await world.come_to_rest()
+        at_start = world.resident()
+        cached = await _fill_cache(installation, client)
+        await world.come_to_rest()
+        kinds = await _time_acts(installation, world, client, player)
+        at_end = world.resident()
+        running = await client.count_workflows('ExecutionStatus = "Running"')
+        site.close()
+    lines = (
+        f"{MACHINE}; {running.count} running workflows, {cached} in the worker's cache\n",
+        *_act_rows(kinds),
+        "",
+        row("MB of memory", "at start", "cache filled"),
+        *(row(f"  {name}", at_start[name] / 1e6, at_end[name] / 1e6) for name in at_start),
+    )
+    print("\n".join(lines))
+
+
+def _fill_and_measure(home: Path, cases: int, *, fills_only: bool) -> None:
+    if len(filled_cases(home)) < cases:
+        with installed(home, QUICK) as installation:
+            uvloop.run(fill(installation, cases))
+    if fills_only:
+        return
+    with temporary_home() as copy:
+        subprocess.run(["cp", "-a", f"{home}/.", copy], check=True)  # keeps PostgreSQL's owner
+        with installed(copy, DURABLE) as installation:
+            uvloop.run(_measure(installation))
+
+
+def report(arguments: Sequence[str]) -> None:
+    """Fill the folder that the arguments name as far as needed, measure, and print the table."""
+    parser = argparse.ArgumentParser("python -m bench december", description=__doc__)
+    add = parser.add_argument
+    add("--dir", type=Path, default=Path("var/december"), help="keeps the cases (%(default)s)")
+    add("--cases", type=at_least(1), default=CASES, help="how many at least (%(default)s)")
+    add("--fill-only", action="store_true", help="measure nothing")
+    asked = parser.parse_args(arguments)
+    if lack := lack_of_cluster():
+        sys.exit(f"This needs PostgreSQL: {lack}.")
+    signal.signal(signal.SIGTERM, signal.default_int_handler)  # stop the servers on the way out
+    try:
+        with Instance.claim(asked.dir.resolve()) as folder:
+            _fill_and_measure(folder.home, asked.cases, fills_only=asked.fill_only)
+    except CannotStart as fault:
+        sys.exit(str(fault))
+    except KeyboardInterrupt:
+        sys.exit("Interrupted. The same command goes on with the cases that are there.")
