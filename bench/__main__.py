@@ -14,6 +14,8 @@ how many nominations that has, 300,000 where none is given.
 entries the book has, three million where none is given.
 ``python -m bench exports`` measures a page beside ten people who take long lists along; a number after
 it says how many nominations these have, 6,000 where none is given.
+``python -m bench lists`` measures convening, drafting and issuing a long list; a number after it says
+how many names that has, 400 where none is given.
 """
 
 import argparse
@@ -21,7 +23,7 @@ import sys
 from collections.abc import Callable
 from dataclasses import replace
 
-from bench import against, eligibility, exports, pages, papers, past, signing, whole
+from bench import against, eligibility, exports, long_lists, pages, papers, past, signing, whole
 from bench.ballots import run
 from bench.december import run as december
 from bench.measuring import at_least
@@ -37,6 +39,7 @@ OF_ANY_SIZE: dict[str, Callable[..., None]] = {
     "past": past.report,
     "pages": pages.report,
     "exports": exports.report,
+    "lists": long_lists.report,
 }
 
 

@@ -87,6 +87,9 @@ PLACED_PAUSE = timedelta(milliseconds=100)
 PLACED_SOON = 50
 """While more recipients than these have not learnt of the draft, nobody is kept waiting for it."""
 
+SIGNALS_AT_ONCE = 20
+"""A long list signals this many nominations at a time, so that other cases get their turn."""
+
 COUNT_AGAIN_AFTER = timedelta(minutes=15)
 """Papers that do not open stay so until somebody brings back the folder of keys."""
 

@@ -6,7 +6,7 @@ continue as new before a history grows too long.
 
 import asyncio
 from abc import ABC, abstractmethod
-from collections.abc import Awaitable, Callable, Iterable, Mapping
+from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import Any, Generic, NoReturn, Protocol, TypeVar
 
@@ -26,8 +26,9 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.task import Task
 from workflows import options, signals
 from workflows.addresses import key_of
-from workflows.messages import CaseStatus, Unheard, UnknownAct, WorkerProgress
+from workflows.messages import CaseStatus, NominationWithdrawn, Unheard, UnknownAct, WorkerProgress
 from workflows.notices import Notices
+from workflows.outbox import ANSWERS_FIRST, Outbox
 from workflows.search_attributes import show_stage
 from workflows.writing import Deadline, DueAt, Tell, wait_until
 
@@ -80,6 +81,8 @@ class RunningCase(Generic[T]):
         judged by the state before, or ``catch_up_with_register`` replace it in between."""
         self._signal_lock = asyncio.Lock()
         """Keeps signals to nominations in the order of the acts that they tell of."""
+        is_list = not state.chain.startswith("nomination:")
+        self.outbox = Outbox(answers_first=is_list and workflow.patched(ANSWERS_FIRST))
 
     def check(self, take: Callable[[Act], object], act: Act) -> None:
         """Refuse in a validator, before it enters history, an act that would be refused now.
@@ -166,19 +169,44 @@ class RunningCase(Generic[T]):
         async with self._act_lock:
             return await body()
 
-    async def tell_nominations(self, acts: Iterable[Done]) -> tuple[str, ...]:
-        """Tell nominations what is done to them, after everything before; names those that have ended.
+    async def tell_nominations(
+        self,
+        acts: Iterable[Done],
+        if_ended: Callable[[NominationWithdrawn], Awaitable[None]] | None = None,
+    ) -> None:
+        """Tell nominations what is done to them, after everything before, and call ``if_ended`` for
+        each that has ended. Of a long list this returns first (:class:`Outbox`).
 
         Acts on one case may overlap while they wait. Were their signals to overlap too, an award
         could reach a nomination before it knows that it is in the draft, and be ignored.
         """
-        async with self._signal_lock:
-            return await signals.tell_nominations(acts)
+
+        async def send(batch: Sequence[Done]) -> None:
+            async with self._signal_lock:
+                unheard = await signals.tell_nominations(batch)
+            if if_ended is not None:
+                for gone in await signals.find_ended(unheard):
+                    await if_ended(gone)
+
+        await self.outbox.send(acts, send)
 
     async def tell_or_reopen(self, acts: Iterable[Done], rulebook: Rulebook) -> None:
         """Signal nominations in the same order, and reopen those whose workflow has ended."""
-        async with self._signal_lock:
-            await signals.tell_or_reopen(acts, rulebook)
+
+        async def send(batch: Sequence[Done]) -> None:
+            async with self._signal_lock:
+                await signals.tell_or_reopen(batch, rulebook)
+
+        await self.outbox.send(acts, send)
+
+    async def wait_for_placing(self, act: Act) -> None:
+        """Let a new act wait until the signals of earlier acts are sent."""
+        if act.key not in self._receipts:
+            await self.outbox.wait_until_sent()
+
+    def is_idle(self) -> bool:
+        """Whether no handler runs and no signal is left to send, so that the run may end."""
+        return workflow.all_handlers_finished() and not self.outbox.is_sending
 
     async def do_unless_refused(
         self, take: Take[T], act: Act, *, first: Callable[[], Awaitable[None]] | None = None
@@ -409,7 +437,7 @@ class CaseWorkflow(ABC, Generic[T]):
         await wait_until(
             lambda: self._state.revision > before, self._first_act_by, "the reopening act"
         )
-        await workflow.wait_condition(workflow.all_handlers_finished)
+        await workflow.wait_condition(self._case.is_idle)
         return self._state.revision > before  # the act may have arrived as the time ran out
 
     @property
@@ -450,9 +478,7 @@ class CaseWorkflow(ABC, Generic[T]):
 
     async def _continue_as_new(self) -> NoReturn:
         """Continue in a new run once nobody waits for an answer and nothing is being written."""
-        await workflow.wait_condition(
-            lambda: workflow.all_handlers_finished() and not self._case.is_writing
-        )
+        await workflow.wait_condition(lambda: self._case.is_idle() and not self._case.is_writing)
         workflow.continue_as_new(self._next_run_input())
 
     @abstractmethod
@@ -476,6 +502,7 @@ def handles_updates(*requests: type[Request[Any]]) -> Callable[[W], W]:
 
 def _update(kind: type[Request[Any]]) -> object:
     async def handle(self: Any, request: Any) -> Receipt:
+        await self._case.wait_for_placing(act_of(request))
         receipt: Receipt = await self.do(request)
         await self._notices.told(request)
         return receipt

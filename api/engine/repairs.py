@@ -129,10 +129,17 @@ class Repairs:
         looked = await asyncio.gather(*map(looked_at, chains))
         found = {one.chain: one for one in looked if one is not None}
         for chain in await run_in_threadpool(self._registered.unheard_lists):
-            if chain not in found:
+            # A list that is over runs on until it has signalled all its nominations.
+            if chain not in found and not await self._is_running(chain):
                 standing = await run_in_threadpool(self._registered.standing, chain)
                 found[chain] = CaseGap(chain, Gap.UNHEARD, standing.revision, standing.revision)
         return tuple(found.values())
+
+    async def _is_running(self, chain: str) -> bool:
+        with suppress(NotRunning), missing_workflow():
+            run = await self._client.get_workflow_handle(chain).describe(rpc_timeout=RPC_LIMIT)
+            return run.status is WorkflowExecutionStatus.RUNNING
+        return False
 
     async def look(self, chain: str) -> CaseGap | None:
         """How they differ on one case; None where they agree."""

@@ -1,9 +1,10 @@
 """How an act reaches its workflow: once, whatever is sent twice, closed or away."""
 
-from collections.abc import AsyncIterator, Awaitable
+from collections.abc import AsyncIterator, Awaitable, Collection
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
+from functools import partial
 from typing import Any, NoReturn
 from uuid import uuid4
 
@@ -12,6 +13,7 @@ from temporalio.client import Client, WithStartWorkflowOperation, WorkflowUpdate
 
 from activities.failures import refusal_in
 from api.engine.absences import NotRunning, absences
+from api.engine.placing import wait_until_placed
 from api.engine.repairs import Obstacle, Repairs
 from api.engine.starts import Starts, WorkflowStart
 from suyton.domain.audit import Receipt
@@ -23,6 +25,7 @@ from suyton.domain.errors import (
     Unavailable,
     Unsettled,
 )
+from suyton.domain.placing import may_follow_placing
 from suyton.domain.request import Request, name_of
 from suyton.monitoring.metrics import ACTS_WAITING
 from suyton.persistence.register_queries import RegisterQueries
@@ -85,6 +88,18 @@ class ActSender:
         """The case as recorded; raises Unknown."""
         return self._records.case(sending.chain)
 
+    async def wait_for_placing(
+        self, sending: SentAct, nomination_ids: Collection[str] = ()
+    ) -> bool:
+        """Wait until long lists have placed what a new act depends on: its own list or nomination,
+        and the nominations that it names. Return True if it waited for that."""
+        if sending.request.procedure.noun == "nomination":
+            nomination_ids = (sending.case_id,)
+        count = partial(self._records.count_unplaced, sending.chain, nomination_ids)
+        if not await run_in_threadpool(count) or await self.receipt(sending):
+            return False
+        return await wait_until_placed(count)
+
     async def act(self, sending: SentAct) -> Receipt:
         """Do an act on a case that exists.
 
@@ -93,6 +108,8 @@ class ActSender:
         asking the workflow makes that good. Until it has answered, nothing has followed from the
         act for all that is known here, and EnteredUntold is raised.
         """
+        if may_follow_placing(sending.request):
+            await self.wait_for_placing(sending)
         try:
             return await self._followed(sending) or await self._update(sending, may_repeat=True)
         except EngineAway as away:
@@ -109,6 +126,10 @@ class ActSender:
             answer = handle.execute_update(sending.update, sending.request, **_options(sending))
             return await self._answered(sending, answer)
         except (NotRunning, DomainError) as fault:
+            # Acts on nominations are many, so only a refused one looks for a list to wait for.
+            may_wait = may_repeat and sending.request.procedure.noun == "nomination"
+            if may_wait and await self.wait_for_placing(sending):
+                return await self._update(sending.anew(), may_repeat=False)
             obstacle = await self._repairs.look_into(sending.chain, fault)
             if obstacle is Obstacle.GONE and may_repeat:
                 return await self._update(sending.anew(), may_repeat=False)

@@ -76,7 +76,7 @@ from suyton.domain.decision.decision import (
     scopes,
 )
 from suyton.domain.decision.issue import PaperStage, papers_of
-from suyton.domain.errors import DomainError, NamesAwaited, NotAScan
+from suyton.domain.errors import DomainError, NotAScan
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.openings import Cancellation, Correction, Granting
 from suyton.domain.rules.rulebook import AwardRule
@@ -91,7 +91,6 @@ from suyton.persistence.lists import CaseLine, CaseOrder, NominationFilter, urge
 from suyton.persistence.register_queries import DecisionFilter
 from suyton.persistence.transactions import read_pages
 from suyton.spreadsheets.sheet_writing import Value
-from workflows.options import PLACED_SOON
 
 router = page_router("/decisions")
 NAME_FIELD = "name:"
@@ -507,21 +506,11 @@ def _decision(desk: Desk, decision_id: str, part: str = "text") -> Response:
             one for one in records.awaited(decision.chain) if one.act != DecisionAct.ISSUE_ON_PAPER
         ],
         asked_above=asked_above(desk, decision),
-        placing=_placing(desk, decision),
+        shows_placing=desk.sight.has_all_of(decision.province_id),
         to_answer=way_to_answer(desk, decision),
         entries=entries,
         **(looked_at(desk, decision) if part == "text" else {}),
     )
-
-
-def _placing(desk: Desk, decision: Decision) -> str:
-    """How many names of a long draft are in it, while it cannot be signed for that."""
-    if desk.on or decision.stage is not DecisionStage.IN_SIGNING:
-        return ""
-    placing = desk.parts.database.register.find_placing(decision.id)
-    if not decision.kind.takes_from_lists or placing.awaited <= PLACED_SOON:
-        return ""
-    return desk.refused(NamesAwaited(placed=placing.placed, total=len(decision.standing)))
 
 
 def _list_copies(desk: Desk, decision: Decision) -> Options:

@@ -7,9 +7,9 @@ from sqlalchemy import Select, exists, select
 
 from suyton.domain.ballot.ballot import BallotStage
 from suyton.domain.nomination.bodies import LISTED
-from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.round.bloc_round import BlocRound, RoundStage
 from suyton.domain.sitting.state import Sitting, SittingStage
+from suyton.persistence.placing import BEFORE_BLOC
 from suyton.persistence.tables.ballots import BallotRow, RollRow
 from suyton.persistence.tables.cases import (
     CaseRow,
@@ -30,7 +30,6 @@ _ROWS: Mapping[str, type[CaseRow]] = {
 """In the order in which cases begin anew: nominations are there before their lists tell them."""
 
 _LISTS = ("sitting", "decision")
-_BEFORE_BLOC = (NominationStage.IN_BLOC, NominationStage.IN_BALLOT, NominationStage.ACCLAIMED)
 
 
 @dataclass(frozen=True)
@@ -124,7 +123,7 @@ class ProgressQueries(Queries):
         rounds = (
             select(RoundRow.id)
             .join(NominationRow, NominationRow.round_id == RoundRow.id)
-            .where(RoundRow.is_closed, NominationRow.stage.in_(_BEFORE_BLOC))
+            .where(RoundRow.is_closed, NominationRow.stage.in_(BEFORE_BLOC))
             .distinct()
         )
         held = select(ReservationRow.holder).distinct()

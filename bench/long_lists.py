@@ -1,0 +1,180 @@
+"""Convene, draft and issue a long list on a running service, and time each act."""
+
+import asyncio
+import time
+from collections.abc import Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass, replace
+from datetime import UTC, datetime, timedelta
+
+import uvloop
+from sqlalchemy import Engine, create_engine, func, select
+
+from api.engine.repairs import CaseGap, Gap, Repairs
+from bench import world
+from bench.bare import Workload
+from bench.load import PASSWORD, units_of
+from bench.measuring import MACHINE, temporary_home
+from bench.year.blanks import MERIT, blank_nomination, pack_of
+from suyton.client import Json
+from suyton.demo import council_story
+from suyton.demo.council_story import COUNCIL, RECORDS_CLERK, SECRETARY, STANDING_OFFICER
+from suyton.demo.player import Player, case_of, from_now
+from suyton.demo.site import Site
+from suyton.demo.story_file import SittingScript
+from suyton.domain.nomination import nomination
+from suyton.domain.nomination.nomination import NominationAct, NominationStage
+from suyton.domain.procedure import Act
+from suyton.domain.rules.terms import SubjectKind
+from suyton.persistence.database import Database
+from suyton.persistence.tables.book import EntryRow
+from suyton.ports import Rulebooks
+from suyton.rules import RulePacks
+from suyton.rules.keeping import KeptRulebooks
+from workflows.connection import connect
+
+SHAPE = Workload(blocs=1, units=10, members=15)
+YEAR = 2023
+
+
+@dataclass(frozen=True)
+class Timing:
+    """Seconds that one act took."""
+
+    act: str
+    request_to_answer: float
+    commit_to_answer: float
+    commit_to_last_placed: float
+
+
+async def enter_appraised(
+    database: Database, rulebooks: Rulebooks, repairs: Repairs, units: Sequence[str], count: int
+) -> list[str]:
+    """Record nominations that await the council, start their workflows, and return their ids."""
+    province = database.records.province_of(units[0])
+    rulebook = rulebooks.in_force(province.id).for_year(YEAR)
+    logins = {one.login: one.id for one in database.accounts.accounts()}
+    officers = {unit: database.accounts.actor(logins[unit]) for unit in units}
+    now, ids = datetime.now(UTC), []
+    for number in range(count):
+        unit, person = units[number % len(units)], f"p{now:%H%M%S%f}-{number:04}"
+        case = blank_nomination(
+            f"{YEAR}.",
+            unit,
+            MERIT,
+            now,
+            id=f"{YEAR}.{unit}.{MERIT}.{person}",
+            round_id="",
+            province_id=province.id,
+            subject_kind=SubjectKind.INDIVIDUAL,
+            subject_id=person,
+            subject_name=f"Nguyễn Văn An {number}",
+            **pack_of(rulebook),
+        )
+        step = nomination.step(case, NominationAct.PROPOSE, Act(person, officers[unit], now))
+        appraised = replace(step.state, stage=NominationStage.AWAITING_COUNCIL)
+        database.register.record_nomination(replace(step, state=appraised))
+        ids.append(case.id)
+    await repairs.mend(CaseGap(f"nomination:{one}", Gap.GONE, 1) for one in ids)
+    return ids
+
+
+class Stopwatch:
+    """Times acts. A thread polls the audit log to see the moment of the commit."""
+
+    def __init__(self, player: Player, engine: Engine) -> None:
+        self.player = player
+        self._engine = engine
+        self.timings: list[Timing] = []
+
+    def time(self, name: str, tag: str, login: str, path: str, body: Json) -> str:
+        """Do the act that records ``tag``, wait until its list is placed, and return the list's id."""
+        with self._engine.connect() as connection:
+            last = connection.scalar(select(func.max(EntryRow.id))) or 0
+        sent_at = time.perf_counter()
+        with ThreadPoolExecutor(1) as thread:
+            commit = thread.submit(self._wait_for_entry, tag, last)
+            receipt = self.player.act(login, path, name, body, name)
+            answered_at, committed_at = time.perf_counter(), commit.result()
+        self.wait_until_placed(receipt["chain"])
+        seconds = (answered_at - committed_at, time.perf_counter() - committed_at)
+        self.timings.append(Timing(name, answered_at - sent_at, *seconds))
+        return case_of(receipt)
+
+    def wait_until_placed(self, chain: str) -> None:
+        noun, _, case_id = chain.partition(":")
+        asked = STANDING_OFFICER, f"/{noun}s/{case_id}/placing"
+        while (now := self.player.read(*asked))["placed"] < now["total"]:
+            time.sleep(0.25)
+
+    def _wait_for_entry(self, tag: str, after: int) -> float:
+        with self._engine.connect() as connection:
+            entry = select(EntryRow.id).where(EntryRow.id > after, EntryRow.tag == tag)
+            give_up_at = time.perf_counter() + world.READY_WITHIN_SECONDS
+            while connection.scalar(entry) is None and time.perf_counter() < give_up_at:
+                connection.rollback()
+                time.sleep(0.01)
+        return time.perf_counter()
+
+
+def _play(watch: Stopwatch, ids: list[str]) -> None:
+    player, signer = watch.player, "chairman"
+    meets_at = from_now(timedelta(minutes=5))
+    body: Json = {"council_id": COUNCIL, "meets_at": meets_at, "nomination_ids": ids}
+    sitting = watch.time("convene", "council:sitting:convened", SECRETARY, "/sittings", body)
+    seats = tuple(
+        one["account_id"] for one in player.read(SECRETARY, f"/sittings/{sitting}")["seats"]
+    )
+    player.sign_in(seats)
+    council_story.open_vote(player, sitting, seats, timedelta(hours=1))
+    council_story.vote(player, sitting, SittingScript(len(seats), seats, {}, (), {}))
+    watch.wait_until_placed(f"sitting:{sitting}")
+    body = {"award_id": MERIT, "title": "Bench", "nomination_ids": ids, "signer_id": signer}
+    decision = watch.time(
+        "draft", "standing:decision:drafted", STANDING_OFFICER, "/decisions", body
+    )
+    path, secret = f"/decisions/{decision}", {"secret": council_story.KEY_PASSWORD}
+    player.act(signer, f"{path}/signature", "sign", secret, "sign")
+    watch.time("issue", "clerk:decision:issued", RECORDS_CLERK, f"{path}/issue", secret)
+
+
+async def _measure(count: int) -> list[Timing]:
+    with temporary_home() as home:
+        environ = world.settings(home)
+        url = environ["SUYTON_DATABASE_URL"]
+        world.prepare(home, SHAPE, url)
+        async with world.running_temporal(home) as temporal:
+            environ["SUYTON_TEMPORAL_ADDRESS"] = temporal.address
+            async with world.serving(home, environ, ("worker", "api"), "/health/ready") as served:
+                with Database.connect(url) as database, Site(served[0], PASSWORD) as site:
+                    ids = await _enter_and_start(database, temporal.address, count)
+                    player = Player(site, "lists", lambda _line: None)
+                    player.sign_in((STANDING_OFFICER, SECRETARY, RECORDS_CLERK, "chairman"))
+                    watch = Stopwatch(player, create_engine(url))
+                    await asyncio.to_thread(_play, watch, ids)
+                    return watch.timings
+
+
+async def _enter_and_start(database: Database, address: str, count: int) -> list[str]:
+    client = await connect(address, rules=database.rulebooks)
+    rulebooks = KeptRulebooks(RulePacks.load(), database.rulebooks)
+    repairs = Repairs(client, database, rulebooks)
+    ids = await enter_appraised(database, rulebooks, repairs, units_of(SHAPE, 0), count)
+    for one in ids:  # answered once the worker has started it
+        await client.get_workflow_handle(f"nomination:{one}").query("known")
+    return ids
+
+
+def _lines(timings: list[Timing], count: int) -> Iterator[str]:
+    yield f"{MACHINE}; {count} names; seconds"
+    yield f"{'':<10}{'request to answer':>20}{'commit to answer':>20}{'commit to last placed':>24}"
+    for one in timings:
+        yield (
+            f"{one.act:<10}{one.request_to_answer:>20.2f}"
+            f"{one.commit_to_answer:>20.2f}{one.commit_to_last_placed:>24.2f}"
+        )
+
+
+def report(count: int = 400) -> None:
+    """Measure, and print the table."""
+    print("\n".join(_lines(uvloop.run(_measure(count)), count)))

@@ -1,0 +1,38 @@
+"""More names than an act signals before it answers."""
+
+from temporalio.api.enums.v1 import EventType
+
+from suyton.domain.placing import SHORT_LIST
+from tests.support.office import Office
+
+SIGNALLED = EventType.EVENT_TYPE_SIGNAL_EXTERNAL_WORKFLOW_EXECUTION_INITIATED
+
+
+async def long_list(office: Office) -> None:
+    """Round, sitting and decision send their signals in batches, each once, before they end."""
+    office.change_ballot("bloc_ballot", quota=None)
+    await office.open_round()
+    names = [
+        await office.propose(office.units[0], id=f"{office.of(office.units[0])}.{number:02}")
+        for number in range(SHORT_LIST + 1)
+    ]
+    # The first nomination's history stands for all.
+    others = {f"nomination:{one}" for one in names[1:]}
+    office.started = {run: one for run, one in office.started.items() if one not in others}
+    await office.score()
+    for step in (office.put_to_vote, office.acclaim, office.send_up, office.appraise):
+        await step(*names)
+    sitting = await office.put_on_agenda(*names)
+    await office.recommend(*names)
+    decision = await office.award(*names)
+    for chain, acts in {
+        office.round_chain: 3,
+        f"sitting:{sitting}": 2,
+        f"decision:{decision}": 2,
+    }.items():
+        handle = office.client.get_workflow_handle(chain)
+        await handle.result()
+        kinds = [one.event_type for one in (await handle.fetch_history()).events]
+        assert kinds.count(SIGNALLED) == len(names) * acts
+        progress = office.database.records.placing(chain)
+        assert (progress.placed, progress.total) == (len(names), len(names))

@@ -1,0 +1,188 @@
+"""An act on a long list answers first. Its nominations hear afterwards, in order and once."""
+
+import asyncio
+
+import pytest
+
+from api.engine.repairs import Gap
+from suyton.domain.decision.requests import TakeBackDraft
+from suyton.domain.errors import AlreadySigned
+from suyton.domain.nomination.nomination import NominationAct
+from suyton.domain.placing import PlacingProgress
+from suyton.domain.rules.terms import Station
+from suyton.domain.sitting.requests import Cancel, Postpone
+from tests.fixtures.offices import at_work, close, office_of
+from tests.support.held_signals import BATCH, NAMES, HeldSignals, release
+from tests.support.invariants import assert_invariants_hold
+from tests.support.waiting import until
+
+pytestmark = pytest.mark.proof
+
+A = NominationAct
+
+
+@pytest.fixture
+def held(monkeypatch):
+    signals = HeldSignals()
+    signals.install(monkeypatch)
+    return signals
+
+
+async def appraised(office, *route):
+    route = (Station.APPRAISAL, *route, Station.DECISION)
+    names = [await office.propose_outside_bloc(*route, unit=unit) for unit in office.units]
+    await office.appraise(*names)
+    return names
+
+
+async def shows(office, chain, placed, total=NAMES):
+    wanted = PlacingProgress(placed, total)
+    await until(lambda: office.database.records.placing(chain), lambda now: now == wanted)
+
+
+def tags(office, name):
+    return [one.entry.tag for one in office.database.records.chain(f"nomination:{name}")]
+
+
+async def accepted(office, chain, count):
+    """Wait until the workflow has taken in this many acts."""
+
+    async def look():
+        events = (await office.client.get_workflow_handle(chain).fetch_history()).events
+        return sum(
+            one.HasField("workflow_execution_update_accepted_event_attributes") for one in events
+        )
+
+    await until(look, lambda found: found == count)
+
+
+async def test_a_short_list_is_signalled_before_the_answer(office, held):
+    names = (await appraised(office))[:BATCH]
+    draft = await office.draft(names)
+    events = (await office.client.get_workflow_handle(f"decision:{draft}").fetch_history()).events
+    kinds = [one.WhichOneof("attributes") for one in events]
+    before = kinds[: kinds.index("workflow_execution_update_completed_event_attributes")]
+    assert before.count("external_workflow_execution_signaled_event_attributes") == BATCH
+
+
+async def test_the_next_act_waits_and_each_name_hears_both_in_order(office, held):
+    names = await appraised(office)
+    held.acts = {A.PLACE_ON_DECISION}
+    chain = f"decision:{await office.draft(names)}"
+    await shows(office, chain, BATCH)
+    request = TakeBackDraft(office.standing, "Trình nhầm")
+    next_act = asyncio.create_task(office.act(chain, request))
+    await accepted(office, chain, 2)
+    assert len(office.database.records.chain(chain)) == 1
+    await release(office.client, chain, A.PLACE_ON_DECISION)
+    await next_act
+    await office.client.get_workflow_handle(chain).result()
+    await shows(office, chain, NAMES)
+    for one in names:
+        assert tags(office, one)[2:] == [
+            "decision:nomination:listed",
+            "decision:nomination:sent_back",
+        ]
+    await assert_invariants_hold(office.database)
+
+
+async def test_a_new_worker_goes_on_and_the_run_continues_only_then(
+    dev_server, sqlite_database, held
+):
+    office = office_of(dev_server, sqlite_database)
+    held.acts = {A.PLACE_ON_AGENDA}
+    async with at_work(office):
+        names = await appraised(office, Station.COUNCIL)
+        office.history_limit_events = 12  # reached by the first batch
+        chain = f"sitting:{await office.convene(names)}"
+        await shows(office, chain, BATCH)
+    async with at_work(office):
+        assert await office.runs_of(chain) == 1
+        await release(office.client, chain, A.PLACE_ON_AGENDA)
+        await shows(office, chain, NAMES)
+        await until(lambda: office.runs_of(chain), lambda runs: runs > 1)
+        assert {tags(office, one).count("council:nomination:listed") for one in names} == {1}
+        await close(office)
+
+
+async def test_who_withdraws_before_hearing_is_struck_from_the_draft(office, held):
+    *names, last = await appraised(office)
+    held.acts = {A.PLACE_ON_DECISION}
+    draft = await office.draft([*names, last])
+    await office.withdraw(last)
+    await office.ends(last)
+    await release(office.client, f"decision:{draft}", A.PLACE_ON_DECISION)
+    await shows(office, f"decision:{draft}", NAMES - 1, NAMES - 1)
+    assert [one.nomination_id for one in office.decision(draft).standing] == names
+
+
+async def test_the_count_knows_who_withdrew_before_hearing_of_the_ballot(office, held):
+    *names, last = await office.bring(NAMES, "in_bloc")
+    held.acts = {A.PLACE_ON_SLATE}
+    await office.open_ballot()
+    await shows(office, office.round_chain, BATCH)
+    last = next(one for one in (last, *names) if office.stage(one) == "in_bloc")
+    await office.withdraw(last)
+    await office.ends(last)
+    await office.vote(office.officers, [last])
+    await until(lambda: office.database.records.ballot(office.round.ballot_id).stage != "open")
+    await release(office.client, office.round_chain, A.PLACE_ON_SLATE)
+    tally = await until(lambda: office.round.tally)
+    assert last not in {line.nomination_id for line in tally.lines}
+    await shows(office, office.round_chain, NAMES)
+
+
+async def test_who_asks_to_leave_an_issued_decision_hears_of_the_award_first(office, held):
+    names = await appraised(office)
+    draft = await office.lay(*names)
+    held.acts = {A.AWARD}
+    await office.sign(draft)
+    chain = f"decision:{draft}"
+    await shows(office, chain, BATCH)
+    withdrawal = asyncio.create_task(office.withdraw(names[-1]))
+    handle = office.client.get_workflow_handle(chain)
+
+    async def list_signalled(field):
+        events = (await handle.fetch_history()).events
+        return [getattr(one, field) for one in events if one.HasField(field)]
+
+    await until(lambda: list_signalled("workflow_execution_signaled_event_attributes"))
+    await release(office.client, chain, A.AWARD)
+    with pytest.raises(AlreadySigned):
+        await withdrawal
+    await handle.result()
+    sent = await list_signalled("signal_external_workflow_execution_initiated_event_attributes")
+    order = [one.workflow_execution.workflow_id.partition(":")[2] for one in sent[NAMES:]]
+    assert order.index(names[-1]) == 2 * BATCH  # the batch on its way comes first
+
+
+async def test_a_postponement_shows_its_progress_though_no_stage_changes(office, held):
+    names = await appraised(office, Station.COUNCIL)
+    chain = f"sitting:{await office.put_on_agenda(*names)}"
+    held.acts = {A.NOTE_PUT_OFF}
+    await office.act(chain, Postpone(office.secretary, await office.soon(days=3), "Bận họp"))
+    await shows(office, chain, BATCH)
+    await release(office.client, chain, A.NOTE_PUT_OFF)
+    await shows(office, chain, NAMES)
+
+
+async def test_a_closed_list_needs_repair_only_once_its_workflow_is_lost(office, held):
+    names = await appraised(office, Station.COUNCIL)
+    chain = f"sitting:{await office.put_on_agenda(*names)}"
+    held.acts = {A.TAKE_OFF_AGENDA}
+    await office.act(chain, Cancel(office.secretary, "Hoãn đến năm sau"))
+    await shows(office, chain, BATCH)
+
+    async def find_gaps():
+        return [one for one in await office.repairs.compare() if one.chain == chain]
+
+    assert await find_gaps() == []
+    violations = office.database.consistency.find_violations()
+    assert [one for one in violations if not one.subject.startswith("role:")] == []
+    await office.client.get_workflow_handle(chain).terminate("by mistake")
+    held.acts = set()
+    gaps = await find_gaps()
+    assert [one.gap for one in gaps] == [Gap.UNHEARD]
+    await office.repairs.mend(gaps)
+    await shows(office, chain, NAMES)
+    assert {len(tags(office, one)) for one in names} == {4}

@@ -1,0 +1,70 @@
+"""The signals that a round, sitting or decision still has to send to its nominations."""
+
+import asyncio
+from collections.abc import Awaitable, Callable, Iterable, Sequence
+from itertools import takewhile
+
+from temporalio import workflow
+
+from suyton.domain.nomination.bodies import Done
+from suyton.domain.placing import SHORT_LIST
+from workflows.options import SIGNALS_AT_ONCE
+
+ANSWERS_FIRST = "answer-before-signalling-a-long-list"
+"""A patch: before it, an act answered only after every nomination had been signalled."""
+
+Send = Callable[[Sequence[Done]], Awaitable[None]]
+
+
+class Outbox:
+    """Sends a short list's signals at once, and a long list's in batches after the act's answer.
+
+    Each nomination gets its signals in the order in which they were given. The queue is workflow
+    state, so a replay restores it; a run must not end while it :attr:`is_sending`.
+    """
+
+    def __init__(self, *, answers_first: bool) -> None:
+        self.answers_first = answers_first
+        self._queue: list[tuple[Done, Send]] = []
+        self._sender: asyncio.Task[None] | None = None
+
+    async def send(self, acts: Iterable[Done], send: Send) -> None:
+        """Send the acts now, or queue them if they are many or others are queued already."""
+        acts = tuple(acts)
+        if not (self.answers_first and (self.is_sending or len(acts) > SHORT_LIST)):
+            await send(acts)
+            return
+        self._queue += [(one, send) for one in acts]
+        if not self.is_sending:
+            self._sender = asyncio.create_task(self._send_queued())
+
+    def move_to_front(self, nomination_id: str) -> None:
+        """Send this nomination's signals next, because somebody waits for them."""
+        self._queue.sort(key=lambda queued: queued[0][0] != nomination_id)
+
+    @property
+    def is_sending(self) -> bool:
+        """Whether signals are queued or on their way. Raises what the sending task raised, which
+        nobody else would see."""
+        if self._sender is None or self._sender.cancelled():
+            return False
+        if self._sender.done():
+            self._sender.result()
+        return not self._sender.done()
+
+    async def wait_until_sent(self) -> None:
+        while self.is_sending:
+            await workflow.wait_condition(lambda: not self.is_sending)
+
+    async def _send_queued(self) -> None:
+        while self._queue:
+            send, batch = self._take_batch()
+            await send(batch)
+
+    def _take_batch(self) -> tuple[Send, list[Done]]:
+        """Take the next signals of one act: those of two acts could overtake each other."""
+        _, send = self._queue[0]
+        same_act = takewhile(lambda queued: queued[1] is send, self._queue[:SIGNALS_AT_ONCE])
+        batch = [one for one, _ in same_act]
+        del self._queue[: len(batch)]
+        return send, batch
