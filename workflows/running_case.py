@@ -411,7 +411,7 @@ class CaseWorkflow(ABC, Generic[T]):
     def _judge_of(self, request: Request[T]) -> Take[T]:
         def take(act: Act) -> Step[T]:
             step = self._fill_in_looked_up(request).step(self._state, act, self._rulebook)
-            request.check_revision(self._state)  # last, so that a stranger learns nothing
+            request.check_revision(self._state.revision)  # last: a stranger learns nothing
             return step
 
         return take

@@ -47,7 +47,6 @@ from suyton.domain.request import Request, asked_of, kinds, name_of
 
 AnyRequest = type[Request[Any]]
 
-WORKFLOW_NOUNS = frozenset({"nomination", "round", "sitting", "decision"})
 ExpectedRevision = Annotated[
     int | None,
     Query(
@@ -83,9 +82,8 @@ class Operation:
 
     @property
     def takes_revision(self) -> bool:
-        """Tell whether it acts on an existing case whose workflow checks ``expected_revision``."""
-        is_opening = isinstance(self, OpeningOperation)
-        return not is_opening and self.first_act.procedure.noun in WORKFLOW_NOUNS
+        """Tell whether it acts on an existing case, which can be asked for ``expected_revision``."""
+        return not isinstance(self, OpeningOperation)
 
 
 def _open_case(acts: Acts, actor: Actor, key: str, wanted: Opening) -> Awaitable[Receipt]:

@@ -25,15 +25,16 @@ from api.pages.acts import (
 from api.pages.desk import AnyDesk, Desk, SignedIn
 from api.pages.forms import (
     AnyReceipt,
-    ConfirmationNeeded,
     FieldFault,
     Form,
     FormFault,
     Refusal,
+    Review,
     password_of,
     sent_form,
 )
 from api.pages.people import from_elsewhere, let_in
+from api.pages.reviews import check_reviewed, is_repeated
 from api.pages.sent_forms import answer_form, answers_form
 from api.pages.words import Options, in_alphabet
 from api.question import says
@@ -153,26 +154,31 @@ def _offer_offices(desk: Desk) -> Offer:
 async def admit_person(desk: SignedIn, form: Form) -> AnyReceipt:
     """The administrator lets somebody new sign in."""
     wanted = read_act(form, AdmitPerson, desk.actor)
-    wanted = await run_in_threadpool(_question_replacing, desk, form, wanted, wanted.login)
+    wanted = await _question_replacing(desk, form, wanted, wanted.login)
     return await desk.parts.acts.admit_person(desk.actor, form.key, wanted)
 
 
-def _question_replacing(desk: Desk, form: Form, wanted: GivenT, account_id: str) -> GivenT:
+async def _question_replacing(desk: Desk, form: Form, wanted: GivenT, account_id: str) -> GivenT:
     """Where one person alone holds such an office, whoever gives it to another is shown first whom
     they replace: raises ConfirmationNeeded until that is confirmed."""
-    office = office_of(wanted.office)
-    province_id = desk.find_staffed_province()
-    if office.role not in SOLE:
+    if await run_in_threadpool(is_repeated, desk, form):
+        return replace(wanted, replaces=form.text("replacing"))
+    holder = await run_in_threadpool(_find_replaced, desk, wanted, account_id)
+    if holder is None:
         return wanted
-    begins = midnight(wanted.begins_on)
-    for one in desk.parts.database.people.every(province_id):
-        if one.id != account_id and any(map(office.is_of, one.held(begins))):
-            if form.text("replacing") == "yes":
-                return replace(wanted, replaces=one.id)
-            role = desk.term("role", office.role)
-            said = desk.say("page.people.replaced", role=role, day=wanted.begins_on)
-            raise ConfirmationNeeded([(one.name, said)], "people/replacing.html")
-    return wanted
+    role = desk.term("role", office_of(wanted.office).role)
+    said = desk.say("page.people.replaced", role=role, day=wanted.begins_on)
+    review = Review([(holder.name, said)], "people/replacing.html", holder.id)
+    await check_reviewed(desk, form, lambda: review, is_required=True)
+    return replace(wanted, replaces=holder.id)
+
+
+def _find_replaced(desk: Desk, wanted: AdmitPerson | Appoint, account_id: str) -> Person | None:
+    office, begins = office_of(wanted.office), midnight(wanted.begins_on)
+    province_id = desk.find_staffed_province()
+    people = desk.parts.database.people.every(province_id) if office.role in SOLE else ()
+    holders = (one for one in people if any(map(office.is_of, one.held(begins))))
+    return next((one for one in holders if one.id != account_id), None)
 
 
 @router.get("/{account_id}")
@@ -270,7 +276,7 @@ async def do_person_act(account_id: str, name: str, desk: SignedIn) -> Response:
 
     async def doing(form: Form) -> AnyReceipt:
         wanted = read_act(form, Appoint, desk.actor)
-        wanted = await run_in_threadpool(_question_replacing, desk, form, wanted, account_id)
+        wanted = await _question_replacing(desk, form, wanted, account_id)
         return await desk.parts.acts.do(account_id, form.key, wanted)
 
     return await answer_form(desk, doing, then=case_address(case), again=again)

@@ -24,10 +24,12 @@ from api.pages.forms import (
     AnyReceipt,
     Form,
     FormFault,
+    Review,
     count_of,
     read_all,
 )
 from api.pages.news import skip_clocks
+from api.pages.reviews import check_reviewed
 from api.pages.sent_forms import ShowPage, answer_form, store_files
 from api.pages.words import Options
 from api.rendering import case_address
@@ -36,11 +38,12 @@ from suyton.domain.ballot.ballot import Choice
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import AlreadyConsulted
 from suyton.domain.exemplar.exemplar import Gain, MethodStep
+from suyton.domain.exemplar.requests import ConfirmUptake
 from suyton.domain.movement.movement import MovementHonour
 from suyton.domain.names import is_seen
 from suyton.domain.nomination.requests import Consult, ReturnForSupplement
 from suyton.domain.openings import Opening
-from suyton.domain.person import AdmitPerson, RenamePerson, Successor
+from suyton.domain.person import AdmitPerson, DismissPerson, RenamePerson, Successor
 from suyton.domain.procedure import TAKING_BACK, UNDOING
 from suyton.domain.request import Figure, Request, asked_of, kinds, name_of
 from suyton.domain.sitting.state import Guest
@@ -49,6 +52,9 @@ from suyton.domain.units.own_papers import OwnBasis
 
 OpeningT = TypeVar("OpeningT", bound=Opening)
 RequestT = TypeVar("RequestT", bound=Request[Any])
+
+_CONFIRMING_THE_PAGE = frozenset({ConfirmUptake, DismissPerson})
+"""Acts that have no review, because their own page shows what is confirmed."""
 
 Outlook = Sequence[tuple[str, str]]
 """What will come of an act: names with their values, read before a grave one is recorded."""
@@ -274,9 +280,8 @@ async def do_act(
         papers = await store_files(desk, form)
         asked = read_act(form, kind, desk.actor, papers).with_content_sum()
         request = await run_in_threadpool(completed, asked)
-        if form.text("review") == "first":
-            form.check_reviewed(await run_in_threadpool(_outlook, desk, case, request))
-        is_strict = kind.act in UNDOING or form.is_confirmation
+        await check_reviewed(desk, form, lambda: Review(_outlook(desk, case, request)))
+        is_strict = kind.act in UNDOING or kind in _CONFIRMING_THE_PAGE or form.is_confirmation
         seen = count_of(form.text("seen")) if is_strict else None
         return await do_each(desk, case.partition(":")[2], form.key, spread(form, request), seen)
 

@@ -7,8 +7,9 @@ from starlette.responses import Response
 
 from api.pages.acts import do_each
 from api.pages.desk import Desk, SignedIn
-from api.pages.forms import AnyReceipt, Form, count_of
+from api.pages.forms import AnyReceipt, Form, Review, count_of
 from api.pages.recipient_labels import label_recipients
+from api.pages.reviews import check_reviewed
 from api.pages.sent_forms import answers_form
 from api.question import says
 from api.routing import page_router
@@ -43,6 +44,7 @@ def choose_citation(decision_id: str, desk: SignedIn) -> Response:
 async def change_citation(decision_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
     """Change the chosen name's citation, or on request that of all names with the same text."""
     request = await run_in_threadpool(_read_request, desk, form, decision_id)
+    await check_reviewed(desk, form, lambda: Review(_describe_change(desk, decision_id, request)))
     seen = count_of(form.text("seen")) if form.is_confirmation else None
     return await do_each(desk, decision_id, form.key, [request], seen)
 
@@ -54,8 +56,6 @@ def _read_request(desk: Desk, form: Form, decision_id: str) -> WordMerit:
     request = WordMerit(desk.actor, form.needed("merit"), (chosen,)).with_content_sum(for_all)
     if for_all:
         request = replace(request, nomination_ids=_list_cited_alike(decision, chosen) or (chosen,))
-    if form.text("review") == "first":
-        form.check_reviewed(_describe_change(desk, decision, request))
     return request
 
 
@@ -65,8 +65,9 @@ def _list_cited_alike(decision: Decision, nomination_id: str) -> tuple[str, ...]
     return tuple(one for one, merit in merits.items() if merit == merits.get(nomination_id))
 
 
-def _describe_change(desk: Desk, decision: Decision, request: WordMerit) -> list[tuple[str, str]]:
+def _describe_change(desk: Desk, decision_id: str, request: WordMerit) -> list[tuple[str, str]]:
     """Say whose citation changes from what to what; raise DomainError if it would be refused."""
+    decision = desk.find_decision(decision_id)
     request.permit(decision, desk.now)
     request.check_citation(decision)
     labels, ids = label_recipients(desk, decision), request.nomination_ids

@@ -44,6 +44,7 @@ from api.pages.forms import (
     AnyReceipt,
     ConfirmationNeeded,
     Form,
+    Review,
     check_capitals,
     find_choice,
     secret_of,
@@ -55,6 +56,7 @@ from api.pages.list_files import FileKind, as_file
 from api.pages.nomination_filter import list_with_chosen
 from api.pages.paper_entries import ENTRY_FORMS, closed_acts, enter_sheet, paper_offers, show_scan
 from api.pages.recipient_labels import label_recipients
+from api.pages.reviews import check_reviewed
 from api.pages.sent_forms import answers_form, store_files
 from api.pages.signing_options import SigningOptions, find_signing_options
 from api.pages.words import Options
@@ -158,7 +160,7 @@ def _read_corrections(
 async def _change(desk: Desk, form: Form, change: Correction | Cancellation) -> AnyReceipt:
     """Draft what changes an issued decision, once it was seen whom it takes what from."""
     if change.nomination_ids:
-        form.check_reviewed(await run_in_threadpool(_change_said, desk, change))
+        await check_reviewed(desk, form, lambda: Review(_change_said(desk, change)))
     return await desk.parts.acts.openings.open(desk.actor, form.key, change)
 
 

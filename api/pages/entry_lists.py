@@ -22,6 +22,7 @@ from api.pages.forms import (
     ConfirmationNeeded,
     Form,
     FormFault,
+    Review,
 )
 from api.pages.list_steps import Doubt, ListOutcome, ListStep, group_faults, tell_passed, tell_steps
 from api.pages.many_acts import REFRESH_SECONDS, many_id_of
@@ -128,10 +129,10 @@ async def enter_list(what: str, desk: SignedIn) -> Response:
                 outcome = listing.plan(desk, filled.rows, form)
             # What looks like a fault may be none, once it is said who is meant.
             hashes = [step.content_hash for step in outcome.steps]
-            is_unseen = form.text("review") == "first" or not form.confirms(hashes)
+            is_unseen = form.asks_for_review or not form.confirms(hashes)
             if outcome.doubts or (is_unseen and not outcome.faults):
                 said = (*tell_steps(desk, outcome), *tell_passed(desk, filled.passed))
-                raise ConfirmationNeeded(said, "province/list_review.html", hashes)
+                raise ConfirmationNeeded(Review(said, "province/list_review.html", hashes))
         if outcome.faults:
             raise FormFault("list_faulty", count=str(len(outcome.faults)))
 

@@ -26,7 +26,7 @@ from api.schemas.fields import (
     sound,
     within_reach,
 )
-from suyton.domain.audit import Receipt
+from suyton.domain.audit import Receipt, sum_of
 from suyton.domain.ballot.ballot import BallotReceipt
 from suyton.domain.ballot.published import CAST_TAG
 from suyton.domain.calendar import HANOI
@@ -133,13 +133,10 @@ class Form:
             if len(text) > (LETTERS_KEPT if name == PASTED else LETTERS_OF_A_TEXT):
                 raise FormFault("text_too_long", name, most=str(LETTERS_OF_A_TEXT))
 
-    def check_reviewed(self, said: Iterable[tuple[str, str]]) -> None:
-        """Raises ConfirmationNeeded with what will come of a grave act, unless it was seen already.
-
-        Called between reading and doing. Whoever confirms comes by here again and goes on.
-        """
-        if self.text("review") == "first":
-            raise ConfirmationNeeded(tuple(said))
+    @property
+    def asks_for_review(self) -> bool:
+        """Whether the form was sent to see what its act will do."""
+        return self.text("review") == "first"
 
     @property
     def is_confirmation(self) -> bool:
@@ -451,22 +448,27 @@ class FieldFault:
     field: str = ""
 
 
+@dataclass(frozen=True)
+class Review:
+    """What an act will do, as it is shown before it is recorded."""
+
+    said: Sequence[tuple[str, str]] = ()
+    """Names with their values, in the reader's language."""
+    page: str = "review.html"
+    details: Any = None
+    """Whatever else the template shows, or the act depends on."""
+
+    @property
+    def content_hash(self) -> str:
+        # A line break may come back from a hidden field in another form.
+        return sum_of([(name, value.split()) for name, value in self.said], self.details)
+
+
 class ConfirmationNeeded(Exception):
-    """An act that is to be looked at once more before it is recorded.
+    """Nothing is recorded yet: the review is shown, or without one the form as it was typed."""
 
-    ``said`` is what will come of it: names with their values, in the reader's language. ``page`` is
-    the template that shows them, and ``details`` whatever else that template needs.
-    """
-
-    def __init__(
-        self,
-        said: Sequence[tuple[str, str]] = (),
-        page: str = "review.html",
-        details: object = None,
-    ) -> None:
-        self.said = said
-        self.page = page
-        self.details = details
+    def __init__(self, review: Review | None = None) -> None:
+        self.review = review or Review()
         super().__init__()
 
 
@@ -483,7 +485,7 @@ class Refusal:
     """Papers that were stored before the refusal; files cannot be put back into a form."""
     faults: tuple[FieldFault, ...] = ()
     """All that is known to be wrong, where it is more than the one ``sentence``."""
-    review: ConfirmationNeeded | None = None
+    review: Review | None = None
     """Set where nothing is wrong: the person shall see what is about to be recorded."""
 
     def typed(self, act: str, name: str, default: str) -> str:

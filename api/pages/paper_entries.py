@@ -10,7 +10,7 @@ from starlette.responses import Response
 from api.case_papers import PaperShown
 from api.pages.acts import FileField, Offer, Offers, read_act
 from api.pages.desk import Desk
-from api.pages.forms import AnyReceipt, ConfirmationNeeded, Form, FormFault
+from api.pages.forms import AnyReceipt, ConfirmationNeeded, Form, FormFault, Review
 from api.pages.sent_forms import answer_form, store_files
 from api.pages.words import Options
 from api.rendering import case_address
@@ -127,7 +127,7 @@ async def enter_sheet(
     async def enter(form: Form) -> AnyReceipt:
         files = await store_files(desk, form)
         request = read_act(form, ENTRY_FORMS[form_name], desk.actor, files)
-        if form.text("review") == "first" or form.text("reviewed"):
+        if form.asks_for_review or form.text("reviewed"):
             await run_in_threadpool(_review, desk, form, decision_id, request)
         return await desk.parts.acts.do(decision_id, form.key, request)
 
@@ -143,10 +143,10 @@ def _review(desk: Desk, form: Form, decision_id: str, request: IssueOnPaper | Co
     if isinstance(request, IssueOnPaper) and after.print_version > 1 and not request.print_version:
         raise FormFault("missing", "print_version")
     content, reviewed = print_content(after), form.text("reviewed")
-    if form.text("review") != "first" and reviewed == sum_of(content):
+    if not form.asks_for_review and reviewed == sum_of(content):
         return
     scan = after.issued_paper
     pages = show_scan(desk, scan, f"/papers/{scan.sha256}") if scan and request.attached else None
     review = EntryReview(before, after, content, pages, sum_of(content), bool(reviewed))
     said = [(desk.say("page.review.case"), before.title)]
-    raise ConfirmationNeeded(said, "decision/entry_review.html", review)
+    raise ConfirmationNeeded(Review(said, "decision/entry_review.html", review))

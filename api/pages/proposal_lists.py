@@ -510,7 +510,7 @@ async def send_proposal_list(desk: SignedIn) -> Response:
             if many.papers == papers:
                 return many
         read = await run_in_threadpool(read_list, desk, offer, form, papers)
-        if form.text("review") == "first" or read.faults or read.lacking or not read.new:
+        if form.asks_for_review or read.faults or read.lacking or not read.new:
             raise ConfirmationNeeded
         if not form.confirms(one.content_hash for one in read.new):
             raise FormFault("plan_changed")

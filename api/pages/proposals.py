@@ -26,12 +26,14 @@ from api.pages.forms import (
     FormFault,
     FormFaults,
     Refusal,
+    Review,
     check_capitals,
     find_choice,
     read_all,
     sent_form,
     year_of,
 )
+from api.pages.reviews import check_reviewed
 from api.pages.rounds import may_propose
 from api.pages.sent_forms import answer_form, keep_draft, store_files
 from api.rendering import case_address
@@ -407,7 +409,6 @@ async def _send_proposal(desk: Desk, round_: BlocRound | None) -> Response:
         if form.text("review") == "look":
             await run_in_threadpool(keep_draft, desk, form)
             raise ConfirmationNeeded
-        looks_first = form.text("review") == "first"
         is_sudden = wanted.kind is CommendationKind.SUDDEN
         readers: dict[str, Callable[[], Any]] = {
             "subject_name": lambda: _check_named(desk, round_, wanted, form),
@@ -418,21 +419,13 @@ async def _send_proposal(desk: Desk, round_: BlocRound | None) -> Response:
             "achieved_to": lambda: form.optional_day("achieved_to"),
             "summary": lambda: form.needed("summary"),
         }
-        if looks_first:
+        if form.asks_for_review:
             readers["papers"] = lambda: _check_papers(desk, round_, papers, wanted)
         read = await run_in_threadpool(read_all, readers)
         dated = replace(
             wanted, achieved_from=read["achieved_from"], achieved_to=read["achieved_to"]
         )
-        if looks_first:
-            typed = Propose(desk.actor, read["summary"])
-            await run_in_threadpool(
-                check_signs, desk.parts.papers.renderer.check_signs, typed, dated
-            )
-            asked = await run_in_threadpool(_gather_requirements, desk, round_, dated)
-            check_dated(dated, desk.today)
-            route_of(dated, asked.rule)
-            form.check_reviewed(_sum_up(desk, round_, dated, asked, read["summary"]))
+        await check_reviewed(desk, form, partial(_review, desk, round_, dated, read["summary"]))
         return await desk.parts.acts.openings.propose(
             desk.actor, form.key, dated, read["summary"], papers
         )
@@ -443,6 +436,15 @@ async def _send_proposal(desk: Desk, round_: BlocRound | None) -> Response:
         then=case_address(f"nomination:{wanted.nomination_id}"),
         again=partial(_form, desk, round_, wanted),
     )
+
+
+def _review(desk: Desk, round_: BlocRound | None, wanted: Candidature, summary: str) -> Review:
+    """Describe the proposal; raise the DomainError that sending it would meet."""
+    check_signs(desk.parts.papers.renderer.check_signs, Propose(desk.actor, summary), wanted)
+    asked = _gather_requirements(desk, round_, wanted)
+    check_dated(wanted, desk.today)
+    route_of(wanted, asked.rule)
+    return Review(tuple(_sum_up(desk, round_, wanted, asked, summary)))
 
 
 def _check_papers(

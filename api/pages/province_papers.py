@@ -31,8 +31,9 @@ from api.pages.acts import (
     takes_papers_of,
 )
 from api.pages.desk import Desk, SignedIn
-from api.pages.forms import AnyReceipt, Form, Refusal, year_of
+from api.pages.forms import AnyReceipt, Form, Refusal, Review, year_of
 from api.pages.provinces import check_archive, check_own, open_acts, show_part
+from api.pages.reviews import check_reviewed
 from api.pages.sent_forms import answer_form
 from api.routing import page_router
 from api.schemas.fields import Year
@@ -265,22 +266,23 @@ def _read_own_office(desk: Desk, province_id: str, form: Form) -> EnterOffice:
 
 async def _enter(desk: Desk, province_id: str, form: Form) -> AnyReceipt:
     wanted = await run_in_threadpool(_read_own_office, desk, province_id, form)
-    if form.text("review") == "first":
-        form.check_reviewed(await run_in_threadpool(_changes, desk, province_id, wanted))
+    await check_reviewed(desk, form, partial(_changes, desk, province_id, wanted))
     return await desk.parts.acts.do(province_id, form.key, wanted)
 
 
-def _changes(desk: Desk, province_id: str, wanted: EnterOffice) -> list[tuple[str, str]]:
+def _changes(desk: Desk, province_id: str, wanted: EnterOffice) -> Review:
     """What papers would say otherwise than today; raises what would keep them from being drawn."""
     sources = desk.parts.papers
     check_own(desk, province_id)
     samples(sources, province_id, wanted, desk.now)
     after = sources.office_of.along(province_id).saying(wanted)
     said = replace(after.said, left_out=wanted.left_out, bases=wanted.bases)
-    changed = said.changes(_find_own_office(desk, province_id))
-    return [
+    before = _find_own_office(desk, province_id)
+    changed = said.changes(before)
+    rows = [
         (desk.field(name_of(EnterOffice), name), write_field(one)) for name, one in changed.items()
     ] or [(desk.say("page.office.changes"), desk.say("page.office.no_changes"))]
+    return Review(rows, details=before)
 
 
 def _looks(desk: Desk, province_id: str, refusal: Refusal) -> Mapping[DocumentKind, PaperShown]:

@@ -12,7 +12,8 @@ from starlette.responses import Response
 
 from api.pages.acts import Offer, build_form, read_act, require_request
 from api.pages.desk import Desk, SignedIn
-from api.pages.forms import AnyReceipt, ConfirmationNeeded, Form
+from api.pages.forms import AnyReceipt, Form, Review
+from api.pages.reviews import check_reviewed
 from api.pages.sent_forms import answer_form
 from api.pages.words import Options
 from api.routing import page_router
@@ -20,7 +21,7 @@ from api.schemas.answers import AwardShown
 from suyton.domain.authority import Role
 from suyton.domain.calendar import is_working_day
 from suyton.domain.request import name_of
-from suyton.domain.rules.edition import Difference, Edition, Origin, Stated, differences, held_on
+from suyton.domain.rules.edition import Edition, Origin, Stated, differences, held_on
 from suyton.domain.rules.own import WAGE
 from suyton.domain.units.centre import (
     ON_RULES,
@@ -204,23 +205,21 @@ async def do_rule_act(name: str, desk: SignedIn) -> Response:
     """One change of the province's own rules: what comes of it is shown before it counts."""
     kind = require_request(ON_RULES, name)
     province_id = await run_in_threadpool(lambda: desk.province_id)
-    found: tuple[Difference, ...] | None = None
+
+    def describe(request: OnOwnRules) -> Review:
+        found = differences(*desk.parts.acts.outlook(province_id, request))
+        return Review(_describe_change(desk, request), "rules/change.html", found)
 
     async def doing(form: Form) -> AnyReceipt:
-        nonlocal found
         request = read_act(form, kind, desk.actor)
-        if form.text("review") == "first":
-            before, after = await run_in_threadpool(desk.parts.acts.outlook, province_id, request)
-            said = await run_in_threadpool(_describe_change, desk, request)
-            found = differences(before, after)
-            raise ConfirmationNeeded(said, "rules/change.html")
+        await check_reviewed(desk, form, partial(describe, request))
         return await desk.parts.acts.do(province_id, form.key, request)
 
     def again() -> Response:
-        if found is not None:
-            is_wage = any(one.path.startswith(WAGE) for one in found)
+        if desk.refusal and (review := desk.refusal.review) and review.said:
+            is_wage = any(one.path.startswith(WAGE) for one in review.details)
             follows = desk.say("page.own_rules.wage_follows") if is_wage else ""
-            return desk.page("rules/change.html", found=found, follows=follows)
+            return desk.page(review.page, found=review.details, follows=follows)
         if kind is SetRule:
             return show_rule_form(desk.given("rule"), desk, desk.given("award_id"))
         return list_packs(desk)

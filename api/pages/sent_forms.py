@@ -116,8 +116,8 @@ async def _answer(
             form.stored[:] = form.kept
             raise ConfirmationNeeded
         done = await doing(form)
-    except ConfirmationNeeded as review:
-        return Refusal("", form, 200, form.text("key"), tuple(form.stored), review=review)
+    except ConfirmationNeeded as needed:
+        return Refusal("", form, 200, form.text("key"), tuple(form.stored), review=needed.review)
     except FormFault as fault:
         note_refusal(desk.request, fault.code)
         faults = tuple(FieldFault(desk.say_fault(one), one.field) for one in fault.faults)

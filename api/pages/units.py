@@ -9,7 +9,8 @@ from starlette.responses import Response
 
 from api.limits import takes_files
 from api.pages.desk import AnyDay, Desk, SignedIn
-from api.pages.forms import AnyReceipt, Form, read_all
+from api.pages.forms import AnyReceipt, Form, Review, read_all
+from api.pages.reviews import check_reviewed
 from api.pages.sent_forms import answers_form, store_files
 from api.pages.words import Options
 from api.question import says
@@ -279,11 +280,15 @@ async def end_unit(unit_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
     ending = UnitEnding(
         form.day("effective_on"), form.text("decision_number"), form.text("successor_id")
     )
+    await check_reviewed(desk, form, lambda: _describe_ending(desk, unit_id, ending))
+    return await desk.parts.acts.end_unit(desk.actor, form.key, unit_id, ending)
+
+
+def _describe_ending(desk: Desk, unit_id: str, ending: UnitEnding) -> Review:
     said = [(desk.say("page.unit"), desk.names.unit(unit_id))]
     if ending.successor_id:
         successor = desk.names.unit(ending.successor_id)
         said.append((desk.say("page.unit_page.successor"), successor))
     said.append((desk.say("page.unit_page.effective_on"), desk.day(ending.ended_on)))
     said.append((desk.say("page.unit_page.by_decision"), ending.decision_number))
-    form.check_reviewed(said)
-    return await desk.parts.acts.end_unit(desk.actor, form.key, unit_id, ending)
+    return Review(said)

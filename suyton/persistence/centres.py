@@ -111,6 +111,7 @@ class Centres(Queries):
             own = session.get(OwnPapersRow, case.province.id)
             case = replace(case, papers=own.said if own else None)
             step = request.step(case, act, rulebook)
+            request.check_revision(head.length)
             if isinstance(request, ContinueNumbers):
                 year = at.astimezone(HANOI).year
                 series = Series(case.province.id, year, request.symbol)

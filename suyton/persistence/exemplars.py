@@ -107,7 +107,7 @@ class Exemplars(Queries):
         with self._transactions.write() as session:
             if isinstance(request, OpenExemplar):  # so that its award is not cancelled meanwhile
                 lock_chain(session, f"nomination:{request.nomination_id}")
-            lock_chain(session, chain)
+            head = lock_chain(session, chain)
             if receipt := find_receipt_by_key(session, chain, tag, act):
                 return receipt
             model = _read_state(session, ExemplarRow, id_)
@@ -121,6 +121,7 @@ class Exemplars(Queries):
             # Earlier releases kept withdrawals in the audit log only.
             model = replace(model, withdrawn=consents.list_withdrawn(entries))
             step = request.step(model, act, rulebook)
+            request.check_revision(head.length)
             if isinstance(request, RecordConsent):
                 consents.check_paper_is_new(step.entry, entries)
             if isinstance(request, WriteExemplar | PublishExemplar):

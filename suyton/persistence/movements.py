@@ -106,6 +106,7 @@ class Movements(Queries):
                 return receipt
             row = session.get(MovementRow, case.id)
             step = request.step(row.state if row else case, act, rulebook)
+            request.check_revision(head.length)
             session.merge(MovementRow(state=step.state))
             replace_tasks(
                 session, case.chain, awaited_tasks(step.state, _list_nominated(session, case))

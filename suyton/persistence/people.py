@@ -173,6 +173,7 @@ def _do_one(
     else:
         case = _person(session, require_found(row, "account", case.id))
     step = request.step(leaving.restore(case) if leaving else case, act, rulebook)
+    request.check_revision(head.length)
     if isinstance(request, AdmitPerson | Appoint):
         _check_office(session, case.province_id, request.office)
     if isinstance(request, EnterAbsence):

@@ -110,6 +110,7 @@ class Subscriptions(Queries):
                 return receipt
             row = session.get(SubscriptionRow, case.id, with_for_update=True)
             step = request.step(row.state if row else case, act, rules)
+            request.check_revision(head.length)
             if row is None:
                 # Its receiver hears of what happens from now on. What was before stands in the feed.
                 last = session.scalar(LAST_PLACE) or 0

@@ -12,6 +12,7 @@ from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
 from suyton.domain.errors import Unknown
 from suyton.domain.procedure import Act, Scopes, Step
+from suyton.domain.request import check_revision
 from suyton.domain.round.bloc_round import round_id
 from suyton.domain.rules.terms import UnitKind
 from suyton.domain.units import blocs
@@ -160,7 +161,13 @@ class Units(Queries):
         return self._change(unit_id, unit_changes.RENAMED, change, row, act)
 
     def end(
-        self, unit_id: str, ending: UnitEnding, actor: Actor, key: str, at: datetime
+        self,
+        unit_id: str,
+        ending: UnitEnding,
+        actor: Actor,
+        key: str,
+        at: datetime,
+        expected_revision: int | None = None,
     ) -> Receipt:
         """Merge the unit into its successor, or dissolve it where the ending names none.
 
@@ -178,7 +185,7 @@ class Units(Queries):
 
         row = to_row(ending, UnitEndingRow, unit_id=unit_id)
         act = Act(key, actor, at, asked=sum_of(ending))
-        return self._change(unit_id, tag, change, row, act)
+        return self._change(unit_id, tag, change, row, act, expected_revision)
 
     def _change(
         self,
@@ -187,6 +194,7 @@ class Units(Queries):
         change: Changing,
         row: UnitNameRow | UnitEndingRow,
         act: Act,
+        expected_revision: int | None = None,
     ) -> Receipt:
         chain = unit_changes.chain_of(unit_id)
         with self._transactions.write() as session:
@@ -195,6 +203,7 @@ class Units(Queries):
                 return receipt
             step = change(histories(session), body_id, act)
             head = lock_chain(session, chain)
+            check_revision(expected_revision, head.length)
             session.add(row)
             return append_entry(session, head, step.entry, Concern(unit_id=unit_id))
 

@@ -117,7 +117,7 @@ class _Reader(HTMLParser):
         given = {name: value or "" for name, value in attrs}
         if "id" in given:
             self.page.ids.append(given["id"])
-        if tag == "a":
+        if tag == "a" and "href" in given:  # not one inside a drawn paper
             self.page.links.append(given["href"])
         if tag == "label" and "for" in given:
             self.page.labelled.add(given["for"])

@@ -1,0 +1,37 @@
+"""Every review goes through ``check_reviewed``, which compares its hash on confirmation."""
+
+import ast
+
+from tests.architecture.source import sources
+
+COMPARING = {
+    "api/pages/reviews.py",
+    "api/pages/entry_lists.py",  # by the hashes of its steps, of which some may be done already
+    "api/pages/paper_entries.py",  # by the hash of the print
+}
+
+
+def calls(source, name):
+    found = (node for node in source.walk() if isinstance(node, ast.Call))
+    return [call for call in found if ast.unparse(call.func) == name]
+
+
+def test_a_review_is_shown_only_where_its_hash_is_compared():
+    showing = {
+        source.path
+        for source in sources("api")
+        if any(call.args or call.keywords for call in calls(source, "ConfirmationNeeded"))
+    }
+    assert showing == COMPARING
+
+
+def test_no_page_skips_the_comparison_on_confirmation():
+    skipping = [
+        source.place(node)
+        for source in sources("api")
+        for node in source.walk()
+        if isinstance(node, ast.If)
+        and "review" in ast.unparse(node.test)
+        and "check_reviewed(" in ast.unparse(node)
+    ]
+    assert skipping == []
