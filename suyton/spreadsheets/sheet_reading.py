@@ -72,7 +72,7 @@ def _read_lines(content: BinaryIO, sheet: SheetToFill) -> SheetReading:
     if not pages:
         found.fault("", "no_workbook")
         return found
-    criteria, *others = map(_strip, pages)
+    criteria, *others = _skip_covers([_strip(page) for page in pages])
     tag = criteria.rows.get(1, {}).get(2)
     if tag is None or tag.text.strip() != tag_of(sheet):
         given, where = (tag.text, tag.place) if tag else ("", criteria.place(2, 1))
@@ -100,6 +100,12 @@ class SheetPage:
     def place(self, column: int, row: int) -> str:
         """How a cell is named in the file as it came."""
         return place(self.title, column + self.right, row + self.down)
+
+
+def _skip_covers(pages: list[SheetPage]) -> list[SheetPage]:
+    """Skip the pages in front of ours, which all have the tag. The last of ours is the evidence."""
+    tags = (_text(page.rows.get(1, {}).get(2)) for page in pages[:-1])
+    return pages[next((nth for nth, tag in enumerate(tags) if _TAG.fullmatch(tag)), 0) :]
 
 
 def _strip(page: WorksheetPage) -> SheetPage:

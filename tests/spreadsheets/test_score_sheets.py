@@ -251,3 +251,15 @@ def test_a_row_far_below_does_not_make_a_million_rows():
 def test_a_total_a_note_and_a_pasted_sum_do_no_harm():
     lines = read(changed(put(E4=9.1 + 8.2, G4="hỏi lại", B20="Tổng cộng", E20=98)))
     assert lines == (replace(sheet()[0], points=Decimal("17.3")), *sheet()[1:])
+
+
+def test_a_cover_sheet_is_passed_over():
+    def add_cover(workbook: Workbook) -> None:
+        cover = workbook.create_sheet("Bìa", 0)
+        for row in range(1, 12):
+            cover.cell(row, 2, "SỞ Y TẾ")
+
+    assert any(line.evidence for line in sheet())
+    assert read(changed(add_cover)) == read(file_of(sheet()))
+    other = replace(EMPTY, unit_id="ban-dan-toc")
+    assert faults(changed(add_cover), other) == [("Phiếu chấm!B1", "other_sheet")]
