@@ -372,6 +372,16 @@ def stored_record(records: SubjectRecords, subject_id: str, sight: Sight) -> Sub
     return record_as_told(records.record(subject_id), sight)
 
 
+def read_record_to_judge(
+    database: Database, subject_id: str, sight: Sight, actor: Actor, at: datetime
+) -> SubjectRecord:
+    """Read a record for a verdict, which reveals a disciplinary measure, and note the reader."""
+    record = stored_record(database.subject_records, subject_id, sight)
+    if record.disciplines:
+        note_discipline_read(database.personal, record.subject_id, record.unit_id, actor, at)
+    return record
+
+
 def read_nominee_record(
     records: SubjectRecords, nomination: Nomination, sight: Sight, until: datetime | None
 ) -> SubjectRecord:

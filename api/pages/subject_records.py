@@ -18,7 +18,7 @@ from api.pages.forms import AnyReceipt, Form, FormFault, Refusal, find_choice, y
 from api.pages.sent_forms import answers_form, store_files
 from api.routing import page_router
 from api.schemas.subject_records import fact_of
-from api.sight import note_reader, stored_file, stored_record
+from api.sight import note_reader, read_record_to_judge, stored_file, stored_record
 from api.spoken import used_said
 from suyton.domain.authority import Actor, Role
 from suyton.domain.errors import DomainError
@@ -312,7 +312,11 @@ def _try_claim(desk: Desk, given: dict[str, str], *, without_facts: bool = False
         return WhatIfTrial(rule, claim, asked)
     facts = {name: given.get(name, "") for name in (*asked, "hold", "discipline", "complete")}
     record, whole = read_facts(facts, subject, claim)
-    record = supposed_on(stored, record) if stored else record
+    if stored:
+        read = read_record_to_judge(
+            desk.parts.database, subject_id, desk.sight, desk.actor, desk.now
+        )
+        record = supposed_on(read, record)
     return WhatIfTrial(rule, claim, asked, foresee(record, whole, rulebook, desk.now))
 
 

@@ -13,7 +13,7 @@ from suyton.domain.authority import Role
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.record.record import Discipline
 from tests.api.callers import API, MERIT, code, fresh_key, program
-from tests.e2e.page_reading import read_page
+from tests.e2e.page_reading import open_page, read_page
 from tests.e2e.signing_in import sign_in
 from tests.persistence.samples import someone, store
 from tests.support.plain_papers import pdf
@@ -88,3 +88,20 @@ async def test_a_form_names_no_kind_of_paper_that_json_could_not(without_engine,
     )
     assert code(sent) == (422, "request_invalid")
     assert "dossier" in sent.text
+
+
+async def test_reading_a_disciplinary_measure_by_a_verdict_is_noted(
+    without_engine, sqlite_database
+):
+    records, unit_id, now = sqlite_database.subject_records, "ban-dan-toc", datetime.now(UTC)
+    body = sqlite_database.accounts.actor("so-noi-vu")
+    measure = Discipline("warning", date(2019, 1, 1), date(2019, 7, 1))
+    records.declare(unit_id, "measure", measure, None, body, "d", now)
+    records.confirm(unit_id, "measure", body, "c", now)
+    asked = {"award_id": "provincial_certificate_of_merit", "year": 2025, "subject_id": unit_id}
+    for login in (unit_id, "so-noi-vu"):
+        await (await program(without_engine, login)).do("/what-if", asked)
+    await sign_in(without_engine, "kiem-toan")
+    await open_page(without_engine, "/what-if", asked | {"judge": "yes"})
+    readers = {who for _, who in sqlite_database.personal.list_record_readers(unit_id)}
+    assert readers == {"so-noi-vu", "kiem-toan"}
