@@ -7,6 +7,7 @@ from starlette.responses import Response
 from api.pages.desk import SignedIn
 from api.routing import page_router
 from api.sight import may_see_service_state
+from suyton.domain.consistency import remedies
 
 router = page_router()
 
@@ -20,4 +21,6 @@ async def show_service_health(desk: SignedIn) -> Response:
         raise HTTPException(404)
     troubles = await desk.parts.condition.troubles()
     walks = await run_in_threadpool(desk.parts.database.verifications.latest, NIGHTS)
-    return await run_in_threadpool(desk.page, "condition.html", troubles=troubles, walks=walks)
+    return await run_in_threadpool(
+        desk.page, "condition.html", troubles=troubles, walks=walks, remedies=remedies.CODES
+    )

@@ -4,6 +4,7 @@ import re
 
 from sqlalchemy import text
 
+from suyton.domain.consistency import remedies
 from tests.e2e.signing_in import sign_in
 
 
@@ -36,5 +37,15 @@ async def test_a_violated_invariant_is_shown_with_its_repair(visitor, populated)
     populated.database.verifications.verify("tonight")
     page = re.sub(r"\s+", " ", (await visitor.get("/condition")).text)
     assert "Không ai xử lý tiếp được hồ sơ" in page
-    assert "suyton repair data" in page
+    assert "Người vận hành chạy lệnh “suyton repair data”" in page
+    assert "round:2024" not in page
     assert "Nguyên vẹn" in page
+
+
+def test_every_remedy_is_worded(app):
+    named = {
+        getattr(remedies, name) for name in dir(remedies) if name.isupper() and name != "CODES"
+    }
+    assert named == set(remedies.CODES)
+    for code in remedies.CODES.values():
+        assert "{" not in app.state.parts.wording.say("vi", f"remedy.{code}", code="3fa29c01d7")

@@ -16,3 +16,14 @@ REVIEW_ROLE = (
     "then run `suyton repair accept`"
 )
 APPOINT = "an administrator gives somebody this role"
+
+CODES = {
+    REPAIR_DATA: "repair_data",
+    RESEND: "resend",
+    CORRECT_ENTRY: "correct_entry",
+    REENTER_DECISION: "reenter_decision",
+    REVIEW: "review",
+    REVIEW_ROLE: "review_role",
+    APPOINT: "appoint",
+}
+"""The key of each under ``[remedy]`` in the wording."""
