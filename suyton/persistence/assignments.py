@@ -17,6 +17,17 @@ from suyton.ports import Notice
 _NOTICES = {ENTERED: "assignment_entered", ENDED: "assignment_ended"}
 
 
+def lock_signers_assignments(session: Session, assignment_id: str) -> dict[str, AssignmentRow]:
+    """Lock an assignment and all others of its signer in its province, and return them by id."""
+    signer = select(AssignmentRow.signer_id, AssignmentRow.province_id).filter_by(id=assignment_id)
+    if (found := session.execute(signer).first()) is None:
+        return {}
+    rows = select(AssignmentRow).filter_by(signer_id=found.signer_id, province_id=found.province_id)
+    return {
+        row.id: row for row in session.scalars(rows.order_by(AssignmentRow.id).with_for_update())
+    }
+
+
 def find_revocations(session: Session, signer_id: str, province_id: str) -> list[Revocation]:
     """Find what the Chairman has revoked of this person's authority, the latest first."""
     found = (

@@ -85,3 +85,27 @@ def test_nobody_but_the_chairman_of_the_province_assigns_or_revokes(database):
         with pytest.raises(NotAuthorised):
             database.accounts.revoke_assignment("a1", _end("k2", actor, NOW))
     assert database.accounts.assignments("bac-kan") == (ASSIGNMENT,)
+
+
+def test_a_revocation_ends_the_signers_overlapping_assignments(database):
+    periods = {"a1": (0, 10), "live": (0, 30), "inside": (5, 8), "after": (10, 20)}
+    for name, (start, end) in periods.items():
+        one = replace(ASSIGNMENT, id=name, valid_from=later(days=start), valid_to=later(days=end))
+        database.accounts.assign(one, CHAIRMAN, name, NOW)
+    now = later(hours=1)
+    receipts = {
+        database.accounts.revoke_assignment("a1", _end("end", CHAIRMAN, now)).hash for _ in "12"
+    }
+    ends = {one.id: one.valid_to for one in database.accounts.assignments("bac-kan")}
+    assert ends == {"a1": now, "live": now, "inside": now, "after": later(days=20)}
+    assert database.register.assignment_for(SIGNER.account_id, "bac-kan", now) is None
+    assert (len(receipts), len(database.records.chain("assignment:live"))) == (1, 2)
+    assert list(database.records.broken_links()) == []
+
+
+def test_revoking_a_coming_assignment_leaves_the_live_one(database):
+    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "give", NOW)
+    coming = replace(ASSIGNMENT, id="a2", valid_from=later(days=1))
+    database.accounts.assign(coming, CHAIRMAN, "give", NOW)
+    database.accounts.revoke_assignment("a2", _end("end", CHAIRMAN, NOW))
+    assert database.register.assignment_for(SIGNER.account_id, "bac-kan", NOW) == ASSIGNMENT

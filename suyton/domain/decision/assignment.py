@@ -183,6 +183,23 @@ def revoke_assignment(
     return _step(replace(assignment, valid_to=ends_at), permission, act, stage)
 
 
+def revoke_overlapping(
+    revoked: Assignment, others: Iterable[Assignment], act: Act
+) -> list[Step[Assignment]]:
+    """Revoke the signer's other assignments that would cover the rest of the revoked period.
+
+    One that is live stays if the revoked one had not begun.
+    """
+    start, end = max(revoked.valid_from, act.at), revoked.valid_to
+    return [
+        revoke_assignment(one, act)
+        for one in others
+        if (one.valid_to is None or one.valid_to > max(start, one.valid_from))
+        and (end is None or one.valid_from < end)
+        and (revoked.is_live(act.at) or not one.is_live(act.at))
+    ]
+
+
 def _step(
     after: Assignment,
     permission: Permit[AssignmentAct, AssignmentStage],
