@@ -72,6 +72,7 @@ def read_filter(
         visible_to=sight,
         units=names.histories,
         on=on,
+        is_credited=given.get("credited") == "yes",
     )
 
 

@@ -152,7 +152,8 @@ def _parts(
 
 def _list(desk: Desk, **changes: object) -> str:
     """The nominations behind a figure."""
-    return desk.address_with("/nominations", **changes)
+    credited = "yes" if desk.names.histories.successions else ""
+    return desk.address_with("/nominations", credited=credited, **changes)
 
 
 def _waiting(desk: Desk, found: Iterable[OpenCases]) -> list[Bar]:

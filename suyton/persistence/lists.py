@@ -11,7 +11,7 @@ from datetime import date, datetime, time, timedelta
 from enum import StrEnum
 from typing import Any, cast
 
-from sqlalchemy import ColumnElement, Select, and_, func, literal, or_, select, tuple_, union
+from sqlalchemy import ColumnElement, Select, and_, case, func, literal, or_, select, tuple_, union
 from sqlalchemy.orm import InstrumentedAttribute
 
 from suyton.domain.authority import Actor
@@ -104,6 +104,13 @@ class NominationFilter:
     on: date | None = None
     """As it stood at the end of this day, in Hanoi; None: as it stands."""
     ids: tuple[str, ...] = ()
+    is_credited: bool = False
+    """``unit_id`` means the unit that an award is credited to, see :func:`credited_unit`."""
+
+    @property
+    def follows_mergers(self) -> bool:
+        """Whether some awards may be credited to another unit than proposed them."""
+        return self.is_credited and bool(self.units.successions)
 
     @property
     def is_under_way(self) -> bool:
@@ -369,7 +376,7 @@ def sort_conditions(
     """Build the conditions on what many cases have alike, such as their unit, award and year."""
     equal = {
         row.bloc_id: wanted.bloc_id,
-        row.unit_id: wanted.unit_id,
+        row.unit_id: "" if wanted.follows_mergers else wanted.unit_id,
         row.award_id: wanted.award_id,
         row.year: wanted.year,
         row.kind: wanted.kind,
@@ -435,6 +442,10 @@ def _of_each(wanted: NominationFilter, row: type[NominationRow]) -> list[ColumnE
     wheres = nomination_contains_words(wanted.text, wanted.units, row)
     if wanted.ids:
         wheres.append(row.id.in_(wanted.ids))
+    if wanted.unit_id and wanted.follows_mergers:
+        merged = [unit_id for unit_id, _, to in wanted.units.successions if to == wanted.unit_id]
+        wheres.append(row.unit_id.in_([wanted.unit_id, *merged]))  # an index serves this
+        wheres.append(credited_unit(wanted.units, row) == wanted.unit_id)
     equal = (row.round_id, wanted.round_id), (row.occupation, wanted.occupation)
     wheres += [column == value for column, value in equal if value]
     if wanted.is_free:
@@ -456,6 +467,15 @@ def _of_each(wanted: NominationFilter, row: type[NominationRow]) -> list[ColumnE
         wheres.append(row.decided_at >= datetime.combine(first, time(), HANOI))
         wheres.append(row.decided_at < datetime.combine(following, time(), HANOI))
     return wheres
+
+
+def credited_unit(units: UnitHistories, row: type[NominationRow]) -> ColumnElement[str]:
+    """Build the unit that an award is printed for: the successor, if it was decided after a merger."""
+    whens = [
+        (and_(row.unit_id == unit_id, row.decided_at >= datetime.combine(day, time(), HANOI)), to)
+        for unit_id, day, to in reversed(units.successions)
+    ]
+    return case(*whens, else_=row.unit_id)
 
 
 def contains_words(column: InstrumentedAttribute[str], text: str) -> list[ColumnElement[bool]]:

@@ -21,6 +21,7 @@ from suyton.persistence.lists import (
     NominationFilter,
     Sight,
     counting,
+    credited_unit,
     nomination_conditions,
     nomination_rows,
     sort_conditions,
@@ -38,6 +39,7 @@ from suyton.persistence.tables.personal import LetterRow
 from suyton.persistence.tables.subscriptions import UnsentRow, UntoldRow
 from suyton.persistence.tasks import noun_of
 from suyton.persistence.transactions import Queries
+from suyton.persistence.unit_histories import histories
 
 HONOURED = (NominationStage.AWARDED,)
 """What was only asked of a higher level is no honour."""
@@ -225,8 +227,10 @@ class Statistics(Queries):
     ) -> Figures:
         """Count the cases that ``wanted`` lets through, whatever stages it names. Where it names no
         year, that is one of ``first`` with honours, else the latest."""
-        every_year = replace(wanted, year=0, stages=())
         with self._transactions.read() as session:
+            units = wanted.units if wanted.units.by_id else histories(session)
+            wanted = replace(wanted, units=units, is_credited=True)
+            every_year = replace(wanted, year=0, stages=())
             years = _years(session, replace(every_year, stages=HONOURED))
             usual = (one for one in (*first, *years) if one in years)
             year = wanted.year or next(usual, now.astimezone(HANOI).year)
@@ -270,7 +274,12 @@ _OPEN: Mapping[str, Select[Any, int]] = {
 
 def _count_honoured(session: Session, wanted: NominationFilter) -> list[Honoured]:
     row, cases, wheres = counting(wanted)
-    sort = (row.bloc_id, row.unit_id, row.award_id, row.kind, row.subject_kind)
+    unit: Any = row.unit_id
+    if wanted.follows_mergers:  # the kept counts do not know the day of a decision
+        row = nomination_rows(wanted)
+        cases, wheres = func.count(), nomination_conditions(wanted, row)
+        unit = credited_unit(wanted.units, row)
+    sort = (row.bloc_id, unit, row.award_id, row.kind, row.subject_kind)
     counted = select(*sort, cases).where(*wheres).group_by(*sort).having(cases > 0)
     return [Honoured(*found) for found in session.execute(counted.order_by(*sort))]
 

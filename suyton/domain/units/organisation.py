@@ -195,6 +195,17 @@ class UnitHistories:
         """What each unit was ever called."""
         return {unit_id: unit.every_name for unit_id, unit in self.by_id.items()}
 
+    @property
+    def successions(self) -> list[tuple[str, date, str]]:
+        """List each merged unit with each day from which another carries it on, and that other."""
+        return sorted(
+            (unit_id, day, successor)
+            for unit_id, unit in self.by_id.items()
+            if unit.ending
+            for day in {one.ending.ended_on for one in self._onward(unit_id) if one.ending}
+            if (successor := self.successor_on(unit_id, day)) not in {"", unit_id}
+        )
+
     def merged_into(self, unit_id: str) -> tuple[UnitHistory, ...]:
         """The units merged straight into this one, whenever that takes effect."""
         return tuple(
