@@ -421,7 +421,7 @@ DECISIONS = (
               {"number": 3128, "signed_on": "2024-01-19", "signer_id": "pho-chu-tich", "scan": _SCAN, "publish": True,
                "print_version": 1}),
     Operation(of_decision.CorrectEntry, "/paper-original/correction", "Correct what was entered of a decision on paper", "issued",
-              (*_BY_HAND, "not_on_paper", "day_after_change"),
+              (*_BY_HAND, "not_on_paper", "day_after_change", "day_after_answer"),
               {"number": 3129, "signed_on": "2024-01-19", "signer_id": "pho-chu-tich", "scan": _SCAN,
                "reason": "Gõ nhầm số."}),
     Operation(of_decision.RequestAnnulment, "/paper-original/annulment-request", "Ask the signer to annul a paper entry", "issued",

@@ -6,7 +6,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from suyton.domain.decision import citing
-from suyton.domain.decision.decision import SIGNED, Decision, DecisionStage
+from suyton.domain.decision.decision import SIGNED, Decision, DecisionKind, DecisionStage
 from suyton.domain.errors import (
     AlreadyCancelled,
     DocumentNotPrepared,
@@ -59,6 +59,7 @@ def check_change(session: Session, change: Decision, before: DecisionStage | Non
     Raises:
         AlreadyCancelled, DossierDestroyed: see :func:`citing.check_changeable`.
         DocumentNotPrepared, GrantChanged: the grant has changed since the paper was rendered.
+        NameUnchanged: see :func:`citing.check_corrects`.
     """
     is_released = before is DecisionStage.NUMBERED and change.stage is DecisionStage.SIGNED
     advances = change.stage in SIGNED and change.stage is not before and not is_released
@@ -72,6 +73,9 @@ def check_change(session: Session, change: Decision, before: DecisionStage | Non
     nominations = session.scalars(cases.with_for_update(key_share=True)).all()
     changes = list_changes(session, change.refers_to)
     citing.check_changeable(change, changes, nominations)
+    is_unsigned = before in {None, DecisionStage.IN_SIGNING}
+    if grant and is_unsigned and change.kind is DecisionKind.CORRECT:
+        citing.check_corrects(change, grant, changes, each=before is None)
     if grant is None or not advances:
         return
     try:

@@ -88,6 +88,8 @@ def check_paper_step(session: Session, step: Step[Decision], stored: DecisionRow
         _check_not_drafter(session, step)
     if after.dated_on != before.dated_on:
         prints.check_signing_day(day_of(after), stored.drafted_at, list_changes(session, after.id))
+        if tag == ENTRY_CORRECTED:
+            prints.check_before_answers(after, list_nominations(session, after))
     if after.issued_paper and after.issued_paper != before.issued_paper:
         _check_scan_is_free(session, after.id, after.issued_paper.sha256)
     if tag == ISSUED_ON_PAPER:

@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from suyton.domain import errors
 from suyton.domain.calendar import HANOI, day_in_words
-from suyton.domain.decision.changes import apply_changes
+from suyton.domain.decision.changes import apply_changes, correct_recipient
 from suyton.domain.decision.decision import AS_PRINTED, Decision, DecisionKind, Recipient
 from suyton.domain.decision.issue import day_of, name_recipients
 from suyton.domain.decision.namesakes import mark_namesakes
@@ -67,6 +67,23 @@ def check_follows_grant(change: Decision, grant: Decision, changes: Iterable[Dec
 
 def _read_citation(change: Decision) -> tuple[object, ...]:
     return change.refers_to_number, change.refers_to_day, change.standing
+
+
+def check_corrects(
+    change: Decision, grant: Decision, changes: Iterable[Decision], *, each: bool
+) -> None:
+    """Raise NameUnchanged if a correction would leave the grant as earlier ones have left it; with
+    ``each``, if it would leave any of its recipients so."""
+    current = apply_changes(grant, (one for one in changes if one.id != change.id)).standing
+    granted = {one.nomination_id: one for one in current}
+    unchanged = [
+        now
+        for one in change.standing
+        if (now := granted.get(one.nomination_id)) and correct_recipient(now, one) == now
+    ]
+    if unchanged and (each or len(unchanged) == len(change.standing)):
+        variant = "nothing_corrected" if each else "already_corrected"
+        raise errors.NameUnchanged(recipient=unchanged[0].honoured_name, variant=variant)
 
 
 def check_changeable(

@@ -17,6 +17,7 @@ from suyton.domain.authority import Assignment
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import Decision, Recipient
 from suyton.domain.decision.issue import LENGTH, shown_code
+from suyton.domain.nomination.nomination import Nomination, NominationStage
 
 CHANGES_NAMED = 10
 """An error names this many differences and counts the others."""
@@ -151,6 +152,16 @@ def check_signing_day(day: date, drafted_at: datetime, changes: Iterable[Decisio
     for change in changes:
         if change.dated_on is not None and change.dated_on < day:
             raise errors.DayAfterChange(number=change.number, day=change.dated_on.isoformat())
+
+
+def check_before_answers(letter: Decision, nominations: Iterable[Nomination]) -> None:
+    """Raise DayAfterAnswer if a letter to the higher level is dated after an answer to it."""
+    for case in nominations:
+        is_answered = case.decision_id == letter.id and case.stage is not NominationStage.FORWARDED
+        if case.is_decided_above and is_answered and case.decided_at and letter.dated_on:
+            day = case.decided_at.astimezone(HANOI).date()
+            if day < letter.dated_on:
+                raise errors.DayAfterAnswer(number=case.decision_number, day=day.isoformat())
 
 
 def check_authority_at_print(assignment: Assignment, printed: Print, entered: Decision) -> None:

@@ -1,0 +1,37 @@
+"""A letter to the higher level stays dated before the answer to it."""
+
+from datetime import timedelta
+
+import pytest
+
+from suyton.domain.decision.requests import CorrectEntry
+from suyton.domain.errors import DayAfterAnswer
+from suyton.domain.nomination.requests import RecordHigherDecision
+from suyton.domain.procedure import Act
+from suyton.domain.rules.terms import Station
+
+
+@pytest.mark.parametrize("is_granted", [True, False])
+async def test_a_letter_cannot_be_corrected_to_a_day_after_its_answer(office, is_granted):
+    nomination = await office.propose_outside_bloc(Station.APPRAISAL, Station.FORWARDING)
+    await office.appraise(nomination)
+    draft = await office.lay(nomination)
+    await office.issue_on_paper(draft, 7)
+    await office.reaches(nomination, "forwarded")
+    letter, register = office.decision(draft), office.database.register
+    in_two_days = await office.soon(days=2)
+
+    def correct(days):
+        day = letter.dated_on + timedelta(days)
+        leave = register.assignment_on(letter, day)
+        request = CorrectEntry(office.clerk, 7, day, assignment=leave, reason="Nhầm ngày")
+        act = Act("correct", office.clerk, in_two_days, request.reason)
+        return office.database.paper_entries.preview(request.step(letter, act, office.rulebook))
+
+    assert correct(1).dated_on > letter.dated_on
+    answer = RecordHigherDecision(
+        office.standing, is_granted, "12/TTg", letter.dated_on, remark="Đã xét"
+    )
+    await office.wake(nomination, answer)
+    with pytest.raises(DayAfterAnswer):
+        correct(1)
