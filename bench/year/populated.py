@@ -26,6 +26,7 @@ from suyton.domain.exemplar.requests import (
 )
 from suyton.domain.movement.movement import JoinMovement, LaunchMovement
 from suyton.domain.nomination.nomination import Nomination, NominationAct, NominationStage
+from suyton.domain.nomination.notices import list_notice_facts
 from suyton.domain.record.record import Fact, Initiative, Rating, RatingLevel, Share
 from suyton.domain.round import bloc_round
 from suyton.domain.round.requests import Register, SubmitSelfScore
@@ -121,14 +122,19 @@ def _played(there: Registrar) -> None:
         draft = there.decision(f"d-{number}", (listed,))
         laid = there.process(listed, NominationAct.PLACE_ON_DECISION, decision_id=draft.id)
         if number == 0:
-            number_given = there.issued(draft).number
-            given = {"decision_number": number_given, "decided_at": there.now, "outcome": "awarded"}
-            awarded = there.process(laid, NominationAct.AWARD, **given)
+            issued = there.issued(draft)
+            given = {"decision_number": issued.number, "decided_at": issued.signed_at}
+            awarded = there.process(laid, NominationAct.AWARD, outcome="awarded", **given)
+            _announce(there, awarded)
             there.signed(there.correcting("d-8", draft.id, (awarded,)))
     meeting, _ = there.convene("s-1", [third])
     there.voting(meeting)
     assert fourth.stage is NominationStage.AWAITING_COUNCIL
     there.told(first, "nomination_returned", reason="Thiếu xác nhận thuế")
+
+
+def _announce(there: Registrar, ended: Nomination) -> None:
+    there.told(ended, f"nomination_{ended.stage}", **list_notice_facts(ended))
 
 
 def _recommended(there: Registrar, items: tuple[Nomination, ...]) -> None:
@@ -293,7 +299,7 @@ def _voted_by_item(there: Registrar) -> None:
     """A sitting whose one item had a vote of its own. Nobody came to the box, so the count is
     empty; what matters is that it is published."""
     passed = _pass_late(there, "so-y-te", FLAG)
-    meeting, _ = there.convene("s-6", [passed], vote_by=VoteBy.ITEM_BY_ITEM)
+    meeting, (listed,) = there.convene("s-6", [passed], vote_by=VoteBy.ITEM_BY_ITEM)
     office = there.actor("thu-ky")
     meeting = there.done(there.attended(meeting), OpenItem(office, passed.id))
     there.box_opened(meeting)
@@ -308,3 +314,4 @@ def _voted_by_item(there: Registrar) -> None:
     box.record_count(counted, "count", there.now)
     whole = items.merge_item_counts(meeting, [counted.tally], ballot.rules, meeting.members)
     there.conclude(meeting, whole)
+    _announce(there, there.process(listed, NominationAct.NOT_RECOMMEND, outcome="not_recommended"))

@@ -122,7 +122,7 @@ async def test_a_page_is_kept_under_a_name_with_a_count_and_dropped_again(visito
     kept = await visitor.post("/links", data={**sent, "name": "Cờ đang xét"})
     assert kept.headers["location"] == address
     page = await visitor.get("/decisions")
-    assert re.search(r'Cờ đang xét<data value="2"', page.text)
+    assert re.search(r'Cờ đang xét<data value="1"', page.text)
     elsewhere = await visitor.post(
         "/links", data={**sent, "address": "https://elsewhere.test/", "name": "Nơi khác"}
     )
