@@ -6,7 +6,8 @@ continue as new before a history grows too long.
 
 import asyncio
 from abc import ABC, abstractmethod
-from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from datetime import datetime
 from typing import Any, Generic, NoReturn, Protocol, TypeVar
 
@@ -24,11 +25,13 @@ from suyton.domain.procedure import Act, Case, Step
 from suyton.domain.request import Request, name_of
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.task import Task
+from suyton.ports import Notice
 from workflows import options, signals
 from workflows.addresses import key_of
 from workflows.messages import CaseStatus, NominationWithdrawn, Unheard, UnknownAct, WorkerProgress
-from workflows.notices import Notices
+from workflows.notices import Acted, Cause, Notices
 from workflows.outbox import ANSWERS_FIRST, Outbox
+from workflows.patches import WRITES_LESS, has_earlier_patch
 from workflows.search_attributes import show_stage
 from workflows.writing import Deadline, DueAt, Tell, wait_until
 
@@ -73,9 +76,14 @@ class RunningCase(Generic[T]):
         self._noun = noun
         self._state_before_catching_up: T | None = None
         self.history_limit_events = history_limit_events
+        self.limit_moved_at: datetime | None = None
+        """When an act of this run last moved the deadline."""
+        self.acts_under_way = 0
+        """How many acts are being written or wait their turn."""
         # Asked as the run begins: a signal may reach a worker with a query, as if it were replayed,
         # and a patch first asked then is denied (docs/deploying-changes.md).
-        self._looks_up = workflow.patched(LOOKS_UP)
+        self.writes_less = workflow.patched(WRITES_LESS)
+        self._looks_up = has_earlier_patch(LOOKS_UP)
         self._act_lock = asyncio.Lock()
         """Guards ``state`` from judging an act until it is written: without it another act could be
         judged by the state before, or ``catch_up_with_register`` replace it in between."""
@@ -101,23 +109,48 @@ class RunningCase(Generic[T]):
             raise CaseFull()
 
     async def do(
-        self, take: Take[T], act: Act, *, first: Callable[[], Awaitable[None]] | None = None
+        self,
+        take: Take[T],
+        act: Act,
+        *,
+        first: Callable[[], Awaitable[None]] | None = None,
+        cause: Cause = None,
     ) -> Receipt:
         """Do an act and write it; the same act again gives the same receipt.
 
-        ``first`` runs once the act is judged possible and before it is written.
+        ``first`` runs once the act is judged possible and before it is written. ``cause`` decides
+        which notices are written with it.
         """
         try:
-            async with self._act_lock:
-                if act.key not in self._receipts:
-                    self._receipts[act.key] = await self._write_act(take, act, first)
-                    self._noun.show_status()
-                return self._receipts[act.key]
+            with self._under_way():
+                async with self._act_lock:
+                    if act.key not in self._receipts:
+                        self._receipts[act.key] = await self._write_act(take, act, first, cause)
+                        if not self.writes_less:
+                            self._noun.show_status()
+                    return self._receipts[act.key]
         finally:
             await self._announce_what_was_missed()
 
+    @contextmanager
+    def _under_way(self) -> Iterator[None]:
+        """Count an act until it is written or refused, and then show the status."""
+        self.acts_under_way += 1
+        try:
+            yield
+        except Exception:
+            # Not `finally`: the garbage collector may close this coroutine in another workflow.
+            self._end_act()
+            raise
+        self._end_act()
+
+    def _end_act(self) -> None:
+        self.acts_under_way -= 1
+        if self.writes_less:
+            self._noun.show_status()
+
     async def _write_act(
-        self, take: Take[T], act: Act, first: Callable[[], Awaitable[None]] | None
+        self, take: Take[T], act: Act, first: Callable[[], Awaitable[None]] | None, cause: Cause
     ) -> Receipt:
         while True:
             with refusals(self.state.revision):
@@ -125,13 +158,16 @@ class RunningCase(Generic[T]):
             if first is not None:
                 await first()
             try:
-                receipt, after = await self._noun.write(step)
+                receipt, after = await self._noun.write_with_notices(step, cause)
             except ApplicationError as failure:
                 if failure.type != StaleRevision.code or not await self._load_newer_state():
                     raise
                 continue
             if receipt.sequence == step.state.revision:
+                due_at = self._noun.find_due_at()
                 self.state = after
+                if self._noun.find_due_at() != due_at:
+                    self.limit_moved_at = act.at
             else:
                 # The act was done in an earlier run, and others since: it changes nothing now.
                 await self._load_newer_state()
@@ -209,7 +245,12 @@ class RunningCase(Generic[T]):
         return workflow.all_handlers_finished() and not self.outbox.is_sending
 
     async def do_unless_refused(
-        self, take: Take[T], act: Act, *, first: Callable[[], Awaitable[None]] | None = None
+        self,
+        take: Take[T],
+        act: Act,
+        *,
+        first: Callable[[], Awaitable[None]] | None = None,
+        cause: Cause = None,
     ) -> bool:
         """Do what another body or a clock does, unless the case has gone another way meanwhile.
 
@@ -218,7 +259,7 @@ class RunningCase(Generic[T]):
         while True:
             judged = self.state.revision
             try:
-                await self.do(take, act, first=first)
+                await self.do(take, act, first=first, cause=cause)
             except Exception as failure:
                 refusal = refusal_in(failure)
                 if refusal is None:
@@ -297,8 +338,15 @@ class CaseWorkflow(ABC, Generic[T]):
     # --- the register ----------------------------------------------------------------------------
 
     @abstractmethod
-    async def write(self, step: Step[T]) -> tuple[Receipt, T]:
+    async def write(self, step: Step[T], notices: tuple[Notice, ...] = ()) -> tuple[Receipt, T]:
         """Record a step; gives the receipt and the state as recorded."""
+
+    async def write_with_notices(self, step: Step[T], cause: Cause) -> tuple[Receipt, T]:
+        """Record a step and its notices in one transaction."""
+        receipt, after = await self.write(step, self._notices.list_for(cause, step.state))
+        if receipt.sequence == after.revision:
+            self._notices.note_written(after)
+        return receipt, after
 
     @abstractmethod
     async def stored(self) -> T | None:
@@ -333,7 +381,8 @@ class CaseWorkflow(ABC, Generic[T]):
         async def first() -> None:
             await self._prepare_act(request)
 
-        return await self._case.do(self._judge_of(request), act_of(request), first=first)
+        take = self._judge_of(request)
+        return await self._case.do(take, act_of(request), first=first, cause=request)
 
     async def _prepare_act(self, request: Request[T]) -> None:
         """Do what must be done once the act is judged possible and before it is written."""
@@ -380,6 +429,8 @@ class CaseWorkflow(ABC, Generic[T]):
 
     def show_status(self) -> None:
         """Show the status on Temporal's own page, and the stage as a search attribute."""
+        if self._case.acts_under_way and self._case.writes_less:
+            return  # the last of them shows it
         workflow.set_current_details(self.status().as_markdown())
         show_stage(self._state.stage)
 
@@ -468,7 +519,21 @@ class CaseWorkflow(ABC, Generic[T]):
         self.show_status()
 
     def _deadline(self, due_at: DueAt, remind: Tell) -> Deadline:
-        return Deadline(due_at, lambda: reminder_at(due_at(), self._rulebook), remind)
+        return Deadline(due_at, lambda: self._find_reminder_time(due_at()), remind)
+
+    def find_due_at(self) -> datetime | None:
+        """Return the deadline of the current wait."""
+        return self._due_at()
+
+    def _find_reminder_time(self, due_at: datetime | None) -> datetime | None:
+        """Return when to remind, or None if that time was past when the wait began.
+
+        The beginning is the time of an act, never the present: a reminder that fell due during an
+        outage is still sent, also by a run that continues or repairs the case.
+        """
+        at, since = reminder_at(due_at, self._rulebook), self._state.stage_since
+        began = max(since, self._case.limit_moved_at or since)
+        return None if at is not None and at <= began and self._case.writes_less else at
 
     async def _wait_until(self, done: Callable[[], bool]) -> None:
         """Wait without a deadline; a long history is carried on meanwhile."""
@@ -503,8 +568,9 @@ def handles_updates(*requests: type[Request[Any]]) -> Callable[[W], W]:
 def _update(kind: type[Request[Any]]) -> object:
     async def handle(self: Any, request: Any) -> Receipt:
         await self._case.wait_for_placing(act_of(request))
+        before = self._state
         receipt: Receipt = await self.do(request)
-        await self._notices.told(request)
+        await self._notices.send_after(Acted(request, before, receipt.stage))
         return receipt
 
     def check(self: Any, request: Any) -> None:

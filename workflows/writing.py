@@ -8,6 +8,7 @@ from temporalio import workflow
 from temporalio.exceptions import ActivityError, ApplicationError
 
 from activities.failures import refusal_in, to_failure
+from activities.register import StepWithNotices
 from suyton.domain.procedure import Step
 from suyton.ports import Notice
 from workflows import options
@@ -43,9 +44,9 @@ async def call_activity(activity: Callable[[Any, Any], R], question: object) -> 
 def _summary_of(question: object) -> str | None:
     """Say on Temporal's page which act an activity records, or which notice it leaves."""
     match question:
-        case Step(entry=entry):
+        case Step(entry=entry) | StepWithNotices(step=Step(entry=entry)):
             return entry.tag
-        case Notice(code=code):
+        case Notice(code=code) | (Notice(code=code), *_):
             return code
     return None
 
@@ -75,7 +76,7 @@ class Deadline:
     """Watches one deadline that others may move while it runs.
 
     ``due_at`` and ``remind_at`` are asked anew after every move, so that an extension is
-    simply a later answer.
+    simply a later answer. Where ``remind_at`` gives None, nobody is reminded.
     """
 
     def __init__(self, due_at: DueAt, remind_at: DueAt, remind: Tell) -> None:
@@ -92,8 +93,9 @@ class Deadline:
             def has_moved(due_at: datetime | None = due_at) -> bool:
                 return done() or self._due_at() != due_at
 
-            if due_at is not None and self._reminded_for != due_at:
-                if await wait_until(has_moved, self._remind_at(), "the reminder"):
+            remind_at = self._remind_at()
+            if due_at is not None and remind_at is not None and self._reminded_for != due_at:
+                if await wait_until(has_moved, remind_at, "the reminder"):
                     continue
                 self._reminded_for = due_at
                 if workflow.now() < due_at:

@@ -59,8 +59,8 @@ def strike_once_written(tag: str, strike: Callable[[], None]) -> None:
     original = SqlRegister.record_decision
 
     @wraps(original)
-    def struck(register: SqlRegister, step: Step[Decision]) -> RecordedDecision:
-        answer = original(register, step)
+    def struck(register: SqlRegister, step: Step[Decision], *notices: Any) -> RecordedDecision:
+        answer = original(register, step, *notices)
         if step.entry.tag == tag:
             strike()
         return answer

@@ -4,6 +4,7 @@ import asyncio
 import re
 from collections.abc import Awaitable
 from dataclasses import fields, replace
+from decimal import Decimal
 from functools import partial
 from typing import Any
 
@@ -17,9 +18,11 @@ from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine, Turnout, V
 from suyton.domain.decision.assignment import ENDED, ENTERED, revoke_assignment
 from suyton.domain.decision.decision import PROCEDURE, DecisionStage, strike_nomination
 from suyton.domain.decision.requests import REQUESTS as ON_DECISIONS
+from suyton.domain.decision.requests import StrikeRecipient
 from suyton.domain.errors import BallotKeyMissing, PaperUnreadable, TooManyVotes
 from suyton.domain.exemplar.exemplar import ExemplarAct, Uptake, UptakeStanding
 from suyton.domain.exemplar.following import step_by_process
+from suyton.domain.nomination.bodies import AFTER_THE_DECISION, UNDOING_AN_ENTRY, BodyAct
 from suyton.domain.nomination.incidents import Complaint, Consultation
 from suyton.domain.nomination.nomination import NominationAct, NominationStage
 from suyton.domain.nomination.requests import REQUESTS as ON_NOMINATIONS
@@ -27,8 +30,11 @@ from suyton.domain.nomination.requests import Consult
 from suyton.domain.person import Person, PersonStage
 from suyton.domain.procedure import Act, LastAct, Step
 from suyton.domain.request import Request
-from suyton.domain.round.score_table import ScoreTable
-from suyton.domain.sitting.requests import Cancel
+from suyton.domain.round import requests as on_round
+from suyton.domain.round.score_table import FinalScore, ScoreTable
+from suyton.domain.round.sheets import AdoptScoreTable
+from suyton.domain.sitting.requests import REQUESTS as ON_SITTINGS
+from suyton.domain.sitting.requests import AddItems, Cancel
 from suyton.domain.sitting.state import Opinion, SittingStage
 from suyton.persistence import assignments
 from suyton.persistence.exemplars import list_notices, list_reminders
@@ -55,7 +61,14 @@ from tests.unit.domain.cases import (
     someone,
 )
 from workflows import notices
-from workflows.notices import DecisionNotices, NominationNotices, RoundNotices, SittingNotices
+from workflows.notices import (
+    Acted,
+    DecisionNotices,
+    NominationNotices,
+    RoundNotices,
+    SittingNotices,
+)
+from workflows.patches import WRITES_LESS
 
 WORDING = Wording.load()
 SOMETHING = "so-y-te"
@@ -85,32 +98,34 @@ def some(request: type[Request[Any]]) -> Request[Any]:
     return request(someone(Role.UNIT_OFFICER), **given)
 
 
+def after(about, *causes, before=None, stage_to=""):
+    """Send the notices of acts with these causes."""
+    return [about.send_after(Acted(cause, before, stage_to)) for cause in causes]
+
+
 def nomination_notices() -> list[Awaitable[None]]:
     about = NominationNotices(lambda: CASE, rulebook())
     ends = [stage for stage in NominationStage if replace(CASE, stage=stage).is_closed]
+    returned = replace(CASE, last_act=LastAct("return_for_supplement", Role.STANDING_OFFICER, ""))
+    later = (*AFTER_THE_DECISION, NominationAct.NOTE_NUMBER, *UNDOING_AN_ENTRY)
     return [
         *(NominationNotices(partial(replace, CASE, stage=at), rulebook()).outcome() for at in ends),
         about.reminder(),
         about.overdue(),
         about.agency_silent(),
-        about.changed_by_decision(NominationAct.CORRECT),
-        about.changed_by_decision(NominationAct.CANCEL),
-        about.renumbered(),
-        about.entry_annulled("12/QĐ-UBND"),
-        about.act_taken_back(replace(CASE, last_act=LastAct("return_for_supplement", Role.STANDING_OFFICER, ""))),
-        *(about.told(some(request)) for request in ON_NOMINATIONS),
-        about.told(replace(some(Consult), letter="")),
+        *after(about, *(BodyAct(act=act, key="k", source="d", facts={"number": "12/QĐ-UBND"}) for act in later)),
+        *after(about, *map(some, ON_NOMINATIONS), before=returned),
+        *after(about, replace(some(Consult), letter="")),
     ]  # fmt: skip
 
 
 def decision_notices() -> list[Awaitable[None]]:
     about = DecisionNotices(decision)
-    codes = ("decision_to_sign", "decision_reminder", "decision_overdue", "draft_taken_back")
+    others = (some(request) for request in ON_DECISIONS if request is not StrikeRecipient)
     return [
-        *(about.signer(code) for code in codes),
+        *(about.signer(code) for code in ("decision_reminder", "decision_overdue")),
         about.clerk(),
-        about.struck("n1"),
-        *(about.told(some(request)) for request in ON_DECISIONS),
+        *after(about, replace(some(StrikeRecipient), nomination_id="n1"), *others),
     ]
 
 
@@ -121,42 +136,37 @@ def round_notices() -> list[Awaitable[None]]:
     round_ = replace(round_, table=ScoreTable((), 1), ballot_closes_at=NOW, ballot_id="b")
     about = RoundNotices(lambda: replace(round_, tally=tally(LineResult.TIE_OPEN)))
     again = RoundNotices(lambda: replace(round_, tally=tally(LineResult.TIE_AGAIN)))
+    opened = replace(round_, last_act=LastAct("open_ballot", Role.BLOC_LEADER, ""))
+    plain = (
+        *(on_round.LaunchYear, on_round.OpenScoring, AdoptScoreTable, on_round.AssignChecks),
+        *(on_round.OpenBallot, on_round.TakeBackRoundAct),
+    )
+    leader = someone(Role.BLOC_LEADER)
     return [
-        about.registration_awaited(),
+        *after(about, *map(some, plain), tally(LineResult.CARRIED), before=opened),
+        *after(about, on_round.CrossCheckScore(leader, UNIT, OTHER_UNIT, Decimal(89), "Bổ sung")),
+        *after(about, on_round.AdoptScores(leader, (FinalScore(UNIT, Decimal(88), "Bổ sung"),))),
         about.registration_reminder(),
         about.review_awaited(),
-        about.scoring_opened(),
         about.scores_reminder(),
         about.scores_overdue(),
-        about.score_table_adopted(),
-        about.checks_assigned(),
-        about.score_checked(UNIT, "Bổ sung"),
-        about.score_adopted(UNIT, "Bổ sung"),
-        about.ballot_opened(),
         about.ballot_reminder(),
-        about.ballot_closed(tally(LineResult.CARRIED)),
         *(about.count_hindered(refusal) for refusal in REFUSALS),
         about.tie_open(),
         again.tie_open(),
         about.reported(),
-        about.act_taken_back(
-            replace(round_, last_act=LastAct("open_ballot", Role.BLOC_LEADER, ""))
-        ),
     ]
 
 
 def sitting_notices() -> list[Awaitable[None]]:
     meeting = replace(sitting(SittingStage.VOTING), ballot_id="b", present=("uy-vien-01",))
     about = SittingNotices(lambda: replace(meeting, tally=tally(LineResult.TIE_OPEN)))
+    convened = replace(meeting, last_act=LastAct("convene", Role.COUNCIL_SECRETARY, ""))
+    added = tuple(one.nomination_id for one in meeting.agenda)
     return [
-        about.convened(),
+        *after(about, *map(some, ON_SITTINGS), before=convened, stage_to="voting"),
+        *after(about, replace(some(AddItems), nomination_ids=added)),
         about.reminder(),
-        about.postponed("Trùng lịch"),
-        about.items_added([one.nomination_id for one in meeting.agenda]),
-        about.act_taken_back(
-            replace(meeting, last_act=LastAct("convene", Role.COUNCIL_SECRETARY, ""))
-        ),
-        about.opinions_asked(),
         about.vote_reminder(),
         *(about.count_hindered(refusal) for refusal in REFUSALS),
         about.tie_open(),
@@ -165,7 +175,7 @@ def sitting_notices() -> list[Awaitable[None]]:
 
 @pytest.fixture
 def sent(monkeypatch: pytest.MonkeyPatch) -> list[Notice]:
-    """What is written where no workflow runs."""
+    """What is written where no workflow runs. Each notice is sent on its own, as in an old run."""
     found: list[Notice] = []
 
     async def done(activity: Any, question: Any) -> Any:
@@ -175,6 +185,7 @@ def sent(monkeypatch: pytest.MonkeyPatch) -> list[Notice]:
 
     monkeypatch.setattr(notices, "call_activity", done)
     monkeypatch.setattr(workflow, "now", lambda: NOW)
+    monkeypatch.setattr(workflow, "patched", lambda patch: patch != WRITES_LESS)
     return found
 
 

@@ -1,0 +1,35 @@
+"""Paths on which notices are written with their acts."""
+
+from datetime import timedelta
+
+from suyton.domain.nomination.requests import Resubmit, ReturnForSupplement
+from tests.paths import over_time
+from tests.support.desk import FIRST
+from tests.support.office import Office
+
+
+async def notified_with_each_act(office: Office) -> None:
+    """Whoever sees an act's result finds its notice, and gets no reminder at the same moment."""
+    unit = office.officer(FIRST)
+    nomination = await office.bring_one("in_appraisal")
+    assert (await office.notices(office.standing))["round_reported"] == 1
+    await office.on(nomination, ReturnForSupplement(office.standing, "Thiếu biên bản"))
+    await office.on(nomination, Resubmit(unit, remark="Đã đủ"))
+    await office.appraise(nomination)
+    await office.put_on_agenda(nomination)
+    await office.recommend(nomination)
+    await office.award(nomination)
+    told = {"ballot_opened": 1, "nomination_returned": 1, "nomination_awarded": 1}
+    assert await office.notices(unit) == told
+    assert await office.notices(office.members[0]) == {"sitting_convened": 1}
+    await office.ends(nomination)
+    assert await office.notices(unit) == told
+
+
+@over_time
+async def reminded_in_one_transaction(office: Office) -> None:
+    """All units without a score are reminded together."""
+    await office.open_round(timedelta(days=30))
+    await office.environment.sleep(timedelta(days=31))
+    for unit in office.officers:
+        assert await office.notices(unit) == {"scores_reminder": 1, "scores_overdue": 1}
