@@ -15,7 +15,6 @@ from suyton.persistence.tables.cases import ScoreSheetRow, ScoreTableRow
 
 def keep_table(session: Session, round_: BlocRound) -> None:
     """Keep this version of a bloc's table, if there is one, beside the versions before it."""
-    session.flush()  # what is kept refers to the round's row
     table = round_.table
     if table and not session.get(ScoreTableRow, (round_.id, table.version)):
         row = to_row(table, ScoreTableRow, round_id=round_.id, sha256=table.sha256, content=table)

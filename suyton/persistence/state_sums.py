@@ -119,6 +119,11 @@ def state_sums(session: Session, chains: Iterable[str]) -> dict[str, str]:
     return {chain: sum_over(rows) for chain, rows in found.items()}
 
 
+def sum_of_state(kept: object) -> str:
+    """Return what :func:`state_sums` gives for a case whose state the database keeps as this JSON."""
+    return sum_over([{"state": kept}])
+
+
 def sum_over(rows: Iterable[Mapping[str, Any]]) -> str:
     """The sum over what is kept of one subject, row by row."""
     return canonical_sum(sorted(map(canonical_sum, rows)))

@@ -14,7 +14,7 @@ from sqlalchemy import MetaData, Table, insert, inspect, text, update
 
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.nomination import Nomination
-from suyton.persistence import register
+from suyton.persistence.case_writer import CaseWriter
 from suyton.persistence.database import Database
 from suyton.persistence.lists import EVERYTHING, NominationFilter
 from suyton.persistence.migrating import migrate
@@ -76,6 +76,7 @@ def blank_url(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[str]:
 
 _MIGRATE = """
 import sys
+from suyton.persistence.case_writer import CaseWriter
 from suyton.persistence.database import Database
 with Database.connect(sys.argv[1]) as database:
     database.migrate()
@@ -134,7 +135,7 @@ def test_one_line_adds_a_column_that_lists_show_today_and_keep_for_each_day(blan
 
 
 def test_a_round_of_before_is_known_whole_from_its_last_day_on(blank_url, monkeypatch):
-    monkeypatch.setattr(register, "keep_state_before", lambda *_: None)  # its table came later
+    monkeypatch.setattr(CaseWriter, "keep_state_before", lambda *_: None)  # its table came later
     opened = samples.opened_round()
     scored = samples.scored(opened.state, "u1", "95.5", "score")
     with Database.connect(blank_url) as old:
