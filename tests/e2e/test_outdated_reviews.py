@@ -161,3 +161,12 @@ async def test_the_api_takes_a_revision_of_cases_without_a_workflow(
     refused = await caller.act(f"{path}?expected_revision={revision + 1}", body)
     assert code(refused) == (409, "case_changed")
     await caller.do_twice(f"{path}?expected_revision={revision}", body)
+
+
+async def test_a_model_is_destroyed_at_the_revision_of_its_review(visitor, populated):
+    office = await program(visitor, "so-noi-vu")
+    await office.act(f"/exemplars/{MODEL}/end", {"reason": "Bãi bỏ"})  # unless it has ended
+    shown = await review(visitor, "so-noi-vu", f"/exemplars/{MODEL}/edit", "forget_exemplar")
+    assert (await send(visitor, shown, seen=int(shown.value("seen")) - 1)).is_client_error
+    assert (await send(visitor, shown)).status_code == 303
+    assert populated.database.records.exemplar(MODEL).stage == "forgotten"
