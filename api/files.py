@@ -201,10 +201,11 @@ class FileSight:
             DocumentMissing: one is not in the store, or not for this person: naming it in a case
                 of one's own would else be a way to read it.
         """
-        now = datetime.now(UTC)
-        for paper in papers:
-            if not (self._store.has(paper.sha256) and self.may_fetch(actor, paper.sha256, now)):
-                raise DocumentMissing(sha256=paper.sha256)
+        now, hashes = datetime.now(UTC), [paper.sha256 for paper in papers]
+        own = self._database.handed_in.find_own(hashes, actor.account_id) if hashes else ()
+        for one in hashes:
+            if not (self._store.has(one) and (one in own or self.may_fetch(actor, one, now))):
+                raise DocumentMissing(sha256=one)
 
     def read_scan(self, actor: Actor, files: Sequence[DocumentReference]) -> Scan:
         """Return the scan made of this person's files, and note its PDF as their upload.

@@ -15,11 +15,14 @@ from starlette.concurrency import run_in_threadpool
 from api.errors import ApiFault, SignInRefused
 from api.limits import address_of
 from api.openapi import KEY, KEY_LENGTH
-from api.parts import READING, Parts, TheParts, parts_of
+from api.parts import READING, Parts, parts_of
 from api.passkeys import needs_proof
+from api.sight import sight_of
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
-from suyton.persistence.accounts import NOTED_EVERY, Account, Accounts, SignInSession
+from suyton.persistence.accounts import NOTED_EVERY, Account, SignInSession
+from suyton.persistence.callers import Identity
+from suyton.persistence.lists import Sight
 from suyton.settings import Settings
 from suyton.wording import LANGUAGES, Language
 
@@ -67,6 +70,8 @@ class Caller:
     """The other system whose event a program passes on, and the event's id there; empty for none."""
     reads_only: bool = False
     """Whether they ask by a token that does nothing but read."""
+    sight: Sight | None = None
+    """What they may read; known from the start where the request only reads."""
 
     @property
     def today(self) -> date:
@@ -76,7 +81,6 @@ class Caller:
 
 def signed_in(
     request: Request,
-    parts: TheParts,
     bearer: Annotated[HTTPAuthorizationCredentials | None, Depends(_bearer)],
     _: Annotated[str | None, Depends(_cookie)],
 ) -> Caller:
@@ -86,94 +90,93 @@ def signed_in(
         ApiFault: not_signed_in; csrf_missing where a browser's session acts without it;
             token_reads_only, token_narrow.
     """
-    now = datetime.now(UTC)
-    with parts.database.one_moment():
-        session = None if bearer else _session_acting(request, now)
-        reads_only = False
-        if bearer is not None:
-            account, reads_only = _of_token(request, bearer.credentials, now)
-        else:
-            account = session.account if session else None
-        caller = _caller(parts.database.accounts, account, now)
-        is_unproved = needs_proof(parts, caller.actor, session, now)
-    actor = replace(caller.actor, is_unproved=is_unproved)
-    caller = replace(caller, actor=actor, reads_only=reads_only)
+    parts, now = parts_of(request), datetime.now(UTC)
+    with parts.database.outside_moment():
+        found = _of_token(request, bearer.credentials, now) if bearer else _of_browser(request, now)
+        if found is None:
+            raise ApiFault("not_signed_in")
+        actor = replace(found.actor, is_unproved=needs_proof(found, now))
+        # Nearly every read needs it, and here it costs no second trip to the thread pool.
+        is_read = request.method in READING
+        sight = sight_of(parts.records, actor, now, found.provinces.values) if is_read else None
+    reads_only = found.token is not None and found.token.reads_only
+    caller = Caller(found.account, actor, now, reads_only=reads_only, sight=sight)
     request.state.actor = caller.actor  # whoever refuses an act must know who is told so
     return caller
 
 
 def asking(
     request: Request,
-    parts: TheParts,
     bearer: Annotated[HTTPAuthorizationCredentials | None, Depends(_bearer)],
     _: Annotated[str | None, Depends(_cookie)],
 ) -> Caller:
     """The caller of a question that is posted, being long. It changes nothing, so a browser's
     session is enough; raises ApiFault not_signed_in."""
     now = datetime.now(UTC)
-    accounts = parts.database.accounts
     if bearer is not None:
-        return _caller(accounts, _of_token(request, bearer.credentials, now, asks=True)[0], now)
-    session = session_of(request, now)
-    return _caller(accounts, session.account if session else None, now)
-
-
-def _caller(accounts: Accounts, account: Account | None, now: datetime) -> Caller:
-    if account is None:
+        found = _of_token(request, bearer.credentials, now, asks=True)
+    else:
+        found = identify_browser(request, now)
+    if found is None:
         raise ApiFault("not_signed_in")
-    return Caller(account, accounts.actor_of(account), now)
+    return Caller(found.account, found.actor, now)
 
 
-def session_of(request: Request, now: datetime) -> SignInSession | None:
-    """The live session of the caller's browser, once every proof was given."""
-    session = begun_session(request, now)
-    return session if session and not session.awaits_key else None
+def identify_browser(request: Request, now: datetime) -> Identity | None:
+    """Find who holds the live session of the caller's browser, once every proof was given."""
+    found = _of_cookie(request, now)
+    return found if found and found.session and not found.session.awaits_key else None
 
 
 def begun_session(request: Request, now: datetime) -> SignInSession | None:
     """Find the caller's session, though a key may still have to be shown."""
+    found = _of_cookie(request, now)
+    return found.session if found else None
+
+
+def _of_cookie(request: Request, now: datetime) -> Identity | None:
     secret, parts = own_secret(request), parts_of(request)
     if not secret:
         return None
     idle = timedelta(minutes=parts.settings.session_idle_minutes)
-    session = parts.database.accounts.session(secret, now, idle)
+    found = parts.database.callers.by_session(secret, now, idle)
     # What a page's script reads by itself keeps nobody signed in.
     by_hand = request.headers.get("sec-fetch-dest", "document") == "document"
-    if session and (by_hand or request.method not in READING):
-        _note_use(parts, secret, session.used_at, now)
-    return session
-
-
-def _note_use(parts: Parts, secret: str, before: datetime | None, now: datetime) -> None:
-    if before is None or before < now - NOTED_EVERY:
+    is_use = by_hand or request.method not in READING
+    if found and found.session and is_use and _is_stale(found.session.used_at, now):
         parts.database.accounts.note_use(secret, now)
+    return found
+
+
+def _is_stale(used_at: datetime | None, now: datetime) -> bool:
+    return used_at is None or used_at < now - NOTED_EVERY
 
 
 def _of_token(
     request: Request, secret: str, now: datetime, *, asks: bool = False
-) -> tuple[Account | None, bool]:
-    """Whose token it is, and whether it only reads. ``asks``: what is posted changes nothing."""
-    parts = parts_of(request)
-    found = parts.database.accounts.token(secret, now)
-    if found is None:
-        return None, False
-    account, token = found
-    _note_use(parts, secret, token.used_at, now)
+) -> Identity | None:
+    """Find whose token it is, and check its limits. ``asks``: what is posted changes nothing."""
+    database = parts_of(request).database
+    found = database.callers.by_token(secret, now)
+    if found is None or (token := found.token) is None:
+        return None
+    if _is_stale(token.used_at, now):
+        database.accounts.note_use(secret, now, is_token=True)
     if token.reads_only and not asks and request.method not in READING:
         raise ApiFault("token_reads_only")
     if token.only and f"{request.url.path}/".split("/")[3] != token.only:
         raise ApiFault("token_narrow", only=token.only)
-    return account, token.reads_only
+    return found
 
 
-def _session_acting(request: Request, now: datetime) -> SignInSession | None:
-    session = session_of(request, now)
-    if session and request.method not in READING:
+def _of_browser(request: Request, now: datetime) -> Identity | None:
+    found = identify_browser(request, now)
+    if found and found.session and request.method not in READING:
         # A cookie comes along with whatever another site makes the browser send.
         given = request.headers.get("x-csrf-token", "")
-        if not compare_digest(given.encode(), session.csrf.encode()):
+        if not compare_digest(given.encode(), found.session.csrf.encode()):
             raise ApiFault("csrf_missing")
-    return session
+    return found
 
 
 async def admit_person(request: Request, login: str, password: str, at: datetime) -> Account:

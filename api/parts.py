@@ -1,6 +1,7 @@
 """The parts of the running application, built once; the JSON routes and the pages take them here."""
 
 from collections.abc import AsyncIterator, Callable, Mapping
+from contextvars import ContextVar
 from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Annotated, Self, cast
@@ -221,14 +222,25 @@ TheParts = Annotated[Parts, Depends(_find_parts)]
 READING = frozenset({"GET", "HEAD"})
 
 
-async def _in_one_moment(request: Request, parts: TheParts) -> AsyncIterator[None]:
+_end_moment: ContextVar[list[Callable[[], None]]] = ContextVar("end_moment")
+"""What ends the moment of the request at hand, until that was done."""
+
+
+async def _in_one_moment(request: Request) -> AsyncIterator[None]:
     if request.method not in READING:
         yield
         return
-    with parts.database.one_moment() as end:
+    with parts_of(request).database.one_moment() as end:
+        _end_moment.set(pending := [end])
         yield
-        # Whoever waits for the database waits in a thread.
-        await run_in_threadpool(end)
+        if pending:  # whoever waits for the database waits in a thread
+            await run_in_threadpool(end)
+
+
+def end_moment() -> None:
+    """End the moment of the request at hand, if it has one. Call it in a thread."""
+    if pending := _end_moment.get(None):
+        pending.pop()()
 
 
 IN_ONE_MOMENT = Depends(_in_one_moment, scope="function")

@@ -3,7 +3,6 @@ that bind the province. Its library is imported where a key is used."""
 
 import json
 import logging
-from collections.abc import Iterable
 from datetime import datetime, timedelta
 from urllib.parse import urlsplit
 
@@ -11,8 +10,8 @@ from api.errors import ApiFault
 from api.parts import Parts
 from suyton.domain.authority import Actor
 from suyton.domain.units.centre import is_keyed
-from suyton.domain.units.organisation import Province
-from suyton.persistence.accounts import Account, SignInSession, sha256
+from suyton.persistence.accounts import Account, sha256
+from suyton.persistence.callers import Identity
 from suyton.persistence.passkeys import Passkey
 
 PROOF_LASTS = timedelta(minutes=30)
@@ -21,20 +20,13 @@ LOOPBACK = frozenset({"127.0.0.1", "::1"})
 log = logging.getLogger("suyton.sign_in")
 
 
-def needs_proof(
-    parts: Parts,
-    actor: Actor,
-    session: SignInSession | None,
-    now: datetime,
-    provinces: Iterable[Province] | None = None,
-) -> bool:
+def needs_proof(caller: Identity, now: datetime) -> bool:
     """Whether the person is to show their key before an act that binds, or to make one where their
     office asks for it. A program with a token has no session, and nothing to show."""
-    if session and session.has_key:
-        return session.proved_at is None or now >= session.proved_at + PROOF_LASTS
-    if session is None and parts.database.passkeys.has(actor.account_id):
-        return True
-    return is_keyed(actor, parts.records.provinces() if provinces is None else provinces, now)
+    if not caller.has_key:
+        return is_keyed(caller.actor, caller.provinces.values(), now)
+    proved_at = caller.session.proved_at if caller.session else None
+    return proved_at is None or now >= proved_at + PROOF_LASTS
 
 
 def lacks_key(parts: Parts, actor: Actor, now: datetime) -> bool:

@@ -4,16 +4,19 @@ FastAPI builds a route a second time when its router is included, at its first r
 their whole address and what they depend on, so the application takes them as they are.
 """
 
-from functools import cached_property
+from collections.abc import Callable
+from functools import cached_property, wraps
+from inspect import isasyncgenfunction, iscoroutinefunction, isgeneratorfunction
 from typing import Any
 
 from fastapi import APIRouter
 from fastapi.routing import APIRoute
+from starlette.concurrency import run_in_threadpool
 from starlette.routing import Match
 from starlette.types import Scope
 
 from api.openapi import operation_id
-from api.parts import IN_ONE_MOMENT
+from api.parts import IN_ONE_MOMENT, end_moment
 
 PREFIX = "/api/v1"
 
@@ -21,12 +24,36 @@ PREFIX = "/api/v1"
 class QuickRoute(APIRoute):
     """Hundreds are tried for each request: it looks for the fixed beginning of its address first."""
 
+    def __init__(self, path: str, endpoint: Callable[..., Any], **options: Any) -> None:
+        others = iscoroutinefunction, isasyncgenfunction, isgeneratorfunction
+        is_plain = not any(is_kind(endpoint) for is_kind in others)
+        super().__init__(path, _in_one_trip(endpoint) if is_plain else endpoint, **options)
+
     @cached_property
     def _beginning(self) -> str:
         return self.path.partition("{")[0]
 
     def matches(self, scope: Scope) -> tuple[Match, Scope]:
         return super().matches(scope) if self._beginning in scope["path"] else (Match.NONE, {})
+
+
+def _in_one_trip(endpoint: Callable[..., Any]) -> Callable[..., Any]:
+    """Run a blocking endpoint and end its transaction in one trip to the thread pool.
+
+    FastAPI would make three, the third to validate the answer, and hold a connection between them.
+    """
+
+    def run(given: dict[str, Any]) -> Any:
+        try:
+            return endpoint(**given)
+        finally:
+            end_moment()
+
+    @wraps(endpoint)
+    async def handle(**given: Any) -> Any:
+        return await run_in_threadpool(run, given)
+
+    return handle
 
 
 def page_router(prefix: str = "") -> APIRouter:

@@ -81,7 +81,11 @@ class ActSender:
 
     async def receipt(self, sending: SentAct) -> Receipt | None:
         """The receipt of this act if the book has it; raises IdempotencyKeyReused."""
-        found = await run_in_threadpool(self._records.receipt, sending.chain, sending.id)
+        return await run_in_threadpool(self.find_receipt, sending)
+
+    def find_receipt(self, sending: SentAct) -> Receipt | None:
+        """Do the same as :meth:`receipt`, for a caller that is in a thread already."""
+        found = self._records.receipt(sending.chain, sending.id)
         return None if found is None else _check_receipt(found, sending)
 
     def case(self, sending: SentAct) -> Any:
@@ -100,8 +104,8 @@ class ActSender:
             return False
         return await wait_until_placed(count)
 
-    async def act(self, sending: SentAct) -> Receipt:
-        """Do an act on a case that exists.
+    async def act(self, sending: SentAct, *, is_new: bool = False) -> Receipt:
+        """Do an act on a case that exists; ``is_new`` if the book was just found without it.
 
         The book answers for an act that others have followed. The latest one is sent on even if
         it is there already: a task lost with its server may have left it in the book alone, and
@@ -111,7 +115,8 @@ class ActSender:
         if may_follow_placing(sending.request):
             await self.wait_for_placing(sending)
         try:
-            return await self._followed(sending) or await self._update(sending, may_repeat=True)
+            followed = None if is_new else await self._followed(sending)
+            return followed or await self._update(sending, may_repeat=True)
         except EngineAway as away:
             if done := await self._followed(sending):
                 return done

@@ -22,7 +22,7 @@ from starlette.responses import HTMLResponse, RedirectResponse, Response
 from api.errors import RETRY_AFTER_SECONDS
 from api.exemplars import find_exemplar
 from api.explaining import DeadlineSources
-from api.identity import language_of, session_of
+from api.identity import identify_browser, language_of
 from api.pages.called import CaseTitles, case_in
 from api.pages.case import Queue, queue_of
 from api.pages.forms import (
@@ -458,15 +458,13 @@ def open_desk(request: Request) -> Desk:
     """A desk for anyone; whoever has a live session is known at it."""
     parts = parts_of(request)
     desk = Desk(request, parts, language_of(request), datetime.now(UTC))
-    with parts.database.one_moment():
-        session = session_of(request, desk.now)
-        if session is None:
-            return desk
-        accounts = parts.database.accounts
-        actor = accounts.actor_of(session.account, lambda: desk.names.provinces)
-        provinces = desk.names.provinces.values()
-        is_unproved = needs_proof(parts, actor, session, desk.now, provinces)
-    desk.actor, desk.csrf = replace(actor, is_unproved=is_unproved), session.csrf
+    with parts.database.outside_moment():
+        found = identify_browser(request, desk.now)
+    if found is None or found.session is None:
+        return desk
+    desk.names.provinces = dict(found.provinces)
+    desk.actor = replace(found.actor, is_unproved=needs_proof(found, desk.now))
+    desk.csrf = found.session.csrf
     request.state.actor = desk.actor
     return desk
 

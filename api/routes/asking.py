@@ -6,6 +6,7 @@ from datetime import date
 from typing import Annotated, Any
 
 from fastapi import Depends, Query, Request
+from starlette.concurrency import run_in_threadpool
 
 from api.identity import SignedIn
 from api.limits import address_of
@@ -27,9 +28,11 @@ class Wanted:
     limit: Annotated[int, Query(ge=1, le=MOST)] = LIMIT
 
 
-def caller_sight(caller: SignedIn, parts: TheParts) -> Sight:
+async def caller_sight(caller: SignedIn, parts: TheParts) -> Sight:
     """What the caller may read now."""
-    return sight_of(parts.records, caller.actor, caller.at)
+    if caller.sight is not None:
+        return caller.sight
+    return await run_in_threadpool(sight_of, parts.records, caller.actor, caller.at)
 
 
 async def day_over(

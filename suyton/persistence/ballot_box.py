@@ -557,11 +557,14 @@ def voters_concern(box: OpenBox, voter: Voter) -> Concern:
     return Concern(unit_id=unit_id, bloc_id=box.bloc_id)
 
 
+_PENDING = select(TurnoutRow.__table__).order_by(TurnoutRow.id).limit(bindparam("limit"))
+
+
 class TurnoutOutbox(Queries):
     """Turnout that workflows have not heard of yet: counts, not names. Emptied by the relay."""
 
     def pending(self, limit: int) -> tuple[TurnoutWord, ...]:
-        rows = self._list(select(TurnoutRow).order_by(TurnoutRow.id).limit(limit))
+        rows = self._fetch(_PENDING, limit=limit)
         return tuple(
             TurnoutWord(row.id, row.workflow_id, Turnout(row.ballot_id, row.cast, row.roll))
             for row in rows

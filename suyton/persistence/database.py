@@ -10,6 +10,7 @@ from sqlalchemy import Engine, QueuePool
 from suyton.persistence.accounts import Accounts
 from suyton.persistence.ballot_box import SqlBallotBox, TurnoutOutbox
 from suyton.persistence.book_order import BookOrder
+from suyton.persistence.callers import Callers
 from suyton.persistence.case_progress import ProgressQueries
 from suyton.persistence.centres import Centres
 from suyton.persistence.change_queries import ChangeQueries
@@ -73,6 +74,7 @@ class Database:
         self.engine = engine
         self.connections = connections
         self.one_moment = transactions.one_moment
+        self.outside_moment = transactions.outside_moment
         self.ballot_keys: BallotKeys = ballot_keys or NoKeys()
         self.register: CaseRegister = SqlRegister(transactions)
         self.box: BallotBox = SqlBallotBox(transactions, self.ballot_keys)
@@ -89,6 +91,7 @@ class Database:
         self.registered: ProgressQueries = ProgressQueries(transactions)
         self.subject_records: SubjectRecords = SqlSubjectRecords(transactions)
         self.accounts: Accounts = Accounts(transactions, hasher)
+        self.callers: Callers = Callers(transactions)
         self.passkeys: Passkeys = Passkeys(transactions)
         self.people: People = People(transactions)
         self.centres: Centres = Centres(transactions)

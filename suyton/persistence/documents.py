@@ -1,13 +1,24 @@
 """Who handed a file in, and which cases name it."""
 
+from collections.abc import Collection
 from datetime import datetime
 
-from sqlalchemy import exists, func, select
+from sqlalchemy import bindparam, exists, func, select
 
 from suyton.domain.documents import DocumentReference
 from suyton.persistence.book import insert_unless_there
 from suyton.persistence.tables.documents import DocumentUseRow, HandedInRow
 from suyton.persistence.transactions import Queries
+
+_UNUSED = select(func.sum(HandedInRow.size)).where(
+    HandedInRow.account_id == bindparam("account"),
+    HandedInRow.at >= bindparam("since"),
+    ~exists().where(DocumentUseRow.sha256 == HandedInRow.sha256),
+)
+_OWN = select(HandedInRow.sha256).where(
+    HandedInRow.sha256.in_(bindparam("hashes", expanding=True)),
+    HandedInRow.account_id == bindparam("account"),
+)
 
 
 class HandedIn(Queries):
@@ -21,13 +32,15 @@ class HandedIn(Queries):
 
     def unused(self, account_id: str, since: datetime) -> int:
         """How many bytes this account has handed in since then that no case names yet."""
-        is_used = exists().where(DocumentUseRow.sha256 == HandedInRow.sha256)
-        own = (HandedInRow.account_id == account_id, HandedInRow.at >= since, ~is_used)
-        return int(self._find(select(func.sum(HandedInRow.size)).where(*own)) or 0)
+        ((size,),) = self._fetch(_UNUSED, account=account_id, since=since)
+        return int(size or 0)
 
     def is_from(self, sha256: str, account_id: str) -> bool:
-        with self._transactions.read() as session:
-            return session.get(HandedInRow, (sha256, account_id)) is not None
+        return bool(self.find_own([sha256], account_id))
+
+    def find_own(self, hashes: Collection[str], account_id: str) -> set[str]:
+        """Find which of these files the account has handed in."""
+        return {one for (one,) in self._fetch(_OWN, hashes=[*hashes], account=account_id)}
 
     def names_of(self, sha256: str) -> tuple[str, ...]:
         """List what a file was called by those who handed it in, the first of them first."""

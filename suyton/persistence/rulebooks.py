@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from datetime import datetime
 
-from sqlalchemy import select
+from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
 from suyton.domain.rules.edition import Edition
@@ -18,6 +18,8 @@ from suyton.persistence.tables.rules import (
     RuleEditionRow,
 )
 from suyton.persistence.transactions import Queries
+
+_IS_CARRIED = select(CarriedRulesRow.sha256).where(CarriedRulesRow.sha256 == bindparam("sha256"))
 
 
 def own_rules(session: Session, province_id: str) -> OwnRules:
@@ -55,7 +57,7 @@ class SqlRulebookArchive(Queries):
             return row.content if row else None
 
     def keep_carried(self, sha256: str, content: str) -> None:
-        if self.carried(sha256) is None:
+        if not self._fetch(_IS_CARRIED, sha256=sha256):
             with self._transactions.write() as session:
                 insert_unless_there(session, CarriedRulesRow, sha256=sha256, content=content)
 

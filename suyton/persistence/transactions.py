@@ -7,7 +7,7 @@ because one that began as a reader and wants to write later is refused instead o
 import base64
 import json
 import threading
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from contextvars import ContextVar
 from dataclasses import dataclass, replace
@@ -117,7 +117,8 @@ def _set_pragmas(connection: Any, _record: object) -> None:
 
 def _begin(connection: Connection) -> None:
     writes = connection.get_execution_options().get("suyton_writes", True)
-    connection.exec_driver_sql("BEGIN IMMEDIATE" if writes else "BEGIN")
+    if writes is not None:  # None: a single statement, which sees one moment by itself
+        connection.exec_driver_sql("BEGIN IMMEDIATE" if writes else "BEGIN")
 
 
 @contextmanager
@@ -161,6 +162,7 @@ class Transactions:
         self._writer = engine.execution_options(suyton_writes=True)
         if engine.dialect.name == "sqlite":
             self._reader = engine.execution_options(suyton_writes=False)
+            self._autocommit = engine.execution_options(suyton_writes=None)
             # Threads of this process queue here and are served in turn; left to SQLite they
             # would poll the file and some would wait far longer than others.
             self._turn: AbstractContextManager[object] = threading.Lock()
@@ -169,14 +171,15 @@ class Transactions:
             self._reader = engine.execution_options(
                 isolation_level="REPEATABLE READ", postgresql_readonly=True
             )
+            self._autocommit = engine.execution_options(isolation_level="AUTOCOMMIT")
             self._turn = nullcontext()
 
     @contextmanager
     def read(self) -> Iterator[Session]:
         """A session that sees one moment of the database."""
-        moment = self._moment.get()
+        moment = self._current_moment()
         with _refusing_the_unrecordable():
-            if moment is None or moment.is_over:
+            if moment is None:
                 with self._reading() as session:
                     yield session
                 return
@@ -187,6 +190,23 @@ class Transactions:
                 moment.session.rollback()
                 raise
 
+    def fetch(
+        self, statement: Select[*ColumnsT], values: Mapping[str, object]
+    ) -> Sequence[Row[*ColumnsT]]:
+        """Run one query of plain columns, in the current moment or else without a transaction.
+
+        With a statement that is built once, this costs a tenth of the same through :meth:`read`.
+        """
+        if self._current_moment():
+            with self.read() as session:
+                return session.connection().execute(statement, values).all()
+        with _refusing_the_unrecordable(), self._autocommit.connect() as connection:
+            return connection.execute(statement, values).all()
+
+    def _current_moment(self) -> "_Moment | None":
+        moment = self._moment.get()
+        return None if moment is None or moment.is_over else moment
+
     def _reading(self) -> Session:
         return Session(self._reader, expire_on_commit=False, autoflush=False)
 
@@ -196,7 +216,11 @@ class Transactions:
         which costs as much as a short question. What is written within ends it and begins another.
 
         Given is what ends it early: that may wait for the database, as nothing else here does.
+        Within another moment it is part of that one, and needs no second connection.
         """
+        if self._current_moment():
+            yield lambda: None
+            return
         moment = _Moment(self._reading())
         before = self._moment.set(moment)
         try:
@@ -204,6 +228,16 @@ class Transactions:
         finally:
             self._moment.reset(before)
             moment.end()
+
+    @contextmanager
+    def outside_moment(self) -> Iterator[None]:
+        """Query without beginning the current moment, so that no connection is held afterwards."""
+        moment = self._current_moment()
+        before = self._moment.set(moment if moment and moment.session.in_transaction() else None)
+        try:
+            yield
+        finally:
+            self._moment.reset(before)
 
     @contextmanager
     def write(self) -> Iterator[Session]:
@@ -240,6 +274,10 @@ class Queries:
 
     def __init__(self, transactions: Transactions) -> None:
         self._transactions = transactions
+
+    def _fetch(self, statement: Select[*ColumnsT], **values: object) -> Sequence[Row[*ColumnsT]]:
+        """Run a query that is built once, with its bound values; see :meth:`Transactions.fetch`."""
+        return self._transactions.fetch(statement, values)
 
     def _find(self, statement: Select[T]) -> T | None:
         """The first value that a statement selects, if any."""

@@ -84,15 +84,15 @@ def test_saving_an_account_keeps_its_password_unless_a_new_one_is_given(known):
 def test_a_session_lasts_until_it_expires_or_is_ended(known):
     accounts = known.accounts
     secret, session = accounts.open_session("ban-dan-toc", NOW, later(hours=8))
-    assert accounts.session(secret, NOW) == session
+    assert known.callers.by_session(secret, NOW).session == session
     assert (session.account, session.expires_at) == (ACCOUNT, later(hours=8))
-    assert accounts.session(secret, later(hours=1)) is None, "nobody used it for an hour"
+    assert known.callers.by_session(secret, later(hours=1)) is None, "nobody used it for an hour"
     accounts.note_use(secret, later(hours=7.5))
-    assert accounts.session(secret, later(hours=7.9)) is not None
-    assert accounts.session(secret, later(hours=8)) is None
-    assert accounts.session("x", NOW) is None
+    assert known.callers.by_session(secret, later(hours=7.9)) is not None
+    assert known.callers.by_session(secret, later(hours=8)) is None
+    assert known.callers.by_session("x", NOW) is None
     accounts.end_session(secret)
-    assert accounts.session(secret, NOW) is None
+    assert known.callers.by_session(secret, NOW) is None
 
 
 def test_sessions_differ_in_secret_and_csrf(known):
@@ -111,14 +111,15 @@ def test_a_token_works_until_it_expires_or_is_revoked(known):
     accounts = known.accounts
     secret, token = accounts.issue_token("ban-dan-toc", "máy", NOW, later(days=1))
     lasting, other = accounts.issue_token("ban-dan-toc", "khác", later(hours=1), None)
-    assert accounts.token(secret, NOW) == (ACCOUNT, token)
-    assert accounts.token(secret, later(days=1)) is None
-    assert accounts.token(lasting, later(days=999)) == (ACCOUNT, other)
+    found = known.callers.by_token(secret, NOW)
+    assert (found.account, found.token) == (ACCOUNT, token)
+    assert known.callers.by_token(secret, later(days=1)) is None
+    assert known.callers.by_token(lasting, later(days=999)).token == other
     assert accounts.tokens("ban-dan-toc") == (other, token)
     with pytest.raises(Unknown):
         accounts.revoke_token("so-y-te", token.id)
     accounts.revoke_token("ban-dan-toc", token.id)
-    assert accounts.token(secret, NOW) is None
+    assert known.callers.by_token(secret, NOW) is None
     with pytest.raises(Unknown):
         accounts.revoke_token("ban-dan-toc", token.id)
 
@@ -141,8 +142,8 @@ def test_an_inactive_account_opens_nothing(known):
     bearer, _ = known.accounts.issue_token("ban-dan-toc", "máy", NOW, None)
     known.accounts.save_account(replace(ACCOUNT, active=False), None)
     assert known.accounts.check_password("ban-dan-toc", "mật khẩu", NOW) is None
-    assert known.accounts.session(cookie, NOW) is None
-    assert known.accounts.token(bearer, NOW) is None
+    assert known.callers.by_session(cookie, NOW) is None
+    assert known.callers.by_token(bearer, NOW) is None
 
 
 def test_an_actor_holds_all_their_appointments(known):

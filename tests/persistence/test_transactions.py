@@ -1,6 +1,7 @@
 """A fault that will never pass is a refusal; one that may pass is left to be tried again."""
 
 import secrets
+from contextlib import suppress
 from datetime import datetime
 
 import pytest
@@ -81,3 +82,31 @@ def test_who_outlives_a_moment_asks_anew(database):
         end()
         add_unit(database, "later")
         assert named(database) == before | {"later"}
+
+
+def test_a_moment_within_another_sees_the_same_and_does_not_end_it(database):
+    with database.one_moment():
+        before = named(database)
+        add_unit(database, "later")
+        with database.one_moment():
+            assert named(database) == before
+        assert (named(database), database.connections_in_use) == (before, 1)
+
+
+def test_a_query_outside_the_moment_leaves_no_connection_taken(database):
+    with database.one_moment():
+        with database.outside_moment():
+            database.records.provinces()
+        assert database.connections_in_use == 0
+        database.records.provinces()
+        assert database.connections_in_use == 1
+
+
+def test_a_connection_has_transactions_again_after_a_single_query(database):
+    database.records.provinces()
+    before = named(database)
+    with suppress(KeyError), Transactions(database.engine).write() as session:
+        session.add(UnitRow(id="undone", name="", short_name="", province_id=""))
+        session.flush()
+        raise KeyError
+    assert named(database) == before

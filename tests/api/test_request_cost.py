@@ -1,0 +1,83 @@
+"""What the commonest requests cost the API: SQL statements, and trips to the thread pool.
+
+BEGIN and COMMIT count as statements. Lower a figure when a change saves one.
+"""
+
+from collections import Counter, defaultdict
+from datetime import timedelta
+
+import pytest
+from anyio import to_thread
+from sqlalchemy import event
+
+from suyton.monitoring.logs import request_id
+from tests.api.callers import program
+from tests.fixtures.service import running
+from tests.fixtures.temporal import running_dev_server
+
+
+@pytest.fixture
+async def service(tmp_path):
+    """A service of its own: what other tests enter, such as a merger, changes the counts."""
+    async with running_dev_server() as server, running(server.client, tmp_path) as service:
+        yield service
+
+
+@pytest.fixture
+def cost(service, monkeypatch):
+    """Give the statements and the trips of the request that got this answer."""
+    monkeypatch.setattr("suyton.rules.keeping.SECONDS", 3600)
+    monkeypatch.setattr("api.identity.NOTED_EVERY", timedelta(days=1))
+    counts, run_sync, engine = defaultdict(Counter), to_thread.run_sync, service.database.engine
+
+    def count_statement(*_):
+        counts[request_id.get()]["statements"] += 1
+
+    async def count_trip(*given, **named):
+        counts[request_id.get()]["trips"] += 1
+        return await run_sync(*given, **named)
+
+    def cost_of(answer):
+        assert answer.is_success, answer.text
+        counted = counts[answer.headers["x-request-id"]]
+        return counted["statements"], counted["trips"]
+
+    monkeypatch.setattr(to_thread, "run_sync", count_trip)
+    for name in ("before_cursor_execute", "commit"):
+        event.listen(engine, name, count_statement)
+    yield cost_of
+    for name in ("before_cursor_execute", "commit"):
+        event.remove(engine, name, count_statement)
+
+
+@pytest.mark.proof
+async def test_the_commonest_requests_cost_no_more_than_they_did(caller, cost):
+    unit, office = await program(caller, "so-y-te"), await program(caller, "so-noi-vu")
+    await unit.read("/tasks")
+    first_use = await office.ask("/me")
+    # The first proposal stores the rules that it names.
+    await unit.open_case("/nominations", await unit.sudden_proposal("so-y-te", "Giữ trạm xá"))
+    proposal = await unit.act(
+        "/nominations", await unit.sudden_proposal("so-y-te", "Giữ kho thuốc")
+    )
+    case = f"/nominations/{proposal.json()['chain'].partition(':')[2]}"
+    answers = {
+        "first use of a token": first_use,
+        "who am I": await office.ask("/me"),
+        "upload": await unit.upload("a.txt", "other", b"a paper"),
+        "proposal": proposal,
+        "a case, by its unit": await unit.ask(case),
+        "a case, by the office": await office.ask(case),
+        "tasks": await office.ask("/tasks"),
+        "act": await office.act(f"{case}/return", {"reason": "Thiếu xác nhận"}),
+    }
+    assert {name: cost(answer) for name, answer in answers.items()} == {
+        "first use of a token": (4, 2),
+        "who am I": (1, 2),
+        "upload": (5, 2),
+        "proposal": (23, 3),
+        "a case, by its unit": (4, 2),
+        "a case, by the office": (3, 2),
+        "tasks": (3, 2),
+        "act": (3, 2),
+    }
