@@ -190,6 +190,16 @@ class Transactions:
                 moment.session.rollback()
                 raise
 
+    @contextmanager
+    def read_once(self) -> Iterator[Session]:
+        """Open a session for a single statement, which needs no transaction of its own."""
+        if self._current_moment():
+            with self.read() as session:
+                yield session
+        else:
+            with _refusing_the_unrecordable(), Session(self._autocommit) as session:
+                yield session
+
     def fetch(
         self, statement: Select[*ColumnsT], values: Mapping[str, object]
     ) -> Sequence[Row[*ColumnsT]]:
@@ -281,22 +291,22 @@ class Queries:
 
     def _find(self, statement: Select[T]) -> T | None:
         """The first value that a statement selects, if any."""
-        with self._transactions.read() as session:
+        with self._transactions.read_once() as session:
             return session.scalar(statement)
 
     def _list(self, statement: Select[T]) -> tuple[T, ...]:
         """All values that a statement of one column selects."""
-        with self._transactions.read() as session:
+        with self._transactions.read_once() as session:
             return tuple(session.scalars(statement))
 
     def _list_as(self, kind: type[T], statement: Select[Any]) -> tuple[T, ...]:
         """The rows that a statement selects of one table, each as the dataclass that it stands for."""
-        with self._transactions.read() as session:
+        with self._transactions.read_once() as session:
             return tuple(from_row(row, kind) for row in session.scalars(statement))
 
     def _list_rows(self, statement: Select[*ColumnsT]) -> Sequence[Row[*ColumnsT]]:
         """All that a statement of several columns selects."""
-        with self._transactions.read() as session:
+        with self._transactions.read_once() as session:
             return session.execute(statement).all()
 
 

@@ -23,7 +23,7 @@ class Caught:
     def __init__(self) -> None:
         self.case: Any = None
 
-    async def receipt(self, sending: SentAct) -> None:
+    def find_receipt(self, sending: SentAct) -> None:
         """Nothing was done before."""
 
     @asynccontextmanager
