@@ -26,6 +26,9 @@ class Caught:
     def find_receipt(self, sending: SentAct) -> None:
         """Nothing was done before."""
 
+    async def wait_for_placing(self, sending: SentAct, nomination_ids: object = ()) -> None:
+        """No list is being placed."""
+
     @asynccontextmanager
     async def settled(self, sending: SentAct) -> AsyncIterator[None]:
         """Every refusal is final."""
