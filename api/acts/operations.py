@@ -18,7 +18,7 @@ from urllib.parse import quote
 from fastapi import APIRouter, Query, Response
 from pydantic import BaseModel, Field, create_model
 
-from api.acts import WORKFLOW_NOUNS, Acts
+from api.acts import Acts
 from api.identity import Key, SignedIn
 from api.openapi import act
 from api.parts import TheParts
