@@ -1,6 +1,7 @@
 """Convene, draft and issue a long list on a running service, and time each act."""
 
 import asyncio
+import logging
 import time
 from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
@@ -177,4 +178,5 @@ def _lines(timings: list[Timing], count: int) -> Iterator[str]:
 
 def report(count: int = 400) -> None:
     """Measure, and print the table."""
+    logging.getLogger("suyton.repairs").setLevel(logging.ERROR)  # it warns of each case it starts
     print("\n".join(_lines(uvloop.run(_measure(count)), count)))
