@@ -15,14 +15,16 @@ help: ## List these commands
 run: .venv/runtime ## Start everything here, play a demonstration, say where to look
 	@$(BIN)/suyton serve --port $(PORT)
 
-try: .venv/test ## Run the tests nearest to what you changed: a minute or two
-	@$(BIN)/python -m tests.support.near_tests -n $(PROCESSES)
+try: .venv/test ## Run a quick set of tests, and those that import what you changed
+	@$(BIN)/python -m tests.support.quick_run -n $(PROCESSES)
 
-test: .venv/test ## Run what a change can usually break; Python is all it needs
+test: .venv/test ## Run all but the slow tests; needs only Python
 	$(TESTS) -m "not proof"
 
+# The browser's tests run apart: they expect a service in which no other test has left cases.
 proof: test check provide ## Run all there is; what cannot run here is reported by name
-	$(TESTS) -m proof
+	$(TESTS) -m "proof and not needs_chromium"
+	$(TESTS) -m needs_chromium || [ $$? = 5 ]  # 5: no test ran, as there is no Chromium
 
 PROCESSES ?= auto
 TESTS := $(BIN)/python -m pytest -n $(PROCESSES)

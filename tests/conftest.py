@@ -5,7 +5,9 @@ import gc
 import os
 from collections.abc import Callable
 
+import pytest
 import uvloop
+import xdist
 from hypothesis import settings
 
 gc.set_threshold(50_000)  # as the command ``suyton`` has it
@@ -20,8 +22,9 @@ os.environ.setdefault("TEMPORAL_DEBUG", "1")
 settings.register_profile("suyton", deadline=None)
 settings.load_profile("suyton")
 
-pytest_plugins = [
-    "tests.support.not_run",
+pytest_plugins = ["tests.support.not_run", "tests.fixtures.way_out", "tests.fixtures.side_by_side"]
+
+FIXTURES = (
     "tests.fixtures.database",
     "tests.fixtures.temporal",
     "tests.fixtures.province",
@@ -31,9 +34,16 @@ pytest_plugins = [
     "tests.fixtures.itext",
     "tests.fixtures.logs",
     "tests.fixtures.made_once",
-    "tests.fixtures.way_out",
-    "tests.fixtures.side_by_side",
-]
+)
+pytest.register_assert_rewrite(*FIXTURES)
+
+
+def pytest_sessionstart(session: pytest.Session) -> None:
+    """Load the fixtures only where tests run. They import the whole product, and xdist would start
+    no worker until its controller had done so too."""
+    if not xdist.is_xdist_controller(session):
+        for name in FIXTURES:
+            session.config.pluginmanager.import_plugin(name)
 
 
 def pytest_asyncio_loop_factories() -> dict[str, Callable[[], asyncio.AbstractEventLoop]]:

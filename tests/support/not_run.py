@@ -1,8 +1,8 @@
 """Which tests are run where, and which cannot be run here.
 
 ``make test`` runs what needs nothing but Python. The rest is left to ``make proof``: whatever needs
-PostgreSQL, Chromium, SoftHSM, pdfsig, iText, veraPDF, Node.js or curl, and what ``PROOF_ALONE`` names. Such a test has the mark
-``proof``; nobody writes it, it follows from where the test lives and from what it says it needs.
+PostgreSQL, Chromium, SoftHSM, pdfsig, iText, veraPDF, Node.js or curl, and what ``tests/slow.toml`` lists. Such a test gets
+the mark ``proof``. A single slow test may also carry ``@pytest.mark.proof`` itself.
 
 Mark a test (or a fixture's parameter) with ``needs_postgresql``, ``needs_chromium``,
 ``needs_softhsm``, ``needs_pdfsig``, ``needs_itext``, ``needs_verapdf``, ``needs_node`` or ``needs_curl``. Where the thing is missing, the test is taken out of the
@@ -19,29 +19,9 @@ from typing import Any
 import pytest
 
 from tests.support import binaries
+from tests.support.slow_tests import is_slow
 
 REQUIRE = "SUYTON_TEST_REQUIRE"
-PROOF_ALONE = (
-    "tests/e2e/test_paper_entries.py",
-    "tests/faults/",
-    "tests/demo/test_make_run.py",
-    "tests/demo/test_season_played.py",
-    "tests/e2e/test_three_ways_to_sign.py",
-    "tests/e2e/test_worst_values.py",
-    "tests/earlier/test_earlier_folder.py",
-    "tests/workflows/test_a_thousand_names.py",
-    "tests/workflows/test_items.py",
-    "tests/workflows/test_paths.py",
-    "tests/workflows/test_real_papers.py",
-    "tests/workflows/test_secret_ballot_leaves_no_link.py",
-    "tests/documents/signing/test_every_byte.py",
-    "tests/e2e/test_pages_render.py::test_every_page_a_person_is_led_to_is_whole[en-",
-)
-"""What takes minutes: processes are killed and waited for, the product is installed anew, a province's
-year is lived through, a new province is set up and signs, the worst
-values are sent in every field of every act, every way of a case is played on a real server (their
-histories are replayed in each run), each byte of a signed file is changed, sheets are printed and photographed, every page is walked in
-the second language too."""
 
 needs_postgresql = pytest.mark.needs_postgresql
 needs_chromium = pytest.mark.needs_chromium
@@ -80,7 +60,7 @@ _not_run = pytest.StashKey[list[tuple[str, str]]]()
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    config.addinivalue_line("markers", "proof: left to `make proof`; set by tests.support.not_run")
+    config.addinivalue_line("markers", "proof: left to `make proof`; see tests.support.not_run")
     for need in NEEDS:
         config.addinivalue_line("markers", f"{need.marker}: the test needs {need.name}")
     config.stash[_not_run] = []
@@ -106,7 +86,7 @@ def pytest_collection_modifyitems(
     """Mark what is left to the proof; once ``-m`` has chosen, take out what cannot be run here."""
     for item in items:
         needy = any(item.get_closest_marker(need.marker) for need in NEEDS)
-        if needy or item.nodeid.startswith(PROOF_ALONE):
+        if needy or is_slow(item.nodeid):
             item.add_marker("proof")
     yield
     for need in NEEDS:
