@@ -287,3 +287,5 @@ def without_indexes(
         connection.execute(text(statement), facts)
     for _, definition in indexes:
         connection.exec_driver_sql(definition)
+    # The next statements join this table, and would be planned for the few rows that it had.
+    connection.execute(text(f"ANALYZE {table}"))
