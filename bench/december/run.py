@@ -161,7 +161,7 @@ async def _measure(installation: Installation) -> None:
         f"{MACHINE}; {running.count} running workflows, {cached} in the worker's cache\n",
         *_act_rows(kinds),
         "",
-        row("MB of memory", "at start", "cache filled"),
+        row("MB of memory", "at start", "at the end"),
         *(row(f"  {name}", at_start[name] / 1e6, at_end[name] / 1e6) for name in at_start),
     )
     print("\n".join(lines))
