@@ -367,16 +367,17 @@ _DRAWING = ("not_the_signer", "no_live_assignment", "prize_uncertain", "already_
 
 _BY_HAND = ("day_ahead", "day_before_draft", "no_live_assignment", "chairman_alone", "number_taken",
             "number_invalid", "document_missing", "not_a_scan", "scan_in_parts", "scan_is_draft", "scan_taken",
-            "scan_of_other_decision", "scan_of_other_print", "file_too_hard", "checker_busy", "prize_uncertain")
+            "scan_of_other_decision", "scan_of_other_print", "file_too_hard", "checker_busy", "prize_uncertain",
+            "drafter_cannot_sign")
 """What may be wrong with whatever is entered of a paper signed by hand."""
 _CHANGING = ("not_a_grant", "not_a_recipient", "already_cancelled", "nomination_not_ready", "no_candidates",
-             "dossier_destroyed", "reason_missing", "no_live_assignment", "chairman_alone")
+             "dossier_destroyed", "reason_missing", "no_live_assignment", "chairman_alone", "drafter_cannot_sign")
 _ANNULLING = ("not_on_paper", "changed_since_entry", "nomination_not_ready", "nomination_built_on_entry")
 _SCAN = PAPER | {"kind": "paper_original"}
 
 DECISIONS = (
     OpeningOperation(openings.Granting, "", "Send a draft decision for signature", "in_signing",
-              (*_LISTED, "mixed_awards", "mixed_destinations", "no_live_assignment", "chairman_alone"),
+              (*_LISTED, "mixed_awards", "mixed_destinations", "no_live_assignment", "chairman_alone", "drafter_cannot_sign"),
               {"award_id": "provincial_emulation_flag", "title": "Tặng Cờ thi đua của UBND tỉnh năm 2023",
                "nomination_ids": [FLAG], "signer_id": "pho-chu-tich"},
               published_as={openings.Granting: "Draft"}),
@@ -396,7 +397,7 @@ DECISIONS = (
               ("merit_too_long", "not_a_recipient", "not_a_grant"),
               {"merit": "Đã hoàn thành xuất sắc nhiệm vụ năm 2023", "nomination_ids": [FLAG]}),
     Operation(of_decision.Reassign, "/reassignment", "Send a draft to another signer", "in_signing",
-              ("same_signer", "chairman_alone", "no_live_assignment"),
+              ("same_signer", "drafter_cannot_sign", "chairman_alone", "no_live_assignment"),
               {"signer_id": "chu-tich", "reason": "Phó Chủ tịch đi công tác"}),
     Operation(of_decision.TakeBackDraft, "/taking-back", "Withdraw a draft", "sent_back",
               example={"remark": "Nhầm danh sách."}),
@@ -406,7 +407,7 @@ DECISIONS = (
               (*_DRAWING, "signs_on_paper")),
     Operation(of_decision.HandInSigned, "/signed-file", "Hand in what the signer has signed elsewhere", "signed",
               ("not_signed", "document_altered", "signature_covers", "signature_locks", "weak_digest", "wrong_certificate",
-               "certificate_expired", "certificate_revoked", "certificate_untrusted", "signs_on_paper", *_DRAWING),
+               "certificate_expired", "certificate_revoked", "certificate_untrusted", "signs_on_paper", "drafter_cannot_sign", *_DRAWING),
               {"document": PAPER | {"kind": "signed_paper"}}),
     Operation(of_decision.Number, "/number", "Number a signed decision", "numbered",
               ("document_not_prepared", "number_missing", "number_taken", "wage_changed", "grant_changed", "earlier_signature_invalid"),

@@ -19,6 +19,8 @@ class SigningOptions:
     has_certificate: bool
     print_url: str
     """The draft to print for signing; empty where it cannot be signed on paper."""
+    is_overtaken: bool = False
+    """Whether it is a draft that changes an award that can no longer be changed."""
 
     @property
     def is_digital(self) -> bool:
@@ -40,6 +42,13 @@ def find_signing_options(desk: Desk, decision: Decision) -> SigningOptions:
         has_key = desk.parts.has_key(seal_of(decision.province_id))
         ways = replace(ways, digital=True, on_paper=False)
         return SigningOptions(ways, has_key, ways.seal_has_certificate, print_url="")
+    if (
+        decision.refers_to
+        and not desk.on
+        and desk.parts.database.laid_drafts.is_overtaken(decision)
+    ):
+        ways = replace(ways, digital=False, on_paper=False)
+        return SigningOptions(ways, False, False, print_url="", is_overtaken=True)
     has_key, url = desk.parts.has_key(decision.signer_id), print_url(decision)
     return SigningOptions(ways, has_key, ways.signer_has_certificate, url if ways.on_paper else "")
 

@@ -1,7 +1,7 @@
 """The beginning of a province's year: blocs get their leaders and open rounds, units propose."""
 
 from collections.abc import Iterator
-from datetime import date
+from datetime import date, datetime
 from itertools import chain
 from typing import Any
 
@@ -10,6 +10,7 @@ from suyton.demo.bloc_story import SCORING_TIME
 from suyton.demo.dossiers import Dossier, Fate, route
 from suyton.demo.player import case_of, from_now
 from suyton.demo.staff import Staff
+from suyton.domain.calendar import HANOI
 from suyton.domain.names import fold_for_search
 
 ORDER = "“Huân chương Lao động” hạng Ba"
@@ -83,7 +84,9 @@ def _subject(dossier: Dossier, *, by_decision: bool) -> Json:
     """Who is honoured, where it is not the unit itself. A sign is missing where a later decision will
     correct the name."""
     name = dossier.subject_name
-    is_wrong = by_decision and dossier.fate is Fate.CORRECTED
+    # Parts, villages and enterprises have several dossiers, which must agree with their record.
+    is_person = dossier.claim.subject_kind in {"individual", "household"}
+    is_wrong = by_decision and is_person and dossier.fate is Fate.CORRECTED
     typed = name[:-2] + name[-1:] if is_wrong else name
     return {"subject_id": code_subject(dossier), "subject_name": typed} if name else {}
 
@@ -93,7 +96,7 @@ def _achievement(year: int, dossier: Dossier, award: Json) -> dict[str, Any]:
     conditions = [*award["requirements"], *(c for g in award["grounds"] for c in g["conditions"])]
     match dossier.claim.kind:
         case "sudden":
-            day = date(year, 11, dossier.number % 28 + 1)
+            day = min(date(year, 11, dossier.number % 28 + 1), datetime.now(HANOI).date())
             told = f"{dossier.deed}, ngày {day:%d/%m/%Y}"
             return {"achievement": told, "achieved_from": str(day), "achieved_to": str(day)}
         case "movement":

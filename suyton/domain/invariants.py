@@ -38,7 +38,8 @@ _STATEMENTS = {
         "A member has one voice on each item, so no count exceeds the electorate."
     ),
     Invariant.TWO_ACCOUNTS: (
-        "No account gives itself a role, or issues on paper a decision that it drafted."
+        "No account gives itself a role, or signs or issues on paper what it drafted. "
+        "No administrator is a substitute."
     ),
     Invariant.CONFIRM_WHAT_YOU_SAW: (
         "An act that names the revision it was shown is refused if that has changed."

@@ -159,12 +159,12 @@ class Person:
         return tuple(one for one in self.offices if not _is_over(one, at))
 
     def may_stand_in_for(self, absent: "Person", at: datetime) -> bool:
-        """Whether this person can do the work of another of the province; an auditor cannot do what
-        they look into."""
+        """Whether this person can do the work of another of the province. Auditors and
+        administrators cannot: they do nothing to cases."""
         return (
             (self.id != absent.id and self.province_id == absent.province_id)
             and self.stage is PersonStage.AT_WORK
-            and not any(one.role is Role.AUDITOR for one in self.held(at))
+            and not any(one.role in {Role.AUDITOR, Role.ADMINISTRATOR} for one in self.held(at))
         )
 
     def is_away_during(self, begins: datetime, ends: datetime) -> bool:

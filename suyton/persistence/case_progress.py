@@ -8,6 +8,7 @@ from sqlalchemy import Select, exists, select
 from suyton.domain.ballot.ballot import BallotStage
 from suyton.domain.nomination.bodies import LISTED
 from suyton.domain.round.bloc_round import BlocRound, RoundStage
+from suyton.domain.sitting import items, voice
 from suyton.domain.sitting.state import Sitting, SittingStage
 from suyton.persistence.placing import BEFORE_BLOC
 from suyton.persistence.tables.ballots import BallotRow, RollRow
@@ -111,6 +112,9 @@ class ProgressQueries(Queries):
             case = session.scalars(named).one()
             if case.stage not in {RoundStage.BALLOTING, SittingStage.VOTING}:
                 return False
+            if isinstance(case, Sitting) and items.is_between_votes(case):
+                # The last item's box stays closed for as long as the sitting waits for people.
+                return not (items.waiting_items(case) or voice.list_unreturned(case))
             box = select(BallotRow.stage).where(BallotRow.id == case.ballot_id)
             if session.scalar(box) in {BallotStage.CLOSED, BallotStage.COUNTED, BallotStage.VOID}:
                 return True

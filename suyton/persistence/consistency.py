@@ -39,8 +39,10 @@ from suyton.domain.sitting import sitting as sittings
 from suyton.domain.sitting.state import Sitting, SittingStage
 from suyton.domain.task import Task
 from suyton.persistence.accounts import with_what_follows
+from suyton.persistence.decision_changes import is_overtaken
 from suyton.persistence.mapping import columns_of, fact_from, from_row
 from suyton.persistence.register_queries import read_provinces
+from suyton.persistence.subject_names import list_differing
 from suyton.persistence.tables.ballots import RollRow
 from suyton.persistence.tables.base import type_adapter_for
 from suyton.persistence.tables.bodies import AppointmentRow, AssignmentRow
@@ -108,6 +110,7 @@ class ConsistencyChecks(Queries):
         with self._transactions.read() as session:
             tables = {table.wages for table in read_wage_tables(session)}
             found = [*_check_own_roles(session), *_check_staffing(session, datetime.now(UTC))]
+            found += _check_substitutes(session, datetime.now(UTC))
         yield from found
         pages = partial(self._check_pages, settling)
         yield from pages(select(RoundRow.id), LISTS_PAGE, _check_rounds)
@@ -147,6 +150,17 @@ def _check_own_roles(session: Session) -> Iterator[Violation]:
     for chain, sequence, account_id in session.execute(given.order_by(row.id)):
         detail = f"the account {account_id} gave itself a role by entry {sequence}"
         yield Violation(Invariant.TWO_ACCOUNTS, chain, detail, remedies.REVIEW_ROLE)
+
+
+def _check_substitutes(session: Session, now: datetime) -> Iterator[Violation]:
+    """Find administrators who stand in for somebody, or are to."""
+    row = AppointmentRow
+    held = select(row.account_id).where(or_(row.valid_to.is_(None), row.valid_to > now))
+    administrators = held.where(row.role == Role.ADMINISTRATOR).correlate(None)
+    found = held.where(row.in_place_of != "", row.account_id.in_(administrators))
+    for account_id, absent in sorted(session.execute(found.add_columns(row.in_place_of))):
+        detail = f"the administrator {account_id} is its substitute"
+        yield Violation(Invariant.TWO_ACCOUNTS, chain_of(absent), detail, remedies.REVIEW_ROLE)
 
 
 def _check_staffing(session: Session, now: datetime) -> Iterator[Violation]:
@@ -240,6 +254,8 @@ def _check_decisions(
     tasks = _read_tasks(session, [one.chain for one in page.values()])
     for one in page.values():
         yield from decisions.check_awaits(one, tasks[one.chain])
+        if is_overtaken(session, one):
+            yield from decisions.check_overtaken(one, tasks[one.chain])
         if one.stage.has_number and snapshot.is_settled(one.chain):
             yield from numbers.add(one)
         if snapshot.is_settled(one.chain, *(change.chain for change in changes[one.id])):
@@ -302,6 +318,8 @@ def _check_nominations(snapshot: Snapshot, ids: Sequence[str]) -> Iterator[Viola
         if snapshot.is_settled(case.chain, nominations.holder_of(case)):
             yield from nominations.check_holder(case, is_listed=is_listed(case))
             yield from nominations.check_announced(case, notices[case.chain])
+    for case, names in list_differing(session, cases):
+        yield from records.check_same_person(case, names)
 
 
 def read_honours(session: Session, cases: Iterable[Nomination]) -> dict[str, RecordedFact]:
@@ -355,13 +373,23 @@ _RENAMED = select(SubjectRow.id).where(
 
 
 def _check_names(snapshot: Snapshot, ids: Sequence[str]) -> Iterator[Violation]:
-    for subject, name, sources in derive_names(snapshot.session, ids):
-        if snapshot.is_settled(*sources):
-            yield from records.check_name(subject, name)
+    for subject, own, decided in _read_name_sources(snapshot.session, ids):
+        if snapshot.is_settled(*(case.chain for case in own), *(one.chain for one in decided)):
+            yield from records.check_name(subject, records.derive_name(subject, own, decided))
+            yield from records.check_later_grants(subject, own, decided)
 
 
 def derive_names(session: Session, ids: Sequence[str]) -> Iterator[tuple[Subject, str, list[str]]]:
     """Yield each subject with the name that it should have, and the chains that this follows from."""
+    for subject, own, decided in _read_name_sources(session, ids):
+        sources = [*(case.chain for case in own), *(one.chain for one in decided)]
+        yield subject, records.derive_name(subject, own, decided), sources
+
+
+def _read_name_sources(
+    session: Session, ids: Sequence[str]
+) -> Iterator[tuple[Subject, list[Nomination], list[Decision]]]:
+    """Yield each subject with its cases, their grants and the decisions that change those."""
     rows = session.scalars(select(SubjectRow).where(SubjectRow.id.in_(ids)).order_by(SubjectRow.id))
     subjects = [from_row(row, Subject) for row in rows]
     of_units = NominationRow.unit_id.in_({one.unit_id for one in subjects})
@@ -375,8 +403,7 @@ def derive_names(session: Session, ids: Sequence[str]) -> Iterator[tuple[Subject
     for subject in subjects:
         own = cases[subject.id, subject.unit_id]
         decided = [one for grant in {case.decision_id for case in own} for one in by_grant[grant]]
-        sources = [*(case.chain for case in own), *(one.chain for one in decided)]
-        yield subject, records.derive_name(subject, own, decided), sources
+        yield subject, own, decided
 
 
 # --- reading -------------------------------------------------------------------------------------

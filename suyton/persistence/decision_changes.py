@@ -29,16 +29,18 @@ def follow_grant(session: Session, change: Decision) -> Decision:
     return citing.follow_grant(change, grant, list_changes(session, grant.id)) if grant else change
 
 
-def lock_signed_changes(session: Session, grant_id: str) -> Sequence[Decision]:
-    """Lock and list the changes of a grant that are signed and not yet issued."""
-    unissued = DecisionRow.stage.in_([DecisionStage.SIGNED, DecisionStage.NUMBERED])
+def lock_open_changes(session: Session, grant_id: str) -> Sequence[Decision]:
+    """Lock and list the changes of a grant that are still to be issued."""
+    stages = DecisionStage.IN_SIGNING, DecisionStage.SIGNED, DecisionStage.NUMBERED
+    unissued = DecisionRow.stage.in_(stages)
     query = select(DecisionRow.state).where(DecisionRow.refers_to == grant_id, unissued)
     return session.scalars(query.order_by(DecisionRow.id).with_for_update()).all()
 
 
 def is_overtaken(session: Session, change: Decision) -> bool:
-    """Tell whether a signed change can no longer be issued, since its grant or award has changed."""
-    if not change.refers_to or change.stage not in SIGNED or change.is_closed:
+    """Tell whether a change can no longer be issued, since its grant or award has changed. An unsigned
+    one still follows a corrected grant."""
+    if not change.refers_to or change.is_closed:
         return False
     grant = session.scalar(select(DecisionRow.state).filter_by(id=change.refers_to))
     named = NominationRow.id.in_([one.nomination_id for one in change.standing])
@@ -46,7 +48,7 @@ def is_overtaken(session: Session, change: Decision) -> bool:
     changes = list_changes(session, change.refers_to)
     try:
         citing.check_changeable(change, changes, nominations)
-        if grant is not None:
+        if grant is not None and change.stage in SIGNED:
             citing.check_follows_grant(change, grant, changes)
     except (AlreadyCancelled, DossierDestroyed, GrantChanged):
         return True

@@ -22,7 +22,7 @@ from suyton.domain.decision.decision import (
 from suyton.domain.decision.signing_mode import SigningWays
 from suyton.domain.task import Task
 from suyton.persistence.book import insert_notice, lock_chain, replace_tasks
-from suyton.persistence.decision_changes import is_overtaken, lock_signed_changes
+from suyton.persistence.decision_changes import is_overtaken, lock_open_changes
 from suyton.persistence.signing import live_assignment
 from suyton.persistence.signing_modes import find_ways, read_signing_setup
 from suyton.persistence.tables.bodies import AppointmentRow
@@ -41,6 +41,11 @@ class LaidDrafts(Queries):
         """Return the ways in which this draft may be signed now."""
         with self._transactions.read() as session:
             return find_ways(session, draft, at)
+
+    def is_overtaken(self, change: Decision) -> bool:
+        """Tell whether a correction or cancellation can no longer be issued."""
+        with self._transactions.read() as session:
+            return is_overtaken(session, change)
 
     def hand_back(self, at: datetime) -> None:
         """Update the tasks of every draft that an office, an assignment, a certificate or the
@@ -71,6 +76,9 @@ class LaidDrafts(Queries):
             if row is None or row.stage is not DecisionStage.IN_SIGNING:
                 return
             draft = row.state
+            if is_overtaken(session, draft):
+                _store_tasks(session, draft, overtaken_tasks(draft), at)
+                return
             standing = _standing(session, at, draft.signer_id, draft.signer_role, draft.province_id)
             tasks = awaited_tasks(draft, standing, find_ways(session, draft, at))
             if {one.act for one in tasks} == there:
@@ -81,19 +89,28 @@ class LaidDrafts(Queries):
 
 
 def update_tasks(session: Session, decision: Decision, at: datetime) -> None:
-    """Store the tasks of a decision after an act on it, and of the signed corrections and
-    cancellations that the act may have overtaken."""
-    is_draft = decision.stage is DecisionStage.IN_SIGNING
-    ways = find_ways(session, decision, at) if is_draft else SigningWays()
-    _store_tasks(session, decision, awaited_tasks(decision, ways=ways), at)
-    update_tasks_of_changes(session, decision.refers_to or decision.id, at)
+    """Store the tasks of a decision after an act on it, and of the corrections and cancellations
+    that the act may have overtaken."""
+    _update_own_tasks(session, decision, at)
+    # An act on an unsigned draft overtakes nothing, so it need not lock the others.
+    if decision.stage is not DecisionStage.IN_SIGNING or decision.annulled_entries:
+        update_tasks_of_changes(session, decision.refers_to or decision.id, at)
 
 
 def update_tasks_of_changes(session: Session, grant_id: str, at: datetime) -> None:
-    """Store the tasks of a grant's signed changes, by whether each can still be issued."""
-    for change in lock_signed_changes(session, grant_id):
-        list_tasks = overtaken_tasks if is_overtaken(session, change) else awaited_tasks
-        _store_tasks(session, change, list_tasks(change), at)
+    """Store the tasks of a grant's open changes, by whether each can still be issued."""
+    for change in lock_open_changes(session, grant_id):
+        _update_own_tasks(session, change, at)
+
+
+def _update_own_tasks(session: Session, decision: Decision, at: datetime) -> None:
+    if is_overtaken(session, decision):
+        tasks = overtaken_tasks(decision)
+    else:
+        is_draft = decision.stage is DecisionStage.IN_SIGNING
+        ways = find_ways(session, decision, at) if is_draft else SigningWays()
+        tasks = awaited_tasks(decision, ways=ways)
+    _store_tasks(session, decision, tasks, at)
 
 
 def _store_tasks(session: Session, decision: Decision, tasks: Sequence[Task], at: datetime) -> None:

@@ -27,10 +27,10 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import Step
 from suyton.persistence.book import lock_chain
 from suyton.persistence.decision_changes import list_changes
+from suyton.persistence.drafters import check_signer_step, find_drafter
 from suyton.persistence.mapping import from_row
 from suyton.persistence.signing import paid_by_other_titles
 from suyton.persistence.tables.bodies import AccountRow, AppointmentRow, AssignmentRow
-from suyton.persistence.tables.book import EntryRow
 from suyton.persistence.tables.cases import (
     DecisionFileRow,
     DecisionPrintRow,
@@ -68,6 +68,7 @@ class PaperEntries(Queries):
         """Return the decision as recording this step would leave it. Raises as that would."""
         with self._transactions.read() as session:
             stored = session.get_one(DecisionRow, step.state.id)
+            check_signer_step(session, step, stored.state)
             return check_paper_step(session, step, stored).state
 
 
@@ -107,8 +108,7 @@ def list_nominations(session: Session, decision: Decision) -> Sequence[Nominatio
 def _check_not_drafter(session: Session, step: Step[Decision]) -> None:
     """Refuse an entry by the account that drafted the decision: no key vouches for a paper."""
     entry = step.entry
-    drafter = select(EntryRow.account_id).filter_by(chain=entry.chain, sequence=1)
-    if session.scalar(drafter) != entry.account_id:
+    if find_drafter(session, entry.chain) != entry.account_id:
         return
     clerks = (
         select(AccountRow.name)

@@ -51,6 +51,7 @@ from suyton.persistence.book import (
 )
 from suyton.persistence.decision_changes import follow_grant, list_changes
 from suyton.persistence.mapping import from_row, to_columns, to_row
+from suyton.persistence.subject_names import find_current_names
 from suyton.persistence.tables.bodies import AssignmentRow, OwnPapersRow
 from suyton.persistence.tables.cases import (
     DecisionNumberRow,
@@ -76,7 +77,7 @@ def complete_step(
 
     Raises:
         NoLiveAssignment: the assignment was revoked, or ran out, before the signature.
-        DocumentNotPrepared: a unit was renamed since the paper was prepared.
+        DocumentNotPrepared: a unit or person was renamed since the paper was prepared.
     """
     decision = step.state
     if step.entry.tag in {RENUMBERED, ENTRY_CORRECTED}:
@@ -391,13 +392,18 @@ def _bound_from(row: CertificateRow) -> BoundCertificate:
 
 
 def named_on(session: Session, recipients: Sequence[Recipient], day: date) -> tuple[Recipient, ...]:
-    """The recipients under the names of ``day``; one of an unknown unit stays as proposed."""
+    """Name units as they are called on ``day``, and people as their records do now. An unknown unit
+    stays as proposed."""
     units = histories(session)
     wanted = NominationRow.id.in_([one.nomination_id for one in recipients])
     cases = {case.id: case for case in session.scalars(select(NominationRow.state).where(wanted))}
-    return tuple(
-        _name_recipient(one, cases.get(one.nomination_id), units, day) for one in recipients
+    names = {case.id: case.subject_name for case in cases.values() if case.subject_id}
+    names |= find_current_names(session, cases.values())
+    named = (
+        one if one.struck else replace(one, name=names.get(one.nomination_id) or one.name)
+        for one in recipients
     )
+    return tuple(_name_recipient(one, cases.get(one.nomination_id), units, day) for one in named)
 
 
 def _name_recipient(

@@ -16,6 +16,7 @@ from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import IdempotencyKeyReused, Unknown
 from suyton.domain.names import is_same
 from suyton.domain.nomination.appraisal import Evidence, EvidenceQuestion, achievement_key
+from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import Act, Step
 from suyton.domain.record import carrying
 from suyton.domain.record import keeping as fact_keeping
@@ -53,6 +54,7 @@ from suyton.persistence.mapping import (
     to_row,
 )
 from suyton.persistence.register_queries import province_of
+from suyton.persistence.subject_names import check_proposed_name, find_current_names
 from suyton.persistence.tables.bodies import UnitRow
 from suyton.persistence.tables.book import ChainRow
 from suyton.persistence.tables.cases import RoundRow
@@ -78,6 +80,15 @@ class SqlSubjectRecords(Queries):
     def subjects_of(self, unit_id: str) -> tuple[Subject, ...]:
         with self._transactions.read() as session:
             return subjects_of(session, unit_id)
+
+    def check_name(self, draft: Nomination) -> None:
+        if draft.subject_id:
+            with self._transactions.read() as session:
+                check_proposed_name(session, draft)
+
+    def current_names(self, cases: Collection[Nomination]) -> dict[str, str]:
+        with self._transactions.read() as session:
+            return find_current_names(session, cases)
 
     def file(self, subject_id: str) -> SubjectFile:
         with self._transactions.read() as session:

@@ -87,6 +87,11 @@ async def test_the_administrator_cannot_name_themselves_as_a_substitute(keeper):
     assert {one["role"] for one in await offices(keeper)} == {"administrator"}
 
 
+async def test_nobody_names_the_administrator_as_their_substitute(office):
+    refused = await office.act("/people/so-noi-vu/absences", AWAY | {"substitute": "quan-tri"})
+    assert code(refused) == (422, "substitute_unfit")
+
+
 async def test_the_absent_person_is_notified_of_the_substitute_and_of_their_acts(
     without_engine, keeper, office
 ):

@@ -276,6 +276,75 @@ async def test_after_an_annulment_a_nomination_can_be_appraised_again_and_signed
     assert code(refused) == (409, "not_on_paper")
 
 
+@pytest.mark.proof
+async def test_a_corrected_name_reaches_other_drafts_and_the_record_takes_nobody_else(office):
+    grant, (first,) = await office.draft("Hà Thị Sáu")
+    await office.issue(grant)
+    await office.reach("awarded", first)
+    later, (second,) = await office.draft("Hà Thị Sáu")
+    renaming = {"title": "Sửa", "signer_id": "pho-chu-tich", "names": {first: "Hà Thị Sáo"}, **WHY}
+    await office.issue(
+        f"/decisions/{await done(office.standing, f'{grant}/corrections', renaming)}"
+    )
+    case = await until(
+        lambda: office.unit.read(f"/nominations/{first}"),
+        lambda found: found["subject_name"] == "Hà Thị Sáo",
+    )
+    assert [one["name"] for one in (await office.issue(later))["recipients"]] == ["Hà Thị Sáo"]
+    await office.reach("awarded", second)
+    assert (await office.unit.read(f"/nominations/{second}"))["subject_name"] == "Hà Thị Sáo"
+
+    proposal = {
+        "award_id": MERIT,
+        "kind": "sudden",
+        "subject_kind": "individual",
+        "subject_id": case["subject_id"],
+        "achievement": "Chữa cháy",
+        "dossier": [await office.unit.hand_in(kind) for kind in DOSSIER],
+    }
+    refused = await office.unit.act("/nominations", proposal | {"subject_name": "Lò Văn Bảy"})
+    assert code(refused) == (422, "name_not_on_record")
+    assert "Hà Thị Sáo" in refused.json()["detail"]
+    ahead = await office.unit.act("/nominations", proposal | {"achieved_from": day(2)})
+    assert code(ahead) == (422, "achievement_ahead")
+    await done(office.unit, "/nominations", proposal | {"subject_name": "Hà Thị Sáu"})
+
+
+@pytest.mark.proof
+async def test_the_page_of_an_overtaken_draft_offers_only_to_send_it_back(site, office):
+    grant, (case,) = await office.draft("Hà Văn Chín")
+    await office.issue(grant)
+    await office.reach("awarded", case)
+    by = {"title": "Sửa", "signer_id": "pho-chu-tich", **WHY}
+    late = await done(
+        office.standing, f"{grant}/corrections", by | {"names": {case: "Hà Văn Chính"}}
+    )
+    ending = by | {"nomination_ids": [case], "ground": "false_declaration"}
+    await office.issue(
+        f"/decisions/{await done(office.standing, f'{grant}/cancellations', ending)}"
+    )
+    async with httpx.AsyncClient(base_url=site.base_url, timeout=60) as browser:
+        await open_as(browser, "pho-chu-tich", f"/decisions/{late}")
+        page = (await browser.get(f"/decisions/{late}")).text
+    assert "Không thể ký dự thảo này" in page
+    assert "/signing?act=sign" not in page
+    assert "printed_draft" not in page
+    await done(office.signer, f"/decisions/{late}/sending-back", WHY)
+
+
+@pytest.mark.proof
+async def test_a_substitute_cannot_draft_for_her_own_signature(office):
+    draft, cases = await office.draft("Hà Văn Mười")
+    await done(office.signer, f"{draft}/sending-back", WHY)
+    await office.reach("awaiting_decision", *cases)
+    away = {"substitute": "pho-chu-tich", "begins_on": day(), "ends_on": day(), **WHY}
+    await office.standing.do("/people/so-noi-vu/absences", away)
+    wanted = {"title": "Tặng", "award_id": MERIT, "nomination_ids": cases}
+    refused = await office.signer.act("/decisions", wanted | {"signer_id": "pho-chu-tich"})
+    await office.standing.do("/people/so-noi-vu/absences/end", {})
+    assert code(refused) == (403, "drafter_cannot_sign")
+
+
 async def test_a_correction_and_a_cancellation_entered_by_mistake_are_undone(office):
     grant, (case,) = await office.draft("Ma Văn Ba")
     await office.issue(grant)

@@ -9,7 +9,8 @@ from sqlalchemy import delete, event, update
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.consistency import remedies
-from suyton.domain.decision.decision import ISSUED_ON_PAPER, DecisionStage
+from suyton.domain.decision.decision import ISSUED_ON_PAPER, DecisionKind, DecisionStage
+from suyton.domain.decision.requests import Draft
 from suyton.domain.invariants import Invariant
 from suyton.domain.nomination.nomination import NominationStage, without_people
 from suyton.domain.person import ABSENCE, APPOINTED
@@ -451,3 +452,36 @@ def test_the_number_of_queries_does_not_grow_with_the_cases_of_a_page(awards):
     for number in range(10, 20, 2):
         awards.correct(awards.grant(f"n{number}", number), NAME, number + 1)
     assert count_queries() == few
+
+
+def test_a_decision_that_its_drafter_signed_is_listed(awards):
+    grant = awards.grant()
+    awards.rewrite(grant.chain, signer_id=STANDING.account_id)
+    assert (Invariant.TWO_ACCOUNTS, grant.chain, remedies.REVIEW) in found(awards)
+
+
+def test_an_administrator_who_is_a_substitute_is_listed(awards):
+    accounts = awards.database.accounts
+    accounts.save_account(Account("second", "second", "Quản trị"), None)
+    accounts.appoint("second", Appointment(Role.RECORDS_CLERK, "bac-kan", NOW, None, "van-thu"))
+    assert found(awards) == []
+    accounts.appoint("second", Appointment(Role.ADMINISTRATOR, "bac-kan", NOW))
+    assert found(awards) == [(Invariant.TWO_ACCOUNTS, "account:van-thu", remedies.REVIEW_ROLE)]
+
+
+def test_an_award_for_a_deed_after_its_decision_is_listed(awards):
+    awards.grant()
+    awards.rewrite(CASE, achieved_from=TODAY + timedelta(days=4))
+    assert found(awards) == [(Invariant.DATES_IN_ORDER, CASE, remedies.REVIEW)]
+
+
+def test_a_draft_that_a_cancellation_has_overtaken_gets_the_task_to_send_it_back(awards):
+    grant = awards.grant()
+    blank = awards._change(grant, 8, DecisionKind.CORRECT, {"n1": NAME})
+    late = awards._record(replace(blank, signer_role=Role.CHAIRMAN), Draft(STANDING))
+    awards.cancel(grant)
+    assert found(awards) == []
+    run(awards, update(TaskRow).filter_by(subject=late.chain).values(act="sign"))
+    assert found(awards) == [(Invariant.NO_DEAD_END, late.chain, remedies.REPAIR_DATA)]
+    repair(awards)
+    assert [task.act for task in awards.database.records.awaited(late.chain)] == ["send_back"]

@@ -6,7 +6,7 @@ from functools import partial
 import pytest
 
 from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage
-from suyton.domain.decision.requests import Draft
+from suyton.domain.decision.requests import Draft, ReleaseNumber
 from suyton.domain.errors import AlreadyCancelled, DossierDestroyed, Unknown
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.nomination.nomination import NominationStage
@@ -103,6 +103,25 @@ def test_a_signed_change_that_another_has_overtaken_awaits_its_signer_and_not_th
     (task,) = database.records.awaited(late.chain)
     assert (task.act, task.account_id) == ("send_back", late.signer_id)
     assert [task.act for task in database.records.awaited("decision:c-1")] == ["issue"]
+
+
+def test_an_unsigned_change_is_to_be_sent_back_while_a_cancellation_has_its_number(database):
+    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
+    database.register.record_nomination(samples.at_stage(NominationStage.AWARDED))
+    record = database.register.record_decision
+    numbering = _cancelling(database, "c-1", DecisionKind.CANCEL)
+    blank = replace(numbering.state, id="c-2", stage=DecisionStage.NEW, revision=0, number="")
+    late = record(done(replace(blank, code="", paper=None), Draft(STANDING), "late")).decision
+
+    def awaited():
+        return {task.act for task in database.records.awaited(late.chain)}
+
+    assert "sign" in awaited()
+    numbered = record(numbering).decision
+    database.laid_drafts.hand_back(samples.NOW)
+    assert awaited() == {"send_back"}
+    record(done(numbered, ReleaseNumber(samples.CLERK, "Nhầm"), "release"))
+    assert "sign" in awaited()
 
 
 def test_what_a_decision_says_and_who_refers_to_it_is_read_back(database):

@@ -1,4 +1,4 @@
-"""One account cannot both draft a decision and issue it on paper."""
+"""One account cannot both draft a decision and sign it, or issue it on paper."""
 
 from dataclasses import replace
 
@@ -6,13 +6,15 @@ import pytest
 
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.requests import IssueOnPaper
-from suyton.domain.errors import DrafterCannotIssue
+from suyton.domain.decision.requests import Draft, HandInSigned, IssueOnPaper, Reassign
+from suyton.domain.errors import DomainError, DrafterCannotIssue
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.persistence.accounts import Account
 from suyton.wording import Wording
 from tests.persistence import samples
-from tests.persistence.samples import ASSIGNMENT, CHAIRMAN, CLERK, NOW, PAPER, STANDING
+from tests.persistence.samples import ASSIGNMENT, CHAIRMAN, CLERK, NOW, PAPER, SIGNER, STANDING
+
+SCAN = replace(PAPER, sha256="ef" * 32)
 
 
 def test_the_drafter_is_refused_and_told_who_can_enter_the_paper(database):
@@ -36,3 +38,27 @@ def test_the_drafter_is_refused_and_told_who_can_enter_the_paper(database):
 
     by_clerk = samples.done(draft, replace(entry, actor=CLERK), "enter")
     assert database.register.record_decision(by_clerk).decision.stage == "issued"
+
+
+def test_the_drafter_does_not_sign_and_the_draft_can_go_to_another_signer(database):
+    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", NOW)
+    record = database.register.record_decision
+    both = samples.someone(SIGNER.account_id, (Role.STANDING_OFFICER, "so-noi-vu"))
+    listed = samples.store(database, NominationStage.AWAITING_DECISION)
+    laid = record(samples.done(samples.new_decision((listed,)), Draft(both), "draft")).decision
+    ready = record(samples.prepared(laid)).decision
+
+    def refused(step):
+        with pytest.raises(DomainError) as refusal:
+            record(step)
+        return refusal.value.code
+
+    on_paper = IssueOnPaper(CLERK, 7, NOW.astimezone(HANOI).date(), "", SCAN, None, ASSIGNMENT)
+    for request in (HandInSigned(CLERK, PAPER, ASSIGNMENT, is_looked_up=True), on_paper):
+        assert refused(samples.done(ready, request, "enter")) == "drafter_cannot_sign"
+    assert refused(samples.signed(ready)) == "drafter_cannot_sign"
+
+    away = Reassign(both, CHAIRMAN.account_id, "Người soạn", CHAIRMAN.name, Role.CHAIRMAN)
+    moved = record(samples.done(ready, away, "away")).decision
+    back = Reassign(STANDING, SIGNER.account_id, "Đi vắng", SIGNER.name)
+    assert refused(samples.done(moved, back, "back")) == "drafter_cannot_sign"

@@ -1,14 +1,18 @@
 """What the register tells whoever compares it with the engine."""
 
 from dataclasses import replace
+from itertools import count
 
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.procedure import Step
 from suyton.domain.round.bloc_round import BlocRound, RoundStage
+from suyton.domain.rules.terms import VoteBy
+from suyton.domain.sitting.state import ItemVote, SittingStage
 from suyton.persistence.database import Database
 from tests.persistence.samples import (
     NOW,
     at_stage,
+    convened,
     drafted,
     later,
     opened_round,
@@ -61,3 +65,34 @@ def test_a_nomination_moves_by_itself_once_a_list_has_taken_it_until_it_hears_so
     heard = replace(waiting.state, stage=NominationStage.IN_SIGNING, revision=2)
     database.register.record_nomination(Step(heard, replace(waiting.entry, key="heard")))
     assert not database.registered.is_moving(waiting.state.chain)
+
+
+def test_a_sitting_between_two_items_waits_for_people_and_does_not_move_by_itself(database):
+    listed = tuple(store(database, NominationStage.AWAITING_COUNCIL, one) for one in ("u1", "u2"))
+    step = convened(listed)
+    database.register.record_sitting(step)
+    ballot = replace(unit_ballot(ballot_id="s-1.i1"), owner=step.state.chain)
+    database.box.open(ballot, "open", NOW)
+    database.box.close(ballot.id, "close", later(hours=1))
+    revisions = count(2)
+
+    def is_moving(*votes, absent=0):
+        seats, revision = step.state.seats, next(revisions)
+        state = replace(
+            step.state,
+            stage=SittingStage.VOTING,
+            vote_by=VoteBy.ITEM_BY_ITEM,
+            ballot_id=ballot.id,
+            item_votes=votes,
+            present=tuple(seat.account_id for seat in seats[absent:]),
+            revision=revision,
+        )
+        database.register.record_sitting(Step(state, replace(step.entry, key=f"k{revision}")))
+        return database.registered.is_moving(state.chain)
+
+    first, second = (ItemVote(one.id, ballot.id, NOW, is_closed=True) for one in listed)
+    assert is_moving(replace(first, is_closed=False)), "the end of its vote is about to be written"
+    assert not is_moving(first)
+    assert not is_moving(), "the item was set aside during its vote"
+    assert not is_moving(first, second, absent=1), "a written opinion is awaited"
+    assert is_moving(first, second)

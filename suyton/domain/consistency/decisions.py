@@ -12,6 +12,7 @@ from suyton.domain.decision.changes import apply_changes
 from suyton.domain.decision.decision import (
     ISSUED_ON_PAPER,
     PROCEDURE,
+    SIGNER_TASKS,
     Decision,
     DecisionAct,
     DecisionKind,
@@ -51,7 +52,10 @@ class LoggedAct:
 
 
 def check_two_accounts(decision: Decision, log: Sequence[LoggedAct]) -> Iterator[Violation]:
-    """Check that the paper entry in force was not made by the account that drafted it."""
+    """Check that the account that drafted it neither signed it nor made the paper entry in force."""
+    if decision.signer_id == log[0].account_id:
+        detail = f"the account {decision.signer_id} both drafted and signed it"
+        yield Violation(Invariant.TWO_ACCOUNTS, decision.chain, detail, remedies.REVIEW)
     issuers = [act.account_id for act in log if act.tag == ISSUED_ON_PAPER]
     if decision.is_on_paper and issuers and issuers[-1] == log[0].account_id:
         detail = f"the account {issuers[-1]} both drafted it and issued it on paper"
@@ -100,6 +104,13 @@ def check_awaits(decision: Decision, tasks: Collection[Task]) -> Iterator[Violat
     if bool(tasks) != bool(awaited_tasks(decision)):
         detail = f"it is {decision.stage} and has {len(tasks)} tasks"
         yield Violation(Invariant.NO_DEAD_END, decision.chain, detail, remedies.REPAIR_DATA)
+
+
+def check_overtaken(change: Decision, tasks: Collection[Task]) -> Iterator[Violation]:
+    """Check that nobody is asked to sign a change that can no longer be issued."""
+    if any(task.act in SIGNER_TASKS for task in tasks):
+        detail = "it awaits a signature, but its award can no longer be changed"
+        yield Violation(Invariant.NO_DEAD_END, change.chain, detail, remedies.REPAIR_DATA)
 
 
 def check_wage(

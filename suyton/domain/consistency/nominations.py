@@ -101,12 +101,13 @@ def check_announced(case: Nomination, notices: Collection[SentNotice]) -> Iterat
 
 
 def check_day(case: Nomination) -> Iterator[Violation]:
-    """Check the day that was typed for the decision of a unit or of a higher level."""
+    """Check that a decision is not older than the achievement; a typed day, nor than its year."""
     day = decided_on(case)
     is_typed = case.stage is not _S.FORWARDED and (case.is_decided_above or not case.decision_id)
-    if day is None or not is_typed:
+    if day is None or not (is_typed or case.stage is _S.AWARDED):
         return
-    first = max(date(case.year, 1, 1), case.achieved_from or date.min)
+    first = max(date(case.year, 1, 1) if is_typed else date.min, case.achieved_from or date.min)
     if day < first:
         detail = f"its decision is dated {day}, before the achievement began on {first}"
-        yield Violation(Invariant.DATES_IN_ORDER, case.chain, detail, remedies.REENTER_DECISION)
+        remedy = remedies.REENTER_DECISION if is_typed else remedies.REVIEW
+        yield Violation(Invariant.DATES_IN_ORDER, case.chain, detail, remedy)

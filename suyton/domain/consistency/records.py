@@ -12,6 +12,7 @@ from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.nomination.appraisal import honour_id, honour_of
 from suyton.domain.nomination.nomination import CANCELLED_STAGES, Nomination, NominationStage
 from suyton.domain.record.keeping import FactStanding, RecordedFact, Subject
+from suyton.domain.record.naming import RecordNames
 from suyton.domain.record.record import Honour
 
 
@@ -98,3 +99,34 @@ def check_name(subject: Subject, right: str) -> Iterator[Violation]:
     elif subject.name != right:
         detail = "its name is not the one that its cases and their corrections give"
         yield Violation(Invariant.ONE_SOURCE, subject.chain, detail, remedies.REPAIR_DATA)
+
+
+def check_same_person(case: Nomination, names: RecordNames) -> Iterator[Violation]:
+    """Check that an open or awarded case names the person on whose record it is."""
+    counts = not case.is_closed or case.stage is NominationStage.AWARDED
+    if counts and names.is_complete and not names.resembles(case.subject_name):
+        detail = "it names another person than its record does"
+        yield Violation(Invariant.ONE_SOURCE, case.chain, detail, remedies.REVIEW)
+
+
+def check_later_grants(
+    subject: Subject, cases: Collection[Nomination], decisions: Collection[Decision]
+) -> Iterator[Violation]:
+    """Check that no award was signed under the name that the record's last correction replaced."""
+    ids = {case.id for case in cases}
+    corrections = [
+        (decision.stage_since, one.name, one.corrected_name)
+        for decision in decisions
+        for one in decision.standing
+        if decision.stage is DecisionStage.ISSUED and one.nomination_id in ids
+        if one.corrected_name not in {"", one.name}
+    ]
+    if not corrections:
+        return
+    at, replaced, name = max(corrections)
+    later = {one.id for one in decisions if one.signed_at and one.signed_at > at}
+    for case in cases if name == subject.name else ():
+        is_later = case.stage is NominationStage.AWARDED and case.decision_id in later
+        if is_later and case.subject_name == replaced:
+            detail = "it was awarded under a name that had been corrected before"
+            yield Violation(Invariant.ONE_SOURCE, case.chain, detail, remedies.REVIEW)

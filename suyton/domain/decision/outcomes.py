@@ -46,6 +46,8 @@ def when_issued(decision: Decision) -> Iterator[Done]:
             facts = {"name": ""} | _corrected_parts(one, correct_recipient(one, one))
         elif decision.kind is DecisionKind.CANCEL and decision.ground is not None:
             facts = {"ground": decision.ground.value, "money": str(one.prize_vnd)}
+        elif one.name:
+            facts["name"] = one.name
         act = ON_ISSUE[decision.kind]
         yield one.nomination_id, _make_entry_act(decision, act, decision.explanation, facts)
 

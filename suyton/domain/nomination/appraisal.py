@@ -213,7 +213,8 @@ def name_on_record(on_record: str, before: Nomination, step: Step[Nomination]) -
     record has the name that they replace: another award's correction may have renamed it since.
     """
     name = step.state.subject_name
-    if not name or name == before.subject_name:
+    is_from_record = step.entry.tag in tags_of(NominationAct.AWARD, NominationAct.FORWARD)
+    if not name or name == before.subject_name or is_from_record:
         return on_record
     is_corrected = step.entry.tag in tags_of(NominationAct.CORRECT)
     return name if is_corrected or on_record == before.subject_name else on_record

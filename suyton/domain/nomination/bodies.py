@@ -144,7 +144,7 @@ def _change_by(case: Nomination, body: BodyAct, act: Act, rulebook: Rulebook) ->
         case _A.PLACE_ON_DECISION:
             case = replace(case, decision_id=body.source.removeprefix("decision:"))
         case _A.AWARD | _A.FORWARD:
-            case = _enter_decision(case, body, act)
+            return _take_printed_name(_enter_decision(case, body, act), facts)
         case _A.NOTE_NUMBER:
             return _renumber(case, body, act)
         case _A.HOLD_AT_COUNCIL:
@@ -160,6 +160,16 @@ def _enter_decision(case: Nomination, body: BodyAct, act: Act) -> Nomination:
     on = date.fromisoformat(body.facts["decided_on"]) if "decided_on" in body.facts else None
     decided_at = min(act.at, end_of(on)) if on else act.at
     return replace(case, decision_number=body.decision_number, decided_at=decided_at)
+
+
+def _take_printed_name(case: Nomination, said: Mapping[str, str]) -> Change[Nomination]:
+    """Take the name that the decision prints: the record's, which may have been corrected since."""
+    facts = dict(said)
+    printed = facts.pop("name", "")
+    if not case.subject_id or printed in {"", case.subject_name}:
+        return Change(case, facts)
+    names = {"before": case.subject_name, "after": printed}
+    return Change(replace(case, subject_name=printed), facts | names)
 
 
 def _renumber(case: Nomination, body: BodyAct, act: Act) -> Change[Nomination]:

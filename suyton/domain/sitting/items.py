@@ -91,6 +91,12 @@ def open_vote(sitting: Sitting) -> ItemVote | None:
     return next((vote for vote in sitting.item_votes if not vote.is_closed), None)
 
 
+def is_between_votes(sitting: Sitting) -> bool:
+    """Tell whether the sitting votes item by item and no item's vote is open."""
+    by_item = sitting.vote_by is VoteBy.ITEM_BY_ITEM and sitting.second is None
+    return by_item and open_vote(sitting) is None
+
+
 def waiting_items(sitting: Sitting) -> tuple[Candidate, ...]:
     """The items on which no vote was opened yet."""
     opened = {vote.nomination_id for vote in sitting.item_votes}
@@ -181,7 +187,9 @@ def close_item_vote(sitting: Sitting, ballot_id: str, act: Act) -> Step[Sitting]
     permission = permit(sitting, SittingAct.CLOSE_ITEM, act)
     vote = open_vote(sitting)
     if vote is None or vote.ballot_id != ballot_id:
-        raise ItemUnknown(nomination=ballot_id)
+        for ended in (one for one in sitting.item_votes if one.ballot_id == ballot_id):
+            raise ItemUnknown(nomination=ended.nomination_id, variant="vote_ended")
+        raise ItemUnknown(nomination=ballot_id, variant="no_vote")
     done = replace(vote, is_closed=True, roll=len(sitting.roll), off_roll=list_off_roll(sitting))
     votes = tuple(done if one is vote else one for one in sitting.item_votes)
     facts = {"nomination": vote.nomination_id, "present": str(len(sitting.roll))}

@@ -1,5 +1,6 @@
 """Whom a unit may put forward, and on which ground."""
 
+from contextlib import nullcontext
 from dataclasses import replace
 from datetime import date
 
@@ -10,6 +11,7 @@ from suyton.domain.nomination.nomination import (
     Achievement,
     Candidature,
     as_usual,
+    check_dated,
     route_of,
     with_achievement,
 )
@@ -133,3 +135,25 @@ def test_what_is_left_unsaid_is_what_the_award_leaves_no_choice_of(award_id, kin
     usual = as_usual(said, rule, {"kind", "subject_kind"})
     assert (usual.kind, usual.subject_kind) == (kind, subject)
     assert as_usual(said, rule, ()) == said
+
+
+@pytest.mark.parametrize(
+    ("kind", "first", "last", "is_ahead"),
+    [
+        ("sudden", date(2024, 12, 30), date(2024, 12, 31), True),
+        ("sudden", date(2024, 12, 20), date(2024, 12, 27), True),
+        ("sudden", None, date(2024, 12, 27), True),
+        ("sudden", date(2024, 12, 26), None, False),
+        ("sudden", None, None, False),
+        ("merit", date(2024, 1, 1), date(2024, 12, 31), False),
+        ("merit", date(2024, 12, 27), None, True),
+        ("merit", date(2024, 1, 1), date(2025, 12, 31), True),
+        ("movement", date(2021, 1, 1), date(2030, 12, 31), False),
+        ("movement", date(2025, 1, 1), date(2030, 12, 31), True),
+    ],
+)
+def test_an_achievement_in_the_future_is_refused(kind, first, last, is_ahead):
+    wanted = replace(PERSON, kind=CommendationKind(kind), achieved_from=first, achieved_to=last)
+    refusal = pytest.raises(errors.DomainError, match="achievement_ahead")
+    with refusal if is_ahead else nullcontext():
+        check_dated(wanted, date(2024, 12, 26))

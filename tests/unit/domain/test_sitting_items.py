@@ -13,6 +13,7 @@ from suyton.domain.sitting import items as sitting_items
 from suyton.domain.sitting.items import merge_item_counts
 from suyton.domain.sitting.requests import CloseItem, OpenItem, RecordPresence, SetAsideItem
 from suyton.domain.sitting.state import Aside, Sitting, SittingStage
+from suyton.wording import Wording
 from tests.unit.domain.cases import (
     DAY,
     MERIT,
@@ -110,6 +111,15 @@ def test_only_a_sitting_that_votes_by_item_opens_one_and_only_in_time():
         done(BY_ITEM, OpenItem(SECRETARY, FIRST), at=NOW + 2 * DAY)
     with pytest.raises(errors.ItemUnknown):
         done(BY_ITEM, CloseItem(SECRETARY, "s-1.i1"))
+
+
+def test_ending_a_vote_that_has_ended_says_so():
+    case = opened(BY_ITEM, FIRST)
+    ended = replace(case, item_votes=(replace(case.item_votes[0], is_closed=True),))
+    for ballot_id, said in (("s-1.i1", "has already ended"), ("s-1.i9", "is not open")):
+        with pytest.raises(errors.ItemUnknown) as refusal:
+            done(ended, CloseItem(SECRETARY, ballot_id))
+        assert said in Wording.load().say("en", "error.item_unknown", **refusal.value.facts)
 
 
 def test_items_that_were_not_reached_are_put_off_together():
