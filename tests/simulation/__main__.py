@@ -5,19 +5,21 @@ import math
 import os
 import sys
 import time
+from collections.abc import AsyncIterator
 from contextlib import ExitStack
 from itertools import count
 
 import uvloop
 
 from bench.postgres_cluster import running_cluster
-from tests.simulation.coverage import LONG_RUN, OUT_OF_REACH, list_missed
+from tests.simulation.coverage import list_complaints, list_missed, take_every_row
+from tests.simulation.games import Game, explore
 from tests.simulation.moves import ROWS
-from tests.simulation.run import Report, explore
+from tests.simulation.run import Report
 from tests.simulation.shrink import shrink
 from tests.support.binaries import POSTGRES_URL
 
-STEPS_A_SEED = 1_000
+STEPS_A_SEED = 500
 """Then the next seed starts in a new province, so that a failure is quick to play again."""
 
 
@@ -28,48 +30,59 @@ def parse_options() -> argparse.Namespace:
     length = parser.add_mutually_exclusive_group(required=True)
     length.add_argument("--minutes", type=float, default=math.inf)
     length.add_argument("--steps", type=int, default=math.inf)
+    length.add_argument("--every-row", action="store_true", help="fail if a row is never taken")
     add("--database", choices=("sqlite", "postgresql"), default="sqlite")
     add("--shrink-seconds", type=float, default=300, help="how long to shrink a failure")
     add("--go-on", action="store_true", help="collect one finding of each kind; shrink none")
     return parser.parse_args()
 
 
-async def print_failure(report: Report, seed: int, options, postgres_server: str) -> None:
+async def print_failure(report: Report, options, postgres_server: str) -> None:
     for finding, played in report.findings.values():
-        print(f"FAILED at step {played} of seed {seed}: {finding}")
-    print(f"To play it again: make simulate SEED={seed} DATABASE={options.database}", flush=True)
-    if not options.go_on:
-        kind = next(iter(report.findings))
+        print(f"FAILED at step {played} of {report.title}: {finding}", flush=True)
+    kind, (finding, _) = next(iter(report.findings.items()))
+    if not options.go_on and finding.rule != "opening":
         steps = await shrink(report, kind, options.shrink_seconds, postgres_server)
         print(f"These {len(steps)} steps lead to it:", *steps, sep="\n")
 
 
-async def simulate(options: argparse.Namespace, postgres_server: str) -> int:
-    """Play seed after seed until the steps or the time are used up; return the exit status."""
-    ends_at = time.monotonic() + options.minutes * 60
-    played, taken, has_failed = 0, set(), False
+async def play_seeds(options: argparse.Namespace, postgres_server: str) -> AsyncIterator[Report]:
+    """Play seed after seed until the steps or the time are used up."""
+    ends_at, left = time.monotonic() + options.minutes * 60, options.steps
     for seed in count(options.seed):
-        steps = min(STEPS_A_SEED, options.steps - played)
-        if steps <= 0 or time.monotonic() > ends_at:
-            break
-        report = await explore(seed, steps, postgres_server, ends_at=ends_at, go_on=options.go_on)
+        if left <= 0 or time.monotonic() > ends_at:
+            return
+        game = Game.of_seed(seed, min(STEPS_A_SEED, left))
+        report = await explore(game, postgres_server, ends_at=ends_at, go_on=options.go_on)
+        report.title = f"seed {seed} ({report.title})"
+        left -= len(report.steps)
+        if report.findings:
+            print(f"To play it again: make simulate SEED={seed} DATABASE={options.database}")
+        yield report
+
+
+async def simulate(options: argparse.Namespace, server: str) -> int:
+    """Play and report; return the exit status."""
+    played, taken, has_failed = 0, set(), False
+    async for report in (
+        take_every_row(server) if options.every_row else play_seeds(options, server)
+    ):
         played += len(report.steps)
         taken |= report.taken
         done = list(report.answers.values()).count("done")
-        print(f"Seed {seed}: {len(report.steps)} steps, {done} of them accepted.", flush=True)
+        print(f"{report.title}: {len(report.steps)} steps, {done} of them accepted.", flush=True)
         if report.findings:
             has_failed = True
-            await print_failure(report, seed, options, postgres_server)
+            await print_failure(report, options, server)
             if not options.go_on:
                 return 1
-    missed = list_missed(taken)
     print(f"{played} steps took {len(taken)} of {len(ROWS)} rows.")
-    print(f"Out of reach: {', '.join(OUT_OF_REACH)}.")
-    print(f"Not taken: {', '.join(map(str, missed)) or 'none'}.")
-    if missed and played >= LONG_RUN:
-        print("FAILED: a run of this length must take every row. See tests/simulation/coverage.py.")
-        return 1
-    return int(has_failed)
+    if not options.every_row:
+        print(f"Not taken: {', '.join(map(str, list_missed(taken))) or 'none'}.")
+        return int(has_failed)
+    for complaint in (complaints := list_complaints(taken)):
+        print(f"FAILED: {complaint}")
+    return int(has_failed or bool(complaints))
 
 
 def main() -> int:

@@ -5,23 +5,23 @@ from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import date, datetime
+from itertools import product
 from typing import Any
 
 from api.case_papers import as_it_stands
 from api.honours import find_honoured
 from api.sight import sight_of
-from suyton.domain.authority import Actor
+from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.invariants import Invariant
 from suyton.domain.nomination.nomination import CLOSED
 from tests.simulation.ledger import Award, Ledger
-from tests.simulation.moves import MOVES, ROWS, STARTED_BY
+from tests.simulation.moves import MOVES, ROWS, STARTED_BY, UNDOS
 from tests.simulation.view import View
 from tests.simulation.world import OUTSIDER, Step, World
 from tests.support.invariants import list_violations
 
 BASE_WAGES = {date(2023, 7, 1): 1_800_000, date(2024, 7, 1): 2_340_000, date(2026, 7, 1): 2_530_000}
-UNDOS = {"nomination.take_back", "round.take_back_round_act", "sitting.take_back_sitting_act"}
 LASTING_REFUSALS = {"wrong_stage", "not_authorised"}
 """Whoever is awaited for an act must not get one of these."""
 OVERTAKEN = {"already_cancelled", "grant_changed", "dossier_destroyed"}
@@ -76,7 +76,7 @@ class Checks:
 
     def check_answer(self, turn: Turn) -> Findings:
         step, code = turn.step, turn.answer.get("code", "")
-        if turn.status >= 500:
+        if turn.status >= 500 and not (code == "unsettled" and self._is_count_hindered()):
             yield Finding("no_server_error", f"{step.move} answers {turn.status} {code}", step.path)
         if step.move not in MOVES or turn.actor is None:
             return
@@ -85,6 +85,7 @@ class Checks:
             yield from self._check_who_is_notified(step)
             yield from self._check_what_was_seen(turn)
             yield from self._check_what_is_cited(step)
+            yield from self._check_what_was_printed(step)
         elif code in LASTING_REFUSALS and self._is_awaited(turn):
             yield Finding(Invariant.NO_DEAD_END, f"the task {step.move} gets {code}", step.chain)
         elif code in OVERTAKEN and self._is_awaited(turn):
@@ -93,6 +94,16 @@ class Checks:
             has_answered = (step.chain, step.login) in self._ledger.answered
             kind = "an opinion entered by the office shuts out the member's own"
             yield from compare(Invariant.ONE_VOICE, kind, step.chain, has_answered, True)
+
+    def _is_count_hindered(self) -> bool:
+        """Tell whether a vote without its key is still open. Acts are put off while it is counted."""
+        voting = self._view.list_states("round", "balloting")
+        voting += self._view.list_states("sitting", "voting")
+        return any(
+            ballot.ballot.id in self._world.lost_keys
+            for case in voting
+            for ballot in self._records.ballots(case.chain)
+        )
 
     def _check_overtaken(self, change, code: str) -> Findings:
         """Check the refusal of a correction or cancellation that another decision has overtaken."""
@@ -152,9 +163,16 @@ class Checks:
         if is_consent and (step.chain, step.body["paper"]["sha256"]) in self._ledger.withdrawn:
             yield Finding(Invariant.VISIBILITY, "a withdrawn consent counts again", step.chain)
 
+    def _check_what_was_printed(self, step: Step) -> Findings:
+        printed = self._ledger.prints.get(step.chain.partition(":")[2])
+        if printed and step.move == "decision.issue_on_paper":
+            entered = self._ledger.describe(self._view.states[step.chain])
+            kind = "an entry differs from the sheet that was signed"
+            yield from compare(Invariant.PAPER_MATCHES_PRINT, kind, step.chain, entered, printed)
+
     def _check_what_is_cited(self, step: Step) -> Findings:
-        """A correction or cancellation describes the award as it is when it is signed."""
-        if step.move not in {"decision.sign", "decision.issue_on_paper"}:
+        """A correction or cancellation describes the award as it is when it is signed or issued."""
+        if step.move not in {"decision.sign", "decision.issue", "decision.issue_on_paper"}:
             return
         decision = self._view.states[step.chain]
         for one in decision.standing if decision.refers_to else ():
@@ -188,6 +206,7 @@ class Checks:
                     yield from self._check_decision(state, step.at)
                 case "sitting":
                     yield from self._check_counts(state)
+                    yield from self._check_voices(state, step.at)
         yield from self._check_announced(step)
         yield from self._check_tasks()
 
@@ -279,7 +298,7 @@ class Checks:
     def _check_money(self, decision, day: date) -> Findings:
         rule, where = Invariant.MONEY_FOLLOWS_DATE, decision.chain
         wage = max((vnd for since, vnd in BASE_WAGES.items() if since <= day), default=0)
-        if decision.total_vnd and decision.is_on_paper:
+        if decision.total_vnd:
             kind = "the money is not of the decision's day"
             yield from compare(rule, kind, where, decision.wage_vnd, wage)
         total = sum(one.prize_vnd for one in decision.standing)
@@ -300,6 +319,31 @@ class Checks:
             if any(line.yes or line.no for line in lines):
                 kind = "a count without a quorum is opened"
                 yield Finding(Invariant.VISIBILITY, kind, ballot.ballot.id)
+
+    def _check_voices(self, sitting, now: datetime) -> Findings:
+        """Check that no member has two voices on an item, and that whoever missed it is asked."""
+        rule, ledger = Invariant.ONE_VOICE, self._ledger
+        votes = () if sitting.second else sitting.item_votes
+        boxes = {vote.nomination_id: vote.ballot_id for vote in votes}
+        for vote in (one for one in votes if one.is_closed):
+            ledger.missed.setdefault(vote.ballot_id, {one.account_id for one in sitting.absent})
+        asked = {one.account_id for one in self._view.tasks if one.subject == sitting.chain}
+        is_one_paper = sitting.second or sitting.vote_by != "item_by_item"
+        for member, item in product((seat.account_id for seat in sitting.voting), sitting.agenda):
+            box = sitting.ballot_id if is_one_paper else boxes.get(item.nomination_id, "")
+            sent = (one.account_id for one in sitting.stand_ins if one.member_id == member)
+            voices = len(ledger.papers[box] & {member, *sent}) + sum(
+                one.account_id == member and item.nomination_id in one.choices
+                for one in sitting.opinions
+            )
+            where = f"{sitting.chain}: {member} on {item.nomination_id}"
+            if voices > 1:
+                yield Finding(rule, "a member has two voices on one item", where)
+            has_none = not voices and member in ledger.missed.get(box, ())
+            if has_none and sitting.stage == "voting" and member not in asked:
+                actor = self._view.actors.get(member)
+                if actor and actor.holds(Role.COUNCIL_MEMBER, sitting.council_id, now):
+                    yield Finding(rule, "a member who missed an item is not asked", where)
 
     def _check_announced(self, step: Step) -> Findings:
         rule, notices = Invariant.OUTCOME_ANNOUNCED, self._view.notices
@@ -324,7 +368,10 @@ class Checks:
                 rows = (row.transition for row in ROWS if task.subject.startswith(row.noun))
                 if not any(row.act == task.act and stage in row.at for row in rows):
                     yield Finding(rule, f"no row allows the task {task.act}", f"{task.subject}")
+        answering = {task.subject for task in self._view.tasks if task.act == "answer_complaint"}
         for case in self._view.list_states("nomination"):
+            if case.open_complaint and case.chain not in answering:
+                yield Finding(rule, "a complaint awaits nobody", case.id)
             if not (case.is_closed or case.chain in awaited or self._lies_with_open_list(case)):
                 yield Finding(rule, f"a nomination {case.stage} awaits nobody", case.id)
         for case in (*self._view.list_states("decision"), *self._view.list_states("round")):

@@ -1,43 +1,20 @@
-"""Which rows of the procedures the simulation must take."""
+"""The gate: every row of every procedure is taken, but for those that need the outside world."""
 
-from collections.abc import Collection
+from collections.abc import AsyncIterator, Collection
 
+from tests.simulation.games import Game, explore
 from tests.simulation.moves import ROWS, Row
+from tests.simulation.openings import OPENINGS
+from tests.simulation.run import Report
 
-LONG_RUN = 20_000
-"""A run of so many steps fails if it has not taken every row that is not listed below."""
-
-_CERTIFICATES = "needs real certificates; the simulation signs with plain text"
-_RECEIVER = "needs a receiver of events; the simulation sends nothing"
-_KEYS = "needs the ballot keys to be lost; the simulation breaks nothing"
-_TIES = "too rare: needs a provincial tie rule, a quota, and equal votes at the last place"
-_YEARS = "too rare: needs the skip of 22 years, which only some seeds make"
+_RECEIVER = "needs another system that receives events"
 
 OUT_OF_REACH = {
-    "certificate.bind": _CERTIFICATES,
-    "certificate.unbind": _CERTIFICATES,
-    "certificate.try_certificate": _CERTIFICATES,
-    "province.enter_authority": _CERTIFICATES,
-    "province.found_province": "needs an empty database; the simulation starts with a province",
-    "province.use_template": "needs a real Word file; the simulation uploads PDFs and pictures",
+    "province.found_province": "needs an installation without a province",
     "subscription.prove_receiver": _RECEIVER,
     "subscription.leave_subscription": _RECEIVER,
-    "round.miss_count": _KEYS,
-    "sitting.miss_count": _KEYS,
-    "nomination.note_tie": _TIES,
-    "round.record_tie": _TIES,
-    "round.break_tie": _TIES,
-    "round.hold_second_ballot": _TIES,
-    "sitting.record_tie": _TIES,
-    "sitting.break_tie": _TIES,
-    "sitting.hold_second_ballot": _TIES,
-    "nomination.destroy_dossier": _YEARS,
-    "province.hand_over": _YEARS,
-    "exemplar.forget_exemplar": _YEARS,
-    "sitting.record_stand_in": "too rare: needs a provincial rule, and a member who joins late",
-    "nomination.waive_lateness": "too rare: needs a provincial cut-off, and a dossier after it",
 }
-"""Acts whose rows no run can take, or none has been seen to take, by ``noun.act``, each with the reason."""
+"""Acts that no run can do, by ``noun.act``, each with the reason."""
 
 
 def is_listed(row: Row) -> bool:
@@ -47,3 +24,47 @@ def is_listed(row: Row) -> bool:
 def list_missed(taken: Collection[Row]) -> list[Row]:
     """List the rows that were neither taken nor are known to be out of reach."""
     return [row for row in ROWS if row not in taken and not is_listed(row)]
+
+
+def list_complaints(taken: Collection[Row]) -> list[str]:
+    """Say which rows fail the gate, and what to do about each."""
+    missed = [
+        f"{row} was never taken. If its form is refused, fill it in tests/simulation/forms.py. "
+        "If it needs a situation first, lead there in tests/simulation/openings.py."
+        for row in list_missed(taken)
+    ]
+    return missed + [
+        f"{row} was taken. Remove it from OUT_OF_REACH in tests/simulation/coverage.py."
+        for row in ROWS
+        if row in taken and is_listed(row)
+    ]
+
+
+async def take_every_row(postgres_server: str = "") -> AsyncIterator[Report]:
+    """Play every opening, and then try the rows that none of them names.
+
+    These are tried after the last opening. One that is still missing gets a province of its own,
+    where an opening stops as soon as a case is at the row's stage.
+    """
+    taken: set[Row] = set()
+    reports = {}
+    for opening in OPENINGS:
+        wanted = list_missed(taken) if opening is OPENINGS[-1] else ()
+        reports[opening] = await explore(Game(opening=opening, wanted=wanted), postgres_server)
+        taken |= reports[opening].taken
+        yield reports[opening]
+    for row in list_missed(taken):
+        if row not in taken and row.moves and (game := _find_way_to(row, reports)):
+            report = await explore(game, postgres_server)
+            taken |= report.taken
+            yield report
+
+
+def _find_way_to(row: Row, reports: dict) -> Game | None:
+    ways = [
+        Game(opening=opening, opening_steps=steps, wanted=[row])
+        for opening, report in reports.items()
+        for (noun, stage), steps in report.reached.items()
+        if noun == row.noun and stage in row.transition.at
+    ]
+    return min(ways, key=lambda game: game.opening_steps, default=None)

@@ -4,19 +4,23 @@ import re
 from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta
 from enum import EnumType
+from functools import cache
 from random import Random
 from types import UnionType
 from typing import Annotated, Any, Union, get_args, get_origin
 
 from pydantic import AwareDatetime
 
+from suyton.documents.drafts.docx_drafts import BUILT_IN
 from suyton.domain.authority import Role
 from suyton.domain.rules.terms import CommendationKind
+from suyton.domain.sitting.voice import list_unreturned
 from suyton.ports.documents import SIGNATURE
 from tests.fixtures.province import rule_packs
 from tests.simulation.moves import Move
 from tests.simulation.view import Case, View
 from tests.simulation.world import BLOC, COUNCIL, PROVINCE, UNITS, make_file, refer_to
+from tests.support.pki import Authority
 from tests.support.plain_papers import SECRET, certificate_of, signed_by
 
 NAMES = ("Lý Đức Tâm", "Triệu Thị Mai")
@@ -39,6 +43,7 @@ OFFICES = (
     "unit_officer/so-y-te",
     f"council_member/{COUNCIL}",
 )
+WORD = "application/vnd.openxmlformats-officedocument.wordprocessingml.document"
 LEFT_OUT = object()
 
 
@@ -58,6 +63,8 @@ class Form:
     login: str
     number: int
     now: datetime
+    given: dict[str, Any] = field(default_factory=dict)
+    """Fields that an opening prescribes."""
     files: list[bytes] = field(default_factory=list)
 
     def fill(self) -> tuple[str, dict[str, Any]]:
@@ -65,7 +72,7 @@ class Form:
         is_possible = NEEDS.get(self.move.name)
         if is_possible and not is_possible(self.state) and self.chance(0.98):
             raise NothingFits
-        chosen = WHOLE_FORMS.get(self.move.name, lambda _: {})(self)
+        chosen = WHOLE_FORMS.get(self.move.name, lambda _: {})(self) | self.given
         in_path = re.findall(r"{(\w+)}", self.move.path)
         values = {
             name: chosen[name] if name in chosen else self._fill_field(name, name in in_path)
@@ -148,6 +155,8 @@ class Form:
 
     def alike(self, first: Any, *same: str) -> list[str]:
         """Return a nomination's id with those of others that can be on one list with it."""
+        if "nomination_ids" in self.given:
+            return self.given["nomination_ids"]
         others = [
             one.id
             for one in self.view.list_states("nomination", first.stage)
@@ -165,9 +174,10 @@ def _propose(form: Form) -> dict[str, Any]:
     withdrawn = form.view.list_states("nomination", "withdrawn")
     if own := [one for one in withdrawn if one.unit_id == body["unit_id"] and form.chance(0.3)]:
         award, kind = own[0].award_id, own[0].kind.value
+    award, kind = form.given.get("award_id", award), form.given.get("kind", kind)
     rule = rule_packs().for_year(2026).award(award)
-    if rounds and form.chance(0.4):
-        award, kind = form.pick(BLOC_AWARDS), "merit"
+    if "round_id" in form.given or (rounds and form.chance(0.4)):
+        award, kind = form.given.get("award_id") or form.pick(BLOC_AWARDS), "merit"
         rule = rule_packs().for_year(2026).award(award)
         body |= {"round_id": form.pick(rounds).id}
     elif "individual" in rule.subjects and (kind == "merit" or form.chance(0.85)):
@@ -191,7 +201,7 @@ def _convene(form: Form) -> dict[str, Any]:
     return {
         "nomination_ids": form.alike(first, "review_body", "pack_id"),
         "body": (first.review_body or "council") + "",
-        "vote_by": form.pick((None, "item_by_item")),
+        "vote_by": form.pick((None, "item_by_item", "item_by_item")),
     }
 
 
@@ -274,6 +284,29 @@ def _set_rule(form: Form) -> dict[str, Any]:
     return {"rule": rule, "value": [value], "award_id": award, "is_checked": True}
 
 
+def _use_template(form: Form) -> dict[str, Any]:
+    form.files.append(content := (BUILT_IN / "submission_letter.docx").read_bytes())
+    return {"draft": "submission_letter", "template": refer_to(content, "draft_template", WORD)}
+
+
+@cache
+def _make_certificates() -> tuple[bytes, bytes]:
+    """Return an authority's certificate and a signer's. Neither names an address to fetch from."""
+    authority = Authority.root("Simulation")
+    return authority.own.pem, authority.issue("Signer").pem
+
+
+def _enter_authority(form: Form) -> dict[str, Any]:
+    form.files.append(_make_certificates()[0])
+    return {}
+
+
+def _spare_certificate(form: Form) -> str:
+    """Return a certificate that nobody signs decisions with."""
+    is_spare = form.state.certificate != certificate_of(form.state.holder)
+    return form.pick([form.case.id] if is_spare else [])
+
+
 RULES = (
     ("council_ballot.quota", "1", "provincial_emulation_fighter"),
     ("council_ballot.tie", "casting", ""),
@@ -297,7 +330,9 @@ NEEDS = {
     "decision.decline_annulment": lambda case: case.annulment_request,
     "decision.word_merit": lambda case: case.kind == "grant",
     "round.dispute_check": lambda case: any(one.is_checked_otherwise for one in case.scores),
-    "sitting.record_opinion": lambda case: case.absent,
+    "sitting.record_opinion": list_unreturned,
+    "record.carry": lambda subject: subject.id != subject.unit_id,
+    "record.part": lambda subject: subject.earlier_id,
 }
 """What a move needs besides its row's stage. Without it, it is seldom tried."""
 
@@ -314,6 +349,8 @@ WHOLE_FORMS = {
     "decision.hand_in_signed": _hand_in_signed,
     "assignment.assign": _assign,
     "bloc.rotate": _rotate,
+    "province.use_template": _use_template,
+    "province.enter_authority": _enter_authority,
     "province.set_rule": _set_rule,
     "province.take_back_rule": _set_rule,
 }
@@ -334,6 +371,14 @@ def _present(form: Form) -> list[str]:
     away = form.rng.sample(seats, form.rng.choices((0, 1, 2), (4, 6, 1))[0])
     came = [one.account_id for one in form.state.stand_ins if one.member_id in away]
     return [one for one in seats if one not in away] + came
+
+
+def _present_now(form: Form) -> list[str]:
+    """Mostly let one member leave and the absent come."""
+    if form.chance(0.15):
+        return _present(form)
+    leaves = form.pick(form.state.present)
+    return [seat.account_id for seat in form.state.seats if seat.account_id != leaves]
 
 
 def _stand_in(form: Form) -> str:
@@ -381,6 +426,11 @@ def _spare_unit(form: Form) -> str:
     return form.pick([] if form.case.id in UNITS[:2] else [form.case.id])
 
 
+def _number(form: Form) -> int:
+    """Return a new number, or one of a few, so that one that was freed is used again."""
+    return form.rng.randint(1, 12) if form.chance(0.45) else 12 + form.number
+
+
 def _scores(form: Form) -> list[dict[str, Any]]:
     scored = (line for line in form.state.scores if line.self_score is not None)
     return [{"unit_id": one.unit_id, "score": "95", "reason": _reason(form)} for one in scored]
@@ -419,8 +469,9 @@ BY_NAME = {
     "postpone_to": lambda f: f.deadline(0),
     "sitting.until": lambda f: f.deadline(4),
     "present": _present,
+    "sitting.correct_presence.present": _present_now,
     "sitting.remove_opinion.member_id": lambda f: f.pick(f.state.opinions).account_id,
-    "member_id": lambda f: f.pick(f.state.absent or f.state.seats).account_id,
+    "member_id": lambda f: f.pick(list_unreturned(f.state) or f.state.seats).account_id,
     "sitting.account_id": _stand_in,
     "sitting.nomination_id": lambda f: f.pick(f.state.agenda).nomination_id,
     "sitting.ballot_id": lambda f: f.pick(
@@ -444,8 +495,8 @@ BY_NAME = {
     "round.adopt_sheets.finals": lambda f: [
         {"unit_id": one["unit_id"], "lines": _lines(f), "reason": _reason(f)} for one in _scores(f)
     ],
-    # decisions: a few numbers, so that one that was freed is used again
-    "decision.number": lambda f: f.rng.randint(1, 12 + 3 * len(f.view.list_states("decision"))),
+    # decisions
+    "decision.number": _number,
     "decision.number.number": lambda f: f.pick((LEFT_OUT, LEFT_OUT, 1000 + f.number)),
     "decision.nomination_id": lambda f: f.pick(f.state.standing[1:]).nomination_id,
     "decision.nomination_ids": lambda f: [f.pick(f.state.standing).nomination_id],
@@ -453,6 +504,9 @@ BY_NAME = {
         [f.state.signer_id] if f.state.is_on_paper else []
     ),
     "decision.issue_on_paper.signer_id": lambda f: f.state.signer_id,
+    # certificates
+    "certificate.certificate": lambda f: _make_certificates()[1].decode(),
+    "certificate.unbind.fingerprint": _spare_certificate,
     # people
     "login": lambda f: f"nguoi-{f.number}",
     "office": lambda f: f.pick(OFFICES),
@@ -476,7 +530,7 @@ BY_NAME = {
     "fact.confirm.fact_id": lambda f: f.pick(_facts(f, "declared")),
     "fact.kind": lambda f: "rating",
     "fact.content": lambda f: {"year": f.now.year - f.pick((1, 2)), "level": "excellent"},
-    "record.unit_id": lambda f: f.pick(UNITS),
+    "record.unit_id": lambda f: f.pick(one for one in UNITS if one != f.state.unit_id),
     "unit.unit_id": lambda f: f.case.id,
     "unit.merge.unit_id": _spare_unit,
     "unit.dissolve.unit_id": lambda f: f.pick([] if f.case.id in UNITS else [f.case.id]),

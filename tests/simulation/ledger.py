@@ -1,5 +1,6 @@
 """The simulation's own account of what people were told is done. It uses none of the domain's rules."""
 
+import re
 from collections import defaultdict
 from dataclasses import dataclass, field, replace
 from datetime import date
@@ -54,6 +55,14 @@ class Ledger:
     notes: dict[str, Notes] = field(default_factory=lambda: defaultdict(Notes))
     voters: dict[tuple[str, str], set[str]] = field(default_factory=lambda: defaultdict(set))
     """Who has voted, by sitting and item; with an empty item, whose opinion was given or entered."""
+    papers: dict[str, set[str]] = field(default_factory=lambda: defaultdict(set))
+    """Who has cast a paper, by ballot."""
+    missed: dict[str, set[str]] = field(default_factory=dict)
+    """By the ballot of one item: the members who were away when it closed."""
+    merits: dict[tuple[str, str], str] = field(default_factory=dict)
+    """As they were last worded, by decision and nomination."""
+    prints: dict[str, dict[str, str]] = field(default_factory=dict)
+    """By decision: what its last sheet for signing says."""
     answered: set[tuple[str, str]] = field(default_factory=set)
     """Sitting and member, where the member has voted or answered in person."""
     scans: dict[tuple[str, str], str] = field(default_factory=dict)
@@ -72,13 +81,14 @@ class Ledger:
             self.secrets.add(step.filled_in)
         if noun == "nomination":
             self._enter_on_nomination(case_id, move, step.body, receipt["stage"])
+        elif move == "word_merit":
+            self.merits |= {
+                (case_id, one): step.body["merit"] for one in step.body["nomination_ids"]
+            }
         elif noun == "decision":
             self._enter_on_decision(view.states[receipt["chain"]], move, step)
         elif noun == "ballot":
-            ballot = view.database.records.ballot(case_id).ballot
-            for item in ballot.slate:
-                self.voters[ballot.owner, item.nomination_id].add(step.login)
-            self.answered.add((ballot.owner, step.login))
+            self._enter_paper(view.database.records.ballot(case_id).ballot, step.login)
         elif move in {"give_opinion", "record_opinion"}:
             self.voters[step.chain, ""].add(step.body.get("member_id", step.login))
             if move == "give_opinion":
@@ -88,6 +98,22 @@ class Ledger:
         elif move == "withdraw_consent":
             own = (key for key, person in self.scans.items() if person == step.body["person"])
             self.withdrawn |= {key for key in own if key[0] == step.chain}
+
+    def enter_read(self, step: Step, view: View) -> None:
+        """Note a sheet that was printed for signing."""
+        if found := re.fullmatch("/decisions/(.+)/drawn/printed_draft", step.path):
+            self.prints[found[1]] = self.describe(view.states[f"decision:{found[1]}"])
+
+    def describe(self, draft) -> dict[str, str]:
+        """Return whom a draft names, each with the merit if somebody has worded it."""
+        named = (one.nomination_id for one in draft.standing)
+        return {one: self.merits.get((draft.id, one), "") for one in named}
+
+    def _enter_paper(self, ballot, login: str) -> None:
+        for item in ballot.slate:
+            self.voters[ballot.owner, item.nomination_id].add(login)
+        self.answered.add((ballot.owner, login))
+        self.papers[ballot.id].add(login)
 
     def _enter_on_nomination(self, case_id: str, move: str, body: dict, stage: str) -> None:
         notes = before = self.notes[case_id]

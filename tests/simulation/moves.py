@@ -23,6 +23,10 @@ class Row:
     def __str__(self) -> str:
         return f"{self.noun}.{self.transition.act} from {'|'.join(sorted(self.transition.at))}"
 
+    @property
+    def moves(self) -> list["Move"]:
+        return [move for move in MOVES.values() if self in move.rows]
+
 
 @dataclass(frozen=True)
 class Move:
@@ -36,6 +40,7 @@ class Move:
     example: Mapping[str, Any]
     rows: tuple[Row, ...]
     takes_revision: bool
+    takes_upload: bool
 
     @property
     def opens(self) -> bool:
@@ -58,6 +63,11 @@ SAME_ROUTE = {
 }
 """Acts that the route of another act does, depending on its body or its sender."""
 
+UNDOS = {"nomination.take_back", "round.take_back_round_act", "sitting.take_back_sitting_act"}
+
+UPLOADS = {"enter_authority"}
+"""Routes that take a file and are played. The others do acts that a JSON route does too."""
+
 
 def _find_rows() -> Iterator[Row]:
     found = {}
@@ -76,7 +86,9 @@ def _find_moves() -> Iterator[Move]:
         hints = [one.field_info.annotation for one in route.dependant.body_params]
         bodies = [(get_args(hint) or (hint,))[0] for hint in hints]  # a body may be optional
         takes_upload = not bodies and "requestBody" in (route.openapi_extra or {})
-        if "POST" not in route.methods or takes_upload or not (tag or route.name == "cast"):
+        if "POST" not in route.methods or not (tag or route.name == "cast"):
+            continue
+        if takes_upload and route.name not in UPLOADS:
             continue
         noun, rows = "ballot", ()
         if tag:
@@ -87,7 +99,8 @@ def _find_moves() -> Iterator[Move]:
         example = bodies[0].model_config["json_schema_extra"]["examples"][0] if bodies else {}
         takes_revision = any(one.name == REVISION for one in route.dependant.query_params)
         path = route.path.removeprefix(PREFIX)
-        yield Move(noun, f"{noun}.{route.name}", path, fields, example, rows, takes_revision)
+        name = f"{noun}.{route.name}"
+        yield Move(noun, name, path, fields, example, rows, takes_revision, takes_upload)
 
 
 ROWS = tuple(_find_rows())

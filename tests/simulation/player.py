@@ -2,17 +2,18 @@
 
 import re
 from collections import Counter
+from collections.abc import Collection, Sequence
 from dataclasses import replace
-from datetime import datetime, timedelta
+from datetime import datetime
 from itertools import count
 from random import Random
 
 from suyton.domain.authority import Role
 from tests.simulation.clock import START
 from tests.simulation.forms import Form, NothingFits
-from tests.simulation.moves import MOVES, READS, REVISION, Move, Row, find_moves_for
+from tests.simulation.moves import MOVES, READS, REVISION, UNDOS, Move, Row, find_moves_for
 from tests.simulation.view import Case, View
-from tests.simulation.world import BLOC, OUTSIDER, UNITS, Step
+from tests.simulation.world import BLOC, LOSE_KEYS, OUTSIDER, UNITS, Step
 
 WEIGHTS = {
     "nomination": 0.8,
@@ -56,22 +57,24 @@ WEIGHTS = {
 RARE = 0.08
 NEW_ROW = 1.2
 """Added for the first few tries of a move that has a row which this run has not taken yet."""
-LEAP_AFTER = 600
-"""From this step on, a run may skip once to when dossiers can be destroyed."""
+TRIES_A_ROW = 8
+"""How often a row that is wanted is tried before it is given up."""
 
 
 class Player:
     """Everybody in the province. The same seed and the same answers give the same steps."""
 
-    def __init__(self, seed: int, view: View, taken: set[Row]) -> None:
+    def __init__(self, seed: int, view: View, taken: Collection[Row], first_number: int) -> None:
         self._rng = Random(seed)
         self._view = view
         self._taken = taken
         self._tried: Counter[str] = Counter()
+        self._sought: Counter[Row] = Counter()
+        self._attendance_changed: set[tuple[str, str]] = set()
         self._refused: Counter = Counter()
         self._left_open: list[Step] = []
         self._recent: list[str] = []
-        self._forms = count(1)
+        self._forms = count(first_number)
         self._number, self._now = 0, START
         # Each seed has favourites of its own, which reaches further than one mix for all.
         self._bias = {
@@ -83,6 +86,20 @@ class Player:
         """Learn from an answer, so that few steps go to what is refused again and again."""
         for what in (step.move, (step.move, step.chain)):
             self._refused[what] = 0 if is_done else self._refused[what] + 1
+
+    def seek(self, wanted: Sequence[Row], number: int, now: datetime) -> Step | None:
+        """Try the least tried of the wanted rows that are still missing; None if none can be."""
+        self._number, self._now = number, now
+        missing = (row for row in wanted if row not in self._taken)
+        for row in sorted(missing, key=self._sought.__getitem__):
+            for _ in range(30 if self._sought[row] < TRIES_A_ROW else 0):
+                try:
+                    step = self._start(self._pick(row.moves), row=row)
+                except NothingFits:
+                    continue
+                self._sought[row] += 1
+                return step
+        return None
 
     def choose(self, number: int, now: datetime) -> Step:
         self._number, self._now = number, now
@@ -96,6 +113,9 @@ class Player:
             self._send_late: 5,
             self._read: 7,
             self._wait: 1.5,
+            self._change_attendance: 300,
+            self._print: 3,
+            self._lose_keys: 0.3,
         }
         while True:
             try:
@@ -119,9 +139,33 @@ class Player:
         """Do a task of a vote: each needs many, and would else seldom reach its count."""
         return self._do_task("cast", "give_opinion")
 
+    def _change_attendance(self) -> Step:
+        """Let members come and go after an item, once, before the vote hurries to its count."""
+        turns = {
+            (sitting.chain, sitting.state.ballot_id): sitting
+            for sitting in self._view.list_cases("sitting")
+            if sitting.stage == "voting" and sitting.state.item_votes
+            if sitting.state.item_votes[-1].is_closed
+        }
+        turn = self._pick(one for one in turns if one not in self._attendance_changed)
+        step = self._start(MOVES["sitting.correct_presence"], turns[turn])
+        self._attendance_changed.add(turn)
+        return step
+
+    def _print(self) -> Step:
+        draft = self._pick(self._view.list_states("decision", "in_signing"))
+        path = f"/decisions/{draft.id}/drawn/printed_draft"
+        return Step(self._number, self._now, "van-thu", "read", path)
+
+    def _lose_keys(self) -> Step:
+        self._pick(self._view.list_cases("ballot"))
+        return Step(self._number, self._now, "", LOSE_KEYS, "the ballot keys are lost")
+
     def _do_task(self, *acts: str) -> Step:
         tasks = (task for task in self._view.tasks if not acts or task.act in acts)
         task = self._pick(tasks, lambda one: one.subject)
+        if task.act == "give_opinion" and self._is_early_for_opinions(task.subject):
+            raise NothingFits
         move = self._pick(find_moves_for(task.subject, task.act))
         noun = task.subject.partition(":")[0].replace("subject", "fact")
         case = self._pick(one for one in self._view.list_cases(noun) if one.chain == task.subject)
@@ -137,9 +181,15 @@ class Player:
         )
         return self._fill(move, case, task.account_id or self._pick(holders))
 
+    def _is_early_for_opinions(self, chain: str) -> bool:
+        """Mostly let the absent wait until attendance changes: who has answered cannot come late."""
+        is_by_item = self._view.states[chain].vote_by == "item_by_item"
+        has_changed = any(sitting == chain for sitting, _ in self._attendance_changed)
+        return is_by_item and not has_changed and self._rng.random() < 0.97
+
     def _weigh(self, move: Move) -> float:
         weight = WEIGHTS.get(move.name, WEIGHTS.get(move.noun, RARE))
-        is_new = self._tried[move.name] < 3 and not self._taken.issuperset(move.rows)
+        is_new = self._tried[move.name] < 3 and any(r not in self._taken for r in move.rows)
         weight = weight * self._bias[move.name] * self._bias[move.noun] + NEW_ROW * is_new
         return weight / (1 + self._refused[move.name])
 
@@ -154,20 +204,21 @@ class Player:
             return step
         raise NothingFits
 
-    def _start(self, move: Move, case: Case | None = None) -> Step:
+    def _start(self, move: Move, case: Case | None = None, row: Row | None = None) -> Step:
         """Find a case at a stage of one of the move's rows, and somebody in a role of that row."""
-        row = self._pick(move.rows).transition
+        row = (row or self._pick(move.rows)).transition
         if move.name == "nomination.propose" and self._rng.random() * self._count_open() > 4:
             raise NothingFits
         if case is None and (not move.opens or move.noun == "fact"):
             cases = self._view.list_cases(move.noun)
             cases = [one for one in cases if not one.stage or one.stage in row.at]
-            if "take_back" in move.name and "draft" not in move.name:
+            if move.name in UNDOS:
                 cases = [one for one in cases if getattr(one.state, "last_act", None)]
             case = self._pick(cases, lambda one: one.chain)
         if self._rng.random() < 0.04:
             return self._fill(move, case, self._pick(self._view.actors))
-        return self._fill(move, case, self._pick(self._list_holders(move, row.roles, case)))
+        holders = list_holders(self._view, self._now, move, row.roles, case)
+        return self._fill(move, case, self._pick(holders[:1] * len(holders) + holders))
 
     def _count_open(self) -> int:
         return sum(not one.is_closed and not one.round_id for one in self._nominations)
@@ -175,31 +226,6 @@ class Player:
     @property
     def _nominations(self) -> list:
         return self._view.list_states("nomination")
-
-    def _list_holders(self, move: Move, roles: tuple[Role, ...], case: Case | None) -> list[str]:
-        state = case.state if case else None
-        if "take_back" in move.name and (last := getattr(state, "last_act", None)):
-            roles = (last.role,)
-        if move.noun == "account" and state and "absence" in move.name:
-            return [state.id, "quan-tri"]
-        if Role.VICE_CHAIRMAN in roles and move.noun == "decision" and self._rng.random() < 0.8:
-            return [state.signer_id]
-        units = {state.unit_id} if hasattr(state, "unit_id") else set(UNITS)
-        if move.name == "exemplar.take_up_exemplar":
-            units = set(UNITS) - units
-        elif move.name in {"exemplar.give_up_exemplar", "exemplar.report_uptake"}:
-            units = set(state.uptakes)
-        places = {Role.UNIT_OFFICER: units}
-        if move.noun != "account" and hasattr(state, "year"):
-            places[Role.BLOC_LEADER] = places[Role.BLOC_DEPUTY] = {f"{BLOC}/{state.year}"}
-        return [
-            login
-            for login, actor in self._view.actors.items()
-            for held in actor.appointments
-            if held.role in roles
-            and held.is_live(self._now)
-            and held.scope_id in places.get(held.role, {held.scope_id})
-        ]
 
     def _fill(self, move: Move, case: Case | None, login: str) -> Step:
         chain = case.chain if case and not move.opens else ""
@@ -214,7 +240,7 @@ class Player:
         )
         step = replace(step, files=tuple(form.files), is_sent_twice=self._rng.random() < 0.04)
         if chain in self._view.states and self._rng.random() < (
-            0.3 if "take_back" in move.name else 0.04
+            0.3 if move.name in UNDOS else 0.04
         ):
             revision = self._view.states[chain].revision
             path += f"?{REVISION}={revision}" if move.takes_revision else ""
@@ -248,12 +274,36 @@ class Player:
 
     def _wait(self) -> Step:
         days = self._rng.choices((1, 3, 12, 45), (5, 3, 2, 1))[0]
-        if (
-            self._number > LEAP_AFTER
-            and self._now.year < START.year + 2
-            and self._rng.random() < 0.3
-        ):
-            days = 22 * 365
-        return Step(
-            self._number, self._now + timedelta(days=days), "", "wait", f"{days} days later"
-        )
+        return Step.wait(self._number, self._now, days)
+
+
+def list_holders(
+    view: View, now: datetime, move: Move, roles: tuple[Role, ...], case: Case | None
+) -> list[str]:
+    """List who holds one of the roles where the move needs it, the likeliest first."""
+    state = case.state if case else None
+    if move.name in UNDOS and (last := getattr(state, "last_act", None)):
+        roles = (last.role,)
+    if move.noun == "account" and state and "absence" in move.name:
+        return [state.id, "quan-tri"]
+    if move.name == "certificate.try_certificate":
+        return [state.holder if state.holder in view.actors else "van-thu"]
+    if move.name == "nomination.answer_complaint" and state.open_complaint:
+        roles = (state.open_complaint.answerer,)
+    units = {state.unit_id} if hasattr(state, "unit_id") else set(UNITS)
+    if move.name == "exemplar.take_up_exemplar":
+        units = set(UNITS) - units
+    elif move.name in {"exemplar.give_up_exemplar", "exemplar.report_uptake"}:
+        units = set(state.uptakes)
+    places = {Role.UNIT_OFFICER: units}
+    if move.noun != "account" and hasattr(state, "year"):
+        places[Role.BLOC_LEADER] = places[Role.BLOC_DEPUTY] = {f"{BLOC}/{state.year}"}
+    signers = [state.signer_id] if Role.VICE_CHAIRMAN in roles and move.noun == "decision" else []
+    return signers + [
+        login
+        for login, actor in view.actors.items()
+        for held in actor.appointments
+        if held.role in roles
+        and held.is_live(now)
+        and held.scope_id in places.get(held.role, {held.scope_id})
+    ]

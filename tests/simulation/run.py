@@ -1,31 +1,36 @@
 """Plays steps in a new world and checks each."""
 
-import math
-import time
-from collections.abc import AsyncIterator, Sequence
+from collections.abc import AsyncIterator, Callable, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field
 from datetime import timedelta
+from typing import Any
 
 from tests.simulation.checks import Checks, Finding, Turn
 from tests.simulation.clock import START
 from tests.simulation.ledger import Ledger
 from tests.simulation.moves import Row, find_row
-from tests.simulation.player import Player
 from tests.simulation.view import View
-from tests.simulation.world import Step, World, new_world
+from tests.simulation.world import LOSE_KEYS, Step, World, new_world
 
 BETWEEN_STEPS = timedelta(minutes=5)
 
 
+class Stopped(Exception):
+    """The run takes no more steps from whoever was choosing them."""
+
+
 @dataclass
 class Report:
+    title: str = ""
     steps: list[Step] = field(default_factory=list)
     answers: dict[int, str] = field(default_factory=dict)
     """By step: ``done``, or the code of the refusal."""
     touched: dict[int, set[str]] = field(default_factory=dict)
     """By step: the audit chains that it added to."""
     taken: set[Row] = field(default_factory=set)
+    reached: dict[tuple[str, str], int] = field(default_factory=dict)
+    """By noun and stage: after how many steps a case was first there."""
     findings: dict[str, tuple[Finding, int]] = field(default_factory=dict)
     """By kind: the first finding, and how many steps had been played."""
 
@@ -35,24 +40,35 @@ class Run:
         self.report, self.now = Report(), START + BETWEEN_STEPS
         self.view, self._world, self._ledger = View(world), world, Ledger()
         self._checks = Checks(world, self.view, self._ledger)
+        self.must_stop: Callable[[], bool] = lambda: False
 
-    async def play(self, step: Step) -> None:
+    @property
+    def next_number(self) -> int:
+        return len(self.report.steps) + 1
+
+    async def play(self, step: Step) -> dict[str, Any]:
+        """Play and check a step, and return its answer. Raises Stopped."""
+        if self.must_stop():
+            raise Stopped
         self.report.steps.append(step)
         if step.at > self.now:
             self.now = step.at
             await self._settle()
             self.note(self._checks.check_cases(Step(step.number, step.at, "", "wait", "")))
-        if step.move != "wait":
-            await self._send(step)
+        if step.move == LOSE_KEYS:
+            self._world.lose_ballot_keys()
+        return {} if step.move in {"wait", LOSE_KEYS} else await self._send(step)
 
     async def _settle(self) -> None:
         await self._world.advance_to(self.now)
         self.view.refresh()
-        rows = (find_row(entry.tag, entry.stage_from) for entry in self.view.entries)
-        self.report.taken.update(filter(None, rows))
+        for entry in self.view.entries:
+            if row := find_row(entry.tag, entry.stage_from):
+                self.report.taken.add(row)
+                self.report.reached.setdefault((row.noun, entry.stage_to), len(self.report.steps))
         self.report.touched[self.report.steps[-1].number] = set(self.view.touched)
 
-    async def _send(self, step: Step) -> None:
+    async def _send(self, step: Step) -> dict[str, Any]:
         view, checks = self.view, self._checks
         before = view.actors.get(step.login), view.states.get(step.chain), view.tasks
         response = await self._world.send(step)
@@ -77,8 +93,11 @@ class Run:
             self._ledger.enter(step, answer, view)
         elif step.move == "read":
             self.note(checks.check_read(step, response.status_code, response.text))
+            if response.is_success:
+                self._ledger.enter_read(step, view)
         self.note(checks.check_cases(step))
         self.note(await checks.check_issued(step))
+        return answer
 
     async def finish(self) -> None:
         self.note(await self._checks.check_all(self.now))
@@ -89,7 +108,7 @@ class Run:
 
 
 @asynccontextmanager
-async def _running(postgres_server: str) -> AsyncIterator[Run]:
+async def running(postgres_server: str) -> AsyncIterator[Run]:
     async with new_world(postgres_server) as world:
         run = Run(world)
         try:
@@ -100,24 +119,8 @@ async def _running(postgres_server: str) -> AsyncIterator[Run]:
             run.note([Finding("no_stuck_workflow", "a request or a workflow does not finish")])
 
 
-async def explore(
-    seed: int, steps: int, postgres_server: str = "", *, ends_at=math.inf, go_on=False
-) -> Report:
-    """Play so many steps of a seed; stop at the first finding unless told to go on."""
-    async with _running(postgres_server) as run:
-        report = run.report
-        player = Player(seed, run.view, report.taken)
-        for number in range(1, steps + 1):
-            step = player.choose(number, run.now)
-            await run.play(step)
-            player.hear(step, report.answers.get(number) == "done")
-            if (report.findings and not go_on) or time.monotonic() > ends_at:
-                break
-    return run.report
-
-
 async def replay(steps: Sequence[Step], postgres_server: str = "") -> Report:
-    async with _running(postgres_server) as run:
+    async with running(postgres_server) as run:
         for step in steps:
             await run.play(step)
     return run.report

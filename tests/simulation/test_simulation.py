@@ -7,29 +7,76 @@ import sys
 import pytest
 
 from suyton.domain.authority import Role
-from tests.simulation.coverage import OUT_OF_REACH, is_listed
+from suyton.domain.invariants import Invariant
+from tests.simulation.coverage import OUT_OF_REACH, is_listed, list_complaints
+from tests.simulation.guards import GUARDS
 from tests.simulation.moves import MOVES, ROWS
 from tests.simulation.shrink import minimise
 from tests.support.not_run import needs_postgresql
 
 
-def simulate(*options):
-    """Run the simulation, and return how many rows it took."""
-    command = [sys.executable, "-m", "tests.simulation", "--shrink-seconds=60", *options]
+def run_module(name, *options):
+    command = [sys.executable, "-m", name, *options]
     ended = subprocess.run(command, capture_output=True, text=True)
     assert ended.returncode == 0, ended.stdout + ended.stderr
-    return int(re.search(r"took (\d+) of", ended.stdout)[1])
+    return ended.stdout
+
+
+def simulate(*options):
+    """Run the simulation, and return how many rows it took."""
+    printed = run_module("tests.simulation", "--shrink-seconds=60", *options)
+    return int(re.search(r"took (\d+) of", printed)[1])
 
 
 @pytest.mark.timeout(900)
 def test_no_invariant_breaks_in_a_short_run_on_sqlite():
-    assert simulate("--seed=1", "--steps=250") >= 50
+    assert simulate("--seed=1", "--steps=200") >= 50
 
 
 @needs_postgresql
 @pytest.mark.timeout(1800)
 def test_no_invariant_breaks_in_a_longer_run_on_postgresql():
     assert simulate("--seed=2", "--steps=600", "--database=postgresql") >= 80
+
+
+@pytest.mark.proof
+@pytest.mark.timeout(1800)
+def test_every_row_is_taken_and_no_invariant_breaks():
+    assert simulate("--every-row") == sum(not is_listed(row) for row in ROWS)
+
+
+@pytest.mark.proof
+@pytest.mark.timeout(1800)
+def test_each_invariant_is_reported_when_its_guard_is_removed():
+    assert run_module("tests.simulation.guards").count(" without ") >= len(Invariant)
+
+
+@pytest.mark.proof
+@pytest.mark.timeout(900)
+def test_chance_finds_the_double_vote_when_its_guard_is_removed():
+    program = (
+        "from unittest.mock import patch\n"
+        "from tests.simulation.__main__ import main\n"
+        f"with patch({GUARDS[Invariant.ONE_VOICE].function!r}, return_value=set()): main()"
+    )
+    command = [sys.executable, "-c", program, "--seed=1", "--steps=40", "--go-on"]
+    printed = subprocess.run(command, capture_output=True, text=True).stdout
+    assert "a member has two voices on one item" in printed
+
+
+def test_each_invariant_has_a_guard_to_remove():
+    assert set(GUARDS) == set(Invariant)
+
+
+def test_the_gate_names_a_row_that_was_never_taken():
+    missed, *taken = (row for row in ROWS if not is_listed(row))
+    (complaint,) = list_complaints(taken)
+    assert complaint.startswith(f"{missed} was never taken")
+
+
+def test_the_gate_names_each_row_that_was_taken_although_it_is_out_of_reach():
+    named = {complaint.split()[0] for complaint in list_complaints(ROWS)}
+    assert named == set(OUT_OF_REACH)
 
 
 def test_every_row_that_people_take_has_a_move_or_is_listed_as_out_of_reach():

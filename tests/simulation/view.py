@@ -98,5 +98,8 @@ class View:
             return [Case(f"{noun}:{one}", "") for one in stageless[noun]()]
         if noun in {"fact", "fact_year", "record"}:
             return [Case(f"subject:{one.id}", "", one) for one in self.list_subjects()]
+        if noun == "certificate":
+            bound = database.certificates.all_bound(PROVINCE)
+            return [Case(f"{noun}:{one.certificate.fingerprint}", "", one) for one in bound]
         states = stored[noun]() if noun in stored else self.list_states(noun)
         return [Case(one.chain, one.stage, one) for one in states]

@@ -8,7 +8,7 @@ import logging
 from collections.abc import AsyncIterator
 from contextlib import ExitStack, asynccontextmanager
 from dataclasses import dataclass, field
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from logging.handlers import BufferingHandler
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -31,6 +31,7 @@ from tests.fixtures.province import rule_packs
 from tests.fixtures.service import application, settings_for
 from tests.fixtures.temporal import running_dev_server
 from tests.simulation.clock import START, Clock, simulated_time
+from tests.simulation.moves import MOVES
 from tests.simulation.traffic import TIME_PASSED, Traffic
 from tests.support.plain_papers import bind_plain, pdf, plain_paperwork
 from worker import build_worker
@@ -38,8 +39,12 @@ from worker import build_worker
 PROVINCE_FILE = Path(__file__).with_name("province.toml")
 PROVINCE, COUNCIL, BLOC = "bac-kan", "hoi-dong-tdkt", "vhxh"
 UNITS = ("so-y-te", "ban-dan-toc", "so-van-hoa", "so-xay-dung")
+MEMBERS = [f"uy-vien-0{number}" for number in range(1, 6)]
 OUTSIDER = "thanh-tra"
 """A unit, and its officer, that has no part in any case."""
+
+LOSE_KEYS = "lose_keys"
+"""The move by which the keys of all open ballots are lost."""
 
 PATIENCE_SECONDS = 60
 """In real time. A request or a workflow that takes longer is stuck."""
@@ -53,7 +58,7 @@ class Step:
     at: datetime
     login: str
     move: str
-    """``noun.route``, or ``read`` for a request that changes nothing."""
+    """``noun.route``, ``read`` for a request that changes no case, ``wait`` or ``LOSE_KEYS``."""
     path: str
     body: dict[str, Any] | None = None
     """None for a GET."""
@@ -65,6 +70,10 @@ class Step:
     is_sent_twice: bool = False
     filled_in: int = 0
     """The number that its reasons bear."""
+
+    @classmethod
+    def wait(cls, number: int, now: datetime, days: int) -> "Step":
+        return cls(number, now + timedelta(days=days), "", "wait", f"{days} days later")
 
     def __str__(self) -> str:
         body = (
@@ -108,6 +117,8 @@ class World:
         self._traffic = traffic
         self.repairs = BufferingHandler(capacity=1000)
         """What the API logs when it finds a case without its workflow."""
+        self.lost_keys: set[str] = set()
+        """By the ids of their ballots."""
         self._tokens: dict[str, str] = {}
         self._relay = next(one for one in self.parts.beside if isinstance(one, TurnoutRelay))
 
@@ -130,14 +141,22 @@ class World:
             await send_signal(temporal, workflow_id, TIME_PASSED, None)
         self._clock.set(moment)
 
+    def lose_ballot_keys(self) -> None:
+        for key in self.parts.settings.ballot_keys_dir.glob("*.key"):
+            self.lost_keys.add(key.stem)
+            key.unlink()
+
     async def send(self, step: Step) -> httpx.Response:
         """Upload the step's files and send its request. Raises TimeoutError."""
+        key = f"step-{step.number}"
+        if step.move in MOVES and MOVES[step.move].takes_upload:
+            return await self.request(step.login, step.path, {}, key, {"file": step.files[0]})
         for content in step.files:
             stored = self.parts.store.put(io.BytesIO(content), "application/pdf", "file", "other")
             self.database.handed_in.note(stored, step.login, stored.name, datetime.now(UTC))
-        return await self.request(step.login, step.path, step.body, f"step-{step.number}")
+        return await self.request(step.login, step.path, step.body, key)
 
-    async def request(self, login: str, path: str, body=None, key: str = "") -> httpx.Response:
+    async def request(self, login: str, path: str, body=None, key="", files=None) -> httpx.Response:
         """POST the body below the API's prefix, or GET without one. Raises TimeoutError."""
         if login not in self._tokens:
             issued = self.database.accounts.issue_token(login, "simulation", START, None)
@@ -145,7 +164,7 @@ class World:
         headers = {"Authorization": f"Bearer {self._tokens[login]}", "Idempotency-Key": key}
         async with asyncio.timeout(PATIENCE_SECONDS):
             method = "GET" if body is None else "POST"
-            answer = await self._http.request(method, path, json=body, headers=headers)
+            answer = await self._http.request(method, path, json=body, files=files, headers=headers)
         if answer.status_code == httpx.codes.UNAUTHORIZED:  # a password reset ends tokens
             del self._tokens[login]
         return answer

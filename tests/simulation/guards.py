@@ -1,0 +1,151 @@
+"""Removes the guard of each invariant in turn: ``python -m tests.simulation.guards``.
+
+Each story must pass with its guard and break its invariant without it. Otherwise the simulation
+would not notice if that guard were lost.
+"""
+
+import os
+import sys
+from collections.abc import Callable
+from dataclasses import dataclass
+from unittest.mock import patch
+
+import uvloop
+
+from suyton.domain.invariants import Invariant
+from tests.simulation.director import FIGHTER, Director, id_of
+from tests.simulation.games import Game, Opening, explore
+from tests.simulation.openings import changing_attendance
+from tests.simulation.world import OUTSIDER, PROVINCE, UNITS
+
+UNIT = UNITS[0]
+
+
+async def drafter_issues(d: Director) -> None:
+    await d.do("account.appoint", "account:so-noi-vu", office=f"records_clerk/{PROVINCE}")
+    await d.attempt(
+        "decision.issue_on_paper", await d.draft(await d.appraise(UNIT)), by="so-noi-vu"
+    )
+
+
+async def undo_after_a_colleague(d: Director) -> None:
+    case = await d.do("nomination.consult", await d.propose(UNIT))
+    undo = d.fill_in("nomination.take_back", case)
+    await d.do("nomination.refuse", case, by="so-noi-vu-2")
+    await d.send(undo)
+
+
+async def signed_before_the_draft(d: Director) -> None:
+    draft = await d.draft(await d.appraise(UNIT))
+    await d.attempt("decision.issue_on_paper", draft, signed_on=d.day(-1))
+
+
+async def wage_rises_after_the_signature(d: Director) -> None:
+    draft = await d.do("decision.sign", await d.draft(await d.appraise(UNIT)))
+    await d.wait(12)
+    for move in ("decision.number", "decision.issue"):
+        await d.attempt(move, draft)
+
+
+async def grant_changes_under_its_correction(d: Director) -> None:
+    grant = await d.issue(case := await d.appraise(UNIT))
+    correction = await d.do("decision.sign", await d.do("decision.correct", case))
+    await d.do("decision.correct_entry", grant)
+    for move in ("decision.number", "decision.issue"):
+        await d.attempt(move, correction)
+
+
+async def draft_changes_after_the_print(d: Director) -> None:
+    stays, leaves = [await d.appraise(unit) for unit in UNITS[:2]]
+    draft = await d.draft(stays, leaves)
+    await d.read("van-thu", f"/decisions/{id_of(draft)}/drawn/printed_draft")
+    await d.do("nomination.withdraw", leaves)
+    await d.attempt("decision.issue_on_paper", draft)
+
+
+async def one_number_twice(d: Director) -> None:
+    for unit in UNITS[:2]:
+        await d.attempt("decision.issue_on_paper", await d.draft(await d.appraise(unit)), number=5)
+
+
+async def complaint_about_a_refusal(d: Director) -> None:
+    await d.do_all(await d.propose(UNIT), "refuse", "complain")
+
+
+async def sitting_is_cancelled(d: Director) -> None:
+    await d.do("sitting.cancel", await d.convene(await d.appraise(UNIT, FIGHTER, "merit")))
+
+
+async def outsider_reads_a_refusal(d: Director) -> None:
+    case = await d.do("nomination.refuse", await d.propose(UNIT))
+    await d.read(OUTSIDER, f"/nominations/{id_of(case)}")
+
+
+def _find_nothing(*_, **__) -> set:
+    return set()
+
+
+@dataclass(frozen=True)
+class Guard:
+    function: str
+    story: Opening
+    replacement: Callable = _find_nothing
+
+
+GUARDS = {
+    Invariant.ONE_VOICE: Guard("suyton.domain.sitting.voice._find_items_cast", changing_attendance),
+    Invariant.TWO_ACCOUNTS: Guard(
+        "suyton.persistence.paper_entries._check_not_drafter", drafter_issues
+    ),
+    Invariant.CONFIRM_WHAT_YOU_SAW: Guard(
+        "suyton.domain.request.Request.check_revision", undo_after_a_colleague
+    ),
+    Invariant.DATES_IN_ORDER: Guard(
+        "suyton.domain.decision.prints.check_signing_day", signed_before_the_draft
+    ),
+    Invariant.MONEY_FOLLOWS_DATE: Guard(
+        "suyton.domain.decision.issue.check_wage", wage_rises_after_the_signature
+    ),
+    Invariant.ONE_SOURCE: Guard(
+        "suyton.domain.decision.citing.check_follows_grant", grant_changes_under_its_correction
+    ),
+    Invariant.PAPER_MATCHES_PRINT: Guard(
+        "suyton.domain.decision.prints.check_unchanged", draft_changes_after_the_print
+    ),
+    Invariant.UNIQUE_NUMBERS: Guard(
+        "suyton.persistence.signing.give_number", one_number_twice, lambda *given: given[-1]
+    ),
+    Invariant.NO_DEAD_END: Guard(
+        "suyton.domain.nomination.nomination._answer", complaint_about_a_refusal
+    ),
+    Invariant.OUTCOME_ANNOUNCED: Guard(
+        "suyton.persistence.member_notices._list_recipients", sitting_is_cancelled
+    ),
+    Invariant.VISIBILITY: Guard("api.sight.may_read", outsider_reads_a_refusal, lambda *_: True),
+}
+
+
+async def try_guard(invariant: Invariant) -> bool:
+    """Play the invariant's story with and without its guard, and print what was found."""
+    guard = GUARDS[invariant]
+    game = Game(opening=guard.story)
+    guarded = [str(one) for one, _ in (await explore(game)).findings.values()]
+    with patch(guard.function, guard.replacement):
+        found = [one for one, _ in (await explore(game)).findings.values()]
+    print(f"{invariant} without {guard.function}: {[one.kind for one in found]}", flush=True)
+    if guarded:
+        print(f"FAILED with its guard: {guarded}")
+    elif not any(one.rule == invariant for one in found):
+        print(f"FAILED: the invariant is not reported: {list(map(str, found))}")
+    else:
+        return True
+    return False
+
+
+async def main(names: list[str]) -> int:
+    return int(not all([await try_guard(one) for one in map(Invariant, names or Invariant)]))
+
+
+if __name__ == "__main__":
+    os.environ.setdefault("TEMPORAL_DEBUG", "1")
+    sys.exit(uvloop.run(main(sys.argv[1:])))

@@ -1,0 +1,208 @@
+"""Short stories that lead to situations which chance seldom reaches. Each starts in a new province.
+
+Chance takes over somewhere in an opening, and the checks run after its steps as after any other.
+"""
+
+from tests.simulation.director import FIGHTER, MERIT, Director, id_of
+from tests.simulation.world import COUNCIL, MEMBERS, UNITS
+
+ABOVE = "prime_minister_certificate_of_merit"
+
+
+async def changing_attendance(d: Director) -> None:
+    """The council votes item by item. One member votes and leaves, and another comes late."""
+    *staying, leaves, late = MEMBERS
+    first, second = [await d.appraise(unit, FIGHTER, "merit") for unit in UNITS[:2]]
+    sitting = await d.convene(first, second, vote_by="item_by_item")
+    await d.do("sitting.record_presence", sitting, present=[*staying, leaves])
+    await d.do("sitting.open_item", sitting)
+    await d.vote([*staying, leaves])
+    await d.do("sitting.correct_presence", sitting, present=[*staying, late])
+    await d.do("sitting.record_opinion", sitting, member_id=leaves)
+    await d.do("sitting.remove_opinion", sitting)
+    await d.attempt("sitting.give_opinion", sitting, by=staying[0])
+    for member in (leaves, late):
+        await d.do("sitting.give_opinion", sitting, by=member)
+    await d.do("sitting.open_item", sitting)
+    await d.vote(staying)
+    await d.do("sitting.close_item", sitting)
+
+
+async def tied_council(d: Director) -> None:
+    """Two candidates for one place get the same votes twice."""
+    await d.set_rule("council_ballot.quota", "1", FIGHTER)
+    await d.set_rule("council_ballot.second_ballots", "1", FIGHTER)
+    sitting = await d.convene(*[await d.appraise(unit, FIGHTER, "merit") for unit in UNITS[:2]])
+    await d.do("sitting.record_presence", sitting, present=MEMBERS)
+    await d.vote(MEMBERS)
+    await d.do_all(sitting, "record_differing", "hold_second_ballot")
+    await d.vote(MEMBERS)
+    await d.do("sitting.break_tie", sitting)
+
+
+async def troubled_sitting(d: Director) -> None:
+    """Items leave the list, too few come, too few vote, and then the ballot keys are lost."""
+    await d.set_rule("policy.stand_ins", "allowed")
+    stays, *others = [await d.appraise(unit, FIGHTER, "merit") for unit in UNITS]
+    await d.do("sitting.cancel", await d.convene(stays))
+    sitting = await d.convene(stays)
+    await d.do("sitting.postpone", sitting)
+    await d.do("sitting.add_items", sitting, nomination_ids=list(map(id_of, others)))
+    await d.do("nomination.withdraw", others[0])
+    for item, way in zip(others[1:], ("held", "sent_back"), strict=True):
+        await d.do("sitting.set_aside_item", sitting, nomination_id=id_of(item), way=way)
+    await d.do("sitting.record_presence", sitting, present=MEMBERS[:1])
+    office = f"council_member/{COUNCIL}"
+    await d.do("account.admit_person", login="nguoi-thay", office=office, ends_on=None)
+    await d.do("sitting.record_stand_in", sitting, member_id=MEMBERS[0])
+    present = ["nguoi-thay", *MEMBERS[1:]]
+    await d.do("sitting.record_presence", sitting, present=present)
+    await d.do_all(sitting, "extend_sitting", "take_back_sitting_act")
+    await d.wait(5)
+    await d.do("sitting.record_presence", sitting, present=present)
+    await d.lose_ballot_keys()
+    await d.vote(present)
+    await d.wait(2)
+    await d.do("sitting.set_aside_item", sitting, way="put_off")
+
+
+async def tied_bloc(d: Director) -> None:
+    """A bloc's whole year. It votes without a quorum, with lost keys, to a tie, and afresh."""
+    for rule, value in (("quota", "1"), ("tie", "casting"), ("second_ballots", "1")):
+        await d.set_rule(f"bloc_ballot.{rule}", value, MERIT)
+    year = await d.do("round.launch_year")
+    await d.do_all(year, "register", "review_year", "open_scoring", "assign_checks")
+    await d.do_all(year, "extend_scoring", "take_back_round_act")
+    for unit in UNITS:
+        await d.do("round.submit_self_score", year, by=unit)
+    await d.do("round.cross_check_score", year, by=UNITS[1], unit_id=UNITS[0], score="90")
+    await d.do("round.dispute_check", year, by=UNITS[0])
+    await d.do("round.adopt_scores", year)
+    wins, loses, leaves = [
+        await d.propose(unit, MERIT, "merit", round_id=id_of(year)) for unit in UNITS[:3]
+    ]
+    await d.do_all(wins, "return_for_supplement", "resubmit")
+    await d.do_all(year, "open_ballot", "extend_ballot")
+    await d.do("nomination.withdraw", leaves)
+    await d.wait(5)
+    await d.do("round.open_ballot", year)
+    await d.lose_ballot_keys()
+    await d.vote(UNITS)
+    await d.wait(2)
+    for act in ("open_ballot", "hold_second_ballot"):
+        await d.do(f"round.{act}", year)
+        await d.vote(UNITS)
+    await d.do("round.break_tie", year, nomination_ids=[id_of(wins)])
+    await d.do("round.report_round", year)
+    await d.do("nomination.complain", loses)
+    await d.do("nomination.answer_complaint", loses, upheld=True)
+    await d.do("round.open_ballot", year)
+    await d.vote(UNITS)
+
+
+async def annulled_entries(d: Director) -> None:
+    """A grant, its correction and its cancellation are each entered from paper, and annulled."""
+    honoured, struck, leaves = [await d.appraise(unit) for unit in UNITS[:3]]
+    grant = await d.draft(honoured, struck, leaves)
+    await d.do("decision.strike_recipient", grant, nomination_id=id_of(struck))
+    await d.do("nomination.withdraw", leaves)
+    await d.do_all(grant, "word_merit", "issue_on_paper", "correct_entry")
+    await d.do_all(grant, "request_annulment", "decline_annulment", "annul_entry", "issue_on_paper")
+    correction = await d.do("decision.correct", honoured)
+    await d.do_all(correction, "issue_on_paper", "annul_entry", "take_back_draft")
+    cancellation = await d.do("decision.cancel", honoured)
+    await d.do_all(cancellation, "issue_on_paper", "annul_entry", "issue_on_paper")
+    part = {"artefact_returned": False, "money_returned_vnd": 1000, "is_final": False}
+    await d.do("nomination.record_recovery", honoured, **part)
+    await d.do_all(honoured, "record_recovery", "complain")
+
+
+async def years_later(d: Director) -> None:
+    """Awards become models of good practice. After 22 years the dossiers go."""
+    shown, lost, kept = [await d.appraise(unit) for unit in UNITS[:3]]
+    grant = await d.issue(shown, lost, kept)
+    forwarded = await d.appraise(UNITS[3], ABOVE)
+    await d.issue(forwarded)
+    for granted in (False, True):
+        await d.do("nomination.record_higher_decision", forwarded, granted=granted)
+    model, *_ = [await d.do("exemplar.open_exemplar", one) for one in (shown, lost, kept)]
+    await d.do("exemplar.write_exemplar", model, people=[])
+    await d.do_all(model, "record_consent", "publish_exemplar")
+    await d.do("exemplar.correct_exemplar", model, people=[])
+    await d.do_all(model, "take_up_exemplar", "give_up_exemplar", "take_up_exemplar")
+    await d.do_all(model, "report_uptake", "confirm_uptake")
+    await d.do("decision.correct_entry", grant)
+    await d.do_all(model, "return_exemplar", "withdraw_consent", "record_consent")
+    await d.do_all(model, "retire_exemplar", "withdraw_consent", "forget_exemplar")
+    await d.do("decision.issue_on_paper", await d.do("decision.cancel", lost))
+    await d.do("nomination.keep_dossier", kept)
+    await d.wait(22 * 365)
+    await d.do("nomination.destroy_dossier", kept)
+    await d.do("province.hand_over")
+
+
+async def slow_appraisal(d: Director) -> None:
+    """A dossier comes after the cut-off, and meets objections, a silent agency and a hold."""
+    await d.set_rule("cut_off", "31/03", FIGHTER)
+    await d.set_rule("publication", "2", FIGHTER)
+    late = await d.propose(UNITS[0], FIGHTER, "merit", year=2025)
+    await d.do("nomination.waive_lateness", late, by="chu-tich")
+    await d.do_all(late, "invite_objections", "record_objection", "answer_objection", "consult")
+    await d.wait(45)
+    await d.do_all(late, "close_consultation", "consult", "answer_consultation")
+    await d.do("nomination.consult", late, letter="12/SNV")
+    await d.do("nomination.answer_consultation", late, by="so-noi-vu")
+    await d.do_all(late, "open_hold", "close_hold", "return_for_supplement", "resubmit")
+    await d.do_all(late, "refuse", "take_back")
+
+
+async def small_matters(d: Director) -> None:
+    """A unit's own award, a bloc that puts nobody forward, and signing by key."""
+    await d.do("nomination.record_unit_decision", await d.propose(UNITS[0], "letter_of_praise"))
+    year = await d.do("round.open_round", year=2025)
+    await d.do_all(year, "adopt_score_table", "submit_self_sheet")
+    await d.wait(3)
+    await d.do_all(year, "adopt_sheets", "report_round")
+    honoured, leaves = [await d.appraise(unit) for unit in UNITS[1:3]]
+    await d.draft(leaves)
+    await d.do("nomination.withdraw", leaves)
+    draft = await d.draft(honoured)
+    await d.do("decision.reassign", draft, signer_id="pho-chu-tich")
+    await d.do_all(draft, "prepare", "hand_in_signed", "number")
+    await d.do("decision.renumber", draft, number=77)
+    await d.do_all(draft, "release_number", "send_back")
+    grant = await d.draft(honoured)
+    await d.do_all(grant, "sign", "number", "issue", "unpublish_decision", "publish_decision")
+
+
+async def administration(d: Director) -> None:
+    """People, units and settings come and go."""
+    await d.set_rule("policy.stand_ins", "allowed")
+    await d.do("province.take_back_rule", rule="policy.stand_ins", award_id="")
+    for act in ("set_day", "take_back_day", "use_picture", "drop_file"):
+        await d.do(f"province.{act}")
+    await d.do("certificate.unbind", await d.do("certificate.bind"))
+    for login in ("van-thu", "chu-tich"):
+        await d.do("assignment.revoke", await d.do("assignment.assign", by=login), by=login)
+    clerk = await d.do("account.admit_person")
+    await d.do("account.enter_absence", clerk, substitute="thu-ky")
+    await d.do_all(clerk, "end_absence", "renew_access", "relieve", "dismiss_person")
+    subscription = await d.do("subscription.subscribe")
+    await d.do_all(subscription, "change_key", "send_again", "end_subscription")
+    await d.do_all(await d.do("movement.launch_movement"), "join_movement", "report_movement")
+    unit = await d.do("unit.found_unit")
+    await d.wait(1)
+    await d.do("unit.dissolve", unit)
+
+
+OPENINGS = (
+    changing_attendance,
+    tied_council,
+    troubled_sitting,
+    tied_bloc,
+    annulled_entries,
+    years_later,
+    slow_appraisal,
+    administration,
+    small_matters,
+)
