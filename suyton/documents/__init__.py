@@ -1,1 +1,1 @@
-"""Documents: their bytes, kept by SHA-256."""
+"""Document storage by SHA-256, PDF rendering, Word drafts, digital signatures and uploads."""

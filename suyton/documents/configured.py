@@ -1,4 +1,4 @@
-"""The document store that the settings name, and what stands before it."""
+"""Builds the document store and the upload service from the settings."""
 
 from suyton.documents.store import FolderStore
 from suyton.documents.uploads.taking import Uploads
@@ -9,9 +9,12 @@ from suyton.settings import Settings, SettingsFault, StoreSettings
 
 
 def store_of(settings: StoreSettings) -> DocumentStore:
-    """The bucket SUYTON_STORE_URL or the folder SUYTON_STORE_DIR; raises SettingsFault for neither."""
+    """Build the store for the bucket SUYTON_STORE_URL, else the folder SUYTON_STORE_DIR.
+
+    Raises SettingsFault if neither is set.
+    """
     if settings.store_url:
-        from suyton.documents.s3_store import S3Store  # its library is large
+        from suyton.documents.s3_store import S3Store  # Imported late: boto3 is large.
 
         return S3Store(
             settings.store_url,
@@ -25,7 +28,7 @@ def store_of(settings: StoreSettings) -> DocumentStore:
 
 
 def uploads_of(settings: Settings, store: DocumentStore) -> Uploads:
-    """What people hand in, by the province's rule for it, seen by its virus scanner if it has one."""
+    """Build the upload service, with a virus scanner if one is configured."""
     rule = UploadRule(
         settings.upload_kinds, settings.upload_name_letters, settings.upload_unused_mb
     )

@@ -1,7 +1,6 @@
-"""Reading a stranger's file in a process of its own, with little time and memory.
+"""Runs parsers of untrusted files in a subprocess with time and memory limits.
 
-A PDF can be made to take hours or gigabytes. It then takes them from a process that is ended, and
-the service goes on.
+A crafted PDF can take hours or gigabytes. Then only the subprocess is killed, not the service.
 """
 
 import os
@@ -16,13 +15,13 @@ from suyton.domain.errors import CheckerBusy, FileTooHard
 SECONDS = 20
 MEMORY_MB = 1024
 AT_ONCE = 2
-"""Each takes a processor; more would only wait for one another."""
+"""Concurrent subprocesses. Each uses a CPU, so more would only slow one another down."""
 MOST_WAITING = 10
-"""Whoever waits holds up a thread of the service, which has forty for everybody."""
+"""Maximum queue length. Each waiting caller blocks one of the service's forty threads."""
 
 
 class ConfinedProcess:
-    """Runs modules of ours on files of strangers, which may be made to do harm."""
+    """Runs a module of this package on an untrusted file, in a sandboxed subprocess."""
 
     def __init__(self, *, seconds: int = SECONDS) -> None:
         self._seconds = seconds
@@ -30,10 +29,13 @@ class ConfinedProcess:
         self._inside = threading.BoundedSemaphore(AT_ONCE + MOST_WAITING)
 
     def run(self, module: str, *arguments: str, given: bytes = b"") -> bytes:
-        """What ``module`` writes, with ``given`` to read from; it calls :func:`confine` first.
+        """Run ``module`` with ``given`` as its stdin, and return its stdout.
+
+        The module must call :func:`confine` first.
 
         Raises:
-            FileTooHard: it took more time or memory than is given. CheckerBusy.
+            FileTooHard: the subprocess failed, or exceeded its time or memory limit.
+            CheckerBusy: the queue is full, or no slot became free in time.
         """
         if not self._inside.acquire(blocking=False):
             raise CheckerBusy()
@@ -63,7 +65,7 @@ class ConfinedProcess:
 
 
 def confine() -> list[str]:
-    """Take the limits that this process was begun with; gives back what else it was told."""
+    """Apply the resource limits from the command line, and return the other arguments."""
     seconds, memory_mb, *arguments = sys.argv[1:]
     memory = int(memory_mb) * 1024 * 1024
     resource.setrlimit(resource.RLIMIT_AS, (memory, memory))

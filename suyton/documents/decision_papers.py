@@ -1,4 +1,4 @@
-"""The paper of a decision: drawn, with open fields; then with its number and date."""
+"""Renders a decision's PDF with empty form fields, and later fills in its number and date."""
 
 from collections.abc import Callable
 from datetime import date, datetime
@@ -15,11 +15,11 @@ from suyton.papers.decision import content_of
 from suyton.papers.office import IssuingOffice
 
 BY_HAND = "\u00a0" * 7
-"""Room for a few figures in handwriting."""
+"""Blank space for a few handwritten digits."""
 
 
 class DrawnDecisions:
-    """The DecisionPapers port over a renderer and the form fields of its papers."""
+    """Implements the DecisionPapers port with Typst and PDF form fields."""
 
     def __init__(
         self,
@@ -28,7 +28,7 @@ class DrawnDecisions:
         offices: Callable[[str], IssuingOffice],
         public_url: str,
     ) -> None:
-        """``offices`` gives the office of a province's id; ``public_url`` where papers are verified."""
+        """Take a lookup of offices by province id, and the base URL for verification links."""
         self._renderer = renderer
         self._fields = fields
         self._offices = offices
@@ -48,9 +48,9 @@ class DrawnDecisions:
         return self._fields.lay(self._renderer.render(kind, content, at))
 
     def lay_test(self, bound: BoundCertificate) -> bytes:
-        said = {"title": "Trang thử ký số", "name": bound.certificate.subject}
-        drawn = self._renderer.render(DocumentKind.SIGNING_TEST, said, bound.bound_at)
-        return self._fields.lay(drawn)
+        content = {"title": "Trang thử ký số", "name": bound.certificate.subject}
+        rendered = self._renderer.render(DocumentKind.SIGNING_TEST, content, bound.bound_at)
+        return self._fields.lay(rendered)
 
     def fill(self, decision: Decision, signed: bytes, proof: str = "") -> bytes:
         place = self._offices(decision.province_id).place

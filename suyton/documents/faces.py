@@ -1,9 +1,9 @@
-"""The faces that papers are set in.
+"""Selects the fonts for papers.
 
-Decree 30/2020/NĐ-CP asks for Times New Roman, which is not free to pass on. Where it is installed
-it is used; else Liberation Serif, which has its widths and comes along (SIL Open Font License,
-``fonts/LICENSE.txt``). An installed Liberation Serif is left alone on purpose: releases before 2
-have no Vietnamese letters, and Debian 12 still installs such a one.
+Decree 30/2020/NĐ-CP requires Times New Roman, which may not be redistributed. It is used if
+installed; otherwise the bundled Liberation Serif, which has the same metrics (SIL Open Font
+License, ``fonts/LICENSE.txt``). An installed Liberation Serif is ignored on purpose: releases
+before 2 lack Vietnamese glyphs, and Debian 12 still installs one of those.
 """
 
 from collections.abc import Sequence
@@ -16,7 +16,7 @@ COMES_ALONG = Path(__file__).with_name("fonts")
 
 
 def faces(more_dirs: Sequence[Path] = (), *, system_fonts: bool = True) -> typst.Fonts:
-    """The faces at hand: those that come along, those in ``more_dirs``, and an installed Times."""
+    """Load the bundled fonts, those in ``more_dirs``, and Times New Roman if installed."""
     dirs = [COMES_ALONG, *more_dirs]
     if system_fonts:
         installed = typst.Fonts(include_embedded_fonts=False).fonts()

@@ -1,5 +1,8 @@
-"""Files that the whole service needs, such as lists of revoked certificates: handed in on a page, kept
-with the documents, and laid on each machine where a file put there by hand would lie."""
+"""Mirrors service-wide files, such as revocation lists, from the store to a local folder.
+
+These files are uploaded on a page. The mirror has the same layout as the folders that an operator
+fills by hand.
+"""
 
 import shutil
 import threading
@@ -12,12 +15,14 @@ from suyton.domain.documents import DocumentReference
 from suyton.ports import DocumentStore
 
 Named = Callable[[], Mapping[str, DocumentReference]]
-"""What the register names now, each by its place in the folder, such as ``crls/3f2a.crl``."""
+"""Queries the database for the current files, by relative path such as ``crls/3f2a.crl``."""
 
 
 class LaidFiles:
-    """A folder of this process that holds what the register names. It is asked anew each time, so that
-    a new list counts everywhere at once."""
+    """A temporary folder of this process that mirrors the files listed in the database.
+
+    The database is queried on every use, so a new file takes effect in all processes at once.
+    """
 
     def __init__(self, store: DocumentStore, named: Named) -> None:
         self._store = store
@@ -27,7 +32,7 @@ class LaidFiles:
         self._home: Path | None = None
 
     def folder(self) -> Path | None:
-        """The folder as it is to be now; None while nothing is named.
+        """Synchronize the folder and return it, or None if no file has been listed yet.
 
         Raises DocumentMissing, DocumentDamaged, StoreAway.
         """
@@ -39,23 +44,23 @@ class LaidFiles:
                 self._home = Path(mkdtemp(prefix="suyton-files-"))
                 finalize(self, shutil.rmtree, self._home, ignore_errors=True)
             home = self._home
-            for place in self._laid.keys() - named.keys():
-                (home / place).unlink(missing_ok=True)
-                del self._laid[place]
-            for place, file in named.items():
-                if self._laid.get(place) != file:
-                    self._lay(file, home / place)
-                    self._laid[place] = file
+            for path in self._laid.keys() - named.keys():
+                (home / path).unlink(missing_ok=True)
+                del self._laid[path]
+            for path, file in named.items():
+                if self._laid.get(path) != file:
+                    self._lay(file, home / path)
+                    self._laid[path] = file
         return home
 
-    def _lay(self, file: DocumentReference, place: Path) -> None:
-        place.parent.mkdir(exist_ok=True)
-        # Whoever reads meanwhile finds the one before, whole.
-        coming = place.with_name(f".{place.name}")
-        with self._store.open(file.sha256) as content, coming.open("wb") as there:
-            shutil.copyfileobj(content, there)
-        coming.replace(place)
+    def _lay(self, file: DocumentReference, path: Path) -> None:
+        path.parent.mkdir(exist_ok=True)
+        # Replace atomically, so that a concurrent reader never sees a partial file.
+        temporary = path.with_name(f".{path.name}")
+        with self._store.open(file.sha256) as content, temporary.open("wb") as target:
+            shutil.copyfileobj(content, target)
+        temporary.replace(path)
 
 
 def nothing_laid() -> None:
-    """Where there is no register: only what lies in the folders of the settings counts."""
+    """Return no folder of uploaded files. The default when there is no database."""

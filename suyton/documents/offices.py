@@ -1,7 +1,8 @@
-"""The offices of a province: what it says itself, over its file, over its names in the register.
+"""Loads the office details that are printed on a province's papers.
 
-The file is ``offices/<province id>.toml`` beside the province's templates, else the one that comes
-with the service; it is read strictly.
+The province's own settings override its TOML file; without a file, its names in the database are
+used. The file is ``offices/<province id>.toml`` in the templates folder, else the built-in one. It
+is parsed strictly.
 """
 
 from collections.abc import Callable
@@ -24,24 +25,25 @@ from suyton.papers.phrases import TermLookup
 
 OFFICES = Path(__file__).parents[1] / "papers" / "offices"
 MODEL = "bac-kan"
-"""Whose laws, copies and places of print a province without a file of its own starts from."""
+"""Supplies the default legal bases, copy list and print positions of a province with no file."""
 ALIGNMENTS = ("left", "center", "right")
 
 Heading = Callable[[str], tuple[Province | None, OwnPapers | None]]
-"""What the register says of a province's papers, by its id."""
+"""Queries the database for a province and its own settings for papers, by province id."""
 
 
 def unheard(_province_id: str) -> tuple[None, None]:
-    """A register that knows no province."""
+    """Find no province and no settings. The default when there is no database."""
     return None, None
 
 
 class IssuingOffices:
-    """The office of a province by its id.
+    """Looks up a province's issuing office by province id.
 
-    The register is asked each time, so that every process heads its papers alike; a file is read once.
-    Both raise TemplateFailed where the province has a faulty file, or neither a file nor a place in
-    the register: whoever prepares a paper is told, and can do it again once it is mended.
+    The database is queried on every call, so all processes print the same letterhead; files are
+    cached. A lookup raises TemplateFailed if the file is invalid, or if the province has neither a
+    file nor a database row. The user who prepares the paper sees the error and can retry once it is
+    fixed.
     """
 
     def __init__(self, templates_dir: Path | None, heading: Heading = unheard) -> None:
@@ -50,13 +52,13 @@ class IssuingOffices:
         self._read = cache(read_office)
 
     def __call__(self, province_id: str) -> IssuingOffice:
-        """Return the office of a province as its papers are headed now."""
+        """Return the province's office with the province's own settings applied."""
         province, own = self._heading(province_id)
         office = self._along(province_id, province)
         return replace(office.saying(own.office), shifts=own.shifts) if own else office
 
     def along(self, province_id: str) -> IssuingOffice:
-        """Return the office of a province as it comes along, whatever the province says itself."""
+        """Return the province's default office, ignoring the province's own settings."""
         return self._along(province_id, self._heading(province_id)[0])
 
     def _along(self, province_id: str, province: Province | None) -> IssuingOffice:
@@ -65,11 +67,11 @@ class IssuingOffices:
                 return self._read(province_id, self._templates_dir)
             return named_after(province, self._read(MODEL, self._templates_dir))
         except DataFileFault as fault:
-            said = f"{fault.key}: {fault.problem}"
-            raise TemplateFailed(template=fault.file, line=0, problem=said) from fault
+            problem = f"{fault.key}: {fault.problem}"
+            raise TemplateFailed(template=fault.file, line=0, problem=problem) from fault
 
     def own(self, province_id: str) -> OwnPapers:
-        """What the province says itself of its papers."""
+        """Return the province's own settings for its papers."""
         return self._heading(province_id)[1] or OwnPapers()
 
     def has_file(self, province_id: str) -> bool:
@@ -83,10 +85,9 @@ def drawn_samples(
     at: datetime,
     terms: TermLookup,
 ) -> dict[DocumentKind, bytes]:
-    """Papers of nobody on which all stands that an office says of itself: whatever cannot stand on
-    papers is found here, before it counts.
+    """Render sample papers to validate an office's details before they take effect.
 
-    Raises as :meth:`Office.check` does, and SignUnprintable, TemplateFailed.
+    Raises SignUnprintable, TemplateFailed, and the errors of :meth:`Office.check`.
     """
     on = at.astimezone(HANOI).date()
     office.check(on)
@@ -97,16 +98,16 @@ def drawn_samples(
 
 
 def read_office(province_id: str, templates_dir: Path | None = None) -> IssuingOffice:
-    """The office of a province; raises DataFileFault for the first thing that is wrong."""
-    whole = Section.read(_file_of(province_id, templates_dir))
-    decisions = whole.section("decisions")
+    """Parse a province's office file. Raises DataFileFault at the first error."""
+    root = Section.read(_file_of(province_id, templates_dir))
+    decisions = root.section("decisions")
     office = IssuingOffice(
-        province_id=whole.text("province_id"),
-        province=whole.text("province"),
-        place=whole.text("place"),
-        committee=_body(whole.section("committee")),
-        standing=_body(whole.section("standing")),
-        council=_body(whole.section("council")),
+        province_id=root.text("province_id"),
+        province=root.text("province"),
+        place=root.text("place"),
+        committee=_body(root.section("committee")),
+        standing=_body(root.section("standing")),
+        council=_body(root.section("council")),
         authority=decisions.text("authority"),
         chairman=decisions.text("chairman"),
         vice_chairman=decisions.text("vice_chairman"),
@@ -115,13 +116,13 @@ def read_office(province_id: str, templates_dir: Path | None = None) -> IssuingO
         copies_to=decisions.texts("copies_to"),
         listed_up_to=decisions.count("listed_up_to"),
         flags=decisions.texts("flags") if decisions.has("flags") else (),
-        overprint=_overprint(whole.section("overprint")),
-        stock=_stock(whole.section("stock")) if whole.has("stock") else Stock(),
+        overprint=_overprint(root.section("overprint")),
+        stock=_stock(root.section("stock")) if root.has("stock") else Stock(),
     )
     if office.province_id != province_id:
-        whole.fault("province_id", f"is {office.province_id!r}", province_id)
+        root.fault("province_id", f"is {office.province_id!r}", province_id)
     decisions.finish()
-    whole.finish()
+    root.finish()
     return office
 
 

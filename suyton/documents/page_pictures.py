@@ -1,7 +1,7 @@
-"""Pages of our own papers as a web page shows them: a picture of each, and its words.
+"""Page previews of PDFs: a PNG image and the text of each page.
 
-PDFium reads them in this process, so that only papers of our own making may be given here; for
-what people upload, which may be made to do harm, see ``uploads/leafing.py``.
+PDFium runs in the calling process, so the service may pass only PDFs that it rendered itself. For
+untrusted uploads, see ``uploads/leafing.py``.
 """
 
 import threading
@@ -20,22 +20,22 @@ from suyton.documents.box import Box
 from suyton.domain.errors import DocumentDamaged
 
 DOTS_PER_POINT = 2
-"""Sharp on a screen of double density."""
+"""Sharp on a 2x display."""
 COLOURS = 32
-"""Enough for ink, a seal and a signature; a page then has a third of its bytes."""
+"""Enough for text, a seal and a signature, at a third of the file size."""
 EDGE = 28
-"""White left around what is drawn, in points: a centimetre."""
+"""The margin left around the content, in points (one centimetre)."""
 PAPERS_KEPT = 64
 NEARLY_WHITE = 250
-"""Of 255: nobody sees it on paper."""
+"""Grey levels above this (of 255) are invisible on paper."""
 
 _ONE_AT_A_TIME = threading.Lock()
-"""PDFium may be used by one thread of a process at once."""
+"""PDFium is not thread-safe."""
 
 
 @dataclass(frozen=True)
 class PageWords:
-    """What stands on one page, a line for each paragraph, and the page's size in points."""
+    """The text of one page, with one line per paragraph, and the page's size in points."""
 
     text: str
     width: int
@@ -44,42 +44,42 @@ class PageWords:
 
 @lru_cache(PAPERS_KEPT)
 def words(pdf: bytes, most: int | None = None) -> tuple[PageWords, ...]:
-    """The paper's pages, or the first ``most``, in words for whoever cannot see their pictures."""
+    """Extract the text of all pages, or of the first ``most``, for screen readers."""
     with _open_pdf(pdf) as document:
         return tuple(_words(_flat(document, number)) for number in range(len(document))[:most])
 
 
 @lru_cache(PAPERS_KEPT)
 def picture(pdf: bytes, page: int) -> bytes | None:
-    """A page as PNG, the first being 1; None where the paper has no such page."""
+    """Render a page (counted from 1) as PNG, or return None if there is no such page."""
     with _open_pdf(pdf) as document:
         if not 1 <= page <= len(document):
             return None
-        drawn: Image.Image = _flat(document, page - 1).render(scale=DOTS_PER_POINT).to_pil()
+        image: Image.Image = _flat(document, page - 1).render(scale=DOTS_PER_POINT).to_pil()
     png = BytesIO()
-    few = drawn.convert("RGB").quantize(COLOURS, method=Image.Quantize.FASTOCTREE)
-    few.save(png, "PNG")
+    quantized = image.convert("RGB").quantize(COLOURS, method=Image.Quantize.FASTOCTREE)
+    quantized.save(png, "PNG")
     return png.getvalue()
 
 
 def is_blank(pdf: bytes, page: int, box: Box, besides: Box | None = None) -> bool:
-    """Whether nothing is drawn within a box, whatever there is within another; the first page is 0."""
+    """Return whether ``box`` is blank, ignoring the area ``besides``. Pages count from 0."""
     with _open_pdf(pdf) as document:
         height = document[page].get_height()
-        drawn: Image.Image = document[page].render(scale=DOTS_PER_POINT, grayscale=True).to_pil()
+        image: Image.Image = document[page].render(scale=DOTS_PER_POINT, grayscale=True).to_pil()
 
-    def dots(box: Box) -> tuple[int, int, int, int]:
+    def to_pixels(box: Box) -> tuple[int, int, int, int]:
         sides = box.left, height - box.top, box.right, height - box.bottom
         left, top, right, bottom = (max(0, round(side * DOTS_PER_POINT)) for side in sides)
         return left, top, right, bottom
 
     if besides is not None:
-        drawn.paste(255, dots(besides))
-    return min(drawn.crop(dots(box)).tobytes(), default=255) > NEARLY_WHITE
+        image.paste(255, to_pixels(besides))
+    return min(image.crop(to_pixels(box)).tobytes(), default=255) > NEARLY_WHITE
 
 
 def can_open(pdf: bytes) -> bool:
-    """Tell whether PDFium finds a page in the file."""
+    """Return whether PDFium can open the file and finds a page in it."""
     try:
         with _open_pdf(pdf) as document:
             return len(document) > 0
@@ -89,7 +89,7 @@ def can_open(pdf: bytes) -> bool:
 
 @contextmanager
 def _open_pdf(pdf: bytes) -> Iterator[Any]:
-    """Raises DocumentDamaged for what is no PDF."""
+    """Open a PDF under the PDFium lock. Raises DocumentDamaged if it is not a PDF."""
     with _ONE_AT_A_TIME:
         try:
             document = pypdfium2.PdfDocument(pdf)
@@ -103,24 +103,28 @@ def _open_pdf(pdf: bytes) -> Iterator[Any]:
 
 
 def _flat(document: Any, number: int) -> Any:
-    """The page with what stands in its fields (number, date, signatures), its white edge cut to a
-    narrow one, so that its letters are as large as they can be."""
+    """Return the page with its form fields flattened and its margins cropped.
+
+    Flattening shows the number, date and signatures; cropping makes the text as large as possible.
+    """
     if document.formenv:
         with closing(document[number]) as page:
             page.flatten()
     with closing(document[number]) as page:
-        drawn = [one.get_bounds() for one in page.get_objects(max_depth=1)] or [page.get_mediabox()]
+        bounds = [one.get_bounds() for one in page.get_objects(max_depth=1)] or [
+            page.get_mediabox()
+        ]
         left, bottom, right, top = page.get_mediabox()
         page.set_cropbox(
-            max(left, min(one[0] for one in drawn) - EDGE),
-            max(bottom, min(one[1] for one in drawn) - EDGE),
-            min(right, max(one[2] for one in drawn) + EDGE),
-            min(top, max(one[3] for one in drawn) + EDGE),
+            max(left, min(one[0] for one in bounds) - EDGE),
+            max(bottom, min(one[1] for one in bounds) - EDGE),
+            min(right, max(one[2] for one in bounds) + EDGE),
+            min(top, max(one[3] for one in bounds) + EDGE),
         )
     return document[number]
 
 
 def _words(page: Any) -> PageWords:
-    # A line that goes on below ends with the blank between the words.
+    # A wrapped line ends with a space, so join it to the next.
     lines = page.get_textpage().get_text_range().replace("\r\n", "\n").replace(" \n", " ")
     return PageWords(lines.strip(), round(page.get_width()), round(page.get_height()))

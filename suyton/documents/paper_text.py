@@ -1,22 +1,21 @@
-"""What people wrote, made ready for paper: letters composed, and nothing that cannot be seen."""
+"""Cleans user-entered text for printing."""
 
 import unicodedata
 
 SEEN = "\n\t"
 
 
-def printable(said: object) -> object:
-    """Return the content with its letters composed (NFC), so that a search in the PDF finds them.
+def printable(content: object) -> object:
+    """Normalize all text in the content to NFC, so that a search in the PDF finds it.
 
-    Signs without a shape (Unicode's category C: control characters, marks that turn text around,
-    private signs) are left out: no archive takes them, and some would show a name otherwise than
-    it is written.
+    Invisible characters (Unicode category C: control, bidirectional and private-use characters) are
+    dropped, except newlines and tabs. Archives reject them, and some could disguise a name.
     """
-    if isinstance(said, str):
-        kept = (one for one in said if one in SEEN or unicodedata.category(one)[0] != "C")
-        return unicodedata.normalize("NFC", "".join(kept))
-    if isinstance(said, dict):
-        return {name: printable(value) for name, value in said.items()}
-    if isinstance(said, list | tuple):
-        return [printable(one) for one in said]
-    return said
+    if isinstance(content, str):
+        visible = (one for one in content if one in SEEN or unicodedata.category(one)[0] != "C")
+        return unicodedata.normalize("NFC", "".join(visible))
+    if isinstance(content, dict):
+        return {name: printable(value) for name, value in content.items()}
+    if isinstance(content, list | tuple):
+        return [printable(one) for one in content]
+    return content

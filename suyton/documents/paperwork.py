@@ -1,4 +1,4 @@
-"""All that handles papers, built from the settings."""
+"""Builds the adapters that render, sign and store papers."""
 
 from suyton.documents.decision_papers import DrawnDecisions
 from suyton.documents.laid_files import LaidFiles, Named
@@ -17,12 +17,15 @@ def paperwork_of(
     named: Named = dict,
     fetched: RevocationStore | None = None,
 ) -> Paperwork:
-    """Drawing and signing as the settings say; ``heading`` asks the register how papers are headed, and
-    ``named`` which files the whole service needs; ``fetched`` holds fetched revocation data.
+    """Build the rendering and signing adapters from the settings.
+
+    ``heading`` queries the database for letterheads, and ``named`` for uploaded service-wide files.
+    ``fetched`` stores fetched revocation data.
 
     Raises:
-        SettingsFault: a level without its authority, or a trust folder that cannot be read.
-        TemplateFailed: the province's folder of templates cannot be used.
+        SettingsFault: the PAdES level lacks a time-stamp authority, or the trust folder is
+            unreadable.
+        TemplateFailed: the province's templates folder cannot be used.
     """
     signing = signing_of(settings, LaidFiles(store, named).folder, fetched)
     papers = DrawnDecisions(

@@ -1,4 +1,4 @@
-"""Draws papers with Typst: a template for each kind, and what it says as JSON."""
+"""Renders papers to PDF with Typst, from one template per kind and JSON content."""
 
 import json
 import re
@@ -21,7 +21,7 @@ from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import DomainError, NameHasLineBreak, SignUnprintable, TemplateFailed
 
 Content = Mapping[str, object]
-"""What a paper says, as JSON would hold it: text, whole numbers, lists and mappings."""
+"""A paper's JSON-serializable data: strings, integers, lists and mappings."""
 
 
 @dataclass(frozen=True)
@@ -37,7 +37,7 @@ class Place:
 
 @dataclass(frozen=True)
 class Rendered:
-    """A drawn PDF and the places it leaves open, by name."""
+    """A rendered PDF and the positions of its form fields, by name."""
 
     pdf: bytes
     places: Mapping[str, Place] = field(default_factory=dict)
@@ -45,20 +45,23 @@ class Rendered:
 
 BLANK, SIGNS = "blank.typ", "signs.typ"
 BLANKS_AFTER_EACH = 4
-"""Typst keeps what it worked out until ten drawings later, which for ten lists of 400 names is
-250 MB. A blank page counts as a drawing and costs a tenth of a millisecond: with four of them half
-of it is kept, and the next paper is drawn no slower (measured with ``python -m bench papers``)."""
+"""Blank pages compiled after each paper, to evict Typst's cache sooner.
+
+Typst caches results for ten compilations, which is 250 MB for ten lists of 400 names. A blank page
+counts as one and takes 0.1 ms. Four of them halve the memory and do not slow the next paper
+(measured with ``python -m bench papers``).
+"""
 
 DRAWN_KEPT = 32
-"""Papers kept as they were drawn. Whoever leafs through one asks for it once for each page."""
+"""Size of the cache of rendered papers. A preview requests the paper once per page."""
 
 STANDARDS: list[Any] = ["a-2a", "ua-1"]
-"""For the archive (ISO 19005-2, level A) and for screen readers (ISO 14289-1)."""
+"""PDF/A for archiving (ISO 19005-2, level A) and PDF/UA for screen readers (ISO 14289-1)."""
 
 _EVERY_FACE_HAS = re.compile(
     r"[ \t\r\n!-~\u00a0-\u017f\u01a0\u01a1\u01af\u01b0\u1ea0-\u1ef9–—‘’“”…•]*"
 )
-"""Whatever is typed in Vietnamese; only more than that is worth a drawing."""
+"""Ordinary Vietnamese text, which every font covers. Only other text needs a trial render."""
 
 _FAULT = re.compile(r"^error: (?P<problem>.+?)\n\s*┌─ (?P<file>.+?):(?P<line>\d+):\d+", re.M | re.S)
 
@@ -66,14 +69,14 @@ _WITHOUT_SHAPE = re.compile(r'the text `"(?P<sign>.+)"` could not be displayed')
 
 
 class TypstRenderer:
-    """Draws papers from templates. Safe to share between threads: drawings wait for one another.
+    """Renders papers from Typst templates. Thread-safe: a lock serializes rendering.
 
-    ``system_fonts`` lets Times New Roman be used where it is installed; without it every machine
-    draws the same picture, with the face that comes along.
+    ``system_fonts`` allows Times New Roman where it is installed. Without it, every machine renders
+    identically with the bundled font.
     """
 
     def __init__(self, province_dir: Path | None = None, *, system_fonts: bool = True) -> None:
-        """Raises TemplateFailed where the province's folder cannot be used."""
+        """Load templates and fonts. Raises TemplateFailed if ``province_dir`` is unusable."""
         self._folder = TemplatesFolder(province_dir)
         self._faces = faces(self._folder.font_dirs, system_fonts=system_fonts)
         no_faces = typst.Fonts(include_system_fonts=False, include_embedded_fonts=False)
@@ -88,44 +91,44 @@ class TypstRenderer:
         self._drawn = lru_cache(DRAWN_KEPT)(self._draw)
 
     def is_own(self, kind: DocumentKind) -> bool:
-        """Whether the folder of whoever runs the service has a template of this name."""
+        """Return whether the operator's folder overrides the template of this kind."""
         return self._folder.has_own(kind)
 
     def render(self, kind: DocumentKind, content: Content, at: datetime) -> Rendered:
-        """The paper as PDF/A; the same kind, content and time give the same bytes.
+        """Render a paper as PDF/A. The same kind, content and time give the same bytes.
 
         Raises:
-            TemplateFailed: naming the template, the line and the field.
-            SignUnprintable: the text has a sign that no face at hand has.
+            TemplateFailed: the template has an error; names the template, line and field.
+            SignUnprintable: no available font has one of the text's characters.
         """
         return self._drawn(kind, _json_of(content), at)
 
     def check_signs(self, text: str) -> None:
-        """Check that papers can show what somebody typed. Raises SignUnprintable."""
+        """Raise SignUnprintable if no available font has one of the text's characters."""
         if _EVERY_FACE_HAS.fullmatch(text):
             return
-        said = _json_of({"title": SIGNS, "text": text})
+        content_json = _json_of({"title": SIGNS, "text": text})
         with self._one_at_a_time:
             try:
                 self._signs.compile(
-                    format="pdf", sys_inputs={"content": said}, pdf_standards=STANDARDS
+                    format="pdf", sys_inputs={"content": content_json}, pdf_standards=STANDARDS
                 )
             except typst.TypstError as error:
                 raise _failure(SIGNS, error) from error
 
     def check_name(self, name: str) -> None:
-        """Check that a name can stand in a line of a paper. Raises NameHasLineBreak, SignUnprintable."""
+        """Check that a name prints on one line. Raises NameHasLineBreak, SignUnprintable."""
         if "".join(name.splitlines()) != name:
             raise NameHasLineBreak()
         self.check_signs(name)
 
-    def _draw(self, kind: DocumentKind, said: str, at: datetime) -> Rendered:
+    def _draw(self, kind: DocumentKind, content_json: str, at: datetime) -> Rendered:
         with self._one_at_a_time:
             compiler = self._compiler(kind)
             try:
                 pdf = compiler.compile(
                     format="pdf",
-                    sys_inputs={"content": said},
+                    sys_inputs={"content": content_json},
                     pdf_standards=STANDARDS,
                     timestamp=at.astimezone(HANOI).replace(microsecond=0),
                 )
@@ -135,7 +138,7 @@ class TypstRenderer:
             finally:
                 self._forget()
         assert isinstance(pdf, bytes)  # noqa: S101 (no output was named, and a PDF is one file)
-        # With the line end that revisions added later must begin after (ISO 19005-2, 6.1.9).
+        # Later revisions must start after a newline (ISO 19005-2, 6.1.9).
         return Rendered(pdf + b"\n", {place.pop("name"): Place(**place) for place in places})
 
     def _forget(self) -> None:
@@ -151,23 +154,17 @@ class TypstRenderer:
 
 
 def _json_of(content: Content) -> str:
-    """The content as text, its letters composed.
-
-    The address at which the paper is verified gets its QR code (ISO/IEC 18004) as a picture.
-    """
-    found = content.get("verification")
-    if isinstance(found, dict):
-        url = str(found.get("qr_url", found["address"]))
+    """Serialize the cleaned content, adding a QR code (ISO/IEC 18004) of the verification URL."""
+    verification = content.get("verification")
+    if isinstance(verification, dict):
+        url = str(verification.get("qr_url", verification["address"]))
         picture = segno.make(url, error="m", micro=False).svg_inline(border=0)
-        content = {**content, "verification": {**found, "picture": picture}}
+        content = {**content, "verification": {**verification, "picture": picture}}
     return json.dumps(printable(content), ensure_ascii=False)
 
 
 def _failure(template: str, error: typst.TypstError) -> DomainError:
-    """Where Typst stopped and why, such as ``dictionary does not contain key "title"``.
-
-    A sign that no face has is no fault of the template.
-    """
+    """Convert a Typst error to TemplateFailed, or to SignUnprintable for a missing glyph."""
     if unprintable := _WITHOUT_SHAPE.search(error.message):
         return SignUnprintable(sign=unprintable["sign"])
     found = _FAULT.search(error.diagnostic)

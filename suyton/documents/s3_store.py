@@ -1,4 +1,4 @@
-"""A bucket of S3, or of what speaks like it, that keeps every document under its SHA-256."""
+"""Stores documents by SHA-256 in an S3-compatible bucket."""
 
 import tempfile
 from collections.abc import Iterator
@@ -17,29 +17,31 @@ from suyton.domain.documents import DocumentReference, clean_name
 from suyton.domain.errors import DocumentDamaged, DocumentMissing, StoreAway
 
 IN_MEMORY_BYTES = 1024 * 1024
-"""Past this an incoming file waits on the disk until its sum is known."""
+"""Larger files are spooled to disk while they are hashed."""
 
 MISSING = frozenset({"404", "NoSuchKey", "NotFound"})
 AWAY = (BotoCoreError, Boto3Error, RetriesExceededError)
-"""The bucket was not reached, or broke off in the middle."""
+"""Errors that mean the bucket is unreachable or the transfer was interrupted."""
 
 CLIENT = Config(
     connect_timeout=5,
     read_timeout=30,
     retries={"max_attempts": 4, "mode": "standard"},
-    # Not every service that speaks like S3 takes boto3's own sums. The name is one, and is checked.
+    # Some S3-compatible services reject boto3's checksums. The key is a hash, and `open` verifies
+    # it.
     request_checksum_calculation="when_required",
     response_checksum_validation="when_required",
 )
 
 
 class S3Store:
-    """The DocumentStore port on a bucket. An object there is whole from the moment it is seen."""
+    """Implements the DocumentStore port on a bucket. S3 never exposes a partial object."""
 
     def __init__(self, url: str, limit_mb: int, *, endpoint: str = "", region: str = "") -> None:
-        """``url`` is ``s3://bucket/prefix``; ``endpoint`` names a service other than Amazon's.
+        """Create a client for ``url`` (``s3://bucket/prefix``), at ``endpoint`` if not on AWS.
 
-        Credentials come by boto3's own ways (environment, file, role), never by our settings.
+        boto3 finds the credentials itself (environment, file or role); they are not in our
+        settings.
         """
         parts = urlsplit(url)
         self._bucket = parts.netloc
@@ -50,18 +52,18 @@ class S3Store:
         )
 
     def put(self, content: BinaryIO, media_type: str, name: str, kind: str) -> DocumentReference:
-        """Store a stream under its sum; storing the same bytes again mends what was damaged there.
+        """Store a stream under its hash. Storing the same bytes again repairs a damaged object.
 
         Raises:
-            FileTooLarge: it is longer than the limit; nothing of it was sent.
-            StoreAway: the bucket does not answer; sending it again is harmless.
+            FileTooLarge: the stream exceeds the limit; nothing was sent.
+            StoreAway: the bucket is unavailable; retrying is safe.
         """
-        with tempfile.SpooledTemporaryFile(IN_MEMORY_BYTES) as whole:
-            sha256, size = copy_and_sum(content, whole, self._limit_mb)
-            whole.seek(0)
+        with tempfile.SpooledTemporaryFile(IN_MEMORY_BYTES) as spooled:
+            sha256, size = copy_and_sum(content, spooled, self._limit_mb)
+            spooled.seek(0)
             try:
                 self._client.upload_fileobj(
-                    whole,
+                    spooled,
                     self._bucket,
                     self._key(sha256),
                     ExtraArgs={"ContentType": media_type},
@@ -71,22 +73,24 @@ class S3Store:
         return DocumentReference(sha256, size, media_type, clean_name(name), kind)
 
     def open(self, sha256: str) -> BinaryIO:
-        """The bytes, proven by their sum before the first of them is given; raises DocumentMissing,
-        DocumentDamaged, StoreAway."""
-        whole: IO[bytes] = tempfile.SpooledTemporaryFile(IN_MEMORY_BYTES)  # noqa: SIM115 (it is given on)
+        """Download a document and verify its hash before returning it.
+
+        Raises DocumentMissing, DocumentDamaged, StoreAway.
+        """
+        spooled: IO[bytes] = tempfile.SpooledTemporaryFile(IN_MEMORY_BYTES)  # noqa: SIM115 (it is given on)
         try:
             with _asking_for(sha256):
-                self._client.download_fileobj(self._bucket, self._key(sha256), whole)
-            if sum_of(whole) != sha256:
+                self._client.download_fileobj(self._bucket, self._key(sha256), spooled)
+            if sum_of(spooled) != sha256:
                 raise DocumentDamaged(sha256=sha256)
         except BaseException:
-            whole.close()
+            spooled.close()
             raise
-        whole.seek(0)
-        return cast(BinaryIO, whole)
+        spooled.seek(0)
+        return cast(BinaryIO, spooled)
 
     def has(self, sha256: str) -> bool:
-        """Whether a document is stored; raises StoreAway."""
+        """Return whether a document is stored. Raises StoreAway."""
         try:
             with _asking_for(sha256):
                 self._client.head_object(Bucket=self._bucket, Key=self._key(sha256))
@@ -95,7 +99,7 @@ class S3Store:
         return True
 
     def remove(self, sha256: str) -> None:
-        """Destroy a document; harmless where it is gone. Raises StoreAway."""
+        """Delete a document if it exists. Raises StoreAway."""
         try:
             self._client.delete_object(Bucket=self._bucket, Key=self._key(sha256))
         except (ClientError, *AWAY) as fault:
@@ -108,7 +112,7 @@ class S3Store:
 
 @contextmanager
 def _asking_for(sha256: str) -> Iterator[None]:
-    """Raises DocumentMissing or StoreAway for whatever keeps the bucket from giving a document."""
+    """Convert an invalid hash or a boto3 error to DocumentMissing or StoreAway."""
     if not is_sha256(sha256):
         raise DocumentMissing(sha256=sha256)
     try:

@@ -1,4 +1,4 @@
-"""A folder that keeps every document under its SHA-256, whole or not at all."""
+"""Stores documents by SHA-256 in a folder, with atomic writes."""
 
 import errno
 import hashlib
@@ -20,43 +20,43 @@ _SHA256 = re.compile(r"[0-9a-f]{64}")
 
 
 class FolderStore:
-    """The DocumentStore port on a local (or mounted) folder. ``limit_mb`` bounds one file."""
+    """Implements the DocumentStore port on a local or mounted folder. ``limit_mb`` is per file."""
 
     def __init__(self, directory: Path, limit_mb: float = math.inf) -> None:
         self._directory = directory
         self._limit_mb = limit_mb
 
     def put(self, content: BinaryIO, media_type: str, name: str, kind: str) -> DocumentReference:
-        """Store a stream durably and say where it is.
+        """Store a stream durably and return its reference.
 
-        It is written beside its place, forced to the disk and then moved there, so that a power
-        cut leaves the whole file or none. Storing the same bytes again changes nothing.
+        The data is written to a temporary file, fsynced and then renamed, so a power cut leaves the
+        whole file or none. Storing the same bytes again is harmless.
 
         Raises:
-            FileTooLarge: it is longer than the limit; nothing is kept of it.
-            StoreFull: there is no room for it; nothing is kept of it.
+            FileTooLarge: the stream exceeds the limit; nothing is stored.
+            StoreFull: the disk is full; nothing is stored.
         """
         self._directory.mkdir(parents=True, exist_ok=True)
-        descriptor, written = tempfile.mkstemp(prefix="incoming-", dir=self._directory)
+        descriptor, temporary = tempfile.mkstemp(prefix="incoming-", dir=self._directory)
         try:
             with os.fdopen(descriptor, "wb") as file:
                 sha256, size = copy_and_sum(content, file, self._limit_mb)
                 file.flush()
                 os.fsync(file.fileno())
-            self._settle(Path(written), sha256)
+            self._settle(Path(temporary), sha256)
         except BaseException as fault:
-            Path(written).unlink(missing_ok=True)
+            Path(temporary).unlink(missing_ok=True)
             if isinstance(fault, OSError) and fault.errno in NO_ROOM:
                 raise StoreFull() from fault
             raise
         return DocumentReference(sha256, size, media_type, clean_name(name), kind)
 
     def open(self, sha256: str) -> BinaryIO:
-        """The bytes, proven by their sum before the first of them is given.
+        """Open a document, verifying its hash first.
 
         Raises:
             DocumentMissing: there is no such file.
-            DocumentDamaged: there is one, and it is not what was stored.
+            DocumentDamaged: the file is unreadable or does not match its hash.
         """
         try:
             file = self._place(sha256).open("rb")
@@ -76,40 +76,43 @@ class FolderStore:
         return file
 
     def has(self, sha256: str) -> bool:
-        """Whether a document is stored; whatever is no SHA-256 names none."""
+        """Return whether a document is stored; False for an invalid hash."""
         try:
             return self._place(sha256).exists()
         except DocumentMissing:
             return False
 
     def remove(self, sha256: str) -> None:
-        """Destroy a document; harmless where it is gone."""
+        """Delete a document if it exists."""
         self._place(sha256).unlink(missing_ok=True)
 
     def touch(self, sha256: str) -> None:
-        """Give a document's file the present time: so old is the latest sign that it is needed."""
+        """Update the file's modification time, which records when it was last needed."""
         os.utime(self._place(sha256))
 
     def copy_to(self, other: "FolderStore", *, anew: bool = False) -> tuple[str, ...]:
-        """Copy what ``other`` lacks, or everything ``anew``; names what is damaged, and left out."""
+        """Copy the documents that ``other`` lacks, or all of them if ``anew``.
+
+        Damaged documents are skipped, and their hashes are returned.
+        """
         damaged = []
-        for place in sorted(self._directory.glob("??/*")):
-            if not anew and other.has(place.name):
-                other.touch(place.name)
+        for path in sorted(self._directory.glob("??/*")):
+            if not anew and other.has(path.name):
+                other.touch(path.name)
                 continue
             try:
-                with self.open(place.name) as content:
-                    other.put(content, "", place.name, "")
+                with self.open(path.name) as content:
+                    other.put(content, "", path.name, "")
             except DocumentDamaged:
-                damaged.append(place.name)
+                damaged.append(path.name)
         return tuple(damaged)
 
-    def _settle(self, written: Path, sha256: str) -> None:
-        place = self._place(sha256)
-        place.parent.mkdir(exist_ok=True)
-        written.replace(place)
-        # Until the folders are on the disk too, a power cut could still lose the file's name.
-        for folder in (place.parent, self._directory):
+    def _settle(self, temporary: Path, sha256: str) -> None:
+        path = self._place(sha256)
+        path.parent.mkdir(exist_ok=True)
+        temporary.replace(path)
+        # Fsync the folders too, or a power cut could still lose the directory entry.
+        for folder in (path.parent, self._directory):
             descriptor = os.open(folder, os.O_RDONLY)
             try:
                 os.fsync(descriptor)
@@ -123,12 +126,12 @@ class FolderStore:
 
 
 def is_sha256(given: str) -> bool:
-    """Whether it is a SHA-256 in lower-case hexadecimal, and so safe as a name."""
+    """Return whether the text is a lower-case hex SHA-256, and so safe as a file name."""
     return _SHA256.fullmatch(given) is not None
 
 
 def copy_and_sum(content: BinaryIO, to: IO[bytes], limit_mb: float) -> tuple[str, int]:
-    """Copy a stream; its SHA-256 and its size. Raises FileTooLarge."""
+    """Copy a stream and return its SHA-256 and size. Raises FileTooLarge."""
     digest, size = hashlib.sha256(), 0
     while chunk := content.read(CHUNK_BYTES):
         size += len(chunk)
@@ -140,7 +143,7 @@ def copy_and_sum(content: BinaryIO, to: IO[bytes], limit_mb: float) -> tuple[str
 
 
 def sum_of(content: IO[bytes]) -> str:
-    """The SHA-256 of all of it, which is then read to its end."""
+    """Return the SHA-256 of the whole stream, leaving the position at its end."""
     digest = hashlib.sha256()
     content.seek(0)
     while chunk := content.read(CHUNK_BYTES):

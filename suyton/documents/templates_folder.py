@@ -1,10 +1,9 @@
-"""Where Typst looks for templates and fonts: ours, and whatever a province puts in their place.
+"""Overlays a province's Typst templates and fonts on the built-in ones.
 
-A province's folder holds templates under the names of ours (``decision.typ``); each takes the
-place of ours, and those it lacks are ours. Its template may build on our layout by
-``#import "decree30.typ": *``, or on the untouched original of one it replaces by
-``#import "built-in/decree30.typ": *``. Whatever else the folder holds (a picture, a data file,
-fonts in ``fonts``) is at hand too.
+A template in the province's folder replaces the built-in one of the same name (``decision.typ``).
+It can use the common layout with ``#import "decree30.typ": *``, or the original of a replaced
+template with ``#import "built-in/decree30.typ": *``. Other files in the folder (images, data files,
+fonts in ``fonts``) are available too.
 """
 
 import re
@@ -23,14 +22,13 @@ _PACKAGE = re.compile(r"(?:import|include)\s*\(?\s*\"@")
 
 
 class TemplatesFolder:
-    """One folder as Typst's root, from which no template can read outside."""
+    """The folder that is Typst's root. Templates cannot read outside it."""
 
     def __init__(self, province_dir: Path | None = None) -> None:
-        """``province_dir`` is read now: a change in it is seen at the next start.
+        """Copy ``province_dir`` now, so changes to it take effect only after a restart.
 
         Raises:
-            TemplateFailed: a template there asks for a package from the network, or the folder
-                is missing.
+            TemplateFailed: the folder is missing, or a template imports a package from the network.
         """
         self.root = BUILT_IN
         self.font_dirs: tuple[Path, ...] = ()
@@ -41,12 +39,12 @@ class TemplatesFolder:
                 self.font_dirs = (self.root / "fonts",)
 
     def has_own(self, kind: DocumentKind) -> bool:
-        """Whether its template is none of ours."""
+        """Return whether the template of this kind differs from the built-in one."""
         ours = BUILT_IN / f"{kind.value}.typ"
         return self.template(kind).read_bytes() != ours.read_bytes()
 
     def template(self, kind: DocumentKind) -> Path:
-        """The file that draws ``kind``; raises TemplateFailed where there is none."""
+        """Return the path of the template for ``kind``. Raises TemplateFailed if it is missing."""
         found = self.root / f"{kind.value}.typ"
         if not found.is_file():
             raise TemplateFailed(template=found.name, line=0, problem="there is no such file")
@@ -68,7 +66,7 @@ def _laid_over(province_dir: Path) -> Path:
 
 
 def _check_stands_alone(template: Path, name: str) -> None:
-    """A paper drawn in thirty years' time must not need someone else's server."""
+    """Reject package imports: rendering in thirty years must not need a third-party server."""
     for number, line in enumerate(template.read_text("utf-8").splitlines(), start=1):
         if _PACKAGE.search(line.split("//")[0]):
             raise TemplateFailed(

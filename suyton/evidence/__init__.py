@@ -1,1 +1,1 @@
-"""What an inspector takes along: files that prove themselves, without database or network."""
+"""Exports for inspectors and archives that can be verified without database or network."""

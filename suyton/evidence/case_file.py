@@ -1,5 +1,8 @@
-"""A case file: one ZIP with every line that the book has of a case, each with its proof, and the files
-and counts that the lines name. ``docs/case-file.md`` says how anybody checks one."""
+"""Writes and verifies case files.
+
+A case file is a ZIP of a case's audit entries, each with its proof, and the files and vote counts
+that they refer to. ``docs/case-file.md`` explains how to verify one.
+"""
 
 import shutil
 from collections.abc import Collection, Iterable, Iterator, Mapping
@@ -17,11 +20,11 @@ from suyton.transparency.tree import ProofFault
 LINES, FILES, KEY, HISTORY = "lines/", "files/", "log.txt", "history.pdf"
 IN_MEMORY, PIECE = 10_000_000, 1_000_000
 LONGEST_LINE = 2_000_000
-"""Bytes of one proof; an act takes less, and no ZIP can make its reader unpack for ever."""
+"""The bytes read of one proof: more than any act needs, and a guard against ZIP bombs."""
 
 
 class NoCaseFile(Exception):
-    """It is no case file, or cannot be read; the message says why."""
+    """The file is not a case file, or cannot be read; the message says why."""
 
 
 def pack(
@@ -30,24 +33,27 @@ def pack(
     files: Iterable[tuple[str, BinaryIO]],
     history: bytes,
 ) -> BinaryIO:
-    """The ZIP, ready to be read from its beginning. Files come with their names below ``files/``;
-    ``history`` says the same in a PDF for people, and proves nothing."""
+    """Build the ZIP and return it rewound.
+
+    ``files`` are stored by name under ``files/``. ``history`` is a human-readable PDF of the
+    entries, and proves nothing.
+    """
     packed = SpooledTemporaryFile(max_size=IN_MEMORY)  # noqa: SIM115 (whoever asked reads it)
-    with ZipFile(packed, "w", ZIP_DEFLATED) as whole:
-        whole.writestr(HISTORY, history)
-        whole.writestr(KEY, f"{key}\n")
+    with ZipFile(packed, "w", ZIP_DEFLATED) as archive:
+        archive.writestr(HISTORY, history)
+        archive.writestr(KEY, f"{key}\n")
         for proof in proofs:
-            whole.writestr(f"{LINES}{proof.index + 1:09}.txt", str(proof))
+            archive.writestr(f"{LINES}{proof.index + 1:09}.txt", str(proof))
         for name, content in files:
-            with content, whole.open(FILES + name, "w", force_zip64=True) as place:
-                shutil.copyfileobj(content, place)
+            with content, archive.open(FILES + name, "w", force_zip64=True) as target:
+                shutil.copyfileobj(content, target)
     packed.seek(0)
     return cast(BinaryIO, packed)
 
 
 @dataclass(frozen=True)
 class Fault:
-    """One thing that does not hold: a sentence's code, and what fills it in."""
+    """A verification failure: a message code and its parameters."""
 
     code: str
     facts: Mapping[str, object]
@@ -55,74 +61,74 @@ class Fault:
 
 @dataclass(frozen=True)
 class Examined:
-    """What a case file says, line by line in the order of the book, and what is wrong with it."""
+    """A case file's audit entries, in log order, and its verification failures."""
 
     key: str
-    """The log's public key that the file brings along."""
+    """The log's public key as included in the file."""
     lines: tuple[tuple[int, ProvedEntry], ...]
     files: int
     faults: tuple[Fault, ...] = field(default=())
 
 
 def examine(file: IO[bytes], keys: Collection[Verifier] = ()) -> Examined:
-    """Look at everything; without ``keys`` of the log, by the one that the file brings along.
+    """Verify a case file against ``keys``, or else against the key included in the file.
 
     Raises:
-        NoCaseFile: it cannot be read at all.
+        NoCaseFile: the file cannot be read at all.
     """
     try:
-        with ZipFile(file) as whole:
-            top = _find_top(whole)
-            key = _text(whole, top + KEY).strip()
+        with ZipFile(file) as archive:
+            top = _find_top(archive)
+            key = _text(archive, top + KEY).strip()
             trusted = tuple(keys) or (Verifier.read(key),)
             faults: list[Fault] = []
-            proofs = dict(_find_proved(whole, top, trusted, faults))
-            sums = {name: _sum(whole, name) for name in _below(whole, top + FILES)}
+            proofs = dict(_find_proved(archive, top, trusted, faults))
+            hashes = {name: _sum(archive, name) for name in _below(archive, top + FILES)}
     except (BadZipFile, KeyError, OSError, ValueError, RuntimeError, ProofFault) as fault:
         raise NoCaseFile(str(fault)) from fault
-    entries = {place: proof.entry for place, proof in sorted(proofs.items())}
-    faults += [*_gaps(proofs), *_strangers(entries.values(), sums)]
-    return Examined(key, tuple(entries.items()), len(sums), tuple(faults))
+    entries = {position: proof.entry for position, proof in sorted(proofs.items())}
+    faults += [*_gaps(proofs), *_strangers(entries.values(), hashes)]
+    return Examined(key, tuple(entries.items()), len(hashes), tuple(faults))
 
 
-def _find_top(whole: ZipFile) -> str:
-    """The folder that it all lies in, if somebody unpacked the file and packed it with that."""
-    folders = (name.removesuffix(KEY) for name in whole.namelist() if name.endswith(f"/{KEY}"))
-    return "" if KEY in whole.namelist() else min(folders, key=len, default="")
+def _find_top(archive: ZipFile) -> str:
+    """Return the top-level folder that repacking may have added, or ""."""
+    folders = (name.removesuffix(KEY) for name in archive.namelist() if name.endswith(f"/{KEY}"))
+    return "" if KEY in archive.namelist() else min(folders, key=len, default="")
 
 
-def _below(whole: ZipFile, folder: str) -> list[str]:
-    files = (one.filename for one in whole.infolist() if not one.is_dir())
+def _below(archive: ZipFile, folder: str) -> list[str]:
+    files = (one.filename for one in archive.infolist() if not one.is_dir())
     return sorted(name for name in files if name.startswith(folder))
 
 
-def _text(whole: ZipFile, name: str) -> str:
-    with whole.open(name) as content:
+def _text(archive: ZipFile, name: str) -> str:
+    with archive.open(name) as content:
         return content.read(LONGEST_LINE).decode(errors="replace")
 
 
-def _sum(whole: ZipFile, name: str) -> str:
+def _sum(archive: ZipFile, name: str) -> str:
     digest = sha256()
-    with whole.open(name) as content:
-        while piece := content.read(PIECE):
-            digest.update(piece)
+    with archive.open(name) as content:
+        while chunk := content.read(PIECE):
+            digest.update(chunk)
     return digest.hexdigest()
 
 
 def _find_proved(
-    whole: ZipFile, top: str, keys: Collection[Verifier], faults: list[Fault]
+    archive: ZipFile, top: str, keys: Collection[Verifier], faults: list[Fault]
 ) -> Iterator[tuple[int, Proof]]:
-    """The lines that stand in the log, by their places."""
-    for name in _below(whole, top + LINES):
+    """Yield each valid proof with its log position, and add invalid ones to ``faults``."""
+    for name in _below(archive, top + LINES):
         try:
-            proof = Proof.read(_text(whole, name))
+            proof = Proof.read(_text(archive, name))
             yield proof.check(keys).place, proof
         except ProofFault as fault:
             faults.append(Fault("unproved", {"line": name, "why": fault}))
 
 
 def _gaps(proofs: Mapping[int, Proof]) -> Iterator[Fault]:
-    """Check that each chain is in the file from its first line on, without a gap."""
+    """Yield a failure for each gap in a hash chain, or if there are no entries."""
     if not proofs:
         yield Fault("empty", {})
     ends: dict[str, tuple[int, str]] = {}
@@ -135,15 +141,15 @@ def _gaps(proofs: Mapping[int, Proof]) -> Iterator[Fault]:
         ends[chain] = entry.sequence, sha256(proof.words.encode()).hexdigest()
 
 
-def _strangers(entries: Iterable[ProvedEntry], sums: Mapping[str, str]) -> Iterator[Fault]:
-    """Every file that a line names is here as it was, and no other."""
-    there, named = set(sums.values()), set()
+def _strangers(entries: Iterable[ProvedEntry], hashes: Mapping[str, str]) -> Iterator[Fault]:
+    """Yield a failure for each attachment missing or altered, and each unreferenced file."""
+    present, referenced = set(hashes.values()), set()
     for entry in entries:
         for paper in entry.said.get("attachments", ()):
-            named.add(paper["sha256"])
-            if paper["sha256"] not in there:
+            referenced.add(paper["sha256"])
+            if paper["sha256"] not in present:
                 yield Fault("missing", {"file": paper["name"] or paper["sha256"]})
-        named |= set(entry.facts.values())
-    for name, sum_ in sums.items():
-        if sum_ not in named:
+        referenced |= set(entry.facts.values())
+    for name, digest in hashes.items():
+        if digest not in referenced:
             yield Fault("stranger", {"file": name})

@@ -1,1 +1,1 @@
-"""What each paper says: pure functions from the state of a case and the office to content."""
+"""Pure functions that build each paper's template content from a case and an office."""

@@ -1,4 +1,4 @@
-"""The history of a case in plain words, for whoever reads it away from the service."""
+"""A case's history as a human-readable paper, for use outside the service."""
 
 from collections.abc import Callable, Iterable
 
@@ -14,7 +14,7 @@ def case_history(
     office: IssuingOffice,
     term: Callable[[str, str], str],
 ) -> Content:
-    """List each line of a history with its place in the whole book, and who did it."""
+    """Build the content: each audit entry with its position in the log and its actor."""
     return {
         "title": title,
         "letterhead": office.letterhead(office.standing, ""),

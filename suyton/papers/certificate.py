@@ -1,8 +1,8 @@
-"""The certificates that go with a decision: drawn whole, or the text for stock printed already.
+"""The certificates of a decision, either complete or as text for preprinted stock.
 
-Decree 98/2023/NĐ-CP Art. 104 lays out the certificate of merit of a unit and the
-fighter's. The provincial one has an article of its own that could not be read: its size and
-border are taken from Art. 104 and stay unconfirmed.
+Decree 98/2023/NĐ-CP Art. 104 sets the layout of a unit's certificate of merit and of the emulation
+fighter's. The provincial certificate has its own article, whose text was unavailable: its size and
+border are taken from Art. 104 and are unconfirmed.
 """
 
 from dataclasses import asdict
@@ -26,7 +26,7 @@ def certificates_of(
     *,
     address: str = "",
 ) -> Content:
-    """A page for each recipient of an issued decision; ``on`` is the date it bears."""
+    """Build one certificate page per recipient of an issued decision, dated ``on``."""
     award = rulebook.award(decision.award_id)
     return {
         "title": decision.title,
@@ -54,7 +54,7 @@ def certificates_of(
 
 
 def _name_alone(one: Recipient) -> str:
-    """The name alone: whoever holds the certificate need not be told from others of that name."""
+    """Return the recipient's name without the mark that distinguishes namesakes."""
     is_person = one.subject_kind is SubjectKind.INDIVIDUAL
     name = without_mark(one.honoured_name) if is_person else one.honoured_name
     return one.particulars.name(name)

@@ -1,6 +1,6 @@
-"""What a decision's paper says: granting, submitting upward, correcting or cancelling.
+"""The content of a decision that grants, submits upward, corrects or cancels.
 
-Facts alone: the words around them stand in the templates, where a province can change them.
+Only the facts are built here. The text around them is in templates, which a province can change.
 """
 
 import re
@@ -28,7 +28,7 @@ from suyton.papers.phrases import (
 )
 
 _ABOUT = re.compile(r"^(\s*(về việc|v/v)[\s:]+)+", re.IGNORECASE)
-"""The paper says “Về việc” itself, whatever was typed before the subject."""
+"""The template prints “Về việc” itself, so a typed one is removed from the subject."""
 
 KINDS = {
     DecisionKind.GRANT: DocumentKind.DECISION,
@@ -38,27 +38,27 @@ KINDS = {
 }
 
 
-def subject_of_grant(award: AwardRule, year: int, those: Honoured = ()) -> str:
-    """What a decision that grants is about, as long as nobody writes it otherwise."""
-    granted = f"{award_verb(those) or 'tặng'} {award_in_words(award, those)}"
+def subject_of_grant(award: AwardRule, year: int, recipients: Honoured = ()) -> str:
+    """Return the default subject of a decision that grants an award."""
+    granted = f"{award_verb(recipients) or 'tặng'} {award_in_words(award, recipients)}"
     return f"{granted[0].upper()}{granted[1:]} năm {year}"
 
 
 def subject_of_correction(
     issued: Decision, names: Mapping[str, str], corrections: Mapping[str, CorrectedDetails]
 ) -> str:
-    """Say what a correction of ``issued`` is about, for when nobody writes it otherwise."""
+    """Return the default subject of a decision that corrects ``issued``."""
     corrected = {"tên"} if names else set()
     for one in corrections.values():
-        said = {"chức vụ": one.post, "đơn vị": one.unit, "thành tích": one.merit}
-        corrected |= {what for what, new in said.items() if new}
+        changes = {"chức vụ": one.post, "đơn vị": one.unit, "thành tích": one.merit}
+        corrected |= {what for what, new in changes.items() if new}
     return (
         f"Sửa đổi {corrected.pop() if len(corrected) == 1 else 'thông tin'} trong {_cite(issued)}"
     )
 
 
 def subject_of_cancellation(issued: Decision, award: AwardRule) -> str:
-    """What a decision that cancels what ``issued`` granted is about, unless written otherwise."""
+    """Return the default subject of a decision that cancels ``issued``."""
     granted = f"{award_verb(issued.standing) or 'tặng'} {award_in_words(award, issued.standing)}"
     return f"Hủy bỏ việc {granted} tại {_cite(issued)}"
 
@@ -76,10 +76,10 @@ def content_of(
     address: str = "",
     refers_on: date | None = None,
 ) -> tuple[DocumentKind, Content]:
-    """What the paper of ``decision`` says, as drawn on the day ``on``, and of which kind it is.
+    """Return the document kind and content of a decision, as rendered on the day ``on``.
 
-    ``address`` is where the issued paper can be verified; empty: the paper bears no code.
-    ``refers_on`` is the day of the decision that is corrected or cancelled.
+    ``address`` is the verification URL; if it is empty, no code is printed. ``refers_on`` is the
+    date of the decision being corrected or cancelled.
     """
     content = _issued_by(decision, office, on) | _describe_award(decision, office, rulebook)
     content["refers_to"] = {
@@ -89,16 +89,16 @@ def content_of(
     return KINDS[decision.kind], content | _footer(decision, address)
 
 
-def _footer(decision: Decision, address: str) -> Content:
-    """Return the lookup code, and on a print for signing by hand its version."""
+def _footer(decision: Decision, verification_url: str) -> Content:
+    """Return the lookup code, plus the version if the print is to be signed by hand."""
     if not decision.print_version or decision.is_on_paper:
-        return verification_facts(address)
-    url = print_url(address, decision.print_version)
-    return verification_facts(address, url) | {"print_version": decision.print_version}
+        return verification_facts(verification_url)
+    url = print_url(verification_url, decision.print_version)
+    return verification_facts(verification_url, url) | {"print_version": decision.print_version}
 
 
 def _issued_by(decision: Decision, office: IssuingOffice, on: date) -> Content:
-    """The head and the foot, and on what it rests."""
+    """Build the letterhead, legal bases, copy list and signature block."""
     head = office.letterhead(office.committee, "", symbol=decision.symbol, open=True)
     return {
         "title": decision.title,
@@ -120,15 +120,17 @@ def _issued_by(decision: Decision, office: IssuingOffice, on: date) -> Content:
 
 
 def _usual_copies(decision: Decision, office: IssuingOffice) -> tuple[str, ...]:
-    """Who gets a copy unless the decision says otherwise. What is only proposed is not public yet, and
-    whoever it is addressed to has it already."""
+    """Return the default copy list.
+
+    A submission is not public yet, and its addressee needs no copy, so its list is shorter.
+    """
     if decision.kind is not DecisionKind.FORWARD:
         return office.copies_to
     return (office.standing.name, *(one for one in office.copies_to if one.startswith("Lưu")))
 
 
 def _describe_award(decision: Decision, office: IssuingOffice, rulebook: Rulebook) -> Content:
-    """What is granted, proposed, corrected or cancelled, and for whom."""
+    """Build the fields for the award, its recipients and the prize money."""
     award = rulebook.award(decision.award_id)
     standing = decision.standing
     return {
@@ -151,12 +153,12 @@ def _describe_award(decision: Decision, office: IssuingOffice, rulebook: Ruleboo
 
 
 def _tell_corrected(standing: Sequence[Recipient]) -> str:
-    """What a correction corrects, in a word."""
+    """Return the Vietnamese word for what a correction changes: details or names."""
     return "thông tin" if any(map(correction_facts, standing)) else "tên"
 
 
 def _money(decision: Decision) -> dict[str, object] | None:
-    """The sum for each kind of recipient and the whole; None where no money goes with it."""
+    """Format the prize per kind of recipient and the total, or return None if there is none."""
     if not decision.total_vnd:
         return None
     prizes = (

@@ -1,4 +1,4 @@
-"""The fields of a draft, read from what it says: their names, an example, how Word asks for them."""
+"""Lists the fields available to a Word template, each with an example and its Jinja2 tag."""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
@@ -6,18 +6,18 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True)
 class DraftField:
-    """One field, such as ``honoured.name``."""
+    """A field available to a Word template, such as ``honoured.name``."""
 
     path: str
     within: str = ""
-    """The list that repeats it, such as ``recipients``; empty where it stands once."""
+    """The list that the field belongs to, such as ``recipients``; empty if there is none."""
     example: str = ""
     written: str = ""
-    """What stands in the template, such as ``{{ honoured.name }}``; each line is a paragraph."""
+    """The tag to put in the template, such as ``{{ honoured.name }}``. Each line is a paragraph."""
 
 
 def fields_of(content: Mapping[str, object], prefix: str = "") -> Iterator[DraftField]:
-    """Every field of this content, in its order; of a list, those of its first member."""
+    """Yield the content's fields in order. A list's fields come from its first item."""
     for name, value in content.items():
         yield from _fields(f"{prefix}{name}", value)
 
@@ -32,22 +32,22 @@ def _fields(path: str, value: object) -> Iterator[DraftField]:
 
 
 def _repeat_fields(path: str, members: list[object]) -> Iterator[DraftField]:
-    """``one`` stands for the member in turn."""
+    """Yield the fields of a list. The template's loop variable is ``one``."""
     first = members[0] if members else ""
     if not isinstance(first, Mapping):
         yield DraftField(path, path, _show_value(first), _in_turn(path, "one"))
         return
     for name, value in first.items():
-        shown = " / ".join(map(str, value)) if isinstance(value, list) else _show_value(value)
-        asked = f"one.{name} | join(' ')" if isinstance(value, list) else f"one.{name}"
-        yield DraftField(f"{path}.{name}", path, shown, _in_turn(path, asked))
+        example = " / ".join(map(str, value)) if isinstance(value, list) else _show_value(value)
+        expression = f"one.{name} | join(' ')" if isinstance(value, list) else f"one.{name}"
+        yield DraftField(f"{path}.{name}", path, example, _in_turn(path, expression))
 
 
-def _in_turn(path: str, asked: str) -> str:
-    """Three paragraphs, of which docxtpl takes the first and the last away."""
-    return f"{{%p for one in {path} %}}\n{{{{ {asked} }}}}\n{{%p endfor %}}"
+def _in_turn(path: str, expression: str) -> str:
+    """Return a loop in three paragraphs, of which docxtpl removes the first and last."""
+    return f"{{%p for one in {path} %}}\n{{{{ {expression} }}}}\n{{%p endfor %}}"
 
 
 def _show_value(value: object) -> str:
-    """An example as Word would print it; a yes or no is what ``if`` asks."""
+    """Format an example value as Word would print it."""
     return "" if value is None else str(value)

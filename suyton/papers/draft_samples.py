@@ -1,4 +1,4 @@
-"""Papers of nobody: by them an office sees whether its names, its templates and their fields are right."""
+"""Sample papers with fictitious data, for an office to check its details and templates."""
 
 from dataclasses import replace
 from datetime import UTC, date, datetime, time
@@ -30,13 +30,13 @@ SAMPLED = (
     DocumentKind.CERTIFICATE_OVERPRINT,
     DocumentKind.FLAG_ORDER_SHEET,
 )
-"""Those that can be drawn of nobody; the first three show all that an office says of itself."""
+"""The kinds that have a sample. The first three together show all of an office's details."""
 
 
 def sample_said(
     kind: DocumentKind, office: IssuingOffice, rulebook: Rulebook, on: date, terms: TermLookup
 ) -> Content:
-    """Return what a sample paper says of people who do not exist."""
+    """Build the content of a sample paper about fictitious people."""
     decision = sample_decision(rulebook)
     match kind:
         case DocumentKind.SUBMISSION_LETTER:
@@ -55,20 +55,20 @@ def sample_said(
 def ruled_certificate(
     office: IssuingOffice, rulebook: Rulebook, award_id: str, on: date
 ) -> Content:
-    """Return one certificate of nobody for an award's printed stock, with rulers to measure by."""
+    """Build a sample certificate with rulers, to align the printer with preprinted stock."""
     decision = sample_decision(rulebook)
     decision = replace(decision, award_id=award_id, recipients=decision.recipients[:1])
     return {**certificates_of(decision, office, rulebook, on), "ruled": True}
 
 
 def _award(rulebook: Rulebook) -> AwardRule:
-    """The first that both a person and a unit may be given."""
+    """Return the first award open to both individuals and collectives."""
     both = {SubjectKind.INDIVIDUAL, SubjectKind.COLLECTIVE}
     return next(one for one in rulebook.awards if both <= set(one.subjects))
 
 
 def sample_nomination(rulebook: Rulebook) -> Nomination:
-    """Make a nomination of a person who does not exist, with everything that one can say."""
+    """Make a nomination of a fictitious person."""
     award = _award(rulebook)
     return Nomination(
         id="mau",
@@ -96,7 +96,7 @@ def sample_nomination(rulebook: Rulebook) -> Nomination:
 
 
 def sample_decision(rulebook: Rulebook) -> Decision:
-    """Make a decision for a person and a renamed unit that do not exist, with money."""
+    """Make a decision, with prize money, for a fictitious person and a renamed unit."""
     return Decision(
         id="mau",
         award_id=_award(rulebook).id,

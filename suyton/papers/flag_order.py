@@ -1,8 +1,4 @@
-"""The sheet by which the flags of a decision are ordered.
-
-A flag is embroidered after the decision: the product orders it, and does not
-print it.
-"""
+"""The order sheet for a decision's flags, which are embroidered rather than printed."""
 
 from datetime import date
 
@@ -16,7 +12,7 @@ from suyton.papers.phrases import Content, decision_facts, recipient_facts
 def flag_order_of(
     decision: Decision, office: IssuingOffice, rulebook: Rulebook, on: date
 ) -> Content:
-    """One line for each recipient of an issued decision; ``on`` is the date it bears."""
+    """Build the order sheet, with one row per recipient of a decision dated ``on``."""
     standing = decision.standing
     return {
         "title": f"Phiếu đặt thêu cờ theo {decision.title}",

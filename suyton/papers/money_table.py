@@ -1,4 +1,4 @@
-"""The table by which the money of a decision is paid out."""
+"""The payment table for a decision's prize money."""
 
 from datetime import date
 
@@ -21,10 +21,10 @@ from suyton.papers.phrases import (
 def money_table_of(
     decision: Decision, office: IssuingOffice, rulebook: Rulebook, priced_on: date, on: date
 ) -> Content:
-    """What each recipient gets: multiple, base wage and sum; ``on`` is the date of the decision.
+    """Build the table of each recipient's wage multiple and amount, for a decision dated ``on``.
 
-    The sums are those that the signature fixed, with their wage; decisions of before do not say it,
-    and the wage of ``priced_on``, the day of the signature, is shown.
+    Amounts and base wage are those fixed at signing. Older decisions did not record the wage, so
+    the wage on ``priced_on``, the day of signing, is shown.
     """
     rule = rulebook.award(decision.award_id)
     known = wage_on(rulebook.base_wages, priced_on)
@@ -51,5 +51,5 @@ def money_table_of(
 
 
 def _multiple(rule: AwardRule, subject: SubjectKind) -> str:
-    """How many times the base wage, such as ``1,5``; empty where the pack gives no prize."""
+    """Format the multiple of the base wage, such as ``1,5``; empty if there is no prize."""
     return next((number(one.multiple) for one in rule.prizes if one.subject is subject), "")

@@ -1,7 +1,6 @@
-"""The offices of a province as they stand at the head and the foot of its papers.
+"""The office details printed in the letterhead and footer of a province's papers.
 
-Data, found by :mod:`suyton.documents.offices`: what the province says itself, over its file.
-Layout of these parts: Decree 30/2020/NĐ-CP Annex I.
+:mod:`suyton.documents.offices` loads them. Their layout follows Decree 30/2020/NĐ-CP Annex I.
 """
 
 import re
@@ -16,7 +15,7 @@ from suyton.domain.units.organisation import Province
 from suyton.domain.units.own_papers import OwnBasis, OwnOffice, PrintShift
 
 KINDS = {"tỉnh": "Tỉnh ủy", "thành phố": "Thành ủy"}
-"""What a province may be, each with its Party committee."""
+"""The kinds of province, each with the name of its Party committee."""
 HEADS = {
     "Sở": "Giám đốc",
     "Bệnh viện": "Giám đốc",
@@ -27,9 +26,9 @@ HEADS = {
     "Văn phòng": "Chánh Văn phòng",
     "Ủy ban nhân dân": "Chủ tịch",
 }
-"""Who leads a body, by how its name begins."""
+"""The title of a body's head, by the prefix of the body's name."""
 RANKS = ("Luật", "Nghị định", "Thông tư")
-"""Papers name the higher text first; whatever is none of these comes last."""
+"""The order of legal bases on a paper, highest first. Any others come last."""
 
 NAMED_BY = "Căn cứ "
 
@@ -45,36 +44,37 @@ class Body:
     name: str
     """In running text, such as ``Sở Nội vụ``."""
     lines: tuple[str, ...]
-    """Its name in capitals, as the head of a paper breaks it."""
+    """Its name in capitals, split into the lines of the letterhead."""
     symbol: str
-    """After the kind of paper, such as ``SNV`` in ``TTr-SNV``."""
+    """Its abbreviation in paper numbers, such as ``SNV`` in ``TTr-SNV``."""
     head: str
-    """The post of whoever leads it, such as ``Giám đốc``."""
+    """The title of its head, such as ``Giám đốc``."""
     head_name: str = ""
-    """Who leads it; empty: the name is written in by hand."""
+    """Empty if the name is written in by hand."""
     parent: tuple[str, ...] = ()
     """The body above it in capitals; the Committee has none."""
     address: str = ""
     place: str = ""
-    """Where it issues papers; empty: where its province does."""
+    """The place of issue; empty to use the province's."""
     division: str = ""
-    """Which of its divisions drafts papers on awards, such as ``TĐKT``; empty: it is not known."""
+    """The division that drafts papers on awards, such as ``TĐKT``; empty if unknown."""
 
     @property
     def kept_by(self) -> str:
-        """Say who keeps the original: the records clerk, and the division that drafted it (Decree
-        30/2020/NĐ-CP Annex I, II.9)."""
+        """The filing note: the records clerk and the drafting division keep the original.
+
+        Source: Decree 30/2020/NĐ-CP Annex I, II.9.
+        """
         return ", ".join(filter(None, ("Lưu: VT", self.division)))
 
     @property
     def led_by(self) -> str:
-        """Name the body's leader, in running text: ``Giám đốc Sở Y tế``, ``Chánh Thanh tra
-        tỉnh``."""
-        said_twice = next((kind for kind in HEADS if self.head.endswith(f" {kind}")), "")
-        return f"{self.head.removesuffix(said_twice).strip()} {self.name}"
+        """The head's title in running text: ``Giám đốc Sở Y tế``, ``Chánh Thanh tra tỉnh``."""
+        repeated = next((kind for kind in HEADS if self.head.endswith(f" {kind}")), "")
+        return f"{self.head.removesuffix(repeated).strip()} {self.name}"
 
     def renamed(self, name: str) -> "Body":
-        """Return the body under another name, from which its lines, symbol and head follow."""
+        """Return the body renamed, with lines, symbol and head derived from the new name."""
         first_letters = "".join(word[0] for word in name.split() if word[0].isalpha())
         return replace(
             self,
@@ -87,29 +87,29 @@ class Body:
 
 @dataclass(frozen=True)
 class Basis:
-    """A law or decree that a decision rests on, while it is in force."""
+    """A law or decree that decisions cite as a legal basis while it is in force."""
 
     text: str
-    """From ``Căn cứ`` on, without a stop at the end."""
+    """Starts with ``Căn cứ`` and has no final punctuation."""
     valid_from: date
     valid_to: date | None = None
-    """The first day on which it is no longer named."""
+    """The first day on which it is no longer cited."""
     source: str = ""
-    """Where its title and its days were read."""
+    """The source of its title and dates."""
     confirmed: bool = False
-    """Whether they were; an office that names bases of its own answers for them itself."""
+    """Whether title and dates were checked. An office is responsible for the bases it adds."""
 
     def holds(self, on: date) -> bool:
         return self.valid_from <= on and self.is_needed(on)
 
     def is_needed(self, on: date) -> bool:
-        """Whether papers of that day or a later one name it."""
+        """Return whether papers dated ``on`` or later cite this basis."""
         return self.valid_to is None or on < self.valid_to
 
 
 @dataclass(frozen=True)
 class Spot:
-    """Where one text stands on a printed certificate: millimetres from the left and top edge."""
+    """A text's position on a preprinted certificate, in millimetres from the left and top edge."""
 
     left: float
     top: float
@@ -120,7 +120,7 @@ class Spot:
 
 @dataclass(frozen=True)
 class Stock:
-    """Certificates that are printed already: their size, and how far the printer is off, in mm."""
+    """Preprinted certificates: their size and the printer's offset, in millimetres."""
 
     width: float = 297
     height: float = 210
@@ -130,60 +130,62 @@ class Stock:
 
 @dataclass(frozen=True)
 class IssuingOffice:
-    """Who issues the papers of one province, and what these always say."""
+    """The bodies that issue a province's papers, and the fixed text of those papers."""
 
     province_id: str
     province: str
     """In running text, such as ``tỉnh Bắc Kạn``."""
     place: str
-    """Where papers are issued: the first word of their date."""
+    """The place of issue, printed before the date."""
     committee: Body
     standing: Body
     council: Body
     authority: str
-    """Who decides, as it stands above the bases: awards are the Chairman's own power."""
+    """The deciding authority, printed above the legal bases. Awards are the Chairman's own power.
+    """
     chairman: str
     vice_chairman: str
     bases: tuple[Basis, ...]
     carried_out_by: tuple[str, ...]
     """Who has to carry out a decision, besides those it names."""
     copies_to: tuple[str, ...]
-    """Who gets a copy of a decision, unless it says otherwise."""
+    """The default copy list of a decision."""
     listed_up_to: int
-    """As many recipients stand in Article 1 itself; more of them fill an annex."""
+    """Up to this many recipients are listed in Article 1; more go into an annex."""
     flags: tuple[str, ...] = ()
     """Ids of the awards whose artefact is a flag, which is ordered and not printed."""
     overprint: Mapping[str, Spot] = field(default_factory=dict)
-    """Where each text goes on certificates that are printed already, by the text's name."""
+    """The position of each text on preprinted certificates, by the text's name."""
     stock: Stock = Stock()
     shifts: Mapping[str, PrintShift] = field(default_factory=dict)
-    """How far the printer is off by what the province says itself, by award; "" for all others."""
+    """Printer offsets set by the province, by award id. The key "" applies to all other awards."""
 
     def stock_of(self, award_id: str) -> Stock:
-        """Return the printed certificates of an award, with how far the printer is off on them."""
+        """Return an award's preprinted stock, with the province's printer offset applied."""
         shift = self.shifts.get(award_id, self.shifts.get(""))
         if shift is None:
             return self.stock
         return replace(self.stock, shift_right=float(shift.right), shift_down=float(shift.down))
 
     def named_on(self, on: date) -> list[Basis]:
-        """List the bases on which a decision of that day rests."""
+        """List the legal bases in force on a day."""
         return [basis for basis in self.bases if basis.holds(on)]
 
     def bases_on(self, on: date) -> list[str]:
-        """List the bases on which a decision of that day rests, in the words of the paper."""
+        """List the texts of the legal bases in force on a day."""
         return [basis.text for basis in self.named_on(on)]
 
     def dated(self, on: date) -> str:
-        """Place and date as a paper bears them; days below 10 and months 1 and 2 take a zero."""
+        """Format place and date. Days below 10 and months 1 and 2 get a leading zero."""
         return f"{self.place}, {day_in_words(on)}"
 
     def check(self, on: date) -> None:
-        """Check that the office has what no paper may lack, wherever it was entered.
+        """Validate the details that every paper needs, wherever they were entered.
 
         Raises:
-            SymbolFaulty: a symbol is none. PeriodReversed: a basis ends before it begins.
-            BasesMissing: a decision of that day would rest on nothing.
+            SymbolFaulty: a body's symbol is invalid.
+            PeriodReversed: a basis does not end after it begins.
+            BasesMissing: no basis is in force on that day.
         """
         bodies = {"committee": self.committee, "standing": self.standing, "council": self.council}
         for name, body in bodies.items():
@@ -199,13 +201,13 @@ class IssuingOffice:
 
     @property
     def symbols(self) -> tuple[str, ...]:
-        """What its series of numbers are known by, in the order of their use."""
+        """The symbols of the office's number series, in order of use."""
         kinds = dict.fromkeys(one.abbreviation for one in DecisionKind)
         return (*(f"{one}-{self.committee.symbol}" for one in kinds), GOLDEN_BOOK)
 
     @property
     def said(self) -> OwnOffice:
-        """Return what a province may say otherwise of its office, as it stands now."""
+        """The current values of the details that a province may override."""
         return OwnOffice(
             place_name=self.place,
             committee_name=self.committee.name,
@@ -226,11 +228,13 @@ class IssuingOffice:
         )
 
     def saying(self, own: OwnOffice) -> "IssuingOffice":
-        """Return the office with what the province says itself. Whatever names the standing body
-        follows its name."""
-        was = self.standing
+        """Return the office with the province's overrides applied.
+
+        If the standing body is renamed, the texts that mention it are updated too.
+        """
+        before = self.standing
         standing = _with(
-            was.renamed(own.standing_name) if own.standing_name else was,
+            before.renamed(own.standing_name) if own.standing_name else before,
             lines=own.standing_lines,
             parent=own.standing_parent,
             symbol=own.standing_symbol,
@@ -238,11 +242,11 @@ class IssuingOffice:
             head_name=own.standing_head_name,
             division=own.standing_division,
         )
-        now = {
-            f"{was.head} {was.name}": f"{standing.head} {standing.name}",
-            was.name: standing.name,
+        new_names = {
+            f"{before.head} {before.name}": f"{standing.head} {standing.name}",
+            before.name: standing.name,
         }
-        (address,) = _rename_lines((was.address,), now)
+        (address,) = _rename_lines((before.address,), new_names)
         committee = _with(
             self.committee,
             name=own.committee_name,
@@ -260,19 +264,21 @@ class IssuingOffice:
             authority=f"CHỦ TỊCH {committee.name.upper()}"
             if own.committee_name
             else self.authority,
-            carried_out_by=own.carried_out_by or _rename_lines(self.carried_out_by, now),
-            copies_to=own.copies_to or _rename_lines(self.copies_to, now),
+            carried_out_by=own.carried_out_by or _rename_lines(self.carried_out_by, new_names),
+            copies_to=own.copies_to or _rename_lines(self.copies_to, new_names),
             bases=tuple(sorted(bases, key=_rank) if own.bases else bases),
         )
 
     def letterhead(
         self, body: Body, kind: str, *, on: date | None = None, symbol: str = "", **more: object
     ) -> Letterhead:
-        """The head of a paper by ``body``; ``kind`` is its abbreviation, such as ``TTr``. A sheet that
-        goes with a decision has none, and so no number of its own. ``on`` is its day where it is known.
+        """Build the letterhead of a paper issued by ``body``, dated ``on`` if that is known.
 
-        ``more`` may be ``number``, or ``open=True`` where number and day are filled in at issue, and
-        ``subject`` for a letter.
+        ``kind`` is the paper's abbreviation, such as ``TTr``. A sheet that accompanies a decision
+        has none, and so no number of its own.
+
+        ``more`` may hold ``number``, ``open=True`` if number and date are filled in at issue, and a
+        letter's ``subject``.
         """
         place = body.place or self.place
         return {
@@ -286,19 +292,18 @@ class IssuingOffice:
 
 
 def head_of_body(name: str) -> str:
-    """The post of whoever leads the body of this name."""
+    """Return the title of a body's head, derived from the body's name."""
     posts = (post for kind, post in HEADS.items() if name.startswith(f"{kind} "))
     return next(posts, "Thủ trưởng")
 
 
 def named_after(province: Province, model: IssuingOffice) -> IssuingOffice:
-    """The office of a province that keeps no file of its own: its bodies are named as they always are,
-    and all else is like ``model``."""
+    """Derive the office of a province that has no file: standard names, the rest from ``model``."""
     written = next((one for one in KINDS if province.name.lower().startswith(one)), "")
     kind, place = written or "tỉnh", province.name[len(written) :].strip()
     name = f"{kind} {place}"
     above = (f"UBND {name.upper()}",)
-    body = province.standing_body_name.partition(" (")[0]  # what it does stands in brackets
+    body = province.standing_body_name.partition(" (")[0]  # drop the description in brackets
     standing = replace(
         model.standing.renamed(body),
         parent=above,
@@ -328,23 +333,23 @@ def named_after(province: Province, model: IssuingOffice) -> IssuingOffice:
     )
 
 
-def _with(body: Body, **said: object) -> Body:
-    """Return the body with whatever is said otherwise. What is empty stays as it is."""
-    return replace(body, **{name: one for name, one in said.items() if one})  # type: ignore[arg-type]
+def _with(body: Body, **overrides: object) -> Body:
+    """Return the body with the non-empty overrides applied."""
+    return replace(body, **{name: one for name, one in overrides.items() if one})  # type: ignore[arg-type]
 
 
 def _rename_lines(lines: tuple[str, ...], names: Mapping[str, str]) -> tuple[str, ...]:
-    """Lines with other names in them; a ministry's body may be called like the province's."""
+    """Replace names in the lines, except in the name of a central (“Trung ương”) body."""
     known = re.compile(f"({'|'.join(map(re.escape, names))})(?! Trung ương)")
     return tuple(known.sub(lambda found: names[found[1]], one) for one in lines)
 
 
 def _own_basis(own: OwnBasis) -> Basis:
-    """As papers name it, however it was copied from one; who says where it was read has read it."""
+    """Normalize a basis entered by the province. It is confirmed if it has a source."""
     text = own.text.strip(" .,;").removeprefix(NAMED_BY)
     return Basis(**asdict(own) | {"text": NAMED_BY + text}, confirmed=bool(own.source))
 
 
 def _rank(basis: Basis) -> int:
-    of = basis.text.removeprefix(NAMED_BY)
-    return next((place for place, kind in enumerate(RANKS) if of.startswith(kind)), len(RANKS))
+    title = basis.text.removeprefix(NAMED_BY)
+    return next((rank for rank, kind in enumerate(RANKS) if title.startswith(kind)), len(RANKS))

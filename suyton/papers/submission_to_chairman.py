@@ -1,4 +1,4 @@
-"""The standing body lays what the council recommends before the Chairman (tờ trình).
+"""The standing body's letter that submits the council's advice to the Chairman (tờ trình).
 
 Source: Law 06/2022/QH15 Art. 90.4 (the council advises), Art. 79.4 (the Chairman decides).
 """
@@ -16,7 +16,7 @@ from suyton.papers.phrases import Awards, Content, TermLookup, list_carried, two
 
 @dataclass(frozen=True)
 class SubmittedCase:
-    """What the letter needs to know of each case: whose it is, and where it goes from here."""
+    """A case's kind of nominee, and whether it is decided above the province."""
 
     kind: SubjectKind
     decided_above: bool = False
@@ -29,10 +29,13 @@ def submission_to_chairman(
     awards: Awards,
     terms: TermLookup,
 ) -> Content:
-    """The recommended of a concluded sitting, with votes and shares; ``laid`` by nomination id."""
-    told = minutes_of(sitting)
-    recommended = list_carried(told.lines, awards)
-    kinds = [laid[line.nomination_id] for line in told.lines if line.result.value == "carried"]
+    """Build the letter with the nominees that a concluded sitting recommends, and their votes.
+
+    ``laid`` maps nomination ids to the submitted cases.
+    """
+    minutes = minutes_of(sitting)
+    recommended = list_carried(minutes.lines, awards)
+    kinds = [laid[line.nomination_id] for line in minutes.lines if line.result.value == "carried"]
     on = sitting.stage_since.astimezone(HANOI).date()
     subject = "Về việc đề nghị khen thưởng theo kết quả họp Hội đồng Thi đua - Khen thưởng"
     return {

@@ -1,4 +1,4 @@
-"""One of the ministry's yearly tables, ready to be sent."""
+"""The printable form of one of the ministry's yearly statistical tables."""
 
 from datetime import date
 
@@ -14,9 +14,9 @@ MOVEMENTS = {
 
 
 def yearly_table_of(
-    table: YearlyTable, there: Counted, year: int, office: IssuingOffice, on: date
+    table: YearlyTable, counted: Counted, year: int, office: IssuingOffice, on: date
 ) -> Content:
-    """What the table says of a year; ``on`` is the day on which its honours or movements were counted."""
+    """Build a year's table. ``on`` is the day its honours or movements were counted."""
     first, last = period_of(year)
     return {
         "title": f"{table.name_vi}, năm {year}",
@@ -30,7 +30,7 @@ def yearly_table_of(
             {
                 "name": row.name_vi,
                 "number": row.number,
-                "figures": [str(one or "") for one in table.figures(there, row)],
+                "figures": [str(one or "") for one in table.figures(counted, row)],
             }
             for row in table.rows
         ],

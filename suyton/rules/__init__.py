@@ -1,4 +1,4 @@
-"""Rule packs: what the regulation says, as data with sources and dates, and its strict reader."""
+"""Rule packs: the regulations as data with citations and dates, and their strict parser."""
 
 from suyton.data_file import DataFileFault
 from suyton.rules.rule_packs import RulePacks

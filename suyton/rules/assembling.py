@@ -1,4 +1,4 @@
-"""A pack's provisions put together into the rulebook that a case carries."""
+"""Assembles a pack's provisions into the rulebook that a case carries."""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -38,7 +38,7 @@ TermT = TypeVar("TermT")
 
 
 def rulebook_of(pack: Pack, calendar: WorkingCalendar, sha256: str) -> Rulebook:
-    """The rulebook of a pack that :mod:`suyton.rules.checks` found whole."""
+    """Build the rulebook of a pack that :mod:`suyton.rules.checks` has validated."""
     limits = {
         name: replace(found.limit, is_calendar=name in CALENDAR_LIMITS)
         for name, found in _under(pack, "limit.")
@@ -71,7 +71,7 @@ def rulebook_of(pack: Pack, calendar: WorkingCalendar, sha256: str) -> Rulebook:
 
 
 def provision_of(pack: Pack, award_id: str, key: str) -> Provision | None:
-    """What the pack says of an award, or by default of every award; None where of neither."""
+    """Return an award's provision, else the default for all awards, else None."""
     its_own = pack.provisions.get(f"award.{award_id}.{key}")
     return its_own or pack.provisions.get(f"default.{key}")
 
@@ -130,31 +130,31 @@ def _rounding(pack: Pack) -> int:
 def _ballot_rule(pack: Pack, award_id: str, body: str) -> BallotRule:
     found = {name: provision_of(pack, award_id, f"{body}.{name}") for name in BALLOT_KEYS}
     given = {name: provision for name, provision in found.items() if provision}
-    said: dict[str, Any] = {name: provision.value for name, provision in given.items()}
+    values: dict[str, Any] = {name: provision.value for name, provision in given.items()}
     return BallotRule(
-        threshold=said["threshold"],
-        quorum=said["quorum"],
-        secret=said["secret"],
-        quota=said["quota"],
+        threshold=values["threshold"],
+        quorum=values["quorum"],
+        secret=values["secret"],
+        quota=values["quota"],
         citation=_join_citations([provision.citation for provision in given.values()]),
-        tie=said.get("tie", TieRule.RANKING),
-        form=said.get("form", PaperForm.EACH),
-        choose_at_most=said.get("choose_at_most"),
-        caps_yes=said.get("caps_yes", False),
-        second_ballots=said.get("second_ballots", 0),
-        secrecy_least=said.get("secrecy_least"),
-        recusal=said.get("recusal", Recusal.NONE),
+        tie=values.get("tie", TieRule.RANKING),
+        form=values.get("form", PaperForm.EACH),
+        choose_at_most=values.get("choose_at_most"),
+        caps_yes=values.get("caps_yes", False),
+        second_ballots=values.get("second_ballots", 0),
+        secrecy_least=values.get("secrecy_least"),
+        recusal=values.get("recusal", Recusal.NONE),
     )
 
 
 def _join_citations(citations: list[Citation]) -> Citation:
-    """One citation for a rule of several figures; confirmed only if each of them is."""
+    """Merge the citations of a rule's parts. The result is confirmed only if all are."""
     sources = dict.fromkeys(citation.source for citation in citations)
     return Citation("; ".join(sources), all(citation.confirmed for citation in citations))
 
 
 def _terms(pack: Pack, prefix: str, term: type[TermT]) -> Iterator[TermT]:
-    """The terms of this kind that stand under a path, in the order of the files."""
+    """Yield the provision values of one type under a path prefix, in file order."""
     for _, found in _under(pack, prefix):
         if isinstance(found.value, term):
             yield found.value

@@ -1,4 +1,4 @@
-"""What must hold of a whole pack, once all its files, its base and its overlay were read."""
+"""Validates a complete pack, after its files, base pack and overlay have been merged."""
 
 from itertools import pairwise
 from typing import cast
@@ -24,7 +24,7 @@ BALLOT_NEEDS = ("threshold", "quorum", "secret", "quota")
 
 
 def check_apart(packs: tuple[Pack, ...]) -> None:
-    """No two packs begin on the same day; raises DataFileFault naming both."""
+    """Raise DataFileFault, naming both packs, if two packs begin on the same day."""
     order = sorted(packs, key=lambda pack: pack.valid_from)
     for earlier, later in pairwise(order):
         if later.valid_from == earlier.valid_from:
@@ -33,11 +33,11 @@ def check_apart(packs: tuple[Pack, ...]) -> None:
 
 
 BINDING = ("Luật ", "Nghị định ")
-"""How the sources begin below which a province may not go."""
+"""Citation prefixes of the laws and decrees that a province may not relax."""
 
 
 class AsksLess(DataFileFault):
-    """A province asks for less than the ``law`` that stands under ``key``."""
+    """A province's rule at ``key`` is weaker than the provision ``law``."""
 
     def __init__(self, file: str, key: str, law: Provision, pack: Pack) -> None:
         self.law = law
@@ -47,7 +47,7 @@ class AsksLess(DataFileFault):
 
 
 class Unfounded(DataFileFault):
-    """What stands under ``key`` rests on ``needs`` beside it, which says otherwise."""
+    """The provision at ``key`` conflicts with its sibling ``needs``, on which it depends."""
 
     def __init__(self, file: str, key: str, problem: str, allowed: str, needs: str) -> None:
         self.needs = needs
@@ -58,14 +58,14 @@ Papers = tuple[str, ...]
 
 
 def check_not_below(pack: Pack, overlay: Overlay) -> None:
-    """A province may ask for more than the State does; raises AsksLess."""
+    """Raise AsksLess if the overlay relaxes a binding rule. It may only be stricter."""
     for path, ours in overlay.provisions.items():
         if law := more_by_law(pack, path, ours.value):
             raise AsksLess(overlay.file, path, law, pack)
 
 
 def more_by_law(pack: Pack, path: str, ours: object) -> Provision | None:
-    """The provision of the State that asks for more than ``ours`` would under this path."""
+    """Return the State's binding provision at this path if it is stricter than ``ours``."""
     _, award_id, key = path.split(".", 2) if path.startswith("award.") else ("", "", path)
     law = provision_of(pack, award_id, key) if award_id else pack.provisions.get(path)
     if law is None or not law.citation.source.startswith(BINDING):
@@ -94,15 +94,15 @@ def _asks_less(ours: object, law: object) -> bool:
 
 
 _MANY = 10**6
-"""An electorate in which any two shares that a rule would name come to different numbers."""
+"""An electorate large enough that any two realistic shares need different vote counts."""
 
 
 def check_whole(pack: Pack) -> None:
-    """Everything that a rulebook needs is there and leads somewhere.
+    """Check that the pack is complete and consistent enough to build a rulebook.
 
     Raises:
-        DataFileFault: the first provision that is missing, or stands under an award or a ground
-            that is not there, or a route that cannot be walked.
+        DataFileFault: for the first provision that is missing, belongs to an unknown award or
+            ground, conflicts with another, or is an invalid route.
     """
     for name in CORE_LIMITS:
         if f"limit.{name}" not in pack.provisions:
@@ -122,7 +122,7 @@ def check_whole(pack: Pack) -> None:
 
 
 def _check_routes(pack: Pack, award_id: str) -> None:
-    """Every route ends where its award is decided, and every ground has a route to go."""
+    """Check that each route ends at the award's decider, and each ground has a route."""
     base = f"award.{award_id}"
     decided_by = provision_of(pack, award_id, "decided_by")
     routes = {
@@ -148,12 +148,12 @@ def _check_routes(pack: Pack, award_id: str) -> None:
 
 
 def _check_paper(pack: Pack, award_id: str, body: str) -> None:
-    """A limit on a paper's marks belongs to a form that has one, and there is something to limit by."""
+    """Check that the limits on marks fit the ballot paper's form and its quota."""
     found = {key: provision_of(pack, award_id, f"{body}.{key}") for key in BALLOT_KEYS}
-    said = {key: one.value for key, one in found.items() if one}
-    chosen = said.get("form") is PaperForm.CHOOSE
+    values = {key: one.value for key, one in found.items() if one}
+    chosen = values.get("form") is PaperForm.CHOOSE
     base = f"award.{award_id}.{body}"
-    if chosen and said["quota"] is None and "choose_at_most" not in said:
+    if chosen and values["quota"] is None and "choose_at_most" not in values:
         _missing(pack, f"{base}.choose_at_most", "how many may be chosen, or a quota")
     is_default = (
         f"{base}.choose_at_most" not in pack.provisions and f"{base}.form" in pack.provisions
@@ -162,14 +162,14 @@ def _check_paper(pack: Pack, award_id: str, body: str) -> None:
         problem = "stands where candidates are not chosen"
         allowed = 'it with form "choose"'
         raise Unfounded(figure.file, f"{base}.choose_at_most", problem, allowed, "form")
-    if (caps := found["caps_yes"]) and caps.value and (chosen or said["quota"] is None):
+    if (caps := found["caps_yes"]) and caps.value and (chosen or values["quota"] is None):
         problem = "caps by a quota that is not there, or a form that is capped already"
         needs = "form" if chosen else "quota"
         raise Unfounded(caps.file, f"{base}.caps_yes", problem, 'a quota, and form "each"', needs)
 
 
 def _check_second_ballots(pack: Pack, award_id: str, body: str) -> None:
-    """Check that second ballots stand only beside a quota: without one nobody is tied."""
+    """Check that second ballots come with a quota, without which there are no ties."""
     found = provision_of(pack, award_id, f"{body}.second_ballots")
     quota = provision_of(pack, award_id, f"{body}.quota")
     if found and (quota is None or quota.value is None):
@@ -178,7 +178,7 @@ def _check_second_ballots(pack: Pack, award_id: str, body: str) -> None:
 
 
 def _check_secrecy(pack: Pack, award_id: str, body: str) -> None:
-    """An open vote promises nobody anything."""
+    """Check that ``secrecy_least`` is set only for a secret vote."""
     found = provision_of(pack, award_id, f"{body}.secrecy_least")
     secret = provision_of(pack, award_id, f"{body}.secret")
     if found and not (secret and secret.value):
@@ -187,7 +187,7 @@ def _check_secrecy(pack: Pack, award_id: str, body: str) -> None:
 
 
 def _check_recusal(pack: Pack, award_id: str) -> None:
-    """Check that no council's vote recuses by unit: of its members no unit is known."""
+    """Check that the council's ballot has no recusal: its members' units are not known."""
     found = provision_of(pack, award_id, "council_ballot.recusal")
     if found and found.value is not Recusal.NONE:
         key = f"award.{award_id}.council_ballot.recusal"
@@ -195,7 +195,7 @@ def _check_recusal(pack: Pack, award_id: str) -> None:
 
 
 def _check_equal_scores(pack: Pack) -> None:
-    """Equal totals are parted by a group only where the group is named."""
+    """Check that a criteria group is named if ties in scores are broken by one."""
     rule = pack.provisions.get("policy.equal_scores")
     if rule is None or rule.value is not EqualScores.GROUP:
         return
@@ -205,7 +205,7 @@ def _check_equal_scores(pack: Pack) -> None:
 
 
 def _check_rooted(pack: Pack) -> None:
-    """Check that nothing hangs in the air: each award has a name, each condition its ground."""
+    """Check that each provision's award is named, and each condition's ground exists."""
     named = {award.id for award in pack.awards}
     for path, found in pack.provisions.items():
         parts = path.split(".")

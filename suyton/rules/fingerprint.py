@@ -1,4 +1,4 @@
-"""The hash that tells one text of a pack from another."""
+"""The hash that identifies the content of a rule pack."""
 
 import json
 from dataclasses import MISSING, Field, fields, is_dataclass
@@ -22,31 +22,34 @@ FROM_THE_BEGINNING = {
     "Prize": {"subject", "multiple", "citation"},
     "Route": {"kind", "stations", "citation", "dossier"},
 }
-"""What was always hashed. A field that a term gets later is left out while it says what its
-default says: otherwise a new version of the program would take every pack for a changed one."""
+"""The fields that have always been hashed.
+
+A field added later is omitted while it has its default value; otherwise an upgrade would change the
+hash of every pack.
+"""
 
 
 OF_THE_OFFICE = {LAST_YEAR_UNTIL, "limit.issue_limit_working_days"}
-"""How an office works through its year, whatever its cases are judged by."""
+"""Paths that only organize an office's work and do not affect how a case is judged."""
 
 
 def fingerprint(pack: Pack) -> str:
-    """SHA-256 (hex) of :func:`text_of`."""
+    """Return the hex SHA-256 of :func:`text_of`."""
     return sum_of(text_of(pack))
 
 
 def sum_of(text: str) -> str:
-    """The same of a text that is at hand."""
+    """Return the hex SHA-256 of a text."""
     return sha256(text.encode()).hexdigest()
 
 
 def text_of(pack: Pack) -> str:
-    """What judges a case, whatever its layout, its notes or its folder.
+    """Serialize the rules that judge a case as canonical JSON, without notes or file names.
 
-    The calendar is not in it: new public holidays are announced every year, and a case carries
-    the days off that it was opened with.
+    The calendar is left out: new public holidays are announced every year, and a case carries the
+    days off that it was opened with.
     """
-    said = {
+    rules = {
         "pack": [pack.id, pack.valid_from, pack.because],
         "awards": pack.awards,
         "provisions": {
@@ -55,12 +58,14 @@ def text_of(pack: Pack) -> str:
             if judges(path, found)
         },
     }
-    return json.dumps(said, sort_keys=True, ensure_ascii=False, default=_plain)
+    return json.dumps(rules, sort_keys=True, ensure_ascii=False, default=_plain)
 
 
 def judges(path: str, found: Provision) -> bool:
-    """Whether cases are judged by it. A base wage that a province enters follows the day, whatever
-    judged the case."""
+    """Return whether a provision affects how cases are judged, and so is hashed.
+
+    A base wage entered by a province does not: it applies by date, whatever the case's edition.
+    """
     is_entered = isinstance(found.value, BaseWage) and found.origin is Origin.PAGE
     return path not in OF_THE_OFFICE and not is_entered
 

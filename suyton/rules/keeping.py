@@ -1,4 +1,4 @@
-"""Rules in force and rules in use: each province's own over the packs, kept for its cases."""
+"""Serves each province's current rules, and archives the editions that its cases use."""
 
 from collections.abc import Iterable
 from dataclasses import replace
@@ -17,31 +17,31 @@ from suyton.process import CannotStart
 from suyton.rules.rule_packs import RulePacks
 
 SECONDS = 5
-"""So old what a process knows of a province's own rules may be where nothing is opened by it."""
+"""How stale the cache of a province's rules may be when reading, not opening, a case."""
 MOST_PACKS, MOST_BOOKS = 8, 64
-"""So many are held in memory; all others are read again when they are asked for."""
+"""The sizes of the in-memory LRU caches."""
 
 
 def keep_rulebooks(loaded: RulePacks, archive: RulebookArchive) -> "KeptRulebooks":
-    """The rulebooks with the archive behind them, once what was loaded is kept there.
+    """Archive the loaded packs and return the rulebooks backed by that archive.
 
     Raises:
-        CannotStart: a pack says something else than when stored cases were opened under it.
+        CannotStart: a pack has changed since stored cases were opened under it.
     """
     in_use = archive.in_use()
-    for book in loaded.packs():
-        refuse_changed(book, in_use)
+    for rulebook in loaded.packs():
+        refuse_changed(rulebook, in_use)
     archive.keep(loaded.packs(), datetime.now(UTC), loaded.editions())
     return KeptRulebooks(loaded, archive)
 
 
-def refuse_changed(book: Rulebook, in_use: Iterable[tuple[str, str]]) -> None:
-    """Raises CannotStart where this edition is in use with another hash."""
-    hashes = {sha256 for edition, sha256 in in_use if edition == book.pack_id}
-    if others := sorted(hashes - {book.pack_sha256}):
+def refuse_changed(rulebook: Rulebook, in_use: Iterable[tuple[str, str]]) -> None:
+    """Raise CannotStart if this edition is in use with another hash."""
+    hashes = {sha256 for edition, sha256 in in_use if edition == rulebook.pack_id}
+    if others := sorted(hashes - {rulebook.pack_sha256}):
         raise CannotStart(
-            f"Rule pack {book.pack_id} was changed while cases are judged by it: they were opened "
-            f"under sha256 {', '.join(others)}, and its files now give {book.pack_sha256}. Put the "
+            f"Rule pack {rulebook.pack_id} was changed while cases are judged by it: they were opened "
+            f"under sha256 {', '.join(others)}, and its files now give {rulebook.pack_sha256}. Put the "
             "files (or SUYTON_PROVINCE_OVERLAY) back as they were, or raise `version` in the pack's "
             "pack.toml (in the overlay's file if that was changed), so that new cases follow the "
             "new text under a new name."
@@ -49,10 +49,10 @@ def refuse_changed(book: Rulebook, in_use: Iterable[tuple[str, str]]) -> None:
 
 
 class KeptRulebooks:
-    """The port ``Rulebooks`` over the packs that were loaded, and the register.
+    """Implements the ``Rulebooks`` port over the loaded packs and the database.
 
-    Whoever opens a case asks the register which edition is the newest, so that it holds in every
-    process from the moment it is recorded. What only reads a case asks now and then.
+    Opening a case always queries the database for the newest edition, so a change applies in every
+    process as soon as it is recorded. Reading a case uses a short-lived cache.
     """
 
     def __init__(self, loaded: RulePacks, archive: RulebookArchive) -> None:
@@ -72,42 +72,42 @@ class KeptRulebooks:
         return self._loaded.with_own(own).allowed_after(self.in_force(province_id), on)
 
     def of(self, nomination: Nomination | BlocRound) -> Rulebook:
-        """The rulebook of that edition and hash, from the packs in force or as it was kept.
+        """Return the rulebook of the case's edition and hash, loaded or archived.
 
-        Working days, base wages and their rounding are facts of the day, not rules of a case: they
-        come from the newest pack, so that a decision after a wage was raised grants the new amount.
+        Working days, base wages and prize rounding depend on the date, not on the case. They come
+        from the newest pack, so that a decision after a wage rise grants the new amount.
         """
-        asked_at, packs = self._lately.get(nomination.province_id, (-SECONDS, self._loaded))
-        if monotonic() - asked_at > SECONDS:
+        cached_at, packs = self._lately.get(nomination.province_id, (-SECONDS, self._loaded))
+        if monotonic() - cached_at > SECONDS:
             packs = self.in_force(nomination.province_id)
-        today = packs.packs()[-1]
+        newest = packs.packs()[-1]
         judging = (nomination.pack_id, nomination.pack_sha256)
-        here = {(one.pack_id, one.pack_sha256): one for one in (*self.packs(), *packs.packs())}
-        book = here.get(judging) or self._kept(*judging)
+        loaded = {(one.pack_id, one.pack_sha256): one for one in (*self.packs(), *packs.packs())}
+        rulebook = loaded.get(judging) or self._kept(*judging)
         return replace(
-            book,
+            rulebook,
             chosen_because=nomination.pack_reason,
-            days_off=today.days_off,
-            days_worked=today.days_worked,
-            base_wages=today.base_wages,
-            prize_rounding=today.prize_rounding,
+            days_off=newest.days_off,
+            days_worked=newest.days_worked,
+            base_wages=newest.base_wages,
+            prize_rounding=newest.prize_rounding,
         )
 
     def read(self, province_id: str, edition_id: str) -> tuple[Edition, Rulebook]:
         packs = self.in_force(province_id)
-        for here in (packs, self._loaded):
-            if edition_id in {one.id for one in here.editions()}:
-                return here.read(province_id, edition_id)
+        for source in (packs, self._loaded):
+            if edition_id in {one.id for one in source.editions()}:
+                return source.read(province_id, edition_id)
         found = self._archive.edition(edition_id)
-        if found and (book := self._archive.kept(found.id, found.sha256)):
-            return found, book
+        if found and (rulebook := self._archive.kept(found.id, found.sha256)):
+            return found, rulebook
         return packs.read(province_id, edition_id)
 
     def packs(self) -> tuple[Rulebook, ...]:
         return self._loaded.packs()
 
     def _lay_over(self, own: OwnRules) -> RulePacks:
-        """Kept before a case is opened by them."""
+        """Apply the province's rules, and archive the result before a case can use it."""
         packs = self._loaded.with_own(own)
         self._archive.keep(packs.packs(), datetime.now(UTC), packs.editions())
         return packs

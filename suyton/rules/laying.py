@@ -1,4 +1,4 @@
-"""Laying one set of provisions over another: a later pack on its base, a province on both."""
+"""Merges provisions: a later pack over its base pack, and a province's overlay over both."""
 
 from collections.abc import Iterable
 from dataclasses import replace
@@ -10,28 +10,28 @@ from suyton.rules.provision import Provisions
 
 
 def complete_packs(packs: Iterable[Pack]) -> tuple[Pack, ...]:
-    """Every pack with all that it takes over from its base, oldest first.
+    """Return every pack merged with its base, oldest first.
 
     Raises:
-        DataFileFault: a pack is based on none that began before it, or leaves out a path that
-            its base does not have.
+        DataFileFault: a pack's base is not an older pack, or the pack removes a path that its base
+            does not have.
     """
-    whole: dict[str, Pack] = {}
+    merged: dict[str, Pack] = {}
     for pack in sorted(packs, key=lambda one: one.valid_from):
-        if pack.based_on and pack.based_on not in whole:
-            allowed = "an older pack: " + (", ".join(whole) or "there is none")
+        if pack.based_on and pack.based_on not in merged:
+            allowed = "an older pack: " + (", ".join(merged) or "there is none")
             raise DataFileFault(pack.file, "pack.based_on", f"is {pack.based_on!r}", allowed)
         if pack.without and not pack.based_on:
             raise DataFileFault(pack.file, "pack.without", "has no base", "it with based_on")
-        whole[pack.id] = _on_base(pack, whole[pack.based_on]) if pack.based_on else pack
-    return tuple(whole.values())
+        merged[pack.id] = _on_base(pack, merged[pack.based_on]) if pack.based_on else pack
+    return tuple(merged.values())
 
 
 def laid_over(packs: tuple[Pack, ...], overlay: Overlay) -> tuple[Pack, ...]:
-    """The packs with the province's own provisions; each takes those of the awards that it has.
+    """Apply a province's overlay to each pack, skipping awards that the pack lacks.
 
     Raises:
-        DataFileFault: the overlay is about an award that no pack has.
+        DataFileFault: the overlay refers to an award that no pack has.
     """
     known = {name.id for pack in packs for name in pack.awards}
     for path in overlay.provisions:
@@ -59,7 +59,7 @@ def _on_base(pack: Pack, base: Pack) -> Pack:
         if not any(_under(one, path) for one in paths):
             problem = f"names {path!r}, which {base.id} does not have"
             raise DataFileFault(pack.file, "pack.without", problem, "paths of the base")
-    kept: Provisions = {
+    inherited: Provisions = {
         path: found
         for path, found in base.provisions.items()
         if not any(_under(path, left) for left in pack.without)
@@ -68,7 +68,7 @@ def _on_base(pack: Pack, base: Pack) -> Pack:
     awards: list[AwardName] = [
         own.pop(name.id, name) for name in base.awards if f"award.{name.id}" not in pack.without
     ]
-    merged = {**kept, **pack.provisions}
+    merged = {**inherited, **pack.provisions}
     return replace(pack, awards=(*awards, *own.values()), provisions=merged)
 
 

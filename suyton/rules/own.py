@@ -1,7 +1,6 @@
-"""A province's own rules, as its pages and programs give them: what can be set, how it is written,
-and how it is laid over a pack.
+"""The rules that a province sets through pages or the API, and how they override a pack.
 
-Each is read by the reader of files, so that a page allows neither more nor less than a file does.
+They go through the same parser as rule files, so a page allows exactly what a file allows.
 """
 
 import json
@@ -54,28 +53,28 @@ from suyton.rules.showing import CLASSES, state_provision
 
 
 class Shape(StrEnum):
-    """How a value is written, and so by which control it is asked for."""
+    """The format of a rule's value, which also determines its form control."""
 
     SHARE = "share"
     MAJORITY = "majority"
-    """A share, or more than one: ``>1/2``."""
+    """A share, or more than a share: ``>1/2``."""
     COUNT = "count"
     QUOTA = "quota"
-    """A whole number; nothing where there is no limit."""
+    """A whole number; empty for no limit."""
     TEXT = "text"
     MULTIPLE = "multiple"
-    """Of the base wage."""
+    """A multiple of the base wage."""
     WAGE = "wage"
-    """In VND a month, from a day on."""
+    """VND per month, from a given day."""
     DAY = "day"
-    """Of the year considered, or with how many years later: ``10/12``; ``30/6``, ``1``."""
+    """A day in the award year (``10/12``), or a day and how many years later (``30/6``, ``1``)."""
     YES_NO = "yes_no"
     ONE = "one"
     """One of its options."""
     MANY = "many"
     """Any of its options."""
     WAY = "way"
-    """The stations, one by one."""
+    """A route, as a list of stations."""
 
 
 @dataclass(frozen=True)
@@ -86,7 +85,7 @@ class Settable:
     shape: Shape
     options: tuple[str, ...] = ()
     more: Shape | None = None
-    """What may be given besides: at most how many are chosen, or the name of a group."""
+    """The shape of an optional second value: the most that may be chosen, or a group's name."""
 
     @property
     def is_of_awards(self) -> bool:
@@ -94,7 +93,7 @@ class Settable:
 
     @property
     def group(self) -> str:
-        """Among which rules it is shown."""
+        """The group of rules in which pages show it."""
         head, dot, _ = self.rule.partition(".")
         return {"money": "prize"}.get(head, head) if dot else "award"
 
@@ -106,7 +105,7 @@ class Settable:
 
 _FOR_ALL = {*tables.DEFAULT_KEYS, *tables.BODIES}
 _MORE = {"form": "choose_at_most", "equal_scores": "equal_scores_group"}
-"""What stands beside a rule and is given together with it."""
+"""Rules that are set together with a companion provision."""
 
 
 def _codes(terms: type[StrEnum]) -> tuple[str, ...]:
@@ -136,7 +135,7 @@ def _settable() -> Iterator[Settable]:
     yield Settable("signed_for_by", Shape.MANY, (Role.VICE_CHAIRMAN, Role.CHAIRMAN))
     for kind in CommendationKind:
         yield Settable(f"route.{kind}", Shape.WAY)
-        if kind is CommendationKind.MERIT:  # a bloc ranks units, so people take another way there
+        if kind is CommendationKind.MERIT:  # blocs rank units, so individuals need another route
             yield Settable(f"route.{kind}_within", Shape.WAY)
     for subject in SubjectKind:
         yield Settable(f"prize.{subject}", Shape.MULTIPLE)
@@ -155,12 +154,15 @@ def _settable() -> Iterator[Settable]:
 
 
 SETTABLE: Mapping[str, Settable] = {one.rule: one for one in _settable()}
-"""In the order in which pages show them. Whom an award is for, who decides it, its conditions and
-the rules across awards are the State's; a file may still add conditions."""
+"""The settable rules, in display order.
+
+An award's subjects, decider and conditions, and most rules across awards, are set by the State. An
+overlay file may still add conditions.
+"""
 
 
 def settable(rule: str) -> Settable:
-    """What is known of a rule that may be set; raises Unknown."""
+    """Look up a settable rule. Raises Unknown."""
     known = SETTABLE.get(WAGE if rule.startswith(f"{WAGE}.") else rule)
     if known is None:
         raise Unknown(noun="own_rule", id=rule)
@@ -168,7 +170,7 @@ def settable(rule: str) -> Settable:
 
 
 def ways(rule: str, decided_by: str) -> tuple[tuple[str, ...], ...]:
-    """Every row of stations that leads to whoever decides an award; a bloc only judges years."""
+    """List the valid routes to an award's decider. Only yearly merit may pass a bloc."""
     if END_OF[decided_by] is Station.UNIT_DECISION:
         return ((Station.UNIT_DECISION,),)
     begins = ((), (Station.BLOC,)) if rule == "route.merit" else ((),)
@@ -182,7 +184,7 @@ def ways(rule: str, decided_by: str) -> tuple[tuple[str, ...], ...]:
 
 
 def papers(provisions: Iterable[Stated]) -> tuple[str, ...]:
-    """Every kind of paper that these ask for."""
+    """List the distinct kinds of paper that these provisions require."""
     found = ((*one.papers, *_dossier(one)) for one in provisions)
     return tuple(dict.fromkeys(chain.from_iterable(found)))
 
@@ -194,7 +196,10 @@ def _dossier(one: Stated) -> tuple[str, ...]:
 def awards_with(
     known: Settable, award_ids: Iterable[str], paths: Collection[str]
 ) -> tuple[str, ...]:
-    """The awards for which it may be set: those that the pack, which says these paths, so gives."""
+    """List the awards that a rule may be set for, given the pack's ``paths``.
+
+    A route or prize can be set only where the pack already has one.
+    """
     must_be_there = known.rule.partition(".")[0] in {"route", "prize"}
     return tuple(
         one for one in award_ids if not must_be_there or f"award.{one}.{known.rule}" in paths
@@ -205,7 +210,7 @@ def awards_with(
 
 
 def read_own(one: OwnRule) -> Provision:
-    """Read a province's own rule as a pack would say it. Raises Unknown, RuleValueWrong."""
+    """Parse a province's own rule into a provision. Raises Unknown, RuleValueWrong."""
     known = settable(one.rule)
     if known.shape is Shape.WAGE:
         return _read_value(one, WAGE, known.shape, (*one.value, one.rule.removeprefix(f"{WAGE}.")))
@@ -213,17 +218,17 @@ def read_own(one: OwnRule) -> Provision:
 
 
 def state_own(one: OwnRule) -> Stated:
-    """Lay a province's own rule open for reading, under the path that it has in a pack."""
+    """Describe a province's own rule for display, under its path in a pack."""
     return state_provision(path_of(one.rule, one.award_id), read_own(one))
 
 
 def suppose_rule(rule: str, award_id: str, value: tuple[str, ...]) -> Stated:
-    """What a rule would say with this value, whatever text sets it."""
+    """Describe a rule with a hypothetical value and a placeholder citation."""
     return state_own(OwnRule(rule, award_id, value, Citation("…", confirmed=False)))
 
 
 def path_of(rule: str, award_id: str = "") -> str:
-    """Where a rule stands in a pack, for one award or by default."""
+    """Return a rule's path in a pack, for one award or as the default."""
     if not settable(rule).is_of_awards:
         return rule
     return f"award.{award_id}.{rule}" if award_id else f"default.{rule}"
@@ -235,15 +240,15 @@ def _read_value(one: OwnRule, rule: str, shape: Shape, value: tuple[str, ...]) -
         table = _table(shape, value) | {"citation": one.citation.source, "confirmed": False}
         if path.startswith("general."):
             table["awards"] = table.pop("value")
-        whole: Any = [table] if shape is Shape.WAGE else table
+        document: Any = [table] if shape is Shape.WAGE else table
         for name in reversed(path.split(".")):
-            whole = {name: whole}
+            document = {name: document}
         if shape is Shape.WAGE:
             path = f"{path}.{table['valid_from']}"
-        found = contents(Section("", "", whole))[1][path]
+        found = contents(Section("", "", document))[1][path]
     except (DataFileFault, ValueError, IndexError):
         raise RuleValueWrong(rule=rule.rpartition(".")[2], shape=shape) from None
-    # A file proves what it calls checked by quoting it; here somebody says so under their name.
+    # A file proves a confirmed citation by quoting it. Here a named user vouches for it.
     term = found.value
     if isinstance(term, Route | CutOff | Prize | BaseWage):
         term = replace(term, citation=one.citation)
@@ -251,7 +256,7 @@ def _read_value(one: OwnRule, rule: str, shape: Shape, value: tuple[str, ...]) -
 
 
 def _table(shape: Shape, value: tuple[str, ...]) -> dict[str, Any]:
-    """The value as a file writes it; raises ValueError, IndexError."""
+    """Convert typed values to a rule file's TOML table. Raises ValueError, IndexError."""
     most = {Shape.MANY: len(value), Shape.WAY: len(value), Shape.DAY: 2, Shape.WAGE: 2}
     if len(value) > most.get(shape, 1):
         raise ValueError("more than one value")
@@ -283,8 +288,10 @@ _DECIMAL = r"\d{1,3}([.,]\d{1,3})?"
 
 
 def _whole(text: str) -> int:
-    """Read a whole number of four digits at most: no limit or quota has more, and time is counted
-    day by day."""
+    """Parse an integer of at most four digits.
+
+    No limit or quota needs more, and deadlines are computed day by day.
+    """
     return int(_sound(text, r"\d{1,4}"))
 
 
@@ -295,7 +302,7 @@ def _sound(text: str, pattern: str) -> str:
 
 
 def write_as_typed(known: Settable, one: Stated) -> tuple[str, ...]:
-    """What a provision says, as it would be typed."""
+    """Format a provision's value as a user would type it."""
     facts = dict(one.facts)
     match known.shape:
         case Shape.QUOTA if one.code == "unlimited":
@@ -315,59 +322,66 @@ def write_as_typed(known: Settable, one: Stated) -> tuple[str, ...]:
     return (facts["value"],)
 
 
-# --- laying over a pack ----------------------------------------------------------------------------
+# --- applying to a pack ---
 
 
 def lay_over(pack: Pack, rules: Iterable[OwnRule], state: Pack) -> Pack:
-    """The pack with these over it. ``state`` is the same one without anything of the province.
+    """Return the pack with the province's rules applied.
+
+    ``state`` is the same pack without any provincial provisions.
 
     Raises:
-        DataFileFault: one asks for less than the State does, or rests on what is not there.
-        DomainError: one cannot be read, or is about an award that the pack does not have.
+        DataFileFault: a rule is weaker than the State's, or depends on a missing provision.
+        DomainError: a rule cannot be parsed, or refers to an award that the pack lacks.
     """
     ours: dict[str, Provision | None] = {}
     for one in sorted(rules, key=lambda rule: rule.award_id != ""):
         ours |= _provisions(one, pack, state)
     own = Overlay("", "", "", {path: found for path, found in ours.items() if found})
     check_not_below(state, own)
-    whole = {path: found for path, found in {**pack.provisions, **ours}.items() if found}
-    if whole == pack.provisions:
+    merged = {path: found for path, found in {**pack.provisions, **ours}.items() if found}
+    if merged == pack.provisions:
         return pack
-    after = replace(pack, provisions=whole)
+    after = replace(pack, provisions=merged)
     check_whole(after)
     judging = {path: one for path, one in ours.items() if one is None or judges(path, one)}
     return replace(after, overlay=f"{pack.overlay}+{_name(judging)}") if judging else after
 
 
 def _name(ours: Mapping[str, Provision | None]) -> str:
-    """Name a set of provisions by what they say, whatever text says it: cases that go by the same
-    rules may share a list."""
-    said = {path: found and state_provision(path, found) for path, found in ours.items()}
-    rules = {path: one and [one.code, one.facts, one.papers] for path, one in said.items()}
+    """Return a short hash of the provisions' values, ignoring their citations.
+
+    Cases under the same rules then have the same edition and may share a list.
+    """
+    stated = {path: found and state_provision(path, found) for path, found in ours.items()}
+    rules = {path: one and [one.code, one.facts, one.papers] for path, one in stated.items()}
     return canonical_sum(rules)[:8]
 
 
 def as_far_as_they_hold(
     pack: Pack, rules: tuple[OwnRule, ...], state: Pack
 ) -> tuple[Pack, Mapping[OwnRule, DomainError]]:
-    """The pack with them, and why it does not allow the others: a later Law may ask for more."""
+    """Apply the rules that the pack allows, and return it with the errors of the others.
+
+    A later law can be stricter than a rule that used to be valid.
+    """
     with suppress(DataFileFault, DomainError):
         return lay_over(pack, rules, state), {}
-    held: list[OwnRule] = []
-    against: dict[OwnRule, DomainError] = {}
+    accepted: list[OwnRule] = []
+    rejected: dict[OwnRule, DomainError] = {}
     for one in rules:
         try:
-            lay_over(pack, [*held, one], state)
-            held.append(one)
+            lay_over(pack, [*accepted, one], state)
+            accepted.append(one)
         except DataFileFault as fault:
-            against[one] = _refusal_of(fault)
+            rejected[one] = _refusal_of(fault)
         except DomainError as refusal:
-            against[one] = refusal
-    return lay_over(pack, held, state), against
+            rejected[one] = refusal
+    return lay_over(pack, accepted, state), rejected
 
 
 def _provisions(one: OwnRule, pack: Pack, state: Pack) -> dict[str, Provision | None]:
-    """By path; None where something beside it is to go."""
+    """Expand a rule into provisions by path. None removes a companion provision."""
     known, found = settable(one.rule), read_own(one)
     paths = tuple(_paths(one, found, pack, state))
     if isinstance(found.value, Route):
@@ -378,14 +392,16 @@ def _provisions(one: OwnRule, pack: Pack, state: Pack) -> dict[str, Provision | 
             path: replace(found, value=replace(found.value, order=order[path])) for path in paths
         }
     if known.rule == "dossier":
-        there = papers(state_provision(path, said) for path, said in pack.provisions.items())
-        if not {*one.value} <= {*there}:
+        known_papers = papers(
+            state_provision(path, provision) for path, provision in pack.provisions.items()
+        )
+        if not {*one.value} <= {*known_papers}:
             raise RuleValueWrong(rule=one.rule, shape=known.shape)
     if known.more is None:
         return dict.fromkeys(paths, found)
     more = _MORE[one.rule.rpartition(".")[2]]
-    beside = one.rule.rpartition(".")[0] + "." + more
-    given = _read_value(one, beside, known.more, one.value[1:]) if one.value[1:] else None
+    companion = one.rule.rpartition(".")[0] + "." + more
+    given = _read_value(one, companion, known.more, one.value[1:]) if one.value[1:] else None
     both: dict[str, Provision | None] = {}
     for path in paths:
         both |= {path: found, f"{path.rpartition('.')[0]}.{more}": given}
@@ -393,7 +409,7 @@ def _provisions(one: OwnRule, pack: Pack, state: Pack) -> dict[str, Provision | 
 
 
 def _along(found: Provision, route: Route, pack: Pack, path: str) -> Provision:
-    """A way as it can be gone in this pack, with the papers that it asked for before."""
+    """Validate a route for this pack, and keep the dossier of the route it replaces."""
     decided_by = provision_of(pack, award_of(path), "decided_by")
     before = pack.provisions[path].value
     rule = path.split(".", 2)[2]
@@ -404,7 +420,10 @@ def _along(found: Provision, route: Route, pack: Pack, path: str) -> Provision:
 
 
 def _paths(one: OwnRule, found: Provision, pack: Pack, state: Pack) -> Iterator[str]:
-    """Where it stands. What is set for all awards holds for each, unless the State asks for more."""
+    """Yield the paths that a rule sets.
+
+    A rule for all awards also overrides each award's own provision, unless the law is stricter.
+    """
     known = settable(one.rule)
     awards = awards_with(known, (award.id for award in pack.awards), pack.provisions)
     is_lacking = known.is_of_awards and not one.award_id and not known.is_for_all
@@ -419,13 +438,13 @@ def _paths(one: OwnRule, found: Provision, pack: Pack, state: Pack) -> Iterator[
             yield path
 
 
-def _refusal_of(fault: DataFileFault) -> DomainError:
-    """The fault for whoever set the rule that brought it about."""
-    award = award_of(fault.key)
-    rule = fault.key.rpartition(".")[2]
-    if isinstance(fault, AsksLess):
-        law = state_provision(fault.key, fault.law)
-        said = json.dumps({"code": law.code, "facts": dict(law.facts)})
-        return RuleBelowLaw(source=law.source, provision=said, award=award)
-    needs = fault.needs if isinstance(fault, Unfounded) else rule
+def _refusal_of(error: DataFileFault) -> DomainError:
+    """Convert a pack validation error to a refusal for the user who set the rule."""
+    award = award_of(error.key)
+    rule = error.key.rpartition(".")[2]
+    if isinstance(error, AsksLess):
+        law = state_provision(error.key, error.law)
+        provision = json.dumps({"code": law.code, "facts": dict(law.facts)})
+        return RuleBelowLaw(source=law.source, provision=provision, award=award)
+    needs = error.needs if isinstance(error, Unfounded) else rule
     return RuleUnfounded(rule=rule, needs=needs, award=award)

@@ -1,4 +1,4 @@
-"""A rule pack as its files give it, and an overlay of a province."""
+"""Parses rule packs and provincial overlays from TOML files."""
 
 from dataclasses import dataclass, replace
 from datetime import date
@@ -10,7 +10,7 @@ from suyton.rules import tables, values
 from suyton.rules.provision import Provision, Provisions, read_citation
 
 HEAD = "pack.toml"
-"""The file of a pack that says what it is; others beside it only add provisions."""
+"""A pack's main file. Other files in its folder only add awards and provisions."""
 NAMING = ("name_vi", "name_en", "category", "created_by")
 
 
@@ -28,7 +28,7 @@ class AwardName:
 
 @dataclass(frozen=True)
 class Pack:
-    """One legal period, which lasts until the next pack begins."""
+    """The rules of one legal period, which lasts until the next pack begins."""
 
     id: str
     file: str
@@ -39,22 +39,22 @@ class Pack:
     awards: tuple[AwardName, ...]
     provisions: Provisions
     version: int = 1
-    """Raised when what the pack says is corrected after cases were opened under it."""
+    """Incremented when the pack is corrected after cases were opened under it."""
     based_on: str = ""
     without: tuple[str, ...] = ()
     """Paths of the base, such as ``award.<id>``, that this pack leaves out."""
     overlay: str = ""
-    """The edition of the province's overlay, once one was laid over it."""
+    """The suffix that the province's overlay and own rules add to the edition, if any."""
 
     @property
     def edition(self) -> str:
-        """What a case records: the pack, and which version where it is not the first."""
+        """The id that a case records: the pack, its version after the first, and the overlay."""
         return self.id + (f".{self.version}" if self.version > 1 else "") + self.overlay
 
 
 @dataclass(frozen=True)
 class Overlay:
-    """What one province sets for itself on top of every pack."""
+    """A province's own provisions, applied on top of every pack."""
 
     id: str
     file: str
@@ -62,19 +62,18 @@ class Overlay:
     provisions: Provisions
     version: int = 1
     calendar: str = ""
-    """The file in ``calendar/``, without .toml, of days that the province has for itself."""
+    """The name, without .toml, of the province's own calendar file in ``calendar/``."""
 
 
 def read_pack(file: Path) -> Pack:
-    """The pack of ``file`` and of the other files in its folder.
+    """Parse a pack from ``file`` and the other TOML files in its folder.
 
-    Raises:
-        DataFileFault: the first thing that is wrong in them.
+    Raises DataFileFault at the first error.
     """
-    whole = Section.read(file)
-    pack = _head(whole, file.parent.name)
+    root = Section.read(file)
+    pack = _head(root, file.parent.name)
     others = sorted(path for path in file.parent.glob("*.toml") if path.name != HEAD)
-    for part in (whole, *map(Section.read, others)):
+    for part in (root, *map(Section.read, others)):
         names, provisions = contents(part)
         for path in [f"award.{name.id}" for name in names] + list(provisions):
             if path in pack.provisions or path in {f"award.{name.id}" for name in pack.awards}:
@@ -85,29 +84,28 @@ def read_pack(file: Path) -> Pack:
 
 
 def read_overlay(file: Path) -> Overlay:
-    """The overlay in ``file``; it may leave out whatever the pack already says.
+    """Parse an overlay, which may omit whatever the pack already sets.
 
-    Raises:
-        DataFileFault: the first thing that is wrong in it.
+    Raises DataFileFault at the first error.
     """
-    whole = Section.read(file)
-    head = whole.section("overlay")
+    root = Section.read(file)
+    head = root.section("overlay")
     overlay_id, province_id = head.text("id"), head.text("province_id")
     version = head.count("version") if head.has("version") else 1
     calendar = head.text("calendar", "")
     head.finish()
-    names, provisions = contents(whole)
+    names, provisions = contents(root)
     for name in names:
         key = f"award.{name.id}.name_vi"
-        raise DataFileFault(whole.file, key, "is not known here", "an award of a pack, unnamed")
-    return Overlay(overlay_id, whole.file, province_id, provisions, version, calendar)
+        raise DataFileFault(root.file, key, "is not known here", "an award of a pack, unnamed")
+    return Overlay(overlay_id, root.file, province_id, provisions, version, calendar)
 
 
-def _head(whole: Section, folder: str) -> Pack:
-    head = whole.section("pack")
+def _head(root: Section, folder: str) -> Pack:
+    head = root.section("pack")
     pack = Pack(
         id=head.text("id"),
-        file=whole.file,
+        file=root.file,
         title=head.text("title"),
         valid_from=head.day("valid_from"),
         because=head.text("because"),
@@ -123,19 +121,19 @@ def _head(whole: Section, folder: str) -> Pack:
     return pack
 
 
-def contents(whole: Section) -> tuple[tuple[AwardName, ...], dict[str, Provision]]:
-    """Everything in a file but its head: the awards that it names, and its provisions by path."""
-    provisions = tables.read_tables(whole)
+def contents(root: Section) -> tuple[tuple[AwardName, ...], dict[str, Provision]]:
+    """Parse a file's award names and its provisions by path, but not its header."""
+    provisions = tables.read_tables(root)
     names: list[AwardName] = []
-    if whole.has("award"):
-        awards = whole.section("award")
+    if root.has("award"):
+        awards = root.section("award")
         for award_id in awards.names():
             award = awards.section(award_id)
             if any(award.has(name) for name in NAMING):
                 names.append(_award_name(award_id, award))
             provisions |= tables.read_award(award)
             award.finish()
-    whole.finish()
+    root.finish()
     return tuple(names), provisions
 
 

@@ -1,4 +1,4 @@
-"""A provision: one thing that a rule pack says, where it stands, and whether that was checked."""
+"""A provision: one value in a rule pack, with its citation and whether that is confirmed."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -34,10 +34,11 @@ Provisions = Mapping[str, Provision]
 
 
 def read_citation(section: Section) -> Citation:
-    """``citation`` and ``confirmed`` of a table; both must be there.
+    """Read a table's required ``citation`` and ``confirmed`` keys.
 
     Raises:
-        DataFileFault: one is missing, or it is called confirmed without a phrase of that clause.
+        DataFileFault: a key is missing, or a confirmed citation lacks a phrase from the cited
+            clause.
     """
     citation = Citation(section.text("citation"), section.flag("confirmed"))
     phrase = section.text("phrase", "")
@@ -48,7 +49,7 @@ def read_citation(section: Section) -> Citation:
 
 
 def read_provision(section: Section, value: object) -> Provision:
-    """The provision that a table gives, once its value was read; unknown keys are refused."""
+    """Build a provision from a table and its parsed value, rejecting unknown keys."""
     citation = read_citation(section)
     phrase, note = section.text("phrase", ""), section.text("note", "")
     section.finish()
@@ -56,7 +57,7 @@ def read_provision(section: Section, value: object) -> Provision:
 
 
 def refuse_unknown(section: Section, known: tuple[str, ...]) -> None:
-    """Raises DataFileFault for the first key of a table that is none of these."""
+    """Raise DataFileFault for the first key of a table that is not in ``known``."""
     for name in section.names():
         if name not in known:
             section.fault(name, "is not known here", ", ".join(known))

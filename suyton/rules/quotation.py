@@ -1,4 +1,4 @@
-"""What an instrument says where it is cited. Only those whose text lies in ``instruments/`` can be read."""
+"""Looks up cited articles in the legal texts stored in ``instruments/``."""
 
 import re
 from functools import cache
@@ -13,7 +13,7 @@ _CITATION = re.compile(
 
 @cache
 def quote_source(citation: str) -> str:
-    """The words that “Luật 06/2022/QH15 Điều 26 khoản 1” names; empty where they cannot be read."""
+    """Return the text cited as “Luật 06/2022/QH15 Điều 26 khoản 1”, or "" if unavailable."""
     found = _CITATION.fullmatch(citation)
     if found is None:
         return ""

@@ -1,4 +1,4 @@
-"""How long dossiers are kept before what they tell of people is destroyed."""
+"""Retention periods: how long dossiers are stored before their personal data is destroyed."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -13,21 +13,21 @@ from suyton.domain.rules.terms import END_OF, Citation
 from suyton.rules.provision import read_citation
 
 GRANTED = (NominationStage.AWARDED, NominationStage.FORWARDED, NominationStage.CANCELLED)
-"""Stages of closed cases that a decision has granted or sent further up, whatever came after."""
+"""Stages of closed cases that a decision granted or forwarded, even if it was later cancelled."""
 
 
 @dataclass(frozen=True)
 class Retention:
-    """Years by who decides an award; 0: for ever."""
+    """Retention periods in years, by who decides the award. 0 means permanent."""
 
     years: Mapping[str, int]
     citation: Citation
     until_archived: int
-    """Years until the historical archive must have what is kept for ever."""
+    """Years until permanent records must be handed to the historical archive."""
     archived_by: Citation
 
     def keep_until(self, case: Nomination, decided_by: str) -> date | None:
-        """The last day on which the dossier of a closed case is kept; None: it is kept for ever."""
+        """Return the last day to retain a closed case's dossier, or None if it is permanent."""
         years = self.years[decided_by]
         if not years and case.stage not in GRANTED:
             years = self.years["chairman"]
@@ -37,27 +37,29 @@ class Retention:
         return date(closed_in + years, 12, 31) if years else None
 
     def archived_until(self, year: int) -> date:
-        """By when the historical archive has what ended in a year and is kept for ever."""
+        """Return the deadline for handing a year's permanent records to the historical archive."""
         return date(year + self.until_archived, 12, 31)
 
 
 @cache
 def retention() -> Retention:
-    """As ``retention.toml`` says; raises DataFileFault."""
-    whole = Section.read(Path(__file__).with_suffix(".toml"))
-    citation = read_citation(whole)
-    whole.text("note")
-    given, years = whole.section("years"), {}
+    """Load ``retention.toml``. Raises DataFileFault."""
+    root = Section.read(Path(__file__).with_suffix(".toml"))
+    citation = read_citation(root)
+    root.text("note")
+    given, years = root.section("years"), {}
     for authority in END_OF:
         value = given.value(authority, "a whole number from 0")
         if not isinstance(value, int) or value < 0:
             given.fault(authority, f"is {value!r}", "a whole number from 0")
         years[authority] = value
     given.finish()
-    then = whole.section("handing_over")
-    archived_by = read_citation(then)
-    then.text("note")
-    until_archived = then.count("to_own_archive") + then.count("to_historical_archive")
-    then.finish()
-    whole.finish()
+    handing_over = root.section("handing_over")
+    archived_by = read_citation(handing_over)
+    handing_over.text("note")
+    until_archived = handing_over.count("to_own_archive") + handing_over.count(
+        "to_historical_archive"
+    )
+    handing_over.finish()
+    root.finish()
     return Retention(years, citation, until_archived, archived_by)

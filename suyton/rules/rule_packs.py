@@ -1,4 +1,4 @@
-"""The rule packs as a whole: read strictly once, then chosen by the dates of a case."""
+"""Loads all rule packs and selects the one that applies to a case by its dates."""
 
 from collections.abc import Mapping
 from dataclasses import replace
@@ -37,8 +37,11 @@ class RulePacks:
         state: tuple[Pack, ...],
         against: tuple[Mapping[OwnRule, DomainError], ...] = (),
     ) -> None:
-        """``state`` are the same packs without anything of the province; ``against`` says for each
-        which rules of its own it does not allow, and why."""
+        """Build the rulebook and edition of each pack.
+
+        ``state`` has the same packs without provincial provisions. ``against`` has, for each pack,
+        the province's rules that it rejects, with the errors.
+        """
         self._packs = packs
         self._state = state
         self._against = against
@@ -48,16 +51,16 @@ class RulePacks:
             replace(edition(pack), valid_to=end) for pack, end in zip(packs, ends, strict=True)
         )
         self._books = {
-            pack.id: rulebook_of(pack, calendar, laid_open.sha256)
-            for pack, laid_open in zip(packs, self._editions, strict=True)
+            pack.id: rulebook_of(pack, calendar, pack_edition.sha256)
+            for pack, pack_edition in zip(packs, self._editions, strict=True)
         }
 
     @classmethod
     def load(cls, directory: Path | None = None, overlay: str = "bac-kan") -> "RulePacks":
-        """The packs under ``directory`` with a province's overlay: its file, or its name here.
+        """Load the packs in ``directory`` with an overlay, given as a path or by name.
 
         Raises:
-            DataFileFault: the first thing that is wrong, with file, key and what is allowed.
+            DataFileFault: the first error, with its file, key and allowed values.
         """
         is_ours = directory is None and Path(overlay).suffix != ".toml"
         return _load_ours(overlay) if is_ours else cls._read(directory, overlay)
@@ -83,9 +86,9 @@ class RulePacks:
         return cls(packs, read_calendar(days / "vn.toml", days_of_its_own), state)
 
     def with_own(self, own: OwnRules) -> "RulePacks":
-        """Return the packs with what the province has set itself over all that its files say.
+        """Return the packs with the province's own rules and calendar days applied.
 
-        What a pack does not allow is left out of it, see :meth:`left_out`.
+        Rules that a pack does not allow are skipped; see :meth:`left_out`.
         """
         found = (
             as_far_as_they_hold(pack, own.rules, state)
@@ -95,7 +98,7 @@ class RulePacks:
         return RulePacks(packs, self.calendar.with_own(own.days), self._state, against)
 
     def left_out(self, on: date) -> Mapping[OwnRule, DomainError]:
-        """Rules of the province's own that a pack of that day, or of later, does not allow."""
+        """Return the province's rules that a pack in force on or after that day rejects."""
         over = (one.valid_to is not None and one.valid_to <= on for one in self._editions)
         found: dict[OwnRule, DomainError] = {}
         for is_over, against in zip(over, self._against, strict=False):
@@ -103,8 +106,7 @@ class RulePacks:
         return found
 
     def allowed_after(self, before: "RulePacks", on: date) -> "RulePacks":
-        """Return these packs if they still allow every rule of the province's own that held
-        ``before``. Else raise the DomainError that stands in the way of the first one."""
+        """Return these packs, or raise the error of the first newly rejected rule."""
         was_out = before.left_out(on)
         for one, why in self.left_out(on).items():
             if one not in was_out:
@@ -112,36 +114,33 @@ class RulePacks:
         return self
 
     def years_worked_on(self, on: date) -> tuple[int, ...]:
-        """The years whose awards are proposed and decided on a day, the one that ended first.
+        """Return the award years being worked on at a date, earliest first.
 
-        Raises:
-            RulesMissing: no pack holds on that day.
+        Raises RulesMissing if no pack is in force on that day.
         """
         found = self._on(on).provisions.get(LAST_YEAR_UNTIL)
         until = found.value if found else None
         return until.years_open(on) if isinstance(until, CutOff) else (on.year,)
 
     def for_year(self, year: int) -> Rulebook:
-        """The pack in force on 1 January after the emulation year, and why that one.
+        """Return the rulebook in force on 1 January after the emulation year, with the reason.
 
-        A year's awards are decided after it closes, and the Law's transitional Article 95
-        protects awards already given without keeping the old rules for cases still open.
+        A year's awards are decided after it closes, and the Law's transitional Article 95 protects
+        awards already given without keeping the old rules for cases still open.
 
-        Raises:
-            RulesMissing: no pack holds on that day.
+        Raises RulesMissing if no pack is in force on that day.
         """
         day = _after(year)
         pack = self._on(day)
         return self._chosen(choice.BY_YEAR, pack, day, year)
 
     def for_case(self, kind: CommendationKind, year: int, received_on: date) -> Rulebook:
-        """The rulebook of a nomination outside a bloc: by its year for merit, else by its receipt.
+        """Select the rulebook of a nomination outside a bloc, by its year or date of receipt.
 
-        What is not the work of a year is judged by the rules in force when the dossier comes, and so
-        is merit where the later of the two packs says it (``policy.rules_by``).
+        Yearly merit goes by its year, unless ``policy.rules_by`` in the later of the two packs says
+        otherwise. All other kinds go by the rules in force when the dossier is received.
 
-        Raises:
-            RulesMissing: no pack holds on that day.
+        Raises RulesMissing if no pack is in force on that day.
         """
         pack = self._on(received_on)
         why = choice.NOT_OF_A_YEAR
@@ -154,30 +153,29 @@ class RulePacks:
         return self._chosen(why, pack, received_on, year)
 
     def of(self, nomination: Nomination | BlocRound) -> Rulebook:
-        """The rulebook that already judges a case, with the reason recorded there.
+        """Return the rulebook that a case was opened under, with the reason it recorded.
 
-        Raises:
-            RulesMissing: no pack of its edition and hash is among the files.
+        Raises RulesMissing if no loaded pack has that edition and hash.
         """
         judging = (nomination.pack_id, nomination.pack_sha256)
-        for book in self.packs():
-            if (book.pack_id, book.pack_sha256) == judging:
-                return replace(book, chosen_because=nomination.pack_reason)
+        for rulebook in self.packs():
+            if (rulebook.pack_id, rulebook.pack_sha256) == judging:
+                return replace(rulebook, chosen_because=nomination.pack_reason)
         raise RulesMissing(date=f"{nomination.pack_id}, {nomination.year}")
 
     def packs(self) -> tuple[Rulebook, ...]:
-        """Every pack as a rulebook, oldest first; the reason is the pack's own."""
+        """Return every pack as a rulebook with the pack's own reason, oldest first."""
         return tuple(self._books.values())
 
     def sources(self) -> tuple[Pack, ...]:
-        """The packs with every provision and its source, oldest first."""
+        """Return the packs with all their provisions and citations, oldest first."""
         return self._packs
 
     def editions(self) -> tuple[Edition, ...]:
-        """Every pack laid open for reading, oldest first."""
+        """Return every pack in its form for display, oldest first."""
         return self._editions
 
-    # --- as the port ``Rulebooks``, where a register has nothing to add ---------------------------
+    # --- the ``Rulebooks`` port without a database ---
 
     def in_force(self, _province_id: str) -> "RulePacks":
         return self
@@ -186,24 +184,24 @@ class RulePacks:
         return self.with_own(own).allowed_after(self, on)
 
     def read(self, _province_id: str, edition_id: str) -> tuple[Edition, Rulebook]:
-        """An edition laid open and as it judges; raises Unknown."""
+        """Return an edition and its rulebook. Raises Unknown."""
         found = edition_of(self._editions, edition_id)
-        return found, next(book for book in self.packs() if book.pack_id == found.id)
+        return found, next(rulebook for rulebook in self.packs() if rulebook.pack_id == found.id)
 
     def _on(self, day: date) -> Pack:
-        """The latest that has begun: it holds until another follows."""
+        """Return the pack in force on a day: the latest that has begun."""
         for pack in reversed(self._packs):
             if pack.valid_from <= day:
                 return pack
         raise RulesMissing(date=day.isoformat())
 
     def _chosen(self, why: str, pack: Pack, day: date, year: int) -> Rulebook:
-        said = why.format(pack=pack.edition, day=day, year=year, because=pack.because)
-        return replace(self._books[pack.id], chosen_because=said)
+        reason = why.format(pack=pack.edition, day=day, year=year, because=pack.because)
+        return replace(self._books[pack.id], chosen_because=reason)
 
 
 def _read_packs(home: Path) -> tuple[Pack, ...]:
-    """Every pack of a folder, whole and oldest first; raises DataFileFault."""
+    """Parse, merge and validate a folder's packs, oldest first. Raises DataFileFault."""
     files = sorted(home.glob(f"packs/*/{HEAD}"))
     if not files:
         raise DataFileFault(str(home.name), "packs", "holds no pack", f"packs/<id>/{HEAD}")
@@ -217,18 +215,18 @@ def _read_packs(home: Path) -> tuple[Pack, ...]:
 
 @cache
 def _that_come_along() -> tuple[Pack, ...]:
-    """Read this version's packs, once in a process, however often they are laid under others."""
+    """Load the built-in packs, once per process."""
     return _read_packs(HOME)
 
 
 @cache
 def _load_ours(overlay: str) -> RulePacks:
-    """What comes along does not change while a process runs."""
+    """Load the built-in packs with an overlay. Cached, as they never change at run time."""
     return RulePacks._read(None, overlay)
 
 
 def _after(year: int) -> date:
-    """The day on which the year is over; raises RulesMissing for one that no calendar has."""
+    """Return 1 January after the year. Raises RulesMissing if the year is out of range."""
     if not MINYEAR <= year < MAXYEAR:
         raise RulesMissing(date=str(year))
     return date(year + 1, 1, 1)

@@ -1,6 +1,6 @@
-"""What a provision says, as a code with facts that the wording puts into words.
+"""Describes provisions for display, as a wording code with its parameters.
 
-Pages, the JSON API and ``suyton rules`` all show provisions through this one place.
+Pages, the JSON API and ``suyton rules`` all display provisions through this module.
 """
 
 from suyton.domain.record.record import RatingLevel
@@ -22,11 +22,11 @@ from suyton.rules.tables import CALENDAR_LIMITS
 
 Facts = dict[str, str]
 CLASSES = ("first", "second", "third")
-"""Of an order, as the facts of its prize name them."""
+"""The classes of a state order, as the parameters of its prize name them."""
 
 
 def edition(pack: Pack) -> Edition:
-    """A pack laid open."""
+    """Describe a pack and all its provisions for display."""
     its_own, text = own(pack), text_of(pack)
     return Edition(
         id=pack.edition,
@@ -45,7 +45,7 @@ def edition(pack: Pack) -> Edition:
 
 
 def state_provision(path: str, provision: Provision, *, its_own: bool = True) -> Stated:
-    """One provision in coded words."""
+    """Describe one provision as a wording code with its parameters."""
     value = provision.value
     code, facts = _say_value(path, value)
     return Stated(
@@ -65,7 +65,7 @@ def state_provision(path: str, provision: Provision, *, its_own: bool = True) ->
 
 
 def own(pack: Pack) -> dict[str, Provision]:
-    """What the pack's own files and the province say, without what it takes over from its base."""
+    """Return the pack's and the province's own provisions, without inherited ones."""
     return {
         path: found
         for path, found in pack.provisions.items()
@@ -74,7 +74,7 @@ def own(pack: Pack) -> dict[str, Provision]:
 
 
 def routes(pack: Pack, award_id: str) -> tuple[tuple[str, tuple[str, ...]], ...]:
-    """The ways that an award has, by the name of their route, each with its stations."""
+    """List an award's routes as pairs of name and stations."""
     prefix = f"award.{award_id}.route."
     return tuple(
         (path.removeprefix(prefix), found.value.stations)
@@ -113,7 +113,7 @@ def _say_value(path: str, value: object) -> tuple[str, Facts]:
 
 
 def _plain(path: str, value: object) -> tuple[str, Facts]:
-    """A single value: its code is the last word of its path, or what all of its table share."""
+    """Describe a simple value. Its code is its path's last part, or common to its table."""
     head, key = path.partition(".")[0], path.rpartition(".")[2]
     if head == "general":
         between = {"awards": ", ".join(value)} if isinstance(value, tuple) else {}

@@ -1,7 +1,7 @@
-"""The tables of a rule file, each read into provisions by their paths.
+"""Parses the TOML tables of a rule file into provisions by path.
 
-An overlay gives only its own, so every table may be missing here; what a whole pack must have is
-checked when all its files have been read (:mod:`suyton.rules.checks`).
+Every table is optional here, because an overlay has only some. :mod:`suyton.rules.checks` checks
+that a pack is complete after all its files are read.
 """
 
 from collections.abc import Callable
@@ -63,7 +63,7 @@ FURTHER_LIMITS = tuple(
     )
 )
 CALENDAR_LIMITS = tuple(f"{name}_limit_days" for name in ("correction", "recovery", "complaint"))
-"""Limits that the texts give in days, days off included."""
+"""Time limits counted in calendar days rather than working days."""
 POLICY_TERMS = {
     "silence": Silence,
     "unproven": Unproven,
@@ -74,42 +74,42 @@ POLICY_TERMS = {
     "rules_by": RulesBy,
     "year_plan": YearPlan,
 }
-"""Policies that are a term of their own."""
+"""Policies whose value is an enum member."""
 POLICY_ROLES = ("escalation_role", "lateness_waived_by")
-"""Policies that name one of the roles that every case knows where to find."""
+"""Policies whose value is one of the roles in ``OF_EVERY_CASE``."""
 OF_EVERY_CASE = (Role.CHAIRMAN, Role.VICE_CHAIRMAN, Role.STANDING_OFFICER)
 POLICY_TEXTS = ("fund", "equal_scores_group")
 LAST_YEAR_UNTIL = "policy.last_year_until"
-"""Until when a year that ended is worked on. It judges no case: pages alone go by it."""
+"""Until when the previous year is still worked on. It affects only pages, not any case."""
 
 Read = Callable[[Section, str], object]
-"""What reads the value of a table, which stands under this name."""
+"""Parses the value of a table, given the table and its name."""
 Found = dict[str, Provision]
 
 
-def read_tables(whole: Section) -> Found:
-    """Every table of a file but its head and its awards."""
+def read_tables(root: Section) -> Found:
+    """Parse all tables of a file except its header and awards."""
     policies = (*POLICY_ROLES, *POLICY_TEXTS, *POLICY_TERMS, LAST_YEAR_UNTIL.partition(".")[2])
-    found = _each(whole, "limit", _limit, (*CORE_LIMITS, *FURTHER_LIMITS, *CALENDAR_LIMITS))
-    found |= _each(whole, "policy", _policy, policies)
-    found |= _each(whole, "general", _general, tuple(GeneralRuleId))
-    if whole.has("money"):
-        money = whole.section("money")
+    found = _each(root, "limit", _limit, (*CORE_LIMITS, *FURTHER_LIMITS, *CALENDAR_LIMITS))
+    found |= _each(root, "policy", _policy, policies)
+    found |= _each(root, "general", _general, tuple(GeneralRuleId))
+    if root.has("money"):
+        money = root.section("money")
         for wage in money.sections("base_wage") if money.has("base_wage") else ():
             read = values.base_wage(wage)
             found[f"money.base_wage.{read.valid_from}"] = read_provision(wage, read)
         if money.has("rounding"):
             found["money.rounding"] = _one(money, "rounding", _limit)
         money.finish()
-    if whole.has("default"):
-        default = whole.section("default")
+    if root.has("default"):
+        default = root.section("default")
         found |= _plain(default, DEFAULT_KEYS)
         refuse_unknown(default, DEFAULT_KEYS + BODIES)
     return found
 
 
 def read_award(award: Section) -> Found:
-    """The provisions of one award."""
+    """Parse the provisions of one award."""
     found = _plain(award, (*PLAIN_KEYS, "units", "publication", "orders", "medals"))
     if award.has("cut_off"):
         table = award.section("cut_off")
@@ -125,34 +125,34 @@ def read_award(award: Section) -> Found:
 
 
 def _plain(section: Section, keys: tuple[str, ...]) -> Found:
-    """Single values, and the two ballots."""
-    there = filter(section.has, keys)
-    found = {section.key(name): _one(section, name, values.award_value) for name in there}
+    """Parse the simple values and the two ballots' rules."""
+    present = filter(section.has, keys)
+    found = {section.key(name): _one(section, name, values.award_value) for name in present}
     for body in BODIES:
         found |= _each(section, body, values.award_value, BALLOT_KEYS)
     return found
 
 
 def _ground(section: Section, ground_id: str) -> Found:
-    """A ground with its conditions; an overlay may give conditions alone."""
+    """Parse a ground and its conditions. An overlay may give only conditions."""
     found = _each(section, "condition", values.condition)
     if section.names() != ("condition",):
         found[section.path] = read_provision(section, values.ground(section, ground_id))
     return found
 
 
-def _each(above: Section, key: str, read: Read, known: tuple[str, ...] | None = None) -> Found:
-    """The provisions of the table under ``key``, if there is one; ``known`` are all that it may have."""
-    if not above.has(key):
+def _each(parent: Section, key: str, read: Read, known: tuple[str, ...] | None = None) -> Found:
+    """Parse each entry of the optional table ``key``, allowing only ``known`` names if given."""
+    if not parent.has(key):
         return {}
-    section = above.section(key)
+    section = parent.section(key)
     if known is not None:
         refuse_unknown(section, known)
     return {section.key(name): _one(section, name, read) for name in section.names()}
 
 
-def _one(above: Section, name: str, read: Read) -> Provision:
-    section = above.section(name)
+def _one(parent: Section, name: str, read: Read) -> Provision:
+    section = parent.section(name)
     return read_provision(section, read(section, name))
 
 
@@ -161,8 +161,10 @@ def _limit(section: Section, _: str) -> int:
 
 
 def _general(section: Section, name: str) -> object:
-    """Read a rule that says what it says by standing in the pack. One may name the awards between
-    which it holds, or does not, and what it leaves to people."""
+    """Parse a general rule, which applies simply by being in the pack.
+
+    It may list the awards between which it does or does not apply, and set months_left.
+    """
     if section.has("except_between") or section.has("months_left"):
         return values.general_rule(section, name)
     return section.texts("awards") if section.has("awards") else "applies"

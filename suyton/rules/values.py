@@ -1,4 +1,4 @@
-"""What stands in a provision, read into the terms of the domain."""
+"""Parses the values of provisions into domain types."""
 
 from decimal import Decimal, InvalidOperation
 from enum import StrEnum
@@ -46,17 +46,17 @@ _TERMS: dict[str, type[StrEnum]] = {
     "form": PaperForm,
     "recusal": Recusal,
 }
-"""Plain provisions that are one term of the domain."""
+"""Provisions whose value is one enum member."""
 _LISTS: dict[str, type[StrEnum]] = {
     "subjects": SubjectKind,
     "units": UnitKind,
     "signed_for_by": Role,
 }
-"""Those that are several."""
+"""Provisions whose value is a list of enum members."""
 
 
 def award_value(section: Section, key: str) -> object:
-    """The value of one of an award's plain provisions or of a ballot's."""
+    """Parse the value of a simple provision of an award or a ballot."""
     match key:
         case "subjects" | "units" | "signed_for_by":
             return _terms(section, "value", _LISTS[key])
@@ -78,7 +78,7 @@ def award_value(section: Section, key: str) -> object:
 
 
 def route(section: Section, name: str) -> Route:
-    """The row of stations for one kind of commendation; see ``ROUTES`` for its name."""
+    """Parse the route of one kind of commendation. ``name`` is a key of ``ROUTES``."""
     kind, within = ROUTES[name]
     stations = _terms(section, "stations", Station)
     has_its_own = not within and section.has("dossier")
@@ -87,7 +87,7 @@ def route(section: Section, name: str) -> Route:
 
 
 def condition(section: Section, condition_id: str) -> Condition:
-    """One thing that must be so."""
+    """Parse a condition of eligibility."""
     return Condition(
         condition_id,
         term(section, "measure", Measure),
@@ -103,7 +103,7 @@ def condition(section: Section, condition_id: str) -> Condition:
 
 
 def ground(section: Section, ground_id: str) -> Ground:
-    """An alternative, as yet without its conditions."""
+    """Parse a ground for an award, without its conditions."""
     return Ground(
         ground_id,
         section.text("name_vi"),
@@ -116,7 +116,7 @@ def ground(section: Section, ground_id: str) -> Ground:
 
 
 def general_rule(section: Section, name: str) -> GeneralRule:
-    """A rule across awards that knows exceptions."""
+    """Parse a rule across awards that has exceptions."""
     return GeneralRule(
         GeneralRuleId(name),
         read_citation(section),
@@ -126,7 +126,7 @@ def general_rule(section: Section, name: str) -> GeneralRule:
 
 
 def _holding(section: Section) -> Holding:
-    """An award on record that proves a condition."""
+    """Parse a previously received award that satisfies a condition."""
     counts = {
         name: section.count(name)
         for name in ("times", "within", "before", "apart")
@@ -138,7 +138,7 @@ def _holding(section: Section) -> Holding:
 
 
 def prize(section: Section, subject: str) -> Prize:
-    """The multiple of the base wage, a decimal written as text so that no float rounds it."""
+    """Parse a prize. Its multiple of the base wage is a string, to avoid float rounding."""
     multiple = _multiple(section, "multiple", section.text("multiple"))
     by_class = tuple(_multiple(section, "by_class", one) for one in _texts(section, "by_class"))
     if len(by_class) not in {0, 3}:
@@ -159,10 +159,10 @@ def _multiple(section: Section, name: str, text: str) -> Decimal:
 
 
 def cut_off(section: Section) -> CutOff:
-    """The last day of a year to send a dossier in time."""
+    """Parse the yearly deadline for submitting a dossier."""
     month, day = section.count("month"), section.count("day")
     later = section.count("years_later") if section.has("years_later") else 0
-    # Only the work of a year has a day by which all of it is in.
+    # Only yearly merit has such a deadline.
     found = CutOff(month, day, later, read_citation(section), (CommendationKind.MERIT,))
     try:
         found.day_of(2023)
@@ -172,12 +172,12 @@ def cut_off(section: Section) -> CutOff:
 
 
 def base_wage(section: Section) -> BaseWage:
-    """The statutory base wage in VND a month, from a day on."""
+    """Parse the statutory base wage in VND per month, and its start date."""
     return BaseWage(section.day("valid_from"), section.count("vnd"), read_citation(section))
 
 
 def one_of(section: Section, name: str, allowed: tuple[str, ...]) -> str:
-    """A text among those allowed."""
+    """Read a string that must be one of ``allowed``."""
     value = section.text(name)
     if value not in allowed:
         section.fault(name, f"is {value!r}", ", ".join(allowed))
@@ -185,14 +185,14 @@ def one_of(section: Section, name: str, allowed: tuple[str, ...]) -> str:
 
 
 def term(section: Section, name: str, terms: type[TermT]) -> TermT:
-    """A text that is one of the domain's terms."""
+    """Read a string as a member of the enum ``terms``."""
     return terms(one_of(section, name, tuple(one.value for one in terms)))
 
 
 def share(section: Section, name: str, *, or_more_than: bool = False) -> Ratio:
-    """A share is written “4/5”: a float would round, and a vote is counted exactly.
+    """Parse a share written as “4/5”. A float would round, and votes are counted exactly.
 
-    Where the share itself may not be enough, as with a majority, it is written “>1/2”.
+    With ``or_more_than``, a strict threshold such as the majority “>1/2” is allowed too.
     """
     allowed = "a share from 0/1 to 1/1, written such as 4/5"
     allowed += ", or >1/2 for more than a half" if or_more_than else ""

@@ -1,9 +1,8 @@
-"""The days Vietnamese offices do not work: public holidays, and what is announced year by year.
+"""The working calendar of Vietnamese offices: public holidays and yearly announced days.
 
-The package ``holidays`` knows the public holidays, with the days by the lunar calendar and those
-in lieu. It knows swapped days too, but those are left out: they stand in the files here, each with
-the announcement it comes from. The days are copied into the rulebook that a case carries, so that
-another version of the package never moves a time limit that is already running.
+Public holidays, including lunar ones and days in lieu, come from the ``holidays`` package. Its
+swapped days are ignored in favour of our files, which cite each announcement. The days are copied
+into a case's rulebook, so upgrading the package never moves a running deadline.
 """
 
 from collections.abc import Iterable, Iterator
@@ -19,7 +18,7 @@ from suyton.domain.rules.terms import Citation
 from suyton.rules.provision import read_citation, refuse_unknown
 
 SWAPPED_BY_THE_PACKAGE = "Ngày nghỉ (thay cho"
-"""How the package's name of a day off begins that it swapped for a weekend."""
+"""The prefix of the package's name for a day off that was swapped with a weekend day."""
 
 FRIDAY = 4
 TABLES = ("swap", "day_off", "day_worked")
@@ -27,7 +26,7 @@ TABLES = ("swap", "day_off", "day_worked")
 
 @dataclass(frozen=True)
 class AnnouncedDay:
-    """One day on which offices work, or do not, otherwise than in every year."""
+    """A day that is exceptionally worked or off."""
 
     day: date
     is_worked: bool
@@ -42,14 +41,14 @@ class WorkingCalendar:
     days_off: tuple[date, ...]
     days_worked: tuple[date, ...]
     years: range
-    """Beyond them only weekends are known."""
+    """Outside these years only weekends are known."""
     swaps_known_to: int
     """The last year whose swapped days are in the file; later ones have public holidays alone."""
     announced: tuple[AnnouncedDay, ...]
     citation: Citation
 
     def with_own(self, days: Iterable[OwnDay | AnnouncedDay]) -> "WorkingCalendar":
-        """Return the calendar with these days; the last word on a day holds, the province's own."""
+        """Return the calendar with these days overriding it. The last entry for a day wins."""
         own = {one.day: one.is_worked for one in days}
         off = {*self.days_off, *own} - {day for day, is_worked in own.items() if is_worked}
         worked = {*self.days_worked, *own} - {
@@ -59,13 +58,12 @@ class WorkingCalendar:
 
 
 def read_calendar(file: Path, of_the_province: Path | None = None) -> WorkingCalendar:
-    """The calendar of ``file``, with the days that a province has besides or otherwise.
+    """Load the national calendar, with a province's own days applied.
 
-    Raises:
-        DataFileFault: the first thing that is wrong in them.
+    Raises DataFileFault at the first error.
     """
-    whole = Section.read(file)
-    head = whole.section("calendar")
+    root = Section.read(file)
+    head = root.section("calendar")
     first, last = head.count("first_year"), head.count("last_year")
     swaps_known_to = head.count("swaps_known_to")
     citation = read_citation(head)
@@ -76,7 +74,7 @@ def read_calendar(file: Path, of_the_province: Path | None = None) -> WorkingCal
         head.fault("last_year", f"is {last}", f"a year from {first} on")
     if swaps_known_to not in years:
         head.fault("swaps_known_to", f"is {swaps_known_to}", f"a year from {first} to {last}")
-    announced = _read_announced(whole, years)
+    announced = _read_announced(root, years)
     if of_the_province:
         province = Section.read(of_the_province)
         refuse_unknown(province, TABLES)
@@ -93,9 +91,9 @@ def _public_holidays(years: range) -> Iterator[date]:
             yield day
 
 
-def _read_announced(whole: Section, years: range) -> tuple[AnnouncedDay, ...]:
+def _read_announced(root: Section, years: range) -> tuple[AnnouncedDay, ...]:
     found: list[AnnouncedDay] = []
-    for swap in whole.sections("swap") if whole.has("swap") else ():
+    for swap in root.sections("swap") if root.has("swap") else ():
         off, worked = _day(swap, "off", years), _day(swap, "worked", years)
         if off.weekday() > FRIDAY:
             swap.fault("off", f"is {off}", "a day from Monday to Friday")
@@ -105,10 +103,10 @@ def _read_announced(whole: Section, years: range) -> tuple[AnnouncedDay, ...]:
         found.append(AnnouncedDay(off, False, f"thay cho {worked:%d/%m/%Y}", citation))
         found.append(AnnouncedDay(worked, True, f"thay cho {off:%d/%m/%Y}", citation))
     for kind in ("day_off", "day_worked"):
-        for table in whole.sections(kind) if whole.has(kind) else ():
+        for table in root.sections(kind) if root.has(kind) else ():
             day, name = _day(table, "day", years), table.text("name")
             found.append(AnnouncedDay(day, kind == "day_worked", name, _source(table)))
-    whole.finish()
+    root.finish()
     return tuple(found)
 
 

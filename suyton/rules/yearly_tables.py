@@ -17,13 +17,13 @@ TermT = TypeVar("TermT", bound=StrEnum)
 
 @cache
 def yearly_tables() -> Mapping[str, YearlyTable]:
-    """Each table by its number; raises DataFileFault."""
-    whole = Section.read(Path(__file__).with_suffix(".toml"))
-    citation = read_citation(whole)
-    whole.text("note")
-    rows, tables = whole.sections("row"), whole.section("table")
+    """Load the tables, keyed by number. Raises DataFileFault."""
+    root = Section.read(Path(__file__).with_suffix(".toml"))
+    citation = read_citation(root)
+    root.text("note")
+    rows, tables = root.sections("row"), root.section("table")
     numbers = [one.section("number") if one.has("number") else None for one in rows]
-    whole.finish()
+    root.finish()
     found = {}
     for code in tables.names():
         table = tables.section(code)
@@ -47,25 +47,25 @@ def yearly_tables() -> Mapping[str, YearlyTable]:
     return found
 
 
-def _line(said: Section, number: str) -> TableLine:
+def _line(section: Section, number: str) -> TableLine:
     def terms(name: str, of: type[TermT]) -> tuple[TermT, ...]:
         allowed = ", ".join(of)
-        given = said.texts(name) if said.has(name) else ()
+        given = section.texts(name) if section.has(name) else ()
         unknown = [one for one in given if one not in set(of)]
         if unknown:
-            said.fault(name, f"names {unknown[0]!r}", allowed)
+            section.fault(name, f"names {unknown[0]!r}", allowed)
         return tuple(map(of, given))
 
     line = TableLine(
         number,
-        said.text("name_vi"),
-        said.text("name_en"),
-        said.texts("award_id") if said.has("award_id") else (),
+        section.text("name_vi"),
+        section.text("name_en"),
+        section.texts("award_id") if section.has("award_id") else (),
         terms("kind", CommendationKind),
         terms("subject_kind", SubjectKind),
         terms("occupation", Occupation),
         terms("reach", Reach),
         terms("length", Length),
     )
-    said.finish()
+    section.finish()
     return line

@@ -1,1 +1,1 @@
-"""Sealed papers: how a paper is written and padded, sealed, and where a ballot's key is kept."""
+"""Encrypted ballot papers: their encoding, padding and keys, and the published count."""

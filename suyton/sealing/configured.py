@@ -1,4 +1,4 @@
-"""The folder of keys that the settings name, tried before the first ballot needs it."""
+"""Builds the ballot key store from the settings, and tests its folder at startup."""
 
 import os
 import secrets
@@ -8,14 +8,14 @@ from suyton.settings import Settings, SettingsFault
 
 
 class BallotKeysFault(SettingsFault):
-    """A worker cannot keep keys of ballots; the message is one sentence with what to do."""
+    """A worker cannot store ballot keys. The message says how to fix that."""
 
 
 def ballot_keys_of(settings: Settings) -> FolderKeys:
-    """The keys of a worker.
+    """Return a worker's ballot key store, after testing its folder.
 
     Raises:
-        BallotKeysFault: the setting is missing, or the folder cannot be written to.
+        BallotKeysFault: the setting is missing, or the folder is not writable or lacks hard links.
     """
     folder = settings.ballot_keys_dir
     if folder is None:

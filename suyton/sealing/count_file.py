@@ -1,8 +1,7 @@
-"""A published count as text, and back: what is kept, handed out and counted again offline.
+"""Serializes and parses the published count, which anyone can recount offline.
 
-The text is canonical: keys sorted, no space between, and what has its usual value left out, so
-that a count published today keeps its SHA-256 when a later version knows more fields. Its form
-for other programs: docs/published-count.md.
+The JSON is canonical: sorted keys, no whitespace, and default values omitted. A count therefore
+keeps its SHA-256 when a later version adds fields. docs/published-count.md specifies the format.
 """
 
 import json
@@ -22,7 +21,7 @@ _COUNT = TypeAdapter(PublishedCount)
 
 
 class CountFileFault(ValueError):
-    """The text is no published count: where in it, and what is the matter there."""
+    """The text is not a valid published count. Carries the location and the problem."""
 
     def __init__(self, place: str, problem: str) -> None:
         self.place = place
@@ -31,19 +30,19 @@ class CountFileFault(ValueError):
 
 
 def to_text(published: PublishedCount) -> str:
-    """The one form of a count as text: JSON in one line."""
+    """Serialize a count as canonical JSON."""
     document = _COUNT.dump_python(published, mode="json", exclude_defaults=True)
     document["format"] = published.format
     return canonical_json(document)
 
 
 def sum_of(text: str) -> str:
-    """SHA-256 of the text in UTF-8, 64 hexadecimal digits: what the book keeps of it."""
+    """Return the hex SHA-256 of the UTF-8 text, as the audit log records it."""
     return sha256(text.encode()).hexdigest()
 
 
 def from_bytes(content: bytes) -> PublishedCount:
-    """The count in a file; raises CountFileFault as :func:`from_text` does."""
+    """Parse a count from a UTF-8 file. Raises CountFileFault."""
     try:
         return from_text(content.decode("utf-8-sig"))
     except UnicodeDecodeError as fault:
@@ -51,10 +50,9 @@ def from_bytes(content: bytes) -> PublishedCount:
 
 
 def from_text(text: str) -> PublishedCount:
-    """The count in a text, read strictly; raises CountFileFault at the first thing not understood.
+    """Parse a count strictly. Raises CountFileFault at the first error.
 
-    White space and the order of keys are free, so a file that a program has laid out anew is
-    read too.
+    Whitespace and key order do not matter, so a reformatted file is accepted.
     """
     document = _document(text)
     try:
@@ -64,16 +62,16 @@ def from_text(text: str) -> PublishedCount:
         raise CountFileFault(_place(first["loc"]), str(first["msg"])) from None
     except RecursionError:
         raise CountFileFault("(file)", "is nested too deep") from None
-    # Reading is lenient about numbers written as text and names that nobody knows; this is not.
-    for place in _unlike(document, _COUNT.dump_python(published, mode="json"), ()):
-        raise CountFileFault(_place(place), "is not known here, or not written as it must be")
+    # Pydantic accepts numbers written as strings and unknown keys; reject them here.
+    for path in _unlike(document, _COUNT.dump_python(published, mode="json"), ()):
+        raise CountFileFault(_place(path), "is not known here, or not written as it must be")
     return published
 
 
 def _document(text: str) -> dict[str, Any]:
     try:
         document = json.loads(text, object_pairs_hook=_each_key_once, parse_constant=_no_number)
-        json.dumps(document, ensure_ascii=False).encode()  # no half of a character, written \ud800
+        json.dumps(document, ensure_ascii=False).encode()  # rejects lone surrogates such as \ud800
     except CountFileFault:
         raise
     except ValueError as fault:
@@ -88,7 +86,7 @@ def _document(text: str) -> dict[str, Any]:
 
 
 def _each_key_once(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
-    """Two programs may read a doubled key in two ways, so neither is taken."""
+    """Reject duplicate keys, which two parsers could resolve differently."""
     found = dict(pairs)
     if len(found) != len(pairs):
         names = [name for name, _ in pairs]
@@ -97,28 +95,28 @@ def _each_key_once(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
     return found
 
 
-def _no_number(said: str) -> NoReturn:
-    raise CountFileFault(said, "is not a number of JSON")
+def _no_number(constant: str) -> NoReturn:
+    raise CountFileFault(constant, "is not a number of JSON")
 
 
 def _unlike(
-    given: Any, known: Any, place: tuple[str | int, ...]
+    given: Any, parsed: Any, path: tuple[str | int, ...]
 ) -> Iterator[tuple[str | int, ...]]:
-    """The places where what was given is not what was understood."""
-    if isinstance(given, dict) and isinstance(known, dict):
+    """Yield the paths at which the input differs from the parsed and re-serialized count."""
+    if isinstance(given, dict) and isinstance(parsed, dict):
         for name, value in given.items():
-            if name not in known:
-                yield (*place, name)
+            if name not in parsed:
+                yield (*path, name)
             else:
-                yield from _unlike(value, known[name], (*place, name))
-    elif isinstance(given, list) and isinstance(known, list) and len(given) == len(known):
-        for index, (one, other) in enumerate(zip(given, known, strict=True)):
-            yield from _unlike(one, other, (*place, index))
-    elif type(given) is not type(known) or given != known:
-        yield place
+                yield from _unlike(value, parsed[name], (*path, name))
+    elif isinstance(given, list) and isinstance(parsed, list) and len(given) == len(parsed):
+        for index, (one, other) in enumerate(zip(given, parsed, strict=True)):
+            yield from _unlike(one, other, (*path, index))
+    elif type(given) is not type(parsed) or given != parsed:
+        yield path
 
 
 def _place(parts: tuple[str | int, ...]) -> str:
-    """``papers[3].choices``."""
-    said = "".join(f"[{part}]" if isinstance(part, int) else f".{part}" for part in parts)
-    return said.removeprefix(".") or "(file)"
+    """Format a JSON path, such as ``papers[3].choices``."""
+    path = "".join(f"[{part}]" if isinstance(part, int) else f".{part}" for part in parts)
+    return path.removeprefix(".") or "(file)"

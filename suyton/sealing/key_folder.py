@@ -1,6 +1,6 @@
-"""The keys of ballots in a folder outside the database, one small file each.
+"""Stores ballot keys in a folder, one file per key.
 
-In the database a key would live on in backups and the write-ahead log after its destruction.
+In the database, a destroyed key would survive in backups and the write-ahead log.
 """
 
 import os
@@ -16,7 +16,7 @@ from suyton.sealing.sealed_box import KeyPair, key_of, new_key, unseal
 
 
 class FolderKeys:
-    """The BallotKeys port on a folder that all workers share. Its file system has hard links."""
+    """Implements the BallotKeys port on a folder that all workers share. Needs hard links."""
 
     def __init__(self, folder: Path) -> None:
         self._folder = folder
@@ -30,13 +30,13 @@ class FolderKeys:
 
     def unseal(self, ballot_id: str, sealed: Sequence[bytes]) -> list[bytes]:
         key = self._key(ballot_id)
-        opened: list[bytes] = []
+        decrypted: list[bytes] = []
         for paper in sealed:
             with suppress(ValueError):
-                opened.append(unseal(key, paper))
-        if len(opened) < len(sealed):
-            raise PaperUnreadable(ballot=ballot_id, papers=len(sealed) - len(opened))
-        return opened
+                decrypted.append(unseal(key, paper))
+        if len(decrypted) < len(sealed):
+            raise PaperUnreadable(ballot=ballot_id, papers=len(sealed) - len(decrypted))
+        return decrypted
 
     def destroy(self, ballot_id: str) -> None:
         file = self.file_of(ballot_id)
@@ -52,7 +52,7 @@ class FolderKeys:
         self._sync()
 
     def file_of(self, ballot_id: str) -> Path:
-        """Where a ballot's key is kept while it is not counted."""
+        """Return the path of a ballot's key, which exists until the ballot is counted."""
         return self._folder / f"{quote(ballot_id, safe='')}.key"
 
     def _key(self, ballot_id: str) -> KeyPair:
@@ -62,10 +62,10 @@ class FolderKeys:
             raise BallotKeyMissing(ballot=ballot_id, folder=str(self._folder)) from fault
 
     def _keep(self, file: Path, key: KeyPair) -> None:
-        """The key under its name, whole and on disk, unless another worker was first.
+        """Write the key atomically and durably, unless another worker was first.
 
-        A link is made only where there is no such name yet; a rename would replace the key that
-        the other worker has given out already.
+        A hard link fails if the name exists. A rename would replace a key that the other worker has
+        already handed out.
         """
         draft = file.with_name(f".{secrets.token_hex(8)}.new")
         try:
@@ -77,7 +77,7 @@ class FolderKeys:
             self._sync()
 
     def _sync(self) -> None:
-        """Wait until what was named or unnamed in the folder is so on disk."""
+        """Fsync the folder, so that created and deleted entries are durable."""
         folder = os.open(self._folder, os.O_RDONLY | os.O_DIRECTORY)
         try:
             os.fsync(folder)

@@ -1,15 +1,15 @@
-"""Where no key is kept: the API seals papers and opens none."""
+"""The key store of the API process, which encrypts ballot papers but never decrypts them."""
 
 from collections.abc import Sequence
 from typing import NoReturn
 
 
 class KeysOutOfReach(Exception):
-    """A process without the folder of keys was asked for one; only workers may be."""
+    """A process without the key folder tried to use a ballot key. Only workers may."""
 
 
 class NoKeys:
-    """The BallotKeys port of a process that may not open papers."""
+    """Implements the BallotKeys port by raising KeysOutOfReach."""
 
     def make(self, ballot_id: str) -> bytes:
         _refuse(ballot_id)

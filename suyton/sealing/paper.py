@@ -1,6 +1,6 @@
-"""What is written inside a sealed paper, padded so that every paper of a ballot is as long.
+"""The plaintext of a ballot paper, padded so that all papers of a ballot have one length.
 
-The text is canonical JSON (sorted keys, no blanks, UTF-8). The padding is that of libsodium's
+The text is canonical JSON (sorted keys, no whitespace, UTF-8). The padding is that of libsodium's
 ``sodium_pad`` (ISO/IEC 7816-4): one byte 0x80, then zeros up to the ballot's size.
 """
 
@@ -18,9 +18,9 @@ _PAPER = TypeAdapter(PublishedPaper)
 
 
 def size_for(ballot: Ballot) -> int:
-    """Bytes that the longest possible paper of this ballot needs, with its padding.
+    """Return the padded size in bytes of the ballot's longest possible paper.
 
-    It follows from what everyone may see (slate and roll), so a paper's length says nothing.
+    It depends only on public data (slate and roll), so a paper's length reveals nothing.
     """
     longest = _longest(Choice)
     paper = PublishedPaper(
@@ -32,10 +32,10 @@ def size_for(ballot: Ballot) -> int:
 
 
 def write_paper(paper: PublishedPaper, size: int) -> bytes:
-    """The paper as ``size`` bytes.
+    """Serialize a paper and pad it to ``size`` bytes.
 
     Raises:
-        ValueError: it does not fit, so its length would tell it from the others.
+        ValueError: it does not fit, so its length would distinguish it from the others.
     """
     text = _text(paper) + _MARK
     if len(text) > size:
@@ -45,17 +45,13 @@ def write_paper(paper: PublishedPaper, size: int) -> bytes:
 
 
 def read_paper(content: bytes) -> PublishedPaper:
-    """The paper that was written.
-
-    Raises:
-        ValueError: these bytes are no written paper.
-    """
+    """Remove the padding and parse a paper. Raises ValueError if it is invalid."""
     text, mark, rest = content.rpartition(_MARK)
     if not mark or rest.strip(b"\x00"):
         raise ValueError("a sealed paper has no padding")
     with suppress(ValidationError):
         return _PAPER.validate_json(text)
-    # Raised out here, because the other fault repeats what was read, and that is somebody's vote.
+    # Raised outside the handler, because the ValidationError would quote somebody's vote.
     raise ValueError("a sealed paper holds no choices")
 
 

@@ -1,4 +1,4 @@
-"""libsodium's sealed boxes (X25519, XSalsa20-Poly1305): anyone can seal, only the key opens."""
+"""Public-key encryption with libsodium's sealed boxes (X25519, XSalsa20-Poly1305)."""
 
 import hashlib
 from dataclasses import dataclass
@@ -9,7 +9,7 @@ from nacl.public import PrivateKey, PublicKey, SealedBox
 
 @dataclass(frozen=True)
 class KeyPair:
-    """A ballot's key: ``public`` seals, ``secret`` opens; 32 bytes each."""
+    """A ballot's key pair: ``public`` encrypts and ``secret`` decrypts. 32 bytes each."""
 
     public: bytes
     secret: bytes
@@ -19,12 +19,12 @@ class KeyPair:
 
 
 def new_key() -> KeyPair:
-    """A key drawn by lot."""
+    """Generate a random key pair."""
     return _pair(PrivateKey.generate())
 
 
 def key_of(secret: bytes) -> KeyPair:
-    """The pair of a kept secret; raises ValueError where it is not 32 bytes long."""
+    """Derive the key pair from a stored secret. Raises ValueError unless it has 32 bytes."""
     try:
         return _pair(PrivateKey(secret))
     except CryptoError as fault:
@@ -32,12 +32,12 @@ def key_of(secret: bytes) -> KeyPair:
 
 
 def seal(public_key: bytes, content: bytes) -> bytes:
-    """The content sealed: 48 bytes longer, and another text each time."""
+    """Encrypt the content. The ciphertext is 48 bytes longer and differs on each call."""
     return SealedBox(PublicKey(public_key)).encrypt(content)
 
 
 def unseal(key: KeyPair, sealed: bytes) -> bytes:
-    """Open what was sealed. Raises ValueError where this key does not open it."""
+    """Decrypt a ciphertext. Raises ValueError if that fails with this key."""
     try:
         return SealedBox(PrivateKey(key.secret)).decrypt(sealed)
     except CryptoError as fault:
@@ -45,7 +45,7 @@ def unseal(key: KeyPair, sealed: bytes) -> bytes:
 
 
 def sum_of(sealed: bytes) -> str:
-    """SHA-256 of a sealed paper, 64 hexadecimal digits: what its voter looks for in the list."""
+    """Return the hex SHA-256 of an encrypted paper, by which its voter finds it in the list."""
     return hashlib.sha256(sealed).hexdigest()
 
 

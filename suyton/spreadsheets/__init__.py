@@ -1,1 +1,1 @@
-"""Spreadsheets: score sheets as XLSX files, written and strictly read."""
+"""Reads and writes spreadsheets: score sheets, import lists and exports."""

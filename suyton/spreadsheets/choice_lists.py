@@ -1,7 +1,7 @@
-"""A list to be filled in a spreadsheet: written with its choices, read back with each fault by cell.
+"""Writes import templates with drop-downs, and parses filled ones with errors by cell.
 
-A hidden row names the columns, so that a list is read whatever the language of its headings. An
-office's own list is known by the words of its headings.
+A hidden row holds the column ids, so a template can be read in any language. In an office's own
+spreadsheet, columns are recognized by their headings.
 """
 
 import re
@@ -24,7 +24,7 @@ from suyton.spreadsheets.table_finding import Heading, PassedRow, TableRow, find
 from suyton.spreadsheets.workbook import pages_of
 
 NAMES, HEAD, FIRST = 2, 3, 4
-"""The hidden row that names the columns, that of the headings, and the first below them."""
+"""Row numbers: the hidden column ids, the headings, and the first data row."""
 CHOICES_REACH = 1000
 """How many rows have drop-downs."""
 
@@ -32,42 +32,41 @@ RENAMED = {
     "Người kiểm tra": "Cán bộ kiểm tra, giám sát",
     "Works, studies or fights directly": "Not in a leading position",
 }
-"""What choices were called in lists downloaded earlier, and what they are called now."""
+"""Maps choice labels in previously downloaded templates to the current labels."""
 
 
 @dataclass(frozen=True)
 class Column:
-    """One thing that is asked of each row."""
+    """A column of an import list."""
 
     id: str
     heading: str
     width: int = 18
     choices: Mapping[str, str] = field(default_factory=dict)
-    """The words to choose from, each with what it stands for; empty: any text."""
+    """Maps the drop-down's labels to codes; empty for free text."""
     is_needed: bool = False
-    """Whether a table without it is another list."""
+    """Whether a table needs this column to be recognized as this list."""
     also_headed: tuple[str, ...] = ()
-    """How offices head it in lists of their own."""
+    """Alternative headings that offices use in their own lists."""
     guess: Callable[[str], str] = str
-    """What words stand for that are no choice; the same words where nobody knows."""
+    """Guesses the code of a text that is not a choice, or returns the text unchanged."""
     as_in: str = ""
-    """The column that says it in lists that have none of this kind."""
+    """The id of the column to read instead, if a list lacks this one."""
 
 
 @dataclass(frozen=True)
 class ListEntry:
-    """What one row says, by column; a choice by what it stands for."""
+    """A parsed row: its values by column id, with choices converted to their codes."""
 
     values: Mapping[str, str]
     places: Mapping[str, str]
-    """How each of its cells is named to people, also where it is empty."""
+    """The cell reference of each column, including empty cells."""
     faults: list[CellFault] = field(default_factory=list)
-    """What cannot be read."""
     lacking: Mapping[str, str] = field(default_factory=dict)
     """The headings of the columns that its list does not have."""
 
     def fault(self, column: str, sentence: str, **facts: str) -> CellFault:
-        """Something that is wrong with this cell."""
+        """Build an error for this row's cell in ``column``."""
         if sentence == "fault.missing" and column in self.lacking:
             sentence, facts = "cell_fault.column_missing", {"column": self.lacking[column]}
         return CellFault(self.places[column], sentence, facts)
@@ -75,11 +74,11 @@ class ListEntry:
 
 @dataclass(frozen=True)
 class FilledList:
-    """What a file has of the list."""
+    """The parsed rows of an import list."""
 
     rows: tuple[ListEntry, ...]
     passed: tuple[PassedRow, ...]
-    """What stands around it: totals, notes, signatures."""
+    """The skipped rows: totals, notes and signatures."""
 
 
 def write(
@@ -88,7 +87,10 @@ def write(
     columns: Sequence[Column],
     rows: Iterable[Mapping[str, str]] = (),
 ) -> bytes:
-    """The file: ``titles`` of the list and of the page with the choices, ``hint`` above the list."""
+    """Write the XLSX template, with ``hint`` above the list.
+
+    ``titles`` names the list's worksheet and the worksheet of choices.
+    """
     workbook = Workbook()
     page = workbook.worksheets[0]
     page.title = titles[0]
@@ -104,7 +106,7 @@ def write(
         letter = get_column_letter(at)
         page.cell(HEAD, at).font = Font(bold=True)
         page.column_dimensions[letter].width = column.width
-        page.column_dimensions[letter].number_format = "@"  # or 0912 is typed and 912 kept
+        page.column_dimensions[letter].number_format = "@"  # text format, or 0912 becomes 912
         choices.column_dimensions[letter].width = column.width
         choices.cell(1, at).value = column.heading if column.choices else None
         choices.cell(1, at).font = Font(bold=True)
@@ -119,7 +121,7 @@ def write(
 
 
 def _offer(page: Worksheet, choices: str, letter: str, count: int) -> None:
-    """A drop-down in each cell of a column. What it does not know is named when the list is read."""
+    """Add a drop-down to a column. Other values are reported when the list is parsed."""
     quoted = choices.replace("'", "''")
     listed = f"'{quoted}'!${letter}$2:${letter}${count + 1}"
     offered = DataValidation(type="list", formula1=listed, allow_blank=True, showErrorMessage=True)
@@ -128,10 +130,10 @@ def _offer(page: Worksheet, choices: str, letter: str, count: int) -> None:
 
 
 def read_list(content: BinaryIO, columns: Sequence[Column]) -> FilledList:
-    """The rows with something in them.
+    """Parse the non-empty rows of a list.
 
     Raises:
-        FileUnusable: it is no table, or has none of this form.
+        FileUnusable: the file is not a spreadsheet, or has no table with these columns.
     """
     headings = [Heading(one.id, (one.heading, *one.also_headed), one.is_needed) for one in columns]
     found = find_table(pages_of(content), headings)
@@ -142,7 +144,7 @@ def read_list(content: BinaryIO, columns: Sequence[Column]) -> FilledList:
 def _read_entry(
     row: TableRow, columns: Sequence[Column], known: Mapping[str, Mapping[str, str]]
 ) -> ListEntry:
-    # A column that a list of one's own lacks is missing where the row begins.
+    # Errors about a column that the file lacks point at the row's first required cell.
     begins = next(row.places[one.id] for one in columns if one.is_needed)
     lacking = {one.id: one.heading for one in columns if one.id not in row.places}
     entry = ListEntry({}, dict.fromkeys(lacking, begins) | dict(row.places), lacking=lacking)
@@ -152,27 +154,27 @@ def _read_entry(
         if column.id not in row.places and column.as_in in row.cells:
             also = row.cells[column.as_in]
             cell = None if spell_out(plain(also.text)) in known[column.as_in] else also
-        said = plain(cell.text) if cell else ""
+        text = plain(cell.text) if cell else ""
         if cell and cell.fault:
-            entry.faults.append(entry.fault(column.id, f"cell_fault.{cell.fault}", given=said))
+            entry.faults.append(entry.fault(column.id, f"cell_fault.{cell.fault}", given=text))
         elif column.id in known:
-            guessed = column.guess(said)
-            code = known[column.id].get(spell_out(said), "" if guessed == said else guessed)
-            if said and not code:
-                entry.faults.append(entry.fault(column.id, "cell_fault.no_choice", given=said))
-            said = code
+            guessed = column.guess(text)
+            code = known[column.id].get(spell_out(text), "" if guessed == text else guessed)
+            if text and not code:
+                entry.faults.append(entry.fault(column.id, "cell_fault.no_choice", given=text))
+            text = code
         elif column.is_needed:
-            said = _NUMBERED.sub("", said.replace("\n", " "))
-        values[column.id] = said
+            text = _NUMBERED.sub("", text.replace("\n", " "))
+        values[column.id] = text
     return replace(entry, values=values)
 
 
 _NUMBERED = re.compile(r"^\d{1,3}[.)] ")
-"""Before a name in a list that has no column of numbers."""
+"""Numbering in front of a name, in a list without a number column."""
 
 
 def _known_words(choices: Mapping[str, str]) -> dict[str, str]:
-    """What each choice stands for, by its words of today and by those of earlier lists."""
+    """Map the normalized current and former labels to their codes."""
     earlier = {
         words.replace(now, then, 1): code
         for then, now in RENAMED.items()
@@ -183,6 +185,6 @@ def _known_words(choices: Mapping[str, str]) -> dict[str, str]:
 
 
 def plain(text: str) -> str:
-    """A text as it is compared: tidy, with single blanks. Lines stay apart."""
+    """Normalize a text for comparison, collapsing spaces but keeping line breaks."""
     lines = tidy(text).splitlines()
     return "\n".join(filter(None, (" ".join(line.split()) for line in lines)))

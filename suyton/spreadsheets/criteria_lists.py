@@ -1,7 +1,7 @@
-"""Reads a bloc's score table as blocs write it: “TT | Nội dung | Điểm tối đa”, in numbered parts.
+"""Parses a bloc's own score table: “TT | Nội dung | Điểm tối đa”, in numbered parts.
 
-A part becomes a group. A criterion gives way to those beneath it where their points add up to its
-own; else they only say how it is scored.
+A part becomes a group. A criterion is replaced by its sub-rows if their points add up to its own;
+otherwise they only explain how it is scored.
 """
 
 import csv
@@ -22,7 +22,7 @@ from suyton.spreadsheets.workbook import FileUnusable, pages_of
 
 @dataclass(frozen=True)
 class TypedCriterion:
-    """A row as somebody wrote it; it may not be a criterion yet."""
+    """A criterion as it was typed, not yet validated."""
 
     code: str = ""
     group: str = ""
@@ -38,7 +38,7 @@ class TypedCriterion:
 
 @dataclass(frozen=True)
 class CriteriaList:
-    """The criteria of a table, and the rows that are none."""
+    """The criteria of a table, and the skipped rows."""
 
     rows: tuple[TypedCriterion, ...] = ()
     passed: tuple[PassedRow, ...] = ()
@@ -58,7 +58,7 @@ HEADINGS = (
 
 
 def read_criteria(content: BinaryIO) -> CriteriaList:
-    """The table in a file; raises FileUnusable."""
+    """Parse the criteria in a spreadsheet file. Raises FileUnusable."""
     table = find_table(pages_of(content), HEADINGS, with_parts=True)
     if any("group" in row.places for row in table.rows):
         return CriteriaList(tuple(map(_read_row, table.rows)), table.passed)
@@ -70,10 +70,10 @@ def read_criteria(content: BinaryIO) -> CriteriaList:
 
 
 def read_pasted(text: str) -> CriteriaList:
-    """Cells copied from a spreadsheet, or typed with ``|`` between them; raises FileUnusable.
+    """Parse cells pasted from a spreadsheet, or separated by ``|``. Raises FileUnusable.
 
-    Without headings two cells are name and maximum, three have their number before them, and more
-    are those of :class:`TypedCriterion`.
+    Without headings, two columns are name and maximum; three are code, name and maximum; and more
+    are the fields of :class:`TypedCriterion`.
     """
     lines = csv.reader(StringIO(text, newline=""), delimiter="\t")
     rows = [cells[0].split("|") if len(cells) == 1 else cells for cells in lines]
@@ -101,19 +101,19 @@ _POINTS = re.compile(r"\s*(điểm|đ|points?)$", re.IGNORECASE)
 
 
 def _read_row(row: TableRow) -> TypedCriterion:
-    said = {name: " ".join(plain(cell.text).split()) for name, cell in row.cells.items()}
-    typed = TypedCriterion(**said)
+    cells = {name: " ".join(plain(cell.text).split()) for name, cell in row.cells.items()}
+    typed = TypedCriterion(**cells)
     if not (typed.code and typed.name) and (both := _NUMBERED.fullmatch(typed.code + typed.name)):
         typed = replace(typed, code=both[1], name=both[2])
-    code = typed.code.replace(",", ".")  # a spreadsheet makes a number of 1.1
+    code = typed.code.replace(",", ".")  # a spreadsheet turns 1.1 into the number 1,1
     code = code if "group" in row.places else code.strip(".)-+*– ")
     return replace(typed, code=code, maximum=_POINTS.sub("", typed.maximum))
 
 
 _DEPTHS = ("[A-HĐ]", "[IVX]+", r"(?:[A-Z]+\.)?\d+", r"\w+\.\d+", r"\w+(\.\d+)+", ".+", "")
-"""How rows are numbered, from the widest part down: A, II, 3, 3.1, 3.1.1, a, and not at all."""
+"""Numbering patterns, from the outermost level: A, II, 3, 3.1, 3.1.1, a, and none."""
 _PARTS = 2
-"""So many of them are parts."""
+"""The number of outer levels that are parts."""
 _KINDS = {
     "diem thuong": CriterionKind.BONUS,
     "diem cong": CriterionKind.BONUS,
@@ -129,36 +129,36 @@ def _depth(row: TableRow) -> int:
 def _unfold(
     rows: Sequence[TableRow], above: TypedCriterion
 ) -> Iterator[TypedCriterion | PassedRow]:
-    """The criteria of the rows that stand beneath ``above``."""
-    for nth, (row, beneath) in enumerate(_branch(rows), start=1):
+    """Flatten the rows under ``above`` into criteria and skipped rows."""
+    for nth, (row, children) in enumerate(_branch(rows), start=1):
         own = _read_row(row)
-        said = fold_for_search(own.name)
-        kind = next((one.value for words, one in _KINDS.items() if said.startswith(words)), "")
+        name = fold_for_search(own.name)
+        kind = next((one.value for words, one in _KINDS.items() if name.startswith(words)), "")
         own = replace(
             own,
             code=".".join(filter(None, (above.code, _number_within(own.code, above) or str(nth)))),
             group=above.group,
             kind=own.kind if "kind" in row.cells else kind or above.kind,
         )
-        points = sum(_points(one) for one, _ in _branch(beneath))
-        if any(map(_points, beneath)) and _depth(row) < _PARTS:
-            yield from _unfold(beneath, replace(own, group=own.name))
+        points = sum(_points(one) for one, _ in _branch(children))
+        if any(map(_points, children)) and _depth(row) < _PARTS:
+            yield from _unfold(children, replace(own, group=own.name))
         elif points and _points(row) in {0, points}:
-            yield from _unfold(beneath, own)
+            yield from _unfold(children, own)
         elif own.maximum or "code" in row.cells:
             yield own
-            yield from map(_pass_detail, beneath)
+            yield from map(_pass_detail, children)
         else:
-            yield from map(_pass_detail, (row, *beneath))
+            yield from map(_pass_detail, (row, *children))
 
 
 def _number_within(code: str, above: TypedCriterion) -> str:
-    """Beneath 3, the row 3.1 is the first."""
+    """Return a code relative to its parent: 3.1 under 3 is 1."""
     return code.rpartition(".")[2] if above.code else code
 
 
 def _branch(rows: Sequence[TableRow]) -> Iterator[tuple[TableRow, Sequence[TableRow]]]:
-    """Each of the topmost rows with all that stands beneath it."""
+    """Yield each top-level row with its descendants."""
     depths = list(map(_depth, rows))
     at = 0
     while at < len(rows):
@@ -168,8 +168,8 @@ def _branch(rows: Sequence[TableRow]) -> Iterator[tuple[TableRow, Sequence[Table
 
 
 def _points(row: TableRow) -> Decimal:
-    said = _read_row(row).maximum.replace(",", ".")
-    return Decimal(said if re.fullmatch(r"\d+(\.\d+)?", said) else 0)
+    text = _read_row(row).maximum.replace(",", ".")
+    return Decimal(text if re.fullmatch(r"\d+(\.\d+)?", text) else 0)
 
 
 def _pass_detail(row: TableRow) -> PassedRow:

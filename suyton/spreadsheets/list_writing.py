@@ -1,4 +1,4 @@
-"""Writes a list as a file: a workbook for people, comma-separated text for programs."""
+"""Exports a list as XLSX or CSV."""
 
 import csv
 import time
@@ -18,11 +18,11 @@ from suyton.spreadsheets.sheet_writing import Value, write_cell
 
 WIDEST = 60
 MEASURED = 200
-"""So many rows tell how wide the columns are."""
+"""The number of rows used to measure column widths."""
 
 
 def workbook(title: str, headings: Sequence[str], rows: Iterable[Sequence[Value]]) -> bytes:
-    """A short list, whole."""
+    """Return a short list as the bytes of an XLSX file."""
     out = BytesIO()
     write_workbook(out, title, headings, rows)
     return out.getvalue()
@@ -31,8 +31,10 @@ def workbook(title: str, headings: Sequence[str], rows: Iterable[Sequence[Value]
 def write_workbook(
     out: BinaryIO, title: str, headings: Sequence[str], rows: Iterable[Sequence[Value]]
 ) -> None:
-    """One page; its headings stay in sight and filter. Days stand as days, figures as figures. A row
-    is written as it comes, so that a long list takes no more memory than a short one."""
+    """Write one worksheet with a frozen header row, filters, and typed dates and numbers.
+
+    Rows are streamed, so memory use does not grow with the list.
+    """
     written = Workbook(write_only=True)
     page: Worksheet = written.create_sheet(title)
     rest = iter(rows)
@@ -65,7 +67,7 @@ def write_text(
     rows: Iterable[Sequence[Value]],
     separator: str = ",",
 ) -> None:
-    """UTF-8 with the mark by which spreadsheets know it; a text has no ``title``."""
+    """Write CSV in UTF-8 with a BOM, which spreadsheets need. ``title`` is ignored."""
     text = TextIOWrapper(out, "utf-8-sig", newline="", write_through=True)
     lines = csv.writer(text, delimiter=separator)
     lines.writerow(headings)
@@ -74,8 +76,7 @@ def write_text(
 
 
 def _yielding(rows: Iterable[Sequence[Value]]) -> Iterator[Sequence[Value]]:
-    """The rows, with a moment after each for whoever waits for a page: Python does one thing at a
-    time, and would go on with a long list for as long as it may."""
+    """Yield the rows, releasing the GIL after each so that other requests are not delayed."""
     for row in rows:
         yield row
         time.sleep(0)
@@ -90,7 +91,7 @@ def _cell(page: Worksheet, value: Value) -> Cell | None:
 
 
 def _plain(value: Value) -> str:
-    """A text that begins like a formula gets a quote before it, lest a spreadsheet run it."""
-    said = "" if value is None else str(value)
-    is_formula = isinstance(value, str) and said.startswith(tuple("=+-@\t\r＝＋－＠"))
-    return f"'{said}" if is_formula else said
+    """Format a value, prefixing a quote to text that a spreadsheet would run as a formula."""
+    text = "" if value is None else str(value)
+    is_formula = isinstance(value, str) and text.startswith(tuple("=+-@\t\r＝＋－＠"))
+    return f"'{text}" if is_formula else text

@@ -1,4 +1,4 @@
-"""Letters that older fonts drew in the place of others: ``NguyÔn`` in .VnTime is ``Nguyễn``."""
+"""Decodes text typed in legacy Vietnamese fonts: ``NguyÔn`` in .VnTime is ``Nguyễn``."""
 
 import re
 import unicodedata
@@ -7,9 +7,9 @@ _TCVN3 = str.maketrans(
     "µ¸¶·¹¨»¾¼½Æ©ÇÊÈÉË®ÌÐÎÏÑªÒÕÓÔÖ×ÝØÜÞßãáâä«åèæçé¬êíëìîïóñòô\xadõøö÷ùúýûüþ¡¢§£¤¥¦",
     "àáảãạăằắẳẵặâầấẩẫậđèéẻẽẹêềếểễệìíỉĩịòóỏõọôồốổỗộơờớởỡợùúủũụưừứửữựỳýỷỹỵĂÂĐÊÔƠƯ",
 )
-"""TCVN 5712:1993, which fonts named ``.Vn…`` follow; those that end in H draw capitals alone."""
+"""TCVN 5712:1993, used by fonts named ``.Vn…``. Those that end in H have only capitals."""
 _IS_TCVN3 = re.compile("[a-z][ÆÇÈÉÊËÌÎÏÑÒÓÔÕÖ×ØÜÝÞ]|[A-Za-z][µ¸¶·¹¨»¾¼½ª«¬]")
-"""A sign or a capital within a word."""
+"""A symbol or accented capital inside a word, which suggests TCVN3."""
 
 _GRAVE, _ACUTE, _HOOK, _TILDE, _DOT, _BREVE, _ROOF = map(chr, (768, 769, 777, 771, 803, 774, 770))
 _VNI_MARKS = {
@@ -31,13 +31,13 @@ _VNI_MARKS = {
     "ã": _ROOF + _TILDE,
     "ä": _ROOF + _DOT,
 }
-"""What fonts named ``VNI-…`` draw above or below the letter before."""
+"""Characters that fonts named ``VNI-…`` display as diacritics on the preceding letter."""
 _VNI = str.maketrans("ñÑæóòÆÓÒîÎôÔöÖ", "đĐỉĩịỈĨỊỵỴơƠưƯ")
 _VNI_MARKED = re.compile(f"([aeouyôöAEOUYÔÖ])([{''.join(_VNI_MARKS)}])", re.IGNORECASE)
 
 
 def read_as_drawn(text: str, font: str) -> str:
-    """The text as this font shows it."""
+    """Convert text to the Unicode characters that this font displays for it."""
     if font.startswith(".Vn"):
         read = text.translate(_TCVN3)
         return read.upper() if font.endswith("H") else read
@@ -48,5 +48,5 @@ def read_as_drawn(text: str, font: str) -> str:
 
 
 def guess_drawn(text: str) -> str:
-    """The text as it was drawn, where a program kept the letters and forgot the font."""
+    """Decode text that looks like TCVN3, for files that have lost the font's name."""
     return read_as_drawn(text, ".Vn" if len(_IS_TCVN3.findall(text)) > 1 else "")

@@ -1,4 +1,4 @@
-"""What a person sees of a value that a spreadsheet keeps otherwise: a day, a share, 15 digits."""
+"""Formats a cell's stored value as a spreadsheet displays it: dates, percentages, numbers."""
 
 import re
 from datetime import date, datetime, time
@@ -8,11 +8,11 @@ from suyton.spreadsheets.workbook import SeenCell
 
 GENERAL = "General"
 _LITERAL = re.compile(r'"[^"]*"|\\.|\[[^\]]*\]')
-"""What a number format holds beside its signs: words in quotes, colours, languages."""
+"""The literal parts of a number format: quoted text, colours and locales."""
 
 
 def read_value(value: object, number_format: str = GENERAL) -> SeenCell:
-    """The value as it is shown in this number format."""
+    """Return the value as it is displayed with this number format."""
     if isinstance(value, bool):
         return SeenCell(str(value).upper())
     if isinstance(value, int | float):
@@ -22,26 +22,28 @@ def read_value(value: object, number_format: str = GENERAL) -> SeenCell:
     return SeenCell("" if value is None else str(value))
 
 
-def _read_number(value: float, shown: str) -> SeenCell:
-    """A spreadsheet keeps 17 digits and shows 15 at most: 17.3, not 17.299999999999997."""
+def _read_number(value: float, number_format: str) -> SeenCell:
+    """Format a number to the 15 digits a spreadsheet shows: 17.3, not 17.299999999999997."""
     number = Decimal(f"{value:.15g}")
-    if "%" in shown:
+    if "%" in number_format:
         return SeenCell(f"{_write_plainly(number * 100)}%", number)
-    if shown and not shown.strip("0") and number == int(number):
-        return SeenCell(f"{int(number):0{len(shown)}}", number)  # a telephone's first zero
+    if number_format and not number_format.strip("0") and number == int(number):
+        return SeenCell(
+            f"{int(number):0{len(number_format)}}", number
+        )  # a phone number's leading zero
     return SeenCell(_write_plainly(number), number)
 
 
 def _write_plainly(number: Decimal) -> str:
-    """Without an exponent and zeros at the end, with a comma as in Vietnamese."""
-    said = f"{number.normalize():f}"
-    return said.replace(".", ",")
+    """Format with a decimal comma, and without an exponent or trailing zeros."""
+    text = f"{number.normalize():f}"
+    return text.replace(".", ",")
 
 
-def _read_day(value: date | time, shown: str) -> str:
+def _read_day(value: date | time, number_format: str) -> str:
     if isinstance(value, time):
         return f"{value:%H:%M}"
-    if "y" in shown and "d" not in shown:
-        return f"{value:%m/%Y}" if "m" in shown else f"{value:%Y}"
+    if "y" in number_format and "d" not in number_format:
+        return f"{value:%m/%Y}" if "m" in number_format else f"{value:%Y}"
     has_hour = isinstance(value, datetime) and value.time() != time()
     return f"{value:%d/%m/%Y %H:%M}" if has_hour else f"{value:%d/%m/%Y}"

@@ -1,6 +1,6 @@
-"""Reads a score sheet back from a workbook: strictly, and with every fault named by its cell.
+"""Parses a filled score sheet strictly, reporting every error with its cell.
 
-Rows above it, columns before it, totals, notes and signatures do no harm.
+Extra rows above, columns to the left, totals, notes and signatures are ignored.
 """
 
 import json
@@ -22,7 +22,7 @@ from suyton.spreadsheets.workbook import Cell, FileUnusable, Row, WorksheetPage,
 
 @dataclass(frozen=True)
 class CellFault:
-    """One thing that is wrong with a file, where it stands, and the key of its sentence."""
+    """An error in a spreadsheet: its location, wording key and parameters."""
 
     place: str
     """Such as ``Phiếu chấm!E5``; empty for the file as a whole."""
@@ -36,7 +36,7 @@ LAST_COLUMN = 6
 
 @dataclass
 class SheetReading:
-    """What was found so far: lines, where each stands, and everything that is wrong."""
+    """The lines, cell references and errors collected while parsing a score sheet."""
 
     sheet: SheetToFill
     lines: list[SheetLine] = field(default_factory=list)
@@ -49,20 +49,22 @@ class SheetReading:
 
 
 FAULTS_TOLD = 100
-"""As many faults of one file as an answer names; a file with more is not a filled sheet."""
+"""The most errors reported for one file. A file with more is not a filled score sheet."""
 
 
 def read_sheet(content: BinaryIO, sheet: SheetToFill) -> tuple[SheetLine, ...]:
-    """The lines as filled in; raises SheetFileFaulty with every fault of the file."""
+    """Parse the score sheet's lines. Raises SheetFileFaulty with the file's errors."""
     found = _read_lines(content, sheet)
     if found.faults:
-        told = [asdict(fault) for fault in found.faults[:FAULTS_TOLD]]
-        raise SheetFileFaulty(count=len(found.faults), cells=json.dumps(told, ensure_ascii=False))
+        reported = [asdict(error) for error in found.faults[:FAULTS_TOLD]]
+        raise SheetFileFaulty(
+            count=len(found.faults), cells=json.dumps(reported, ensure_ascii=False)
+        )
     return tuple(found.lines)
 
 
 def _read_lines(content: BinaryIO, sheet: SheetToFill) -> SheetReading:
-    """The lines and the faults; lines are good only where there is no fault."""
+    """Collect the lines and errors. The lines are valid only if there are no errors."""
     found = SheetReading(sheet)
     try:
         pages = pages_of(content)
@@ -90,7 +92,7 @@ _TAG = re.compile(r"[\w.-]+/[\w.-]+/\d+")
 
 @dataclass(frozen=True)
 class SheetPage:
-    """A page without the rows and columns that were put before the sheet."""
+    """A worksheet without the rows and columns that were inserted before the score sheet."""
 
     title: str
     rows: Mapping[int, Row]
@@ -98,18 +100,18 @@ class SheetPage:
     right: int = 0
 
     def place(self, column: int, row: int) -> str:
-        """How a cell is named in the file as it came."""
+        """Return a cell's reference in the original file."""
         return place(self.title, column + self.right, row + self.down)
 
 
 def _skip_covers(pages: list[SheetPage]) -> list[SheetPage]:
-    """Skip the pages in front of ours, which all have the tag. The last of ours is the evidence."""
+    """Skip worksheets before the first tagged one. The last worksheet is the evidence."""
     tags = (_text(page.rows.get(1, {}).get(2)) for page in pages[:-1])
     return pages[next((nth for nth, tag in enumerate(tags) if _TAG.fullmatch(tag)), 0) :]
 
 
 def _strip(page: WorksheetPage) -> SheetPage:
-    """Find the sheet by its tag, which we wrote into B1."""
+    """Find the tag, which the template has in B1, and shift the cells to match."""
     for top, row in page.rows.items():
         for left, cell in row.items():
             if top < FIRST + 10 and left > 1 and _TAG.fullmatch(cell.text.strip()):
@@ -167,24 +169,24 @@ def _read_evidence(page: SheetPage, found: SheetReading) -> None:
 
 
 def _below_the_head(page: SheetPage, found: SheetReading) -> Iterator[tuple[int, Row]]:
-    """The rows to read, as far as the columns go; cells that say nothing are faults."""
+    """Yield the data rows within the known columns, recording unreadable cells as errors."""
     for number, row in page.rows.items():
         if number < FIRST:
             continue
-        there = {column: cell for column, cell in row.items() if 0 < column <= LAST_COLUMN}
-        for cell in there.values():
+        cells = {column: cell for column, cell in row.items() if 0 < column <= LAST_COLUMN}
+        for cell in cells.values():
             if cell.fault:
                 found.fault(cell.place, cell.fault, given=cell.text)
-        if said := {column: cell for column, cell in there.items() if not cell.fault}:
-            yield number, said
+        if readable := {column: cell for column, cell in cells.items() if not cell.fault}:
+            yield number, readable
 
 
 def _judge(page: SheetPage, found: SheetReading) -> None:
-    """Add what the table itself refuses, at the cell of the criterion's points."""
+    """Validate the lines against the score table, recording errors at the points cells."""
     known = {fault.place for fault in found.faults}
     for refusal in score_table.faults(found.sheet.table, found.lines):
         where = found.places.get(refusal.facts["criterion"], page.title)
-        # A cell that could not be read at all has been named already.
+        # An unreadable cell has already been reported.
         if where not in known:
             found.faults.append(CellFault(where, f"error.{refusal.code}", refusal.facts))
 
@@ -194,12 +196,12 @@ def _text(cell: Cell | None) -> str:
 
 
 def _code(cell: Cell | None) -> str:
-    """A criterion's code; “1.1” may have become a number."""
+    """Return a criterion's code, even if the spreadsheet turned “1.1” into a number."""
     return str(cell.number) if cell and cell.number is not None else _text(cell)
 
 
 def _number(cell: Cell | None) -> Decimal | None:
-    """A number cell, or text that is a number with decimal comma or point; else None."""
+    """Parse a numeric cell or text with a decimal comma or point; else return None."""
     if cell is None or cell.number is not None:
         return cell.number if cell else None
     try:

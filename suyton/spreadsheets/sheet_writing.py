@@ -1,4 +1,4 @@
-"""Writes a score sheet as a workbook: one page of criteria, one of evidence."""
+"""Writes a score sheet as a workbook, with worksheets for criteria and for evidence."""
 
 import re
 from collections.abc import Mapping, Sequence
@@ -19,7 +19,7 @@ from suyton.domain.round.score_table import Criterion, ScoreTable, SheetLine
 
 @dataclass(frozen=True)
 class SheetToFill:
-    """Whose sheet it is, the table it is filled by, and the lines that stand so far."""
+    """A unit's score sheet in a round: its score table and the lines entered so far."""
 
     round_id: str
     unit_id: str
@@ -28,7 +28,7 @@ class SheetToFill:
 
 
 HEAD, FIRST = 3, 4
-"""The row of the headings, and the first row below them, on both pages."""
+"""The heading row and the first data row of both worksheets."""
 CODE, NAME, KIND, MAXIMUM, POINTS, REASON = range(1, 7)
 SHA256, SIZE, MEDIA_TYPE, FILE_NAME, PAPER_KIND = range(2, 7)
 """Columns of the evidence page, after the criterion's code."""
@@ -37,21 +37,21 @@ EVIDENCE_LABELS = ("code", "sha256", "size", "media_type", "file_name", "paper_k
 _WIDTHS = {NAME: 60, REASON: 60}
 
 Value = str | int | Decimal | date | None
-"""What a cell can hold; a moment without its zone, as the clock on the wall shows it."""
+"""A cell's value. A datetime must be naive local time."""
 
 WRAPPED = Alignment(wrap_text=True, vertical="top")
 _NOT_IN_XML = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ud800-\udfff\ufffe\uffff]")
 
 
 def tag_of(sheet: SheetToFill) -> str:
-    """What the file says of itself: round, unit, and version of the table."""
+    """Return the tag that identifies the file: round, unit and score table version."""
     return f"{sheet.round_id}/{sheet.unit_id}/{sheet.table.version}"
 
 
 def write(sheet: SheetToFill, labels: Mapping[str, str]) -> bytes:
-    """The file; ``labels`` are the headings and kinds in the reader's language.
+    """Write the XLSX file, with ``labels`` as the localized headings and kinds.
 
-    Points stand as numbers; everything else as text, whatever it looks like.
+    Points and sizes are written as numbers; all else is text, whatever it looks like.
     """
     workbook = Workbook()
     workbook.remove(workbook.worksheets[0])
@@ -95,7 +95,7 @@ def _criterion(
 
 
 def fill(page: Worksheet, row: int, values: Sequence[Value]) -> None:
-    """Write a row; what is empty gets no cell."""
+    """Write a row, skipping empty values."""
     for column, value in enumerate(values, start=1):
         if value is None or value == "":
             continue
@@ -103,7 +103,7 @@ def fill(page: Worksheet, row: int, values: Sequence[Value]) -> None:
 
 
 def write_cell(cell: Cell, value: Value) -> None:
-    """Days stand as days, figures as figures."""
+    """Write a value with its type: text, number or date."""
     if isinstance(value, str):
         _write_text(cell, value)
     else:
@@ -114,7 +114,7 @@ def write_cell(cell: Cell, value: Value) -> None:
 
 
 def _write_text(cell: Cell, text: str) -> None:
-    """As text even where it begins like a formula: neither we nor a spreadsheet may run it."""
+    """Write a string as text, so that it is never evaluated as a formula."""
     cell.value = _NOT_IN_XML.sub("\ufffd", text)
     cell.data_type = "s"
     cell.quotePrefix = text.startswith(("=", "+", "-", "@"))

@@ -1,7 +1,7 @@
-"""Finds the list in a workbook as offices write it, and tells its rows from what stands around them.
+"""Finds a table in an office's own workbook, and separates its rows from the text around it.
 
-Above it there may be a letterhead, below it a total, notes and signatures; further sheets of the same
-form belong to it. What is passed over is named, so that nothing is left out in silence.
+There may be a letterhead above it, and totals, notes and signatures below. Further worksheets with
+the same columns continue it. Skipped rows are reported, so nothing is dropped silently.
 """
 
 import re
@@ -14,42 +14,40 @@ from suyton.spreadsheets.old_letters import guess_drawn
 from suyton.spreadsheets.workbook import Cell, FileUnusable, Row, WorksheetPage, place
 
 HEADINGS_WITHIN = 30
-"""Rows with something in them, from the top of a sheet."""
+"""How many non-empty rows at the top of a worksheet are searched for headings."""
 
 
 @dataclass(frozen=True)
 class Heading:
-    """A column to be found, by its id in a row of our own or by the words above it."""
+    """A column to find, by its id in our template's hidden row or by its heading text."""
 
     id: str
     words: tuple[str, ...]
     is_needed: bool = False
-    """Whether a table without it is another one."""
+    """Whether a table needs this column to match."""
 
 
 @dataclass(frozen=True)
 class TableRow:
-    """A row of the list."""
-
     cells: Mapping[str, Cell]
-    """By column; what is empty is not there."""
+    """The non-empty cells, by column id."""
     places: Mapping[str, str]
-    """How each of its cells is named to people, also where it is empty."""
+    """The cell reference of each column, including empty cells."""
 
 
 @dataclass(frozen=True)
 class PassedRow:
-    """A row with words in it that belongs to no list."""
+    """A non-empty row that was skipped because it is not part of the list."""
 
     place: str
     text: str
     why: str
-    """Under ``passed_as``: ``total``, ``part``, ``note``, ``detail``, ``sheet``."""
+    """A wording key under ``passed_as``: ``total``, ``part``, ``note``, ``detail``, ``sheet``."""
 
 
 @dataclass(frozen=True)
 class FoundTable:
-    """The list from all sheets that have one of this form."""
+    """The data rows and skipped rows of all matching worksheets."""
 
     rows: tuple[TableRow, ...]
     passed: tuple[PassedRow, ...]
@@ -58,32 +56,32 @@ class FoundTable:
 def find_table(
     pages: Iterable[WorksheetPage], headings: Sequence[Heading], *, with_parts: bool = False
 ) -> FoundTable:
-    """Find the list; raises FileUnusable where no sheet has its headings.
+    """Find the table. Raises FileUnusable if no worksheet has its headings.
 
-    ``with_parts``: the headings of its parts are rows of it, too.
+    With ``with_parts``, section headings are returned as rows too.
     """
     rows: list[TableRow] = []
     passed: list[PassedRow] = []
     needed = [one.id for one in headings if one.is_needed]
-    is_there = False
+    is_found = False
     for page in map(_read_old_letters, pages):
         if head := _find_head(page, headings):
-            is_there = True
-            for row, around in _sort_rows(_fill_down(page), *head, needed):
-                if around is None or (with_parts and around.why == "part"):
+            is_found = True
+            for row, skipped in _sort_rows(_fill_down(page), *head, needed):
+                if skipped is None or (with_parts and skipped.why == "part"):
                     rows.append(row)
                 else:
-                    passed.append(around)
+                    passed.append(skipped)
         elif not _has_our_choices(page):
             passed.append(_pass_over(next(iter(page.rows.values())), "sheet"))
-    if not is_there:
-        wanted = ", ".join(f"“{one.words[0]}”" for one in headings if one.is_needed)
-        raise FileUnusable("other_list", columns=wanted)
+    if not is_found:
+        required = ", ".join(f"“{one.words[0]}”" for one in headings if one.is_needed)
+        raise FileUnusable("other_list", columns=required)
     return FoundTable(tuple(rows), tuple(passed))
 
 
 def _has_our_choices(page: WorksheetPage) -> bool:
-    """Whether it is the sheet from which a template's drop-downs come."""
+    """Return whether this is a template's worksheet of drop-down choices."""
     return page.title in {"Danh mục", "Options"} and 1 not in page.rows.get(1, {})
 
 
@@ -106,15 +104,15 @@ def _read_old_letters(page: WorksheetPage) -> WorksheetPage:
 def _find_head(
     page: WorksheetPage, headings: Sequence[Heading]
 ) -> tuple[int, Mapping[str, int]] | None:
-    """The last row of the headings, and where each column stands."""
+    """Return the last heading row and each column's index, or None if none match."""
     best: tuple[int, Mapping[str, int]] | None = None
     top = list(page.rows)[:HEADINGS_WITHIN]
     for number in top:
         named = {cell.text.strip(): at for at, cell in page.rows[number].items()}
         ids = {one.id: named[one.id] for one in headings if one.id in named}
         if all(one.id in ids for one in headings if one.is_needed):
-            return (number + 1, ids)  # our own row of ids stands above that of the headings
-        # Headings may stand in two rows, the upper one over several columns.
+            return (number + 1, ids)  # the row of ids is above the headings
+        # Headings may take two rows, the upper one spanning several columns.
         for last in (number, number + 1):
             found = _match(_join_heads(page, number, last), headings)
             if found and (best is None or len(found) > len(best[1])):
@@ -123,7 +121,7 @@ def _find_head(
 
 
 def _join_heads(page: WorksheetPage, first: int, last: int) -> dict[int, str]:
-    """The words above each column, those of the lowest row that has any."""
+    """Return each column's heading, from the lowest of these rows that has one."""
     heads: dict[int, str] = {}
     for number in range(first, last + 1):
         heads |= {at: cell.text for at, cell in page.rows.get(number, {}).items()}
@@ -131,7 +129,7 @@ def _join_heads(page: WorksheetPage, first: int, last: int) -> dict[int, str]:
 
 
 def _match(heads: Mapping[int, str], headings: Sequence[Heading]) -> dict[str, int]:
-    """Where each heading stands; nothing where one is lacking that is needed."""
+    """Map column ids to their indexes; empty if a required heading is missing."""
     free = {at: _fold(text) for at, text in heads.items()}
     found: dict[str, int] = {}
     for fits in (str.__eq__, str.startswith):
@@ -154,12 +152,12 @@ def _fold(words: str) -> str:
 
 
 def _fill_down(page: WorksheetPage) -> WorksheetPage:
-    """The page with what is merged over several rows standing in each of them."""
+    """Copy each vertically merged cell into all the rows that it spans."""
     rows = dict(page.rows)
     for top, left, bottom, _ in page.merged:
         if cell := page.rows.get(top, {}).get(left):
             for number in range(top + 1, bottom + 1):
-                if number in rows:  # a row of nothing else is none
+                if number in rows:  # otherwise empty rows stay empty
                     rows[number] = {left: cell, **rows[number]}
     return replace(page, rows=rows)
 
@@ -173,13 +171,13 @@ _BELOW = re.compile(
 _COUNTED = re.compile(r"\(?(\d{1,2}|[a-z])\)?( *=.*)?", re.IGNORECASE)
 """A number under a heading: 1, (2), A, (5) = (3) + (4)."""
 _PART = re.compile(r"([IVX]+|[A-ZĐ])(?:[.)/-]+ *(\w.*)?)?$", re.DOTALL)
-"""How the heading of a part begins: “II. Khối các trường”, or “II” in the column of numbers."""
+"""The start of a section heading: “II. Khối các trường”, or “II” in the number column."""
 
 
 def _sort_rows(
     page: WorksheetPage, last: int, columns: Mapping[str, int], needed: Sequence[str]
 ) -> Iterator[tuple[TableRow, PassedRow | None]]:
-    """Each row below the headings, and as what it is passed over if it is none of the list."""
+    """Yield each row below the headings, with a PassedRow if it is not data."""
     across = {(top, left) for top, left, _, right in page.merged if right > left}
     before = last
     has_ended = False
@@ -187,7 +185,7 @@ def _sort_rows(
         if number <= last:
             continue
         cells = {name: row[at] for name, at in columns.items() if at in row}
-        # What follows an empty row and fills a single cell no longer belongs to it.
+        # A single cell after an empty row is no longer part of the table.
         has_ended = len(row) == 1 and (has_ended or last < before < number - 1)
         before = number
         if number <= last + 2 and len(row) > 1 and _is_numbering(row):
@@ -211,7 +209,7 @@ def _is_numbering(row: Row) -> bool:
 
 
 def _read_beginning(row: Row) -> str:
-    """Say whether it begins as the heading of a ``part`` or as a ``note``; empty for neither."""
+    """Classify a row by its first cell as ``part``, ``note``, or "" for neither."""
     first, *others = (cell.text.strip() for cell in row.values())
     part = _PART.match(first)
     if part and len(others) == (0 if part[2] else 1):
@@ -220,6 +218,6 @@ def _read_beginning(row: Row) -> str:
 
 
 def is_total(row: Row) -> bool:
-    """Whether a row sums up those above it."""
+    """Return whether a row is labelled as a total."""
     first = next(iter(row.values())).text.strip().casefold()
     return bool(_TOTAL.match(unicodedata.normalize("NFC", first)))

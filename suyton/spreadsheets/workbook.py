@@ -1,6 +1,6 @@
-"""Opens a table that someone sent, with nothing trusted: sizes bounded, formulas never run.
+"""Reads an untrusted spreadsheet, with size limits and without evaluating formulas.
 
-Whatever wrote it, a cell is the text that a person sees there.
+In every format, a cell is read as the text that a user sees in it.
 """
 
 from collections.abc import Iterable, Iterator, Mapping
@@ -13,17 +13,16 @@ from zipfile import ZipFile
 from openpyxl.utils import get_column_letter
 
 TABLE_ENDINGS = ".xlsx,.xlsm,.xls,.ods,.csv"
-"""Of the files that are read."""
 BYTES_AT_MOST = 5 * 1024 * 1024
-"""Of the file as it was sent."""
+"""The size limit of the uploaded file."""
 SHEETS_READ = 40
 ROWS_READ = 5_000
-"""With something in them, of all sheets together."""
+"""The limit on non-empty rows, across all worksheets."""
 COLUMNS_READ = 40
 
 
 class FileUnusable(Exception):
-    """The file as a whole; ``code`` names a sentence under ``cell_fault`` in the wording."""
+    """The whole file is unusable. ``code`` is a wording key under ``cell_fault``."""
 
     def __init__(self, code: str, **facts: str) -> None:
         self.code = code
@@ -33,23 +32,22 @@ class FileUnusable(Exception):
 
 @dataclass(frozen=True)
 class Cell:
-    """One cell with something in it."""
+    """A non-empty cell."""
 
     place: str
     """Such as ``Phiếu chấm!C5``."""
     text: str
-    """As a person sees it."""
+    """The displayed text."""
     number: Decimal | None = None
-    """What it holds, if that is a number."""
     fault: str = ""
-    """Why it says nothing, under ``cell_fault``: an error, or a formula that was never worked out."""
+    """A wording key under ``cell_fault`` if the cell has an error or an uncomputed formula."""
 
 
 Row = dict[int, Cell]
 """The filled cells of one row, by column from 1."""
 
 Merged = tuple[int, int, int, int]
-"""First row, first column, last row, last column of cells that are drawn as one."""
+"""A merged range: first row, first column, last row, last column."""
 
 
 @dataclass(frozen=True)
@@ -63,7 +61,7 @@ class WorksheetPage:
 
 @dataclass(frozen=True)
 class FoundSheet:
-    """A sheet as a reader of one format finds it: cells by row and column, those that are merged."""
+    """A format reader's output: a worksheet's cells by row and column, and its merged ranges."""
 
     title: str
     cells: Iterable[tuple[int, int, "SeenCell"]]
@@ -72,7 +70,7 @@ class FoundSheet:
 
 @dataclass(frozen=True)
 class SeenCell:
-    """What a cell shows."""
+    """A cell's displayed text, numeric value and error."""
 
     text: str
     number: Decimal | None = None
@@ -80,10 +78,10 @@ class SeenCell:
 
 
 def pages_of(content: BinaryIO) -> tuple[WorksheetPage, ...]:
-    """The worksheets of the file that have something in them.
+    """Read the file's non-empty worksheets.
 
     Raises:
-        FileUnusable: it is too large, unpacks to too much, or is no table.
+        FileUnusable: the file exceeds a limit, is encrypted, or is not a spreadsheet.
     """
     content.seek(0)
     data = content.read(BYTES_AT_MOST + 1)
@@ -94,7 +92,7 @@ def pages_of(content: BinaryIO) -> tuple[WorksheetPage, ...]:
     except FileUnusable:
         raise
     except Exception:
-        # A part may be broken in as many ways as there are exceptions; all of them mean this.
+        # The parsers can raise almost any exception on a corrupt file.
         raise FileUnusable("no_workbook") from None
 
 
@@ -102,7 +100,7 @@ _OLE, _ZIP = b"\xd0\xcf\x11\xe0", b"PK\x03\x04"
 
 
 def _open_sheets(data: bytes) -> Iterator[FoundSheet]:
-    # Only now: each format has a library of its own, and most files are of one.
+    # Imported late: each format has its own library, and most files use the same format.
     if data.startswith(_OLE):
         from suyton.spreadsheets.formats.xls import read_xls
 
@@ -123,7 +121,7 @@ def _open_sheets(data: bytes) -> Iterator[FoundSheet]:
 
 
 def _build_pages(sheets: Iterator[FoundSheet]) -> Iterator[WorksheetPage]:
-    """Columns past the bound are not looked at; a file with more sheets or rows is refused."""
+    """Collect non-empty cells, ignoring extra columns and rejecting too many sheets or rows."""
     read = 0
     for count, sheet in enumerate(sheets, start=1):
         if count > SHEETS_READ:
@@ -144,6 +142,6 @@ def _build_pages(sheets: Iterator[FoundSheet]) -> Iterator[WorksheetPage]:
 
 
 def place(title: str, column: int, row: int) -> str:
-    """How a cell is named to people."""
+    """Format a cell reference, such as ``Sheet!C5``."""
     cell = f"{get_column_letter(column)}{row}"
     return f"{title}!{cell}" if title else cell

@@ -1,5 +1,5 @@
-"""The transparency log over the order of the book, which a stranger can follow and prove.
+"""The transparency log over the audit log, which third parties can follow and verify.
 
-It knows neither the register nor the web: the standard library and ``cryptography`` are enough for
-whoever checks a proof in thirty years.
+It depends on neither the database nor the web framework. The standard library and ``cryptography``
+are enough to verify a proof in thirty years.
 """

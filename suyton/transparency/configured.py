@@ -1,4 +1,4 @@
-"""The log's key and its witnesses, as the settings name them."""
+"""Loads the transparency log's key and witnesses from the settings."""
 
 from pathlib import Path
 
@@ -10,7 +10,7 @@ from suyton.transparency.witnesses import LogKeys, Witness
 
 
 def log_keys_of(settings: Settings) -> LogKeys | None:
-    """None where no log is signed; raises SettingsFault."""
+    """Load the key and witnesses, or return None if no key is set. Raises SettingsFault."""
     if settings.log_key_file is None:
         return None
     try:
@@ -21,7 +21,7 @@ def log_keys_of(settings: Settings) -> LogKeys | None:
 
 
 def read_key(file: Path) -> SigningKey:
-    """The log's own key; raises SettingsFault."""
+    """Read the log's private key. Raises SettingsFault."""
     try:
         return SigningKey.read(file.read_text("utf-8"))
     except (OSError, ValueError, ProofFault) as fault:
@@ -31,7 +31,7 @@ def read_key(file: Path) -> SigningKey:
 
 
 def new_key(file: Path, name: str) -> Verifier:
-    """Make the key of a log, readable by its owner alone; what others are told. SettingsFault."""
+    """Create an owner-only key file and return the public key. Raises SettingsFault."""
     try:
         key = SigningKey.new(name, LOG)
         secret_file.begin(file, f"{key.written()}\n")

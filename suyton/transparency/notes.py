@@ -1,7 +1,7 @@
 """Signed notes and checkpoints (C2SP: signed-note, tlog-checkpoint, tlog-cosignature).
 
-A note is a text with lines of signatures beneath it. A checkpoint is a note that says how many
-leaves a log has and what they come to; the log signs it, and witnesses add that they saw it grow.
+A note is a text followed by signature lines. A checkpoint is a note with a log's size and root
+hash. The log signs it, and witnesses cosign it to confirm that the log has only grown.
 """
 
 import base64
@@ -20,8 +20,10 @@ from cryptography.hazmat.primitives.asymmetric.mldsa import MLDSA44PublicKey
 from suyton.transparency.tree import ProofFault, Tree
 
 LOG, WITNESS, NEWER_WITNESS = 1, 4, 6
-"""Kinds of key: a log signs the text as it stands (Ed25519), a witness the text with the time (Ed25519,
-or ML-DSA-44, by which we only read)."""
+"""Key types. A log signs the text (Ed25519).
+
+A witness signs the text with a timestamp (Ed25519, or ML-DSA-44, which is only verified here).
+"""
 
 _KEY_BYTES = {LOG: 32, WITNESS: 32, NEWER_WITNESS: 1312}
 
@@ -34,7 +36,7 @@ _SECRET = "PRIVATE+KEY+"  # noqa: S105 (how such a line begins)
 
 @dataclass(frozen=True)
 class Verifier:
-    """A public key with its holder's name; written ``name+id+key``, it is what others are told."""
+    """A public key with its holder's name, published as ``name+id+key``."""
 
     name: str
     kind: int
@@ -42,7 +44,7 @@ class Verifier:
 
     @classmethod
     def read(cls, written: str) -> Self:
-        """Raises ProofFault."""
+        """Parse ``name+id+key``. Raises ProofFault."""
         name, _, rest = written.strip().partition("+")
         key_id, _, encoded = rest.partition("+")
         body = decode_body(encoded)
@@ -58,14 +60,14 @@ class Verifier:
 
     @property
     def id(self) -> bytes:
-        """Four bytes by which a signature names its key."""
+        """The four-byte key id that signatures refer to."""
         named = self.name.encode() + b"\n" + bytes([self.kind]) + self.key
         return hashlib.sha256(named).digest()[:4]
 
 
 @dataclass(frozen=True)
 class SigningKey:
-    """A private key with its holder's name. It is kept as a line that ``read`` takes."""
+    """A private key with its holder's name, stored as one line that ``read`` parses."""
 
     name: str
     kind: int
@@ -73,14 +75,14 @@ class SigningKey:
 
     @classmethod
     def new(cls, name: str, kind: int) -> Self:
-        """Raises ProofFault for a name that notes have no room for."""
+        """Generate a key. Raises ProofFault if the name is not valid in a note."""
         if not _NAME.fullmatch(name):
             raise ProofFault(f"“{name}” is no name of a key: it has a blank, a plus, or nothing")
         return cls(name, kind, secrets.token_bytes(32))
 
     @classmethod
     def read(cls, written: str) -> Self:
-        """Raises ProofFault."""
+        """Parse a private key. Raises ProofFault."""
         name, _, rest = written.strip().removeprefix(_SECRET).partition("+")
         key_id, _, encoded = rest.partition("+")
         body = decode_body(encoded)
@@ -92,7 +94,7 @@ class SigningKey:
         return found
 
     def written(self) -> str:
-        """The key in one line. Whoever has it can sign."""
+        """Serialize the private key as one line, which must be kept secret."""
         body = encode_body(bytes([self.kind]) + self.seed)
         return f"{_SECRET}{self.name}+{self.verifier.id.hex()}+{body}"
 
@@ -105,16 +107,16 @@ class SigningKey:
         return Ed25519PrivateKey.from_private_bytes(self.seed)
 
     def sign(self, text: str, at: datetime) -> "NoteSignature":
-        """A log signs the text; a witness also when it was that it saw nothing later."""
+        """Sign the text. A witness's signature also covers the time ``at``."""
         seconds = int(at.timestamp())
-        made = self._private.sign(_message(self.kind, text, seconds))
+        signature = self._private.sign(_message(self.kind, text, seconds))
         time = seconds.to_bytes(8) if self.kind == WITNESS else b""
-        return NoteSignature(self.name, self.verifier.id, time + made)
+        return NoteSignature(self.name, self.verifier.id, time + signature)
 
 
 @dataclass(frozen=True)
 class NoteSignature:
-    """One line beneath a note."""
+    """One signature line of a note."""
 
     name: str
     key_id: bytes
@@ -122,7 +124,7 @@ class NoteSignature:
 
     @classmethod
     def read(cls, line: str) -> Self:
-        """Raises ProofFault."""
+        """Parse a signature line. Raises ProofFault."""
         mark, _, rest = line.partition(" ")
         name, _, encoded = rest.partition(" ")
         body = decode_body(encoded)
@@ -134,24 +136,29 @@ class NoteSignature:
         return f"— {self.name} {encode_body(self.key_id + self.body)}\n"
 
     def is_by(self, key: Verifier) -> bool:
-        """Whether it says that this key made it."""
+        """Return whether the signature names this key. It is not verified."""
         return (self.name, self.key_id) == (key.name, key.id)
 
 
 @dataclass(frozen=True)
 class Note:
-    """A text, which ends its last line, and who signed it."""
+    """A newline-terminated text and its signatures."""
 
     text: str
     signatures: tuple[NoteSignature, ...]
 
     @classmethod
     def read(cls, written: str) -> Self:
-        """Raises ProofFault."""
-        text, _, beneath = written.rpartition("\n\n")
-        lines = beneath.removesuffix("\n").split("\n")
-        is_odd = any(sign < " " and sign != "\n" for sign in written)
-        if not text or is_odd or not beneath.endswith("\n") or len(lines) > MOST_SIGNATURES:
+        """Parse a note without verifying its signatures. Raises ProofFault."""
+        text, _, signature_block = written.rpartition("\n\n")
+        lines = signature_block.removesuffix("\n").split("\n")
+        has_control_chars = any(char < " " and char != "\n" for char in written)
+        if (
+            not text
+            or has_control_chars
+            or not signature_block.endswith("\n")
+            or len(lines) > MOST_SIGNATURES
+        ):
             raise ProofFault("this is no signed note")
         return cls(f"{text}\n", tuple(map(NoteSignature.read, lines)))
 
@@ -159,10 +166,10 @@ class Note:
         return f"{self.text}\n{''.join(map(str, self.signatures))}"
 
     def signed_at(self, key: Verifier) -> datetime | None:
-        """When this witness signed it, or the beginning of time for a log, which says no time.
+        """Verify this key's signature and return its time, or None if there is none.
 
-        None where it did not. Raises ProofFault for a signature that is not good: whoever put the
-        name of a known key there meant to deceive.
+        A log's signature has no time and gives the Unix epoch. An invalid signature under the key's
+        name is a forgery, and raises ProofFault.
         """
         for one in self.signatures:
             if one.is_by(key):
@@ -172,14 +179,14 @@ class Note:
 
 def _check_signature(text: str, signature: NoteSignature, key: Verifier) -> datetime:
     split = 0 if key.kind == LOG else 8
-    seconds, made = int.from_bytes(signature.body[:split]), signature.body[split:]
+    seconds, raw_signature = int.from_bytes(signature.body[:split]), signature.body[split:]
     try:
         if key.kind == NEWER_WITNESS:
             newer = MLDSA44PublicKey.from_public_bytes(key.key)
-            newer.verify(made, _newer_message(key.name, text, seconds))
+            newer.verify(raw_signature, _newer_message(key.name, text, seconds))
         else:
             known = Ed25519PublicKey.from_public_bytes(key.key)
-            known.verify(made, _message(key.kind, text, seconds))
+            known.verify(raw_signature, _message(key.kind, text, seconds))
         return datetime.fromtimestamp(seconds, UTC)
     except (InvalidSignature, ValueError, OverflowError) as fault:
         raise ProofFault(f"the signature of {key.name} is not good") from fault
@@ -191,7 +198,10 @@ def _message(kind: int, text: str, seconds: int) -> bytes:
 
 
 def _newer_message(witness: str, text: str, seconds: int) -> bytes:
-    """``cosigned_message`` of C2SP's tlog-cosignature, for a whole tree; ValueError for no checkpoint."""
+    """Build C2SP tlog-cosignature's ``cosigned_message`` for a whole tree.
+
+    Raises ValueError or ProofFault if the text is not a checkpoint.
+    """
     origin, size, root, *_ = text.split("\n")
     names = [len(one.encode()).to_bytes(1) + one.encode() for one in (witness, origin)]
     whole = bytes(8) + number(size).to_bytes(8) + decode_body(root)
@@ -200,7 +210,7 @@ def _newer_message(witness: str, text: str, seconds: int) -> bytes:
 
 @dataclass(frozen=True)
 class Checkpoint:
-    """How many leaves a log has and what they come to, as its note says."""
+    """A log's size and root hash, with the signed note that states them."""
 
     origin: str
     size: int
@@ -209,7 +219,7 @@ class Checkpoint:
 
     @classmethod
     def read(cls, written: str) -> Self:
-        """Raises ProofFault."""
+        """Parse a checkpoint without verifying its signatures. Raises ProofFault."""
         note = Note.read(written)
         origin, size, root, *_ = [*note.text.removesuffix("\n").split("\n"), "", ""]
         if not origin or len(decode_body(root)) != 32:
@@ -218,7 +228,7 @@ class Checkpoint:
 
     @classmethod
     def signed(cls, key: SigningKey, tree: Tree, at: datetime) -> Self:
-        """By the log, whose key has its name."""
+        """Create and sign the tree's checkpoint. The key's name is the log's origin."""
         root = tree.root()
         text = f"{key.name}\n{tree.size}\n{encode_body(root)}\n"
         return cls(key.name, tree.size, root, Note(text, (key.sign(text, at),)))
@@ -227,19 +237,19 @@ class Checkpoint:
         return str(self.note)
 
     def signed_by(self, signatures: Iterable[NoteSignature]) -> "Checkpoint":
-        """Return the checkpoint with these signatures beneath it."""
+        """Return the checkpoint with its signatures replaced by these."""
         return replace(self, note=replace(self.note, signatures=tuple(signatures)))
 
 
 def number(written: str) -> int:
-    """A whole number from 0 without a leading zero; raises ProofFault."""
+    """Parse a non-negative integer without leading zeros. Raises ProofFault."""
     if not _NUMBER.fullmatch(written):
         raise ProofFault(f"“{written[:30]}” is no number")
     return int(written)
 
 
 def hash_lines(hashes: Iterable[bytes]) -> str:
-    """One hash a line."""
+    """Encode hashes in base64, one per line."""
     return "".join(f"{encode_body(one)}\n" for one in hashes)
 
 
@@ -252,12 +262,12 @@ def read_hashes(lines: Iterable[str]) -> list[bytes]:
 
 
 def encode_body(body: bytes) -> str:
-    """In base64, as notes and proofs write bytes."""
+    """Encode bytes in base64."""
     return base64.b64encode(body).decode("ascii")
 
 
 def decode_body(written: str) -> bytes:
-    """The bytes again; none where it is not base64."""
+    """Decode base64, or return empty bytes if it is invalid."""
     try:
         return base64.b64decode(written, validate=True)
     except ValueError:

@@ -1,4 +1,4 @@
-"""Where the tiles of a log are served, and how they are read from there (C2SP, tlog-tiles)."""
+"""The URL paths of a log's tiles, and fetching tiles over HTTP (C2SP, tlog-tiles)."""
 
 import re
 
@@ -13,7 +13,7 @@ _PATH = re.compile(
 
 
 def path_of(level: int, index: int, width: int) -> str:
-    """Such as ``0/x001/x234/067``, or ``0/000.p/17`` for a tile that is not full yet."""
+    """Format a tile's path: ``0/x001/x234/067``, or ``0/000.p/17`` for a partial tile."""
     groups = f"{index:,}".split(",")
     folders = "".join(f"x{int(group):03}/" for group in groups[:-1])
     part = "" if width == TILE else f".p/{width}"
@@ -21,7 +21,7 @@ def path_of(level: int, index: int, width: int) -> str:
 
 
 def read_path(path: str) -> tuple[int, int, int]:
-    """Level, index and width of the tile; raises ProofFault where no tile has this path."""
+    """Parse a tile's path into level, index and width. Raises ProofFault."""
     found = _PATH.fullmatch(path)
     level, index, width = found.groups() if found else ("0", "0", "0")
     tile = int(level), int(re.sub("[x/]", "", index)), int(width or TILE)
@@ -30,19 +30,19 @@ def read_path(path: str) -> tuple[int, int, int]:
     return tile
 
 
-def fetch_address(address: str) -> bytes:
-    """Fetch what is served at an address. Raises OSError."""
-    status, body = ask("GET", address)
+def fetch_address(url: str) -> bytes:
+    """Return the body of a GET request. Raises OSError unless the status is 200."""
+    status, body = ask("GET", url)
     if status != 200:
-        raise OSError(f"{address} answers with {status}")
+        raise OSError(f"{url} answers with {status}")
     return body
 
 
-def tiles_at(address: str) -> ReadTile:
-    """Reads the tiles of the log that is served there."""
+def tiles_at(url: str) -> ReadTile:
+    """Return a function that fetches tiles from the log at this URL."""
 
     def read(level: int, index: int, width: int) -> Hashes:
-        body = fetch_address(f"{address}/tile/{path_of(level, index, width)}")
+        body = fetch_address(f"{url}/tile/{path_of(level, index, width)}")
         if len(body) != width * HASH_BYTES:
             raise ProofFault("a tile of the log has another length than it should")
         return [body[start : start + HASH_BYTES] for start in range(0, len(body), HASH_BYTES)]

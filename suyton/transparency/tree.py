@@ -1,7 +1,7 @@
-"""The Merkle tree of RFC 6962, section 2.1: its hashes, the two proofs, and how they are checked.
+"""The Merkle tree of RFC 6962, section 2.1, with inclusion and consistency proofs.
 
-The tree itself is kept as tiles (C2SP, tlog-tiles): rows of 256 hashes, eight levels apart. A full
-tile never changes, so a tree that grows costs only what is new.
+The tree is stored as tiles (C2SP, tlog-tiles): rows of 256 hashes, eight levels apart. A full tile
+never changes, so appending costs only what is new.
 """
 
 import hashlib
@@ -22,33 +22,33 @@ NOTHING = hashlib.sha256().digest()
 
 
 class ProofFault(Exception):
-    """A proof, or what it is written in, does not hold; the message says why."""
+    """A proof, note or key is malformed or fails verification; the message says why."""
 
 
 def of_leaf(record: bytes) -> bytes:
-    """The hash of a leaf."""
+    """Hash a leaf."""
     return hashlib.sha256(b"\x00" + record).digest()
 
 
 def of_node(left: bytes, right: bytes) -> bytes:
-    """The hash of two that stand beside each other."""
+    """Hash two sibling nodes into their parent."""
     return hashlib.sha256(b"\x01" + left + right).digest()
 
 
 def fold_hashes(hashes: Hashes) -> bytes:
-    """Fold a power of two hashes into the one above them."""
+    """Return the root of a full subtree. The number of hashes must be a power of two."""
     while len(hashes) > 1:
         hashes = [of_node(*hashes[one : one + 2]) for one in range(0, len(hashes), 2)]
     return hashes[0]
 
 
 def width_of(size: int, level: int, index: int) -> int:
-    """How many hashes a tile holds in a tree of this size; 0 or less where it has none."""
+    """Return the number of hashes in a tile; 0 or less if the tree has no such tile."""
     return min(TILE, (size >> TILE_LEVELS * level) - index * TILE)
 
 
 class Tree:
-    """A tree of ``size`` leaves, read from its tiles. Raises ProofFault where one is not whole."""
+    """A tree of ``size`` leaves, read from its tiles. Raises ProofFault for an incomplete tile."""
 
     def __init__(self, size: int, read_tile: ReadTile) -> None:
         self.size = size
@@ -86,7 +86,7 @@ class Tree:
         return path[::-1] if start == 0 else [self._range(start, end), *path[::-1]]
 
     def _range(self, start: int, end: int) -> bytes:
-        """The hash over these leaves, which begin where a subtree of their size may begin."""
+        """Return the root hash of the leaves from ``start``, a subtree boundary, to ``end``."""
         height = (end - start).bit_length() - 1
         if end - start == 1 << height:
             return self._full(height, start >> height)
@@ -94,7 +94,7 @@ class Tree:
         return of_node(self._range(start, middle), self._range(middle, end))
 
     def _full(self, height: int, index: int) -> bytes:
-        """The hash of the full subtree number ``index`` among those of 2**height leaves."""
+        """Return the hash of the ``index``-th full subtree of 2**height leaves."""
         level, inner = divmod(height, TILE_LEVELS)
         tile, first = divmod(index << inner, TILE)
         width = width_of(self.size, level, tile)
@@ -105,15 +105,15 @@ class Tree:
 
 
 class StreamedTree:
-    """A tree that is read leaf by leaf and keeps next to nothing: for whoever trusts no tile."""
+    """Computes a root leaf by leaf in logarithmic memory, without trusting stored tiles."""
 
     def __init__(self) -> None:
         self.size = 0
         self._full: list[bytes] = []
-        """What the full subtrees come to, the largest first."""
+        """The roots of the full subtrees, largest first."""
 
     def add(self, leaf: bytes) -> None:
-        """One more at the end."""
+        """Append a leaf hash."""
         beside = self.size
         while beside & 1:
             leaf, beside = of_node(self._full.pop(), leaf), beside >> 1
@@ -127,7 +127,7 @@ class StreamedTree:
 
 
 def check_inclusion(leaf: bytes, index: int, size: int, path: Hashes, root: bytes) -> None:
-    """The leaf's hash stands at ``index`` in the tree of this size and root; else ProofFault."""
+    """Raise ProofFault unless ``path`` proves the leaf at ``index`` of this tree."""
     if not 0 <= index < size:
         raise ProofFault(f"a tree of {size} leaves has no leaf {index}")
     if _climb_path(leaf, index, size, path) != root:
@@ -146,7 +146,7 @@ def _climb_path(leaf: bytes, index: int, size: int, path: Hashes) -> bytes:
 
 
 def check_consistency(old_size: int, old_root: bytes, size: int, root: bytes, path: Hashes) -> None:
-    """The later tree begins with the earlier one, leaf for leaf; else ProofFault."""
+    """Raise ProofFault unless ``path`` proves that the old tree is a prefix of the new."""
     if not 0 <= old_size <= size:
         raise ProofFault(f"a tree of {size} leaves does not follow one of {old_size}")
     if old_size in (0, size):
@@ -159,21 +159,21 @@ def check_consistency(old_size: int, old_root: bytes, size: int, root: bytes, pa
 
 
 def _rebuilt(old: int, size: int, path: Hashes, known: bytes | None) -> tuple[bytes, bytes]:
-    """The roots of both trees. ``known`` is the earlier one, where this part is all of it."""
+    """Recompute both roots. ``known`` is the old root while this subtree holds all its leaves."""
     if old == size and known is None and len(path) == 1:
         return path[0], path[0]
     if old == size and known is not None and not path:
         return known, known
     if old == size or not path:
         raise ProofFault("the proof has another length than the trees")
-    split, beside = _split(size), path[-1]
+    split, sibling = _split(size), path[-1]
     if old <= split:
         before, after = _rebuilt(old, split, path[:-1], known)
-        return before, of_node(after, beside)
+        return before, of_node(after, sibling)
     before, after = _rebuilt(old - split, size - split, path[:-1], None)
-    return of_node(beside, before), of_node(beside, after)
+    return of_node(sibling, before), of_node(sibling, after)
 
 
 def _split(size: int) -> int:
-    """The largest power of two below ``size``: so many leaves stand at the left."""
+    """Return the size of the left subtree: the largest power of two below ``size``."""
     return 1 << (size - 1).bit_length() - 1

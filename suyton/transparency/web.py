@@ -1,4 +1,4 @@
-"""How a log and its witnesses reach one another; with the standard library, which they have alike."""
+"""A minimal HTTP client for logs and witnesses, using only the standard library."""
 
 import http.client
 from urllib.parse import urlsplit
@@ -6,29 +6,29 @@ from urllib.parse import urlsplit
 from suyton.transparency.tree import ProofFault
 
 SECONDS = 30.0
-"""So long one waits, unless others wait meanwhile."""
+"""The default timeout."""
 
 MOST_BYTES = 256 * 1024
-"""Of an answer. A tile has 8 KB, a checkpoint with many signatures less than 64."""
+"""The most bytes read of a response. A tile has 8 KB, and a checkpoint less than 64 KB."""
 
 
-def check_address(address: str) -> str:
-    """The address without a slash at its end; raises ProofFault for what is none."""
-    parts = urlsplit(address)
+def check_address(url: str) -> str:
+    """Return the URL without a trailing slash. Raises ProofFault unless it is HTTP(S)."""
+    parts = urlsplit(url)
     if parts.scheme not in ("http", "https") or not parts.hostname:
-        raise ProofFault(f"“{address[:200]}” is no web address")
-    return address.rstrip("/")
+        raise ProofFault(f"“{url[:200]}” is no web address")
+    return url.rstrip("/")
 
 
 def ask(method: str, address: str, body: str = "", seconds: float = SECONDS) -> tuple[int, bytes]:
-    """The status and the body of an answer; raises OSError where there is none."""
+    """Send an HTTP request and return the status and body. Raises OSError on failure."""
     parts = urlsplit(address)
     kind = http.client.HTTPSConnection if parts.scheme == "https" else http.client.HTTPConnection
     connection = kind(str(parts.hostname), parts.port, timeout=seconds)
     try:
         connection.request(method, parts.path, body.encode())
-        answer = connection.getresponse()
-        return answer.status, answer.read(MOST_BYTES)
+        response = connection.getresponse()
+        return response.status, response.read(MOST_BYTES)
     except http.client.HTTPException as fault:
         raise OSError(f"it answers in no form that is known ({type(fault).__name__})") from fault
     finally:

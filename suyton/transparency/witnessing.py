@@ -1,6 +1,6 @@
-"""Being a witness: another province, or the ministry, that sees a log grow and signs what it saw.
+"""A witness, run by another province or the ministry, that cosigns a log's checkpoints.
 
-It needs nothing of the log's service, and all that it knows lies in one file.
+It is independent of the log's service, and stores all its state in one file.
 """
 
 import json
@@ -29,7 +29,7 @@ from suyton.transparency.tree import NOTHING, Hashes, ProofFault, Tree, check_co
 
 @dataclass(frozen=True)
 class WitnessResponse:
-    """What a witness says, as the protocol has it over HTTP (C2SP, tlog-witness)."""
+    """A witness's HTTP response (C2SP, tlog-witness)."""
 
     status: int
     body: str = ""
@@ -37,47 +37,47 @@ class WitnessResponse:
 
 
 class WitnessBook:
-    """The key of a witness, the logs that it follows, and what it saw last of each."""
+    """A witness's state: its key, the logs that it follows, and their last checkpoints."""
 
     def __init__(self, file: Path, key: SigningKey) -> None:
         self._file = file
         self._key = key
         self._logs: set[Verifier] = set()
         self._seen: dict[str, Checkpoint] = {}
-        """By the name of the log, which outlives its keys."""
+        """Keyed by the log's name, which outlives its keys."""
         self._one_at_a_time = threading.Lock()
 
     @classmethod
     def open(cls, file: Path, name: str = "", follow: Iterable[str] = ()) -> Self:
-        """The book in ``file``, which is begun for a witness of this ``name`` where there is none.
+        """Load the state from ``file``, or create it for a new witness called ``name``.
 
-        ``follow`` are public keys of logs that it follows from now on. Raises ProofFault, OSError.
+        ``follow`` adds public keys of logs to follow. Raises ProofFault, OSError.
         """
-        kept: dict[str, Any] = {"logs": [], "seen": []}
+        stored: dict[str, Any] = {"logs": [], "seen": []}
         if file.exists():
-            kept = json.loads(file.read_text("utf-8"))
-            book = cls(file, SigningKey.read(kept["key"]))
+            stored = json.loads(file.read_text("utf-8"))
+            witness = cls(file, SigningKey.read(stored["key"]))
         else:
-            book = cls(file, SigningKey.new(name, WITNESS))
-        book._logs = {Verifier.read(one) for one in (*kept["logs"], *follow)}
-        if wrong := next((one for one in book._logs if one.kind != LOG), None):
+            witness = cls(file, SigningKey.new(name, WITNESS))
+        witness._logs = {Verifier.read(one) for one in (*stored["logs"], *follow)}
+        if wrong := next((one for one in witness._logs if one.kind != LOG), None):
             raise ProofFault(f"the key of {wrong.name} is no log's")
-        seen = map(Checkpoint.read, kept["seen"])
-        book._seen = {checkpoint.origin: checkpoint for checkpoint in seen}
-        book._keep()
-        return book
+        seen = map(Checkpoint.read, stored["seen"])
+        witness._seen = {checkpoint.origin: checkpoint for checkpoint in seen}
+        witness._keep()
+        return witness
 
     def _keep(self) -> None:
-        kept = {
+        stored = {
             "key": self._key.written(),
             "logs": sorted(map(str, self._logs)),
             "seen": list(map(str, self._seen.values())),
         }
-        secret_file.replace(self._file, json.dumps(kept, ensure_ascii=False, indent=1))
+        secret_file.replace(self._file, json.dumps(stored, ensure_ascii=False, indent=1))
 
     @property
     def key(self) -> Verifier:
-        """The public key that others are told, so that they can check what the witness signs."""
+        """The public key with which others verify the witness's signatures."""
         return self._key.verifier
 
     def last(self, origin: str) -> Checkpoint | None:
@@ -85,15 +85,14 @@ class WitnessBook:
         return self._seen.get(origin)
 
     def shown(self, origin_hash: str) -> WitnessResponse:
-        """Answer whoever asks for the last checkpoint by the SHA-256 of the log's name, as the
-        protocol has it."""
+        """Respond with the last checkpoint of the log whose name has this SHA-256."""
         for origin, checkpoint in self._seen.items():
             if sha256(origin.encode()).hexdigest() == origin_hash:
                 return WitnessResponse(200, str(checkpoint))
         return WitnessResponse(404, "nothing was seen of such a log\n")
 
     def add_checkpoint(self, asked: str) -> WitnessResponse:
-        """``add-checkpoint`` of the protocol: signs what begins with what it saw last."""
+        """Handle ``add-checkpoint``: cosign a checkpoint that extends the last one seen."""
         head, _, note = asked.partition("\n\n")
         old, *path = head.split("\n")
         try:
@@ -109,7 +108,7 @@ class WitnessBook:
         if not logs:
             return WitnessResponse(404, f"this witness does not follow {checkpoint.origin}\n")
         try:
-            signed = [checkpoint.note.signed_at(log) for log in logs]  # a false one is refused too
+            signed = [checkpoint.note.signed_at(log) for log in logs]  # also rejects a forged one
             if not any(signed):
                 return WitnessResponse(403, "this log has not signed it\n")
         except ProofFault as fault:
@@ -124,18 +123,18 @@ class WitnessBook:
             check_consistency(size, root, checkpoint.size, checkpoint.root, path)
         except ProofFault as fault:
             return WitnessResponse(422, f"{fault}\n")
-        line = self._key.sign(checkpoint.note.text, datetime.now(UTC))
+        cosignature = self._key.sign(checkpoint.note.text, datetime.now(UTC))
         by_log = (one for one in checkpoint.note.signatures if any(map(one.is_by, logs)))
-        self._seen[checkpoint.origin] = checkpoint.signed_by((*by_log, line))
+        self._seen[checkpoint.origin] = checkpoint.signed_by((*by_log, cosignature))
         self._keep()
-        return WitnessResponse(200, str(line))
+        return WitnessResponse(200, str(cosignature))
 
     def look(self, address: str) -> Checkpoint:
-        """Go and see for oneself what the log at this address shows, and keep it.
+        """Fetch, verify, cosign and store the current checkpoint of the log at this URL.
 
         Raises:
-            ProofFault: it does not begin with what was seen before, or is no log that is followed.
-            OSError: it cannot be reached.
+            ProofFault: it does not extend the last checkpoint, or the log is not followed.
+            OSError: the log is unreachable.
         """
         checkpoint = Checkpoint.read(fetch_address(f"{address}/checkpoint").decode())
         last = self.last(checkpoint.origin)

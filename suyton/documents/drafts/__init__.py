@@ -1,1 +1,1 @@
-"""Drafts in Word, from templates that an office can replace by its own."""
+"""Word drafts, rendered from templates that an office can replace with its own."""

@@ -1,7 +1,7 @@
-"""Word drafts of papers: the template that counts, filled in a process of its own.
+"""Renders Word drafts of papers from templates.
 
-A template is a file that an office brings. Whatever it does, it does to that process, which has little
-time and memory (:mod:`suyton.documents.drafts.filling`).
+An office can supply its own template, so templates are untrusted and are rendered in a sandboxed
+subprocess (:mod:`suyton.documents.drafts.filling`).
 """
 
 import json
@@ -17,17 +17,16 @@ BUILT_IN = Path(__file__).parent
 
 
 class DocxDrafts:
-    """Fills Word templates. Fields are the paper's content, by name."""
+    """Renders Word templates, with the keys of the paper's content as template variables."""
 
     def __init__(self, province_dir: Path | None = None, *, seconds: int = SECONDS) -> None:
         self._province_dir = province_dir
         self._confined = ConfinedProcess(seconds=seconds)
 
     def template(self, kind: DocumentKind) -> bytes:
-        """Return the Word template that comes along: from the folder of whoever runs the service,
-        else ours.
+        """Return the default template: from the operator's folder, else the built-in one.
 
-        Raises TemplateFailed where there is none of this kind.
+        Raises WordTemplateUnfit if there is none of this kind, or it cannot be read.
         """
         name = f"{kind.value}.docx"
         own = self._province_dir / name if self._province_dir else None
@@ -39,19 +38,20 @@ class DocxDrafts:
             raise WordTemplateUnfit(template=name, cause="other", problem=given) from fault
 
     def write(self, kind: DocumentKind, content: Content, template: bytes = b"") -> bytes:
-        """A .docx file, from ``template`` or else from what comes along.
+        """Render a .docx file from ``template``, or else from the default template.
 
         Raises:
-            TemplateFailed: naming the template, the paragraph by its number and its words, and
-                what is wrong with it, such as a field that does not exist.
-            FileTooHard: it took more time or memory than is given. CheckerBusy.
+            WordTemplateFaulty: a paragraph has an error, such as an unknown field. The error gives
+                the paragraph's number and text.
+            WordTemplateUnfit: the template has an error that is not tied to a paragraph.
+            FileTooHard, CheckerBusy: see :meth:`ConfinedProcess.run`.
         """
         made_from = b64encode(template or self.template(kind)).decode()
         given = json.dumps({"template": made_from, "content": content}).encode()
         answer = self._confined.run("suyton.documents.drafts.filling", given=given)
         if answer.startswith(b"PK"):
             return answer
-        told = json.loads(answer)
-        if told["line"]:
-            raise WordTemplateFaulty(template=f"{kind.value}.docx", **told)
-        raise WordTemplateUnfit(template=f"{kind.value}.docx", **told)
+        failure = json.loads(answer)
+        if failure["line"]:
+            raise WordTemplateFaulty(template=f"{kind.value}.docx", **failure)
+        raise WordTemplateUnfit(template=f"{kind.value}.docx", **failure)

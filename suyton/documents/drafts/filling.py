@@ -1,8 +1,8 @@
-"""The process that fills one Word template with what a paper says (Jinja2 in Word, by docxtpl).
+"""The subprocess that renders one Word template with docxtpl (Jinja2).
 
-It runs in a sandbox in which the template reaches the fields it is given and nothing of Python. A field
-that does not exist is a fault, never a blank. What comes of it is read on the computers of others, so it
-may name nothing that Word would fetch or run by itself.
+Jinja2's sandbox gives the template its fields and no access to Python. An unknown field is an
+error, never a blank. Other people open the result, so it must not refer to anything that Word would
+fetch or run automatically.
 """
 
 import io
@@ -28,23 +28,23 @@ SHOWN_OF_A_PARAGRAPH = 120
 
 _TAG = re.compile(r"<[^>]+>")
 _NOT_TEXT = re.compile(r"[\x00-\x08\x0b-\x1f\x7f]")
-"""Signs that XML cannot hold, or that docxtpl would read as a break of page or paragraph."""
+"""Control characters that XML forbids, or that docxtpl reads as a page or paragraph break."""
 
 PARTS = re.compile(
     "officeDocument|styles|stylesWithEffects|settings|webSettings|fontTable|font|theme|numbering"
     "|header|footer|footnotes|endnotes|image|hyperlink|customXml|customXmlProps|thumbnail"
     "|(core|extended|custom)-properties"
 )
-"""What a draft may be made up of: nothing that is run, and no document within it."""
+"""The relationship types allowed in a draft: nothing executable and no embedded document."""
 ELSEWHERE = re.compile(r"\s*(\w+:)?[/\\]{2}|\s*file:", re.IGNORECASE)
 
 
 class ExternalReference(Exception):
-    """What a draft would have Word do beside showing it."""
+    """The draft refers to something that Word would fetch or run."""
 
 
 def main() -> None:
-    """Print the draft, or as JSON what is wrong with its template, and in which paragraph."""
+    """Write the draft to stdout, or else the template's error and its paragraph as JSON."""
     confine()
     given = json.load(sys.stdin)
     sys.stdout.buffer.write(_fill_template(b64decode(given["template"]), given["content"]))
@@ -61,14 +61,16 @@ def _fill_template(template: bytes, content: Any) -> bytes:
         written = io.BytesIO()
         draft.save(written)
     except Exception as fault:
-        # Whatever goes wrong in an office's own file is told to the office, not kept from it.
+        # Report every error to the office, which has to fix its own template.
         return json.dumps(_failure(draft, fault)).encode()
     return written.getvalue()
 
 
 def _check_stands_alone(draft: DocxTemplate) -> None:
-    """Asked of the draft and not of its template, which could put such a thing together. Links that
-    a reader follows by hand are left alone."""
+    """Raise ExternalReference if Word would fetch or run anything; hyperlinks are allowed.
+
+    The rendered draft is checked, because a template could assemble such a reference from pieces.
+    """
     package = draft.docx.part.package
     for one in package.iter_rels():
         kind = one.reltype.rpartition("/")[2]
@@ -87,7 +89,7 @@ def _check_stands_alone(draft: DocxTemplate) -> None:
 
 
 def _clean(value: Any) -> Any:
-    """Return the content with its letters composed (NFC) and only signs that text may have."""
+    """Normalize all text in the content to NFC and strip control characters."""
     if isinstance(value, str):
         return _NOT_TEXT.sub("", unicodedata.normalize("NFC", value))
     if isinstance(value, dict):
@@ -98,7 +100,7 @@ def _clean(value: Any) -> Any:
 
 
 def _failure(draft: DocxTemplate, fault: Exception) -> dict[str, object]:
-    """What is wrong, and the paragraph it stands in: docxtpl gives each a line of its own."""
+    """Describe the error and its paragraph. docxtpl puts each paragraph on its own line."""
     line = getattr(fault, "lineno", None) or _line_in_template(fault.__traceback__)
     paragraphs = _paragraphs(draft)
     if not 0 < line <= len(paragraphs):
@@ -109,23 +111,23 @@ def _failure(draft: DocxTemplate, fault: Exception) -> dict[str, object]:
 
 
 def _name_problem(fault: Exception) -> dict[str, str]:
-    """The cause under ``template_problem``, and what it is about."""
-    said = str(fault) or type(fault).__name__
+    """Return the error's cause (a wording key under ``template_problem``) and its detail."""
+    message = str(fault) or type(fault).__name__
     if isinstance(fault, UndefinedError):
-        return {"cause": "field_unknown", "problem": re.findall(r"'([^']*)'", said)[-1]}
+        return {"cause": "field_unknown", "problem": re.findall(r"'([^']*)'", message)[-1]}
     kinds = {TemplateSyntaxError: "tag_wrong", ExternalReference: "reaches_out"}
     cause = next((name for kind, name in kinds.items() if isinstance(fault, kind)), "other")
-    return {"cause": cause, "problem": said}
+    return {"cause": cause, "problem": message}
 
 
 def _line_in_template(trace: TracebackType | None) -> int:
-    """The line that Jinja2 had come to, as it writes it into the trace; 0 where it says none."""
+    """Return the template line number from Jinja2's traceback, or 0 if there is none."""
     lines = [line for frame, line in walk_tb(trace) if frame.f_code.co_filename == "<template>"]
     return lines[-1] if lines else 0
 
 
 def _paragraphs(draft: DocxTemplate) -> list[str]:
-    """The words of each line that was given to Jinja2; empty of what has none."""
+    """Return the text of each line passed to Jinja2, without XML tags."""
     part = getattr(draft, "current_rendering_part", None)
     if part is None:
         return []

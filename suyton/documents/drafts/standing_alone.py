@@ -1,7 +1,7 @@
-"""Takes out of an office's Word template what belongs to its author's computer.
+"""Makes an office's Word template self-contained.
 
-Comments and the template that it was made from are dropped. Of a field that Word would work out anew, such
-as the day of printing, the text stays that it shows.
+Comments and the link to the attached template are removed. Fields that Word would recompute, such
+as the print date, are replaced by their current text.
 """
 
 import re
@@ -12,9 +12,9 @@ from docx.oxml.ns import qn
 from docx.oxml.xmlchemy import BaseOxmlElement
 
 COUNTED = re.compile(r"(\s|\\|\*|PAGE|NUMPAGES|SECTIONPAGES|MERGEFORMAT|Arabic)*")
-"""Fields that Word works out from the draft alone. Others fetch pictures, or start programs."""
+"""Allowed field codes: page numbers only. Other fields can fetch images or start programs."""
 _TIES = re.compile("comments.*|people|attachedTemplate")
-"""Relationships that are cut."""
+"""Relationship types to remove."""
 _TIED = tuple(
     map(
         qn, ("w:commentRangeStart", "w:commentRangeEnd", "w:commentReference", "w:attachedTemplate")
@@ -23,7 +23,7 @@ _TIED = tuple(
 
 
 def let_stand_alone(package: OpcPackage) -> None:
-    """Cut what ties the document to other files, and let its fields say what they say now."""
+    """Remove comments and the attached template, and turn fields into static text."""
     for part in package.iter_parts():
         for one in [*part.rels.values()]:
             if _TIES.fullmatch(one.reltype.rpartition("/")[2]):
@@ -35,13 +35,13 @@ def let_stand_alone(package: OpcPackage) -> None:
 
 
 def _find_fields(root: BaseOxmlElement) -> Iterator[BaseOxmlElement]:
-    """The signs of fields that are not merely counted; what they show stands between them."""
+    """Yield the markup of all fields except page numbers, leaving their visible text."""
     open_fields: list[list[BaseOxmlElement]] = []
     for element in [*root.iter(qn("w:fldChar"), qn("w:instrText"), qn("w:fldSimple"))]:
         if element.tag == qn("w:fldSimple"):
             if not COUNTED.fullmatch(element.get(qn("w:instr")) or ""):
-                for shown in [*element]:
-                    element.addprevious(shown)
+                for child in [*element]:
+                    element.addprevious(child)
                 yield element
             continue
         if element.get(qn("w:fldCharType")) == "begin":
@@ -50,7 +50,7 @@ def _find_fields(root: BaseOxmlElement) -> Iterator[BaseOxmlElement]:
             continue
         open_fields[-1].append(element)
         if element.get(qn("w:fldCharType")) == "end":
-            signs = open_fields.pop()
-            told = "".join(one.text or "" for one in signs if one.tag == qn("w:instrText"))
-            if not COUNTED.fullmatch(told):
-                yield from signs
+            markup = open_fields.pop()
+            instruction = "".join(one.text or "" for one in markup if one.tag == qn("w:instrText"))
+            if not COUNTED.fullmatch(instruction):
+                yield from markup

@@ -1,1 +1,1 @@
-"""Signing PDFs (PAdES), and looking at what was signed."""
+"""Signs PDFs (PAdES) and verifies their signatures."""

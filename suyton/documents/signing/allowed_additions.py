@@ -1,4 +1,4 @@
-"""What may be added to a signed paper, and what else counts as a change."""
+"""The policy for what may be appended to a signed PDF without counting as a modification."""
 
 from collections.abc import Iterable
 
@@ -25,8 +25,8 @@ _FORM_RULE = FormUpdatingRule(
         # As Acrobat does: the seal may have a box of its own after a certifying signature.
         SigFieldCreationRule(allow_new_visible_after_certify=True),
         SigFieldModificationRule(),
-        # Number and date get a drawing of their own, so the old one never changes in its place.
-        # With its usual rule pyHanko takes one drawn before the seal for a change after it.
+        # Number and date get a new appearance stream, so none ever changes in place. pyHanko's
+        # default rule would mistake a stream added before the seal for a change after it.
         GenericFieldModificationRule(allow_in_place_appearance_stream_changes=False),
     ]
 )
@@ -88,11 +88,11 @@ def only_adds(
     *,
     may_certify: bool = False,
 ) -> bool:
-    """Whether only signatures, proofs of time and values of ``fillable`` follow a revision.
+    """Return whether later revisions only add signatures, time stamps and ``fillable`` values.
 
-    ``locked`` and ``certified`` are what the signature of that revision itself forbids. DocMDP level 3
-    counts as level 2: a note could hide the text. ``may_certify`` is for a revision that nobody has
-    signed yet, since only a file's first signature may certify it.
+    ``locked`` and ``certified`` are the restrictions set by that revision's signature. DocMDP level
+    3 is treated as level 2, because an annotation could hide the text. ``may_certify`` is for an
+    unsigned revision, since only a file's first signature may certify it.
     """
     policy = _CERTIFYING_POLICY if may_certify else POLICY
     added = policy.review_file(reader, after_revision, field_mdp_spec=locked)

@@ -1,4 +1,4 @@
-"""Examining a stranger's file in a process of its own."""
+"""Verifies the signatures of an untrusted PDF in a sandboxed subprocess."""
 
 import pickle
 from collections.abc import Callable
@@ -27,8 +27,6 @@ class _DerPickler(pickle.Pickler):
 
 
 class ConfinedExaminer:
-    """Examines files of strangers, which may be made to do harm."""
-
     def __init__(
         self,
         trust: Path | None,
@@ -37,16 +35,15 @@ class ConfinedExaminer:
         *,
         seconds: int = SECONDS,
     ) -> None:
-        """``trust``, ``laid`` and ``fetched`` as :class:`TrustFolder` takes them."""
+        """Take ``trust``, ``laid`` and ``fetched`` as :class:`TrustFolder` does."""
         self._trust = TrustFolder(trust, laid, fetched)
         self._pickled: tuple[Trusted, bytes] | None = None
         self._confined = ConfinedProcess(seconds=seconds)
 
     def examine(self, file: Path) -> Examination:
-        """As :meth:`SignatureChecker.examine`.
+        """Run :meth:`SignatureChecker.examine` in the subprocess.
 
-        Raises:
-            FileTooHard: it took more time or memory than is given. CheckerBusy.
+        Raises FileTooHard or CheckerBusy, as :meth:`ConfinedProcess.run` does.
         """
         module = "suyton.documents.signing.examining"
         found = self._confined.run(module, str(file), given=self._pickle_trust())

@@ -1,4 +1,4 @@
-"""Binds a certificate to its holder after validating its path, for page, API and command alike."""
+"""Validates a certificate's path and binds it to its holder, for pages, the API and the CLI."""
 
 import asyncio
 from contextlib import suppress
@@ -35,14 +35,14 @@ class CertificateBinder:
     ) -> Receipt:
         """Bind the certificate in the file ``content``, unless it could never sign.
 
-        One that only waits for an authority or a list is bound; :func:`find_problem` says why it
-        cannot sign yet.
+        A certificate that only lacks a trusted authority or a revocation list is bound;
+        :func:`find_problem` explains why it cannot sign yet.
 
-        Raises:
-            CertificateExpired, CertificateRevoked, CertificateUntrusted; as the port's ``bind``.
+        Raises CertificateExpired, CertificateRevoked, CertificateUntrusted, and the errors of the
+        port's ``bind``.
         """
         at, file = bound.bound_at, dump_certificates(load_certificates(content))
-        bound_now(bound, Act(key, actor, at))  # no request goes out for anybody else
+        bound_now(bound, Act(key, actor, at))  # Check permission before any network request.
         known = await asyncio.to_thread(self._certificates.all_bound, bound.province_id)
         # A repeated request gets its receipt, even if the certificate was revoked since.
         if all(one.certificate != bound.certificate for one in known):

@@ -1,4 +1,4 @@
-"""Whether a certificate may sign: valid, not revoked, and by an authority trusted here."""
+"""Parses X.509 certificates and checks that they are valid, trusted and not revoked."""
 
 import asyncio
 from collections.abc import Iterable, Sequence
@@ -30,11 +30,11 @@ from suyton.domain.errors import (
 )
 
 SIGNS = ("non_repudiation", "digital_signature")
-"""Uses of a key (RFC 5280, 4.2.1.3) of which one lets it sign papers; authorities differ."""
+"""Key usages (RFC 5280, 4.2.1.3) that allow signing. Either will do, as authorities differ."""
 
 
 def read_certificate(file: Path) -> Certificate:
-    """The (first) certificate of a file; raises CertificateUnreadable."""
+    """Read the first certificate in a file. Raises CertificateUnreadable."""
     try:
         return certificate_in(file.read_bytes(), str(file))
     except OSError as fault:
@@ -42,10 +42,9 @@ def read_certificate(file: Path) -> Certificate:
 
 
 def certificate_in(content: bytes, file: str) -> Certificate:
-    """The (first) certificate of a PEM or DER file (RFC 7468, RFC 5280) of this name.
+    """Parse the first certificate in PEM or DER content (RFC 7468, RFC 5280).
 
-    Raises:
-        CertificateUnreadable: there is none in it.
+    Raises CertificateUnreadable, naming ``file``, if there is none.
     """
     try:
         if pem.detect(content):
@@ -57,21 +56,21 @@ def certificate_in(content: bytes, file: str) -> Certificate:
         raise CertificateUnreadable(file=file) from fault
 
 
-def describe_certificate(found: x509.Certificate) -> Certificate:
-    """The certificate as the domain describes it."""
+def describe_certificate(certificate: x509.Certificate) -> Certificate:
+    """Convert an X.509 certificate to the domain's ``Certificate``."""
     return Certificate(
-        fingerprint=fingerprint_of(found),
-        subject=_write_name(found, "subject"),
-        issuer=_write_name(found, "issuer"),
-        serial=f"{found.serial_number:x}",
-        valid_from=found.not_valid_before.astimezone(UTC),
-        valid_to=found.not_valid_after.astimezone(UTC),
+        fingerprint=fingerprint_of(certificate),
+        subject=_write_name(certificate, "subject"),
+        issuer=_write_name(certificate, "issuer"),
+        serial=f"{certificate.serial_number:x}",
+        valid_from=certificate.not_valid_before.astimezone(UTC),
+        valid_to=certificate.not_valid_after.astimezone(UTC),
     )
 
 
-def fingerprint_of(found: x509.Certificate) -> str:
-    """SHA-256 of the DER form, in lower-case hexadecimal."""
-    return str(found.sha256.hex())
+def fingerprint_of(certificate: x509.Certificate) -> str:
+    """Return the SHA-256 of the certificate's DER encoding, in lower-case hexadecimal."""
+    return str(certificate.sha256.hex())
 
 
 def load_certificates(content: bytes) -> list[x509.Certificate]:
@@ -92,41 +91,40 @@ def dump_certificates(certificates: Iterable[x509.Certificate]) -> bytes:
 
 
 def require_good(
-    found: x509.Certificate,
+    certificate: x509.Certificate,
     trusted: Trusted,
     at: datetime,
     others: Iterable[x509.Certificate] = (),
     crls: Iterable[crl.CertificateList] = (),
 ) -> None:
-    """The certificate was valid, not revoked and trusted at ``at``.
+    """Raise unless the certificate was valid, trusted and not revoked at ``at``.
 
-    ``others`` and ``crls`` came with the signature; they help to find the path, and are no reason
-    to trust it.
+    ``others`` and ``crls`` come from the signed file. They help to validate the path, but are not
+    trusted themselves.
 
-    Raises:
-        CertificateExpired, CertificateRevoked, CertificateUntrusted.
+    Raises CertificateExpired, CertificateRevoked, CertificateUntrusted.
     """
-    valid_from, valid_to = found.not_valid_before, found.not_valid_after
+    valid_from, valid_to = certificate.not_valid_before, certificate.not_valid_after
     if not valid_from <= at <= valid_to:
         raise CertificateExpired(
-            subject=name_of(found.subject),
+            subject=name_of(certificate.subject),
             valid_from=valid_from.isoformat(),
             valid_to=valid_to.isoformat(),
         )
-    usage = found.key_usage_value
+    usage = certificate.key_usage_value
     if usage is not None and not usage.native & set(SIGNS):
-        raise make_untrusted(found, "key_usage", found.issuer)
-    asyncio.run(_require_unrevoked_path(found, trusted, at, tuple(others), tuple(crls)))
+        raise make_untrusted(certificate, "key_usage", certificate.issuer)
+    asyncio.run(_require_unrevoked_path(certificate, trusted, at, tuple(others), tuple(crls)))
 
 
 async def _require_unrevoked_path(
-    found: x509.Certificate,
+    certificate: x509.Certificate,
     trusted: Trusted,
     at: datetime,
     others: Sequence[x509.Certificate],
     crls: Sequence[crl.CertificateList],
 ) -> None:
-    *alternatives, last = await find_paths(found, trusted, at, others)
+    *alternatives, last = await find_paths(certificate, trusted, at, others)
     for path in alternatives:
         with suppress(CertificateRevoked, CertificateUntrusted):
             return await require_unrevoked(path, trusted, at, others, crls)
@@ -134,7 +132,10 @@ async def _require_unrevoked_path(
 
 
 async def find_paths(
-    found: x509.Certificate, trusted: Trusted, at: datetime, others: Sequence[x509.Certificate]
+    certificate: x509.Certificate,
+    trusted: Trusted,
+    at: datetime,
+    others: Sequence[x509.Certificate],
 ) -> list[ValidationPath]:
     """Find the valid paths to a trusted root, without checking revocation.
 
@@ -143,7 +144,7 @@ async def find_paths(
     """
     context = trusted.context(at, others)
     try:
-        paths = await context.path_builder.async_build_paths(found)
+        paths = await context.path_builder.async_build_paths(certificate)
     except PathBuildingError:
         paths = []
     valid, refusals = [], []
@@ -154,16 +155,16 @@ async def find_paths(
         except CertificateUntrusted as refusal:
             refusals.append(refusal)
         except ValidationError:
-            refusals.append(make_untrusted(found, "path_invalid", found.issuer))
+            refusals.append(make_untrusted(certificate, "path_invalid", certificate.issuer))
         else:
             valid.append(path)
     if not valid:
-        raise refusals[0] if refusals else _explain_missing_path(found, trusted, others)
+        raise refusals[0] if refusals else _explain_missing_path(certificate, trusted, others)
     return valid
 
 
 def _require_sound_links(path: ValidationPath, at: datetime) -> None:
-    """Raise for the usual faults by name; pyHanko tells some apart only in its messages."""
+    """Raise common path errors with a specific cause; pyHanko has only messages for some."""
     chain = list(path.iter_certs(include_root=True))
     for issuer, issued in pairwise(chain):
         algorithm, key = issued["signature_algorithm"], issuer.public_key
@@ -179,36 +180,38 @@ def _require_sound_links(path: ValidationPath, at: datetime) -> None:
 
 
 def _explain_missing_path(
-    found: x509.Certificate, trusted: Trusted, others: Sequence[x509.Certificate]
+    certificate: x509.Certificate, trusted: Trusted, others: Sequence[x509.Certificate]
 ) -> CertificateUntrusted:
     """Follow the issuers by name, up to the first one that is missing."""
     known = {one.subject.hashable: one for one in (*others, *trusted.intermediates)}
     roots = {one.subject.hashable for one in trusted.roots}
-    last = found
+    last = certificate
     while last.issuer.hashable not in roots:
         above = known.pop(last.issuer.hashable, None)
         if above is None:
-            cause = "issuer_unknown" if last.issuer == found.issuer else "chain_incomplete"
-            return make_untrusted(found, cause, last.issuer)
+            cause = "issuer_unknown" if last.issuer == certificate.issuer else "chain_incomplete"
+            return make_untrusted(certificate, cause, last.issuer)
         last = above
-    return make_untrusted(found, "other_key", found.issuer)
+    return make_untrusted(certificate, "other_key", certificate.issuer)
 
 
 def make_untrusted(
-    found: x509.Certificate, cause: str, authority: x509.Name
+    certificate: x509.Certificate, cause: str, authority: x509.Name
 ) -> CertificateUntrusted:
     """Build the refusal of a certificate, naming the cause and the authority that it concerns."""
     return CertificateUntrusted(
-        subject=name_of(found.subject),
-        issuer=name_of(found.issuer),
+        subject=name_of(certificate.subject),
+        issuer=name_of(certificate.issuer),
         cause=cause,
         authority=name_of(authority),
     )
 
 
 def is_by_known_authority(certificate: Certificate, trusted: Trusted) -> bool:
-    """Whether signatures by it can be accepted here: its authority is trusted, and says what it has
-    revoked. Asked by name, for a certificate that was bound before its file was stored."""
+    """Return whether the issuer is trusted and has a revocation list.
+
+    The issuer is matched by name, for certificates that were bound before their files were stored.
+    """
     listing = {one.issuer.human_friendly for one in trusted.crls}
     return certificate.issuer in {
         _write_name(one, "subject")
@@ -217,9 +220,12 @@ def is_by_known_authority(certificate: Certificate, trusted: Trusted) -> bool:
     }
 
 
-def belongs_to(found: x509.Certificate, signed: bytes, signature: bytes) -> bool:
-    """Whether the certificate's key made this bare signature (SHA-256; RSA PKCS#1 v1.5, ECDSA)."""
-    key = load_der_public_key(found.public_key.dump())
+def belongs_to(certificate: x509.Certificate, signed: bytes, signature: bytes) -> bool:
+    """Return whether the certificate's key made a raw signature.
+
+    Supports RSA PKCS#1 v1.5 and ECDSA, both with SHA-256.
+    """
+    key = load_der_public_key(certificate.public_key.dump())
     try:
         if isinstance(key, RSAPublicKey):
             key.verify(signature, signed, PKCS1v15(), SHA256())
@@ -232,11 +238,11 @@ def belongs_to(found: x509.Certificate, signed: bytes, signature: bytes) -> bool
     return True
 
 
-def _write_name(found: x509.Certificate, which: str) -> str:
-    """A name as RFC 4514 writes it, such as ``CN=Nông Văn A,C=VN``."""
+def _write_name(certificate: x509.Certificate, which: str) -> str:
+    """Format the subject or issuer by RFC 4514, such as ``CN=Nông Văn A,C=VN``."""
     try:
-        name = getattr(load_der_x509_certificate(found.dump()), which)
+        name = getattr(load_der_x509_certificate(certificate.dump()), which)
         return str(name.rfc4514_string())
     except ValueError:
-        # Some authorities write what a strict reader refuses.
-        return str(getattr(found, which).human_friendly)
+        # Some authorities issue certificates that the strict parser rejects.
+        return str(getattr(certificate, which).human_friendly)

@@ -1,8 +1,8 @@
-"""Looks at signed files: the SignatureChecker port.
+"""Verifies the signatures of PDFs: implements the SignatureChecker port.
 
-The time at which a certificate is judged is the time of signing: as an authority attests it, or as
-the signer's machine said. What a machine says can be set back; so a signature that has just been
-made without a time stamp must also be good now.
+A certificate is validated as of the signing time, taken from a time stamp or else from the signer's
+clock. That clock can be set back, so the certificate of a new signature without a time stamp must
+also be valid now.
 """
 
 import hashlib
@@ -26,7 +26,7 @@ from suyton.domain.decision.signing import Examination, SignatureFacts
 from suyton.domain.errors import DocumentAltered, DomainError, WeakDigest, WrongCertificate
 
 MOST_SIGNATURES = 30
-"""In a file that anybody sends in. Each costs up to a second of work; a paper has two."""
+"""The limit per file. Each takes up to a second to verify, and a paper has two."""
 
 _log = logging.getLogger(__name__)
 
@@ -36,7 +36,7 @@ def _now() -> datetime:
 
 
 class PadesChecker:
-    """Not to be called on an event loop: pyHanko's validation runs one of its own."""
+    """Verifies PAdES signatures. Do not call it from an event loop: it runs its own."""
 
     def __init__(self, trust: TrustFolder, clock: Callable[[], datetime] = _now) -> None:
         self._trust = trust
@@ -45,7 +45,7 @@ class PadesChecker:
     def check_added(
         self, before: bytes, after: bytes, field_name: str, fingerprints: tuple[str, ...]
     ) -> SignatureFacts:
-        """The signature by which ``after`` is more than ``before``; see the port."""
+        """Verify and return the one signature that ``after`` adds to ``before``; see the port."""
         trusted = self._trust.now()
         try:
             file, signature = the_one_added(before, after, field_name)
@@ -53,11 +53,11 @@ class PadesChecker:
         except DomainError:
             raise
         except Exception as error:
-            # Whatever a made-up file does to its reader, it is not the prepared one.
+            # A crafted file can make the parser raise anything. It is then not the prepared file.
             _log.info("a file offered as signed cannot be read: %s", type(error).__name__)
             raise DocumentAltered() from None
         _require_sound(evidence)
-        # Bytes behind the last signature change nothing that is shown; but they are not the paper.
+        # Bytes after the last signature are not displayed, but they are not part of the paper.
         if not file.is_whole():
             raise DocumentAltered()
         if fingerprint_of(evidence.certificate) not in fingerprints:
@@ -66,7 +66,7 @@ class PadesChecker:
         _require_good(evidence, trusted, evidence.signed_at or now)
         if not evidence.stamped:
             _require_good(evidence, trusted, now)
-        # The public check has the last word: nothing is accepted in which it would find a fault.
+        # Never accept a file that the public verification would reject.
         found = self.examine(after)
         if not found.whole or any(one.fault == DocumentAltered.code for one in found.signatures):
             raise DocumentAltered()
@@ -74,7 +74,7 @@ class PadesChecker:
         return _facts(evidence, fault="")
 
     def examine(self, pdf: bytes) -> Examination:
-        """Every fact of every signature; see the port."""
+        """Report the verification results of every signature; see the port."""
         sha256 = hashlib.sha256(pdf).hexdigest()
         try:
             file = SignedFile(pdf, PdfFileReader(BytesIO(pdf)))
@@ -85,7 +85,7 @@ class PadesChecker:
             whole, proof = file.is_whole(), proof_in(file.reader) if found else ""
             return Examination(sha256, True, found, whole, proof)
         except Exception as error:
-            # Anybody may send anything here, and a broken file is a finding.
+            # The input is untrusted, so a broken file is a result, not an error.
             _log.info("a file cannot be examined: %s", type(error).__name__)
             return Examination(sha256, readable=_is_unsigned_pdf(pdf))
 
@@ -95,16 +95,18 @@ class PadesChecker:
             evidence = file.evidence(signature, trusted)
         except (PdfError, ValueError, TypeError, KeyError):
             return _unreadable(signature.field_name)
-        fault = distrust = _distrust(evidence, trusted)
+        error_code = distrust = _distrust(evidence, trusted)
         try:
             _require_sound(evidence)
         except DomainError as error:
-            fault = error.code
-        return replace(_facts(evidence, distrust, fault=fault), sha256=file.sum_with(signature))
+            error_code = error.code
+        return replace(
+            _facts(evidence, distrust, fault=error_code), sha256=file.sum_with(signature)
+        )
 
 
 def _require_sound(evidence: SignatureEvidence) -> None:
-    """Raise unless the signature proves this very file, whoever made it."""
+    """Raise unless the signature is valid and covers this file. Trust is not checked."""
     if evidence.weak_digest:
         raise WeakDigest(algorithm=evidence.weak_digest)
     if not (evidence.intact and evidence.valid and evidence.covers_file):
@@ -112,7 +114,7 @@ def _require_sound(evidence: SignatureEvidence) -> None:
 
 
 def _distrust(evidence: SignatureEvidence, trusted: Trusted) -> str:
-    """Why the certificate is not trusted, as a code; empty where it is."""
+    """Return the error code for why the certificate is untrusted, or "" if it is trusted."""
     if evidence.signed_at is None:
         return DocumentAltered.code
     try:
@@ -143,15 +145,15 @@ def _facts(evidence: SignatureEvidence, distrust: str = "", *, fault: str) -> Si
 
 
 def _is_unsigned_pdf(pdf: bytes) -> bool:
-    """Tell whether a PDF viewer opens the file, and it has no signature.
+    """Return whether a PDF viewer can open the file and it has no signature.
 
-    Scanners write files that the strict parser for signatures refuses.
+    Scanners write files that the strict parser for signatures rejects.
     """
     return b"/ByteRange" not in pdf and can_open(pdf)
 
 
 def _unreadable(field: str) -> SignatureFacts:
-    """A signature that names no signer."""
+    """Return the results for a signature that is too broken to identify its signer."""
     return SignatureFacts(
         field,
         subject="",

@@ -1,4 +1,4 @@
-"""Signing as the settings ask for it, tried before the first paper needs it."""
+"""Builds the signing adapters, and validates their settings at startup."""
 
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -22,7 +22,7 @@ TSA_PATIENCE_SECONDS = 10
 
 @dataclass(frozen=True)
 class SigningAdapters:
-    """The three ports, and which keys are at hand."""
+    """The adapters for form fields, signing and verification, and the available keys."""
 
     number_fields: NumberFields
     signer: PadesSigner
@@ -35,11 +35,14 @@ def signing_of(
     laid: Callable[[], Path | None] = nothing_laid,
     fetched: RevocationStore | None = None,
 ) -> SigningAdapters:
-    """The adapters of one process. A worker uses fields and checker; only the API has keys. ``laid``
-    gives the folder of what was handed in on a page.
+    """Build the signing adapters of one process.
+
+    A worker uses the fields and the checker; only the API has keys. ``laid`` returns the folder of
+    uploaded files.
 
     Raises:
-        SettingsFault: a level without its authority, or a trust folder that cannot be read.
+        SettingsFault: the PAdES level lacks a time-stamp authority, or the trust folder is
+            unreadable.
     """
     level = Level(settings.pades_level)
     if level is not Level.BASIC and not settings.tsa_url:
@@ -49,7 +52,7 @@ def signing_of(
         )
     trust = TrustFolder(settings.trust_dir, laid, fetched)
     try:
-        TrustFolder(settings.trust_dir).now()  # the register may still be away
+        TrustFolder(settings.trust_dir).now()  # The database may still be unavailable.
     except (ValueError, OSError) as fault:
         raise SettingsFault(f"SUYTON_TRUST_DIR cannot be read: {fault}.") from fault
     keys, appearances = KeyRing(settings.signing_keys_dir, laid), Appearances()
@@ -63,5 +66,5 @@ def signing_of(
     )
 
 
-def _time_stamper(address: str) -> TimeStamper | None:
-    return RequestsHTTPTimeStamper(address, timeout=TSA_PATIENCE_SECONDS) if address else None
+def _time_stamper(url: str) -> TimeStamper | None:
+    return RequestsHTTPTimeStamper(url, timeout=TSA_PATIENCE_SECONDS) if url else None

@@ -1,8 +1,8 @@
-"""The one gap in what a signature covers: it must hold the signature and nothing else.
+"""Checks that the gap in a signature's byte range holds the signature and nothing else.
 
-Everything outside the gap is under the digest. Inside it, a hidden byte would go unnoticed by a
-reader that only takes the signature out; so the gap must be the signature's own hexadecimal form,
-in letters of one case, and what fills it up must be zeros (ISO 32000-1, 12.8.1; CMS, RFC 5652).
+The digest covers everything outside the gap. Bytes hidden inside it would go unnoticed by a reader
+that only extracts the signature. So the gap must be exactly the signature in hexadecimal, all in
+one letter case and padded with zeros (ISO 32000-1, 12.8.1; CMS, RFC 5652).
 """
 
 from asn1crypto import cms
@@ -10,11 +10,11 @@ from asn1crypto.parser import peek
 from pyhanko.sign.validation import EmbeddedPdfSignature
 
 NULL = b"\x05\x00"
-"""As DER writes it (ITU-T X.690, 8.8)."""
+"""The DER encoding of NULL (ITU-T X.690, 8.8)."""
 
 
 def gap_is_sound(pdf: bytes, signature: EmbeddedPdfSignature) -> bool:
-    """Whether nothing but the signature lies in the gap that it leaves out of its digest."""
+    """Return whether the gap in the byte range contains only the signature."""
     try:
         start, before, after, rest = (int(number) for number in signature.byte_range)
     except (TypeError, ValueError):
@@ -29,7 +29,7 @@ def gap_is_sound(pdf: bytes, signature: EmbeddedPdfSignature) -> bool:
 
 
 def _algorithms_are_plain(signer: cms.SignerInfo) -> bool:
-    """Whether each algorithm's name is followed by nothing, NULL, or what it needs (PSS)."""
+    """Return whether each algorithm has absent or NULL parameters. RSA-PSS may have any."""
     return all(
         signer[which]["parameters"].dump() in (b"", NULL)
         or signer[which]["algorithm"].native == "rsassa_pss"
@@ -38,9 +38,10 @@ def _algorithms_are_plain(signer: cms.SignerInfo) -> bool:
 
 
 def _is_named_to_the_letter(signature: EmbeddedPdfSignature) -> bool:
-    """The signer is named by the very bytes of the certificate; readers pass over other letters.
+    """Return whether the signer identifier matches the certificate's issuer byte for byte.
 
-    RFC 5652, 5.3: version 1 where the signer is named by issuer and serial number, else 3.
+    Validators compare names loosely. The version must also be right (RFC 5652, 5.3): 1 if the
+    signer is identified by issuer and serial number, else 3.
     """
     signer = signature.signer_info
     if signer["sid"].name != "issuer_and_serial_number":
@@ -53,7 +54,7 @@ def _written_once(gap: bytes, contents: bytes) -> bool:
     inside = gap[1:-1]
     if gap[:1] != b"<" or gap[-1:] != b">" or inside not in (inside.lower(), inside.upper()):
         return False
-    # Compared as text: ``fromhex`` would pass over white space.
+    # Compare as text, because ``fromhex`` would ignore whitespace.
     return inside.lower() == contents.hex().encode() and _is_filled_up_with_zeros(contents)
 
 

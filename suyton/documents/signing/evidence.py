@@ -1,4 +1,4 @@
-"""What one signature in a file shows by itself, before anybody asks whom to trust."""
+"""Extracts and verifies the signatures in a PDF, before the signer's trust is evaluated."""
 
 import asyncio
 import hashlib
@@ -28,15 +28,18 @@ from suyton.documents.signing.revocation import is_unrevoked
 from suyton.documents.signing.trust import Trusted
 
 _ANY_USE = KeyUsageConstraints(key_usage=set())
-"""What a key may be used for is asked where the certificate is judged, not here."""
+"""Key usage is checked later, together with the certificate."""
 
 _WEAK_DIGESTS = {"sha1": "SHA-1", "md5": "MD5", "md2": "MD2"}
-"""Two files with the same such digest can be made, so a signature over one proves neither."""
+"""Hash functions with known collisions: a signature over one proves nothing."""
 
 
 @dataclass(frozen=True)
 class SignatureEvidence:
-    """``signed_at`` is attested where ``stamped``; else it is what the signer's machine said."""
+    """The verification results of one signature, without trust in its signer.
+
+    ``signed_at`` comes from a trusted time stamp if ``stamped``, else from the signer's clock.
+    """
 
     field: str
     certificate: x509.Certificate
@@ -53,9 +56,9 @@ class SignatureEvidence:
 
 
 def proof_of(pdf: bytes) -> tuple[str, set[str]]:
-    """What a paper says to prove its place in the log, and its sum with each of its signatures.
+    """Return a paper's transparency log proof, and the file's hash as of each signature.
 
-    Raises PdfError and others, as a made-up file has it.
+    A crafted file can raise PdfError or other errors.
     """
     file = SignedFile(pdf, PdfFileReader(BytesIO(pdf)))
     return proof_in(file.reader), set(map(file.sum_with, file.signatures))
@@ -63,18 +66,18 @@ def proof_of(pdf: bytes) -> tuple[str, set[str]]:
 
 @dataclass(frozen=True)
 class SignedFile:
-    """A PDF as its reader sees it. Raises PdfError where it is none."""
+    """A PDF's bytes together with its parser. Methods raise PdfError for an invalid PDF."""
 
     pdf: bytes
     reader: PdfFileReader
 
     @property
     def signatures(self) -> list[EmbeddedPdfSignature]:
-        """The signatures of people and offices, the first first, without proofs of time."""
+        """The signatures of people and offices, oldest first, without document time stamps."""
         return list(self.reader.embedded_regular_signatures)
 
     def is_whole(self) -> bool:
-        """The last signature or proof of time covers every byte."""
+        """Return whether the last signature or document time stamp covers every byte."""
         every = self.reader.embedded_signatures
         if not every:
             return False
@@ -83,12 +86,12 @@ class SignedFile:
         return covers and gap_is_sound(self.pdf, last)
 
     def sum_with(self, signature: EmbeddedPdfSignature) -> str:
-        """SHA-256 of the file as it was when this signature was its last: the beginning of it."""
+        """Return the SHA-256 of the file up to the end of this signature's revision."""
         _, _, after, rest = (int(number) for number in signature.byte_range)
         return hashlib.sha256(self.pdf[: after + rest]).hexdigest()
 
     def evidence(self, signature: EmbeddedPdfSignature, trusted: Trusted) -> SignatureEvidence:
-        """What the signature shows. Raises ValueError where it is too broken to name a signer."""
+        """Verify one signature. Raises ValueError if it is too broken to identify a signer."""
         intact, valid, stamped_at = self._checked(signature, trusted)
         crls = self._crls()
         return SignatureEvidence(
@@ -110,7 +113,7 @@ class SignedFile:
     def _checked(
         self, signature: EmbeddedPdfSignature, trusted: Trusted
     ) -> tuple[bool, bool, datetime | None]:
-        """Intact, valid, and the time that a trusted authority attests."""
+        """Return whether the signature is intact and valid, and its trusted time stamp if any."""
         at = _stamp_of(signature) or signature.self_reported_timestamp
         if at is None:
             return False, False, None
@@ -128,8 +131,7 @@ class SignedFile:
         return status.intact, status.valid, stamp.timestamp if stamp and attested else None
 
     def _covers(self, signature: EmbeddedPdfSignature) -> bool:
-        """Whether a signature covers all but number and date, later signatures and proofs of
-        time."""
+        """Return whether only the number, date, signatures and time stamps were added later."""
         coverage = signature.evaluate_signature_coverage()
         if coverage is SignatureCoverageLevel.ENTIRE_FILE:
             return True
@@ -145,9 +147,9 @@ class SignedFile:
         )
 
     def _fillable_after(self, revision: int) -> set[str]:
-        """Number and date, where they were still empty: tools differ in minding a field's lock."""
+        """Return the fillable fields still empty at a revision; not all tools honour locks."""
         root = self.reader.get_historical_root(revision)
-        # A signature in a file without a form is in no field, and could not have been found.
+        # The form exists: the signature was found in one of its fields.
         fields = [reference.get_object() for reference in root["/AcroForm"]["/Fields"]]
         return {str(field.get("/T")) for field in fields if "/V" not in field} & set(FILLED_IN)
 
@@ -170,19 +172,19 @@ class SignedFile:
         ]
         return "B-LTA" if any(self._attests(proof, trusted) for proof in later) else "B-LT"
 
-    def _attests(self, proof: EmbeddedPdfSignature, trusted: Trusted) -> bool:
-        """Whether a time stamp over the whole file is sound and by a trusted authority."""
-        content = proof.signed_data["encap_content_info"]["content"]
+    def _attests(self, stamp: EmbeddedPdfSignature, trusted: Trusted) -> bool:
+        """Return whether a document time stamp is valid and from a trusted authority."""
+        content = stamp.signed_data["encap_content_info"]["content"]
         at = content.parsed["gen_time"].native
-        context = trusted.context(at, proof.other_embedded_certs)
+        context = trusted.context(at, stamp.other_embedded_certs)
         try:
-            status = asyncio.run(async_validate_pdf_timestamp(proof, context, skip_diff=True))
+            status = asyncio.run(async_validate_pdf_timestamp(stamp, context, skip_diff=True))
         except (SignatureValidationError, PdfError):
             return False
-        return self._is_good(status, trusted, at) and gap_is_sound(self.pdf, proof)
+        return self._is_good(status, trusted, at) and gap_is_sound(self.pdf, stamp)
 
     def _is_good(self, stamp: SignatureStatus, trusted: Trusted, at: datetime) -> bool:
-        """Say whether a time stamp is sound, and its authority trusted and not revoked."""
+        """Return whether a time stamp is valid, and its authority trusted and not revoked."""
         path = stamp.validation_path
         if not (stamp.intact and stamp.valid and stamp.trusted and path):
             return False
@@ -190,7 +192,10 @@ class SignedFile:
 
 
 def _find_weak_digest(signature: EmbeddedPdfSignature) -> str:
-    """Name a broken hash function between the document and the key; its certificates may use any."""
+    """Return the name of a broken hash function that the signature uses, or "".
+
+    The hash functions of its certificates are not checked here.
+    """
     used = [signature.md_algorithm]
     with suppress(ValueError):  # plain RSA names no hash function of its own
         used.append(signature.signer_info["signature_algorithm"].hash_algo)
@@ -200,7 +205,7 @@ def _find_weak_digest(signature: EmbeddedPdfSignature) -> str:
 
 
 def _stamp_of(signature: EmbeddedPdfSignature) -> datetime | None:
-    """The time in the signature's time stamp, not yet believed."""
+    """Return the unverified time in the signature's time stamp."""
     for stamp in extract_tst_data_iter(signature.signer_info, signed=False):
         at = stamp["encap_content_info"]["content"].parsed["gen_time"].native
         if isinstance(at, datetime):

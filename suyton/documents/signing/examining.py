@@ -1,6 +1,7 @@
-"""The process that examines one file: ``FILE`` after its limits, the findings as JSON.
+"""The subprocess that verifies the signatures of one PDF and prints the results as JSON.
 
-It reads the authorities and their parsed lists from standard input.
+Its arguments are the resource limits and ``FILE``. It reads the pickled authorities and revocation
+lists from stdin.
 """
 
 import pickle
@@ -24,7 +25,6 @@ class _GivenTrust(TrustFolder):
 
 
 def main() -> None:
-    """Examine and print."""
     (file,) = confine()
     trusted = pickle.load(sys.stdin.buffer)  # noqa: S301 (written by the parent process)
     found = PadesChecker(_GivenTrust(trusted)).examine(Path(file).read_bytes())

@@ -1,7 +1,7 @@
-"""Fetches revocation lists and OCSP answers (RFC 6960), verifies them and stores them.
+"""Fetches, verifies and stores revocation lists (CRLs) and OCSP responses (RFC 6960).
 
-Only this module contacts an authority, and only at addresses in certificates that an administrator
-entered and that chain to a trusted root. Checks of signatures read what it stored.
+Only this module fetches revocation data, and only from URLs in certificates that an administrator
+entered and that chain to a trusted root. Signature verification reads the stored results.
 """
 
 import asyncio
@@ -58,17 +58,17 @@ class _Target:
 
 
 class RevocationFetcher:
-    """Safe to run in several processes at once: the worst outcome is a repeated request."""
+    """Fetches revocation data. Running in several processes at worst repeats a request."""
 
     def __init__(self, trust: TrustFolder, store: RevocationStore) -> None:
         self._trust = trust
         self._store = store
 
     async def refresh(self, files: Iterable[bytes], *, everything: bool = False) -> None:
-        """Ask the sources of the entered authorities and of the certificates in ``files``.
+        """Fetch revocation data for the entered authorities and the certificates in ``files``.
 
-        Only sources that are due are asked, unless ``everything`` is set. A failure is stored with
-        its source, not raised.
+        Only sources that are due are fetched, unless ``everything`` is set. A failure is stored
+        with its source, not raised.
         """
         trusted = await asyncio.to_thread(self._trust.now)
         now = datetime.now(UTC)
@@ -79,12 +79,12 @@ class RevocationFetcher:
                 paths = await find_paths(certificate, trusted, now, others)
                 targets |= {one.source.id: one for one in _list_targets(paths[0])}
         known = {one.id: one for one in await asyncio.to_thread(self._store.sources)}
-        places = asyncio.Semaphore(MAX_PARALLEL)
+        slots = asyncio.Semaphore(MAX_PARALLEL)
 
         async def refresh_if_due(target: _Target) -> None:
             source = known.get(target.source.id, target.source)
             if everything or source.is_due(now):
-                async with places:
+                async with slots:
                     await self._refresh_one(replace(target, source=source), trusted)
 
         await asyncio.gather(*map(refresh_if_due, targets.values()))
@@ -156,7 +156,7 @@ async def _fetch(target: _Target, trusted: Trusted) -> tuple[RevocationSource, b
 
 
 async def _download(source: RevocationSource, ocsp_request: bytes | None = None) -> bytes:
-    """Follow no redirect and unpack nothing: only the certificate's own address is contacted."""
+    """Download from the source's own URL, without following redirects or decompressing."""
     method, headers = "GET", {"Accept-Encoding": "identity"}
     if ocsp_request is not None:
         method, headers = "POST", headers | {"Content-Type": "application/ocsp-request"}

@@ -1,7 +1,7 @@
-"""Ties a paper's fields into its tags, so that a screen reader meets them (ISO 14289-1, 7.18.4).
+"""Adds form fields to a PDF's structure tree, for screen readers (ISO 14289-1, 7.18.4).
 
-The paper is drawn with tags; a field laid on top of it is none of them until a ``Form`` element
-says that it is there (ISO 32000-1, 14.7.4).
+The paper is rendered as a tagged PDF. A field added later needs its own ``Form`` structure element
+(ISO 32000-1, 14.7.4).
 """
 
 from pyhanko.pdf_utils.generic import (
@@ -17,7 +17,7 @@ from suyton.documents.signing.revision import Revision
 
 
 def tag(revision: Revision, field: IndirectObject) -> None:
-    """The field as the last thing that the paper's tags speak of; nothing, in a paper without any."""
+    """Append the field to the PDF's structure tree. Do nothing if the PDF is untagged."""
     if "/StructTreeRoot" not in revision.root:
         return
     tags = revision.root["/StructTreeRoot"]
@@ -46,7 +46,7 @@ def tag(revision: Revision, field: IndirectObject) -> None:
 def _file_field(
     revision: Revision, tags: DictionaryObject, element: IndirectObject
 ) -> NumberObject:
-    """The number under which the field finds its element; a tree of numbers, 7.9.7."""
+    """Add the element to the parent tree (a number tree, 7.9.7) and return its key."""
     number = NumberObject(int(tags["/ParentTreeNextKey"]))
     tree = tags["/ParentTree"]
     if "/Nums" in tree:

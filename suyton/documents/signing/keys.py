@@ -1,13 +1,12 @@
-"""The keys that this service can reach, from a folder: who holds which, and where it lies.
+"""Loads signing keys from a folder, as PKCS#12 files or from PKCS#11 tokens.
 
-For a holder such as ``chu-tich`` or ``seal:bac-kan`` (written ``seal_bac-kan`` in file names):
+A holder such as ``chu-tich`` or ``seal:bac-kan`` (``seal_bac-kan`` in file names) can have:
+    ``HOLDER.p12``: a password-protected PKCS#12 file.
+    ``HOLDER.toml``: a key on a token, given by ``module``, ``token``, ``key`` and, if its label
+        differs, ``certificate``; or ``file``, the path of a PKCS#12 file elsewhere.
+    ``HOLDER.png``: a transparent image of the signature or seal.
 
-- ``HOLDER.p12``: a PKCS#12 file, opened by its password;
-- ``HOLDER.toml``: a key on a token, with ``module``, ``token``, ``key`` and, where its label is
-  another, ``certificate``; or ``file``, a PKCS#12 file elsewhere;
-- ``HOLDER.png``: the picture of the signature or the seal, transparent.
-
-Nothing of a password or PIN is kept, logged or put into an exception.
+Passwords and PINs are never stored, logged or included in an exception.
 """
 
 import re
@@ -45,13 +44,15 @@ _WRONG_PIN = (
 )
 
 _modules: dict[str, threading.Lock] = defaultdict(threading.Lock)
-"""One session at a time in each module: to PKCS#11 a process is logged in or not, so a second
-session opened meanwhile would pass with any PIN."""
+"""One lock per module.
+
+A PKCS#11 login applies to the whole process, so a concurrent second session would accept any PIN.
+"""
 
 
 @dataclass(frozen=True)
 class TokenKey:
-    """Where a key lies: the module's path, the token's label, the labels of key and certificate."""
+    """A key's location: the PKCS#11 module's path and the labels of token, key and certificate."""
 
     module: str
     token: str
@@ -60,50 +61,53 @@ class TokenKey:
 
 
 @contextmanager
-def key_on_token(place: TokenKey, holder: str, pin: str) -> Iterator[Signer]:
-    """The key, while the session with its token lasts.
+def key_on_token(location: TokenKey, holder: str, pin: str) -> Iterator[Signer]:
+    """Open a session with the token and yield a signer for the key.
 
     Raises:
         WrongSecret: the PIN is wrong or locked.
-        TokenAbsent: the module, the token or the key does not answer, now or while signing.
+        TokenAbsent: the module, token or key is unavailable, now or while signing.
     """
-    with _modules[place.module]:
+    with _modules[location.module]:
         try:
-            with _token(place).open(user_pin=pin) as session:
+            with _token(location).open(user_pin=pin) as session:
                 signer = PKCS11Signer(
                     session,
-                    cert_label=place.certificate,
-                    key_label=place.key,
+                    cert_label=location.certificate,
+                    key_label=location.key,
                     other_certs_to_pull=None,
-                    # The digest is made here: SoftHSM knows no ECDSA with one, and tokens are slow.
+                    # Hash in this process: SoftHSM has no ECDSA with hashing, and tokens are slow.
                     use_raw_mechanism=True,
                 )
-                # It reads key and certificate now, so that an empty token is told from a bad file.
+                # Load the key and certificate now, to distinguish an empty token from a bad file.
                 _ = signer.signing_cert
                 yield signer
         except _WRONG_PIN:
             raise WrongSecret(holder=holder) from None
         except exceptions.PKCS11Error:
-            raise TokenAbsent(token=place.token) from None
+            raise TokenAbsent(token=location.token) from None
 
 
-def _token(place: TokenKey) -> pkcs11.Token:
-    """The token as it is plugged in now."""
+def _token(location: TokenKey) -> pkcs11.Token:
+    """Find the token in the current slots. Raises TokenAbsent."""
     try:
-        library = pkcs11.lib(place.module)
-        # A module may remember the slots it saw first; a token plugged in later is found anew.
+        library = pkcs11.lib(location.module)
+        # A module may cache its slots. Reinitialize it to find a token plugged in later.
         library.reinitialize()
-        return library.get_token(token_label=place.token)
+        return library.get_token(token_label=location.token)
     except (exceptions.PKCS11Error, RuntimeError, OSError):
-        raise TokenAbsent(token=place.token) from None
+        raise TokenAbsent(token=location.token) from None
 
 
 _HOLDER = re.compile(r"[\w][\w:.-]*")
 
 
 class KeyRing:
-    """Keys by holder. Without a folder there are none; people then sign outside and upload. Pictures
-    handed in on a page lie in the folder that ``laid`` gives, and go before those here."""
+    """Looks up signing keys and signature images by holder.
+
+    Without a folder there are no keys, and users sign externally and upload the result. Uploaded
+    images, in the folder that ``laid`` returns, take precedence over those in ``folder``.
+    """
 
     def __init__(self, folder: Path | None, laid: Callable[[], Path | None] = nothing_laid) -> None:
         self._folder = folder
@@ -111,18 +115,17 @@ class KeyRing:
 
     @contextmanager
     def open(self, holder: str, secret: str) -> Iterator[Signer]:
-        """The holder's key, until the end of the block.
+        """Unlock the holder's key for the duration of the ``with`` block.
 
-        Raises:
-            KeyMissing, WrongSecret, TokenAbsent.
+        Raises KeyMissing, WrongSecret, TokenAbsent.
         """
-        place = self._place(holder)
-        if isinstance(place, TokenKey):
-            with key_on_token(place, holder, secret) as key:
+        location = self._place(holder)
+        if isinstance(location, TokenKey):
+            with key_on_token(location, holder, secret) as key:
                 yield key
             return
         try:
-            held = key_in_file(place.read_bytes(), secret)
+            held = key_in_file(location.read_bytes(), secret)
         except OSError:
             raise KeyMissing(holder=holder) from None
         except ValueError:
@@ -130,30 +133,30 @@ class KeyRing:
         yield held
 
     def picture(self, holder: str) -> Path | None:
-        """The picture of the holder's signature or seal, where there is one."""
-        laid = self._laid()
-        places = laid and laid / place_of_picture(holder), self._file(holder, "png")
-        return next((one for one in places if one and one.is_file()), None)
+        """Return the path of the holder's signature or seal image, if there is one."""
+        uploads_dir = self._laid()
+        paths = uploads_dir and uploads_dir / place_of_picture(holder), self._file(holder, "png")
+        return next((one for one in paths if one and one.is_file()), None)
 
     def has(self, holder: str) -> bool:
-        """Whether a key of this holder is configured; whether it answers is asked on signing."""
+        """Return whether a key is configured for the holder, without trying to open it."""
         return any(
             (path := self._file(holder, ending)) is not None and path.is_file()
             for ending in ("p12", "toml")
         )
 
     def _place(self, holder: str) -> Path | TokenKey:
-        told, file = self._file(holder, "toml"), self._file(holder, "p12")
-        if told is None or file is None:
+        config_file, file = self._file(holder, "toml"), self._file(holder, "p12")
+        if config_file is None or file is None:
             raise KeyMissing(holder=holder)
-        if not told.is_file():
+        if not config_file.is_file():
             return file
         try:
-            says = tomllib.loads(told.read_text(encoding="utf-8"))
-            if "file" in says:
-                return told.parent / str(says["file"])
-            key = says["key"]
-            return TokenKey(says["module"], says["token"], key, says.get("certificate", key))
+            config = tomllib.loads(config_file.read_text(encoding="utf-8"))
+            if "file" in config:
+                return config_file.parent / str(config["file"])
+            key = config["key"]
+            return TokenKey(config["module"], config["token"], key, config.get("certificate", key))
         except (KeyError, tomllib.TOMLDecodeError):
             raise KeyMissing(holder=holder) from None
 
@@ -167,7 +170,7 @@ Key = EllipticCurvePrivateKey | RSAPrivateKey
 
 
 class HeldKey(Signer):
-    """pyHanko's own ``SimpleSigner`` loads and checks an RSA key twice a signature; this one not."""
+    """Signs with a loaded key. pyHanko's ``SimpleSigner`` loads an RSA key twice per signature."""
 
     def __init__(
         self, key: Key, certificate: x509.Certificate, chain: Iterable[x509.Certificate]
@@ -180,7 +183,6 @@ class HeldKey(Signer):
     async def async_sign_raw(
         self, data: bytes, digest_algorithm: str, dry_run: bool = False
     ) -> bytes:
-        """The bare signature of ``data``, as pyHanko asks for it."""
         digest = get_pyca_cryptography_hash(digest_algorithm)
         if isinstance(self._key, RSAPrivateKey):
             return self._key.sign(data, PKCS1v15(), digest)
@@ -188,10 +190,10 @@ class HeldKey(Signer):
 
 
 def key_in_file(content: bytes, password: str) -> HeldKey:
-    """The key in a PKCS#12 file.
+    """Load the key from a PKCS#12 file.
 
     Raises:
-        ValueError: the password is wrong, or there is no RSA or elliptic-curve key in it.
+        ValueError: the password is wrong, or the file has no RSA or elliptic-curve key.
     """
     key, certificate, others = pkcs12.load_key_and_certificates(content, password.encode())
     if certificate is None or not isinstance(key, EllipticCurvePrivateKey | RSAPrivateKey):

@@ -1,9 +1,9 @@
-"""The number and the date of a paper: fields of a form, filled in after the person has signed.
+"""PDF form fields for a paper's number and date, which are filled in after the person signs.
 
-ISO 32000-1, 12.7. A signature leaves what is filled into an open field of the form intact, so the
-number can be given after the signature and before the seal (docs/why/documents-and-signatures.md).
-The seal's field locks all others. The person's locks none: any lock that spares only named fields
-would also forbid the field that a clerk's own software adds for the seal.
+Filling in an empty form field leaves a signature valid (ISO 32000-1, 12.7), so the number can be
+assigned between signature and seal (docs/why/documents-and-signatures.md). The seal's field locks
+all others. The person's field locks none: a lock that exempts only named fields would also forbid
+the field that a clerk's own software adds for the seal.
 """
 
 from pyhanko.pdf_utils.generic import (
@@ -40,12 +40,12 @@ from suyton.ports.documents import (
 
 POINTS_PER_MM = 72 / 25.4
 HAS_SIGNATURES, APPEND_ONLY = 1, 2
-"""Flags of the form (ISO 32000-1, 12.7.2): there are signature fields; add, do not rewrite."""
+"""Form flags (ISO 32000-1, 12.7.2): signatures exist, and the file may only be appended to."""
 
 PRINTED, READ_ONLY = 4, 1
-"""Flag of an annotation (PDF/A asks for it) and of a field: no reader offers to type into it."""
+"""The annotation flag that PDF/A requires, and the field flag that prevents typing."""
 MANY_LINES = 1 << 12
-"""Flag of a field of text (ISO 32000-1, 12.7.4.3)."""
+"""The multiline flag of a text field (ISO 32000-1, 12.7.4.3)."""
 
 FILLED_IN = (NUMBER, DATE, ANNEX_NUMBER, ANNEX_DATE, PROOF)
 """The fields that get their value between signature and seal."""
@@ -58,24 +58,24 @@ SPOKEN = {
     SIGNATURE: "Chữ ký số của người có thẩm quyền",
     SEAL: "Chữ ký số của cơ quan, tổ chức",
 }
-"""What a screen reader says: the names that Decree 30, Annex I gives to these parts of a paper."""
+"""Field labels for screen readers, as Decree 30, Annex I names these parts of a paper."""
 
 LOCKS: dict[str, FieldMDPSpec | None] = {SIGNATURE: None, SEAL: FieldMDPSpec(FieldMDPAction.ALL)}
 """The prepared signature fields, and what a signature in each of them locks."""
 
 
 class NumberFields:
-    """The number and the date of a paper: left open for the signer, filled in at issue."""
+    """Adds empty form fields to a paper, and fills in its number and date when it is issued."""
 
     def __init__(self, appearances: Appearances) -> None:
         self._appearances = appearances
 
     def lay(self, paper: Rendered) -> bytes:
-        """The paper with its open places as empty form fields and signature fields."""
+        """Return the PDF with empty text fields and signature fields added."""
         revision = Revision(paper.pdf)
         form = DictionaryObject({NameObject("/Fields"): ArrayObject()})
         form[NameObject("/DA")] = TextStringObject("/TiRo 13 Tf 0 g")
-        # From the start, so that no signature has to change the form.
+        # Set the flags now, so that no signature has to modify the form.
         form[NameObject("/SigFlags")] = NumberObject(HAS_SIGNATURES | APPEND_ONLY)
         revision.root[NameObject("/AcroForm")] = revision.add_object(form)
         revision.update_root()
@@ -88,24 +88,24 @@ class NumberFields:
         return revision.written()
 
     def fill(self, signed: bytes, number: str, dated: str, proof: str = "") -> bytes:
-        """An added revision with all of it filled in, which the signature before it allows.
+        """Fill in the number, date and proof in a new revision that keeps signatures valid.
 
-        ``number`` such as ``2051/QĐ-UBND``; ``dated`` such as ``Bắc Kạn, ngày 05 tháng 01 năm 2024``.
-        A paper that was laid before there was a log has no field for its ``proof``. The same input
-        gives the same bytes.
+        ``number`` is like ``2051/QĐ-UBND``, and ``dated`` like ``Bắc Kạn, ngày 05 tháng 01 năm
+        2024``. Papers prepared before the transparency log existed have no field for ``proof``. The
+        same input gives the same bytes.
         """
         revision = Revision(signed)
         day = dated.rpartition(", ")[2]
-        given = {NUMBER: number, DATE: dated, ANNEX_NUMBER: number, ANNEX_DATE: day}
+        values = {NUMBER: number, DATE: dated, ANNEX_NUMBER: number, ANNEX_DATE: day}
         if proof:
-            given[PROOF] = proof
+            values[PROOF] = proof
         for reference in revision.root["/AcroForm"]["/Fields"]:
             field = reference.get_object()
-            words = given.get(str(field.get("/T")))
-            if words is not None:
-                field[NameObject("/V")] = TextStringObject(words)
+            text = values.get(str(field.get("/T")))
+            if text is not None:
+                field[NameObject("/V")] = TextStringObject(text)
                 if "/Rect" in field:
-                    self._show(revision, field, words)
+                    self._show(revision, field, text)
                 revision.mark_update(reference)
         return revision.written()
 
@@ -133,16 +133,16 @@ class NumberFields:
         revision.register_annotation(page, reference)
         tag(revision, reference)
 
-    def _show(self, revision: Revision, field: DictionaryObject, words: str) -> None:
+    def _show(self, revision: Revision, field: DictionaryObject, text: str) -> None:
         is_number = str(field["/T"]) == NUMBER
-        drawn = self._appearances.line(
-            words, size_of(field), italic=not is_number, side="left" if is_number else "center"
+        appearance = self._appearances.line(
+            text, size_of(field), italic=not is_number, side="left" if is_number else "center"
         )
-        field[NameObject("/AP")] = DictionaryObject({NameObject("/N"): into(revision, drawn)})
+        field[NameObject("/AP")] = DictionaryObject({NameObject("/N"): into(revision, appearance)})
 
 
 def _lay_proof(revision: Revision) -> None:
-    """A field without a place on any page: it is for programs, and a screen reader would spell it."""
+    """Add the proof field without a widget, so that screen readers do not spell it out."""
     field = DictionaryObject(
         {
             NameObject("/FT"): NameObject("/Tx"),
@@ -154,7 +154,7 @@ def _lay_proof(revision: Revision) -> None:
 
 
 def proof_in(reader: PdfFileReader) -> str:
-    """Read the proof of its log entry that a paper carries in a field. Empty where it has none."""
+    """Return the transparency log proof stored in the PDF's form, or "" if there is none."""
     for reference in reader.root["/AcroForm"]["/Fields"]:
         field = reference.get_object()
         if field.get("/T") == PROOF and "/V" in field:
@@ -177,7 +177,7 @@ def _lay_signature(revision: Revision, name: str, place: Place) -> None:
 
 
 def box_of(revision: Revision, place: Place) -> tuple[float, float, float, float]:
-    """The place as PDF counts: points from the page's left and bottom edge."""
+    """Convert a position to PDF coordinates: points from the page's left and bottom edge."""
     page, _ = revision.find_page_for_modification(place.page - 1)
     left_edge, _, _, top_edge = (float(side) for side in _media_box(page))
     left = left_edge + place.left * POINTS_PER_MM
@@ -200,6 +200,6 @@ def _media_box(page: IndirectObject) -> ArrayObject:
 
 
 def size_of(field: DictionaryObject) -> Size:
-    """The size of a field's place, in millimetres."""
+    """Return a field's width and height in millimetres."""
     left, bottom, right, top = (float(side) for side in field["/Rect"])
     return round((right - left) / POINTS_PER_MM, 2), round((top - bottom) / POINTS_PER_MM, 2)

@@ -1,4 +1,4 @@
-"""Whether a file is another one with a signature added, and with nothing else."""
+"""Checks that a PDF differs from the original only by one added signature."""
 
 from collections.abc import Iterable, Iterator
 from io import BytesIO
@@ -24,24 +24,26 @@ from suyton.domain.errors import (
 from suyton.ports.documents import SEAL
 
 POINT = 1.0
-"""How far a frame may be off: tools round."""
+"""Tolerance in points, because signing tools round coordinates."""
 A_LINE = 24.0
-"""Above and below the place where one signs: the signer's title, and their name."""
+"""The height of the signer's title above, and name below, the signature fields."""
 APART = 6.0
-"""How far a box stands from what is printed: nearer, its words would read as the paper's own."""
+"""Minimum distance from printed text. Any closer, a box would read as part of the paper."""
 
 
 def the_one_added(
     before: bytes, after: bytes, field_name: str
 ) -> tuple[SignedFile, EmbeddedPdfSignature]:
-    """The signature by which ``after`` differs from ``before``.
+    """Return the parsed file and the one signature that ``after`` adds to ``before``.
 
-    A tool may have made a field of its own, wherever that hides nothing that is decided.
+    The signing tool may add its own field, as long as it hides none of the paper's content.
 
     Raises:
-        NotSigned: no signature was added for whom it waits. DocumentAltered: anything else was.
-        SignatureCovers, SignatureLocks: the tool has put it on the text, or allows no number after it.
-        CertifiedTooLate, SealFieldRequired: it would invalidate the signature before it.
+        NotSigned: the expected signature was not added.
+        DocumentAltered: something else was changed.
+        SignatureCovers: the signature covers text.
+        SignatureLocks: the signature prevents filling in the number.
+        CertifiedTooLate, SealFieldRequired: it would invalidate the earlier signature.
     """
     if not after.startswith(before):
         raise DocumentAltered()
@@ -69,16 +71,16 @@ def _find_added(old: PdfFileReader, new: PdfFileReader) -> list[EmbeddedPdfSigna
 
 
 def _is_only_that(old: PdfFileReader, new: PdfFileReader, signature: EmbeddedPdfSignature) -> bool:
-    """The added revisions follow the last one of before, and add nothing but signatures."""
+    """Return whether the new revisions follow the last old one and add only signatures."""
     last = old.xrefs.total_revisions - 1
-    # A revision could be hooked in below the last one, which would then be passed over.
+    # A revision could link to an earlier one and so skip the last.
     if new.xrefs.get_startxref_for_revision(last) != old.last_startxref:
         return False
     return only_adds(new, last, fillable=set(), may_certify=_certifies(signature))
 
 
 def _certifies(signature: EmbeddedPdfSignature) -> bool:
-    """Tell whether the catalog names this signature as the one that certifies the file."""
+    """Return whether the catalog names this signature as the one that certifies the file."""
     root = signature.reader.root
     if "/Perms" not in root or "/DocMDP" not in root["/Perms"]:
         return False
@@ -87,11 +89,12 @@ def _certifies(signature: EmbeddedPdfSignature) -> bool:
 
 
 def _check_role(signature: EmbeddedPdfSignature, field_name: str) -> None:
-    """Check that the signature is for whom the file waits, and lets number, date and seal follow it.
+    """Check that this is the expected signature, and that number, date and seal can follow.
 
     Raises:
-        NotSigned: it is in the place that was prepared for somebody else.
-        SignatureLocks: it allows nothing more (DocMDP level 1), or locks a field that is still to be filled.
+        NotSigned: it is in the field prepared for the other signer.
+        SignatureLocks: it forbids all changes (DocMDP level 1), or locks a field still to be
+            filled.
     """
     if signature.field_name in LOCKS and signature.field_name != field_name:
         raise NotSigned(field=field_name)
@@ -102,12 +105,12 @@ def _check_role(signature: EmbeddedPdfSignature, field_name: str) -> None:
 
 
 def _check_earlier_allow(old: PdfFileReader, signature: EmbeddedPdfSignature) -> None:
-    """Name the two ways in which an honest seal invalidates the signature before it.
+    """Raise if a well-meant seal would invalidate the earlier signature.
 
     Raises:
-        CertifiedTooLate: it certifies a file that is signed already.
-        SealFieldRequired: the earlier signature locks new fields, as the prepared field of earlier
-            versions does.
+        CertifiedTooLate: it certifies a file that is already signed.
+        SealFieldRequired: the earlier signature locks new fields, as fields prepared by older
+            versions do.
     """
     for earlier in old.embedded_regular_signatures:
         if _certifies(signature):
@@ -117,11 +120,10 @@ def _check_earlier_allow(old: PdfFileReader, signature: EmbeddedPdfSignature) ->
 
 
 def _check_place(before: bytes, old: PdfFileReader, new: PdfFileReader) -> None:
-    """Check that no box that the tool added, signed or not, hides anything that is printed or is still
-    to be filled in, and that each stands apart from the print. Only where one signs it may touch what
-    is there: the signer's title and name, as on paper.
+    """Raise SignatureCovers if an added box, signed or not, hides or crowds the content.
 
-    Raises SignatureCovers.
+    Content includes the fields still to be filled in. In the signing block a box may touch the
+    signer's title and name, as on paper.
     """
     for page, (known, present) in enumerate(zip(_annotations(old), _annotations(new), strict=True)):
         for box in (_box_of(present[one]) for one in present.keys() - known):
@@ -132,13 +134,13 @@ def _check_place(before: bytes, old: PdfFileReader, new: PdfFileReader) -> None:
 def _is_free(
     before: bytes, old: PdfFileReader, page: int, box: Box, annotations: Iterable[DictionaryObject]
 ) -> bool:
-    # PDFium is large, and most signatures are in the place that was prepared.
+    # Imported late: PDFium is large, and most signatures use the prepared field.
     from suyton.documents.page_pictures import is_blank
 
     if any(box.overlaps(_box_of(one)) for one in annotations if one.get("/T") in FILLED_IN):
         return False
     signed_on, block = _signing_block(old)
-    # Print may come close to the block, so a box within the block need not keep its distance.
+    # Text may come close to the block, so a box inside the block needs no margin.
     return all(
         is_blank(
             before, page, box.grown(margin), block.grown(margin) if page == signed_on else None
@@ -153,7 +155,7 @@ def _box_of(field: DictionaryObject) -> Box:
 
 
 def _annotations(reader: PdfFileReader) -> Iterator[dict[Reference, DictionaryObject]]:
-    """What lies on each page: a field may be shown on several."""
+    """Yield the annotations of each page. A field may have widgets on several pages."""
     for number in range(int(reader.root["/Pages"]["/Count"])):
         page, _ = reader.find_page_for_modification(number)
         listed = page.get_object().get("/Annots", ArrayObject()).get_object()
@@ -161,14 +163,13 @@ def _annotations(reader: PdfFileReader) -> Iterator[dict[Reference, DictionaryOb
 
 
 def _signing_block(reader: PdfFileReader) -> tuple[int, Box]:
-    """The page and the place where person and office sign, with the title and the name between which
-    that is: a signature and a seal may touch these, as they do on paper."""
-    places = [next(enumerate_sig_fields(reader, with_name=name))[2] for name in LOCKS]
-    boxes = [_box_of(place.get_object()) for place in places]
+    """Return the page and area of the signature and seal, with the signer's title and name."""
+    fields = [next(enumerate_sig_fields(reader, with_name=name))[2] for name in LOCKS]
+    boxes = [_box_of(field.get_object()) for field in fields]
     page = next(
         number
         for number, annotations in enumerate(_annotations(reader))
-        if places[0].reference in annotations
+        if fields[0].reference in annotations
     )
     return page, Box(
         min(one.left for one in boxes) - POINT,

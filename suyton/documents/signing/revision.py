@@ -1,4 +1,4 @@
-"""A revision: what is added at the end of a PDF, with every byte before it left as it was."""
+"""Incremental PDF updates, which append to a file and leave its existing bytes unchanged."""
 
 import hashlib
 from io import BytesIO
@@ -8,14 +8,15 @@ from pyhanko.pdf_utils.incremental_writer import IncrementalPdfFileWriter
 
 
 class Revision(IncrementalPdfFileWriter):
-    """Adds to a PDF. The same additions to the same file give the same bytes.
+    """A deterministic incremental writer: the same changes give the same bytes.
 
-    pyHanko would note the time and itself in the metadata, and make up a new id. The metadata
-    carries the paper's PDF/A claim and stays as drawn; the id follows from the file.
+    pyHanko would write the time and its own name into the metadata, and generate a random id. Here
+    the metadata, which carries the PDF/A claim, is unchanged, and the id is derived from the file's
+    hash.
     """
 
     def __init__(self, pdf: bytes) -> None:
-        """Raises PdfReadError."""
+        """Parse the PDF. Raises PdfReadError."""
         super().__init__(BytesIO(pdf))
         first = self._document_id[0]
         changed = ByteStringObject(hashlib.sha256(pdf).digest()[:16])
@@ -27,7 +28,7 @@ class Revision(IncrementalPdfFileWriter):
         """Leave the metadata as it is."""
 
     def written(self) -> bytes:
-        """The whole file."""
+        """Return the whole file, including this revision."""
         out = BytesIO()
         self.write(out)
         return out.getvalue()

@@ -1,4 +1,4 @@
-"""Whether a certificate in a validated path is revoked, by lists and by stored OCSP answers."""
+"""Checks a validated certificate path against revocation lists and stored OCSP responses."""
 
 import asyncio
 from collections.abc import Iterable
@@ -25,8 +25,8 @@ async def require_unrevoked(
 ) -> None:
     """Raise CertificateRevoked or CertificateUntrusted unless the path was good at ``at``.
 
-    The last certificate needs a current list or OCSP answer. An authority above it needs one only
-    if it names an address for it. A revocation by either source counts.
+    The last certificate needs a current CRL or OCSP response. An authority above it needs one only
+    if its certificate has a URL for it. A revocation by either source counts.
     """
     chain = list(path.iter_certs(include_root=False))
     lists = (*trusted.crls, *_read_embedded(crls))
@@ -54,7 +54,7 @@ async def require_unrevoked(
 def is_unrevoked(
     path: ValidationPath, trusted: Trusted, at: datetime, crls: Iterable[crl.CertificateList]
 ) -> bool:
-    """Say whether :func:`require_unrevoked` passes. Not to be called on an event loop."""
+    """Return whether :func:`require_unrevoked` passes. Do not call this from an event loop."""
     try:
         asyncio.run(require_unrevoked(path, trusted, at, crls=crls))
     except (CertificateRevoked, CertificateUntrusted):

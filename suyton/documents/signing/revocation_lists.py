@@ -19,7 +19,7 @@ _LONGEST_ENTRY = 4096
 
 @dataclass(frozen=True)
 class RevocationList:
-    """``entries`` holds each DER entry under the bytes of its serial number."""
+    """A parsed CRL. ``entries`` maps the bytes of each serial number to its DER entry."""
 
     der: bytes
     issuer: x509.Name

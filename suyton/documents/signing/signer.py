@@ -1,4 +1,4 @@
-"""Signs papers as PAdES asks (ETSI EN 319 142-1), with a key from the ring."""
+"""Signs PDFs according to PAdES (ETSI EN 319 142-1), with keys from the key ring."""
 
 import asyncio
 import secrets
@@ -38,26 +38,26 @@ from suyton.ports.documents import SEAL, SigningWish
 
 
 class Level(StrEnum):
-    """How long a signature can be proved (ETSI EN 319 142-1, 6)."""
+    """The PAdES baseline level (ETSI EN 319 142-1, 6)."""
 
     BASIC = "b-b"
     TIME = "b-t"
     """A time-stamp authority attests the time."""
     LONG_TERM = "b-lt"
-    """What shows the certificates to be good is in the file."""
+    """The certificates' validation data is embedded in the file."""
     ARCHIVE = "b-lta"
-    """A further time stamp over all of it."""
+    """A document time stamp also covers the validation data."""
 
 
-# What proves the certificates goes into the revision that is signed, so that the signature covers
-# the whole file; entries by signature (VRI) could only follow it.
+# Validation data goes into the signed revision, so that the signature covers the whole file.
+# Per-signature entries (VRI) could only be added after it.
 _PROOFS = DSSContentSettings(
     include_vri=False, placement=SigDSSPlacementPreference.TOGETHER_WITH_SIGNATURE
 )
 
 
 class PadesSigner:
-    """The Signer port. Not to be called on an event loop: signing runs one of its own."""
+    """Implements the Signer port. Do not call it from an event loop: it runs its own."""
 
     def __init__(
         self,
@@ -68,7 +68,7 @@ class PadesSigner:
         level: Level = Level.BASIC,
         time_stamper: TimeStamper | None = None,
     ) -> None:
-        """Raises ValueError where a level needs a time-stamp authority and there is none."""
+        """Raise ValueError if the level needs a time-stamp authority and none is given."""
         if level is not Level.BASIC and time_stamper is None:
             raise ValueError(f"signatures of level {level} need a time-stamp authority")
         self._keys = keys
@@ -77,25 +77,25 @@ class PadesSigner:
         self._level = level
         self._time_stamper = time_stamper if level is not Level.BASIC else None
         self._room: dict[bytes, int] = {}
-        """How many bytes a signature by a certificate needs, half of them to spare."""
+        """Caches the bytes to reserve for a signature, with a margin, by certificate hash."""
 
     def ready(self, holder: str, secret: str, at: datetime) -> Certificate:
-        """The certificate that would sign; see the port.
+        """Check that the holder can sign, and return the certificate; see the port.
 
-        The key is tried on a few bytes that nobody keeps: one that does not belong to its
-        certificate would otherwise show only after a number was given.
+        The key signs a few random bytes as a test. Otherwise a key that does not match its
+        certificate would be noticed only after a number was assigned.
 
-        Raises, beside what the port names:
-            PictureDamaged, PictureTooLarge: the holder's picture cannot be drawn.
-            TimeStampAbsent: the time-stamp authority gives no stamp.
+        Raises, besides the port's errors:
+            PictureDamaged, PictureTooLarge: the holder's image cannot be rendered.
+            TimeStampAbsent: the time-stamp authority is unavailable.
         """
         with self._keys.open(holder, secret) as key:
             self._require_good(key, at)
             if picture := self._keys.picture(holder):
                 self._appearances.check_picture(picture)
             trial = secrets.token_bytes(32)
-            made = asyncio.run(key.async_sign_raw(trial, "sha256"))
-            if not belongs_to(_certificate_of(key), trial, made):
+            signature = asyncio.run(key.async_sign_raw(trial, "sha256"))
+            if not belongs_to(_certificate_of(key), trial, signature):
                 raise KeyMissing(holder=holder)
             if self._time_stamper is not None:
                 with _time_stamps_from(self._time_stamper):
@@ -103,11 +103,11 @@ class PadesSigner:
             return describe_certificate(_certificate_of(key))
 
     def sign(self, pdf: bytes, wish: SigningWish, secret: str) -> bytes:
-        """The file with one more signature; see the port.
+        """Return the PDF with one more signature; see the port.
 
-        Raises, beside what the port names:
+        Raises, besides the port's errors:
             DocumentAltered: the file has no such empty field.
-            TimeStampAbsent: the time-stamp authority gives no stamp.
+            TimeStampAbsent: the time-stamp authority is unavailable.
         """
         with self._keys.open(wish.holder, secret) as key:
             self._require_good(key, wish.at)
@@ -119,7 +119,7 @@ class PadesSigner:
         require_good(_certificate_of(key), self._trust.now(), at, key.cert_registry)
 
     def _shown(self, pdf: bytes, wish: SigningWish, name: str) -> Revision:
-        """The revision to be signed, with the signature's picture in its field."""
+        """Start the revision to be signed, with the signature's appearance in its field."""
         try:
             revision = Revision(pdf)
             empty = enumerate_sig_fields(revision, filled_status=False, with_name=wish.field_name)
@@ -128,14 +128,14 @@ class PadesSigner:
             raise DocumentAltered() from None
         field = reference.get_object()
         is_seal = wish.field_name == SEAL
-        draw = self._appearances.seal if is_seal else self._appearances.signature
-        drawn = draw(self._keys.picture(wish.holder), name, wish.at, size_of(field))
-        field[NameObject("/AP")] = DictionaryObject({NameObject("/N"): into(revision, drawn)})
+        render = self._appearances.seal if is_seal else self._appearances.signature
+        appearance = render(self._keys.picture(wish.holder), name, wish.at, size_of(field))
+        field[NameObject("/AP")] = DictionaryObject({NameObject("/N"): into(revision, appearance)})
         revision.mark_update(reference)
         return revision
 
     async def _signed(self, revision: Revision, wish: SigningWish, key: Key) -> bytes:
-        """As ``PdfSigner.sign_pdf`` does it, with the time of signing given."""
+        """Sign as ``PdfSigner.sign_pdf`` does, but with the given signing time."""
         signer = PdfSigner(
             self._metadata(wish, key),
             key,
@@ -144,14 +144,14 @@ class PadesSigner:
         )
         session = signer.init_signing_session(revision, existing_fields_only=True)
         session.system_time = wish.at
-        proofs = await session.perform_presign_validation(revision)
-        for path in (proofs and proofs.ts_validation_paths) or ():
+        validation = await session.perform_presign_validation(revision)
+        for path in (validation and validation.ts_validation_paths) or ():
             await require_unrevoked(path, self._trust.now(), wish.at)
         certificate = _certificate_of(key).sha256
-        if certificate not in self._room:  # found by making one that nobody keeps
-            room = await session.estimate_signature_container_size(proofs)
-            self._room[certificate] = room
-        to_sign = session.prepare_tbs_document(proofs, self._room[certificate])
+        if certificate not in self._room:  # estimated with a throwaway signature
+            size = await session.estimate_signature_container_size(validation)
+            self._room[certificate] = size
+        to_sign = session.prepare_tbs_document(validation, self._room[certificate])
         out = BytesIO()
         digest, _ = to_sign.digest_tbs_document(output=out)
         done = await to_sign.perform_signature(
@@ -161,31 +161,33 @@ class PadesSigner:
         return out.getvalue()
 
     def _metadata(self, wish: SigningWish, key: Key) -> PdfSignatureMetadata:
-        proofs = self._level in (Level.LONG_TERM, Level.ARCHIVE)
+        is_long_term = self._level in (Level.LONG_TERM, Level.ARCHIVE)
         return PdfSignatureMetadata(
             field_name=wish.field_name,
             md_algorithm="sha256",
             reason=wish.reason or None,
             subfilter=SigSeedSubFilter.PADES,
             app_build_props=BuildProps("Suy Tôn"),
-            embed_validation_info=proofs,
+            embed_validation_info=is_long_term,
             use_pades_lta=self._level is Level.ARCHIVE,
             validation_context=(
-                self._trust.now().embedding_context(wish.at, key.cert_registry) if proofs else None
+                self._trust.now().embedding_context(wish.at, key.cert_registry)
+                if is_long_term
+                else None
             ),
-            signer_key_usage=set(),  # asked already, where either of two uses will do
+            signer_key_usage=set(),  # already checked; either of two usages will do
             dss_settings=_PROOFS,
         )
 
 
 def _certificate_of(key: Key) -> x509.Certificate:
-    """The certificate of a key from the ring, which always has one."""
+    """Return the key's certificate, which keys from the key ring always have."""
     return key.signing_cert
 
 
 @contextmanager
 def _time_stamps_from(time_stamper: TimeStamper | None) -> Iterator[None]:
-    """Says that the authority gives no stamp, where that is what went wrong."""
+    """Convert a failed time-stamp request to TimeStampAbsent."""
     try:
         yield
     except TimestampRequestError:

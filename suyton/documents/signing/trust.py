@@ -1,7 +1,7 @@
-"""Whom this installation trusts: roots, intermediates, revocation lists and OCSP answers.
+"""The trust store: root and intermediate certificates, revocation lists and OCSP responses.
 
-Nothing is fetched here, so an office without a network validates as well as one with. A changed
-folder, or a new answer that ``fetching`` has stored, is read at the next check.
+Nothing is fetched here, so validation also works offline. Changes to the folders, and new responses
+stored by ``fetching``, take effect at the next check.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -36,12 +36,12 @@ from suyton.ports.documents import RevocationStore
 Kind = TypeVar("Kind")
 
 NOTICE = timedelta(days=7)
-"""So long before a list ends, somebody is to fetch the next one."""
+"""How long before a revocation list expires to warn that a new one is needed."""
 
 ROOTS, INTERMEDIATES, CRLS = "roots", "intermediates", "crls"
 
-# Revocation is checked after the path, in ``revocation``. A list made after a signature speaks of
-# that signature too.
+# Revocation is checked after path validation, in ``revocation``. A list issued after a signature
+# also applies to that signature.
 _POLICY = CertRevTrustPolicy(NO_REVOCATION, retroactive_revinfo=True)
 
 
@@ -97,23 +97,26 @@ class SignatureVerifier(DefaultSignatureValidator):
 
 @dataclass(frozen=True)
 class Authority:
-    """Whose certificates are trusted."""
+    """A trusted certificate authority and the state of its revocation data."""
 
     name: str
     valid_to: datetime
     revocations_from: datetime | None
-    """When it last said what it has revoked; None: its list is missing."""
+    """When its latest revocation list was issued; None if it has no list."""
     revocations_to: datetime | None
     certified_by: str = ""
-    """Who certifies it and is to be entered too; empty where nobody lacks."""
+    """The name of a missing authority above it; empty if the chain reaches a root."""
     ocsp_to: datetime | None = None
-    """Until when its current OCSP answers hold; while there are any, it needs no list."""
+    """When the first of its current OCSP responses expires. With any, it needs no list."""
     fetched_at: datetime | None = None
     """When its list was last fetched. While that works, nobody has to upload the next one."""
 
     def lapses_by(self, at: datetime) -> bool:
-        """Whether something of it is missing, or its word on what it has revoked ends within days. A
-        list that is made for some days is missed from half its time on."""
+        """Return whether its chain or list is missing, or the list expires soon after ``at``.
+
+        A short-lived list counts as expiring from the middle of its validity. A list that is being
+        fetched automatically counts only once it has expired.
+        """
         if self.ocsp_to and self.ocsp_to > at and not self.certified_by:
             return False
         if self.certified_by or self.revocations_from is None:
@@ -128,7 +131,7 @@ class Authority:
 
 @dataclass(frozen=True)
 class Trusted:
-    """What the folders held when they were read."""
+    """A snapshot of the trust store."""
 
     roots: tuple[x509.Certificate, ...] = ()
     intermediates: tuple[x509.Certificate, ...] = ()
@@ -197,7 +200,7 @@ class Trusted:
         return [one for one in self.answers if one.fingerprint == certificate.sha256.hex()]
 
     def authorities(self) -> Iterator["Authority"]:
-        """Each authority with until when it is trusted, and until when its list holds."""
+        """Yield each authority with the expiry of its certificate and its revocation data."""
         by_age = sorted(self.crls, key=lambda one: one.this_update)
         lists = {one.issuer.human_friendly: (one.this_update, one.next_update) for one in by_age}
         for one in (*self.roots, *self.intermediates):
@@ -213,8 +216,7 @@ class Trusted:
         return min((end for end in ends if end and end > now), default=None)
 
     def find_missing_root(self, authority: x509.Certificate) -> str:
-        """Name whoever certifies this authority, straight or through others, and is not known here;
-        empty where the way to a root is whole."""
+        """Return the name of the first missing issuer, or "" if the chain reaches a root."""
         known = {one.subject.human_friendly: one for one in self.intermediates}
         roots, seen = {one.subject.human_friendly for one in self.roots}, set[str]()
         name = authority.subject.human_friendly
@@ -225,7 +227,7 @@ class Trusted:
         return "" if name in roots else name_of(authority.issuer)
 
     def revocations_end(self) -> dict[str, datetime]:
-        """Until when each authority's word on what it has revoked holds, by its name."""
+        """Return when each authority's revocation data expires, by the authority's name."""
         ends: dict[str, datetime] = {}
         for one in self.crls:
             name = one.issuer.human_friendly
@@ -234,7 +236,7 @@ class Trusted:
         return ends
 
     def authorities_end(self) -> dict[str, datetime]:
-        """Until when each authority's own certificate holds, by its name."""
+        """Return when each authority's certificate expires, by the authority's name."""
         ends: dict[str, datetime] = {}
         for one in (*self.roots, *self.intermediates):
             name = one.subject.human_friendly
@@ -244,46 +246,53 @@ class Trusted:
 
 @dataclass(frozen=True)
 class AuthorityFile:
-    """What a file says of an authority: its certificate, or its list of revoked ones."""
+    """Describes a file with an authority's certificate or revocation list."""
 
     place: str
-    """In a folder like :class:`TrustFolder` reads; lists of one authority sort by their time."""
+    """The relative path in a :class:`TrustFolder`. One authority's lists sort by issue time."""
     issuer: str
     valid_to: datetime | None
 
 
 def describe_authority(content: bytes, file: str) -> AuthorityFile:
-    """What this file is, PEM or DER; raises AuthorityUnreadable where it is neither of the two."""
+    """Identify a PEM or DER file as an authority's certificate or revocation list.
+
+    Raises AuthorityUnreadable if it is neither.
+    """
     try:
         der = split_ders(content)[0]
         try:
-            found = x509.Certificate.load(der, strict=True)
-            sum_, name, until = found.sha256.hex(), found.subject, found.not_valid_after
-            part = ROOTS if found.subject == found.issuer else INTERMEDIATES
-            place = f"{part}/{sum_[:16]}.cer"
-            if not found.ca:
+            certificate = x509.Certificate.load(der, strict=True)
+            fingerprint, name, until = (
+                certificate.sha256.hex(),
+                certificate.subject,
+                certificate.not_valid_after,
+            )
+            subfolder = ROOTS if certificate.subject == certificate.issuer else INTERMEDIATES
+            path = f"{subfolder}/{fingerprint[:16]}.cer"
+            if not certificate.ca:
                 raise AuthorityUnreadable(file=file)
         except ValueError:
             listed = read_list(der)
             name, since, until = listed.issuer, listed.this_update, listed.next_update
-            whose = sha256(name.dump()).hexdigest()[:16]
-            place = f"{CRLS}/{whose}.{since:%Y%m%d%H%M%S}.crl"
+            issuer_hash = sha256(name.dump()).hexdigest()[:16]
+            path = f"{CRLS}/{issuer_hash}.{since:%Y%m%d%H%M%S}.crl"
     except (ValueError, TypeError, IndexError) as fault:
         raise AuthorityUnreadable(file=file) from fault
-    return AuthorityFile(place, name_of(name), until)
+    return AuthorityFile(path, name_of(name), until)
 
 
 def name_of(name: x509.Name) -> str:
-    """What people call a subject or an issuer: its common name, or all of it."""
+    """Return the common name of a subject or issuer, or else the full name."""
     common = name.native.get("common_name")
     return common if isinstance(common, str) else str(name.human_friendly)
 
 
 class TrustFolder:
-    """``roots``, ``intermediates`` and ``crls`` in one folder, each file PEM or DER, and in the one that
-    ``laid`` gives, with what was handed in on a page.
+    """Loads and caches the trust store from the subfolders ``roots``, ``intermediates``, ``crls``.
 
-    Without a folder nobody is trusted. ``fetched`` adds what authorities have answered.
+    Files are PEM or DER. They are read from ``folder`` and from the folder of uploads that ``laid``
+    returns; without either, nobody is trusted. ``fetched`` adds fetched revocation data.
     """
 
     def __init__(
@@ -296,17 +305,17 @@ class TrustFolder:
         self._laid = laid
         self._fetched = fetched
         self._last: tuple[object, Trusted] = None, Trusted()
-        """What was read last, after the state of its files and sources."""
+        """The cache key (the state of the files and sources) and the cached snapshot."""
 
     def folders(self) -> tuple[Path, ...]:
-        """List the folders that count now."""
+        """List the configured folder and the folder of uploads, where there are any."""
         return tuple(filter(None, (self._folder, self._laid())))
 
     def now(self) -> Trusted:
-        """What the folders say now.
+        """Return the current snapshot, reloading it if a file or source has changed.
 
         Raises:
-            ValueError: a file in it is neither PEM nor DER of its kind; it names the file.
+            ValueError: a file cannot be parsed; the message names it.
         """
         folders = self.folders()
         sources = [one for one in self._fetched.sources() if one.sha256] if self._fetched else []
@@ -369,8 +378,8 @@ def _files(folders: Iterable[Path], part: str) -> Iterator[Path]:
 def _as_they_are(folders: Iterable[Path]) -> Iterator[tuple[str, int, int]]:
     for part in (ROOTS, INTERMEDIATES, CRLS):
         for path in _files(folders, part):
-            about = path.stat()
-            yield str(path), about.st_mtime_ns, about.st_size
+            stat = path.stat()
+            yield str(path), stat.st_mtime_ns, stat.st_size
 
 
 def split_ders(content: bytes) -> list[bytes]:

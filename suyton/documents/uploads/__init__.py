@@ -1,1 +1,1 @@
-"""What people hand in: told by its content, named by rule, looked at for harm, then stored."""
+"""Uploads: file type detection, file naming, virus scanning, storage and previews."""

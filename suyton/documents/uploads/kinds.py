@@ -1,7 +1,7 @@
-"""What a file is, told by its bytes alone. Whoever sent it has no say in this.
+"""Detects a file's type from its content alone, ignoring its name and declared media type.
 
-The answer is a kind of :data:`suyton.domain.documents.ALLOWED` or a word for something else, such as
-``executable`` or ``html``, which the wording says under ``file_kind``.
+The result is a kind in :data:`suyton.domain.documents.ALLOWED`, or another key, such as
+``executable`` or ``html``, that the wording translates under ``file_kind``.
 """
 
 import codecs
@@ -40,27 +40,27 @@ _SIGNATURES: tuple[tuple[bytes, str], ...] = (
     (b"MM\x00*", "picture"),
     (b"RIFF", "picture"),
 )
-"""First bytes by kind."""
+"""Magic numbers, each with its kind of file."""
 
 _HEIC = frozenset({b"ftypheic", b"ftypheix", b"ftypmif1", b"ftypheim", b"ftyphevc"})
-"""What stands after the first four bytes of a phone's photo."""
+"""The magic numbers of HEIC photos, at offset 4."""
 
 _ALSO_WORDS = (b"MZ", b"BM", b"BZh", b"RIFF", b"GIF8")
-"""A text may begin with these letters, so text is asked for first."""
+"""Magic numbers that plain text can also start with, so text is tested first."""
 
 _MARKUP = re.compile(
     rb"<(!doctype\s+html|html|head|body|script|iframe|svg)[\s>/]"
     rb"|\A<(style|title|table|div|a|img|meta|p|br|h1)[\s>/]|\A<!--",
     re.IGNORECASE,
 )
-"""What a browser would show as a page (after the WHATWG's MIME sniffing)."""
+"""Matches what a browser would display as a page (based on WHATWG MIME sniffing)."""
 
 _BEFORE_TEXT = b"\xef\xbb\xbf\xff\xfe \t\r\n"
-"""Marks of the encoding, and blanks."""
+"""Byte order marks and whitespace."""
 
 
 def kind_of(content: BinaryIO) -> str:
-    """The kind of file in ``content``, which is read from its start and left anywhere."""
+    """Detect the kind of file. Reads from the start and does not restore the position."""
     content.seek(0)
     head = content.read(_HEAD_BYTES)
     if not head:
@@ -80,7 +80,7 @@ def kind_of(content: BinaryIO) -> str:
 
 
 def is_doubtful(content: BinaryIO) -> bool:
-    """Whether a PDF may be cut off, or ask for a password: only then need it be opened to know."""
+    """Return whether a PDF may be truncated or encrypted, and so must be opened to check."""
     content.seek(max(0, content.seek(0, 2) - _HEAD_BYTES))
     if b"%%EOF" not in content.read():
         return True
@@ -106,22 +106,22 @@ _END = b"PK\x05\x06"
 _END_BYTES = 22
 _COMMENT_BYTES = 0xFFFF
 _DIRECTORY_BYTES = 1024 * 1024
-"""Of a package's table of contents; 10,000 parts. A longer one would fill the memory."""
+"""Size limit of a ZIP's central directory (about 10,000 entries), to bound memory use."""
 _TYPES_BYTES = 1024 * 1024
-"""Of the list of content types, which is read only so far, whatever it would unpack to."""
+"""How much of ``[Content_Types].xml`` is read, whatever its uncompressed size."""
 
 _OOXML = re.compile(rb"(wordprocessing|spreadsheet)ml\.(?:document|sheet|template)\.main\+xml")
-"""The main part by its content type: Word Online calls the part itself ``document2.xml``."""
+"""Matches the main part's content type. Its name varies: Word Online uses ``document2.xml``."""
 _ODF = {
     "application/vnd.oasis.opendocument.text": "odt",
     "application/vnd.oasis.opendocument.spreadsheet": "ods",
 }
 _EMPTY_LIBRARIES = ("/script-lb.xml", "/script-lc.xml", "/dialog-lb.xml", "/dialog-lc.xml")
-"""What LibreOffice writes of a library of macros that holds none."""
+"""The files that LibreOffice writes for an empty macro library."""
 
 
 def kind_of_package(content: BinaryIO) -> str:
-    """docx, xlsx, odt or ods; ``macros`` for one that can run code, ``archive`` for any other."""
+    """Classify a ZIP as docx, xlsx, odt, ods, ``macros`` (can run code) or ``archive``."""
     if not _is_small(content):
         return "archive"
     try:
@@ -138,22 +138,22 @@ def kind_of_package(content: BinaryIO) -> str:
 
 def _ooxml(package: zipfile.ZipFile, names: list[str]) -> str:
     with package.open("[Content_Types].xml") as types:
-        told = types.read(_TYPES_BYTES).lower()
+        content_types = types.read(_TYPES_BYTES).lower()
     lower = [name.lower() for name in names]
     if (
-        b"macroenabled" in told
-        or b"vbaproject" in told
+        b"macroenabled" in content_types
+        or b"vbaproject" in content_types
         or any(name.endswith("vbaproject.bin") for name in lower)
         or any(name.startswith("xl/macrosheets/") for name in lower)
     ):
         return "macros"
-    main = _OOXML.search(told)
+    main = _OOXML.search(content_types)
     return "archive" if main is None else "docx" if main[1] == b"wordprocessing" else "xlsx"
 
 
 def _opendocument(package: zipfile.ZipFile, names: list[str]) -> str:
-    with package.open("mimetype") as told:
-        media_type = told.read(100).decode("ascii", "replace").strip()
+    with package.open("mimetype") as mimetype:
+        media_type = mimetype.read(100).decode("ascii", "replace").strip()
     runs_code = any(
         name.startswith(("Basic/", "Scripts/")) and not name.endswith(("/", *_EMPTY_LIBRARIES))
         for name in names
@@ -162,17 +162,17 @@ def _opendocument(package: zipfile.ZipFile, names: list[str]) -> str:
 
 
 def _is_small(content: BinaryIO) -> bool:
-    """Whether its table of contents is of a size that may be read. ZIP64 has none that is."""
+    """Return whether the ZIP's central directory is within the limit. ZIP64 never is."""
     size = content.seek(0, 2)
     content.seek(max(0, size - _END_BYTES - _COMMENT_BYTES))
     tail = content.read()
-    place = len(tail) - _END_BYTES
-    if not (tail[place : place + 4] == _END and tail.endswith(b"\0\0")):
-        place = tail.rfind(_END)
-    if place < 0 or len(tail) - place < _END_BYTES:
+    offset = len(tail) - _END_BYTES
+    if not (tail[offset : offset + 4] == _END and tail.endswith(b"\0\0")):
+        offset = tail.rfind(_END)
+    if offset < 0 or len(tail) - offset < _END_BYTES:
         return False
-    (length,) = struct.unpack_from("<L", tail, place + 12)
-    zip64 = tail[max(0, place - 20) : place].startswith(b"PK\x06\x07")
+    (length,) = struct.unpack_from("<L", tail, offset + 12)
+    zip64 = tail[max(0, offset - 20) : offset].startswith(b"PK\x06\x07")
     content.seek(0)
     return not zip64 and length <= _DIRECTORY_BYTES
 
@@ -183,9 +183,9 @@ _ENTRY_BYTES = 128
 _IN_HEADER = 109
 """Sectors of the allocation table that the header itself lists."""
 _DIRECTORY_SECTORS = 4096
-"""As far as a directory is followed: 16,000 entries, far more than a document has."""
+"""Limit on directory sectors read: 16,000 entries, far more than a document has."""
 _LAST = 0xFFFFFFFA
-"""Numbers of sectors end below this."""
+"""Valid sector numbers are below this."""
 
 _KINDS = {
     "encryptedpackage": "encrypted",
@@ -197,8 +197,10 @@ _MACROS = frozenset({"macros", "_vba_project_cur", "vba", "_vba_project"})
 
 
 def kind_of_compound(content: BinaryIO) -> str:
-    """doc or xls; ``macros`` for one that can run code, ``encrypted`` for a newer one behind a
-    password (MS-OFFCRYPTO 1.4.1), ``unknown`` for anything else."""
+    """Classify an OLE file as doc, xls, ``macros``, ``encrypted`` or ``unknown``.
+
+    ``encrypted`` is a password-protected file in a newer Office format (MS-OFFCRYPTO 1.4.1).
+    """
     try:
         names = frozenset(_Compound(content).names())
     except (struct.error, ValueError, OverflowError):
@@ -209,7 +211,7 @@ def kind_of_compound(content: BinaryIO) -> str:
 
 
 class _Compound:
-    """As much of the format as its directory needs (MS-CFB 2.2, 2.3, 2.6)."""
+    """A minimal reader for the directory of an OLE compound file (MS-CFB 2.2, 2.3, 2.6)."""
 
     def __init__(self, content: BinaryIO) -> None:
         self._content = content
@@ -224,21 +226,21 @@ class _Compound:
         self._table = list(struct.unpack_from(f"<{_IN_HEADER}L", header, 76))
 
     def names(self) -> Iterator[str]:
-        """The names of its streams and storages, in lower case."""
+        """Yield the names of the streams and storages, in lower case."""
         sector = self._first
         for _ in range(_DIRECTORY_SECTORS):
             if sector >= _LAST:
                 return
             directory = self._sector(sector)
-            for place in range(0, len(directory), _ENTRY_BYTES):
-                (length,) = struct.unpack_from("<H", directory, place + 64)
-                name = directory[place : place + max(0, min(length, 64) - 2)]
+            for offset in range(0, len(directory), _ENTRY_BYTES):
+                (length,) = struct.unpack_from("<H", directory, offset + 64)
+                name = directory[offset : offset + max(0, min(length, 64) - 2)]
                 yield name.decode("utf-16-le", "replace").lower()
             sector = self._after(sector)
         raise ValueError("a directory without end")
 
     def _after(self, sector: int) -> int:
-        """The sector that follows in its chain."""
+        """Return the next sector in the chain."""
         each = self._sector_bytes // 4
         number = sector // each
         while number >= len(self._table):
@@ -267,11 +269,11 @@ class _Compound:
 CHUNK_BYTES = 256 * 1024
 
 _CONTROLS = re.compile("[\x00-\x08\x0b\x0e-\x1f\x7f]")
-"""Signs that no text holds; tabs, ends of lines and of pages it may."""
+"""Control characters that do not occur in text. Tabs, line and page breaks are allowed."""
 
 
 def _is_text(content: BinaryIO, head: bytes) -> bool:
-    """UTF-8, UTF-16 with its mark, or the Vietnamese code page of Windows, without control signs."""
+    """Return whether the file is UTF-8, UTF-16 with a BOM or cp1258, without control codes."""
     marked = head.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
     return any(_reads_as(content, one) for one in (("utf-16",) if marked else ("utf-8", "cp1258")))
 

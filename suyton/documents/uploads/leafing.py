@@ -1,6 +1,6 @@
-"""Looking at what people hand in: pictures and words of its pages, made in a process of its own.
+"""Page previews (images and text) of uploaded files, rendered in a sandboxed subprocess.
 
-Nothing of the file itself reaches a reader's browser, where it might do something.
+A preview never sends the untrusted file itself to the browser.
 """
 
 import json
@@ -18,39 +18,39 @@ from suyton.domain.errors import FileTooHard
 from suyton.ports import DocumentStore
 
 PICTURED = frozenset(MEDIA_TYPES[kind] for kind in ("pdf", "png", "jpg"))
-"""Media types whose pages can be shown."""
+"""Media types that can be previewed."""
 REST_SECONDS = 600
-"""One file that takes all the time it is given must not take everybody's, page by page."""
+"""Cooldown after a file hits the limits, so that it cannot block the sandbox page by page."""
 
 
 class Leafing:
-    """Leafs through files in the store; what was seen lately is kept."""
+    """Renders and caches page previews of stored files."""
 
     def __init__(self, store: DocumentStore) -> None:
         self._store = store
         self._confined = ConfinedProcess()
         self._rests: dict[str, float] = {}
-        """Files that were too hard to read, and until when they are not tried again."""
+        """Maps the hash of a file that hit the limits to the time when it may be retried."""
         self.words = lru_cache(PAPERS_KEPT)(self._words)
         self.picture = lru_cache(PAPERS_KEPT)(self._picture)
         self.photo = lru_cache(PAPERS_KEPT)(self._photo)
 
     def _words(self, sha256: str) -> tuple[PageWords, ...]:
-        """The first pages in words; a scan has none.
+        """Extract the text of the first pages, which is empty for a scan.
 
-        Raises: as :meth:`Confined.run` and the store's ``open`` do.
+        Raises the errors of :meth:`ConfinedProcess.run` and of the store's ``open``.
         """
         return tuple(PageWords(*page) for page in json.loads(self._seen(sha256, 0)))
 
     def _picture(self, sha256: str, page: int) -> bytes:
-        """A page as PNG, the first being 1; empty where the file has no such page to show."""
+        """Render a page (counted from 1) as PNG; empty if it is absent or beyond the limit."""
         return self._seen(sha256, page) if 1 <= page <= PAGES_AT_MOST else b""
 
     def _photo(self, sha256: str) -> bytes:
-        """A photo as a small JPEG, without what its camera noted in it, such as the place."""
+        """Render a photo as a small JPEG without camera metadata, such as the location."""
         small = BytesIO()
-        with Image.open(BytesIO(self._seen(sha256, 1))) as drawn:
-            drawn.convert("RGB").save(small, "JPEG")
+        with Image.open(BytesIO(self._seen(sha256, 1))) as image:
+            image.convert("RGB").save(small, "JPEG")
         return small.getvalue()
 
     def _seen(self, sha256: str, page: int) -> bytes:

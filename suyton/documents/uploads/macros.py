@@ -1,4 +1,4 @@
-"""A list that comes as a workbook with macros is kept without them: only its cells are wanted."""
+"""Strips macros from an uploaded workbook, since only the cells of a list are needed."""
 
 import re
 import zlib
@@ -14,7 +14,7 @@ _ELEMENT = re.compile(rb"<[^<>]*>")
 
 
 def drop_macros(content: BinaryIO) -> BinaryIO:
-    """The workbook as Excel would save it without macros; what cannot be made so stays as it is."""
+    """Convert an .xlsm workbook to .xlsx, or return it unchanged if that fails."""
     out = BytesIO()
     try:
         with ZipFile(content) as given, ZipFile(out, "w") as plain:

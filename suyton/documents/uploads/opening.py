@@ -1,4 +1,4 @@
-"""The process that opens one PDF, and says what kind of file it is for a reader."""
+"""The subprocess that opens one PDF and prints ``pdf``, ``encrypted`` or ``damaged``."""
 
 import sys
 
@@ -9,7 +9,6 @@ from suyton.documents.confined import confine
 
 
 def main() -> None:
-    """Open and print."""
     confine()
     try:
         with pypdfium2.PdfDocument(sys.stdin.buffer.read()) as document:

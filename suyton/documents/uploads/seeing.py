@@ -1,5 +1,8 @@
-"""The process that looks at one file: ``PAGE`` after its limits gives that page's picture, 0 the
-words and sizes of all pages as JSON. It imports little, since a reader waits for it."""
+"""The subprocess that renders a preview of one file.
+
+Its arguments are the resource limits and ``PAGE``. It prints that page as PNG or, for page 0, the
+text and size of the pages as JSON. It imports little, because a user is waiting.
+"""
 
 import json
 import sys
@@ -10,20 +13,19 @@ from suyton.documents.page_pictures import picture, words
 from suyton.documents.uploads.photos import photos_to_pdf
 
 PAGES_AT_MOST = 40
-"""Shown of one file; whoever needs more opens the file."""
+"""Pages previewed per file. To see more, the user opens the file."""
 
 
 def main() -> None:
-    """Look and print."""
     (page,) = map(int, confine())
     pdf = sys.stdin.buffer.read()
     if pdf.startswith((b"\x89PNG", b"\xff\xd8\xff")):
         pdf = photos_to_pdf([pdf])
     if page:
-        seen = picture(pdf, page) or b""
+        output = picture(pdf, page) or b""
     else:
-        seen = json.dumps([astuple(one) for one in words(pdf, PAGES_AT_MOST)]).encode()
-    sys.stdout.buffer.write(seen)
+        output = json.dumps([astuple(one) for one in words(pdf, PAGES_AT_MOST)]).encode()
+    sys.stdout.buffer.write(output)
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""The way of an upload into the store."""
+"""Validates uploads and stores them."""
 
 from typing import BinaryIO
 
@@ -20,11 +20,11 @@ from suyton.domain.errors import FileKindRefused, FileMisnamed, FilesUnused
 from suyton.ports import DocumentStore
 
 _ALIKE = frozenset({"txt", "csv"})
-"""Plain text both; only the name tells which."""
+"""Both are plain text; only the file name distinguishes them."""
 
 
 class Uploads:
-    """Takes files in. Without a ``scanner`` nobody looks for viruses."""
+    """Validates and stores uploads. Without a ``scanner`` there is no virus scan."""
 
     def __init__(
         self, store: DocumentStore, rule: UploadRule, scanner: Scanner | None = None
@@ -35,25 +35,24 @@ class Uploads:
         self._confined = ConfinedProcess()
 
     def check_room(self, unused: int, size: int) -> None:
-        """Whether somebody may hand in ``size`` bytes more, beside ``unused`` that no case uses yet.
+        """Raise FilesUnused if ``size`` more bytes would exceed the quota of unused uploads.
 
-        Raises:
-            FilesUnused: it would be more than the province's rule allows.
+        ``unused`` is the size of the user's uploads that no case uses yet.
         """
         if unused + size > self._rule.unused_mb * BYTES_PER_MB:
             raise FilesUnused(limit=self._rule.unused_mb, days=UNUSED_DAYS)
 
     def take(self, content: BinaryIO, name: str, kind: str) -> DocumentReference:
-        """Look at a file, and store it under a plain name with the media type it really has.
+        """Validate a file and store it with a sanitized name and its detected media type.
 
-        ``name`` as its sender calls it; ``kind`` is what the paper is in its dossier. ``content``
-        can be read from its start more than once.
+        ``name`` is the sender's file name, and ``kind`` the paper's role in its dossier.
+        ``content`` must be seekable. Nothing is stored on an error.
 
         Raises:
-            FileKindRefused: its content is of no kind allowed here. FileMisnamed: its name says
-                another kind. FileInfected: the virus scanner found something. ScannerAway: there
-                is one, and it did not look. FileTooLarge, StoreFull, StoreAway; as
-            :meth:`ConfinedProcess.run` does. Nothing is kept.
+            FileKindRefused: the file type is not allowed.
+            FileMisnamed: the extension does not match the content.
+            FileInfected, ScannerAway: the virus scan found something, or did not complete.
+            FileTooLarge, StoreFull, StoreAway, and the errors of :meth:`ConfinedProcess.run`.
         """
         if is_list(kind) and kind_named(name) == "xlsm" and kind_of(content) in {"macros", "xlsx"}:
             content, name = drop_macros(content), kept_name(name, "xlsx")
@@ -65,7 +64,7 @@ class Uploads:
         return self._store.put(content, MEDIA_TYPES[found], plain, kind)
 
     def _kind_of(self, content: BinaryIO) -> str:
-        """What the file is; a PDF that nobody could read is ``encrypted`` or ``damaged``."""
+        """Detect the file type; an unreadable PDF is ``encrypted`` or ``damaged``."""
         found = kind_of(content)
         if found != "pdf" or not is_doubtful(content):
             return found

@@ -1,1 +1,1 @@
-"""One file for each format in which offices keep tables; all of them tell the same."""
+"""One reader per spreadsheet format. All of them yield ``FoundSheet`` objects."""

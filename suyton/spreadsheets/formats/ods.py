@@ -1,4 +1,4 @@
-"""Reads tables of LibreOffice, which keep beside each value what is shown of it."""
+"""Reads OpenDocument spreadsheets, which store each cell's displayed text with its value."""
 
 import zipfile
 from collections.abc import Iterator
@@ -26,7 +26,7 @@ _OFFICE, _TABLE, _TEXT = (
 
 
 def read_ods(data: bytes) -> Iterator[FoundSheet]:
-    """Each table; raises FileUnusable where it unpacks to too much."""
+    """Yield each worksheet. Raises FileUnusable if the uncompressed content is too large."""
     with zipfile.ZipFile(BytesIO(data)) as packed:
         if packed.getinfo("content.xml").file_size > UNPACKED_AT_MOST:
             raise FileUnusable("unpacks_too_large", most=f"{UNPACKED_AT_MOST // 1024**2} MB")
@@ -45,10 +45,10 @@ def _list_cells(table: Element) -> Iterator[tuple[int, int, SeenCell, Merged | N
     number = 1
     for row in table.iter(f"{_TABLE}table-row"):
         repeated = int(row.get(f"{_TABLE}number-rows-repeated", 1))
-        there = list(_list_row(row))
-        # Below a table, a million empty rows are written as one.
-        for again in range(min(repeated, ROWS_READ + 1) if there else 0):
-            for column, cell in there:
+        filled = list(_list_row(row))
+        # The million empty rows below a table are stored as one repeated row.
+        for again in range(min(repeated, ROWS_READ + 1) if filled else 0):
+            for column, cell in filled:
                 yield number + again, column, _read_cell(cell), _find_merged(cell, number, column)
         number += repeated
 
@@ -70,21 +70,21 @@ def _find_merged(cell: Element, row: int, column: int) -> Merged | None:
 
 
 def _read_cell(cell: Element) -> SeenCell:
-    shown = "\n".join(map(_read_text, cell.findall(f"{_TEXT}p")))
-    if shown.startswith("#") and cell.get(f"{_TABLE}formula"):
-        return SeenCell(shown, fault="error")
+    text = "\n".join(map(_read_text, cell.findall(f"{_TEXT}p")))
+    if text.startswith("#") and cell.get(f"{_TABLE}formula"):
+        return SeenCell(text, fault="error")
     match cell.get(f"{_OFFICE}value-type"):
-        case "float" if not (shown.isdecimal() and shown.startswith("0")):
+        case "float" if not (text.isdecimal() and text.startswith("0")):
             return read_value(float(cell.get(f"{_OFFICE}value", "0")))
         case "date":
             return read_value(datetime.fromisoformat(cell.get(f"{_OFFICE}date-value", "")))
         case "percentage":
-            return SeenCell(shown, Decimal(cell.get(f"{_OFFICE}value", "0")))
-    return SeenCell(shown)
+            return SeenCell(text, Decimal(cell.get(f"{_OFFICE}value", "0")))
+    return SeenCell(text)
 
 
 def _read_text(part: Element) -> str:
-    """The text of a paragraph; several blanks, tabs and ends of lines are signs of their own."""
-    signs = {f"{_TEXT}s": " ", f"{_TEXT}tab": "\t", f"{_TEXT}line-break": "\n"}
-    sign = signs.get(part.tag, "") * int(part.get(f"{_TEXT}c", 1))
-    return sign + (part.text or "") + "".join(_read_text(one) + (one.tail or "") for one in part)
+    """Return a paragraph's text, expanding the elements for spaces, tabs and line breaks."""
+    whitespace = {f"{_TEXT}s": " ", f"{_TEXT}tab": "\t", f"{_TEXT}line-break": "\n"}
+    prefix = whitespace.get(part.tag, "") * int(part.get(f"{_TEXT}c", 1))
+    return prefix + (part.text or "") + "".join(_read_text(one) + (one.tail or "") for one in part)

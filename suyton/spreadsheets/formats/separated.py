@@ -1,4 +1,4 @@
-"""Reads text whose columns are separated by a sign, in the encodings and with the signs of Excel."""
+"""Reads CSV and tab-separated text, with the encodings and delimiters that Excel uses."""
 
 import csv
 import re
@@ -9,23 +9,23 @@ from suyton.spreadsheets.workbook import FileUnusable, FoundSheet, SeenCell
 
 SEPARATORS = ";,\t"
 _ENCODINGS = ("utf-8-sig", "cp1258")
-"""The second is Vietnamese of Windows; UTF-16 says by its first bytes that it is that."""
+"""cp1258 is the Vietnamese Windows code page. UTF-16 is detected by its BOM."""
 
 
 def read_separated(data: bytes) -> Iterator[FoundSheet]:
-    """The one table; it has no title."""
+    """Yield the file as one untitled worksheet. Raises FileUnusable if it is not text."""
     text = _decode(data)
     if not text or _NO_TEXT.search(text) or text.startswith("%PDF"):
         raise FileUnusable("no_workbook")
     lines = text.splitlines()
-    if lines[0].lower().startswith("sep="):  # Excel's way to say it
+    if lines[0].lower().startswith("sep="):  # Excel's delimiter hint
         separator, text = lines[0][4:5], text.partition("\n")[2]
     else:
-        separator = max(SEPARATORS, key=lambda sign: sum(sign in line for line in lines))
+        separator = max(SEPARATORS, key=lambda delimiter: sum(delimiter in line for line in lines))
     cells = (
-        (number, column, SeenCell(said))
+        (number, column, SeenCell(value))
         for number, row in enumerate(csv.reader(StringIO(text, newline=""), delimiter=separator), 1)
-        for column, said in enumerate(row, start=1)
+        for column, value in enumerate(row, start=1)
     )
     yield FoundSheet("", cells)
 

@@ -14,12 +14,12 @@ from suyton.spreadsheets.workbook import FileUnusable, FoundSheet, SeenCell
 
 
 def read_xls(data: bytes) -> Iterator[FoundSheet]:
-    """Each worksheet; raises FileUnusable where it asks for a password."""
+    """Yield each worksheet. Raises FileUnusable if the file is encrypted or invalid."""
     try:
         book = xlrd.open_workbook(file_contents=data, formatting_info=True, logfile=_Silent())
     except XLRDError as fault:
-        is_closed = "encrypted" in str(fault) or "EncryptedPackage".encode("utf-16-le") in data
-        raise FileUnusable("encrypted" if is_closed else "no_workbook") from fault
+        is_encrypted = "encrypted" in str(fault) or "EncryptedPackage".encode("utf-16-le") in data
+        raise FileUnusable("encrypted" if is_encrypted else "no_workbook") from fault
     for sheet in book.sheets():
         merged = ((top + 1, left + 1, low, right) for top, low, left, right in sheet.merged_cells)
         cells = (
@@ -48,7 +48,6 @@ def _read_cell(book: Book, cell: Cell) -> SeenCell:
 
 
 class _Silent:
-    """Where the library writes what it wonders at."""
+    """A log file that discards xlrd's warnings."""
 
-    def write(self, text: str) -> None:
-        """Keep nothing."""
+    def write(self, text: str) -> None: ...

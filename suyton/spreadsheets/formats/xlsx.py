@@ -1,4 +1,4 @@
-"""Reads workbooks of Excel since 2007, also with macros (never run) and in the strict form."""
+"""Reads Excel 2007+ workbooks, including Strict OOXML and those with macros (never run)."""
 
 import re
 import zipfile
@@ -17,7 +17,7 @@ from suyton.spreadsheets.seen_values import read_value
 from suyton.spreadsheets.workbook import COLUMNS_READ, FileUnusable, FoundSheet, Merged, SeenCell
 
 UNPACKED_AT_MOST = 32 * 1024 * 1024
-"""Of its parts but pictures. A part never unpacks to more than it declares: zipfile cuts it off."""
+"""Limit on the uncompressed size without images. zipfile enforces each part's declared size."""
 PARTS_AT_MOST = 400
 LAST_ROW = 1_048_576
 
@@ -30,19 +30,19 @@ _MERGED = re.compile(rb"<(?:\w+:)?mergeCell\s+ref=\"([A-Z]+[0-9]+:[A-Z]+[0-9]+)\
 
 
 def read_xlsx(data: bytes) -> Iterator[FoundSheet]:
-    """Each worksheet; raises FileUnusable where it unpacks to too much."""
+    """Yield each worksheet. Raises FileUnusable if the uncompressed content is too large."""
     data = _lighten(data)
     workbook = load_workbook(BytesIO(data), read_only=True, keep_links=False)
-    worked_out = load_workbook(BytesIO(data), read_only=True, keep_links=False, data_only=True)
-    for sheet, seen in zip(workbook.worksheets, worked_out.worksheets, strict=True):
+    computed = load_workbook(BytesIO(data), read_only=True, keep_links=False, data_only=True)
+    for sheet, values in zip(workbook.worksheets, computed.worksheets, strict=True):
         page = cast(ReadOnlyWorksheet, sheet)
         yield FoundSheet(
-            sheet.title, _list_cells(page, cast(ReadOnlyWorksheet, seen)), _find_merged(page)
+            sheet.title, _list_cells(page, cast(ReadOnlyWorksheet, values)), _find_merged(page)
         )
 
 
 def _lighten(data: bytes) -> bytes:
-    """The package without its pictures, in the usual form."""
+    """Repack the workbook without images, converting Strict OOXML namespaces to the usual."""
     with zipfile.ZipFile(BytesIO(data)) as packed:
         parts = [one for one in packed.infolist() if "/media/" not in one.filename]
         if len(parts) > PARTS_AT_MOST or sum(one.file_size for one in parts) > UNPACKED_AT_MOST:
@@ -59,10 +59,10 @@ def _lighten(data: bytes) -> bytes:
 
 
 def _list_cells(
-    page: ReadOnlyWorksheet, seen: ReadOnlyWorksheet
+    page: ReadOnlyWorksheet, computed: ReadOnlyWorksheet
 ) -> Iterator[tuple[int, int, SeenCell]]:
-    """What is filled; of a formula what it came to when it was last worked out."""
-    values = _list_rows(seen)
+    """Yield the non-empty cells, using each formula's cached result."""
+    values = _list_rows(computed)
     for number, row in enumerate(_list_rows(page), start=1):
         results = next(values)
         for column, cell in enumerate(row, start=1):
@@ -71,7 +71,7 @@ def _list_cells(
 
 
 def _list_rows(page: ReadOnlyWorksheet) -> Iterator[tuple[Any, ...]]:
-    # What it says of its size may be missing or wrong.
+    # The declared dimensions may be missing or wrong.
     page.reset_dimensions()
     return cast(Worksheet, page).iter_rows(min_row=1, max_row=LAST_ROW, max_col=COLUMNS_READ)
 
@@ -87,7 +87,7 @@ def _read_cell(cell: Any, result: Any) -> SeenCell:
 
 
 def _find_merged(page: ReadOnlyWorksheet) -> Iterator[Merged]:
-    with cast(Any, page)._get_source() as part:  # openpyxl keeps it to itself while it streams
+    with cast(Any, page)._get_source() as part:  # read-only openpyxl does not expose merged cells
         for found in _MERGED.finditer(part.read()):
             left, top, right, bottom = cast(Merged, range_boundaries(found[1].decode()))
             yield top, left, bottom, right
