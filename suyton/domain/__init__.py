@@ -1,1 +1,1 @@
-"""The regulation in plain Python: pure functions of state, act and the given time."""
+"""The business rules, as pure functions of a case's state, an act and the given time."""

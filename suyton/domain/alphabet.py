@@ -1,8 +1,8 @@
-"""The order of the Vietnamese alphabet, as a key that every computer sorts alike.
+"""Sort keys for Vietnamese alphabetical order, independent of locale.
 
-Names are compared word by word: first its letters (a ă â b c d đ e ê …), then its tone (level, huyền,
-hỏi, ngã, sắc, nặng). The key is made of digits and small ASCII letters alone, so no database's own
-collation can change its order.
+Names are compared word by word: first by letters (a ă â b c d đ e ê …), then by tone (level, huyền,
+hỏi, ngã, sắc, nặng). A key has only digits and lower-case ASCII letters, so the database's
+collation cannot change the order.
 """
 
 import re
@@ -18,7 +18,7 @@ _TONES = {"\u0300": "1", "\u0309": "2", "\u0303": "3", "\u0301": "4", "\u0323": 
 
 @lru_cache(maxsize=10_000)
 def place_in_alphabet(name: str, *, is_person: bool = False) -> str:
-    """Return the key to sort a name by. People are listed by given name, which stands last."""
+    """Return a name's sort key. People sort by given name, which is the last word."""
     called = unicodedata.normalize("NFC", name).casefold()
     if is_person:
         called = without_courtesy(without_mark(called))
@@ -29,21 +29,21 @@ def place_in_alphabet(name: str, *, is_person: bool = False) -> str:
 
 
 def _place(word: str) -> str:
-    """A word's letters, then its tone. What it ends with sorts before any letter that goes on."""
+    """Return a word's sort key: its letters, then its tone. A prefix sorts first."""
     letters: list[str] = []
     tone = "0"
-    for sign in unicodedata.normalize("NFD", word.replace("đ", "d\u0306")):
-        if sign in _VARIANTS and letters:
-            letters[-1] = letters[-1][0] + _VARIANTS[sign]
-        elif sign in _TONES:
-            tone = _TONES[sign]
-        elif not unicodedata.combining(sign):
-            letters.append(_two_signs(sign))
+    for char in unicodedata.normalize("NFD", word.replace("đ", "d\u0306")):
+        if char in _VARIANTS and letters:
+            letters[-1] = letters[-1][0] + _VARIANTS[char]
+        elif char in _TONES:
+            tone = _TONES[char]
+        elif not unicodedata.combining(char):
+            letters.append(_two_signs(char))
     return "".join(letters) + "0" + tone
 
 
-def _two_signs(sign: str) -> str:
-    """Figures, then our letters, then foreign ones."""
-    if "a" <= sign <= "z":
-        return f"{sign}0"
-    return f"1{sign}" if "0" <= sign <= "9" else "z4"
+def _two_signs(char: str) -> str:
+    """Return a two-character sort key: digits first, then a to z, then other letters."""
+    if "a" <= char <= "z":
+        return f"{char}0"
+    return f"1{char}" if "0" <= char <= "9" else "z4"

@@ -1,4 +1,4 @@
-"""Who a person is when they act: accounts hold roles bound to a unit, bloc, body or council."""
+"""Roles and permissions: an account holds roles at a unit, bloc, standing body or council."""
 
 from dataclasses import dataclass
 from datetime import date, datetime
@@ -15,7 +15,7 @@ class Role(StrEnum):
     BLOC_LEADER = "bloc_leader"
     """Acts for the leader unit of a bloc (scope: :func:`bloc_year_scope`, or the bloc for every year)."""
     BLOC_DEPUTY = "bloc_deputy"
-    """Acts for the deputy leader unit of a bloc (scope: as of the leader)."""
+    """Acts for the deputy leader unit of a bloc (scope: as for the leader)."""
     STANDING_OFFICER = "standing_officer"
     """Receives, appraises, convenes, drafts (scope: standing body id)."""
     COUNCIL_SECRETARY = "council_secretary"
@@ -31,23 +31,23 @@ class Role(StrEnum):
     RECORDS_CLERK = "records_clerk"
     """Numbers what is signed, puts the office's seal on it and issues it (scope: province id)."""
     AUDITOR = "auditor"
-    """Reads every history, acts in none (scope: province id)."""
+    """Reads every audit history, but cannot act (scope: province id)."""
     ADMINISTRATOR = "administrator"
-    """Keeps accounts and appointments (scope: province id)."""
+    """Manages accounts and appointments (scope: province id)."""
     PROCESS = "process"
-    """The workflow itself: clocks, counts and the acts of other bodies. No person holds it."""
+    """The system itself: timers, counts and the effects of other cases. No user holds it."""
 
 
 BLOC_ROLES = frozenset({Role.BLOC_LEADER, Role.BLOC_DEPUTY})
 
 
 def bloc_year_scope(bloc_id: str, year: int) -> str:
-    """Return the scope of leading a bloc in one year: in that year's cases, whenever they end."""
+    """Return the scope of a bloc role for one year's cases, whenever they end."""
     return f"{bloc_id}/{year}" if bloc_id else ""
 
 
 def bloc_of(scope_id: str) -> str:
-    """The bloc of a bloc role's scope, whether that names a year or not."""
+    """Return the bloc id in a bloc role's scope, which may or may not name a year."""
     return scope_id.partition("/")[0]
 
 
@@ -60,13 +60,13 @@ class Appointment:
     valid_from: datetime
     valid_to: datetime | None = None
     in_place_of: str = ""
-    """The account of whoever is absent and holds it; empty where it is held oneself."""
+    """For a stand-in, the account of the absent holder; otherwise empty."""
 
     def is_live(self, at: datetime) -> bool:
         return self.valid_from <= at and (self.valid_to is None or at < self.valid_to)
 
     def covers(self, role: Role, scope_id: str) -> bool:
-        """Whether it is this role at this scope; a bloc role held without a year is held in each."""
+        """Return whether this grants the role at the scope. A bloc role without a year covers all."""
         if self.role is not role:
             return False
         whole_bloc = (
@@ -83,22 +83,23 @@ class Actor:
     name: str
     appointments: tuple[Appointment, ...] = ()
     is_unproved: bool = False
-    """Whether they are to show their passkey, or to make one, before an act that binds."""
+    """Whether the user must still confirm with a passkey, or register one, before a binding act."""
 
     def holds(self, role: Role, scope_id: str, at: datetime) -> bool:
-        """Whether the actor holds this role at this scope at this moment."""
         return self.held(role, scope_id, at) is not None
 
     def held(self, role: Role, scope_id: str, at: datetime) -> Appointment | None:
-        """Find the appointment by which the actor holds a role, or None. Their own comes before one
-        held for somebody who is absent."""
+        """Return the appointment that gives the actor a role, or None.
+
+        Their own appointment takes precedence over one held as a stand-in.
+        """
         found = (one for one in self.appointments if one.covers(role, scope_id) and one.is_live(at))
         return min(found, key=lambda one: one.in_place_of != "", default=None)
 
     def holds_during(
         self, role: Role, scope_id: str, since: datetime, until: datetime | None
     ) -> bool:
-        """Tell whether the actor holds this role at some moment from ``since`` until before ``until``."""
+        """Return whether the actor holds the role at any time in [``since``, ``until``)."""
         starts = ((one, max(one.valid_from, since)) for one in self.appointments)
         return any(
             one.covers(role, scope_id) and one.is_live(start) and (until is None or start < until)
@@ -106,7 +107,7 @@ class Actor:
         )
 
     def scopes(self, role: Role, at: datetime) -> tuple[str, ...]:
-        """The scopes at which the actor holds ``role`` now."""
+        """List the scopes at which the actor holds ``role`` at the given time."""
         return tuple(a.scope_id for a in self.appointments if a.role is role and a.is_live(at))
 
 
@@ -117,16 +118,16 @@ class Capacity:
     role: Role
     scope_id: str
     in_place_of: str = ""
-    """The account of whoever is absent and was stood in for."""
+    """The account of the absent user for whom the actor stood in."""
 
 
 @dataclass(frozen=True)
 class PaperAssignment:
-    """The Chairman's decision on paper by which somebody signs for him."""
+    """The Chairman's decision on paper that authorises somebody to sign for him."""
 
     number: str
     decided_on: date
-    """The day that it bears."""
+    """The date on the paper."""
     scan: DocumentReference | None = None
 
 
@@ -145,11 +146,12 @@ class Assignment:
     valid_from: datetime
     valid_to: datetime | None = None
     paper: PaperAssignment | None = None
-    """What the Chairman has signed by hand, where his office has entered it; None: he gave it here."""
+    """The hand-signed decision, if his office entered one; None if he made the assignment online.
+    """
 
     @property
     def is_void(self) -> bool:
-        """Tell whether it was ended before it began, and so covers no moment."""
+        """Whether it was ended before it began, and so never applied."""
         return self.valid_to is not None and self.valid_to <= self.valid_from
 
     def is_live(self, at: datetime) -> bool:
@@ -157,4 +159,4 @@ class Assignment:
 
 
 PROCESS = Actor(account_id="process", name="Suy Tôn")
-"""The actor of acts that no person does: a clock that ran out, a count, another body's act."""
+"""The actor of automatic acts: an expired timer, a count, the effect of another case's act."""

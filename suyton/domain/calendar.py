@@ -1,4 +1,4 @@
-"""Working days as a Vietnamese office counts them: Monday to Friday, less days off, plus swaps."""
+"""Deadlines in Vietnamese working days: Monday to Friday, less holidays, plus swapped days."""
 
 from datetime import UTC, date, datetime, time, timedelta, timezone
 
@@ -15,46 +15,45 @@ _DAY = timedelta(days=1)
 
 
 def end_of(day: date) -> datetime:
-    """The last moment of a day in Vietnam."""
+    """Return the last instant of a day in Vietnam's time zone."""
     return datetime.combine(day, time.max, HANOI)
 
 
 def day_in_words(on: date) -> str:
-    """Such as ``ngày 05 tháng 01 năm 2024`` (Decree 30/2020/NĐ-CP, Annex I, II.4)."""
+    """Format a date as ``ngày 05 tháng 01 năm 2024`` (Decree 30/2020/NĐ-CP, Annex I, II.4)."""
     month = f"{on.month:02}" if on.month < 3 else str(on.month)
     return f"ngày {on.day:02} tháng {month} năm {on.year}"
 
 
 def is_over(day: date, at: datetime) -> bool:
-    """Whether a day in Vietnam has ended."""
+    """Return whether ``day`` has ended in Vietnam by the time ``at``."""
     return day < at.astimezone(HANOI).date()
 
 
 def is_working_day(day: date, rulebook: Rulebook) -> bool:
-    """Whether offices work on ``day``."""
     if day in rulebook.days_worked:
         return True
     return day.weekday() < 5 and day not in rulebook.days_off
 
 
 def working_days_after(start: datetime, days: int, rulebook: Rulebook) -> datetime:
-    """The end of the ``days``-th working day after the day of ``start``; aware, UTC.
+    """Return close of business, in UTC, on the ``days``-th working day after ``start``.
 
-    The day on which the clock starts is not counted (Civil Code 2015 Art. 147.2, from general
-    knowledge, unconfirmed). ``days`` is at least 1.
+    The day of ``start`` is not counted (Civil Code 2015 Art. 147.2, from general knowledge,
+    unconfirmed). ``days`` is at least 1.
     """
     day = _count_off(start.astimezone(HANOI).date(), days, _DAY, rulebook)
     return datetime.combine(day, CLOSE_OF_BUSINESS, HANOI).astimezone(UTC)
 
 
 def days_after(start: datetime, days: int) -> datetime:
-    """The end of business on the ``days``-th day after that of ``start``, days off included; UTC."""
+    """Return close of business, in UTC, on the ``days``-th calendar day after ``start``."""
     day = start.astimezone(HANOI).date() + timedelta(days=days)
     return datetime.combine(day, CLOSE_OF_BUSINESS, HANOI).astimezone(UTC)
 
 
 def working_days_before(end: datetime, days: int, rulebook: Rulebook) -> datetime:
-    """The moment ``days`` working days before ``end``, at the same time of day; aware, UTC."""
+    """Return the same time of day ``days`` working days before ``end``, in UTC."""
     local = end.astimezone(HANOI)
     day = _count_off(local.date(), days, -_DAY, rulebook)
     return datetime.combine(day, local.time(), HANOI).astimezone(UTC)
@@ -68,10 +67,10 @@ def _count_off(day: date, days: int, stride: timedelta, rulebook: Rulebook) -> d
 
 
 def working_days_between(start: datetime, end: datetime, rulebook: Rulebook) -> int:
-    """Working days after the day of ``start`` up to and including the day of ``end``; from 0.
+    """Count the working days after the day of ``start``, up to and including that of ``end``.
 
-    What is left of a limit when a hold stops it: ``working_days_after(start, n)`` ends ``n`` such
-    days after ``start``.
+    This is the inverse of ``working_days_after``. It gives the rest of a time limit that a hold
+    pauses.
     """
     day, last = start.astimezone(HANOI).date(), end.astimezone(HANOI).date()
     left = 0
@@ -82,17 +81,17 @@ def working_days_between(start: datetime, end: datetime, rulebook: Rulebook) -> 
 
 
 def check_future(deadline: datetime, now: datetime) -> None:
-    """A deadline lies ahead of ``now``; raises DeadlineInPast."""
+    """Raise DeadlineInPast unless the deadline is after ``now``."""
     if deadline <= now:
         raise DeadlineInPast(given=deadline.isoformat())
 
 
 def check_extension(until: datetime, present: datetime | None, now: datetime) -> None:
-    """An extension ends later than the present deadline, and ahead of ``now``.
+    """Check that an extended deadline is after both the present one and ``now``.
 
     Raises:
-        DeadlineNotLater: it would shorten the time given.
-        DeadlineInPast: the present deadline passed long ago, and so has the new one.
+        DeadlineNotLater: it is not after the present deadline.
+        DeadlineInPast: it has already passed.
     """
     if present is not None and until <= present:
         raise DeadlineNotLater(present=present.isoformat())

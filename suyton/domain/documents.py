@@ -1,4 +1,4 @@
-"""Documents, named by their SHA-256; their kinds; and which files may be handed in."""
+"""Document references (by SHA-256), kinds of document, and rules for uploads and file names."""
 
 import re
 import unicodedata
@@ -19,16 +19,16 @@ class DocumentReference:
 
 
 class DocumentKind(StrEnum):
-    """Also the name of the template: ``decision`` is drawn by ``decision.typ``."""
+    """A kind of generated document. The value names its template, such as ``decision.typ``."""
 
     SUBMISSION_LETTER = "submission_letter"
-    """Of a unit or bloc: proposes (tờ trình)."""
+    """A unit's or bloc's proposal (tờ trình)."""
     ACHIEVEMENT_REPORT = "achievement_report"
     BLOC_MINUTES = "bloc_minutes"
     VOTE_COUNT_RECORD = "vote_count_record"
     COUNCIL_MINUTES = "council_minutes"
     SUBMISSION_TO_CHAIRMAN = "submission_to_chairman"
-    """Of the standing body: lays the council's recommendation before the Chairman."""
+    """The standing body's submission of the council's recommendation to the Chairman."""
     DECISION = "decision"
     SUBMISSION_TO_GOVERNMENT = "submission_to_government"
     """What the Chairman signs where a higher authority decides."""
@@ -36,16 +36,16 @@ class DocumentKind(StrEnum):
     CANCELLATION_DECISION = "cancellation_decision"
     CERTIFICATE = "certificate"
     CERTIFICATE_OVERPRINT = "certificate_overprint"
-    """The variable text alone, for stock that is printed already."""
+    """Only the variable text, for preprinted certificates."""
     FLAG_ORDER_SHEET = "flag_order_sheet"
     NOTICE_OF_AWARD = "notice_of_award"
     NOTICE_OF_NON_AWARD = "notice_of_non_award"
     MONEY_TABLE = "money_table"
     YEARLY_TABLE = "yearly_table"
-    """Of the standing body, for the ministry."""
+    """The standing body's yearly report to the ministry."""
     CASE_HISTORY = "case_history"
     SIGNING_TEST = "signing_test"
-    """Of no value: on it somebody tries whether they can sign."""
+    """A document without legal effect, on which a user tests that they can sign."""
 
 
 class DraftPaper(StrEnum):
@@ -56,16 +56,19 @@ class DraftPaper(StrEnum):
 
 
 ALLOWED = ("txt", "rtf", "doc", "docx", "odt", "pdf", "csv", "xls", "xlsx", "ods", "png", "jpg")
-"""Kinds of file that can be told by their content, each by its usual ending."""
+"""File types that can be detected from their content, each by its usual extension."""
 
 NAME_LETTERS = 50
 
 UNUSED_MB = 500
 UNUSED_DAYS = 30
-"""How long a file that no case uses counts against the one who handed it in."""
+"""How long an upload that no case uses counts against the uploader's quota."""
 
 SENT_NAME_LETTERS = 150
-"""Of a name as its sender wrote it; some file systems take 255 bytes, and ours have accents."""
+"""Maximum characters of an original file name.
+
+Some file systems allow only 255 bytes, and accented letters take several.
+"""
 
 MEDIA_TYPES = {
     "txt": "text/plain",
@@ -84,49 +87,49 @@ MEDIA_TYPES = {
 
 _SAME = {"jpeg": "jpg", "jpe": "jpg", "jfif": "jpg"}
 _LONGEST_ENDING = 5
-"""Letters after the last dot that are still an ending; more of them are part of the name."""
+"""A longer suffix after the last dot is part of the name, not an extension."""
 _NAMELESS = "tep"
 _DEVICES = frozenset(
     {"con", "prn", "aux", "nul"} | {f"{port}{n}" for port in ("com", "lpt") for n in range(10)}
 )
-"""Names that Windows keeps for itself, whatever their ending."""
+"""File names that Windows reserves, whatever the extension."""
 
 
 @dataclass(frozen=True)
 class UploadRule:
-    """A province's rule for what is handed in; ``name_letters`` counts the ending."""
+    """A province's limits on uploads. ``name_letters`` is the longest name, extension included."""
 
     kinds: tuple[str, ...] = ALLOWED
     name_letters: int = NAME_LETTERS
     unused_mb: int = UNUSED_MB
-    """How much one account may hand in that no case uses yet."""
+    """How many megabytes one account may upload that no case uses yet."""
 
 
 def is_list(paper: str) -> bool:
-    """Whether this kind of paper is a table that the service reads."""
+    """Return whether this kind of paper is a table that the service parses."""
     return paper.endswith("_list")
 
 
 def is_scan(paper: str) -> bool:
-    """Tell whether this kind of paper is the scan of a decision: a PDF, or a photo of each page."""
+    """Return whether this kind of paper is a scanned decision: a PDF, or a photo of each page."""
     return paper in {"paper_original", "assignment_scan"}
 
 
 def kind_named(name: str) -> str:
-    """The kind that a name's ending speaks of, in lower case; empty where it has no ending."""
+    """Return a file name's normalized lower-case extension, or "" if it has none."""
     _, dot, ending = _without_folders(name).rpartition(".")
     ending = ending.strip().lower()
-    # “Tờ trình số 15.2026” has none.
+    # “Tờ trình số 15.2026” has no extension.
     if not dot or not ending.isalnum() or ending.isdigit() or len(ending) > _LONGEST_ENDING:
         return ""
     return _SAME.get(ending, ending)
 
 
 def kept_name(given: str, kind: str, letters: int = NAME_LETTERS) -> str:
-    """``given`` as a file may be called: ASCII, no special signs, at most ``letters`` letters.
+    """Return a safe ASCII file name of at most ``letters`` characters.
 
-    Vietnamese letters lose their marks (``Đề nghị.PDF`` becomes ``De-nghi.pdf``), everything else
-    becomes a hyphen. The ending is that of ``kind``, so that the name never says another.
+    Diacritics are removed (``Đề nghị.PDF`` becomes ``De-nghi.pdf``) and other special characters
+    become hyphens. The extension is always ``kind``, so that the name cannot claim another type.
     """
     own = _without_folders(given)
     stem = own.rpartition(".")[0] if kind_named(own) else own
@@ -137,29 +140,29 @@ def kept_name(given: str, kind: str, letters: int = NAME_LETTERS) -> str:
 
 
 def clean_name(name: str) -> str:
-    """The file's own name without folders, control characters or marks that turn text around.
+    """Strip folders, control characters and bidirectional marks from a file name.
 
-    Letters are composed (NFC), since some systems send Vietnamese letters taken apart.
+    Long names are truncated. The result is NFC-normalized, since some systems send Vietnamese
+    letters decomposed.
     """
     own = _without_folders(unicodedata.normalize("NFC", name))
-    shown = "".join(letter for letter in own if unicodedata.category(letter)[0] != "C").strip()
-    stem, dot, ending = shown.rpartition(".")
-    if len(shown) <= SENT_NAME_LETTERS or not dot or len(ending) > 10:
-        return shown[:SENT_NAME_LETTERS]
+    cleaned = "".join(letter for letter in own if unicodedata.category(letter)[0] != "C").strip()
+    stem, dot, ending = cleaned.rpartition(".")
+    if len(cleaned) <= SENT_NAME_LETTERS or not dot or len(ending) > 10:
+        return cleaned[:SENT_NAME_LETTERS]
     return f"{stem[: SENT_NAME_LETTERS - len(ending) - 1]}.{ending}"
 
 
 def name_to_give(name: str) -> str:
-    """A name under which a file may be given to somebody who will open it by a double click.
+    """Return a download file name that is safe to open with a double click.
 
-    Names travel with references and in addresses, which anyone can write: text that was taken in as
-    ``a.txt`` must not reach a colleague's machine as ``a.bat``. Any ending that is not one of ours
-    is followed by ``.txt``.
+    Names come from references and URLs, which anyone can forge: text uploaded as ``a.txt`` must not
+    reach a colleague as ``a.bat``. ``.txt`` is appended to any extension that is not allowed.
     """
-    shown = clean_name(name)
-    _, dot, ending = shown.rpartition(".")
+    cleaned = clean_name(name)
+    _, dot, ending = cleaned.rpartition(".")
     ending = ending.lower()
-    return shown if not dot or _SAME.get(ending, ending) in ALLOWED else f"{shown}.txt"
+    return cleaned if not dot or _SAME.get(ending, ending) in ALLOWED else f"{cleaned}.txt"
 
 
 def _without_folders(name: str) -> str:
@@ -167,7 +170,7 @@ def _without_folders(name: str) -> str:
 
 
 def _plain(text: str) -> str:
-    """Letters and digits of ASCII, with single hyphens between them and none at the ends."""
-    taken_apart = unicodedata.normalize("NFKD", text.replace("đ", "d").replace("Đ", "D"))
-    without_marks = "".join(sign for sign in taken_apart if not unicodedata.combining(sign))
+    """Return a slug: ASCII letters and digits, joined by single hyphens."""
+    decomposed = unicodedata.normalize("NFKD", text.replace("đ", "d").replace("Đ", "D"))
+    without_marks = "".join(char for char in decomposed if not unicodedata.combining(char))
     return "-".join(re.findall("[A-Za-z0-9]+", without_marks))

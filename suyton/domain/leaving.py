@@ -23,15 +23,15 @@ _DAY = timedelta(days=1)
 
 @dataclass(frozen=True)
 class PlannedLeaving:
-    """A last day that was entered and is not over."""
+    """A person's scheduled last day, which has not yet passed."""
 
     closes_at: datetime
     entries: Sequence[Entry]
     """The audit entries of the account, oldest first."""
     successors: tuple[Successor, ...]
-    """Those named with the last day who are still to take over."""
+    """The successors named with the last day who have yet to take over."""
     filled: frozenset[Office] = frozenset()
-    """Roles for one holder that somebody else has been given since."""
+    """Single-holder roles that have since been given to somebody else."""
 
     def restore(self, person: Person) -> Person:
         """Return the person with each role that the last day cut short at its earlier length."""

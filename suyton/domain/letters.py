@@ -1,4 +1,4 @@
-"""Which letters a person gets: three kinds of news, each at once, in the morning, or never."""
+"""E-mail preferences: for each of three topics, at once, in a morning digest, or never."""
 
 import re
 from dataclasses import dataclass
@@ -11,7 +11,7 @@ ADDRESS = re.compile(
     rf"(?=.{{6,254}}$)(?=[^@]{{1,64}}@){_ATOM}(\.{_ATOM})*@([a-z\d]([a-z\d-]*[a-z\d])?\.)+[a-z\d-]{{2,63}}",
     re.ASCII | re.IGNORECASE,
 )
-"""An address that every mail server takes (RFC 5321)."""
+"""An e-mail address that every mail server accepts (RFC 5321)."""
 
 
 class Rhythm(StrEnum):
@@ -21,20 +21,22 @@ class Rhythm(StrEnum):
 
 
 class LetterTopic(StrEnum):
-    """What a letter tells, in the order in which it does."""
+    """The topics of an e-mail, in the order of its sections."""
 
     DUE = "due"
-    """What is to be done within three days."""
+    """Tasks due within three days."""
     WAITING = "waiting"
-    """Whatever else waits for the person."""
+    """The user's other open tasks."""
     NEWS = "news"
-    """What became of their cases, and what else they are told."""
+    """Updates on the user's cases, and other notifications."""
 
 
 @dataclass(frozen=True)
 class MailWish:
-    """Where somebody wants their letters, in which language, and of what. Whatever was told before
-    they chose is not told again."""
+    """A user's e-mail address, language and frequency for each topic.
+
+    Notifications from before `chosen_at` are not e-mailed.
+    """
 
     account_id: str
     address: str
@@ -45,5 +47,5 @@ class MailWish:
     news: Rhythm = Rhythm.MORNING
 
     def of(self, rhythm: Rhythm) -> frozenset[LetterTopic]:
-        """List the topics of which the person wants letters in this rhythm."""
+        """List the topics that the user wants e-mailed at this frequency."""
         return frozenset(one for one in LetterTopic if getattr(self, one.value) is rhythm)

@@ -1,4 +1,4 @@
-"""One act on many cases at once: each is an act of its own and gets its own result."""
+"""Bulk acts: one act on many cases, applied to each separately with its own result."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
@@ -8,12 +8,12 @@ from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import DomainError
 
 SILENCE = timedelta(seconds=60)
-"""Whoever did them and gave no sign of life for longer is gone."""
+"""A bulk act without a heartbeat for this long is considered abandoned."""
 
 
 @dataclass(frozen=True)
 class Result:
-    """What came of one case: done, unless ``error`` and ``facts`` say what refused it."""
+    """The result for one case: success, unless ``error`` and ``facts`` describe a refusal."""
 
     error: str = ""
     facts: Mapping[str, str] = field(default_factory=dict)
@@ -21,7 +21,7 @@ class Result:
 
 @dataclass(frozen=True)
 class ManyActs:
-    """What one person asked for at once, and how far it has come."""
+    """A user's bulk act and its progress."""
 
     id: str
     account_id: str
@@ -30,13 +30,13 @@ class ManyActs:
     back: str
     """The list that the cases were chosen from."""
     beat_at: datetime
-    """The last sign of life of whoever does them."""
+    """The time of the last heartbeat."""
     results: Mapping[str, Result] = field(default_factory=dict)
     ended_at: datetime | None = None
     names: Mapping[str, str] = field(default_factory=dict)
-    """What each is called, where it becomes a case by this act alone."""
+    """Display names by case id, for cases that this act itself creates."""
     papers: tuple[DocumentReference, ...] = ()
-    """What was handed in for all of them."""
+    """Files uploaded for all of the cases."""
 
     @property
     def done(self) -> tuple[str, ...]:
@@ -55,13 +55,13 @@ class ManyActs:
         return self.ended_at is None and at - self.beat_at <= SILENCE
 
     def asks_the_same_as(self, other: "ManyActs") -> bool:
-        """Whether both are one form, sent twice."""
-        # What becomes a case by this very act may be one already when the form comes again.
+        """Return whether both are the same form, submitted twice."""
+        # If the act creates its cases, the ids may differ on resubmission, so compare the files.
         asked, again = ((one.act, one.papers or one.case_ids) for one in (self, other))
         return asked == again
 
     def tried(self, case_id: str, refusal: DomainError | None, at: datetime) -> "ManyActs":
-        """Return a copy that notes what came of one of the cases."""
+        """Return a copy with the result for one more case."""
         result = Result(refusal.code, refusal.facts) if refusal else Result()
         return replace(self, beat_at=at, results={**self.results, case_id: result})
 

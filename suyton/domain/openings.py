@@ -1,8 +1,8 @@
-"""What a person gives to open a round, a sitting or a decision. Like a request, each is written once:
-the body of its JSON operation and the reading of its form follow from the class.
+"""Input for opening a round, a sitting or a decision.
 
-The case is drawn up from it before its workflow starts, so its first act carries no more of it than
-the sum by which the same act is known again.
+As with a request, the JSON body and the form parser are derived from the class. The case is built
+from this input before its workflow starts, so the first act carries only the input's hash, by which
+a repeated request is recognised.
 """
 
 from collections.abc import Mapping
@@ -28,8 +28,10 @@ class Opening:
     first_act: ClassVar[type[Request[Any]]]
 
     def to_request(self, actor: Actor) -> Request[Any]:
-        """The first act, with the sum of what was given. The book keeps that sum, so what it is made of
-        stays."""
+        """Return the first act, carrying the hash of this input.
+
+        The audit log stores the hash, so the fields that it covers must not change.
+        """
         return self.first_act(actor).with_content_sum(self)
 
 
@@ -38,7 +40,7 @@ class Opening:
 
 @dataclass(frozen=True)
 class YearWithScores(Opening):
-    """The bloc's leader or deputy of that year begins it with a deadline for scores."""
+    """The bloc's leader or deputy for that year begins the year with a deadline for scores."""
 
     bloc_id: str
     year: Year
@@ -73,9 +75,11 @@ class YearWithPlan(Opening):
 
 @dataclass(frozen=True)
 class Convening(Opening):
-    """The council's secretary or the standing body calls a sitting over appraised nominations, whose
-    routes say which `body` reviews them. Without `vote_by` it votes as the rules fix it, else in one
-    paper."""
+    """The council's secretary or the standing body convenes a sitting on appraised nominations.
+
+    Their routes determine which `body` reviews them. Without `vote_by` it votes as the rules
+    prescribe, or else on one ballot paper.
+    """
 
     council_id: str
     meets_at: datetime
@@ -86,7 +90,7 @@ class Convening(Opening):
     first_act = Convene
 
     def sitting(self, id_: str, council: Council, province: Province, at: datetime) -> Sitting:
-        """Return the new sitting as it is before its list is read."""
+        """Build the new sitting, with an empty agenda."""
         return Sitting(
             id=id_,
             council_id=council.id,
@@ -110,14 +114,14 @@ class Convening(Opening):
 
 @dataclass(frozen=True)
 class Drafting(Opening):
-    """The standing body lays a draft before its signer."""
+    """The standing body submits a draft decision to its signer."""
 
     title: Text
     signer_id: str
     first_act = Draft
 
     def decision(self, id_: str, award_id: str, province: Province, at: datetime) -> Decision:
-        """Return the new draft as it is before it names anybody."""
+        """Build the new draft decision, without recipients."""
         return Decision(
             id=id_,
             award_id=award_id,
@@ -143,11 +147,11 @@ class Granting(Drafting):
     effective_on: date | None = None
     copies_to: tuple[Text, ...] = ()
     sent_back: Annotated[str, LookedUp] = ""
-    """An earlier draft: whom that names is honoured for what it says."""
+    """An earlier draft. The recipients that it names keep the merit that it states."""
 
     @property
     def terms(self) -> dict[str, Any]:
-        """What the paper says besides whom it honours."""
+        """The decision's content other than its recipients."""
         return {name: getattr(self, name) for name in ("proposal", "effective_on", "copies_to")}
 
     def to_request(self, actor: Actor) -> Draft:
@@ -157,8 +161,11 @@ class Granting(Drafting):
 
 @dataclass(frozen=True)
 class Correction(Drafting):
-    """The standing body amends an issued decision by another, which is signed and numbered as any.
-    `names` are the names as they are to be printed, by nomination; `corrections` the rest."""
+    """The standing body amends an issued decision by another, which is signed and numbered as
+    usual.
+
+    `names` has the corrected names by nomination; `corrections` has the other details.
+    """
 
     decision_id: str
     reason: Reason

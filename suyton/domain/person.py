@@ -1,10 +1,9 @@
-"""Who may sign in, and in which offices: kept by the province's administrator, act by act.
+"""User accounts and their offices (roles), managed by the province's administrators.
 
-A service that signs for a province must know who is at the desk, so every change of an office
-stands in the book. Nobody changes their own: it takes another administrator. An account is never
-deleted, since the book names it.
+Every change of an office is in the audit log. Nobody changes their own: that takes another
+administrator. An account is never deleted, since the audit log refers to it.
 
-Leaders of blocs are not among the offices: they follow from the bloc's year.
+Bloc leader and deputy are not offices: they are derived from the bloc's year.
 """
 
 import re
@@ -46,8 +45,9 @@ _S = PersonStage
 _A = PersonAct
 _ADMINISTRATOR = (Role.ADMINISTRATOR,)
 _GIVING = (Role.ADMINISTRATOR, Role.PROCESS)
-"""The process gives what a provider says of whoever signs in through it; and a new password to whom
-nobody else can, see ``suyton access``."""
+"""The system assigns the roles that an identity provider reports, and resets a password that nobody
+else can reset, see ``suyton access``.
+"""
 PASSED_ON = (
     Role.UNIT_OFFICER,
     Role.AGENCY_OFFICER,
@@ -55,8 +55,10 @@ PASSED_ON = (
     Role.COUNCIL_SECRETARY,
     Role.RECORDS_CLERK,
 )
-"""Offices in which somebody may stand in. What a person alone may do never passes: to sit and vote in
-the council, to sign, to look into everything, to keep accounts."""
+"""Roles that pass to a stand-in.
+
+Personal ones never do: voting in the council, signing, auditing, managing accounts.
+"""
 _ONESELF = (Role.ADMINISTRATOR, *PASSED_ON)
 ABSENCE = "account:absence:entered"
 DISMISSED = "administrator:account:closed"
@@ -83,12 +85,12 @@ PROCEDURE: Procedure[PersonAct, PersonStage] = Procedure(
 # fmt: on
 
 LOGIN = re.compile(r"[a-z0-9](?:[a-z0-9.@_-]{1,62}[a-z0-9])")
-"""Typed on any keyboard, and safe in an address."""
+"""A login that can be typed on any keyboard and is safe in a URL."""
 
 
 @dataclass(frozen=True)
 class Office:
-    """A role, and where it counts; written ``records_clerk/bac-kan``."""
+    """A role and its scope, written ``records_clerk/bac-kan``."""
 
     role: Role
     scope_id: str
@@ -101,7 +103,7 @@ class Office:
 
 
 def offices(province: Province, unit_ids: Iterable[str]) -> Iterator[Office]:
-    """Every office that an administrator of the province gives."""
+    """Yield every office that an administrator of the province can assign."""
     for role in (Role.CHAIRMAN, Role.VICE_CHAIRMAN, Role.RECORDS_CLERK):
         yield Office(role, province.id)
     yield Office(Role.STANDING_OFFICER, province.standing_body_id)
@@ -116,7 +118,7 @@ def offices(province: Province, unit_ids: Iterable[str]) -> Iterator[Office]:
 
 @dataclass(frozen=True)
 class Substitute:
-    """Who holds one of a person's offices while they are away, and when."""
+    """Who holds one of a person's offices during an absence, and for which period."""
 
     account_id: str
     held: Appointment
@@ -138,16 +140,16 @@ class Person:
     login: str
     name: str
     province_id: str
-    """Whose administrators keep it."""
+    """The province whose administrators manage the account."""
     stage: PersonStage
     stage_since: datetime
     offices: tuple[Appointment, ...] = ()
     stand_ins: tuple[Substitute, ...] = ()
-    """Of every absence that was entered."""
+    """The substitutes of all recorded absences."""
     has_password: bool = False
-    """Whether they have chosen one; until then a link waits for them."""
+    """Whether the user has chosen a password; until then they have an invitation link."""
     closes_at: datetime | None = None
-    """When the account closes by itself, where its holder is to leave on a later day."""
+    """When the account closes automatically, if a future last day is set."""
     revision: int = 0
 
     @property
@@ -155,12 +157,14 @@ class Person:
         return chain_of(self.id)
 
     def held(self, at: datetime) -> tuple[Appointment, ...]:
-        """List the person's appointments that are not over, coming ones included."""
+        """List the person's current and future appointments."""
         return tuple(one for one in self.offices if not _is_over(one, at))
 
     def may_stand_in_for(self, absent: "Person", at: datetime) -> bool:
-        """Whether this person can do the work of another of the province. Auditors and
-        administrators cannot: they do nothing to cases."""
+        """Return whether this person may stand in for another of the same province.
+
+        Auditors and administrators may not: they do nothing to cases.
+        """
         return (
             (self.id != absent.id and self.province_id == absent.province_id)
             and self.stage is PersonStage.AT_WORK
@@ -168,17 +172,17 @@ class Person:
         )
 
     def is_away_during(self, begins: datetime, ends: datetime) -> bool:
-        """Tell whether the person is absent, or has left, at some moment of this period."""
+        """Return whether the person is absent, or has left, at any time in this period."""
         has_left = self.closes_at is not None and self.closes_at < ends
         return has_left or any(_overlap(one.held, begins, ends) for one in self.stand_ins)
 
     def away(self, at: datetime) -> tuple[Substitute, ...]:
-        """List who stands in for the person now, or will."""
+        """List the person's current and future substitutes."""
         return tuple(one for one in self.stand_ins if not _is_over(one.held, at))
 
 
 def chain_of(account_id: str) -> str:
-    """The audit chain of one account."""
+    """Return the name of an account's audit chain."""
     return f"account:{account_id}"
 
 
@@ -188,7 +192,7 @@ class OnPerson(Request[Person]):
 
     procedure = PROCEDURE
     by_oneself: ClassVar[bool] = False
-    """Whether people do it for themselves too."""
+    """Whether users may also do this to their own account."""
 
     def scopes(self, case: Person) -> Scopes:
         own = self.by_oneself and self.actor.account_id == case.id
@@ -196,11 +200,11 @@ class OnPerson(Request[Person]):
         return {**held, Role.ADMINISTRATOR: case.province_id}
 
     def follow(self, case: Person, at: datetime) -> Iterator[tuple[str, "OnPerson"]]:
-        """What the act does to others, by their account: it is done and entered together with it."""
+        """Yield the follow-up acts on other accounts, which are recorded together with this one."""
         return iter(())
 
     def ends_access(self, before: Person, after: Person) -> bool:
-        """Whether the old password opens nothing any more."""
+        """Return whether the act invalidates the current password."""
         return False
 
     def permit(self, case: Person, at: datetime) -> Permit[Any, Any]:
@@ -212,8 +216,11 @@ class OnPerson(Request[Person]):
 
 @dataclass(frozen=True)
 class AdmitPerson(OnPerson):
-    """An administrator lets somebody new sign in, who chooses a password by the account's link. `office`
-    is a role and where it counts; that of the account which they replace ends as theirs begins."""
+    """An administrator creates an account; its user chooses a password through an invitation link.
+
+    `office` is a role and its scope. The account named in `replaces` loses that office when the new
+    user's begins.
+    """
 
     login: str
     name: str
@@ -233,20 +240,20 @@ class AdmitPerson(OnPerson):
         return _relieve_former(self, case)
 
     def person(self, province_id: str, at: datetime) -> Person:
-        """Return the new person as they are before being admitted."""
+        """Build the new account, before the act is applied."""
         return Person(self.login, self.login, self.name, province_id, PersonStage.NEW, at)
 
 
 @dataclass(frozen=True)
 class Appoint(OnPerson):
-    """The person holds an office from a day on, to the end of another or without end."""
+    """Assign an office to the person from `begins_on`, through `ends_on` or indefinitely."""
 
     office: str
     begins_on: date
     ends_on: date | None = None
     remark: Remark = ""
     replaces: str = ""
-    """Who held the office until then, by their account; theirs ends as this one begins."""
+    """The account of the previous holder, whose office ends when this one begins."""
     act = PersonAct.APPOINT
 
     def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
@@ -270,7 +277,7 @@ class RenamePerson(OnPerson):
 
 @dataclass(frozen=True)
 class Relieve(OnPerson):
-    """An office ends after its last day, or now; one to come never begins."""
+    """End an office after `last_day`, or now. An office that has not begun by then is cancelled."""
 
     office: str
     reason: Reason
@@ -281,13 +288,13 @@ class Relieve(OnPerson):
         office = office_of(self.office)
         if not any(office.is_of(one) for one in case.held(act.at)):
             raise errors.OfficeNotHeld(name=case.name)
-        ends, told = _end_after(self.last_day, act.at)
-        return Change(_end_offices(case, ends, office), {"office": self.office, **told})
+        ends, end_facts = _end_after(self.last_day, act.at)
+        return Change(_end_offices(case, ends, office), {"office": self.office, **end_facts})
 
 
 @dataclass(frozen=True)
 class RenewAccess(OnPerson):
-    """The old password ends, and the person chooses a new one by a link that works once."""
+    """Invalidate the password. The person chooses a new one through a single-use link."""
 
     reason: Reason
     act = PersonAct.RENEW_ACCESS
@@ -298,8 +305,11 @@ class RenewAccess(OnPerson):
 
 @dataclass(frozen=True)
 class DismissPerson(OnPerson):
-    """The person signs in no more after their last day, or from now on, and every office ends. Whoever
-    follows in one holds it from then on. A new last day moves the offices' ends and the successors."""
+    """Close the account and end all its offices after `last_day`, or now.
+
+    Successors take over from then on. A new last day moves the offices' ends and the successors'
+    starts.
+    """
 
     reason: Reason
     last_day: date | None = None
@@ -310,9 +320,9 @@ class DismissPerson(OnPerson):
         held = {str(Office(one.role, one.scope_id)) for one in case.held(act.at)}
         if any(one.office not in held for one in self.successors):
             raise errors.OfficeNotHeld(name=case.name)
-        ends, told = _end_after(self.last_day, act.at)
+        ends, end_facts = _end_after(self.last_day, act.at)
         after = replace(_end_offices(case, ends), closes_at=ends if ends > act.at else None)
-        return Change(after, told)
+        return Change(after, end_facts)
 
     def follow(self, case: Person, at: datetime) -> Iterator[tuple[str, OnPerson]]:
         for one in self.successors:
@@ -325,8 +335,11 @@ class DismissPerson(OnPerson):
 
 @dataclass(frozen=True)
 class ReadmitPerson(OnPerson):
-    """Somebody who had left comes back, and offices are given anew. Before their last day it calls
-    the leaving off: they keep their offices, and no successor takes over."""
+    """Reopen a closed account; its offices must be assigned again.
+
+    Before the last day, this cancels the departure: the person keeps their offices, and no
+    successor takes over.
+    """
 
     reason: Reason
     act = PersonAct.READMIT
@@ -340,8 +353,10 @@ class ReadmitPerson(OnPerson):
 
 @dataclass(frozen=True)
 class EnterAbsence(OnPerson):
-    """Somebody holds the person's offices while they are away. It replaces an earlier absence that
-    it overlaps. Nobody names themselves as the substitute."""
+    """Record an absence, during which a substitute holds the person's offices.
+
+    It replaces an earlier absence that it overlaps. Nobody may name themselves as the substitute.
+    """
 
     substitute: str
     begins_on: date
@@ -351,7 +366,7 @@ class EnterAbsence(OnPerson):
     by_oneself = True
 
     def period(self, at: datetime) -> tuple[datetime, datetime]:
-        """Return when the absence begins, at ``at`` at the earliest, and when it is over."""
+        """Return the start of the absence (not before ``at``) and its end."""
         return max(midnight(self.begins_on), at), midnight(self.ends_on + _DAY)
 
     def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
@@ -407,11 +422,11 @@ REQUESTS: tuple[type[OnPerson], ...] = (
     DismissPerson,
     ReadmitPerson,
 )
-"""What is done to an account that exists."""
+"""The acts on an existing account."""
 
 
 def office_of(written: str) -> Office:
-    """The office that ``str(office)`` wrote; raises OfficeNotHeld for anything else."""
+    """Parse the output of ``str(office)``. Raise OfficeNotHeld for anything else."""
     role, _, scope_id = written.partition("/")
     if role not in set(Role) or not scope_id:
         raise errors.OfficeNotHeld(name=written)
@@ -422,12 +437,12 @@ _DAY = timedelta(days=1)
 
 
 def midnight(day: date) -> datetime:
-    """Return the moment at which a day begins in Vietnam."""
+    """Return the start of a day in Vietnam's time zone."""
     return datetime.combine(day, time(), HANOI)
 
 
 def was_entered(stand_in: Substitute, entries: Iterable[Entry]) -> bool:
-    """Whether these entries of the absent person's chain name the substitute for all of that time."""
+    """Return whether the absent person's audit entries cover the substitute's whole period."""
     held = stand_in.held
     return any(
         one.tag == ABSENCE
@@ -444,7 +459,7 @@ def _add_office(
 ) -> Change[Person]:
     if last is not None and last < first:
         raise errors.PeriodReversed(first=first.isoformat(), last=last.isoformat())
-    # Nobody held yesterday what they are given today: the book would tell otherwise.
+    # Never backdate an office: that would contradict the audit log.
     office, begins = office_of(written), max(midnight(first), at)
     ends = None if last is None else midnight(last + _DAY)
     if ends is not None:
@@ -458,22 +473,23 @@ def _add_office(
 
 
 def _relieve_former(given: AdmitPerson | Appoint, case: Person) -> Iterator[tuple[str, OnPerson]]:
-    """The office ends for whoever held it before, on the eve of the new holder's first day."""
+    """Yield the act that ends the previous holder's office the day before the new one begins."""
     if given.replaces:
         eve = given.begins_on - _DAY
         yield given.replaces, Relieve(given.actor, given.office, f"→ {case.name}", eve)
 
 
 def _end_after(last_day: date | None, at: datetime) -> tuple[datetime, dict[str, str]]:
-    """When something ends that has this last day, and what the book notes of it; now at the
-    earliest."""
+    """Return the end time for a last day (not before ``at``), and the audit facts for it."""
     ends = at if last_day is None else max(midnight(last_day + _DAY), at)
     return ends, {"ends_on": last_day.isoformat()} if last_day and ends > at else {}
 
 
 def _end_offices(case: Person, at: datetime, office: Office | None = None) -> Person:
-    """Every office that is held ends at that moment, or this one alone; one to come later is taken
-    back. Nobody stands in for it any longer."""
+    """End ``office``, or all offices, at ``at``, along with their substitutes.
+
+    Appointments that have not begun by then are removed.
+    """
     kept = (_cut(one, at) if office is None or office.is_of(one) else one for one in case.offices)
     return replace(
         case,
@@ -485,7 +501,7 @@ def _end_offices(case: Person, at: datetime, office: Office | None = None) -> Pe
 def _end_stand_ins(
     stand_ins: Iterable[Substitute], at: datetime, office: Office | None = None
 ) -> tuple[Substitute, ...]:
-    """Return the substitutes, those for ``office`` ended now; without ``office``, all ended."""
+    """Return the substitutes, with those for ``office`` (or all) ended at ``at``."""
     cut = (
         (one, _cut(one.held, at) if office is None or office.is_of(one.held) else one.held)
         for one in stand_ins
@@ -496,8 +512,11 @@ def _end_stand_ins(
 def _make_room(
     stand_ins: Iterable[Substitute], begins: datetime, ends: datetime, at: datetime
 ) -> Iterator[Substitute]:
-    """Yield what stays beside a new absence. One that it overlaps runs until the new one begins,
-    or is dropped if it has not begun at ``at``."""
+    """Yield the substitutes that remain when a new absence is added.
+
+    An overlapping one runs until the new absence begins, or is dropped if it has not begun at
+    ``at``.
+    """
     for one in stand_ins:
         if not _overlap(one.held, begins, ends):
             yield one
@@ -506,7 +525,7 @@ def _make_room(
 
 
 def _cut(one: Appointment, at: datetime) -> Appointment | None:
-    """Return the appointment as it is if it ends now. None if it has not begun."""
+    """Return the appointment ended by ``at``, or None if it has not begun by then."""
     if _is_over(one, at):
         return one
     return replace(one, valid_to=at) if one.valid_from < at else None

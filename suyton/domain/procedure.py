@@ -1,7 +1,7 @@
-"""A procedure is a table: which act, at which stage, by whom, leading where.
+"""State machines: tables of which role may do which act at which stage, and the next stage.
 
-Authority stands beside the transition. The API and the workflow validator both ask
-:meth:`Procedure.permit`; the pages ask :meth:`Procedure.open_acts` which buttons to show.
+Each transition carries its own permissions. The API and the workflow's update validator both call
+:meth:`Procedure.permit`; pages call :meth:`Procedure.open_acts` to choose their buttons.
 """
 
 from collections.abc import Callable, Mapping
@@ -22,7 +22,7 @@ StateT = TypeVar("StateT")
 
 
 class Case(Protocol):
-    """What every noun's state has in common; each is a frozen dataclass."""
+    """What the states of all types of case have in common. Each is a frozen dataclass."""
 
     __dataclass_fields__: ClassVar[dict[str, Field[Any]]]
 
@@ -39,17 +39,17 @@ class Case(Protocol):
 CaseT = TypeVar("CaseT", bound=Case)
 
 TAKING_BACK = frozenset({"take_back", "take_back_sitting_act", "take_back_round_act"})
-"""The acts that lead a case back to the state before its last act."""
+"""The acts that restore a case to the state before its last act."""
 UNDOING = TAKING_BACK | {"take_back_draft"}
-"""The acts by which people undo what they did last, without a word if they like."""
+"""The acts by which users undo their last act. They need no reason."""
 
 Scopes = Mapping[Role, str]
-"""For one case: the scope at which each role counts (the unit of a unit officer, and so on)."""
+"""For one case: the scope at which each role must be held, such as a unit officer's unit."""
 
 
 @dataclass(frozen=True)
 class Act:
-    """What someone does, with everything the book needs to know of it."""
+    """One act by an actor, with everything that its audit entry needs."""
 
     key: str
     """The caller's idempotency key."""
@@ -58,12 +58,12 @@ class Act:
     reason: str = ""
     attachments: tuple[DocumentReference, ...] = ()
     asked: str = ""
-    """The sum of what the person gave; empty where none is kept."""
+    """The hash of the user's input; empty if none is stored."""
 
 
 @dataclass(frozen=True)
 class LastAct:
-    """What was done last to a case, and by whom; they may take it back until somebody acts on it."""
+    """The last act on a case and its author, who may undo it until somebody else acts."""
 
     act: str
     role: Role
@@ -82,7 +82,7 @@ UndoableT = TypeVar("UndoableT", bound=Undoable)
 
 @dataclass(frozen=True)
 class Step(Generic[StateT]):
-    """What an act comes to: the state after it, and its line in the book."""
+    """The result of an act: the new state and the audit entry."""
 
     state: StateT
     entry: Entry
@@ -90,21 +90,21 @@ class Step(Generic[StateT]):
 
 @dataclass(frozen=True)
 class Change(Generic[StateT]):
-    """What an act makes of a case besides moving it, and what the book notes of it."""
+    """The state after an act, apart from the change of stage, and the facts for its audit entry."""
 
     state: StateT
     facts: Mapping[str, str] = field(default_factory=dict)
 
 
 Brings = Callable[[StateT], Change[StateT]]
-"""What an act changes of a case that it has moved already."""
+"""A function that applies an act's remaining changes to a case whose stage is already set."""
 
 
 @dataclass(frozen=True)
 class Transition(Generic[ActT, StageT]):
-    """``act`` is possible at the stages ``at``, for ``roles``, and leads to ``to``.
+    """``act`` is allowed at the stages ``at``, for ``roles``, and leads to ``to``.
 
-    ``to`` is None where the stage stays, or where a rule of the noun names the next one.
+    ``to`` is None if the stage does not change, or if the act's own code chooses it.
     """
 
     act: ActT
@@ -115,7 +115,7 @@ class Transition(Generic[ActT, StageT]):
     """The audit tag, ``source:subject:act``."""
     needs_reason: bool = False
     back: ActT | None = None
-    """The act by which people come back from this one, where they did it by mistake."""
+    """The act that reverses this one if it was a mistake."""
 
 
 def row(
@@ -127,7 +127,7 @@ def row(
     needs_reason: bool = False,
     back: ActT | None = None,
 ) -> Transition[ActT, StageT]:
-    """One line of a procedure's table, written with a plain set of stages."""
+    """Build a transition from a plain set of stages."""
     return Transition(act, frozenset(at), to, roles, tag, needs_reason, back)
 
 
@@ -141,25 +141,25 @@ class Permit(Generic[ActT, StageT]):
 
 @dataclass(frozen=True)
 class Procedure(Generic[ActT, StageT]):
-    """All transitions of one noun. One act may have several rows, for different stages."""
+    """All transitions of one type of case. An act may have several, for different stages."""
 
     noun: str
     transitions: tuple[Transition[ActT, StageT], ...]
     binds: bool = False
-    """Whether its acts bind the province, or say who may: whoever has a passkey shows it first."""
+    """Whether its acts bind the province or grant authority, and so need a passkey confirmation."""
 
     def permit(
         self, act: ActT, stage: StageT, actor: Actor, scopes: Scopes, at: datetime, reason: str = ""
     ) -> Permit[ActT, StageT]:
-        """Permission for ``actor`` to do ``act`` on a case at ``stage``.
+        """Check that ``actor`` may do ``act`` at ``stage``, and return the permission.
 
-        Authority is asked first, so that whoever has none learns nothing of the stage.
+        The role is checked first, so that an unauthorised user does not learn the stage.
 
         Raises:
             NotAuthorised: the actor holds no role that may ever do this to this case.
-            KeyNeeded: they are to show their passkey first.
+            KeyNeeded: the actor must first confirm with a passkey.
             WrongStage: the act belongs to another stage.
-            ReasonMissing: the act must be explained and was not.
+            ReasonMissing: the act needs a reason and has none.
         """
         rows = [row for row in self.transitions if row.act is act]
         held = [
@@ -180,14 +180,14 @@ class Procedure(Generic[ActT, StageT]):
         raise errors.WrongStage(stage=stage.value, act=act.value, allowed=", ".join(allowed))
 
     def check_proved(self, actor: Actor) -> None:
-        """Raises KeyNeeded where the acts bind and the actor has not shown their passkey."""
+        """Raise KeyNeeded if the acts are binding and the actor has yet to use their passkey."""
         if self.binds and actor.is_unproved:
             raise errors.KeyNeeded()
 
     def open_acts(
         self, stage: StageT, actor: Actor, scopes: Scopes, at: datetime
     ) -> tuple[ActT, ...]:
-        """The acts this actor may do at this stage, in the order of the table."""
+        """List the acts that the actor may do at this stage, in table order."""
         found = (
             row.act
             for row in self.transitions
@@ -217,8 +217,7 @@ def find_last_act(permission: Permit[ActT, StageT]) -> LastAct | None:
 
 
 def without_empty(facts: Mapping[str, str]) -> dict[str, str]:
-    """Return the facts that say something."""
-    return {name: said for name, said in facts.items() if said}
+    return {name: value for name, value in facts.items() if value}
 
 
 def make_entry(
@@ -231,7 +230,7 @@ def make_entry(
     *,
     on_behalf_of: str = "",
 ) -> Entry:
-    """The line that the book keeps of a permitted act.
+    """Build the audit entry of a permitted act.
 
     An act is done on behalf of the unit, bloc or body where the role is held, unless
     ``on_behalf_of`` names another (the Chairman, for whom a vice-chairman signs).
@@ -265,9 +264,9 @@ def make_step(
     to: StageT | None = None,
     on_behalf_of: str = "",
 ) -> Step[CaseT]:
-    """The step from ``before`` to ``after``: stage, its time and the revision set, and entered.
+    """Build the step to ``after``: set stage, stage time and revision, and make the audit entry.
 
-    ``to`` names the next stage where a rule of the noun does and the table does not.
+    Pass ``to`` if the act's code, not the table, chooses the next stage.
     """
     stage = to or permission.transition.to or before.stage
     entry = make_entry(
@@ -280,7 +279,7 @@ def make_step(
 
 
 def may_take_back(case: Undoable, actor: Actor, at: datetime) -> bool:
-    """Whether this person's office acted last on the case, so that it may take that back."""
+    """Return whether the actor holds the office that did the case's last undoable act."""
     last = case.last_act
     return last is not None and actor.holds(last.role, last.scope_id, at)
 
@@ -288,10 +287,12 @@ def may_take_back(case: Undoable, actor: Actor, at: datetime) -> bool:
 def step_back(
     case: UndoableT, before: UndoableT | None, permission: Permit[ActT, StageT], act: Act
 ) -> Step[UndoableT]:
-    """The step to how the case was before its last act; ``before`` is None until that was looked up.
+    """Build the step that undoes a case's last act.
+
+    ``before`` is the state to restore, or None until it has been loaded.
 
     Raises:
-        ActedOnSince: somebody else acted last, or somebody has while ``before`` was looked up.
+        ActedOnSince: somebody else acted last, or the case changed while ``before`` was loaded.
     """
     if case.last_act is None or not may_take_back(case, act.actor, act.at):
         raise errors.ActedOnSince()

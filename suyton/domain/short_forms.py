@@ -1,4 +1,4 @@
-"""What people write for the names of awards and offices: CSTĐ cơ sở, Trưởng khối, Chiến sỹ."""
+"""Abbreviations and variant names of awards and offices: CSTĐ cơ sở, Trưởng khối, Chiến sỹ."""
 
 import re
 from collections.abc import Mapping
@@ -23,7 +23,7 @@ SHORT_FORMS = {
     "ttlđxs": "tập thể lao động xuất sắc",
     "ubnd": "ủy ban nhân dân",
 }
-"""Within the name of an award or an office; elsewhere they may stand for something else."""
+"""Abbreviations within the name of an award or office. Elsewhere they may mean something else."""
 
 ALSO_CALLED: Mapping[str, tuple[str, ...]] = {
     "provincial_certificate_of_merit": (
@@ -53,13 +53,13 @@ _Y = re.compile("(?<=[bcdđghklmnpqrstvx])y(?=[\u0300\u0309\u0303\u0301\u0323]?\
 
 
 def spell_out(name: str) -> str:
-    """The one spelling for all ways of writing the name of an award or an office; for comparing alone."""
+    """Return the canonical form of an award's or office's name, for comparison only."""
     words = _MARKS.sub("", name.strip().casefold()).replace("&", " và ").split()
     return _Y.sub("i", spell_alike(" ".join(SHORT_FORMS.get(one, one) for one in words)))
 
 
 def spell_choices(known: Mapping[str, str]) -> dict[str, str]:
-    """What each of the ``known`` names stands for, by every way of writing it; see :func:`spell_out`."""
+    """Map the canonical form of each ``known`` name, and of its aliases, to its code."""
     also = {other: code for code in known.values() for other in ALSO_CALLED.get(code, ())}
     return {spell_out(words): code for words, code in (also | dict(known)).items()}
 
@@ -76,8 +76,10 @@ _WORKS = re.compile(
 
 
 def guess_occupation(post: str) -> str:
-    """What somebody does, by the post that lists name: ``Trưởng phòng Kế hoạch``. The same words where
-    that cannot be told: a director may head a department or a company."""
+    """Guess the occupation from a job title such as ``Trưởng phòng Kế hoạch``.
+
+    Return the title unchanged if it is ambiguous: a director may head a department or a company.
+    """
     words = re.sub(r"\bsỹ\b", "sĩ", " ".join(post.casefold().split()))
     if _WORKS.match(words):
         return Occupation.WORKER

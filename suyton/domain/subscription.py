@@ -1,8 +1,8 @@
-"""A subscription: another system is sent word of what happens in a province, as webhooks.
+"""Webhook subscriptions, through which other systems receive a province's events.
 
-Its administrators keep it. Word is sent once the receiver has shown that it holds the key, and
-until it says that it wants no more (HTTP 410) or the subscription is ended. The messages follow
-Standard Webhooks: thin, and signed for this one receiver.
+Administrators manage them. Events are sent once the receiver has proved that it has the key, and
+until it answers HTTP 410 or the subscription is ended. Messages follow Standard Webhooks: thin
+payloads, signed for this one receiver.
 """
 
 import re
@@ -58,8 +58,7 @@ PROCEDURE: Procedure[SubscriptionAct, SubscriptionStage] = Procedure(
 # fmt: on
 
 BOTH_KEYS = timedelta(days=7)
-"""So long a message bears the signature of the key before too: its receiver changes over in its own
-time."""
+"""How long messages are also signed with the previous key, so that the receiver can switch."""
 
 RETRIES = (
     timedelta(seconds=5),
@@ -72,28 +71,29 @@ RETRIES = (
     timedelta(hours=20),
     timedelta(hours=24),
 )
-"""After each try that failed, as Standard Webhooks has it: three days in all."""
+"""The delay after each failed delivery, as in Standard Webhooks: three days in all."""
 
 LONGEST_REST = RETRIES[-1]
-"""A receiver may ask for a rest (``Retry-After``); one that asks for longer is tried after this."""
+"""The longest ``Retry-After`` that is honoured."""
 
 
 @dataclass(frozen=True)
 class Subscription:
     id: str
-    """The receiver's id in every signature, so that a message meant for one says nothing to another."""
+    """Included in every signature, so that a message cannot be replayed to another receiver."""
     province_id: str
     name: str
-    """Which system it is for."""
+    """The name of the receiving system."""
     address: str
     key: str
-    """The public key that knows its messages (``whpk_…``); what signs is kept apart, and closed."""
+    """The public key that verifies messages (`whpk_…`). The private key is stored apart, encrypted.
+    """
     stage: SubscriptionStage
     stage_since: datetime
     key_before: str = ""
     both_until: datetime | None = None
     types: tuple[str, ...] = ()
-    """The kinds of events that it is told of; empty for all."""
+    """The event types to send; empty for all."""
     revision: int = 0
 
     @property
@@ -105,7 +105,7 @@ class Subscription:
         return self.stage is SubscriptionStage.ENDED
 
     def keys_at(self, at: datetime) -> tuple[str, ...]:
-        """The keys by which messages are known now, the newest first."""
+        """Return the public keys valid at ``at``, the newest first."""
         both = self.both_until is not None and at < self.both_until
         return (self.key, self.key_before) if both else (self.key,)
 
@@ -122,15 +122,18 @@ class OnSubscription(Request[Subscription]):
 
 @dataclass(frozen=True)
 class Subscribe(OnSubscription):
-    """An administrator has another system told what happens in the province: events of these `types`, or
-    all. Its receiver is first asked whether it holds the key, as Standard Webhooks verifies an endpoint."""
+    """An administrator subscribes another system to the province's events of these `types`, or all.
+
+    The receiver must first prove that it has the key, as in Standard Webhooks' endpoint
+    verification.
+    """
 
     name: str
     address: str
     types: tuple[str, ...] = ()
     fresh_key: Annotated[str, LookedUp] = ""
     signing_key: Annotated[str, LookedUp] = ""
-    """What signs, as the register may keep it."""
+    """The private key, encrypted for storage in the database."""
     act = SubscriptionAct.SUBSCRIBE
 
     def on(self, case: Subscription, act: Act, rulebook: Rulebook) -> Change[Subscription]:
@@ -139,7 +142,7 @@ class Subscribe(OnSubscription):
         return Change(after, {"title": self.name, "address": self.address})
 
     def subscription(self, id_: str, province_id: str, at: datetime) -> Subscription:
-        """Return the new subscription as it is before it begins."""
+        """Build the new subscription, before the act is applied."""
         stage = SubscriptionStage.NEW
         return Subscription(
             id_, province_id, self.name, self.address, "", stage, at, types=self.types
@@ -148,7 +151,7 @@ class Subscribe(OnSubscription):
 
 @dataclass(frozen=True)
 class ChangeKey(OnSubscription):
-    """Messages are signed with a new key; for a week with the one before as well."""
+    """Rotate the signing key. For a week, messages are also signed with the previous key."""
 
     fresh_key: Annotated[str, LookedUp] = ""
     signing_key: Annotated[str, LookedUp] = ""
@@ -162,31 +165,31 @@ class ChangeKey(OnSubscription):
 
 @dataclass(frozen=True)
 class SendAgain(OnSubscription):
-    """Whatever has not arrived is tried again at once."""
+    """Retry all undelivered events at once."""
 
     act = SubscriptionAct.SEND_AGAIN
 
 
 @dataclass(frozen=True)
 class EndSubscription(OnSubscription):
-    """Nothing more is sent."""
+    """End the subscription. No more events are sent."""
 
     reason: Reason
     act = SubscriptionAct.END
 
 
 REQUESTS: tuple[type[OnSubscription], ...] = (ChangeKey, SendAgain, EndSubscription)
-"""Those on a subscription that there is."""
+"""The acts on an existing subscription."""
 
 
 def enter_answer(case: Subscription, act: SubscriptionAct, at: datetime) -> Step[Subscription]:
-    """Enter what the receiver itself does: it proves that it holds the key, or it leaves."""
+    """Record an act of the receiver: it proved that it has the key, or it unsubscribed."""
     permission = PROCEDURE.permit(act, case.stage, PROCESS, {}, at)
     return make_step(case, case, permission, Act(f"{act}:{case.revision}", PROCESS, at), {})
 
 
 def check_address(address: str) -> None:
-    """Raises AddressUnfit for what is no web address, or one with a password in it."""
+    """Raise AddressUnfit unless this is a valid HTTP(S) URL without credentials."""
     try:
         parts = urlsplit(address)
         is_fit = parts.scheme in {"http", "https"} and parts.hostname and parts.port != 0
@@ -198,6 +201,6 @@ def check_address(address: str) -> None:
 
 
 def awaited_tasks(case: Subscription, since: datetime) -> tuple[Task, ...]:
-    """Once every try has failed the administrators see to it."""
+    """Return the administrators' task to resend, for when all retries have failed."""
     act, role = SubscriptionAct.SEND_AGAIN.value, Role.ADMINISTRATOR
     return (Task(case.chain, act, role, case.province_id, since, title=case.name),)

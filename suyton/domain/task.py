@@ -1,4 +1,4 @@
-"""What waits for whom, since when, until when. Derived from a case's state, never kept by hand."""
+"""Open tasks, with their assignee and deadline. Always derived from a case's state."""
 
 from dataclasses import dataclass
 from datetime import datetime
@@ -25,9 +25,9 @@ class Task:
     until: datetime | None = None
     account_id: str = ""
     title: str = ""
-    """The unit, bloc or list it is about, as people call it."""
+    """The display name of the unit, bloc or list concerned."""
 
     @property
     def piece(self) -> "tuple[str, str] | Task":
-        """What a person counts as one thing to do: cases that one paper settles are one."""
+        """The key by which tasks are counted: those that one paper settles count as one."""
         return (self.act, self.scope_id) if self.act in SETTLED_TOGETHER else self

@@ -1,7 +1,7 @@
 """The tables on emulation and commendation that a province sends to the ministry every December.
 
-A row and a column each say which honours or movements they count, so a figure can always name them.
-What the tables are stands in ``suyton/rules/yearly_tables.toml``.
+Each row and column is a filter on honours or movements, so every number can be traced to what it
+counts. The tables are defined in ``suyton/rules/yearly_tables.toml``.
 """
 
 from collections.abc import Mapping
@@ -16,7 +16,7 @@ from suyton.domain.rules.terms import Citation, CommendationKind, Occupation, Su
 
 @dataclass(frozen=True)
 class Sort:
-    """What the tables tell one honour from another by."""
+    """The attributes by which the tables classify an honour."""
 
     award_id: str
     kind: CommendationKind
@@ -25,7 +25,7 @@ class Sort:
 
 
 class Reach(StrEnum):
-    """For whom a movement is."""
+    """Whom a movement covers."""
 
     COUNTRY = "country"
     PROVINCE = "province"
@@ -45,7 +45,7 @@ class Length(StrEnum):
 
 @dataclass(frozen=True)
 class MovementSort:
-    """What the tables tell one movement from another by."""
+    """The attributes by which the tables classify a movement."""
 
     reach: Reach
     length: Length
@@ -72,15 +72,15 @@ def length_of(first: date, last: date) -> Length:
 
 
 Counted = Mapping[Sort, int] | Mapping[MovementSort, int]
-"""How many there are of each sort."""
+"""The number of honours or movements in each category."""
 
 
 @dataclass(frozen=True)
 class TableLine:
-    """A row or a column. What is left empty does not narrow what it counts."""
+    """A row or a column, as a filter. An empty field matches everything."""
 
     number: str
-    """In its table; a row without one heads those below it and counts nothing."""
+    """Its number in the table. A row without one is a heading and counts nothing."""
     name_vi: str
     name_en: str
     award_id: tuple[str, ...] = ()
@@ -92,12 +92,12 @@ class TableLine:
 
     @property
     def is_on_record(self) -> bool:
-        """Movements of the whole country, and a unit's own, are not."""
+        """Whether the service has the data; it has none on national movements or a unit's own."""
         return not self.reach or not {Reach.PROVINCE, Reach.BLOC}.isdisjoint(self.reach)
 
     @property
     def narrows(self) -> Mapping[str, tuple[str, ...]]:
-        """The values it counts, by the field of a sort; a field that is not there may be anything."""
+        """The accepted values of each field that it filters on."""
         named = ("award_id", "kind", "subject_kind", "occupation", "reach", "length")
         return {name: getattr(self, name) for name in named if getattr(self, name)}
 
@@ -120,11 +120,11 @@ class YearlyTable:
 
     @property
     def is_of_movements(self) -> bool:
-        """Else it counts honours, by award."""
+        """Whether the table counts movements rather than honours."""
         return not self.columns[0].award_id
 
     def figures(self, there: Counted, row: TableLine) -> tuple[int, ...]:
-        """How many of them each column of a row counts."""
+        """Return the count in each column of a row."""
         counted = {sort: count for sort, count in there.items() if row.counts(sort)}
         return tuple(
             sum(count for sort, count in counted.items() if column.counts(sort))
@@ -133,5 +133,8 @@ class YearlyTable:
 
 
 def period_of(year: int) -> tuple[date, date]:
-    """First and last day of a report: December belongs to the year after (Circular 02/2023/TT-BNV)."""
+    """Return the first and last day of a reporting year.
+
+    December belongs to the following year (Circular 02/2023/TT-BNV).
+    """
     return date(year - 1, 12, 1), date(year, 11, 30)

@@ -34,7 +34,7 @@ class Candidate:
 
 @dataclass(frozen=True)
 class Withdrawal:
-    """Somebody on the slate withdrew while votes were taken: they stay on the papers, uncounted."""
+    """A candidate who withdrew during the vote. They stay on the papers but are not counted."""
 
     candidate: Candidate
     at: datetime
@@ -57,9 +57,9 @@ class Voter:
 
 
 def is_own(candidate: Candidate, rule: BallotRule, voter: Voter) -> bool:
-    """Whether this line is the voter's own, and so not theirs to answer.
+    """Return whether the candidate is the voter's own, so that the voter is recused.
 
-    In a bloc the voter is a unit. On the council it is a person, of whose unit nothing is known.
+    In a bloc the voter is a unit. On the council it is a person, whose unit is not known.
     """
     return rule.recusal is not Recusal.NONE and candidate.unit_id == voter.id
 
@@ -85,19 +85,21 @@ class Ballot:
     secret: bool
     title: str = ""
     quorum_by_votes: bool = False
-    """Whether papers and opinions alone make the quorum. False: on a council, also members who are
-    there and cast none."""
+    """Whether only papers and written opinions count toward the quorum.
+
+    If false, so do council members who are present but do not vote.
+    """
 
     def rule(self, award_id: str) -> BallotRule:
-        """The rule for an award on this slate; KeyError for one that is not on it."""
+        """Return an award's ballot rule. Raise KeyError if the award is not on the slate."""
         return {line.award_id: line.rule for line in self.rules}[award_id]
 
     def recused(self, candidate: Candidate) -> int:
-        """How many on the roll do not answer for this candidate, because it is themselves."""
+        """Count the voters on the roll who are recused from voting on this candidate."""
         return sum(is_own(candidate, self.rule(candidate.award_id), voter) for voter in self.roll)
 
     def base(self, candidate: Candidate) -> int:
-        """N of this candidate's line: the electorate, by some packs without the candidate itself."""
+        """Return N for this candidate: the electorate, less recused voters if the rule drops them."""
         dropped = self.rule(candidate.award_id).recusal is Recusal.DROPS
         return self.electorate - (self.recused(candidate) if dropped else 0)
 
@@ -109,7 +111,7 @@ Choices = Mapping[str, Choice]
 def rules_for(
     slate: tuple[Candidate, ...], rulebook: Rulebook, body: Callable[[AwardRule], BallotRule]
 ) -> tuple[AwardBallotRule, ...]:
-    """The rule for each award on the slate, as ``body`` (bloc or council) votes on it."""
+    """Return the ballot rule of each award on the slate; ``body`` picks bloc or council."""
     awards = dict.fromkeys(candidate.award_id for candidate in slate)
     return tuple(AwardBallotRule(award, body(rulebook.award(award))) for award in awards)
 
@@ -119,12 +121,12 @@ class BallotStage(StrEnum):
     CLOSED = "closed"
     COUNTED = "counted"
     VOID = "void"
-    """Its sealed papers are gone unread: they were too few, or could not be counted."""
+    """The encrypted papers were destroyed unread: they were too few, or could not be counted."""
 
 
 @dataclass(frozen=True)
 class Turnout:
-    """How many papers are in, and who is awaited. Never what anyone chose."""
+    """How many papers were cast, and who has yet to vote. Never anyone's choices."""
 
     ballot_id: str
     cast: int
@@ -142,17 +144,17 @@ class BallotReceipt:
     sequence: int
     hash: str
     paper: str = ""
-    """SHA-256 of the sealed paper; after the count its voter finds it in the published list."""
+    """SHA-256 of the encrypted paper. After the count, the voter finds it in the published list."""
 
 
 def voter_of(ballot: Ballot, actor: Actor, at: datetime) -> Voter:
-    """The name on the roll for which ``actor`` may cast a paper.
+    """Return the voter on the roll for whom ``actor`` may cast a paper.
 
-    In a bloc the unit votes, through whoever is its officer; on the council the member does,
-    while still appointed: a seat on the roll is not enough for someone who has left.
+    In a bloc the unit votes, through any of its officers. On the council the member votes, and must
+    still hold the appointment.
 
     Raises:
-        NotOnRoll: the actor speaks for nobody on the roll.
+        NotOnRoll: the actor acts for nobody on the roll.
     """
     serves = bool(actor.scopes(ballot.voter_role, at))
     for voter in ballot.roll:
@@ -165,17 +167,17 @@ def voter_of(ballot: Ballot, actor: Actor, at: datetime) -> Voter:
 
 
 class LineResult(StrEnum):
-    """What the count says of one candidate."""
+    """The result of the count for one candidate."""
 
     CARRIED = "carried"
     BELOW_THRESHOLD = "below_threshold"
     OVER_QUOTA = "over_quota"
     QUORUM_MISSED = "quorum_missed"
     TIE_OPEN = "tie_open"
-    """As many votes as others at the last place under a quota; whoever chairs must choose."""
+    """Tied for the last place under a quota; the chair must choose."""
     TIE_LOST = "tie_lost"
     TIE_AGAIN = "tie_again"
-    """As many votes as others at the last place; a second ballot among those tied comes first."""
+    """Tied for the last place; a second ballot among those tied comes first."""
 
 
 @dataclass(frozen=True)
@@ -191,14 +193,14 @@ class TallyLine:
     needed: int
     result: LineResult
     ballot_id: str = ""
-    """The second ballot in which these votes were cast; empty: the ballot that the tally is of."""
+    """The second ballot in which these votes were cast; empty for the tally's own ballot."""
     recused: int = 0
-    """Voters who do not answer this line because it is their own."""
+    """The number of voters who are recused because the nomination is their own."""
 
 
 @dataclass(frozen=True)
 class Tally:
-    """What a ballot came to."""
+    """The result of a ballot."""
 
     ballot_id: str
     electorate: int
@@ -209,7 +211,7 @@ class Tally:
     lines: tuple[TallyLine, ...]
 
     def line(self, nomination_id: str) -> TallyLine:
-        """The line of a candidate; KeyError for one who was not on the slate."""
+        """Return a candidate's line. Raise KeyError if they were not on the slate."""
         return {line.nomination_id: line for line in self.lines}[nomination_id]
 
     @property
@@ -219,7 +221,7 @@ class Tally:
         return self.lines if is_opened else ()
 
     def facts(self) -> dict[str, str]:
-        """List for the book, by nomination, the votes, the votes needed and the result."""
+        """Return the audit facts: each nomination's votes, votes needed and result."""
         return {
             line.nomination_id: f"{line.yes}/{line.needed} {line.result}"
             for line in self.counted_lines
@@ -231,24 +233,23 @@ Ranking = Sequence[Sequence[str]]
 
 
 Lines = Mapping[str, Sequence[Choice]]
-"""What was said of each candidate: nomination id -> choices, in no order that means anything."""
+"""The votes on each candidate: nomination id -> choices, in no meaningful order."""
 
 
 def count(ballot: Ballot, papers: Sequence[Choices], ranking: Ranking = ()) -> Tally:
     """Count all papers (and written opinions) of one ballot.
 
-    A tie at the last place under a quota is settled by the award's tie rule: by ``ranking``, or
-    left open for whoever chairs, or not at all. One that the ranking leaves carries none of those
-    tied, since nothing in the rules prefers one of them.
+    The award's tie rule settles a tie for the last place under a quota: by ``ranking``, by the
+    chair, or not at all. If the ranking is tied too, none of those tied is carried.
     """
     return count_lines(ballot, len(papers), by_line(ballot, papers), ranking)
 
 
 def by_line(ballot: Ballot, papers: Sequence[Choices]) -> Lines:
-    """List by candidate what each paper says. A recused voter's paper says nothing.
+    """Group the papers' choices by candidate. A recused voter's paper has none for them.
 
     Raises:
-        KeyError: a paper says nothing of a candidate who is nobody's own.
+        KeyError: a paper omits a candidate from whom nobody is recused.
     """
     return {
         one.nomination_id: [
@@ -260,13 +261,18 @@ def by_line(ballot: Ballot, papers: Sequence[Choices]) -> Lines:
     }
 
 
-def count_lines(ballot: Ballot, cast: int, lines_said: Lines, ranking: Ranking = ()) -> Tally:
-    """Count ``cast`` papers by what they say of each candidate, as :func:`count` does."""
+def count_lines(
+    ballot: Ballot, cast: int, choices_by_candidate: Lines, ranking: Ranking = ()
+) -> Tally:
+    """Count ``cast`` papers from their choices grouped by candidate, like :func:`count`."""
     on_slate = {candidate.award_id for candidate in ballot.slate}
     quorums = (ballot.rule(award_id).quorum for award_id in on_slate)
     quorum_needed = max((quorum.least_of(ballot.electorate) for quorum in quorums), default=0)
     quorum_met = _attendance(ballot, cast) >= quorum_needed
-    lines = [_line(ballot, one, lines_said[one.nomination_id], quorum_met) for one in ballot.slate]
+    lines = [
+        _line(ballot, one, choices_by_candidate[one.nomination_id], quorum_met)
+        for one in ballot.slate
+    ]
     lines = within_quotas(lines, ballot.rules, ranking)
     return Tally(ballot.id, ballot.electorate, cast, quorum_needed, quorum_met, tuple(lines))
 
@@ -274,9 +280,9 @@ def count_lines(ballot: Ballot, cast: int, lines_said: Lines, ranking: Ranking =
 def count_turnout(
     ballot: Ballot, voters: Collection[str], opinions: int, authors: Sequence[str]
 ) -> Tally:
-    """Return what is known before a paper is opened: the turnout, and whether it makes the quorum.
+    """Return a tally with only the turnout and the quorum, before any paper is decrypted.
 
-    ``voters`` have cast a paper. ``authors`` are the accounts whose seat gave one of the opinions.
+    ``voters`` have cast a paper. ``authors`` are the accounts whose seat gave a written opinion.
 
     Raises:
         TooManyVotes: somebody would be counted twice, or there are more votes than voters.
@@ -290,7 +296,7 @@ def count_turnout(
 def within_quotas(
     lines: list[TallyLine], rules: Sequence[AwardBallotRule], ranking: Ranking = ()
 ) -> list[TallyLine]:
-    """The lines once each award's quota is kept; a tie that it cuts is settled as the award says."""
+    """Apply each award's quota to the lines, settling ties by the award's tie rule."""
     for line in rules:
         if line.rule.quota is not None:
             settles = ranking if line.rule.tie is TieRule.RANKING else ()
@@ -300,15 +306,17 @@ def within_quotas(
 
 
 def left_of_a_tie(rule: BallotRule) -> LineResult:
-    """Decide what becomes of a tie that no ranking settles: another ballot, a choice by whoever
-    chairs, or not carried."""
+    """Return the result of a tie that no ranking settles: second ballot, chair's choice or lost."""
     if rule.second_ballots > 0:
         return LineResult.TIE_AGAIN
     return LineResult.TIE_OPEN if rule.tie is TieRule.CASTING else LineResult.TIE_LOST
 
 
 def _attendance(ballot: Ballot, cast: int) -> int:
-    """How many took part, for the quorum: those who voted, on paper or in writing.
+    """Count the participants for the quorum.
+
+    These are the voters, on paper or in writing. On a council without ``quorum_by_votes`` everyone
+    on the roll counts.
 
     Source: Decree 98/2023 Art. 30.7 (the council decides by ballot).
     """
@@ -345,9 +353,9 @@ def _line(
 def _within_quota(
     lines: list[TallyLine], award_id: str, quota: int, ranking: Ranking, tied: LineResult
 ) -> list[TallyLine]:
-    """Keep the highest votes within the quota; the rest that passed are over it.
+    """Carry the candidates with most votes, up to the quota, and mark the rest as over it.
 
-    ``tied`` is what becomes of equals of whom some would be in and others out.
+    ``tied`` is the result for candidates tied across the cut-off.
     """
     places = {name: place for place, equals in enumerate(ranking) for name in equals}
 
@@ -373,7 +381,7 @@ def _within_quota(
 
 @dataclass(frozen=True)
 class Meeting:
-    """What whoever opens the vote says of it; what is left out stays a dotted line on paper."""
+    """Where a vote is held and who counts. An empty field is printed as a dotted line."""
 
     place: str = ""
     tellers: tuple[str, ...] = ()
@@ -381,18 +389,18 @@ class Meeting:
 
 
 def meeting_of(place: str, tellers: tuple[str, ...]) -> Meeting | None:
-    """The meeting with its texts trimmed and every name once; None where nothing was said."""
+    """Build a meeting with trimmed texts and no duplicate names, or None if all is empty."""
     names = dict.fromkeys(" ".join(name.split()) for name in tellers)
-    said = Meeting(" ".join(place.split()), tuple(name for name in names if name))
-    return said if said.place or said.tellers else None
+    meeting = Meeting(" ".join(place.split()), tuple(name for name in names if name))
+    return meeting if meeting.place or meeting.tellers else None
 
 
 def meeting_facts(meeting: Meeting | None) -> dict[str, str]:
-    """List for the book where the vote is held and who counts."""
+    """Return the audit facts: where the vote is held and who counts."""
     if meeting is None:
         return {}
     facts = {"place": meeting.place, "tellers": ", ".join(meeting.tellers)}
-    return {name: said for name, said in facts.items() if said}
+    return {name: value for name, value in facts.items() if value}
 
 
 @dataclass(frozen=True)
@@ -405,17 +413,17 @@ class PaperPart:
 
     @property
     def most(self) -> int | None:
-        """How many may be supported, where that is fewer than stand here."""
+        """How many candidates a voter may support; None if they may support all."""
         marks = self.rule.marks
         return None if marks is None or marks >= len(self.candidates) else marks
 
     def is_blank(self, candidate: Candidate, said: Choices) -> bool:
-        """Whether an answer is lacking on a line that must have one."""
+        """Return whether a required choice for this candidate is missing."""
         return self.rule.form is PaperForm.EACH and candidate.nomination_id not in said
 
 
 def parts(slate: Sequence[Candidate], rules: Sequence[AwardBallotRule]) -> tuple[PaperPart, ...]:
-    """A paper by awards, in the order in which they first stand on the slate."""
+    """Split a ballot paper by award, in order of first appearance on the slate."""
     by_award = {line.award_id: line.rule for line in rules}
     return tuple(
         PaperPart(
@@ -428,7 +436,7 @@ def parts(slate: Sequence[Candidate], rules: Sequence[AwardBallotRule]) -> tuple
 def own_lines(
     slate: Sequence[Candidate], rules: Sequence[AwardBallotRule], voter: Voter
 ) -> frozenset[str]:
-    """The nominations on the slate that this voter does not answer for."""
+    """Return the nominations on the slate from which this voter is recused."""
     by_award = {line.award_id: line.rule for line in rules}
     return frozenset(
         one.nomination_id for one in slate if is_own(one, by_award[one.award_id], voter)
@@ -438,41 +446,39 @@ def own_lines(
 def complete_paper(
     slate: Sequence[Candidate],
     rules: Sequence[AwardBallotRule],
-    said: Choices,
+    choices: Choices,
     own: Collection[str] = (),
     rest: Choice | None = None,
 ) -> Choices:
-    """The whole paper that these answers make: one choice for each candidate on the slate.
+    """Validate a voter's choices and return the full paper, with one choice per candidate.
 
-    ``own`` are the nominations that the voter does not answer for; the paper has no line on them.
-    ``rest`` is the answer on each line that was left blank, where each must be answered.
-
-    Where candidates are chosen, whoever is left unmarked is answered with “no”: an unmarked name
-    does not support, and weighs in the count as a “no” does.
+    ``own`` are the nominations from which the voter is recused; the paper omits them. ``rest`` is
+    the default for blank lines where a choice is required. Where voters only mark candidates, an
+    unmarked one counts as “no”.
 
     Raises:
         PaperForeign: it names someone who is not on the slate.
-        OwnLine: it answers for the voter's own nomination.
-        PaperIncomplete: it leaves a candidate out who must be answered for.
-        NotAMark: it abstains from a candidate who is marked or not.
-        TooManyMarks: it supports more candidates for an award than one paper may.
+        OwnLine: it votes on the voter's own nomination.
+        PaperIncomplete: a required choice is missing.
+        NotAMark: it abstains on a candidate who can only be marked or not.
+        TooManyMarks: it supports more candidates for an award than allowed.
     """
-    foreign = sorted(set(said) - {candidate.nomination_id for candidate in slate})
+    foreign = sorted(set(choices) - {candidate.nomination_id for candidate in slate})
     if foreign:
         raise errors.PaperForeign(names=", ".join(foreign))
-    answered = [one.unit_name for one in slate if one.nomination_id in {*own} & {*said}]
+    answered = [one.unit_name for one in slate if one.nomination_id in {*own} & {*choices}]
     if answered:
         raise errors.OwnLine(names=", ".join(answered))
     slate = [one for one in slate if one.nomination_id not in own]
-    whole: dict[str, Choice] = dict(said)
+    whole: dict[str, Choice] = dict(choices)
     awards = parts(slate, rules)
-    blank = [one for part in awards for one in part.candidates if part.is_blank(one, said)]
+    blank = [one for part in awards for one in part.candidates if part.is_blank(one, choices)]
     if blank and rest is None:
         raise errors.PaperIncomplete(missing=", ".join(one.unit_name for one in blank))
     whole |= {one.nomination_id: rest for one in blank if rest is not None}
     for part in awards:
         if part.rule.form is PaperForm.CHOOSE:
-            whole |= _chosen(part, said)
+            whole |= _chosen(part, choices)
         supported = sum(whole[one.nomination_id] is Choice.YES for one in part.candidates)
         if part.most is not None and supported > part.most:
             raise errors.TooManyMarks(
@@ -481,8 +487,10 @@ def complete_paper(
     return {candidate.nomination_id: whole[candidate.nomination_id] for candidate in slate}
 
 
-def _chosen(part: PaperPart, said: Choices) -> dict[str, Choice]:
-    marks = {one.nomination_id: said.get(one.nomination_id, Choice.NO) for one in part.candidates}
+def _chosen(part: PaperPart, choices: Choices) -> dict[str, Choice]:
+    marks = {
+        one.nomination_id: choices.get(one.nomination_id, Choice.NO) for one in part.candidates
+    }
     unclear = [
         one.unit_name for one in part.candidates if marks[one.nomination_id] is Choice.ABSTAIN
     ]

@@ -1,8 +1,8 @@
-"""What is published of a counted ballot, so that anyone entitled can count it again.
+"""The published result of a ballot, from which any authorised reader can recount it.
 
-The sealed papers' sums stand in one list and the opened papers in another; nothing leads from
-the one to the other. Pattern: the published bulletin board of Belenios and Helios, as far as a
-ballot whose key the service itself held can carry it.
+One list has the hashes of the encrypted papers and another the decrypted papers; nothing links the
+two. This follows the public bulletin board of Belenios and Helios, as far as possible when the
+service itself holds the key.
 """
 
 import re
@@ -35,7 +35,7 @@ from suyton.domain.rules.rulebook import BallotRule
 
 @dataclass(frozen=True)
 class PublishedPaper:
-    """An opened paper. In an open ballot it bears its voter's name; in a secret one it never does."""
+    """A decrypted paper. It names its voter in an open ballot, never in a secret one."""
 
     choices: Mapping[str, Choice]
     voter_id: str = ""
@@ -44,7 +44,7 @@ class PublishedPaper:
 
 @dataclass(frozen=True)
 class PublishedLine:
-    """What all opened papers say of one candidate, sorted, so that no order ties lines together."""
+    """All choices on one candidate, sorted so that they cannot be linked across candidates."""
 
     nomination_id: str
     choices: tuple[Choice, ...]
@@ -52,11 +52,11 @@ class PublishedLine:
 
 @dataclass(frozen=True)
 class PublishedCount:
-    """Everything a recount needs, and what each voter looks for.
+    """Everything needed to recount a ballot and to check a voter's receipt.
 
-    ``ballot`` leaves out those withdrawn before the count. ``sealed`` are the SHA-256 sums
-    (64 hexadecimal digits) of the sealed papers, sorted; ``papers`` are the opened ones in an
-    order drawn by lot; ``opinions`` are the written opinions of absent members, which are open.
+    ``ballot`` omits candidates withdrawn before the count. ``sealed`` are the sorted SHA-256 hashes
+    (64 hexadecimal digits) of the encrypted papers; ``papers`` are the decrypted ones in random
+    order; ``opinions`` are the written opinions of absent members, which are not secret.
     """
 
     ballot: Ballot
@@ -67,8 +67,10 @@ class PublishedCount:
     tally: Tally
     format: int = 1
     lines: tuple[PublishedLine, ...] = ()
-    """Where voters do not answer their own line: all papers cut apart, line by line, instead of
-    ``papers``. A whole paper without its own line would name its voter."""
+    """Replaces ``papers`` if a secret ballot has recused voters: the choices grouped by candidate.
+
+    A whole paper would reveal its voter by the missing line.
+    """
 
 
 def publish_count(
@@ -78,21 +80,26 @@ def publish_count(
     opinions: tuple[Choices, ...],
     ranking: tuple[tuple[str, ...], ...],
 ) -> PublishedCount:
-    """A ballot's opened papers counted and laid open, cut apart where a whole one would tell."""
+    """Count the decrypted papers and build the published result.
+
+    Papers are split by candidate if a whole one would reveal a recused voter.
+    """
     tally = count(ballot, [*(paper.choices for paper in papers), *opinions], ranking)
     if not ballot.secret or not any(ballot.recused(one) for one in ballot.slate):
         return PublishedCount(ballot, sealed, papers, opinions, ranking, tally)
-    said = by_line(ballot, [paper.choices for paper in papers])
-    lines = tuple(PublishedLine(name, tuple(sorted(choices))) for name, choices in said.items())
+    by_candidate = by_line(ballot, [paper.choices for paper in papers])
+    lines = tuple(
+        PublishedLine(name, tuple(sorted(choices))) for name, choices in by_candidate.items()
+    )
     return PublishedCount(ballot, sealed, (), opinions, ranking, tally, lines=lines)
 
 
 def recount(published: PublishedCount) -> Tally:
-    """The tally counted anew from the opened papers, or their lines, and the written opinions."""
+    """Recount the tally from the published papers, or their lines, and the written opinions."""
     ballot, opinions = published.ballot, published.opinions
     if not published.lines:
-        said = [*(paper.choices for paper in published.papers), *opinions]
-        return count(ballot, said, published.ranking)
+        choices = [*(paper.choices for paper in published.papers), *opinions]
+        return count(ballot, choices, published.ranking)
     written = by_line(ballot, opinions)
     lines = {
         line.nomination_id: [*line.choices, *written[line.nomination_id]]
@@ -121,7 +128,9 @@ class LineSum:
 
 @dataclass(frozen=True)
 class QuotaSum:
-    """For an award whose quota was passed: ``passed`` had enough votes, ``carried`` have a place."""
+    """An award with more successful candidates than its quota: ``passed`` had enough votes,
+    ``carried`` got a place.
+    """
 
     award_id: str
     quota: int
@@ -131,16 +140,16 @@ class QuotaSum:
 
 @dataclass(frozen=True)
 class Arithmetic:
-    """All sums of one count."""
+    """The arithmetic behind one count."""
 
     quorum_share: str
-    """The strictest of the awards on the slate; empty where nobody is left on it."""
+    """The strictest quorum among the awards on the slate; empty if no candidate is left."""
     lines: tuple[LineSum, ...]
     quotas: tuple[QuotaSum, ...]
 
 
 def arithmetic(ballot: Ballot, tally: Tally) -> Arithmetic:
-    """The sums behind a tally of this ballot."""
+    """Return the thresholds and quotas that explain a tally."""
     bases = {one.nomination_id: ballot.base(one) for one in ballot.slate}
     counted = tuple(dict.fromkeys(line.award_id for line in tally.lines))
     quorums = [ballot.rule(award_id).quorum for award_id in counted]
@@ -177,13 +186,13 @@ def _quota_sum(ballot: Ballot, tally: Tally, award_id: str) -> QuotaSum | None:
 
 CAST_TAG = "voter:ballot:cast"
 PAPER_FACT = "paper"
-"""The fact in the entry of a cast that holds the sum of the sealed paper."""
+"""Key in the audit entry of a vote: the hash of the encrypted paper."""
 PUBLISHED_FACT = "published"
-"""The fact in the entry of a count that holds the sum of what is published of it."""
+"""Key in the audit entry of a count: the hash of the published result."""
 
 
 def receipt_of(cast: SealedEntry) -> BallotReceipt:
-    """The receipt in the entry of a cast."""
+    """Build the voter's receipt from the audit entry of a vote."""
     facts = cast.entry.facts
     return BallotReceipt(
         cast.entry.chain.removeprefix("ballot:"),
@@ -191,17 +200,16 @@ def receipt_of(cast: SealedEntry) -> BallotReceipt:
         cast.entry.at,
         cast.sequence,
         cast.hash,
-        facts.get(PAPER_FACT, ""),  # papers of before sealing had none
+        facts.get(PAPER_FACT, ""),  # older, unencrypted papers have no hash
     )
 
 
 def own_receipts(
     entries: Iterable[SealedEntry], actor: Actor, at: datetime
 ) -> tuple[BallotReceipt, ...]:
-    """The receipts among ``entries`` that are this person's to see now.
+    """Return the receipts among ``entries`` that the actor may see now.
 
-    A member's is their own. A unit's belongs to whoever is its officer now, whoever sent the
-    paper then.
+    A member sees their own. A unit's current officers see the unit's, whoever cast the paper.
     """
     return tuple(receipt_of(entry) for entry in entries if _is_own(entry, actor, at))
 
@@ -220,7 +228,7 @@ SHA256 = re.compile(r"[0-9a-f]{64}")
 
 @dataclass(frozen=True)
 class CountFinding:
-    """One thing looked at, by its stable code; the facts are what its sentence needs."""
+    """The result of one check, by its stable code. ``facts`` fill its message."""
 
     code: str
     holds: bool
@@ -229,7 +237,7 @@ class CountFinding:
 
 @dataclass(frozen=True)
 class CountedLine:
-    """What was published of one candidate beside what the papers come to."""
+    """One candidate's published result beside the recounted one."""
 
     published: TallyLine
     counted: TallyLine
@@ -241,15 +249,17 @@ class CountedLine:
 
 @dataclass(frozen=True)
 class CountExamination:
-    """``lines`` is empty where the papers cannot be counted at all; a finding then says why."""
+    """The result of verifying a count.
+
+    ``lines`` is empty if no recount is possible; a finding says why.
+    """
 
     findings: tuple[CountFinding, ...]
     lines: tuple[CountedLine, ...]
 
     @property
     def faults(self) -> tuple[str, ...]:
-        """The codes of what does not agree, and the nominations whose line does not; empty for a
-        count that holds."""
+        """The codes of failed checks and the nominations whose result differs; empty if all agree."""
         return (
             *(one.code for one in self.findings if not one.holds),
             *(line.published.nomination_id for line in self.lines if not line.holds),
@@ -257,12 +267,12 @@ class CountExamination:
 
     @property
     def wrong(self) -> int:
-        """How many things do not agree."""
+        """The number of discrepancies."""
         return len(self.faults)
 
 
 def examine(published: PublishedCount) -> CountExamination:
-    """Look at everything a published count says, and count it again."""
+    """Verify a published count and recount it."""
     sound = tuple(_sound(published))
     if not all(finding.holds for finding in sound):
         return CountExamination((*sound, *_lists(published)), ())
@@ -278,7 +288,7 @@ def examine(published: PublishedCount) -> CountExamination:
 
 
 def receipt_stands(published: PublishedCount, paper: str) -> bool:
-    """Whether the paper with this sum lay in the box; letter case and spaces are forgiven."""
+    """Return whether a paper's hash is in the published list, ignoring case and outer spaces."""
     return paper.strip().lower() in published.sealed
 
 
@@ -291,33 +301,33 @@ def _sound(published: PublishedCount) -> Iterator[CountFinding]:
     twice = _twice(one.nomination_id for one in ballot.slate)
     yield CountFinding("slate", not twice, {"twice": ", ".join(twice)})
     if lacking or twice:
-        return  # what a paper must say is not known then
+        return  # without these the papers cannot be validated
     papers = [(_own_of(ballot, paper), paper.choices) for paper in published.papers]
-    papers += [(frozenset(), said) for said in published.opinions]
+    papers += [(frozenset(), opinion) for opinion in published.opinions]
     faulty = next((place for place, one in enumerate(papers, 1) if not _valid(ballot, *one)), 0)
     yield CountFinding("valid", not faulty, {"count": str(len(papers)), "faulty": str(faulty)})
     yield CountFinding("cut", _cut_holds(published))
 
 
 def _own_of(ballot: Ballot, paper: PublishedPaper) -> frozenset[str]:
-    """The lines that this paper leaves to others; who cast a secret one nobody knows."""
+    """Return the nominations from which a paper's voter is recused; none for a secret paper."""
     return own_lines(ballot.slate, ballot.rules, Voter(paper.voter_id, paper.voter_name))
 
 
 def _cut_holds(published: PublishedCount) -> bool:
-    """Whether papers are whole where they may be, and cut apart where a whole one would tell."""
+    """Return whether papers are split by candidate exactly when secrecy requires it."""
     ballot = published.ballot
-    tells = ballot.secret and any(ballot.recused(one) for one in ballot.slate)
+    reveals_voter = ballot.secret and any(ballot.recused(one) for one in ballot.slate)
     if not published.lines:
-        return not (tells and published.papers)
+        return not (reveals_voter and published.papers)
     slate = [one.nomination_id for one in ballot.slate]
     named = [line.nomination_id for line in published.lines]
     in_order = all(list(line.choices) == sorted(line.choices) for line in published.lines)
-    return tells and not published.papers and sorted(named) == sorted(slate) and in_order
+    return reveals_voter and not published.papers and sorted(named) == sorted(slate) and in_order
 
 
 def _lists(published: PublishedCount) -> Iterator[CountFinding]:
-    """Compare the list of sealed papers with that of opened ones, and both with the roll."""
+    """Compare the lists of encrypted and decrypted papers with each other and with the roll."""
     ballot, sealed, papers = published.ballot, published.sealed, published.papers
     yield _lengths(published)
     broken = [one for one in sealed if not SHA256.fullmatch(one)]
@@ -336,7 +346,7 @@ def _lists(published: PublishedCount) -> Iterator[CountFinding]:
 
 
 def _lengths(published: PublishedCount) -> CountFinding:
-    """Check that as many papers were opened as sealed. A line may lack those of recused voters."""
+    """Check that as many papers were decrypted as cast. A line may lack recused voters."""
     ballot, sealed = published.ballot, len(published.sealed)
     if not published.lines:
         lengths = {"sealed": str(sealed), "papers": str(len(published.papers))}
@@ -353,7 +363,7 @@ def _lengths(published: PublishedCount) -> CountFinding:
 
 
 def _names_hold(published: PublishedCount) -> bool:
-    """Whether secret papers bear no name, and open ones each that of another voter on the roll."""
+    """Return whether secret papers have no names, and open ones name distinct voters on the roll."""
     names = [(paper.voter_id, paper.voter_name) for paper in published.papers]
     if published.ballot.secret:
         return not any(any(name) for name in names)
@@ -372,7 +382,9 @@ def _totals(published: Tally, counted: Tally) -> Iterator[CountFinding]:
         "quorum_needed": (published.quorum_needed, counted.quorum_needed),
         "quorum_met": (published.quorum_met, counted.quorum_met),
     }
-    wrong = [f"{name} {said} ≠ {found}" for name, (said, found) in pairs.items() if said != found]
+    wrong = [
+        f"{name} {stated} ≠ {found}" for name, (stated, found) in pairs.items() if stated != found
+    ]
     facts = {
         "cast": str(counted.cast),
         "electorate": str(counted.electorate),
@@ -383,7 +395,7 @@ def _totals(published: Tally, counted: Tally) -> Iterator[CountFinding]:
 
 
 def _valid(ballot: Ballot, own: frozenset[str], choices: Choices) -> bool:
-    """Whether a paper is whole: it says no more and no less than it may."""
+    """Return whether a paper has exactly the choices that it must have."""
     try:
         return complete_paper(ballot.slate, ballot.rules, choices, own) == choices
     except DomainError:
@@ -406,16 +418,16 @@ class Leak(StrEnum):
     ALL_BUT_ONE = "all_but_one"
     """If one paper differs, all others know that it is not theirs, and its voter knows all of theirs."""
     TOGETHER = "together"
-    """All but one who tell each other how they voted know how the one who is left did."""
+    """If all voters but one compare their votes, they know the remaining one."""
 
 
 @dataclass(frozen=True)
 class Revealing:
-    """What is said of a ballot's secrecy before it begins.
+    """How much secrecy a ballot can offer, as stated before it begins.
 
-    ``hidden`` is how many papers there are at most whose author is not told; written opinions
-    are open, so they hide nobody. ``least`` is the pack's smallest number for which secrecy is
-    promised; None where it states none.
+    ``hidden`` is the maximum number of anonymous papers; written opinions are open, so they do not
+    count. ``least`` is the smallest number for which the rule pack promises secrecy, or None if it
+    states none.
     """
 
     secret: bool
@@ -425,7 +437,7 @@ class Revealing:
 
     @property
     def promised(self) -> bool:
-        """Whether the pack lets secrecy be promised to so many."""
+        """Whether there are enough papers for the rule pack to promise secrecy."""
         return self.secret and (self.least is None or self.hidden >= self.least)
 
 

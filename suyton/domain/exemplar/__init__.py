@@ -1,1 +1,1 @@
-"""Exemplary models (điển hình tiên tiến): what was honoured, told so that others can do it too."""
+"""Exemplary models (điển hình tiên tiến): honoured work, described so that others can copy it."""

@@ -1,4 +1,4 @@
-"""What a model's audit entries say of consents: who withdrew, and which papers no longer count."""
+"""Consent history from a model's audit entries: who withdrew, and which papers no longer count."""
 
 from collections.abc import Iterable, Sequence
 

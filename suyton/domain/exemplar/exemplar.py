@@ -1,7 +1,7 @@
-"""An exemplary model: made of an honoured case, written by its unit, published, taken up by others.
+"""An exemplary model: based on an honoured case, written by its unit, taken up by others.
 
-Law 06/2022/QH15 asks that such models be found and spread, and leaves open how; the procedure is
-our own. No act waits for another case, so no workflow carries it.
+Law 06/2022/QH15 requires that such models be found and spread, but not how; the procedure is our
+own. No act waits for another case, so there is no Temporal workflow.
 """
 
 from collections.abc import Iterable, Iterator, Mapping
@@ -97,7 +97,7 @@ class Sector(StrEnum):
 
 @dataclass(frozen=True)
 class ExemplarAward:
-    """The award that a model rests on, as dossier, scores and decision have it."""
+    """The award that a model is based on, taken from the dossier, scores and decision."""
 
     award_id: str
     year: int
@@ -105,10 +105,10 @@ class ExemplarAward:
     names_a_person: bool
     decision_number: str
     decision_code: str = ""
-    """By which anybody verifies the decision; empty unless it is on the province's public list."""
+    """The decision's public verification code; empty unless it is on the province's public list."""
     score: Decimal | None = None
     place: int = 0
-    """In its bloc; 0 for none."""
+    """The unit's rank in its bloc; 0 for none."""
 
 
 @dataclass(frozen=True)
@@ -123,7 +123,7 @@ class Gain:
 
 @dataclass(frozen=True)
 class MethodStep:
-    """One thing to do, and how many days it took; 0 for what goes on."""
+    """One step of a method, and how many days it took; 0 for an ongoing one."""
 
     what: str
     days: int = 0
@@ -134,7 +134,7 @@ class Method:
     """How it was done, for others to copy."""
 
     gains: tuple[Gain, ...] = ()
-    """Whoever takes the model up measures by the first."""
+    """Units that take up the model measure their result by the first gain."""
     steps: tuple[MethodStep, ...] = ()
     needs: str = ""
     contact: str = ""
@@ -145,7 +145,7 @@ class Method:
         return tuple(one for one in self.papers if one.media_type.startswith("image/"))
 
     def schedule(self, first: date) -> tuple[date, ...]:
-        """The day on which each step is done, for whoever begins on ``first``."""
+        """Return the day on which each step ends, when starting on ``first``."""
         return tuple(first + timedelta(days) for days in accumulate(one.days for one in self.steps))
 
 
@@ -161,7 +161,7 @@ class UptakeStanding(StrEnum):
     APPLYING = "applying"
     REPORTED = "reported"
     CONFIRMED = "confirmed"
-    """Only now is its result public, and counts."""
+    """Only a confirmed result is public and counted."""
 
 
 @dataclass(frozen=True)
@@ -176,7 +176,7 @@ class Uptake:
     standing: UptakeStanding = UptakeStanding.APPLYING
     reached: Decimal | None = None
     remark: str = ""
-    """What the unit said of its result, or why the standing body did not confirm it."""
+    """The unit's remark on its result, or why the standing body did not confirm it."""
     proof: DocumentReference | None = None
     confirmed_on: date | None = None
 
@@ -198,7 +198,7 @@ class Exemplar:
     reason: str = ""
     """Why it was returned or retired."""
     published_on: date | None = None
-    """For the first time."""
+    """The day of first publication."""
     uptakes: Mapping[str, Uptake] = field(default_factory=dict)
     """By unit."""
     revision: int = 0
@@ -219,7 +219,7 @@ class Exemplar:
         return tuple(one.name for one in self.people if not one.consents)
 
     def uptake(self, unit_id: str) -> Uptake:
-        """How a unit applies it; raises Unknown."""
+        """Return a unit's uptake, or raise Unknown."""
         if unit_id not in self.uptakes:
             raise Unknown(noun="uptake", id=unit_id)
         return self.uptakes[unit_id]
@@ -229,12 +229,12 @@ class Exemplar:
 
 
 def exemplar_id(nomination_id: str) -> str:
-    """A case has one model at most. Its id is public, so unlike the case's it spells no name."""
+    """Return the id of a nomination's only model. It is public, so it is a hash without names."""
     return f"e-{sum_of(nomination_id)[:10]}"
 
 
 def awaited_tasks(case: Exemplar, at: datetime) -> Iterator[Task]:
-    """What waits for whom after an act at this moment."""
+    """Yield the model's open tasks after an act at ``at``."""
     unit, body = (Role.UNIT_OFFICER, case.unit_id), (Role.STANDING_OFFICER, case.standing_body_id)
 
     def task(act: ExemplarAct, whom: tuple[Role, str], until: date | None = None) -> Task:
@@ -255,7 +255,7 @@ def awaited_tasks(case: Exemplar, at: datetime) -> Iterator[Task]:
 
 @dataclass(frozen=True)
 class ExemplarCounts:
-    """What a year's report says: models published, uptakes begun, and results confirmed in it."""
+    """Counts for a yearly report: models published, uptakes begun and results confirmed."""
 
     year: int
     found: int

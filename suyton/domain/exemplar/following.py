@@ -1,5 +1,4 @@
-"""A model follows its case: it begins with what that has, and is corrected, withdrawn and forgotten
-with it."""
+"""Creating a model from its nomination, and correcting, withdrawing and erasing it along with that."""
 
 import re
 from collections.abc import Iterator
@@ -32,7 +31,7 @@ from suyton.domain.rules.terms import SubjectKind
 def read_award(
     case: Nomination, decision: Decision | None, round_: BlocRound | None
 ) -> ExemplarAward:
-    """What a model says of its award. A bloc's score is the unit's own, and not that of its people."""
+    """Build a model's award details. Only the unit itself gets the bloc's score and rank."""
     award = ExemplarAward(
         case.named_award,
         case.year,
@@ -48,14 +47,14 @@ def read_award(
 
 
 def begin_exemplar(case: Nomination, award: ExemplarAward, at: datetime) -> Exemplar:
-    """The model of a case before it is opened."""
+    """Build the new model of a nomination, before it is opened."""
     whose = case.province_id, case.standing_body_id, case.id, case.unit_id
     method = Method(tuple(find_gains(case.summary)))
     return Exemplar(exemplar_id(case.id), *whose, award, ExemplarStage.NEW, at, method=method)
 
 
 def check_awarded(case: Nomination) -> None:
-    """Raises NotAwarded unless the case has its award, and its dossier."""
+    """Raise NotAwarded unless the nomination is awarded and its dossier still exists."""
     if case.stage is not NominationStage.AWARDED or case.destroyed_at:
         raise NotAwarded(nomination=case.id)
 
@@ -67,7 +66,7 @@ _CHANGE = re.compile(
 
 
 def find_gains(summary: str) -> Iterator[Gain]:
-    """The figures of sentences like “Giảm giờ chờ từ 45 xuống 12 phút”, for the unit to go on from."""
+    """Extract before and after figures from text like “Giảm giờ chờ từ 45 xuống 12 phút”."""
     for what, *figures, measure in _CHANGE.findall(summary):
         before, after = (Decimal(one.replace(".", "").replace(",", ".")) for one in figures)
         yield Gain(what.strip(), before, after, measure)
@@ -76,7 +75,7 @@ def find_gains(summary: str) -> Iterator[Gain]:
 def follow_case(
     model: Exemplar, case: Nomination, award: ExemplarAward, act: Act
 ) -> Step[Exemplar] | None:
-    """What the process does to a model after an act on its case; None for nothing."""
+    """Return the automatic step that updates a model after an act on its nomination, or None."""
     if case.destroyed_at and model.stage is not ExemplarStage.FORGOTTEN:
         return step_by_process(forget_exemplar(model), ExemplarAct.FORGET, act)
     if model.stage not in AWARD_STANDS:
@@ -99,13 +98,16 @@ def follow_case(
 def step_by_process(
     model: Exemplar, what: ExemplarAct, act: Act, to: ExemplarStage | None = None
 ) -> Step[Exemplar]:
-    """Enter a model as it is now, by an act that no person does."""
+    """Build the step that records the given model under an automatic act."""
     permission = PROCEDURE.permit(what, model.stage, act.actor, {}, act.at)
     return make_step(model, model, permission, act, {}, to=to)
 
 
 def forget_exemplar(model: Exemplar) -> Exemplar:
-    """Keep only what the year's report counts. What stays is named, so that a new field goes."""
+    """Erase everything but what the yearly report counts.
+
+    The fields to keep are listed, so that a new field is erased by default.
+    """
     is_counted = model.stage is not ExemplarStage.AWARD_LOST
     uptakes = {unit: replace(one, remark="", proof=None) for unit, one in model.uptakes.items()}
     return Exemplar(

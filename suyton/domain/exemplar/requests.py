@@ -1,4 +1,4 @@
-"""What people do to an exemplary model."""
+"""The acts on an exemplary model."""
 
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
@@ -27,11 +27,11 @@ from suyton.domain.request import Figure, File, Files, Reason, Remark, Request, 
 from suyton.domain.rules.rulebook import Rulebook
 
 DAYS_AT_MOST = 3650
-"""Of all steps of a method together."""
+"""The maximum total duration of a method's steps."""
 
 
 def scopes(case: Exemplar, unit_id: str) -> Scopes:
-    """Where each role counts, when this unit acts."""
+    """Return the scope at which each role must be held when this unit acts."""
     return {Role.STANDING_OFFICER: case.standing_body_id, Role.UNIT_OFFICER: unit_id}
 
 
@@ -43,7 +43,7 @@ class OnExemplar(Request[Exemplar]):
         return scopes(case, self.concerns(case))
 
     def concerns(self, case: Exemplar) -> str:
-        """The unit that the act is about."""
+        """Return the id of the unit that the act is about."""
         return case.unit_id
 
 
@@ -62,7 +62,7 @@ class OpenExemplar(OnExemplar):
 
 @dataclass(frozen=True)
 class WriteExemplar(OnExemplar):
-    """The unit says what it reached and how, and names all whom its words and pictures show."""
+    """The unit describes its results and method, and names everyone in the text or pictures."""
 
     title: str
     sector: Sector
@@ -89,7 +89,7 @@ class WriteExemplar(OnExemplar):
 
 
 def _list_people(case: Exemplar, names: Iterable[str]) -> tuple[ShownPerson, ...]:
-    """An honoured person is always shown, and whoever has consented need not do so again."""
+    """List the people shown, always including an honoured person, and keep existing consents."""
     honoured = [case.award.honoured_name] if case.award.names_a_person else []
     consenting = {spell_alike(one.name) for one in case.people if one.consents}
     each = {spell_alike(name): name for name in (*honoured, *names)}
@@ -98,7 +98,7 @@ def _list_people(case: Exemplar, names: Iterable[str]) -> tuple[ShownPerson, ...
 
 @dataclass(frozen=True)
 class CorrectExemplar(WriteExemplar):
-    """The standing body corrects what is public; nobody new is shown by that."""
+    """The standing body corrects a published model. It cannot add people who have not consented."""
 
     reason: Reason = ""
     act = ExemplarAct.CORRECT
@@ -116,7 +116,7 @@ def _check_consent(case: Exemplar) -> None:
 
 @dataclass(frozen=True)
 class RecordConsent(OnExemplar):
-    """The unit enters that somebody agrees to be shown, with what they have signed."""
+    """The unit records a person's consent to be shown, with the signed paper."""
 
     person: str
     paper: File = None
@@ -130,7 +130,10 @@ class RecordConsent(OnExemplar):
 
 @dataclass(frozen=True)
 class WithdrawConsent(OnExemplar):
-    """Somebody no longer agrees. Any word or picture may show them, so the model is hidden at once."""
+    """Record that a person withdraws consent.
+
+    The model is unpublished at once, as it may show them.
+    """
 
     person: str
     act = ExemplarAct.WITHDRAW_CONSENT
@@ -152,8 +155,11 @@ def _set_consent(case: Exemplar, name: str, *, consents: bool) -> Change[Exempla
 
 @dataclass(frozen=True)
 class PublishExemplar(OnExemplar):
-    """The standing body shows the model to everybody, as it read it at ``revision``. If somebody has
-    withdrawn their consent, `remark` says how it checked that no word or picture shows them."""
+    """The standing body publishes the model as it reviewed it at ``revision``.
+
+    If somebody has withdrawn consent, `remark` must say how it checked that no text or picture
+    shows them.
+    """
 
     revision: int
     remark: Remark = ""
@@ -170,7 +176,7 @@ class PublishExemplar(OnExemplar):
 
 @dataclass(frozen=True)
 class ReturnExemplar(OnExemplar):
-    """The standing body has the unit write it again; until then it is not public."""
+    """The standing body returns the model to the unit for rewriting. Until then it is not public."""
 
     reason: Reason
     act = ExemplarAct.RETURN
@@ -188,7 +194,7 @@ class RetireExemplar(ReturnExemplar):
 
 @dataclass(frozen=True)
 class ForgetExemplar(OnExemplar):
-    """The standing body destroys words, names and files of a model that has ended, for good."""
+    """The standing body permanently erases the text, names and files of a model that has ended."""
 
     act = ExemplarAct.FORGET
 
@@ -211,7 +217,7 @@ class OnUptake(OnExemplar):
             raise errors.UptakeConfirmed()
 
     def keep(self, case: Exemplar, uptake: Uptake | None, **facts: str) -> Change[Exemplar]:
-        """The model with this uptake of the unit, or without any."""
+        """Return the change that sets this unit's uptake, or removes it if None."""
         every = {**case.uptakes, self.unit_id: uptake}
         uptakes = {unit: one for unit, one in every.items() if one}
         return Change(replace(case, uptakes=uptakes), {"unit": self.unit_id, **facts})
@@ -219,7 +225,10 @@ class OnUptake(OnExemplar):
 
 @dataclass(frozen=True)
 class TakeUpExemplar(OnUptake):
-    """Another unit says from where it starts, and what it will reach by when; again if that changes."""
+    """Another unit takes up the model, with its baseline, target and deadline.
+
+    Resend to change them.
+    """
 
     before: Figure
     aim: Figure
@@ -241,7 +250,7 @@ class TakeUpExemplar(OnUptake):
 
 @dataclass(frozen=True)
 class GiveUpExemplar(OnUptake):
-    """A unit does not go on with it."""
+    """A unit stops applying the model."""
 
     reason: Reason
     act = ExemplarAct.GIVE_UP
@@ -254,7 +263,7 @@ class GiveUpExemplar(OnUptake):
 
 @dataclass(frozen=True)
 class ReportUptake(OnUptake):
-    """The unit says what it has reached, with what proves it."""
+    """The unit reports its result, with evidence."""
 
     reached: Figure
     proof: File = None
@@ -266,8 +275,8 @@ class ReportUptake(OnUptake):
         self.check_unconfirmed(case)
         if not (proof := self.proof or uptake.proof):
             raise errors.DossierIncomplete(missing="uptake_proof")
-        told = replace(uptake, reached=self.reached, remark=self.remark, proof=proof)
-        return self.keep(case, told, reached=str(self.reached))
+        reported = replace(uptake, reached=self.reached, remark=self.remark, proof=proof)
+        return self.keep(case, reported, reached=str(self.reached))
 
 
 @dataclass(frozen=True)
@@ -301,4 +310,4 @@ REQUESTS: tuple[type[OnExemplar], ...] = (
     *(WithdrawConsent, ReturnExemplar, RetireExemplar, ForgetExemplar),
     *(ReportUptake, TakeUpExemplar, GiveUpExemplar),
 )
-"""Those on a model that there is."""
+"""The acts on an existing model."""

@@ -1,4 +1,4 @@
-"""What everybody may read of a model, and how they find it."""
+"""The public view of exemplary models, and its search filter."""
 
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
@@ -35,7 +35,7 @@ class ShownExemplar:
 
 
 def show_exemplar(model: Exemplar, name_unit: Callable[[str], str]) -> ShownExemplar:
-    """The model as it is published."""
+    """Build the public view of a model."""
     uptakes = (
         ShownUptake(
             *(unit_id, name_unit(unit_id), one.begun_on, one.until),
@@ -52,7 +52,7 @@ def show_exemplar(model: Exemplar, name_unit: Callable[[str], str]) -> ShownExem
 
 @dataclass(frozen=True)
 class ExemplarFilter:
-    """What is empty does not filter. The words of ``q`` are found with or without diacritics."""
+    """An empty field does not filter. The words of ``q`` match with or without diacritics."""
 
     sector: str = ""
     year: int = 0
@@ -61,17 +61,21 @@ class ExemplarFilter:
     q: str = ""
 
     def choose(self, every: Iterable[ShownExemplar]) -> list[ShownExemplar]:
-        """Those that are meant: first what most units apply, then the latest."""
-        meant = filter(self._means, every)
-        return sorted(meant, key=lambda one: (-len(one.uptakes), -one.award.year, one.id))
+        """Return the matching models, sorted by most uptakes, then by latest year."""
+        matching = filter(self._means, every)
+        return sorted(matching, key=lambda one: (-len(one.uptakes), -one.award.year, one.id))
 
     def _means(self, one: ShownExemplar) -> bool:
-        told = [part.what for part in one.method.gains] + [part.what for part in one.method.steps]
-        said = fold_for_search(" ".join((one.title, one.unit_name, one.award.honoured_name, *told)))
+        descriptions = [part.what for part in one.method.gains] + [
+            part.what for part in one.method.steps
+        ]
+        text = fold_for_search(
+            " ".join((one.title, one.unit_name, one.award.honoured_name, *descriptions))
+        )
         return (
             self.sector in {"", one.sector}
             and self.year in {0, one.award.year}
             and self.unit_id in {"", one.unit_id}
             and self.province_id in {"", one.province_id}
-            and all(word in said for word in fold_for_search(self.q).split())
+            and all(word in text for word in fold_for_search(self.q).split())
         )

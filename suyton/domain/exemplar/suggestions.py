@@ -17,11 +17,11 @@ class ExemplarSuggestion:
     title: str
     award_id: str
     points_ahead: Decimal | None
-    """Of a unit that leads its bloc: by how much it is above the bloc's mean."""
+    """For a unit that leads its bloc: its lead over the bloc's mean score."""
     unanimous: tuple[str, ...]
-    """``bloc`` and ``council``, where no vote was against it or withheld."""
+    """The bodies (``bloc``, ``council``) that voted for it without a “no” or an abstention."""
     agencies: tuple[str, ...]
-    """The names of those that were asked and spoke for it."""
+    """The names of the consulted agencies that supported it."""
 
     @property
     def praises(self) -> int:

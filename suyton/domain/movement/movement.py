@@ -1,8 +1,8 @@
-"""A thematic movement of a province: launched for some time, joined by its units, reviewed at its end.
+"""A province's thematic movement: launched for a period, joined by units, reviewed at its end.
 
 The Chairman launches it, and the standing body enters his plan (Law 06/2022/QH15 Art. 16.1b, 17,
-18.3). Whoever excels in it is put forward for an award of the kind ``movement``, with the movement
-as the achievement. Nothing in it waits for a clock, so no workflow carries it.
+18.3). Those who excel are nominated for an award of the kind ``movement``, with the movement as the
+achievement. It needs no timers, so there is no Temporal workflow.
 """
 
 from collections.abc import Container, Iterator, Mapping
@@ -60,7 +60,7 @@ NOMINATE = "nominate_for_movement"
 
 @dataclass(frozen=True)
 class MovementResult:
-    """What a unit reached, and how many hundredths that is of what it registered."""
+    """What a unit achieved, also as a percentage of its registered targets."""
 
     achieved: str
     percent: int
@@ -77,7 +77,7 @@ class MovementHonour:
 @dataclass(frozen=True)
 class Movement:
     id: str
-    """The code of its name, by which it is an achievement."""
+    """The slug of its name, which is also its achievement id."""
     province_id: str
     standing_body_id: str
     name: str
@@ -95,22 +95,22 @@ class Movement:
     """By unit."""
     honours: tuple[MovementHonour, ...] = ()
     exemplary: tuple[str, ...] = ()
-    """The units among these that become exemplary models once they have their award."""
+    """The honoured units that become exemplary models once they have their award."""
 
     def check_joined(self, unit_id: str) -> None:
         if unit_id not in self.registrations:
             raise NotInMovement(unit=unit_id)
 
     def award_for(self, unit_id: str) -> str:
-        """The award for which the review has named a unit; empty for none."""
+        """Return the award for which the review named a unit, or ""."""
         return next((one.award_id for one in self.honours if one.unit_id == unit_id), "")
 
     def sort_units(self) -> dict[str, list[str]]:
-        """Who has ``met`` its targets, has ``missed`` them, is ``unreported``; the furthest first."""
-        told = sorted(self.results, key=lambda unit: (-self.results[unit].percent, unit))
+        """Group the units into ``met``, ``missed`` and ``unreported``, the best result first."""
+        reported = sorted(self.results, key=lambda unit: (-self.results[unit].percent, unit))
         return {
-            "met": [unit for unit in told if self.results[unit].percent >= 100],
-            "missed": [unit for unit in told if self.results[unit].percent < 100],
+            "met": [unit for unit in reported if self.results[unit].percent >= 100],
+            "missed": [unit for unit in reported if self.results[unit].percent < 100],
             "unreported": sorted(self.registrations.keys() - self.results.keys()),
         }
 
@@ -147,7 +147,7 @@ class LaunchMovement(OnMovement):
         return Change(case, {"title": self.name, "begins_on": first, "ends_on": last})
 
     def movement(self, province_id: str, standing_body_id: str, at: datetime) -> Movement:
-        """Return the new movement as it is before its launch."""
+        """Build the new movement, before its launch."""
         return Movement(
             code_of(self.name),
             province_id,
@@ -164,7 +164,7 @@ class LaunchMovement(OnMovement):
 
 @dataclass(frozen=True)
 class JoinMovement(OnMovement):
-    """A unit registers what it will do in the movement, and what it aims at; again if it changes."""
+    """A unit registers its targets and the awards that it aims at. Resend to change them."""
 
     unit_id: str
     award_ids: tuple[str, ...]
@@ -183,7 +183,7 @@ class JoinMovement(OnMovement):
 
 @dataclass(frozen=True)
 class ReportMovement(OnMovement):
-    """A unit says what it has reached of what it registered; again if that changes."""
+    """A unit reports how far it has met its targets. Resend to change the report."""
 
     unit_id: str
     percent: int
@@ -204,8 +204,8 @@ class ReportMovement(OnMovement):
 class ReviewMovement(OnMovement):
     """The province ends the movement, and names units for awards and as exemplary models.
 
-    Each is asked for its dossier, which goes its own way; others can still be put forward. Sent again,
-    the review takes the place of the one before.
+    Each named unit is asked for a dossier, which is processed separately; other units can still be
+    nominated. A new review replaces the previous one.
     """
 
     findings: Text
@@ -227,11 +227,11 @@ class ReviewMovement(OnMovement):
 
 
 REQUESTS: tuple[type[OnMovement], ...] = (ReportMovement, JoinMovement, ReviewMovement)
-"""Those on a movement that there is."""
+"""The acts on an existing movement."""
 
 
 def given_in(rulebook: Rulebook) -> tuple[str, ...]:
-    """The awards that a unit can win in a movement."""
+    """List the awards that a unit can win in a movement."""
     return tuple(
         rule.id
         for rule in rulebook.awards
@@ -241,8 +241,11 @@ def given_in(rulebook: Rulebook) -> tuple[str, ...]:
 
 
 def awaited_tasks(movement: Movement, nominated: Container[str]) -> Iterator[Task]:
-    """Units report and the standing body reviews by its last day. Then whoever was named for an
-    award sends a dossier, unless it is ``nominated`` already."""
+    """Yield the movement's open tasks.
+
+    Units report, and the standing body reviews, by the last day. Then each unit named for an award
+    sends a dossier, unless it is already ``nominated``.
+    """
     task = partial(Task, movement.chain, since=movement.stage_since, title=movement.name)
     if movement.stage is MovementStage.LAUNCHED:
         until = datetime.combine(movement.ends_on, CLOSE_OF_BUSINESS, HANOI)

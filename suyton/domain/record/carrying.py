@@ -1,7 +1,7 @@
-"""A person who goes to another unit takes the record along: titles, initiatives and awards count there.
+"""Linking the records of a person who moves to another unit, so that earlier facts count there.
 
-Each unit keeps the record of whom it put forward, so that nobody reads what is not theirs. The
-standing body joins the new one to that of before; joined to the wrong one, it is parted again.
+Each unit has its own record of the people it nominated, so that no unit reads another's. The
+standing body links the new record to the previous one, and unlinks it after a mistake.
 """
 
 from dataclasses import replace
@@ -28,7 +28,7 @@ class RecordAct(StrEnum):
 _S = RecordStanding
 _STANDING = (Role.STANDING_OFFICER,)
 CARRIED, PARTED = "standing:record:carried", "standing:record:parted"
-"""The tags of the acts in the book."""
+"""The audit tags of the acts."""
 
 PROCEDURE: Procedure[RecordAct, RecordStanding] = Procedure(
     "record",
@@ -40,25 +40,26 @@ PROCEDURE: Procedure[RecordAct, RecordStanding] = Procedure(
 
 
 def standing_of(subject: Subject) -> RecordStanding:
-    """Whether a record of before counts together with this one."""
+    """Return whether the record is linked to an earlier one, as a stage."""
     return RecordStanding.JOINED if subject.earlier_id else RecordStanding.ALONE
 
 
 def new_subject_id(unit_id: str, name: str) -> str:
-    """The code of somebody of whom the unit has no record yet.
+    """Return the id for a person who has no record at the unit yet.
 
-    It is part of their cases' own codes, which stand in the book for ever: so it does not say the name.
+    It becomes part of case ids, which stay in the audit log for ever, so it is a hash and not the
+    name.
     """
     return sha256(f"{unit_id}/{spell_alike(name)}".encode()).hexdigest()[:12]
 
 
 def carry_record(earlier: Subject, there: Subject, act: Act) -> Step[Subject]:
-    """What is on record of a person at the unit of before counts at the new one, too.
+    """Link a person's record at the new unit to their record at the previous one.
 
     Raises:
         NotAuthorised: the actor does not act for the standing body of both units.
-        RecordStays: it is the record of a unit, or the person is at that unit already.
-        WrongStage: another record was joined to the new one before.
+        RecordStays: it is the record of a unit, or the person is already at that unit.
+        WrongStage: the new record is already linked to another.
     """
     PROCEDURE.permit(RecordAct.CARRY, RecordStanding.ALONE, act.actor, scopes(earlier), act.at)
     if earlier.id == earlier.unit_id or earlier.unit_id == there.unit_id:
@@ -67,9 +68,9 @@ def carry_record(earlier: Subject, there: Subject, act: Act) -> Step[Subject]:
 
 
 def part_records(subject: Subject, act: Act) -> Step[Subject]:
-    """The two were different people: the record of before counts here no more.
+    """Unlink the earlier record, which turned out to be another person's.
 
-    Raises NotAuthorised, WrongStage, ReasonMissing.
+    Raises NotAuthorised, WrongStage or ReasonMissing.
     """
     return _step(subject, replace(subject, earlier_id=""), RecordAct.PART, act)
 

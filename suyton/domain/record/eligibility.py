@@ -1,6 +1,6 @@
-"""Whether a claim holds on the facts recorded: eligible, not eligible, or not to be told yet.
+"""The eligibility rules: judge a claim on the record as eligible, not eligible or undetermined.
 
-Pure: equal records, claims and rulebooks give equal verdicts, whatever order the facts stand in.
+Pure: equal records, claims and rulebooks give equal verdicts, whatever the order of the facts.
 """
 
 from collections.abc import Callable, Iterable, Iterator
@@ -33,16 +33,16 @@ from suyton.domain.rules.terms import (
 )
 
 NOT_TOWARD_MERIT = (CommendationKind.SUDDEN, CommendationKind.MOVEMENT)
-"""Kinds whose honours a merit award does not build on where the pack says so."""
+"""Kinds of honour that do not count toward a merit award, if the rule pack says so."""
 
 AFTER_DISCIPLINE = "achieved_after_discipline"
-"""What people confirm of a year that a disciplinary period reached."""
+"""The attestation needed for a year that a disciplinary period partly covers."""
 ANOTHER_ACHIEVEMENT = "another_achievement"
-"""What people confirm of a year that was counted for the same award before."""
+"""The attestation needed for a year that already counted toward the same award."""
 
 
 class RuleResult(NamedTuple):
-    """What one rule came to. ``code`` replaces the usual code if given."""
+    """The result of one rule. ``code``, if given, replaces the default finding code."""
 
     answer: Answer
     used: tuple[str, ...] = ()
@@ -60,7 +60,7 @@ F = TypeVar("F", bound=_OfAYear)
 
 
 class RecordReading:
-    """The facts that count for a claim, by year, so that each rule finds its own at once."""
+    """The facts that count for a claim, indexed by year."""
 
     def __init__(self, record: SubjectRecord, claim: Claim, rulebook: Rulebook) -> None:
         self.rulebook = rulebook
@@ -91,16 +91,19 @@ class RecordReading:
         )
 
     def years_up_to_the_claim(self, years: int) -> range:
-        """So many consecutive years that end with the claimed one."""
+        """Return the given number of consecutive years ending with the claimed year."""
         return range(self.claim.year - years + 1, self.claim.year + 1)
 
     def disciplines_over(self, year: int) -> list[Discipline]:
-        """The subject's own disciplinary periods that reach into a year: it does not count."""
+        """List the subject's own disciplinary periods that overlap a year."""
         return [one for one in self._periods if in_force_in(one, year)]
 
     def under_discipline(self, year: int) -> Answer:
-        """Judge whether a year counts beside the subject's disciplinary periods. Achievements count
-        from the end of one, so where enough of the year is left people say whether any is of then."""
+        """Judge whether a year counts despite the subject's disciplinary periods.
+
+        Achievements count again after a period ends. If enough of the year is left, an attestation
+        decides whether any dates from then.
+        """
         over = self.disciplines_over(year)
         if not over:
             return Answer.ELIGIBLE
@@ -111,20 +114,20 @@ class RecordReading:
         return self.affirmed(AFTER_DISCIPLINE, year)
 
     def _counts_on(self, day: date) -> bool:
-        """Whether what is of this day counts beside the disciplinary periods of its year."""
+        """Return whether an achievement of this day counts despite that year's discipline."""
         over = self.disciplines_over(day.year)
         after_all = all(one.to is not None and one.to < day for one in over)
         return not over or (after_all and self._months_left > 0)
 
     def affirmed(self, what: str, year: int) -> Answer:
-        """Judge by what people have confirmed of a year; until they have, nobody can tell."""
-        said = {one.holds for one in self.attestations.get(year, ()) if one.what == what}
-        if len(said) != 1:
+        """Judge by a year's attestations: CANNOT_TELL if there are none or they conflict."""
+        answers = {one.holds for one in self.attestations.get(year, ()) if one.what == what}
+        if len(answers) != 1:
             return Answer.CANNOT_TELL
-        return Answer.ELIGIBLE if said == {True} else Answer.NOT_ELIGIBLE
+        return Answer.ELIGIBLE if answers == {True} else Answer.NOT_ELIGIBLE
 
     def prove(self, held: Holding) -> tuple[str, ...]:
-        """Name what on record proves a condition; nothing where it is not enough."""
+        """List the recorded honours and ratings that prove a condition; empty if too few."""
         last = self.claim.year - held.before
         first = self.claim.year - held.within + 1 if held.within else 0
         years = sorted(year for year in {*self.honours, *self.ratings} if first <= year <= last)
@@ -145,13 +148,13 @@ class RecordReading:
         return tuple(used)
 
     def absent(self, year: int) -> Answer:
-        """Judge a fact that is missing in ``year``: it is not so, or it may still come."""
+        """Judge a missing fact: NOT_ELIGIBLE if the year is complete, else CANNOT_TELL."""
         return Answer.NOT_ELIGIBLE if year in self.known_years else Answer.CANNOT_TELL
 
     def usable_initiatives(self) -> list[Initiative]:
-        """Recognised by the day of judging, put forward here, in a year that counts, unspent.
+        """List the claimed initiatives that are recognised, unused and not barred by discipline.
 
-        A claim that names none puts forward all that are on record.
+        A claim that names none claims all on record.
         """
         named = self.claim.initiatives
         return [
@@ -164,11 +167,11 @@ class RecordReading:
         ]
 
     def of_another_nomination(self, nomination_id: str) -> bool:
-        """Whether something belongs to a nomination other than the one that claims."""
+        """Return whether a nomination id is empty or differs from the claim's."""
         return not nomination_id or nomination_id != self.claim.nomination_id
 
     def rewards(self) -> list[Honour]:
-        """The honours that stand and did not come of the very nomination that claims."""
+        """List the uncancelled honours, except those from the claiming nomination itself."""
         return [one for one in self.standing if self.of_another_nomination(one.nomination_id)]
 
     def _spent_initiatives(self, in_force: list[GeneralRuleId]) -> frozenset[str]:
@@ -193,13 +196,13 @@ class RecordReading:
 
 
 def in_force_in(discipline: Discipline, year: int) -> bool:
-    """Whether any day of the year lies in the disciplinary period; one without end lasts on."""
+    """Return whether a disciplinary period, possibly open-ended, overlaps the year."""
     ended = discipline.to is not None and discipline.to.year < year
     return discipline.since.year <= year and not ended
 
 
 def all_of(answers: Iterable[Answer]) -> Answer:
-    """Kleene's AND: one failure decides; else one doubt; none at all holds."""
+    """Combine answers with Kleene's three-valued AND. No answers means ELIGIBLE."""
     answer = Answer.ELIGIBLE
     for one in answers:
         if one is Answer.NOT_ELIGIBLE:
@@ -210,7 +213,7 @@ def all_of(answers: Iterable[Answer]) -> Answer:
 
 
 def any_of(answers: Iterable[Answer]) -> Answer:
-    """Kleene's OR: one that holds decides; else one doubt; none at all fails."""
+    """Combine answers with Kleene's three-valued OR. No answers means NOT_ELIGIBLE."""
     answer = Answer.NOT_ELIGIBLE
     for one in answers:
         if one is Answer.ELIGIBLE:
@@ -221,22 +224,22 @@ def any_of(answers: Iterable[Answer]) -> Answer:
 
 
 def describe_honour(honour: Honour) -> str:
-    """An honour in words, such as ``honour 2023: grassroots_fighter (merit)``."""
+    """Format an honour as ``honour 2023: grassroots_fighter (merit)``."""
     return f"honour {honour.year}: {honour.award_id} ({honour.kind})"
 
 
 def describe_rating(rating: Rating) -> str:
-    """A rating in words, such as ``rating 2023: excellent``."""
+    """Format a rating as ``rating 2023: excellent``."""
     return f"rating {rating.year}: {rating.level}"
 
 
 def period(discipline: Discipline) -> str:
-    """A disciplinary measure in words, with its days."""
+    """Format a disciplinary measure with its level and dates."""
     return f"discipline {discipline.level} {discipline.since}..{discipline.to or ''}"
 
 
 def _longest_row(honours: Iterable[Honour], apart: int) -> list[Honour]:
-    """The most of them that follow one another, each at most so many years after the last one."""
+    """Return the longest run of honours at most ``apart`` years apart (0: no limit)."""
     rows: list[list[Honour]] = [[]]
     for one in honours:
         if rows[-1] and apart and one.year - rows[-1][-1].year > apart:
@@ -261,7 +264,7 @@ UNCHANGEABLE = frozenset(
         "ground_none.not_eligible",
     }
 )
-"""Codes of findings that no paper can change: the claim itself asks for something else."""
+"""Codes of findings that no evidence can fix, because the claim itself is wrong."""
 
 _RANK = {Answer.ELIGIBLE: 0, Answer.CANNOT_TELL: 1, Answer.NOT_ELIGIBLE: 2}
 
@@ -325,7 +328,7 @@ def _condition(reading: RecordReading, condition: Condition, ground_id: str = ""
 
 
 def _grounds(reading: RecordReading, award: AwardRule) -> dict[str, list[Finding]]:
-    """Findings by ground: of the claimed one, or of all that fit the kind and the subject."""
+    """Return findings by ground: the claimed one, or all that fit the kind and subject."""
     claim, record = reading.claim, reading.record
     if claim.ground_id:
         claimed = [ground for ground in award.grounds if ground.id == claim.ground_id]
@@ -353,13 +356,12 @@ def _one_ground(reading: RecordReading, ground: Ground) -> list[Finding]:
         found.append(_finding(ground.id, "ground_subject", judged, ground.citation, ground.id))
     found += [_condition(reading, one, ground.id) for one in ground.conditions]
     found += _years_once(reading, ground)
-    # A ground that asks for nothing on record must still be seen to have been looked at.
+    # A ground without conditions still gets a finding, to show that it was checked.
     return found or [_finding(ground.id, "ground", _yes(True, ()), ground.citation, ground.id)]
 
 
 def _years_once(reading: RecordReading, ground: Ground) -> Iterator[Finding]:
-    """Ask where a year of the chain was counted for the same award before: people say whether it is
-    rewarded for something else now."""
+    """Require an attestation if an earlier year of the period counted toward the same award."""
     claim, rule = reading.claim, reading.rulebook.general_rule(GeneralRuleId.YEARS_ONCE)
     if rule is None or claim.award_id not in rule.awards:
         return
@@ -386,7 +388,7 @@ def _no_ground(code: str, award: AwardRule, fact: tuple[str, str]) -> Finding:
 
 
 def _best(by_ground: dict[str, list[Finding]], answers: dict[str, Answer]) -> str:
-    """The ground that holds, or the one that fails least; among equals the first in the pack."""
+    """Return the ground that holds or comes closest; among equals, the first in the pack."""
 
     def distance(ground_id: str) -> tuple[int, int]:
         missed = sum(one.answer is not Answer.ELIGIBLE for one in by_ground[ground_id])
@@ -415,18 +417,18 @@ def _finding(
     )
 
 
-def change_named(wanted: str) -> tuple[str, dict[str, str]]:
-    """Split the code of what would change an answer into the parts that its wording needs.
+def change_named(code: str) -> tuple[str, dict[str, str]]:
+    """Parse a ``would_change`` code into its wording key and the facts for that message.
 
     ``honour:title:2023`` becomes ``("honour", {"what": "title", "year": "2023"})``.
     """
-    head, *parts = wanted.split(":")
+    head, *parts = code.split(":")
     facts = {"year" if part.isdigit() else "what": part for part in parts}
     return head, facts
 
 
 def _hold(reading: RecordReading) -> RuleResult:
-    """Judge open holds: nothing is awarded or proposed while something is being looked into."""
+    """Judge open holds: nothing is proposed or awarded during an investigation."""
     day = reading.on
     # On the day a hold is closed it no longer stands in the way.
     open_holds = sorted(
@@ -439,12 +441,12 @@ def _hold(reading: RecordReading) -> RuleResult:
     if not open_holds:
         return RuleResult(Answer.ELIGIBLE, facts=facts)
     used = tuple(f"hold {cause} since {since}" for since, cause in open_holds)
-    wanted = tuple(f"hold_closed:{cause}" for cause in causes)
-    return RuleResult(Answer.NOT_ELIGIBLE, used, wanted, facts)
+    remedies = tuple(f"hold_closed:{cause}" for cause in causes)
+    return RuleResult(Answer.NOT_ELIGIBLE, used, remedies, facts)
 
 
 def _discipline_period(reading: RecordReading) -> RuleResult:
-    """Achievements of a year count only outside disciplinary periods."""
+    """Judge whether a disciplinary period bars the claimed year."""
     year = reading.claim.year
     answer = reading.under_discipline(year)
     facts = (("year", str(year)),)
@@ -453,14 +455,14 @@ def _discipline_period(reading: RecordReading) -> RuleResult:
 
 
 def _changing_discipline(answer: Answer, year: int) -> tuple[str, ...]:
-    """What would let a year count beside a disciplinary period."""
+    """Return the ``would_change`` codes for a year affected by discipline."""
     if answer is Answer.CANNOT_TELL:
         return (f"attestation:{AFTER_DISCIPLINE}:{year}",)
     return (f"discipline:{year}",) if answer is Answer.NOT_ELIGIBLE else ()
 
 
 def _one_reward(reading: RecordReading) -> RuleResult:
-    """One achievement is rewarded once, in one form."""
+    """Judge the rule that one achievement is rewarded only once, in one form."""
     claim = reading.claim
     if not claim.achievement_id:
         return RuleResult(Answer.ELIGIBLE, code="one_reward.unnamed")
@@ -468,7 +470,7 @@ def _one_reward(reading: RecordReading) -> RuleResult:
     facts = ("achievement", claim.achievement_name or claim.achievement_id)
     if found := [one for one in named if one.achievement_id == claim.achievement_id]:
         return _judge_reward(found, facts, "achievement")
-    # One deed may have been given two names; whoever appraises can tell.
+    # The same achievement may have two names; list the others for the appraiser to check.
     of_year = {
         one.achievement_name or one.achievement_id for one in named if one.year == claim.year
     }
@@ -478,7 +480,7 @@ def _one_reward(reading: RecordReading) -> RuleResult:
 
 
 def _one_reward_a_year(reading: RecordReading) -> RuleResult:
-    """The merit of a year is one achievement, rewarded by one of the awards that the pack names."""
+    """Judge the rule that a year's merit earns only one of the awards that the pack lists."""
     claim, rewards_year = reading.claim, reading.rulebook.rewards_year
     found = [
         one
@@ -508,7 +510,7 @@ def _judge_reward(rewards: list[Honour], of: tuple[str, str], *changing: str) ->
 
 
 def _no_sudden_toward_merit(reading: RecordReading) -> RuleResult:
-    """Says which honours were not counted; the chains that miss them say the rest."""
+    """Report the honours that were not counted. Conditions that need them fail separately."""
     left_out = tuple(sorted(describe_honour(one) for one in reading.left_out))
     if not left_out:
         return RuleResult(Answer.ELIGIBLE)
@@ -517,7 +519,7 @@ def _no_sudden_toward_merit(reading: RecordReading) -> RuleResult:
 
 
 def _initiative_once(reading: RecordReading) -> RuleResult:
-    """Says which initiatives were not counted; the conditions that miss them say the rest."""
+    """Report the initiatives that were already used. Conditions that need them fail separately."""
     named = reading.claim.initiatives
     put_forward = {one.id for one in reading.record.initiatives if not named or one.id in named}
     spent = sorted(put_forward & reading.spent)
@@ -549,7 +551,7 @@ def _rating(reading: RecordReading, condition: Condition, year: int) -> RuleResu
     used = tuple(map(describe_rating, rated))
     if any(rating.level in condition.any_of for rating in rated):
         return RuleResult(Answer.ELIGIBLE, used)
-    # The official rating is one a year: once given, another one is not to be waited for.
+    # There is one official rating a year, so a rating once given is final.
     answer = Answer.NOT_ELIGIBLE if rated else reading.absent(year)
     return RuleResult(answer, used, (f"rating:{year}",))
 
@@ -558,8 +560,8 @@ def _honour(reading: RecordReading, condition: Condition, year: int) -> RuleResu
     held = [one for one in reading.honours.get(year, ()) if one.award_id in condition.any_of]
     if held:
         return RuleResult(Answer.ELIGIBLE, tuple(describe_honour(one) for one in held))
-    wanted = tuple(f"honour:{code}:{year}" for code in condition.any_of if code not in LEVELS)
-    return RuleResult(reading.absent(year), (), wanted)
+    remedies = tuple(f"honour:{code}:{year}" for code in condition.any_of if code not in LEVELS)
+    return RuleResult(reading.absent(year), (), remedies)
 
 
 def _rating_or_honour(reading: RecordReading, condition: Condition, year: int) -> RuleResult:
@@ -587,7 +589,7 @@ def _share(reading: RecordReading, condition: Condition, year: int) -> RuleResul
 
 
 def _reaches(value: Ratio, least: Ratio | None) -> bool:
-    """Whether a share is large enough, in whole numbers; without a least any share is."""
+    """Return whether a share is at least ``least``, if given, using integer arithmetic."""
     return least is None or (
         value.numerator * least.denominator >= least.numerator * value.denominator
     )
@@ -602,11 +604,11 @@ def _member_honour(reading: RecordReading, condition: Condition, year: int) -> R
     facts = (("count", str(condition.count)),)
     if max(counts.values(), default=0) >= condition.count:
         return RuleResult(Answer.ELIGIBLE, used, (), facts)
-    # One member may hold several awards, so the sum says only what is possible.
+    # One member may hold several awards, so the total is only an upper bound.
     possible = sum(counts.values()) >= condition.count
-    wanted = tuple(f"member_honours:{award}:{year}" for award in condition.any_of)
+    remedies = tuple(f"member_honours:{award}:{year}" for award in condition.any_of)
     answer = Answer.CANNOT_TELL if possible else reading.absent(year)
-    return RuleResult(answer, used, wanted, facts)
+    return RuleResult(answer, used, remedies, facts)
 
 
 def _no_discipline(reading: RecordReading, condition: Condition, year: int) -> RuleResult:
@@ -627,20 +629,22 @@ def _judge_attestation(reading: RecordReading, condition: Condition, year: int) 
     what = condition.any_of[0]
     if proof := next(filter(None, map(reading.prove, condition.held)), None):
         return RuleResult(Answer.ELIGIBLE, proof, code="attested.held")
-    said = [one for one in reading.attestations.get(year, ()) if one.what == what]
-    used = tuple(f"attestation {year}: {what} {'so' if one.holds else 'not so'}" for one in said)
-    wanted = (f"attestation:{what}:{year}",)
-    proven = any(one.holds and one.evidence for one in said)
-    denied = any(not one.holds for one in said)
+    attestations = [one for one in reading.attestations.get(year, ()) if one.what == what]
+    used = tuple(
+        f"attestation {year}: {what} {'so' if one.holds else 'not so'}" for one in attestations
+    )
+    remedies = (f"attestation:{what}:{year}",)
+    proven = any(one.holds and one.evidence for one in attestations)
+    denied = any(not one.holds for one in attestations)
     if proven and denied:
-        return RuleResult(Answer.CANNOT_TELL, used, wanted)
+        return RuleResult(Answer.CANNOT_TELL, used, remedies)
     if proven:
         return RuleResult(Answer.ELIGIBLE, used)
-    return RuleResult(Answer.NOT_ELIGIBLE if denied else reading.absent(year), used, wanted)
+    return RuleResult(Answer.NOT_ELIGIBLE if denied else reading.absent(year), used, remedies)
 
 
 def _in_each_year(rule: YearRule, reading: RecordReading, condition: Condition) -> RuleResult:
-    """The rule in every year of the chain; a year under discipline counts for nothing."""
+    """Apply a rule to every year of the condition's period. A year under discipline fails."""
     years = reading.years_up_to_the_claim(condition.years)
     judged = [_judge_count(rule, reading, condition, year) for year in years]
     answer = all_of([one.answer for one in judged])
@@ -656,8 +660,8 @@ def _in_each_year(rule: YearRule, reading: RecordReading, condition: Condition) 
         ("failing", _where(Answer.NOT_ELIGIBLE, years, judged)),
         ("unknown", _where(Answer.CANNOT_TELL, years, judged)),
     )
-    wanted = tuple(said for one in judged for said in one.would_change)
-    return RuleResult(answer, used, wanted, facts)
+    remedies = tuple(code for one in judged for code in one.would_change)
+    return RuleResult(answer, used, remedies, facts)
 
 
 def _judge_count(
@@ -668,8 +672,8 @@ def _judge_count(
     if counts is Answer.ELIGIBLE or rule is _no_discipline:
         return judged
     used = judged.used + tuple(period(one) for one in reading.disciplines_over(year))
-    wanted = (*_changing_discipline(counts, year), *judged.would_change)
-    return RuleResult(all_of((judged.answer, counts)), used, wanted, judged.facts)
+    remedies = (*_changing_discipline(counts, year), *judged.would_change)
+    return RuleResult(all_of((judged.answer, counts)), used, remedies, judged.facts)
 
 
 def _initiative(reading: RecordReading, condition: Condition) -> RuleResult:
@@ -738,4 +742,4 @@ MEASURES: dict[Measure, MeasureRule] = {
     Measure.LEADS_BLOC: _leads_bloc,
     Measure.MOVEMENT_YEARS: _movement_years,
 }
-"""Every measure has its rule; a test holds the table against the enumeration."""
+"""The rule for each measure. A test checks that every `Measure` has one."""

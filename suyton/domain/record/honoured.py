@@ -1,4 +1,4 @@
-"""Who was honoured in which year, and for whom it is long ago."""
+"""Who was honoured in which year, and who has gone longest without an award."""
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -15,14 +15,13 @@ class YearsHonoured:
 
     subject: SubjectRecord
     awards: Mapping[int, tuple[str, ...]]
-    """Their ids, by year; what was cancelled is left out."""
+    """Award ids by year, without cancelled ones."""
     last: int
-    """The latest year of the award that is asked for, or of any; 0 for none."""
+    """The latest year of the requested award, or of any award; 0 for none."""
 
 
 def list_honoured(records: Iterable[SubjectRecord], award_id: str = "") -> list[YearsHonoured]:
-    """List each subject with what it was awarded, whoever has waited longest for this award (or for
-    any) first."""
+    """List each subject's awards, starting with who has waited longest for this (or any) award."""
     found = [_read_years(one, award_id) for one in records]
     return sorted(found, key=lambda one: one.last)
 

@@ -1,8 +1,8 @@
-"""How facts come onto a record: declared, confirmed, struck; a year closed; honours by decision.
+"""The acts on a record: declare, confirm or strike a fact, close a year, record an honour.
 
-A unit declares what it says of its own people and itself; the standing body, which answers for
-the appraisal, confirms it or strikes it (Law 06/2022/QH15 Art. 83.1, 84). Acts belong to no
-process: each is one line on chain ``subject:<id>``, done at once.
+A unit declares facts about itself and its people. The standing body, which is responsible for the
+appraisal, confirms or strikes them (Law 06/2022/QH15 Art. 83.1, 84). There is no Temporal workflow:
+each act is applied at once, as one entry in the audit chain ``subject:<id>``.
 """
 
 from collections.abc import Iterable, Mapping
@@ -36,7 +36,7 @@ from suyton.domain.task import Task
 
 
 class FactStanding(StrEnum):
-    """What a fact counts for. Only a confirmed or a decided one is judged by."""
+    """A fact's status. Only confirmed and decided facts count for eligibility."""
 
     NEW = "new"
     DECLARED = "declared"
@@ -93,9 +93,9 @@ YEARS: Procedure[YearAct, YearStanding] = Procedure(
 # fmt: on
 
 HELD = frozenset({_S.CONFIRMED, _S.DECIDED})
-"""Standings of an honour that counts."""
+"""Statuses of an honour that counts."""
 COUNTING = HELD | {_S.ANNULLED}
-"""Standings that belong on the record which is judged."""
+"""Statuses of the facts that the eligibility rules receive."""
 
 
 @dataclass(frozen=True)
@@ -108,7 +108,7 @@ class Subject:
     unit_id: str
     standing_body_id: str
     earlier_id: str = ""
-    """The record that the same person had at the unit before; what stands there counts here."""
+    """The same person's record at their previous unit. Its facts count here too."""
 
     @property
     def chain(self) -> str:
@@ -117,7 +117,7 @@ class Subject:
 
 @dataclass(frozen=True)
 class RecordedFact:
-    """One fact of a subject, with who answers for it."""
+    """One fact about a subject, with who declared and confirmed it."""
 
     id: str
     subject_id: str
@@ -129,7 +129,7 @@ class RecordedFact:
     evidence: str = ""
     """SHA-256 (hex) of the paper that proves it, or empty."""
     source: str = ""
-    """The other system that told it, and the number it has there; empty where a person declared it."""
+    """The external system that supplied the fact, and its id there; empty if a user declared it."""
 
     @property
     def kind(self) -> FactKind:
@@ -142,7 +142,7 @@ class RecordedFact:
 
 @dataclass(frozen=True)
 class ClosedYear:
-    """The facts of this year are all there: what is missing is not so."""
+    """A year whose facts are complete: a missing fact is taken to be false."""
 
     subject_id: str
     year: int
@@ -150,7 +150,7 @@ class ClosedYear:
 
 
 def scopes(subject: Subject) -> Scopes:
-    """Where each role counts for this subject's record."""
+    """Return the scope at which each role must be held for this subject's record."""
     return {Role.UNIT_OFFICER: subject.unit_id, Role.STANDING_OFFICER: subject.standing_body_id}
 
 
@@ -162,11 +162,11 @@ def declare_fact(
     act: Act,
     source: str = "",
 ) -> Step[RecordedFact]:
-    """The unit, or the standing body itself, says that something is so, or a program for them.
+    """Declare a fact for the unit or the standing body, as a user or an API client.
 
     Raises:
-        NotAuthorised: the actor speaks neither for the subject's unit nor for the standing body.
-        FactInvalid: the content contradicts itself, or only a decision may say it.
+        NotAuthorised: the actor acts neither for the subject's unit nor for the standing body.
+        FactInvalid: the content is invalid, or only a decision may state it.
     """
     permission = _permit(subject, FactAct.DECLARE, FactStanding.NEW, act)
     check_content(content, act.at.astimezone(HANOI).date())
@@ -184,13 +184,14 @@ def declare_fact(
 
 
 def confirm_fact(subject: Subject, fact: RecordedFact, act: Act) -> Step[RecordedFact]:
-    """The standing body confirms what was declared; from now on it counts.
+    """Confirm a declared fact, so that it counts.
 
-    It may confirm what it declared itself: nobody else answers for the record.
+    The standing body may confirm what it declared itself: nobody else is responsible for the
+    record.
 
     Raises:
         NotAuthorised: the actor does not act for the standing body.
-        WrongStage: it is not awaiting confirmation.
+        WrongStage: the fact is not awaiting confirmation.
     """
     permission = _permit(subject, FactAct.CONFIRM, fact.standing, act)
     after = replace(fact, standing=FactStanding.CONFIRMED, confirmed_by=act.actor.account_id)
@@ -198,11 +199,11 @@ def confirm_fact(subject: Subject, fact: RecordedFact, act: Act) -> Step[Recorde
 
 
 def strike_fact(subject: Subject, fact: RecordedFact, act: Act) -> Step[RecordedFact]:
-    """The standing body takes a fact off the record, with a reason. An honour goes by decision.
+    """Strike a fact from the record. Only a decision can remove an honour that one granted.
 
     Raises:
         NotAuthorised: the actor does not act for the standing body.
-        WrongStage: it was struck before, or a decision wrote it.
+        WrongStage: the fact is already struck, or a decision wrote it.
         ReasonMissing: no reason was given.
     """
     permission = _permit(subject, FactAct.STRIKE, fact.standing, act)
@@ -211,7 +212,7 @@ def strike_fact(subject: Subject, fact: RecordedFact, act: Act) -> Step[Recorded
 
 
 def grant_honour(subject: Subject, fact_id: str, honour: Honour, act: Act) -> Step[RecordedFact]:
-    """Write on the record the honour that a decision grants."""
+    """Record the honour that a decision grants."""
     permission = _permit(subject, FactAct.GRANT, FactStanding.NEW, act)
     fact = RecordedFact(fact_id, subject.id, honour, FactStanding.DECIDED, act.actor.account_id)
     return _step(subject, FactStanding.NEW, fact, permission, act)
@@ -229,7 +230,7 @@ def annul_honour(
 def amend_honour(
     subject: Subject, fact: RecordedFact, honour: Honour, act: Act
 ) -> Step[RecordedFact]:
-    """Give an honour the corrected number and day of its decision."""
+    """Update an honour with the corrected number and date of its decision."""
     permission = _permit(subject, FactAct.AMEND, fact.standing, act)
     return _step(subject, fact.standing, replace(fact, content=honour), permission, act)
 
@@ -242,12 +243,12 @@ def retract_honour(subject: Subject, fact: RecordedFact, act: Act) -> Step[Recor
 
 
 def year_closed(subject: Subject, year: int, standing: YearStanding, act: Act) -> Step[ClosedYear]:
-    """The standing body says that everything of a year is on record.
+    """Close a year: the standing body declares its facts complete.
 
     Raises:
         NotAuthorised: the actor does not act for the standing body.
-        WrongStage: it is closed already.
-        FactInvalid: the year has not begun, or lies before all emulation.
+        WrongStage: the year is already closed.
+        FactInvalid: the year has not begun, or is before 1948.
     """
     permission = YEARS.permit(
         YearAct.CLOSE, standing, act.actor, scopes(subject), act.at, act.reason
@@ -259,9 +260,9 @@ def year_closed(subject: Subject, year: int, standing: YearStanding, act: Act) -
 
 
 def awaited_tasks(subject: Subject, since: datetime | None) -> tuple[Task, ...]:
-    """The standing body is awaited while a declared fact is neither confirmed nor struck.
+    """Return the standing body's task to confirm or strike declared facts, if any.
 
-    ``since`` is when the oldest of them was declared; None where there is none.
+    ``since`` is when the oldest pending fact was declared, or None if there is none.
     """
     if since is None:
         return ()
@@ -298,7 +299,7 @@ _PLACES: dict[type[Fact], str] = {
     Share: "shares",
     MemberHonours: "member_honours",
 }
-"""Where each shape of fact stands on the record."""
+"""The `SubjectRecord` field for each type of fact."""
 
 
 def record_of(
@@ -307,7 +308,10 @@ def record_of(
     known_years: Iterable[int],
     used_by: Mapping[str, str],
 ) -> SubjectRecord:
-    """Confirmed facts and decided honours; ``used_by`` says which nomination an initiative serves."""
+    """Build a subject's record from its confirmed facts and decided or annulled honours.
+
+    ``used_by`` maps an initiative to the nomination that uses it.
+    """
     found: dict[str, tuple[Fact, ...]] = dict.fromkeys(_PLACES.values(), ())
     for fact in facts:
         if fact.standing in COUNTING:
@@ -319,7 +323,7 @@ def record_of(
 
 
 def _with_evidence(fact: RecordedFact, used_by: Mapping[str, str]) -> Fact:
-    """The content as it is judged: with the paper that proves it, and the case that uses it."""
+    """Return a fact's content with its evidence, or the nomination using it, filled in."""
     content = fact.content
     if isinstance(content, Rating | Attestation):
         return replace(content, evidence=fact.evidence)

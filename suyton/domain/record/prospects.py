@@ -1,7 +1,7 @@
-"""Who is due for what: awards for which a subject's past years speak, before anyone proposes it.
+"""Prospects: awards for which a subject's past years qualify it, before anyone nominates it.
 
-Only conditions over several years can tell, and of these only the years behind. What the running
-year has to show for itself, such as its rating or the bloc's scores, is still to come.
+Only conditions that span several years are considered, and only for past years. Facts of the
+current year, such as its rating or the bloc's scores, are still to come.
 """
 
 from collections.abc import Iterable, Iterator
@@ -21,16 +21,18 @@ class Prospect:
     award_id: str
     ground_id: str
     used: tuple[str, ...]
-    """The facts of past years that speak for it."""
+    """The facts of past years that support it."""
     lacking: tuple[str, ...] = ()
-    """Where one thing lacks on record, what it is; any of several would do."""
+    """If one fact is missing: the alternatives, any of which would do."""
 
 
 def prospects(
     record: SubjectRecord, year: int, rulebook: Rulebook, on: date
 ) -> tuple[Prospect, ...]:
-    """The awards of a year for which the record holds so far, or lacks one thing; what the subject
-    has been given for that year already is left out."""
+    """List the awards of a year for which the record qualifies so far, or lacks one fact.
+
+    Awards that the subject already has for that year are left out.
+    """
     given = {one.award_id for one in record.honours if one.year == year and not one.cancelled}
     nearest: dict[str, Prospect] = {}
     for award in rulebook.awards:
@@ -65,12 +67,12 @@ def _within_reach(verdict: Verdict, claim: Claim) -> Prospect | None:
 
 
 def _gaps(finding: Finding, running: int) -> Iterable[tuple[str, ...]]:
-    """List what is missing, each as the names of what would do."""
+    """List the missing facts, each as the codes of its alternatives."""
     if finding.answer is Answer.ELIGIBLE:
         return []
-    wanted = [one for one in finding.would_change if not one.startswith("paper:")]
+    remedies = [one for one in finding.would_change if not one.startswith("paper:")]
     facts = dict(finding.facts)
     if "found" in facts:
-        return [tuple(wanted)] * (int(facts["count"]) - int(facts["found"]))
+        return [tuple(remedies)] * (int(facts["count"]) - int(facts["found"]))
     years = [year for year in facts["unknown"].split(", ") if year != str(running)]
-    return [tuple(one for one in wanted if one.endswith(f":{year}")) for year in years]
+    return [tuple(one for one in remedies if one.endswith(f":{year}")) for year in years]

@@ -1,7 +1,7 @@
-"""What is on record of one person, household or collective: the facts that eligibility asks for.
+"""The record of a person, household or collective: the facts on which eligibility is judged.
 
-Facts are declared by the unit and confirmed by the standing body; honours are written by the
-decisions that grant and cancel them. A year whose facts nobody has closed may still gain some.
+The unit declares facts and the standing body confirms them; decisions add and cancel honours. Facts
+may still be added to a year that has not been closed.
 """
 
 from collections.abc import Iterator
@@ -72,7 +72,7 @@ class Initiative:
     recognised_on: date
     decision_number: str = ""
     used_for: str = ""
-    """The nomination that it was used for, or empty."""
+    """The nomination that used it, or empty."""
 
 
 @dataclass(frozen=True)
@@ -84,7 +84,10 @@ class Discipline:
     since: date
     to: date | None = None
     of_member: bool = False
-    """A member's: it spoils what asks that nobody was disciplined, not the collective's years."""
+    """Whether a member was disciplined.
+
+    That fails “no discipline” conditions, but does not bar the collective's years.
+    """
 
 
 @dataclass(frozen=True)
@@ -149,9 +152,9 @@ class SubjectRecord:
 
 @dataclass(frozen=True)
 class Claim:
-    """What is asked: this award, for this year, on this ground, of this kind.
+    """A claim to an award for a year, on a ground and of a kind.
 
-    ``ground_id`` empty asks whether any ground holds.
+    An empty ``ground_id`` asks whether any ground holds.
     """
 
     award_id: str
@@ -166,12 +169,12 @@ class Claim:
     """Whether its adopted score leads the bloc; None while the scores are not adopted."""
     movement_years: int | None = None
     nomination_id: str = ""
-    """The nomination that claims it: what is kept for it or came of it does not stand against it."""
+    """The claiming nomination. Its own reserved initiatives and honours do not count against it."""
     achievement_name: str = ""
 
 
 class Answer(StrEnum):
-    """What the engine says of a condition, a ground or a whole claim."""
+    """The eligibility result of a condition, a ground or a whole claim."""
 
     ELIGIBLE = "eligible"
     NOT_ELIGIBLE = "not_eligible"
@@ -222,7 +225,7 @@ FACTS: dict[FactKind, type[Fact]] = {
     FactKind.SHARE: Share,
     FactKind.MEMBER_HONOURS: MemberHonours,
 }
-"""Each kind of fact with its shape; a test holds it against the enumeration."""
+"""The dataclass of each kind of fact. A test checks that every `FactKind` has one."""
 
 KINDS: dict[type[Fact], FactKind] = {shape: kind for kind, shape in FACTS.items()}
 
@@ -242,12 +245,11 @@ HOLD_CAUSES = ("discipline", "investigation", "inspection", "audit", "complaint"
 
 
 def kind_of(content: Fact) -> FactKind:
-    """The kind of a fact, by its shape."""
     return KINDS[type(content)]
 
 
 def year_of(content: Fact) -> int:
-    """The year it belongs to: its own, or that of the day on which it began."""
+    """Return a fact's year, or the year of its start or recognition date."""
     if isinstance(content, Initiative):
         return content.recognised_on.year
     if isinstance(content, Discipline | RecordedHold):
@@ -256,17 +258,17 @@ def year_of(content: Fact) -> int:
 
 
 def check_year(year: int, today: date) -> None:
-    """A year of emulation that has begun; raises FactInvalid."""
+    """Raise FactInvalid unless the year is between 1948 and the current year."""
     if not FIRST_YEAR <= year <= today.year:
         raise FactInvalid(field="year", given=str(year), allowed=f"{FIRST_YEAR} .. {today.year}")
 
 
 def check_content(content: Fact, today: date) -> None:
-    """Check that what is declared can be so on ``today``.
+    """Validate a declared fact as of ``today``.
 
     Raises:
-        FactInvalid: a year out of range, an end before its beginning, a code that no list has,
-            or what only a decision may say of an honour.
+        FactInvalid: a year is out of range, a period ends before it begins, a code is unknown, or a
+            field is set that only a decision may set.
     """
     check_year(year_of(content), today)
     for field, given, allowed in _faults(content, today):
@@ -277,7 +279,7 @@ _Fault = tuple[str, str, str]
 
 
 def _faults(content: Fact, today: date) -> Iterator[_Fault]:
-    """Field, what it says, and what it might say."""
+    """Yield each validation error as (field, given value, allowed values)."""
     match content:
         case Initiative():
             yield from _check_name("id", content.id)
@@ -322,6 +324,6 @@ def _backwards(field: str, since: date, to: date | None, today: date) -> Iterato
 
 
 def _decided_only(field: str, given: str) -> Iterator[_Fault]:
-    """Fields that a decision alone fills; nobody declares them."""
+    """Yield an error if a field that only a decision may set has a value."""
     if given:
         yield field, given, "–"

@@ -1,4 +1,4 @@
-"""What a year's scores say of each criterion, before the bloc adopts its next table."""
+"""Analysis of a year's scores by criterion, to help the bloc revise its score table."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -51,7 +51,7 @@ class WeighedCriterion:
     checked_otherwise: tuple[UnitRemark, ...]
     """The units whose points the cross-check changed, each with the checker's reason."""
     argued: tuple[UnitRemark, ...]
-    """What units answered to that, and why the conference gave other points."""
+    """The units' disputes, and the conference's reasons for changing points."""
     moves: tuple[PlaceWithout, ...]
     advice: CriterionAdvice
 
@@ -59,7 +59,10 @@ class WeighedCriterion:
 def weigh_criteria(
     round_: BlocRound, sheets: Mapping[str, ScoreSheet]
 ) -> Iterator[WeighedCriterion]:
-    """Each criterion of the round's table; none before sheets are adopted. ``sheets`` by their sums."""
+    """Analyse each criterion of the round's table; yield nothing before sheets are adopted.
+
+    ``sheets`` is keyed by hash.
+    """
     table = round_.table
     adopted = {line: line.final_sheet for line in round_.scores if line.final_sheet}
     if table is None or not adopted:

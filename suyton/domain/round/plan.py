@@ -1,4 +1,4 @@
-"""What a bloc sets itself at the beginning of its year, and what each of its units registers."""
+"""A bloc's plan for the year, and the targets that its units register."""
 
 from dataclasses import dataclass, replace
 from datetime import UTC, date, datetime, time
@@ -15,11 +15,11 @@ class Plan:
 
     text: str
     registrations_due_at: datetime | None = None
-    """Until when units register; None where the pack sets no limit."""
+    """The deadline for units to register; None if the rule pack sets no limit."""
     review_due_at: datetime | None = None
     papers: tuple[DocumentReference, ...] = ()
     review: str = ""
-    """What the bloc found at half-time."""
+    """The findings of the mid-year review."""
     reviewed_at: datetime | None = None
 
     def reviewed(self, text: str, at: datetime) -> "Plan":
@@ -38,7 +38,7 @@ class Registration:
 def plan_year(
     text: str, papers: tuple[DocumentReference, ...], year: int, at: datetime, rulebook: Rulebook
 ) -> Plan:
-    """The plan with the days that the pack sets. The review's run from the half-year's end."""
+    """Build the plan with the rule pack's deadlines. The review's is counted from 30 June."""
     half_time = datetime.combine(date(year, 6, 30), time(17), HANOI).astimezone(UTC)
     return Plan(
         text,
@@ -54,7 +54,7 @@ def _due(start: datetime, name: str, rulebook: Rulebook) -> datetime | None:
 
 
 def to_aim_at(rulebook: Rulebook) -> tuple[str, ...]:
-    """The awards that the province gives a unit for its year."""
+    """List the yearly merit awards that the Chairman can give to a unit."""
     return tuple(
         rule.id
         for rule in rulebook.awards
@@ -65,6 +65,5 @@ def to_aim_at(rulebook: Rulebook) -> tuple[str, ...]:
 
 
 def rules_of_year(rulebook: Rulebook) -> Rulebook:
-    """Return the rules that a round carries: the awards that its units may aim at, or be put
-    forward for."""
+    """Return a round's rulebook, with the awards that its units may aim at or stand for."""
     return rulebook.to_vote_on((*rulebook.begun_in_blocs(), *to_aim_at(rulebook)))

@@ -1,8 +1,8 @@
-"""How a bloc scores: each unit itself, then another checks it, then the conference adopts.
+"""Scoring in a bloc: self-score, cross-check by another unit, adoption by the conference.
 
-There is one way, on one of two scales: the bloc's table of criteria, or where it has none a sheet with
-one criterion, the total. All three scores of a unit are kept, and each difference between one and the
-next has its reason.
+The same code serves two scales: the bloc's table of criteria or, without one, a sheet whose only
+criterion is the total. All three scores of a unit are stored, and each difference from the previous
+one needs a reason.
 """
 
 from collections.abc import Mapping, Sequence
@@ -29,14 +29,14 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import EqualScores
 
 TOTAL = ""
-"""The code of the one criterion where a unit gets one score in all."""
+"""The code of the only criterion when a unit gets just a total score."""
 
 # --- the scales ----------------------------------------------------------------------------------
 
 
 @dataclass(frozen=True)
 class FilledSheet:
-    """What somebody gives one unit; ``reason`` is said of all of it."""
+    """The points entered for one unit. ``reason`` applies to the whole sheet."""
 
     unit_id: str
     lines: tuple[SheetLine, ...]
@@ -45,13 +45,13 @@ class FilledSheet:
 
 @dataclass(frozen=True)
 class SheetScore:
-    """What a filled sheet comes to."""
+    """The computed result of a filled sheet."""
 
     total: Decimal
     sheet: ScoreSheet | None = None
-    """For the register to keep; a total alone stands in the round's state."""
+    """The sheet to store in the database; None for a bare total, which the round's state holds."""
     changes: Mapping[str, str] = field(default_factory=dict)
-    """What the book says of each criterion that has other points than before."""
+    """The audit facts for each criterion whose points changed."""
 
     @property
     def kept(self) -> KeptSheet | None:
@@ -86,9 +86,9 @@ class TableScale:
         table, lines = self.table, filled.lines
         before = {SheetKind.CROSS: unit.self_sheet, SheetKind.FINAL: unit.latest_sheet}.get(kind)
         if kind is SheetKind.SELF:
-            for fault in score_table.evidence_faults(table, lines):
-                raise fault
-        if kind is SheetKind.FINAL and before:  # what the conference leaves out stands
+            for error in score_table.evidence_faults(table, lines):
+                raise error
+        if kind is SheetKind.FINAL and before:  # omitted criteria keep their points
             named = {line.code for line in lines}
             stood = zip(table.criteria, before.points, strict=True)
             lines += tuple(
@@ -98,8 +98,8 @@ class TableScale:
         sheet = ScoreSheet(kind, unit.unit_id, by_unit, table.version, lines)
         total = score_table.total(table, sheet.kept.points)
         if before:
-            told = score_table.changes(table, before.points, lines, unit.unit_name)
-            changes = {f"criterion:{code}": said for code, said in told.items()}
+            changed = score_table.changes(table, before.points, lines, unit.unit_name)
+            changes = {f"criterion:{code}": description for code, description in changed.items()}
             return SheetScore(total, sheet, changes)
         if kind is SheetKind.FINAL:
             _check_explained(unit, None, total, filled.reason)
@@ -110,14 +110,19 @@ Scale = TotalScale | TableScale
 
 
 def total_scale(round_: BlocRound, rulebook: Rulebook) -> TotalScale:
-    """Raises ScoredByTable where the bloc has adopted one."""
+    """Return the scale for total scores. Raise ScoredByTable if the bloc has a table."""
     if round_.table is not None:
         raise errors.ScoredByTable(version=round_.table.version)
     return TotalScale(rulebook.score_maximum.value)
 
 
 def table_scale(round_: BlocRound, version: int) -> TableScale:
-    """Raises NoScoreTable, or OtherTable where the sheet was filled by another version."""
+    """Return the scale of the bloc's table.
+
+    Raises:
+        NoScoreTable: the bloc has none.
+        OtherTable: ``version`` is not the current one.
+    """
     table = table_of(round_)
     if table.version != version:
         raise errors.OtherTable(given=version, version=table.version)
@@ -125,14 +130,14 @@ def table_scale(round_: BlocRound, version: int) -> TableScale:
 
 
 def table_of(round_: BlocRound) -> ScoreTable:
-    """The table that holds; raises NoScoreTable."""
+    """Return the bloc's current score table, or raise NoScoreTable."""
     if round_.table is None:
         raise errors.NoScoreTable()
     return round_.table
 
 
 def fill_total(unit_id: str, score: Decimal, reason: str = "") -> FilledSheet:
-    """One score in all, as a sheet."""
+    """Wrap a total score as a sheet with one line."""
     return FilledSheet(unit_id, (SheetLine(TOTAL, score),), reason)
 
 
@@ -147,13 +152,13 @@ def _check_explained(unit: ScoreLine, before: Decimal | None, after: Decimal, re
 
 @dataclass(frozen=True)
 class ScoredChange(Change[BlocRound]):
-    """A change that brings filled sheets."""
+    """A change with filled score sheets."""
 
     sheets: tuple[ScoreSheet, ...] = ()
 
 
 def score_self(round_: BlocRound, scale: Scale, filled: FilledSheet) -> ScoredChange:
-    """Other points than before void the cross-check, which was of those."""
+    """Apply a self-score. Changed points void the earlier cross-check."""
     line = round_.line(filled.unit_id)
     scored = scale.reckon(SheetKind.SELF, line, line.unit_id, filled)
     if (line.self_score, line.self_sheet) != (scored.total, scored.kept):
@@ -164,7 +169,7 @@ def score_self(round_: BlocRound, scale: Scale, filled: FilledSheet) -> ScoredCh
 def cross_check(
     round_: BlocRound, scale: Scale, filled: FilledSheet, by_unit: str, role: Role
 ) -> ScoredChange:
-    """Leader and deputy are units: whoever leads checks in the name of that unit alone."""
+    """Apply a cross-check. Leader and deputy may check only in their own unit's name."""
     round_.line(by_unit)
     leads_as = {Role.BLOC_LEADER: round_.leader_unit_id, Role.BLOC_DEPUTY: round_.deputy_unit_id}
     if leads_as.get(role, by_unit) != by_unit:
@@ -185,7 +190,7 @@ def cross_check(
 
 
 def may_check(line: ScoreLine, by_unit: str) -> bool:
-    """Whether this unit may check that one: another, and the one assigned where one is."""
+    """Return whether ``by_unit`` is another unit and, if a checker is assigned, that one."""
     return by_unit != line.unit_id and line.checker in ("", by_unit)
 
 
@@ -202,7 +207,7 @@ def _enter_score(
 def adopt_finals(
     round_: BlocRound, scale: Scale, finals: Sequence[FilledSheet], at: datetime, rulebook: Rulebook
 ) -> ScoredChange:
-    """A unit that is not named is left unranked, but only once the time for scores is over."""
+    """Apply the final scores. A unit may be left unranked only after the scoring deadline."""
     given = {round_.line(final.unit_id).unit_id: final for final in finals}
     missing = [line.unit_name for line in round_.scores if line.unit_id not in given]
     if missing and at < round_.scores_due_at:
@@ -218,8 +223,8 @@ def adopt_finals(
         round_, facts[unit] = with_line(round_, adopted), str(scored.total)
         if scored.sheet:
             sheets.append(scored.sheet)
-            said = {"sheet": scored.sheet.sha256, **scored.changes}
-            facts |= {f"{unit}:{name}": value for name, value in said.items()}
+            sheet_facts = {"sheet": scored.sheet.sha256, **scored.changes}
+            facts |= {f"{unit}:{name}": value for name, value in sheet_facts.items()}
         elif final.reason:
             facts[f"{unit}:reason"] = final.reason
     if round_.table:
@@ -233,10 +238,10 @@ def adopt_finals(
 
 
 def places(lines: Sequence[ScoreLine], table: ScoreTable, rulebook: Rulebook) -> dict[str, int]:
-    """The place of each unit with a final sheet, from 1; equals share one and the next is skipped.
+    """Rank the units that have a final sheet, from 1. Equals share a rank and the next is skipped.
 
-    A province may say in its pack that equal totals do not share a place; the bloc's table has what is
-    then looked at. Places are kept with the adoption, so that whoever reads them later needs no rule.
+    The rule pack may break equal totals by bonus points or by a group of criteria. Ranks are stored
+    on adoption, so that later readers need no rules.
     """
     standings = {
         line.unit_id: (line.final_score, _parting(line.final_sheet.points, table, rulebook))
@@ -250,8 +255,7 @@ def places(lines: Sequence[ScoreLine], table: ScoreTable, rulebook: Rulebook) ->
 
 
 def _parting(points: Sequence[Decimal], table: ScoreTable, rulebook: Rulebook) -> Decimal:
-    """Return the figure that the pack looks at where totals are equal. It is 0 for all where they
-    share their place."""
+    """Return the tie-breaker for equal totals; 0 if the rule pack has none."""
     scored, group = zip(table.criteria, points, strict=True), rulebook.equal_scores_group
     if rulebook.equal_scores is EqualScores.BONUS:
         given = sum((p for one, p in scored if one.kind is CriterionKind.BONUS), ZERO)

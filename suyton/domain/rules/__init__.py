@@ -1,1 +1,1 @@
-"""What a rule pack says, as the domain reads it."""
+"""The domain's model of a rule pack."""

@@ -1,7 +1,6 @@
-"""Why a case is judged by one rule pack and no other, as the case keeps it.
+"""The stored texts that explain why a case is judged by a particular rule pack.
 
-These texts stay as they are: the wording knows each by its form, and says it in the reader's
-language (``retold``).
+Do not change them: ``retold`` in the wording recognises each by its pattern and translates it.
 """
 
 from collections.abc import Mapping
@@ -26,4 +25,4 @@ KEPT: Mapping[str, str] = {
     "rules_by_receipt": BY_RECEIPT,
     "rules_not_of_a_year": NOT_OF_A_YEAR,
 }
-"""Each of these texts by the code under which the wording says it."""
+"""The texts by their wording key."""

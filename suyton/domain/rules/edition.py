@@ -1,6 +1,6 @@
-"""What a rule pack says, laid open: every provision in coded words, with its source.
+"""A rule pack for display: every provision as a wording key, with its source.
 
-Cases are judged by a :class:`~suyton.domain.rules.rulebook.Rulebook`; this is for reading.
+Cases are judged by a :class:`~suyton.domain.rules.rulebook.Rulebook`, not by this.
 """
 
 import re
@@ -12,13 +12,13 @@ from suyton.domain.errors import Unknown
 
 
 class Origin(StrEnum):
-    """Who says a provision."""
+    """Who set a provision."""
 
     STATE = "state"
     FILE = "file"
     """The province, in the file that the service was started with."""
     PAGE = "page"
-    """The province, on the page of the rules."""
+    """The province, on the rules page."""
 
 
 @dataclass(frozen=True)
@@ -54,18 +54,18 @@ class Stated:
 
     @property
     def rest(self) -> str:
-        """The path without the award, or without the word that it is a default."""
+        """The path without its ``award.<id>.`` prefix, or else without its first segment."""
         head, _, rest = self.path.partition(".")
         return rest.partition(".")[2] if head == "award" else rest
 
     @property
     def key(self) -> str:
-        """The last word of the path, such as ``threshold`` or the id of a condition."""
+        """The last segment of the path, such as ``threshold`` or the id of a condition."""
         return self.path.rpartition(".")[2]
 
 
 def award_of(path: str) -> str:
-    """The award that a provision is about; empty where it is about all of them."""
+    """Return the award id in a provision's path, or "" if it applies to all awards."""
     head, _, rest = path.partition(".")
     return rest.partition(".")[0] if head == "award" else ""
 
@@ -85,15 +85,17 @@ class Edition:
     valid_to: date | None = None
     """The first day of the pack that followed; None while none has."""
     text: str = ""
-    """What ``sha256`` is over, so that a case can take along the rules that judged it. Editions that were
-    kept before version 1.1 have none."""
+    """The text that ``sha256`` covers, so that a case can be exported with its rules.
+
+    Empty in editions stored before version 1.1.
+    """
 
     def holds(self, on: date) -> bool:
         return self.valid_from <= on and (self.valid_to is None or on < self.valid_to)
 
     @property
     def pack(self) -> str:
-        """The pack alone, without its version and what a province laid over it: ``2024-01``."""
+        """The pack's name without its version or a province's overrides, such as ``2024-01``."""
         return re.split(r"[.+]", self.id, maxsplit=1)[0]
 
     @property
@@ -107,13 +109,13 @@ class Edition:
             raise Unknown(noun="award", id=award_id)
         prefix = f"award.{award_id}."
         its_own = [one for one in self.provisions if one.path.startswith(prefix)]
-        said = {one.rest for one in its_own}
+        overridden = {one.rest for one in its_own}
         defaults = (one for one in self.provisions if one.path.startswith("default."))
-        return (*its_own, *(one for one in defaults if one.rest not in said))
+        return (*its_own, *(one for one in defaults if one.rest not in overridden))
 
     @property
     def unconfirmed(self) -> int:
-        """How many of its provisions nobody has checked against the instrument."""
+        """The number of provisions that nobody has checked against the legal text."""
         return sum(1 for one in self.provisions if not one.confirmed)
 
 
@@ -131,7 +133,7 @@ class Difference:
 
 
 def edition_of(editions: tuple[Edition, ...], edition_id: str) -> Edition:
-    """The edition of this id, or of a pack named without its version; raises Unknown."""
+    """Find an edition by its id, or by its pack's name without version. Raises Unknown."""
     for edition in editions:
         if edition_id in {edition.id, edition.id.partition("+")[0].partition(".")[0]}:
             return edition
@@ -139,12 +141,12 @@ def edition_of(editions: tuple[Edition, ...], edition_id: str) -> Edition:
 
 
 def held_on(editions: tuple[Edition, ...], day: date) -> Edition:
-    """The one by which a case goes that is opened on a day; the first for a day before them all."""
+    """Return the edition in force on a day, or the first one if none is."""
     return next((one for one in editions if one.holds(day)), editions[0])
 
 
 def differences(before: Edition, after: Edition) -> tuple[Difference, ...]:
-    """Compare two editions: list what the second says otherwise, by value, paper or source."""
+    """List the provisions whose value, papers or source differ between two editions."""
     old = {one.path: one for one in before.provisions}
     new = {one.path: one for one in after.provisions}
     return tuple(

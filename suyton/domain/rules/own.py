@@ -1,7 +1,7 @@
-"""What a province sets for itself over the packs: rules of its own, and days off or worked.
+"""A province's overrides of the rule packs: its own rules, days off and working days.
 
-Each change makes a new edition, and all of them are kept. What a value means, and whether a pack
-allows it, is read as strictly as a file would be (:mod:`suyton.rules.own`).
+Each change makes a new edition, and all editions are stored. Values are parsed and validated as
+strictly as in a pack file (:mod:`suyton.rules.own`).
 """
 
 from collections.abc import Iterable
@@ -22,7 +22,7 @@ class OwnRule:
     award_id: str
     """Empty: for all awards, or for none in particular, as with a time limit."""
     value: tuple[str, ...]
-    """As it is typed: ``4/5``; or the stations of a way, one by one."""
+    """The value as typed, such as ``4/5``, or the stations of a route."""
     citation: Citation
     note: str = ""
 
@@ -33,7 +33,7 @@ class OwnRule:
 
 @dataclass(frozen=True)
 class OwnDay:
-    """One day on which the province's offices work, or do not, otherwise than elsewhere."""
+    """A day that is exceptionally a working day, or a day off, in this province."""
 
     day: date
     is_worked: bool
@@ -46,11 +46,11 @@ class OwnDay:
 
 
 WAGE = "money.base_wage"
-"""A wage is a rule under the day from which it holds, so that the one before it stays."""
+"""A base wage is stored under its start date, so that a new one does not replace the previous."""
 
 
 def under_its_day(rule: str, value: tuple[str, ...]) -> tuple[str, tuple[str, ...]]:
-    """The rule and its value as they are kept: a base wage is typed with its day beside it."""
+    """Return the rule and value for storage, moving a base wage's date into the rule's path."""
     if rule == WAGE and len(value) > 1:
         return f"{WAGE}.{value[1]}", value[:1]
     return rule, value
@@ -64,20 +64,20 @@ class OwnRules:
     """One edition of all that a province has set for itself."""
 
     edition: int = 0
-    """Raised by one with every change; 0: it has never set anything."""
+    """Incremented with every change; 0 if the province has never set anything."""
     rules: tuple[OwnRule, ...] = ()
     """In the order in which they were first set: a later one may rest on an earlier."""
     days: tuple[OwnDay, ...] = ()
 
     def having(self, one: OwnRule | OwnDay) -> "OwnRules":
-        """The next edition, with this set; raises AlreadySo."""
+        """Return the next edition with this rule or day set. Raises AlreadySo."""
         if isinstance(one, OwnDay):
             days = tuple(sorted(_having(self.days, one), key=lambda own: own.day))
             return OwnRules(self.edition + 1, self.rules, days)
         return OwnRules(self.edition + 1, _having(self.rules, one), self.days)
 
     def lacking(self, one: OwnRule | OwnDay) -> "OwnRules":
-        """The next edition, with this taken back."""
+        """Return the next edition without this rule or day."""
         rules = tuple(own for own in self.rules if own != one)
         return OwnRules(self.edition + 1, rules, tuple(own for own in self.days if own != one))
 

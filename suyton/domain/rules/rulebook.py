@@ -1,8 +1,7 @@
-"""The rules a case is judged by, as a rule pack gave them.
+"""The rules by which a case is judged, taken from a rule pack.
 
-A case carries its own rulebook from its first day, so that a later pack never changes it.
-Every figure comes with its source; ``confirmed`` says whether the source was checked against
-a text of the instrument.
+A case carries its own rulebook from its first day, so that a later pack never changes it. Every
+value has its source; ``confirmed`` says whether that was checked against the legal text.
 """
 
 from collections.abc import Iterable, Mapping
@@ -13,7 +12,7 @@ from enum import StrEnum
 from suyton.domain.authority import Role
 from suyton.domain.errors import AwardUnknown, RouteUnknown, UnitsAlone
 
-# What a figure and its source are stands in its own file; callers still find it here.
+# These types are defined in terms.py and re-exported here.
 from suyton.domain.rules.terms import (
     MERIT_ROUTE,
     AwardCategory,
@@ -111,27 +110,32 @@ class AwardRule:
     grounds: tuple[Ground, ...] = ()
     """Alternatives, one of which must hold; empty where the requirements say it all."""
     routes: tuple[Route, ...] = ()
-    """By kind of commendation, and apart for those within a unit where a bloc ranks the units;
-    empty: the merit route of packs before routes."""
+    """By kind of commendation, with separate routes for subjects within a unit where a bloc ranks
+    the units. Empty in older packs, which use the merit route.
+    """
     signed_for_by: tuple[Role, ...] = (Role.VICE_CHAIRMAN,)
     """Who may sign on behalf of the one who decides."""
     prizes: tuple[Prize, ...] = ()
     cut_off: CutOff | None = None
     decision_citation: Citation | None = None
-    """Of ``decided_by``; None in packs of before."""
+    """The source of ``decided_by``; None in older packs."""
     units: tuple[UnitKind, ...] = ()
     """The kinds of unit that it is for; empty: any."""
     publication: int | None = None
-    """Working days for which a name lies open to objections before it goes up; None: not at all."""
+    """Working days for which a name is published for objections before it is forwarded; None for
+    none.
+    """
     orders: tuple[str, ...] = ()
-    """Which orders and medals of the State it may be, by name and class; none in packs of before."""
+    """The State orders and medals that it may be, by name and class. Empty in older packs."""
 
     def route(self, kind: CommendationKind, *, within: bool = False) -> tuple[Station, ...]:
-        """The stations for a kind of commendation; ``within``: of somebody who is not the unit.
+        """Return the stations for a kind of commendation.
+
+        ``within`` means that the subject is a person, household or part of the unit.
 
         Raises:
             RouteUnknown: the award is not given for this kind.
-            UnitsAlone: a bloc gives it to the best of its units, and to nobody within one.
+            UnitsAlone: a bloc gives it only to its units, not to anybody within one.
         """
         ways = self.ways(kind)
         if not ways:
@@ -143,24 +147,23 @@ class AwardRule:
         return found
 
     def ways(self, kind: CommendationKind) -> dict[bool, tuple[Station, ...]]:
-        """The routes for a kind: the unit's own, and under True that of those within one."""
+        """Return the routes for a kind: the unit's under False, its members' under True."""
         if not self.routes and kind is CommendationKind.MERIT:
             return {False: MERIT_ROUTE}
         return {one.within: one.stations for one in self.routes if one.kind is kind}
 
     def subjects_for(self, kind: CommendationKind) -> tuple[SubjectKind, ...]:
-        """List the subjects for whom the award has a ground of this kind; all its subjects if no
-        ground says so."""
+        """List the kinds of subject that have a ground of this kind, or all if none has."""
         served = {one for ground in self.grounds if kind in ground.kinds for one in ground.subjects}
         return tuple(one for one in self.subjects if one in served) or self.subjects
 
     def cut_off_for(self, kind: CommendationKind) -> CutOff | None:
-        """The last day for a kind of commendation, where it has one."""
+        """Return the submission deadline for a kind of commendation, or None."""
         return self.cut_off if self.cut_off and kind in self.cut_off.kinds else None
 
     @property
     def decided_by_source(self) -> Citation:
-        """Where it stands who decides; in packs of before, where the award is created."""
+        """The source for who decides; in older packs, the source of the award itself."""
         return self.decision_citation or self.citation
 
     @property
@@ -171,12 +174,12 @@ class AwardRule:
         )
 
     def papers(self, kind: CommendationKind, ground_id: str = "") -> tuple[str, ...]:
-        """Kinds of paper that a unit must attach: of the dossier, and of the ground it claims."""
+        """List the kinds of paper that the dossier and the claimed ground require."""
         needed = next((one.dossier for one in self.routes if one.kind is kind), ()) or self.dossier
         return tuple(dict.fromkeys((*needed, *self.evidence(ground_id))))
 
     def asks_for_initiatives(self, kind: CommendationKind) -> bool:
-        """Whether a condition of this kind of commendation looks at initiatives."""
+        """Return whether any condition for this kind of commendation counts initiatives."""
         grounds = [ground.conditions for ground in self.grounds if kind in ground.kinds]
         return any(
             condition.measure is Measure.INITIATIVE
@@ -185,13 +188,13 @@ class AwardRule:
         )
 
     def evidence(self, ground_id: str) -> tuple[str, ...]:
-        """Kinds of paper that one ground asks for besides the dossier."""
+        """List the kinds of paper that a ground requires besides the dossier."""
         return next((ground.evidence for ground in self.grounds if ground.id == ground_id), ())
 
 
 @dataclass(frozen=True)
 class Rulebook:
-    """What judges one case: the pack, why that pack, and its figures."""
+    """The rules for one case: the pack, why it was chosen, and its values."""
 
     pack_id: str
     pack_sha256: str
@@ -214,7 +217,7 @@ class Rulebook:
     """Prizes are rounded up to a whole multiple of so many VND."""
     silence: Silence = Silence.ESCALATE
     escalation_role: Role = Role.CHAIRMAN
-    """Who is told when a limit has run out."""
+    """Who is notified when a time limit expires."""
     lateness_waived_by: Role = Role.CHAIRMAN
     """Who may let a late dossier in."""
     fund: str = ""
@@ -225,46 +228,49 @@ class Rulebook:
     voting_form: VotingForms = VotingForms.CHOSEN
     equal_scores: EqualScores = EqualScores.SHARED
     equal_scores_group: str = ""
-    """The group of criteria that places equal totals, as the bloc's table calls it."""
+    """The name of the group of criteria that breaks equal totals, as in the bloc's table."""
     year_plan: YearPlan = YearPlan.FREE
 
     def only(self, award_ids: Iterable[str]) -> "Rulebook":
-        """The rulebook with these awards alone: what a case carries."""
-        wanted = set(award_ids)
-        return replace(self, awards=tuple(rule for rule in self.awards if rule.id in wanted))
+        """Return a copy with only these awards, for a case to carry."""
+        ids = set(award_ids)
+        return replace(self, awards=tuple(rule for rule in self.awards if rule.id in ids))
 
     def to_vote_on(self, award_ids: Iterable[str] | None = None) -> "Rulebook":
-        """Return the rulebook that a round, a sitting or a decision carries: these awards (None: all)
-        without their grounds, which the standing body has judged, or will, case by case."""
+        """Return the rulebook for a round, sitting or decision: these awards (None: all).
+
+        Their grounds and requirements are left out, since the standing body judges those case by
+        case.
+        """
         awards = self.awards if award_ids is None else self.only(award_ids).awards
         return replace(
             self, awards=tuple(replace(rule, requirements=(), grounds=()) for rule in awards)
         )
 
     def begun_in_blocs(self) -> tuple[str, ...]:
-        """The ids of the awards that have a route beginning in a bloc."""
+        """List the ids of the awards that have a route beginning in a bloc."""
         return tuple(rule.id for rule in self.awards if rule.begins_in_bloc)
 
     def limit(self, name: str) -> Limit | None:
-        """A further limit by its name, or None where the pack has none."""
+        """Return an optional limit by name, or None."""
         return self.limits.get(name)
 
     def general_rule(self, rule_id: GeneralRuleId) -> GeneralRule | None:
-        """A rule across awards, or None where the pack leaves it out."""
+        """Return a rule that applies across awards, or None if the pack omits it."""
         return next((rule for rule in self.general if rule.id is rule_id), None)
 
     def rewards_year(self, award_id: str, kind: CommendationKind) -> bool:
-        """Whether it is one of the awards between which the merit of a year is rewarded once."""
+        """Return whether the award is among those of which a year's merit earns only one."""
         rule = self.general_rule(GeneralRuleId.ONE_REWARD_A_YEAR)
         return kind is CommendationKind.MERIT and rule is not None and award_id in rule.awards
 
     def shares_initiatives(self, award_id: str) -> tuple[str, ...]:
-        """The awards for which an initiative of this one may serve too."""
+        """List the awards that may use the same initiative as this one."""
         rule = self.general_rule(GeneralRuleId.INITIATIVE_ONCE)
         return rule.except_between if rule and award_id in rule.except_between else ()
 
     def award(self, award_id: str) -> AwardRule:
-        """The rule of an award; raises AwardUnknown."""
+        """Return an award's rule, or raise AwardUnknown."""
         for rule in self.awards:
             if rule.id == award_id:
                 return rule

@@ -12,7 +12,7 @@ from enum import StrEnum
 
 @dataclass(frozen=True)
 class Citation:
-    """Where a rule stands, in words a lawyer can follow, and whether that was checked."""
+    """The legal source of a rule, and whether it was checked against the text."""
 
     source: str
     confirmed: bool
@@ -33,14 +33,14 @@ class Ratio:
             raise ValueError(message)
 
     def least_of(self, total: int) -> int:
-        """The least whole number that is at least, or more than, this share of ``total``."""
+        """Return the smallest integer that is at least (or more than) this share of ``total``."""
         if self.more_than:
             return self.numerator * total // self.denominator + 1
         return -(-self.numerator * total // self.denominator)
 
     @classmethod
     def parse(cls, text: str) -> "Ratio":
-        """The share written as ``4/5`` or ``>1/2``; raises ValueError."""
+        """Parse ``4/5`` or ``>1/2``. Raise ValueError for anything else."""
         numerator, slash, denominator = text.removeprefix(">").partition("/")
         if not (slash and numerator.isdecimal() and denominator.isdecimal()):
             raise ValueError(text)
@@ -87,7 +87,7 @@ class UnitKind(StrEnum):
 
 
 NEVER_THE_UNIT = frozenset({SubjectKind.INDIVIDUAL, SubjectKind.HOUSEHOLD})
-"""Those for whom a unit cannot stand itself."""
+"""The kinds of subject that can never be the unit itself."""
 
 
 class Occupation(StrEnum):
@@ -104,7 +104,7 @@ class Occupation(StrEnum):
 
 
 def is_within(kind: SubjectKind, subject_id: str, unit_id: str) -> bool:
-    """Whether it is not the unit, but a person, a household or a part of it."""
+    """Return whether the subject is a person, household or part of the unit, not the unit."""
     return kind in NEVER_THE_UNIT or subject_id not in {"", unit_id}
 
 
@@ -127,7 +127,7 @@ class CommendationKind(StrEnum):
 
 
 class Station(StrEnum):
-    """A body that a nomination lies before. A route is a row of them."""
+    """A body that handles a nomination. A route is a sequence of them."""
 
     BLOC = "bloc"
     UNIT_DECISION = "unit_decision"
@@ -142,7 +142,7 @@ class Station(StrEnum):
 
 
 MERIT_ROUTE = (Station.BLOC, Station.APPRAISAL, Station.COUNCIL, Station.DECISION)
-"""The way of a yearly award where a pack of before routes says nothing else."""
+"""The route of a yearly award in older packs, which define no routes."""
 
 
 @dataclass(frozen=True)
@@ -154,7 +154,7 @@ class Route:
     citation: Citation
     dossier: tuple[str, ...] = ()
     within: bool = False
-    """For people, households and parts of a unit alone, where their way is not the unit's."""
+    """Whether the route is only for people, households and parts of a unit."""
 
 
 class Measure(StrEnum):
@@ -242,7 +242,7 @@ class Prize:
     by_class: tuple[Decimal, ...] = ()
     """Of ``order``, by its class from the first down."""
     order: str = ""
-    """The order of the State that brings money. Packs of before do not name it."""
+    """The State order that carries the prize. Empty in older packs."""
 
 
 @dataclass(frozen=True)
@@ -263,14 +263,14 @@ class CutOff:
     years_later: int
     citation: Citation
     kinds: tuple[CommendationKind, ...] = tuple(CommendationKind)
-    """What must have come by then. Cases of earlier packs still hold it against every kind."""
+    """The kinds that the deadline applies to. In cases under older packs it applies to all."""
 
     def day_of(self, year: int) -> date:
-        """The last day for an emulation year."""
+        """Return the deadline for an emulation year."""
         return date(year + self.years_later, self.month, self.day)
 
     def years_open(self, on: date) -> tuple[int, ...]:
-        """The years that ended and whose last day has not passed, then the one that runs."""
+        """List the past years whose deadline has not passed, then the current year."""
         ended = range(on.year - self.years_later, on.year)
         return (*(year for year in ended if on <= self.day_of(year)), on.year)
 
@@ -289,7 +289,7 @@ class GeneralRuleId(StrEnum):
 
 @dataclass(frozen=True)
 class GeneralRule:
-    """One rule across awards, with where it stands."""
+    """One rule that applies across awards, with its source."""
 
     id: GeneralRuleId
     citation: Citation
@@ -298,7 +298,10 @@ class GeneralRule:
     except_between: tuple[str, ...] = ()
     """Between which awards it does not hold."""
     months_left: int = 0
-    """Where it bars part of a year: so many whole months left let people decide; 0: it bars the year."""
+    """If at least this many whole months of a partly barred year are left, an attestation decides.
+
+    With 0 the whole year is barred.
+    """
 
 
 class TieRule(StrEnum):
@@ -333,10 +336,10 @@ class Recusal(StrEnum):
 
 
 class Silence(StrEnum):
-    """What an agency's silence comes to when its time to answer is over."""
+    """What happens when an agency does not answer by its deadline."""
 
     ESCALATE = "escalate"
-    """It is not consent: the named role is told, and someone must act."""
+    """Silence is not consent: the escalation role is notified and must act."""
     CONSENT = "consent"
 
 
@@ -372,7 +375,7 @@ class Unproven(StrEnum):
     """What an appraisal does with a claim that the record neither proves nor disproves."""
 
     NOTE = "note"
-    """It passes, and the book keeps the open questions."""
+    """It passes, and the audit log records the open questions."""
     REFUSE = "refuse"
     """It waits until they are answered."""
 
@@ -385,7 +388,7 @@ class StandIns(StrEnum):
 
 
 class Unreturned(StrEnum):
-    """What a written opinion counts that was asked for and never came."""
+    """How a written opinion counts that was requested but never returned."""
 
     AGAINST = "against"
     """It is not among those who agree, and its member stays in N."""
@@ -420,7 +423,7 @@ _PLACE = {
     Station.DECISION: 3,
     Station.FORWARDING: 3,
 }
-"""Stations at the same place exclude each other: a route has at most one of each place."""
+"""Each station's position in a route. A route has at most one station at each position."""
 
 END_OF = {
     "chairman": Station.DECISION,
@@ -430,11 +433,11 @@ END_OF = {
     "president": Station.FORWARDING,
     "government": Station.FORWARDING,
 }
-"""Where the way through the province ends, by who decides (Law 06/2022/QH15 Arts. 77 to 79)."""
+"""The last station in the province, by who decides (Law 06/2022/QH15 Arts. 77 to 79)."""
 
 
 def route_fault(stations: Sequence[Station], decided_by: str) -> str:
-    """Why this row of stations cannot be a route, in words for the pack's author; else empty."""
+    """Return an error message for the pack's author if the route is invalid, else ""."""
     end = END_OF[decided_by]
     if not stations or stations[-1] is not end:
         return f"does not end at {end.value}, where an award decided by {decided_by} ends"

@@ -1,9 +1,8 @@
-"""Blocs, who belongs to them and who leads them in a year: the standing body enters it, or an
-administrator who sets a province up.
+"""Blocs and their yearly members and leaders, entered by the standing body or an administrator.
 
-Leader and deputy are elected at the year-end meeting and take over for the next year; in the
-bloc of the demonstration last year's deputy became leader (we infer). So the
-deputy is suggested, and any other member may be named.
+Leader and deputy are elected at the year-end meeting for the next year. In the demonstration's bloc
+last year's deputy became leader (we infer), so the deputy is suggested, but any member may be
+named.
 """
 
 from collections.abc import Collection, Iterable, Sequence
@@ -22,7 +21,7 @@ class BlocYearStage(StrEnum):
     NEW = "new"
     PLANNED = "planned"
     BEGUN = "begun"
-    """The round of that year is open: it names its leaders and keeps them."""
+    """The year's round is open, and its leaders can no longer change."""
 
 
 class BlocAct(StrEnum):
@@ -32,7 +31,7 @@ class BlocAct(StrEnum):
 
 _S = BlocYearStage
 FOUNDED, ROTATED = "standing:bloc:founded", "standing:bloc:rotated"
-"""The tags of the acts in the book."""
+"""The audit tags of the acts."""
 
 PROCEDURE: Procedure[BlocAct, BlocYearStage] = Procedure(
     "bloc",
@@ -44,16 +43,16 @@ PROCEDURE: Procedure[BlocAct, BlocYearStage] = Procedure(
 
 
 def chain_of(bloc_id: str) -> str:
-    """The audit chain of one bloc."""
+    """Return the name of a bloc's audit chain."""
     return f"bloc:{bloc_id}"
 
 
 def found_bloc(new: Bloc, blocs: Iterable[Bloc], standing_body_id: str, act: Act) -> Step[Bloc]:
-    """Found a bloc. Who belongs to it is said with its first year.
+    """Create a bloc. Its members are set with its first year.
 
     Raises:
         NotAuthorised.
-        NameTaken: a bloc is called so.
+        NameTaken: another bloc has this name.
     """
     where = scopes(standing_body_id, new.province_id)
     permission = PROCEDURE.permit(BlocAct.FOUND, _S.NEW, act.actor, where, act.at)
@@ -67,10 +66,10 @@ def found_bloc(new: Bloc, blocs: Iterable[Bloc], standing_body_id: str, act: Act
 def plan_bloc_year(
     bloc_id: str, year: int, years: Sequence[BlocYear], units: UnitHistories, day: date
 ) -> BlocYear:
-    """The bloc's year as it stands, or as it follows from the latest year before it.
+    """Return the bloc's stored year, or derive one from the latest earlier year.
 
-    The members of that year go on, without those that have ended; its deputy is suggested as
-    leader. Nobody is named where nobody can be.
+    A derived year keeps the members that still exist, and suggests the earlier deputy as leader if
+    that is one of them.
     """
     stored = next((one for one in years if one.year == year), None)
     if stored is not None:
@@ -84,7 +83,7 @@ def plan_bloc_year(
 
 
 def rotation_order(plan: BlocYear) -> tuple[str, ...]:
-    """The members with the one suggested as leader, then the one after it in the order, first."""
+    """Return the members, rotated so that the suggested leader comes first."""
     members = plan.member_unit_ids
     if plan.leader_unit_id not in members:
         return members
@@ -93,7 +92,7 @@ def rotation_order(plan: BlocYear) -> tuple[str, ...]:
 
 
 def active_members(year: BlocYear, units: UnitHistories, day: date) -> tuple[str, ...]:
-    """The members that have not ended by ``day``, in the order of the founding decision."""
+    """List the members that have not ended by ``day``, in the order of the founding decision."""
     return tuple(unit_id for unit_id in year.member_unit_ids if units.of(unit_id).is_active_on(day))
 
 
@@ -105,15 +104,16 @@ def rotate_leaders(
     act: Act,
     elsewhere: Collection[str] = (),
 ) -> Step[BlocYear]:
-    """Leader and deputy of a year are named, and who belongs to the bloc: ``wanted`` is the planned
-    year with all of them in it. ``elsewhere`` are the members of other blocs in that year.
+    """Set a bloc's leader, deputy and members for a year, as given in ``wanted``.
+
+    ``elsewhere`` are the members of other blocs in that year.
 
     Raises:
         NotAuthorised.
-        WrongStage: the year's round is open already.
-        LeadersAlike: one unit is named for both.
-        NotAMember: one of them does not belong to the bloc in that year.
-        UnitMerged, UnitDissolved: one of them has ended.
+        WrongStage: the year's round is already open.
+        LeadersAlike: leader and deputy are the same unit.
+        NotAMember: leader or deputy does not belong to the bloc in that year.
+        UnitMerged, UnitDissolved: leader or deputy has ended.
         MemberElsewhere: a unit belongs to another bloc in that year.
     """
     permission = PROCEDURE.permit(BlocAct.ROTATE, stage, act.actor, where, act.at)

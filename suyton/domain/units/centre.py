@@ -1,8 +1,8 @@
-"""A province's centre: founded once, then kept by its administrators.
+"""A province's own settings and bodies (its “centre”), managed by its administrators.
 
-Whoever is given the first link of a new register founds the province, and keeps its accounts from
-then on. Who sits in the council follows from the offices that are given; its posts, from the
-decision that set it up. What the province sets for itself holds for the cases that it opens next.
+The holder of the first invitation link of an empty database creates the province and becomes its
+administrator. Council membership follows from the assigned offices, and the council's posts from
+its founding decision. The province's own rules apply to cases opened afterwards.
 """
 
 from abc import abstractmethod
@@ -98,7 +98,7 @@ PROCEDURE: Procedure[CentreAct, CentreStage] = Procedure(
 
 
 FARTHEST_MM = 50
-"""A printer that is off by more has the wrong sheet."""
+"""The largest print offset. A printer that is off by more has the wrong sheet."""
 
 
 NEEDED = (
@@ -108,7 +108,7 @@ NEEDED = (
     Role.CHAIRMAN,
     Role.RECORDS_CLERK,
 )
-"""Offices without which no case comes to its end, beside an officer for each unit."""
+"""The roles that must be filled for a case to finish, besides an officer for each unit."""
 
 
 KEYED = (
@@ -121,7 +121,7 @@ KEYED = (
     Role.COUNCIL_MEMBER,
     Role.AUDITOR,
 )
-"""Offices for which a province may ask for a key besides the password."""
+"""The roles for which a province may require a passkey besides the password."""
 
 
 @dataclass(frozen=True)
@@ -129,16 +129,16 @@ class Handover:
     """Dossiers that the historical archive has taken, and by which receipt."""
 
     year: int
-    """In which they ended."""
+    """The year in which the cases ended."""
     receipt: str
     received_on: date
     dossiers: tuple[str, ...]
-    """Their chains."""
+    """The audit chains of the dossiers."""
 
 
 @dataclass(frozen=True)
 class Centre:
-    """A province with the bodies at its centre."""
+    """A province with its council, document settings and own rules."""
 
     province: Province
     council: Council
@@ -146,10 +146,10 @@ class Centre:
     stage_since: datetime
     revision: int = 0
     papers: OwnPapers | None = None
-    """None while nobody has said anything of its papers."""
+    """The document settings; None until any is set."""
     rules: OwnRules = field(default_factory=OwnRules)
     handover: Handover | None = None
-    """Which this act has entered."""
+    """The handover that the current act recorded, if any."""
 
     @property
     def chain(self) -> str:
@@ -157,13 +157,13 @@ class Centre:
 
 
 def scopes(province_id: str) -> Scopes:
-    """Where each role counts for what is done to this province."""
+    """Return the scope at which each role must be held for acts on this province."""
     return dict.fromkeys(_NUMBERING, province_id)
 
 
 @dataclass(frozen=True)
 class OnCentre(Request[Centre]):
-    """What is done to the centre itself, mostly by an administrator."""
+    """An act on the province's settings, mostly by an administrator."""
 
     procedure = PROCEDURE
 
@@ -173,8 +173,11 @@ class OnCentre(Request[Centre]):
 
 @dataclass(frozen=True)
 class FoundProvince(OnCentre):
-    """A province begins to work with the service, by whoever was given the first link of an empty
-    register: its administrator from then on, called `keeper_name`. There is one, unless it merges."""
+    """Create the province, with the first invitation link of an empty database.
+
+    The link's holder becomes its administrator, named `keeper_name`. There is only one province,
+    unless it merges with another.
+    """
 
     name: str
     standing_body_name: str
@@ -183,7 +186,7 @@ class FoundProvince(OnCentre):
     act = CentreAct.FOUND
 
     def centre(self, at: datetime) -> Centre:
-        """Return the new province's centre as it is before being founded."""
+        """Build the new province's state, before the act is applied."""
         id_ = code_of(self.name)
         province = Province(
             id_, self.name, f"{id_}-thuong-truc", self.standing_body_name, f"{id_}-hoi-dong"
@@ -202,13 +205,13 @@ class FoundProvince(OnCentre):
 
 @dataclass(frozen=True)
 class SeatCouncil(OnCentre):
-    """The council's posts, as the decision on its members gives them."""
+    """Set the council's posts, as in the decision that appoints its members."""
 
     founding_decision: str
     chair: str
     vice_chairs: tuple[str, ...] = ()
     committee: tuple[str, ...] = ()
-    """Who also sits on its standing committee."""
+    """The members who also sit on its standing committee."""
     act = CentreAct.SEAT
 
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
@@ -235,7 +238,7 @@ class SeatCouncil(OnCentre):
 
 @dataclass(frozen=True)
 class EnterOffice(OwnOffice, OnCentre):
-    """What stands at the head and the foot of the province's papers from now on."""
+    """Set the letterhead and footer of the province's documents."""
 
     act = CentreAct.ENTER_OFFICE
 
@@ -243,19 +246,19 @@ class EnterOffice(OwnOffice, OnCentre):
         before = case.papers or OwnPapers()
         office = OwnOffice(**{one.name: getattr(self, one.name) for one in fields(OwnOffice)})
         changed = office.changes(before.office)
-        facts = {name: write_field(said) for name, said in changed.items()}
+        facts = {name: write_field(value) for name, value in changed.items()}
         return Change(replace(case, papers=replace(before, office=office)), facts)
 
 
-def write_field(said: object) -> str:
-    """Write a changed field of the papers in one line. A dash stands for the default again."""
-    every = said if isinstance(said, tuple) else (said,)
+def write_field(value: object) -> str:
+    """Format a changed document setting as one line. A dash means reset to the default."""
+    every = value if isinstance(value, tuple) else (value,)
     return "; ".join(one.text if isinstance(one, OwnBasis) else str(one) for one in every) or "–"
 
 
 @dataclass(frozen=True)
 class UseTemplate(OnCentre):
-    """Word drafts of a kind are made from the province's own template from now on."""
+    """Upload the province's own Word template for a kind of draft."""
 
     draft: DraftPaper
     template: File
@@ -272,7 +275,7 @@ class UseTemplate(OnCentre):
 
 @dataclass(frozen=True)
 class DropTemplate(OnCentre):
-    """Such drafts are made from the template that comes along again."""
+    """Go back to the built-in Word template for a kind of draft."""
 
     draft: DraftPaper
     act = CentreAct.DROP_TEMPLATE
@@ -286,12 +289,12 @@ class DropTemplate(OnCentre):
 
 @dataclass(frozen=True)
 class ContinueNumbers(OnCentre):
-    """A series of numbers goes on from where the office's register has come on paper this year."""
+    """Set the next number of a series, to continue this year's register on paper."""
 
     symbol: str
-    """What stands after the number, such as ``QĐ-UBND``."""
+    """The suffix after the number, such as ``QĐ-UBND``."""
     number: int
-    """The next one to be given; 0 means the first too."""
+    """The next number to assign; 0 is treated as 1."""
     reason: Reason
     act = CentreAct.CONTINUE_NUMBERS
 
@@ -301,7 +304,7 @@ class ContinueNumbers(OnCentre):
 
 @dataclass(frozen=True)
 class ShareRegister(OnCentre):
-    """Decisions are numbered in a register that other papers share, or in one of their own."""
+    """Set whether decisions share their register of numbers with other papers."""
 
     is_shared: bool
     act = CentreAct.SHARE_REGISTER
@@ -344,12 +347,15 @@ class DemandKeys(OnCentre):
 
 @dataclass(frozen=True)
 class EnterAuthority(OnCentre):
-    """Signatures count whose certificates this authority has issued, as long as its list of revoked ones
-    holds: either of the two is entered. A newer list takes the place of the one before."""
+    """Upload a trusted certificate authority, or its certificate revocation list (CRL).
+
+    Signatures with the authority's certificates are accepted while its CRL is valid. A newer CRL
+    replaces the previous one.
+    """
 
     file: File
     place: Annotated[str, LookedUp] = ""
-    """Where it is laid on every machine; of a list, ``crls/`` with whose and of when it is."""
+    """The file's path on every machine. A CRL's is under ``crls/``, with its issuer and date."""
     issuer: Annotated[str, LookedUp] = ""
     valid_to: Annotated[str, LookedUp] = ""
     act = CentreAct.ENTER_AUTHORITY
@@ -370,8 +376,11 @@ class EnterAuthority(OnCentre):
 
 @dataclass(frozen=True)
 class FetchRevocations(OnCentre):
-    """Turn on or off the fetching of revocation lists and OCSP answers from the addresses in the
-    entered certificates. Uploaded lists count either way. Turning it on again fetches at once."""
+    """Turn on or off the fetching of revocation lists and OCSP answers from the URLs in the
+    uploaded certificates.
+
+    Uploaded lists count either way. Turning it on again fetches at once.
+    """
 
     is_fetching: bool
     act = CentreAct.FETCH_REVOCATIONS
@@ -384,7 +393,7 @@ class FetchRevocations(OnCentre):
 
 @dataclass(frozen=True)
 class UsePicture(OnCentre):
-    """Signatures by this person, or the seal, show this picture from now on. It is transparent (PNG)."""
+    """Upload the transparent PNG image shown in a person's signatures, or in the seal."""
 
     holder: str
     """An account, or ``seal:`` and the province."""
@@ -406,7 +415,7 @@ class UsePicture(OnCentre):
 
 @dataclass(frozen=True)
 class DropFile(OnCentre):
-    """An authority, a list or a picture that was entered no longer counts."""
+    """Remove an uploaded certificate authority, revocation list or signature image."""
 
     place: str
     reason: Reason
@@ -423,8 +432,10 @@ class DropFile(OnCentre):
 
 @dataclass(frozen=True)
 class ShiftPrint(OnCentre):
-    """Texts go so much farther on the certificates of an award that are printed already, in millimetres;
-    for every award that has no place of its own, where none is named."""
+    """Set the print offset, in millimetres, for an award's preprinted certificates.
+
+    Without `award_id` it applies to every award that has no offset of its own.
+    """
 
     shift_right: Decimal
     shift_down: Decimal
@@ -449,15 +460,15 @@ class ShiftPrint(OnCentre):
 
 @dataclass(frozen=True)
 class HandOver(OnCentre):
-    """The historical archive has taken the dossiers of a year that are kept for ever."""
+    """Record that the historical archive has taken a year's permanently retained dossiers."""
 
     year: int
     receipt: str
     received_on: date
     not_taken: tuple[str, ...] = ()
-    """Codes of dossiers that it gave back; they are handed over another time."""
+    """Codes of the dossiers that the archive returned; they are handed over later."""
     awaiting: Annotated[tuple[str, ...], LookedUp] = ()
-    """The chains of all that were to be handed over."""
+    """The audit chains of all dossiers that were due for handover."""
     act = CentreAct.HAND_OVER
 
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
@@ -480,7 +491,7 @@ class HandOver(OnCentre):
 
 
 def is_keyed(actor: Actor, provinces: Iterable[Province], at: datetime) -> bool:
-    """Whether an office that the person holds now asks for a key besides the password."""
+    """Return whether any office that the actor now holds requires a passkey."""
     return any(
         set(one.centre).intersection(actor.scopes(role, at))
         for one in provinces
@@ -504,7 +515,7 @@ REQUESTS: tuple[type[OnCentre], ...] = (
     ChooseSigningMode,
     HandOver,
 )
-"""Everything that is done to a province that stands."""
+"""The acts on an existing province, other than those on its own rules."""
 
 
 # --- what the province sets for itself -----------------------------------------------------------
@@ -512,14 +523,14 @@ REQUESTS: tuple[type[OnCentre], ...] = (
 
 @dataclass(frozen=True)
 class OnOwnRules(OnCentre):
-    """What makes another edition of the province's own rules. Cases that run keep theirs."""
+    """An act that makes a new edition of the province's own rules. Running cases keep theirs."""
 
     editions: Annotated[tuple[str, str], LookedUp] = field(default=("", ""), kw_only=True)
-    """By which new cases went before, and by which they go from now on."""
+    """The editions for new cases before and after this act."""
 
     @abstractmethod
     def change(self, own: OwnRules) -> Change[OwnRules]:
-        """The edition that comes of it, and what the book notes."""
+        """Return the new edition and the audit facts."""
 
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         change = self.change(case.rules)
@@ -533,17 +544,17 @@ def _cite_source(source: str, *, is_checked: bool) -> dict[str, str]:
 
 @dataclass(frozen=True)
 class SetRule(OnOwnRules):
-    """The province sets a rule of its own, for one award or for all, by the text that says so.
+    """Set a rule of the province's own, for one award or for all, citing its legal source.
 
-    `rule` is where a provision stands in a pack, without its award. `value` is what one would type:
-    one text, the stations of a way one by one, or nothing where there is no limit.
+    `rule` is the provision's path in a rule pack, without the award. `value` is one text, the
+    stations of a route, or empty for no limit.
     """
 
     rule: str
     value: tuple[str, ...]
     source: str
     is_checked: bool
-    """Whether somebody compared it with that text."""
+    """Whether somebody checked the rule against its source."""
     award_id: str = ""
     remark: Remark = ""
     act = CentreAct.SET_RULE
@@ -555,15 +566,15 @@ class SetRule(OnOwnRules):
         return OwnRule(rule, self.award_id, value, citation, self.remark)
 
     def change(self, own: OwnRules) -> Change[OwnRules]:
-        said = {"own_rule": self.rule, "award": self.award_id, "own_value": ", ".join(self.value)}
+        facts = {"own_rule": self.rule, "award": self.award_id, "own_value": ", ".join(self.value)}
         return Change(
-            own.having(self.own), said | _cite_source(self.source, is_checked=self.is_checked)
+            own.having(self.own), facts | _cite_source(self.source, is_checked=self.is_checked)
         )
 
 
 @dataclass(frozen=True)
 class TakeBackRule(OnOwnRules):
-    """The province goes by the common rule again."""
+    """Remove a rule of the province's own, so that the common rule applies again."""
 
     rule: str
     award_id: str = ""
@@ -577,7 +588,7 @@ class TakeBackRule(OnOwnRules):
 
 @dataclass(frozen=True)
 class SetDay(OnOwnRules):
-    """The province's offices work on a day, or do not, otherwise than elsewhere."""
+    """Make a day a working day, or a day off, in this province only."""
 
     day: date
     is_worked: bool
@@ -590,13 +601,13 @@ class SetDay(OnOwnRules):
         citation = Citation(self.source, self.is_checked)
         after = own.having(OwnDay(self.day, self.is_worked, self.occasion, citation))
         kind = "day_worked" if self.is_worked else "day_off"
-        said = {kind: self.day.isoformat(), "occasion": self.occasion}
-        return Change(after, said | _cite_source(self.source, is_checked=self.is_checked))
+        facts = {kind: self.day.isoformat(), "occasion": self.occasion}
+        return Change(after, facts | _cite_source(self.source, is_checked=self.is_checked))
 
 
 @dataclass(frozen=True)
 class TakeBackDay(OnOwnRules):
-    """The province's offices keep this day as all others do."""
+    """Remove the province's own setting for a day, so that the common calendar applies again."""
 
     day: date
     remark: Remark = ""
@@ -610,9 +621,9 @@ ON_RULES: tuple[type[OnOwnRules], ...] = (SetRule, TakeBackRule, SetDay, TakeBac
 
 
 def made_up_of(council: Council, members: Mapping[str, str]) -> Council:
-    """The council as those who hold a seat in it now make it up; names by account.
+    """Return the council with its current ``members`` (names by account id).
 
-    Whoever has left sits no more; whoever has joined since its posts were given is a member.
+    Those who have left are removed. Those who joined since the posts were set are plain members.
     """
     known = [
         replace(seat, name=members[seat.account_id])

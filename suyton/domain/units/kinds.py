@@ -1,6 +1,6 @@
-"""What kind a unit is, and whether an award is for it.
+"""The kind of a unit, and whether an award is open to that kind.
 
-Nobody is judged by what a name sounds like: a guess is only proposed, and somebody confirms it.
+A kind guessed from the name is only a suggestion, which a user must confirm.
 """
 
 from collections.abc import Mapping
@@ -38,7 +38,7 @@ _BEGINNINGS: Mapping[UnitKind, tuple[str, ...]] = {
 
 
 def guess_kind(name: str) -> UnitKind | None:
-    """What a unit of this name probably is, by the longest beginning that is known."""
+    """Guess a unit's kind from the longest known prefix of its name."""
     called = f"{spell_alike(name)} "
     found = (
         (len(beginning), kind)
@@ -50,12 +50,12 @@ def guess_kind(name: str) -> UnitKind | None:
 
 
 def is_for(rule: AwardRule, kind: UnitKind | None) -> bool:
-    """Whether the award is for units of this kind; one that nobody has said may be any."""
+    """Return whether the award is open to this kind of unit. An unknown kind may be any."""
     return not rule.units or kind is None or kind in rule.units
 
 
 def check_is_for(rule: AwardRule, unit: UnitHistory, name: str) -> None:
-    """Check that the unit is of a kind for which the award is. Raises AwardForOthers."""
+    """Raise AwardForOthers unless the award is open to the unit's kind."""
     if rule.units and unit.kind not in rule.units:
         kinds, kind = ", ".join(rule.units), unit.kind or "unknown"
         raise AwardForOthers(award=rule.id, kinds=kinds, unit=name, kind=kind)

@@ -19,7 +19,7 @@ class Unit:
     short_name: str = ""
     province_id: str = ""
     kind: UnitKind | None = None
-    """None while nobody has said it."""
+    """None until somebody sets it."""
 
 
 @dataclass(frozen=True)
@@ -75,7 +75,7 @@ class Council:
     seats: tuple[Seat, ...]
 
     def seats_of(self, body: Station) -> tuple[Seat, ...]:
-        """Who sits in a sitting of the whole council, or of its standing committee."""
+        """Return the seats of the whole council, or of its standing committee."""
         if body is Station.STANDING_COMMITTEE:
             return tuple(seat for seat in self.seats if seat.on_committee)
         return self.seats
@@ -83,7 +83,7 @@ class Council:
 
 @dataclass(frozen=True)
 class Province:
-    """The province and the bodies at its centre."""
+    """A province, with its standing body and council."""
 
     id: str
     name: str
@@ -91,20 +91,20 @@ class Province:
     standing_body_name: str
     council_id: str
     merged_into: str = ""
-    """The province that carries it on; empty while it stands itself."""
+    """The province that it was merged into, or empty."""
     merged_on: date | None = None
-    """The first day on which it was no more."""
+    """The day on which the merger took effect."""
     keyed_roles: tuple[Role, ...] = ()
-    """Whoever holds one of these at its centre shows a key besides the password."""
+    """The province-level roles whose holders need a passkey besides the password."""
 
     @property
     def centre(self) -> tuple[str, str, str]:
-        """The scopes of those who work at its centre."""
+        """The scopes of province-level roles: the province, its standing body and its council."""
         return self.id, self.standing_body_id, self.council_id
 
 
 def carrying(provinces: Mapping[str, Province], province_id: str, day: date = date.max) -> Province:
-    """The province that does its work on a day: itself, or the one that it was merged into."""
+    """Return the province responsible on a day: this one, or the one it was merged into."""
     province = provinces[province_id]
     while province.merged_on and province.merged_on <= day:
         province = provinces[province.merged_into]
@@ -123,12 +123,12 @@ class UnitName:
 
 @dataclass(frozen=True)
 class UnitEnding:
-    """``ended_on`` is the first day on which the unit is no more; merged, or dissolved."""
+    """A unit's merger or dissolution. ``ended_on`` is the first day on which it no longer exists."""
 
     ended_on: date
     decision_number: str
     successor_id: str = ""
-    """The unit it was merged into; empty where nobody carries on."""
+    """The unit that it was merged into; empty if it was dissolved."""
 
 
 @dataclass(frozen=True)
@@ -143,27 +143,26 @@ class UnitHistory:
     kind: UnitKind | None = None
 
     def name_on(self, day: date) -> str:
-        """The unit's own name on a day; after its end, the last one it bore."""
+        """Return the unit's own name on a day; after its end, its last name."""
         borne = self.borne_on(day)
         return borne.name if borne else self.founding_name
 
     def short_name_on(self, day: date) -> str:
-        """The short name on a day; empty where the name of that day has none."""
+        """Return the unit's short name on a day, or "" if it had none."""
         borne = self.borne_on(day)
         return borne.short_name if borne else self.founding_short_name
 
     @property
     def every_name(self) -> tuple[str, ...]:
-        """What it was ever called, short names too."""
+        """All past and present names, short names included."""
         later = (name for one in self.names for name in (one.name, one.short_name))
         return (self.founding_name, self.founding_short_name, *later)
 
     def is_active_on(self, day: date) -> bool:
-        """Whether the unit has not ended by this day."""
         return self.ending is None or day < self.ending.ended_on
 
     def borne_on(self, day: date) -> UnitName | None:
-        """The later name that it bears on a day; None while it has that of its founding."""
+        """Return the renaming in force on a day, or None if the unit has its original name."""
         return next((one for one in reversed(self.names) if one.valid_from <= day), None)
 
 
@@ -174,15 +173,16 @@ class UnitHistories:
     by_id: Mapping[str, UnitHistory] = field(default_factory=dict)
 
     def of(self, unit_id: str) -> UnitHistory:
-        """One unit's history; raises Unknown."""
+        """Return a unit's history, or raise Unknown."""
         if unit_id not in self.by_id:
             raise Unknown(noun="unit", id=unit_id)
         return self.by_id[unit_id]
 
     def successor_on(self, unit_id: str, day: date) -> str:
-        """The unit that carries on on a day: itself while active, empty once nobody does.
+        """Return the unit itself while active, then its successor, or "" once dissolved.
 
-        Mergers never form a ring (:mod:`suyton.domain.units.changes` refuses one), so the chain ends.
+        Mergers never form a cycle (:mod:`suyton.domain.units.changes` refuses one), so the loop
+        ends.
         """
         while unit_id and (unit := self.by_id.get(unit_id)) is not None:
             if unit.ending is None or day < unit.ending.ended_on:
@@ -192,12 +192,12 @@ class UnitHistories:
 
     @property
     def every_name(self) -> Mapping[str, tuple[str, ...]]:
-        """What each unit was ever called."""
+        """All past and present names, by unit."""
         return {unit_id: unit.every_name for unit_id, unit in self.by_id.items()}
 
     @property
     def successions(self) -> list[tuple[str, date, str]]:
-        """List each merged unit with each day from which another carries it on, and that other."""
+        """A (unit, day, successor) triple for each day on which a merged unit gets a successor."""
         return sorted(
             (unit_id, day, successor)
             for unit_id, unit in self.by_id.items()
@@ -207,7 +207,7 @@ class UnitHistories:
         )
 
     def merged_into(self, unit_id: str) -> tuple[UnitHistory, ...]:
-        """The units merged straight into this one, whenever that takes effect."""
+        """List the units merged directly into this one, whatever the effective date."""
         return tuple(
             unit
             for unit in self.by_id.values()
@@ -215,8 +215,7 @@ class UnitHistories:
         )
 
     def known_as(self) -> Mapping[str, tuple[str, ...]]:
-        """List by unit every name under which people look for it, where a change has given it
-        several: its own, and those of the units that carry it on."""
+        """List the search names of each renamed or ended unit: its own and its successors'."""
         return {
             unit_id: tuple(name for one in self._onward(unit_id) for name in one.every_name)
             for unit_id, unit in self.by_id.items()
@@ -229,20 +228,20 @@ class UnitHistories:
             unit_id = unit.ending.successor_id if unit.ending else ""
 
     def printed_on(self, unit_id: str, day: date) -> str:
-        """The name printed for a unit on a day: its own, or that of the unit that carries on.
+        """Return the name to print for a unit on a day: its own, or its successor's.
 
-        A dissolved unit is printed under its last name: what it did stays its own.
+        A dissolved unit is printed under its last name.
         """
         carrying = self.successor_on(unit_id, day)
         return self.of(carrying or unit_id).name_on(day)
 
     def check_active(self, unit_id: str, day: date) -> None:
-        """A unit that has ended begins nothing new.
+        """Check that a unit has not ended by ``day``.
 
         Raises:
             Unknown: there is no such unit.
-            UnitMerged: another unit carries on, and is named.
-            UnitDissolved: nobody does.
+            UnitMerged: it was merged; the error names the successor.
+            UnitDissolved: it has no successor.
         """
         unit = self.of(unit_id)
         if unit.ending is None or unit.is_active_on(day):
@@ -255,7 +254,7 @@ class UnitHistories:
 
 
 OF_UNITS = frozenset({Role.UNIT_OFFICER, Role.AGENCY_OFFICER})
-"""Roles held at a unit: they follow it into its successor."""
+"""Roles held at a unit. A successor's officers also hold them at the units merged into it."""
 
 
 def following(appointments: Iterable[Appointment], units: UnitHistories) -> tuple[Appointment, ...]:
@@ -271,7 +270,7 @@ def following(appointments: Iterable[Appointment], units: UnitHistories) -> tupl
 def at_merged_centres(
     appointments: Iterable[Appointment], provinces: Mapping[str, Province]
 ) -> tuple[Appointment, ...]:
-    """Derive appointments at merged centres: one held at a centre holds at all merged into it."""
+    """Derive appointments at merged provinces: one held at a province holds at all merged into it."""
     return tuple(
         replace(one, scope_id=there, valid_from=max(one.valid_from, _midnight(merged.merged_on)))
         for merged in provinces.values()
@@ -285,7 +284,7 @@ def at_merged_centres(
 def leading(
     appointments: Iterable[Appointment], years: Iterable[BlocYear]
 ) -> tuple[Appointment, ...]:
-    """The leadership of blocs, by year, of the units where someone is an officer."""
+    """Derive yearly bloc leader and deputy appointments from a user's unit officer roles."""
     known = tuple(years)
     return tuple(
         replace(one, role=role, scope_id=bloc_year_scope(year.bloc_id, year.year))
@@ -303,7 +302,7 @@ def leading(
 def _carried_on(
     units: UnitHistories, unit_id: str, since: datetime | None = None
 ) -> Iterator[tuple[str, datetime]]:
-    """The units merged into this one, straight or through others, and from when."""
+    """Yield the units merged into this one, directly or not, each with the time from when."""
     for unit in units.merged_into(unit_id):
         if unit.ending is None:
             continue

@@ -1,7 +1,7 @@
-"""What a province says itself of its papers.
+"""A province's own document settings: letterhead, legal bases, templates, signing.
 
-What it leaves open is as it comes along, and follows whatever changes there: a law that is replaced,
-a body that is renamed, the file of whoever runs the service.
+A setting left empty uses the default and follows changes to it, such as a replaced law, a renamed
+body or the operator's configuration file.
 """
 
 from collections.abc import Mapping
@@ -16,20 +16,22 @@ from suyton.domain.documents import DocumentReference
 
 @dataclass(frozen=True)
 class OwnBasis:
-    """What the province's decisions rest on beside the laws, such as its own regulation."""
+    """A legal basis that the province's decisions cite besides the laws, such as its own
+    regulation.
+    """
 
     text: str
-    """From ``Căn cứ`` on."""
+    """The citation, starting with ``Căn cứ``."""
     valid_from: date
     valid_to: date | None = None
-    """The first day on which it is no longer named."""
+    """The first day on which it is no longer cited."""
     source: str = ""
-    """Where its title and its days were read."""
+    """The source of its title and dates."""
 
 
 @dataclass(frozen=True)
 class OwnOffice:
-    """What stands at the head and the foot of its papers; what is empty is as it comes along."""
+    """The letterhead and footer of a province's documents. An empty field uses the default."""
 
     place_name: str = ""
     """Before the date, such as ``Bắc Kạn``."""
@@ -40,7 +42,7 @@ class OwnOffice:
     standing_name: str = ""
     standing_lines: tuple[str, ...] = ()
     standing_parent: tuple[str, ...] = ()
-    """The body above it."""
+    """The standing body's parent organisation."""
     standing_symbol: str = ""
     standing_head: str = ""
     standing_head_name: str = ""
@@ -52,32 +54,36 @@ class OwnOffice:
     carried_out_by: tuple[str, ...] = ()
     copies_to: tuple[str, ...] = ()
     left_out: tuple[str, ...] = ()
-    """Bases that come along and are not named, by their text."""
+    """The default legal bases to omit, by their text."""
     bases: tuple[OwnBasis, ...] = ()
 
     def changes(self, before: "OwnOffice") -> Mapping[str, Any]:
-        """List by field what is said otherwise than in ``before``."""
+        """Return the fields that differ from ``before``, with their new values."""
         every = {one.name: getattr(self, one.name) for one in fields(OwnOffice)}
-        return {name: said for name, said in every.items() if said != getattr(before, name)}
+        return {name: value for name, value in every.items() if value != getattr(before, name)}
 
     def beyond(self, along: "OwnOffice", shown: "OwnOffice", kept: "OwnOffice") -> "OwnOffice":
-        """Keep of a filled-in form only what the province says itself. What was left as it was
-        ``shown`` stays as it was ``kept``, and what is as it comes ``along`` is left open."""
+        """Reduce a submitted form to the province's own overrides.
+
+        A field unchanged from ``shown`` keeps its stored value in ``kept``. A field changed to the
+        default in ``along`` is left empty.
+        """
         typed = self.changes(shown)
-        is_open = {name: said == getattr(along, name) for name, said in typed.items()}
+        is_default = {name: value == getattr(along, name) for name, value in typed.items()}
         return replace(
-            kept, **{name: type(said)() if is_open[name] else said for name, said in typed.items()}
+            kept,
+            **{name: type(value)() if is_default[name] else value for name, value in typed.items()},
         )
 
 
 def place_of_picture(holder: str) -> str:
-    """Where the picture of a signature or a seal is laid on every machine."""
+    """Return the path of a signature's or seal's image on every machine."""
     return f"pictures/{holder.replace(':', '_')}.png"
 
 
 @dataclass(frozen=True)
 class PrintShift:
-    """How much farther texts go on printed certificates, in millimetres."""
+    """The offset of the text on preprinted certificates, in millimetres."""
 
     right: Decimal = Decimal(0)
     down: Decimal = Decimal(0)
@@ -85,19 +91,22 @@ class PrintShift:
 
 @dataclass(frozen=True)
 class OwnPapers:
-    """All that a province says of its papers."""
+    """All document settings of a province."""
 
     office: OwnOffice = OwnOffice()
     templates: Mapping[str, DocumentReference] = field(default_factory=dict)
-    """Its own Word files, by the draft that is made from them."""
+    """The province's own Word templates, by kind of draft."""
     is_register_shared: bool = False
-    """Whether other papers take numbers of the same register: then no decision takes the next one by
-    itself, and the records clerk enters each."""
+    """Whether other papers share the register of numbers.
+
+    If so, decisions are not numbered automatically: the records clerk enters each number.
+    """
     files: Mapping[str, DocumentReference] = field(default_factory=dict)
-    """What every machine needs to sign papers and to check them, by where it lies there: authorities,
-    their lists of revoked certificates, pictures of signatures."""
+    """The files that every machine needs to sign and verify documents, by path: certificate
+    authorities, revocation lists and signature images.
+    """
     shifts: Mapping[str, PrintShift] = field(default_factory=dict)
-    """How much farther texts go on printed certificates, by award; under "" for all others."""
+    """Print offsets by award; the key "" applies to all other awards."""
     fetches_revocations: bool = False
     """Whether the service fetches revocation lists and OCSP answers from the authorities."""
     signing: SigningPolicy = field(default_factory=SigningPolicy)
