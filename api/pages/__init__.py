@@ -1,4 +1,4 @@
-"""The pages: the same nouns and acts as the JSON API, for people with a browser."""
+"""The HTML pages, which offer the same cases and acts as the JSON API."""
 
 from api.pages import (
     accounts,
@@ -106,7 +106,7 @@ ROUTERS = (
     units.router,
     ballots.receipts_router,
 )
-"""In the order in which they are tried."""
+"""The routers in the order in which a URL is matched against them."""
 
 ROUTES = [route for router in ROUTERS for route in router.routes]
 

@@ -1,4 +1,4 @@
-"""Who works for the province, as its administrator keeps it; and one's own account."""
+"""Pages on which the administrator manages accounts and users manage their own."""
 
 from collections import Counter, defaultdict
 from collections.abc import Callable, Mapping
@@ -74,7 +74,7 @@ from suyton.persistence.transactions import read_pages
 router = page_router("/people")
 
 SOON = timedelta(days=30)
-"""So long before it ends an office is told of."""
+"""An appointment that ends within this time is flagged in the list."""
 
 
 GivenT = TypeVar("GivenT", AdmitPerson, Appoint)
@@ -82,12 +82,12 @@ GivenT = TypeVar("GivenT", AdmitPerson, Appoint)
 
 @dataclass(frozen=True)
 class PersonLine:
-    """Somebody as the list shows them, with the offices they hold or will hold."""
+    """A row of the staff list: a person with their current and future appointments."""
 
     person: Person
     offices: tuple[Appointment, ...]
     ends_at: datetime | None
-    """When the first of them ends, if that is soon."""
+    """When the first appointment ends, if that is within `SOON`."""
 
     @property
     def is_here(self) -> bool:
@@ -100,24 +100,24 @@ NARROWED: Mapping[str, Callable[[PersonLine], bool]] = {
     "ending": lambda line: line.ends_at is not None,
     "gone": lambda line: not line.is_here,
 }
-"""What the list shows, by what its address asks."""
+"""The filters of the staff list, by the value of the query parameter `only`."""
 
 
 @router.get("")
 def list_people(desk: SignedIn) -> Response:
-    """Everyone who works for the province, for whoever works at its centre."""
+    """List the province's staff, for users who work in its central offices."""
     province_id = desk.find_staffed_province()
     found = desk.parts.database.people.every(province_id)
     people = sorted(found, key=lambda one: place_in_alphabet(one.name, is_person=True))
     lines = [_line(one, desk.now) for one in people]
     only, q = desk.asked.get("only", ""), desk.asked.get("q", "")[:SEARCH_LETTERS]
-    shown = filter(NARROWED.get(only, NARROWED[""]), lines)
+    matching = filter(NARROWED.get(only, NARROWED[""]), lines)
     admits = desk.actor.holds(Role.ADMINISTRATOR, province_id, desk.now)
     waiting = [one.person.id for one in lines if NARROWED["waiting"](one)]
     links = desk.parts.database.accounts.links(waiting) if admits and only == "waiting" else {}
     return desk.page(
         "people/list.html",
-        people=[one for one in shown if says(f"{one.person.name} {one.person.login}", q)],
+        people=[one for one in matching if says(f"{one.person.name} {one.person.login}", q)],
         counts={name: sum(map(meant, lines)) for name, meant in NARROWED.items()},
         q=q,
         forms=[build_form(desk, AdmitPerson, _offer_offices(desk))] if admits else [],
@@ -126,7 +126,7 @@ def list_people(desk: SignedIn) -> Response:
 
 
 def show_link(desk: Desk, link: Link) -> LinkShown:
-    """The link, without its address for whoever is to show their passkey first."""
+    """Return an invitation link for display; its URL is blank until passkey confirmation."""
     shown = LinkShown.of(link, desk.parts.settings.public_url)
     return shown.model_copy(update={"address": ""}) if desk.actor.is_unproved else shown
 
@@ -138,10 +138,10 @@ def _line(person: Person, at: datetime) -> PersonLine:
 
 
 def list_offices(desk: Desk) -> list[Office]:
-    """Every office that may be given in this person's province; those at units by the unit's name."""
+    """List the offices that can be assigned in the user's province, units sorted by name."""
     province = desk.names.provinces[desk.find_staffed_province()]
-    kept = in_alphabet(desk.names.to_choose(desk.parts.records.units_kept(province.id)))
-    return list(offices(province, (one for one, _ in kept if desk.names.is_active(one))))
+    units = in_alphabet(desk.names.to_choose(desk.parts.records.units_kept(province.id)))
+    return list(offices(province, (one for one, _ in units if desk.names.is_active(one))))
 
 
 def _offer_offices(desk: Desk) -> Offer:
@@ -152,29 +152,31 @@ def _offer_offices(desk: Desk) -> Offer:
 @router.post("/acts/admit_person")
 @answers_form(list_people)
 async def admit_person(desk: SignedIn, form: Form) -> AnyReceipt:
-    """The administrator lets somebody new sign in."""
-    wanted = read_act(form, AdmitPerson, desk.actor)
-    wanted = await _question_replacing(desk, form, wanted, wanted.login)
-    return await desk.parts.acts.admit_person(desk.actor, form.key, wanted)
+    """Create an account for a new person."""
+    request = read_act(form, AdmitPerson, desk.actor)
+    request = await _question_replacing(desk, form, request, request.login)
+    return await desk.parts.acts.admit_person(desk.actor, form.key, request)
 
 
-async def _question_replacing(desk: Desk, form: Form, wanted: GivenT, account_id: str) -> GivenT:
-    """Where one person alone holds such an office, whoever gives it to another is shown first whom
-    they replace: raises ConfirmationNeeded until that is confirmed."""
+async def _question_replacing(desk: Desk, form: Form, request: GivenT, account_id: str) -> GivenT:
+    """Ask the user to confirm whom an appointment to a single-holder office replaces.
+
+    Raises `ConfirmationNeeded` until confirmed, then returns the request with `replaces` set.
+    """
     if await run_in_threadpool(is_repeated, desk, form):
-        return replace(wanted, replaces=form.text("replacing"))
-    holder = await run_in_threadpool(_find_replaced, desk, wanted, account_id)
+        return replace(request, replaces=form.text("replacing"))
+    holder = await run_in_threadpool(_find_replaced, desk, request, account_id)
     if holder is None:
-        return wanted
-    role = desk.term("role", office_of(wanted.office).role)
-    said = desk.say("page.people.replaced", role=role, day=wanted.begins_on)
-    review = Review([(holder.name, said)], "people/replacing.html", holder.id)
+        return request
+    role = desk.term("role", office_of(request.office).role)
+    message = desk.say("page.people.replaced", role=role, day=request.begins_on)
+    review = Review([(holder.name, message)], "people/replacing.html", holder.id)
     await check_reviewed(desk, form, lambda: review, is_required=True)
-    return replace(wanted, replaces=holder.id)
+    return replace(request, replaces=holder.id)
 
 
-def _find_replaced(desk: Desk, wanted: AdmitPerson | Appoint, account_id: str) -> Person | None:
-    office, begins = office_of(wanted.office), midnight(wanted.begins_on)
+def _find_replaced(desk: Desk, request: AdmitPerson | Appoint, account_id: str) -> Person | None:
+    office, begins = office_of(request.office), midnight(request.begins_on)
     province_id = desk.find_staffed_province()
     people = desk.parts.database.people.every(province_id) if office.role in SOLE else ()
     holders = (one for one in people if any(map(office.is_of, one.held(begins))))
@@ -183,7 +185,7 @@ def _find_replaced(desk: Desk, wanted: AdmitPerson | Appoint, account_id: str) -
 
 @router.get("/{account_id}")
 def show_person(account_id: str, desk: SignedIn) -> Response:
-    """One person: their offices, the link that waits for them, and what was entered."""
+    """Show a person's appointments, pending invitation link and audit log."""
     person, acts = _find_person(desk, account_id)
     held = person.held(desk.now)
     given = dict.fromkeys(Office(one.role, one.scope_id) for one in held)
@@ -212,7 +214,7 @@ def show_person(account_id: str, desk: SignedIn) -> Response:
 
 
 def _find_person(desk: Desk, account_id: str) -> tuple[Person, tuple[PersonAct, ...]]:
-    """A colleague, with what this person may do to their account: to their own nothing."""
+    """Return a colleague and the acts that the user may do on that account (none on their own)."""
     person = desk.parts.database.people.person(account_id)
     check_staffed(desk.names.provinces.values(), desk.actor, person, desk.now)
     where = {Role.ADMINISTRATOR: person.province_id}
@@ -221,7 +223,7 @@ def _find_person(desk: Desk, account_id: str) -> tuple[Person, tuple[PersonAct, 
 
 
 def _waiting(desk: Desk, person: Person) -> tuple[str, ...]:
-    """Say what waits for this very person, before they leave."""
+    """Describe the tasks assigned to this person by name, as a warning before they leave."""
     own = desk.parts.records.tasks(Actor(person.id, person.name), desk.now)
     acts = Counter(task.act for task in own)
     what = ", ".join(f"{desk.term('act', act)} ({count})" for act, count in acts.items())
@@ -229,8 +231,10 @@ def _waiting(desk: Desk, person: Person) -> tuple[str, ...]:
 
 
 def _colleagues(desk: Desk, absent: Person) -> Options:
-    """Who may stand in for somebody, told apart by their offices: those who work where they do; an
-    administrator names anyone else."""
+    """List possible substitutes for an absent person, labelled with their offices.
+
+    Users choose among those who work in the same place; an administrator may choose anyone.
+    """
     where = {one.scope_id for one in absent.held(desk.now)}
     anyone = absent.id != desk.actor.account_id
     return [
@@ -243,7 +247,7 @@ def _colleagues(desk: Desk, absent: Person) -> Options:
 
 @router.get("/{account_id}/leaving")
 def show_leaving(account_id: str, desk: SignedIn) -> Response:
-    """Each office of somebody who leaves, what waits in it, and who may take it over."""
+    """Show a leaver's offices, the open tasks of each, and the possible successors."""
     person, acts = _find_person(desk, account_id)
     check_sight(PersonAct.DISMISS in acts, "account", account_id)
     held = [one for one in person.held(desk.now) if not one.in_place_of]
@@ -252,10 +256,10 @@ def show_leaving(account_id: str, desk: SignedIn) -> Response:
     # Counts only: a task's title names a nominee, whom the administrator may not read.
     tasks: defaultdict[Appointment | None, Counter[str]] = defaultdict(Counter)
     for task in waiting:
-        # Who leads a bloc follows from the unit that they work for.
+        # A bloc leader's tasks belong to their appointment as unit officer.
         office = Office(task.role, task.scope_id)
-        kept = next(filter(office.is_of, held), own.get(Role.UNIT_OFFICER))
-        tasks[kept][task.act] += 1
+        appointment = next(filter(office.is_of, held), own.get(Role.UNIT_OFFICER))
+        tasks[appointment][task.act] += 1
     return desk.page(
         "people/leaving.html",
         waiting=_waiting(desk, person),
@@ -267,29 +271,29 @@ def show_leaving(account_id: str, desk: SignedIn) -> Response:
 
 @router.post("/{account_id}/acts/{name}")
 async def do_person_act(account_id: str, name: str, desk: SignedIn) -> Response:
-    """One form of the person's page."""
+    """Submit an act on a person's account."""
     case, again = f"account:{account_id}", partial(show_person, account_id, desk)
     if name == name_of(DismissPerson):
         return await do_act(desk, case, REQUESTS, name, partial(show_leaving, account_id, desk))
     if name != name_of(Appoint):
         return await do_act(desk, case, REQUESTS, name, again)
 
-    async def doing(form: Form) -> AnyReceipt:
-        wanted = read_act(form, Appoint, desk.actor)
-        wanted = await _question_replacing(desk, form, wanted, account_id)
-        return await desk.parts.acts.do(account_id, form.key, wanted)
+    async def submit(form: Form) -> AnyReceipt:
+        request = read_act(form, Appoint, desk.actor)
+        request = await _question_replacing(desk, form, request, account_id)
+        return await desk.parts.acts.do(account_id, form.key, request)
 
-    return await answer_form(desk, doing, then=case_address(case), again=again)
+    return await answer_form(desk, submit, then=case_address(case), again=again)
 
 
-# --- one's own -----------------------------------------------------------------------------------
+# --- the user's own account -----------------------------------------------------------------------
 
 own_router = page_router()
 
 
 @own_router.get("/account")
 def show_own_account(desk: SignedIn) -> Response:
-    """My offices, my password, and where I am signed in."""
+    """Show the user's own appointments, sessions, tokens, passkeys and e-mail settings."""
     accounts, account_id = desk.parts.database.accounts, desk.actor.account_id
     person = desk.parts.database.people.person(account_id)
     own = [EndAbsence] if person.away(desk.now) else []
@@ -316,7 +320,7 @@ def show_own_account(desk: SignedIn) -> Response:
 
 @own_router.get("/account/data.json")
 def download_own_data(desk: SignedIn) -> Response:
-    """All that is kept of the person as a user; what they did stands in the book under their name."""
+    """Export the user's personal data as JSON, including their audit log entries."""
     with desk.parts.exports.take():
         written = TypeAdapter(Any).dump_json(_read_own_data(desk), indent=2)
     return as_file(written, "application/json", f"{desk.actor.account_id}.json")
@@ -346,7 +350,7 @@ def _passes_on(person: Person, desk: Desk) -> bool:
 
 @own_router.post("/account/acts/{name}")
 async def do_own_act(name: str, desk: SignedIn) -> Response:
-    """Say that one is away, or back."""
+    """Record the start or end of the user's own absence."""
     case, again = f"account:{desk.actor.account_id}", partial(show_own_account, desk)
     return await do_act(desk, case, (EnterAbsence, EndAbsence), name, again, then="/account")
 
@@ -354,11 +358,11 @@ async def do_own_act(name: str, desk: SignedIn) -> Response:
 @own_router.post("/account/password")
 @answers_form(show_own_account, "/account?changed=yes")
 async def change_own_password(desk: SignedIn, form: Form) -> None:
-    """Another password; every other session ends, and every token."""
-    present, wanted = password_of(form, "secret"), _typed_twice(form)
+    """Change the user's password, which ends their other sessions and revokes their tokens."""
+    present, new_password = password_of(form, "secret"), _typed_twice(form)
     account = await run_in_threadpool(desk.parts.database.accounts.account, desk.actor.account_id)
     try:
-        await change_password(desk.request, account, present, wanted, desk.now)
+        await change_password(desk.request, account, present, new_password, desk.now)
     except SignInRefused:
         raise FormFault("password_wrong", "secret") from None
 
@@ -366,45 +370,45 @@ async def change_own_password(desk: SignedIn, form: Form) -> None:
 @own_router.post("/account/sessions")
 @answers_form(show_own_account, "/account")
 def end_sessions(desk: SignedIn, form: Form) -> None:
-    """Sign out everywhere but here."""
+    """End all of the user's sessions except the current one."""
     desk.parts.database.accounts.end_sessions(desk.actor.account_id, own_secret(desk.request))
 
 
 @own_router.post("/account/mail")
 @answers_form(show_own_account, "/account")
 def choose_mail(desk: SignedIn, form: Form) -> None:
-    """Where letters go, and what they tell when; nowhere, where the address is left empty."""
+    """Save the user's e-mail address and frequency per topic; no address turns e-mail off."""
     address = form.text("address")
     if address and not ADDRESS.fullmatch(address):
         raise FormFault("address_unreadable", "address", given=address)
-    told = {one.value: form.one_of(one.value, Rhythm) for one in LetterTopic}
-    wish = MailWish(desk.actor.account_id, address, desk.language, desk.now, **told)
+    rhythms = {one.value: form.one_of(one.value, Rhythm) for one in LetterTopic}
+    wish = MailWish(desk.actor.account_id, address, desk.language, desk.now, **rhythms)
     desk.parts.database.letters.choose(wish)
 
 
 @own_router.post("/account/tokens/{token_id}/end")
 @answers_form(show_own_account, "/account")
 def end_token(token_id: str, desk: SignedIn, form: Form) -> None:
-    """A program signs in no more."""
+    """Revoke one of the user's API tokens."""
     desk.parts.database.accounts.revoke_token(desk.actor.account_id, token_id)
 
 
 @own_router.get("/join/{code}")
 def show_join(code: str, desk: AnyDesk) -> Response:
-    """Let whoever has the link choose the account's password."""
+    """Show the form on which the holder of an invitation link chooses a password."""
     account = desk.parts.database.accounts.account_of_link(code, desk.now)
     return desk.page("people/join.html", account=account, code=code)
 
 
 @own_router.post("/join/{code}")
 async def join_by_link(code: str, desk: AnyDesk) -> Response:
-    """The password is chosen, and the person signed in."""
+    """Set the password through an invitation link and sign the user in."""
     form = await sent_form(desk.request)
     try:
         if from_elsewhere(desk):
             raise FormFault("not_from_here")
-        wanted, accounts = _typed_twice(form), desk.parts.database.accounts
-        account = await run_in_threadpool(accounts.choose_password, code, wanted, desk.now)
+        password, accounts = _typed_twice(form), desk.parts.database.accounts
+        account = await run_in_threadpool(accounts.choose_password, code, password, desk.now)
     except FormFault as fault:
         wrong = FieldFault(desk.say_fault(fault), fault.field)
     except (PasswordShort, PasswordKnown) as error:
@@ -416,7 +420,7 @@ async def join_by_link(code: str, desk: AnyDesk) -> Response:
 
 
 def _typed_twice(form: Form) -> str:
-    wanted = password_of(form, "password")
-    if form.fields.get("again") != wanted:
+    password = password_of(form, "password")
+    if form.fields.get("again") != password:
         raise FormFault("password_differs", "again")
-    return wanted
+    return password

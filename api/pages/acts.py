@@ -1,7 +1,7 @@
-"""The form of an act: which fields its request asks for, how each is shown, and how it is read.
+"""Building, parsing and submitting the form of an act.
 
-A page says which acts it offers and what only the case knows, such as the open holds to choose
-from; the rest follows from the request class.
+The fields are derived from the act's request class. A page only says which acts it offers and adds
+what depends on the case, such as the open holds to choose from.
 """
 
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
@@ -54,15 +54,15 @@ OpeningT = TypeVar("OpeningT", bound=Opening)
 RequestT = TypeVar("RequestT", bound=Request[Any])
 
 _CONFIRMING_THE_PAGE = frozenset({ConfirmUptake, DismissPerson})
-"""Acts that have no review, because their own page shows what is confirmed."""
+"""Acts that skip the review page, because their own page shows what is being confirmed."""
 
 Outlook = Sequence[tuple[str, str]]
-"""What will come of an act: names with their values, read before a grave one is recorded."""
+"""The effects of an act as (label, value) pairs, shown before an irreversible act is recorded."""
 
 
 @dataclass(frozen=True)
 class Field:
-    """One thing that the form asks for; ``control`` is a macro of ``parts/acts.html``."""
+    """A form field; `control` names a macro in `parts/acts.html`."""
 
     name: str
     control: str
@@ -70,14 +70,14 @@ class Field:
     options: Options = ()
     default: Any = ""
     phrases: Sequence[str] = ()
-    """What the person wrote here last, to be chosen instead of typed."""
+    """The user's recent entries in this field, offered as suggestions."""
     barred: Sequence[str] = ()
-    """What is shown among the options and cannot be chosen."""
+    """Options that are shown but disabled."""
     takes_more: bool = False
-    """Whether something may be typed besides what can be ticked."""
+    """Whether free text is accepted in addition to the options."""
 
     def said(self, form: Form) -> str:
-        """What was typed or chosen, in the words in which it was asked."""
+        """Format the submitted value for display, using the labels of the options."""
         words = dict(self.options)
         if self.control == "day" and form.text(self.name):
             return f"{form.day(self.name):%d/%m/%Y}"
@@ -86,13 +86,13 @@ class Field:
 
 @dataclass(frozen=True)
 class FileField:
-    """A file that may come with the act; ``have`` names one that is there already."""
+    """A file upload field; `have` names a file that is already stored."""
 
     kind: str
     needed: bool = False
     have: str = ""
     draft: str = ""
-    """Where the service has written it already."""
+    """The URL of a draft that the service has generated, if any."""
 
 
 @dataclass(frozen=True)
@@ -103,18 +103,18 @@ class ActForm:
     fields: tuple[Field, ...]
     papers: Sequence[FileField] = ()
     lead: Sequence[str] = ()
-    """Sentences before the fields."""
+    """Text shown above the fields."""
     is_grave: bool = False
-    """Whether it ends something that cannot be had back: it is reviewed before it is recorded."""
+    """Whether the act is irreversible, and so is reviewed before it is recorded."""
     reveals: bool = False
-    """Whether what a count may reveal is said first."""
+    """Whether the form first warns of what a vote count may reveal."""
     outlook: Outlook = ()
     onward: str = ""
-    """Where the next case of the same kind waits, if this act answers what waits here."""
+    """The URL of the user's next case of the same kind, if this act completes their task."""
 
     @property
     def can_be_filled_in(self) -> bool:
-        """Whether there is something to choose wherever something must be chosen."""
+        """Whether every choice field has an option or accepts free text."""
         return all(
             one.options or one.takes_more or one.control not in {"choice", "ticks"}
             for one in self.fields
@@ -123,7 +123,7 @@ class ActForm:
 
 @dataclass(frozen=True)
 class Offer:
-    """What a page adds to what the request says of itself."""
+    """Options, defaults and text that a page adds to the form derived from a request class."""
 
     options: Mapping[str, Options] = field(default_factory=dict)
     defaults: Mapping[str, object] = field(default_factory=dict)
@@ -134,7 +134,7 @@ class Offer:
     reveals: bool = False
     outlook: Outlook = ()
     hidden: Collection[str] = ()
-    """Fields that only have their default."""
+    """Fields that are not shown and submit their default."""
     phrases: Mapping[str, Sequence[str]] = field(default_factory=dict)
     barred: Mapping[str, Sequence[str]] = field(default_factory=dict)
     takes_more: Collection[str] = ()
@@ -142,29 +142,29 @@ class Offer:
 
 NOTHING_MORE = Offer()
 Offers = dict[type[Request[Any]], Offer]
-"""By request class; one that is not there has nothing to add."""
+"""Offers by request class; a missing class gets the plain form."""
 
 
 def in_the_name_of(units: Options, field: str, **options: Options) -> Offer:
-    """Offer the units to choose from. Whoever speaks for one alone is not asked for which."""
+    """Offer a choice of units, or preselect and hide the field if there is only one."""
     if len(units) == 1:
         return Offer(options, defaults={field: units[0][0]}, hidden=[field])
     return Offer({**options, field: units})
 
 
 def build_form(desk: Desk, kind: type[Request[Any]], offer: Offer = NOTHING_MORE) -> ActForm:
-    """The form of an act, in the reader's language."""
+    """Build the form of an act in the user's language."""
     optional = {one.name for one in fields(kind) if one.default is not MISSING}
-    shown = [
+    form_fields = [
         _field(desk, name, hint, offer, is_required=name not in optional)
         for name, hint in asked_of(kind).items()
         if kinds(kind).get(name) not in {"files", "file"}
     ]
-    # What is chosen comes before what is said of it.
-    shown.sort(key=lambda one: one.control in _WORDS)
+    # Free-text fields come last, because they comment on the choices.
+    form_fields.sort(key=lambda one: one.control in _WORDS)
     lead = (*_describe_undo(desk, kind), *offer.lead)
     extra = offer.papers, lead, offer.is_grave, offer.reveals, offer.outlook
-    return ActForm(name_of(kind), tuple(shown), *extra, _onward(desk, kind))
+    return ActForm(name_of(kind), tuple(form_fields), *extra, _onward(desk, kind))
 
 
 def _describe_undo(desk: Desk, kind: type[Request[Any]]) -> list[str]:
@@ -176,22 +176,22 @@ def _describe_undo(desk: Desk, kind: type[Request[Any]]) -> list[str]:
 
 
 def said_before(desk: Desk, kind: type[Request[Any]]) -> tuple[str, ...]:
-    """What this person wrote last when doing the same."""
+    """Return the reasons that the user most recently gave for the same act."""
     tags = {row.tag for row in kind.procedure.transitions if row.act is kind.act}
     return desk.parts.database.personal.reasons_given(desk.actor.account_id, tags)
 
 
 def _onward(desk: Desk, kind: type[Request[Any]]) -> str:
-    """An act answers what waits for this person if it is the one awaited, or moves the case on."""
+    """Return the URL of the user's next case, if the act is awaited or changes the stage."""
     moves = any(row.to for row in kind.procedure.transitions if row.act is kind.act)
-    place = desk.queue(desk.case, "" if moves else kind.act.value)
-    return place.after if place else ""
+    queue = desk.queue(desk.case, "" if moves else kind.act.value)
+    return queue.after if queue else ""
 
 
 def build_forms(
     desk: Desk, requests: Iterable[type[Request[Any]]], offers: Offers
 ) -> list[ActForm]:
-    """The forms of these requests that can be filled in now."""
+    """Build the forms of these requests, omitting those with nothing to choose from."""
     forms = (build_form(desk, one, offers.get(one, NOTHING_MORE)) for one in requests)
     return [form for form in forms if form.can_be_filled_in]
 
@@ -233,12 +233,12 @@ _CONTROLS: dict[Any, str] = {
 
 
 def _vocabulary(kind: type[StrEnum]) -> str:
-    """``HoldCause`` is worded under ``hold_cause``."""
-    return "".join(f"_{sign.lower()}" if sign.isupper() else sign for sign in kind.__name__)[1:]
+    """Return the wording prefix of an enum, such as `hold_cause` for `HoldCause`."""
+    return "".join(f"_{char.lower()}" if char.isupper() else char for char in kind.__name__)[1:]
 
 
 def _bare(hint: Any) -> Any:
-    """The type without its mark, and without None."""
+    """Strip `Annotated` and `None` from a type hint."""
     if get_origin(hint) is Annotated:
         return _bare(get_args(hint)[0])
     if get_origin(hint) in {Union, UnionType}:
@@ -247,13 +247,13 @@ def _bare(hint: Any) -> Any:
 
 
 def takes_papers_of(requests: Iterable[type[Request[Any]]]) -> Callable[[Endpoint], Endpoint]:
-    """Mark the route of these acts: the forms of those that take papers may carry files."""
+    """Return a route decorator that allows uploads for those acts that take files."""
     taking = (one for one in requests if {"file", "files"} & {*kinds(one).values()})
     return takes_files_with(frozenset(map(name_of, taking)))
 
 
 def require_request(requests: Iterable[type[RequestT]], name: str) -> type[RequestT]:
-    """The one of them that an address names; raises HTTPException 404."""
+    """Return the request class with this name, or raise `HTTPException` 404."""
     for one in requests:
         if name_of(one) == name:
             return one
@@ -269,34 +269,34 @@ async def do_act(
     completed: Callable[[Request[Any]], Request[Any]] = lambda request: request,
     then: str = "",
 ) -> Response:
-    """Do the act ``name`` on the case ``noun:id`` as its form asks, and go back to its page, or to
-    the part of it that ``then`` names.
+    """Submit the act `name` on the case `noun:id` from the posted form.
 
-    ``completed`` adds what the form leaves to the page.
+    Redirects to `then`, by default the page of the case. `completed` adds to the request what the
+    form does not supply; `again` renders the page when the form has to be shown again.
     """
     kind = require_request(requests, name)
 
-    async def doing(form: Form) -> AnyReceipt:
+    async def submit(form: Form) -> AnyReceipt:
         papers = await store_files(desk, form)
-        asked = read_act(form, kind, desk.actor, papers).with_content_sum()
-        request = await run_in_threadpool(completed, asked)
+        parsed = read_act(form, kind, desk.actor, papers).with_content_sum()
+        request = await run_in_threadpool(completed, parsed)
         await check_reviewed(desk, form, lambda: Review(_outlook(desk, case, request)))
         is_strict = kind.act in UNDOING or kind in _CONFIRMING_THE_PAGE or form.is_confirmation
         seen = count_of(form.text("seen")) if is_strict else None
         return await do_each(desk, case.partition(":")[2], form.key, spread(form, request), seen)
 
-    return await answer_form(desk, doing, then=then or case_address(case), again=again)
+    return await answer_form(desk, submit, then=then or case_address(case), again=again)
 
 
 def list_agencies(desk: Desk, but: str = "") -> Options:
-    """The agencies where somebody can answer here."""
+    """List the agencies that have an officer with an account, except `but`."""
     others = {*desk.names.units} - {but}
     served = desk.parts.database.accounts.staffed_scopes(Role.AGENCY_OFFICER, others, desk.now)
     return [one for one in desk.names.units.items() if one[0] in served]
 
 
 def spread(form: Form, request: Request[Any]) -> tuple[Request[Any], ...]:
-    """One request for each agency that is asked; any other is one by itself."""
+    """Split a consultation into one request per agency; wrap any other request unchanged."""
     if not isinstance(request, Consult):
         return (request,)
     named = (one.strip() for given in form.many("agency_id") for one in given.split(","))
@@ -309,8 +309,11 @@ def spread(form: Form, request: Request[Any]) -> tuple[Request[Any], ...]:
 async def do_each(
     desk: Desk, case_id: str, key: str, requests: Sequence[Request[Any]], seen: int | None = None
 ) -> AnyReceipt:
-    """Do several acts on one case, one after the other; an agency that is asked already is passed over
-    where there are others. The first is refused if the case has changed since revision ``seen``."""
+    """Submit several acts on one case in order and return the last receipt.
+
+    An agency that was already consulted is skipped, unless all were. The first act is refused if
+    the case has changed since revision `seen`.
+    """
     receipts: list[AnyReceipt] = []
     chain = f"{requests[0].procedure.noun}:{case_id}"
     expected = await run_in_threadpool(find_expected_revision, desk, chain, seen)
@@ -326,42 +329,42 @@ async def do_each(
 
 
 def find_expected_revision(desk: Desk, chain: str, seen: int | None) -> int | None:
-    """Find the revision that a case has now if nobody has changed it since a page showed ``seen``."""
+    """Return the revision that a case should have if no person changed it since `seen`."""
     if seen is None:
         return None
     return skip_clocks(seen, desk.parts.database.watching.since(chain, seen))
 
 
 def _outlook(desk: Desk, case: str, request: Request[Any]) -> Outlook:
-    """Where the act leaves the case, and who is told; raises DomainError where it is not allowed."""
+    """Describe the stage after an act and who is notified; raise `DomainError` if not allowed."""
     noun, _, subject = case.partition(":")
     state = getattr(desk.parts.records, noun)(subject)
     stage = request.permit(state, desk.now).transition.to
     desk.seen = min(desk.seen, state.revision)  # the review names the revision that it describes
     after = desk.term("stage.office", stage or state.stage)
-    said = [(desk.say("page.review.case"), desk.case_title(case) or desk.term("noun", noun))]
-    said.append((desk.say("page.review.after"), after))
+    rows = [(desk.say("page.review.case"), desk.case_title(case) or desk.term("noun", noun))]
+    rows.append((desk.say("page.review.after"), after))
     if request.told:
         role = request.told[0]
         told = desk.names.scope(role, request.scopes(state)[role])
-        said.append((desk.say("page.review.told"), told))
-    return said
+        rows.append((desk.say("page.review.told"), told))
+    return rows
 
 
-# --- reading -------------------------------------------------------------------------------------
+# --- parsing --------------------------------------------------------------------------------------
 
 
 def read_act(
     form: Form, kind: type[RequestT], actor: Actor, papers: Sequence[DocumentReference] = ()
 ) -> RequestT:
-    """The act that a person asks for by this form; raises FormFaults."""
+    """Parse a form into an act's request, or raise `FormFaults`."""
     return kind(actor, **_read_fields(form, kind, papers, {}))
 
 
 def read_opening(
     form: Form, kind: type[OpeningT], papers: Sequence[DocumentReference] = (), **known: object
 ) -> OpeningT:
-    """The same for what opens a case; ``known`` are the fields that the page has in a way of its own."""
+    """Parse a form into a request that opens a case; the page supplies the fields in `known`."""
     return kind(**_read_fields(form, kind, papers, known))
 
 
@@ -387,7 +390,7 @@ def _read_fields(
 _SAID_BY: Mapping[type[Request[Any]], Mapping[str, str]] = {
     ReturnForSupplement: {"reason": "to_bring"}
 }
-"""Fields that may stay blank where another says enough."""
+"""Required fields that may be blank if another field, the value here, is filled in."""
 _NAMES: Mapping[type[Request[Any]], Mapping[str, bool]] = {
     AdmitPerson: {"name": True},
     RenamePerson: {"name": True},
@@ -396,7 +399,7 @@ _NAMES: Mapping[type[Request[Any]], Mapping[str, bool]] = {
         "keeper_name": True,
     },
 }
-"""The names that an act gives, and whether each is a person's."""
+"""The name fields of each request, and whether each is a person's name."""
 
 
 def _read_field(form: Form, name: str, hint: Any, *, is_required: bool) -> Any:
@@ -422,13 +425,13 @@ def _read_field(form: Form, name: str, hint: Any, *, is_required: bool) -> Any:
 
 
 def guests_of(form: Form, name: str = "guests") -> tuple[Guest, ...]:
-    """Guests as typed: one a line, the name, then after a comma the position."""
+    """Parse guests, one per line, as `name, position`."""
     lines = (line.partition(",") for line in form.text(name).splitlines() if line.strip())
     return tuple(Guest(name.strip(), position.strip()) for name, _, position in lines)
 
 
 def bases_of(form: Form, name: str = "bases") -> tuple[OwnBasis, ...]:
-    """Bases of the province's own, each in a row of fields; one without its text is left out."""
+    """Parse the rows of a province's own legal bases, skipping rows without text."""
     rows = form.rows(name, "text")
     return tuple(_basis(form, row) for row in rows if form.text(f"{row}.text"))
 
@@ -445,7 +448,7 @@ def _basis(form: Form, row: str) -> OwnBasis:
 
 
 def successors_of(form: Form, _: str = "") -> tuple[Successor, ...]:
-    """Who takes over which office of somebody who leaves; one left open goes to nobody."""
+    """Parse the successor chosen for each office of a leaver, skipping blank ones."""
     chosen = form.starting("successor:")
     return tuple(
         Successor(office, account_id) for office, account_id in chosen.items() if account_id
@@ -453,7 +456,7 @@ def successors_of(form: Form, _: str = "") -> tuple[Successor, ...]:
 
 
 def gains_of(form: Form, name: str) -> tuple[Gain, ...]:
-    """Figures before and after, each in a row of fields."""
+    """Parse the rows of before-and-after measurements."""
     return tuple(
         Gain(
             form.needed(f"{row}.what"),
@@ -466,7 +469,7 @@ def gains_of(form: Form, name: str) -> tuple[Gain, ...]:
 
 
 def steps_of(form: Form, name: str) -> tuple[MethodStep, ...]:
-    """The steps of a method; one without days goes on."""
+    """Parse the steps of a method; a step without days is open-ended."""
     return tuple(
         MethodStep(
             form.needed(f"{row}.what"), form.whole(f"{row}.days") if form.text(f"{row}.days") else 0
@@ -476,12 +479,15 @@ def steps_of(form: Form, name: str) -> tuple[MethodStep, ...]:
 
 
 def honours_of(form: Form, name: str) -> tuple[MovementHonour, ...]:
-    """The ticked units, each with the award beside it."""
+    """Parse the ticked units and the award chosen for each."""
     return tuple(MovementHonour(unit, form.needed(f"award:{unit}")) for unit in form.many(name))
 
 
 def choices_of(form: Form, _: str = "") -> dict[str, Choice]:
-    """What a paper or a written opinion says: nomination id -> choice; raises FormFault."""
+    """Parse a ballot paper or written opinion into choices by nomination id.
+
+    Raises `FormFault` for an unknown choice.
+    """
     try:
         return {name: Choice(choice) for name, choice in form.starting(CHOICE_FIELD).items()}
     except ValueError:
@@ -489,7 +495,7 @@ def choices_of(form: Form, _: str = "") -> dict[str, Choice]:
 
 
 _WRITTEN = frozenset({str, date, datetime, Decimal, int})
-"""What is typed and not chosen."""
+"""Types whose values are typed in rather than selected."""
 _READERS: dict[Any, Callable[[Form, str], Any]] = {
     str: Form.text,
     bool: Form.is_yes,

@@ -1,4 +1,4 @@
-"""What units registered for a year or a movement, beside what they have reached since."""
+"""The awards that units registered for in a year or movement, compared with their nominations."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -11,17 +11,17 @@ from suyton.persistence.lists import CaseLine
 
 @dataclass(frozen=True)
 class Aim:
-    """One award: whether the unit aimed at it, and how far it has come."""
+    """One award of a unit: whether the unit registered for it, and its nomination."""
 
     award_id: str
     is_registered: bool
     case: CaseLine | None = None
-    """Who was put forward for it; None for nobody yet."""
+    """The nomination for this award, or None if there is none yet."""
 
 
 @dataclass(frozen=True)
 class Aims:
-    """What one unit registered and reached."""
+    """One unit's registration and its progress towards each award."""
 
     unit_id: str
     registration: Registration | None
@@ -31,7 +31,7 @@ class Aims:
 def aims_of(
     registrations: Mapping[str, Registration | None], cases: Iterable[CaseLine]
 ) -> list[Aims]:
-    """List aims by unit: first who registered or was to, then who was put forward besides."""
+    """List aims by unit: the units in `registrations` first, then other nominated units."""
     reached: dict[str, list[CaseLine]] = {unit: [] for unit in registrations}
     for case in cases:
         reached.setdefault(case.unit_id, []).append(case)
@@ -52,9 +52,9 @@ def registering(
     awards: Iterable[str],
     made: Mapping[str, Registration | None],
 ) -> Offer:
-    """The form by which these units register; one alone goes on from what it registered before."""
+    """Build the registration offer; for a single unit, prefill its earlier registration."""
     options = desk.worded("award_short", awards)
     offer = in_the_name_of(desk.names.to_choose(units), "unit_id", award_ids=options)
-    there = made.get(units[0]) if len(units) == 1 else None
-    so_far = {"award_ids": there.award_ids, "targets": there.targets} if there else {}
+    previous = made.get(units[0]) if len(units) == 1 else None
+    so_far = {"award_ids": previous.award_ids, "targets": previous.targets} if previous else {}
     return replace(offer, defaults={**offer.defaults, **so_far})

@@ -1,4 +1,4 @@
-"""A ballot: who is awaited while it is open, the paper of whoever may vote, the count after."""
+"""Ballot pages: the voting paper, the turnout, the count and the voter's receipts."""
 
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, replace
@@ -55,18 +55,21 @@ def before_the_vote(
     papers: int,
     body: Callable[[AwardRule], BallotRule],
 ) -> Revealing:
-    """What a count of at most ``papers`` papers can reveal, as ``body`` votes on these awards."""
+    """Work out what a count of at most `papers` papers can reveal about individual votes.
+
+    `body` selects the voting body's ballot rule from each award.
+    """
     one_of_each = {one.award_id: one for one in nominations}
-    books = desk.parts.rulebooks
-    rules = [body(books.of(one).award(award)) for award, one in one_of_each.items()]
+    rulebooks = desk.parts.rulebooks
+    rules = [body(rulebooks.of(one).award(award)) for award, one in one_of_each.items()]
     return revealing(papers, rules)
 
 
 def may_choose(tally: Tally | None, records: RegisterQueries) -> bool:
-    """Whether whoever chairs may be about to choose.
+    """Return whether the chair may be offered the form that breaks a tie.
 
-    While a second ballot is due they may not, unless somebody tied has withdrawn since: then
-    there may be room for all who are left, which the domain judges.
+    Not while a second ballot is due, unless a tied candidate has withdrawn since: all the others
+    may then fit, which the domain decides.
     """
     if not is_due(tally):
         return True
@@ -74,7 +77,7 @@ def may_choose(tally: Tally | None, records: RegisterQueries) -> bool:
 
 
 def to_choose(desk: Desk, items: Iterable[Candidate | TallyLine]) -> Options:
-    """Offer the candidates who are voted on, each by unit and award."""
+    """List candidates as form options, labelled by unit and award."""
     return [
         (one.nomination_id, f"{one.unit_name} – {desk.term('award', one.award_id)}")
         for one in items
@@ -82,13 +85,13 @@ def to_choose(desk: Desk, items: Iterable[Candidate | TallyLine]) -> Options:
 
 
 def tie_offer(desk: Desk, tied: Iterable[TallyLine]) -> Offer:
-    """Offer those tied, so that whoever chairs ticks who goes in."""
+    """Offer the tied candidates, so that the chair can tick who is selected."""
     options = to_choose(desk, tied)
     return Offer({"nomination_ids": options}, lead=[desk.say("page.ballot.tie_lead")])
 
 
 def again_offer(desk: Desk, tied: Iterable[TallyLine], second: SecondBallot | None) -> Offer:
-    """Show who is voted on again, before a second ballot opens, and why the last one has no result."""
+    """Build the offer for a second ballot: its candidates, and why the last one was void."""
     again = to_choose(desk, (one for one in tied if one.result is LineResult.TIE_AGAIN))
     names = "; ".join(name for _, name in again)
     why = [desk.retold(second.void)] if second and second.void else []
@@ -100,7 +103,7 @@ router = page_router("/ballots")
 
 @router.get("/{ballot_id}")
 def show_ballot(ballot_id: str, desk: SignedIn) -> Response:
-    """The paper of whoever has still to vote; for everyone else the turnout, later the count."""
+    """Show the voting paper if the user has yet to vote, otherwise the turnout or the count."""
     view = _view(desk, ballot_id)
     ballot, voter = view.ballot, _find_own_name(desk, view)
     facts: dict[str, Any] = {
@@ -136,7 +139,7 @@ def _view(desk: Desk, ballot_id: str) -> BallotView:
 
 
 def _number(records: RegisterQueries, ballot: Ballot) -> Mapping[str, int]:
-    """Number the lines of a paper: as the agenda has them, else from the first."""
+    """Return the candidates' numbers: those of the sitting's agenda, or from 1 in a round."""
     noun, _, owner_id = ballot.owner.partition(":")
     if noun == "sitting":
         return records.sitting(owner_id).numbers
@@ -152,7 +155,7 @@ class Left:
 
 
 def _find_gone(records: RegisterQueries, owner: str) -> dict[str, Left]:
-    """Find who is on the papers and no longer voted on, by nomination."""
+    """Find the candidates who were withdrawn or set aside, by nomination id."""
     noun, _, owner_id = owner.partition(":")
     if noun == "round":
         withdrawn = records.round(owner_id).withdrawn
@@ -162,7 +165,7 @@ def _find_gone(records: RegisterQueries, owner: str) -> dict[str, Left]:
 
 
 def _find_own_name(desk: Desk, view: BallotView) -> Voter | None:
-    """The name on the roll for which this person has still to vote, if any."""
+    """Return the roll entry for which the user has yet to vote, if any."""
     if view.stage is not BallotStage.OPEN:
         return None
     try:
@@ -173,14 +176,14 @@ def _find_own_name(desk: Desk, view: BallotView) -> Voter | None:
 
 
 def rest_of(form: Form) -> Choice | None:
-    """What the voter says of every line left blank: to agree to the rest is one press."""
+    """Return the choice that the voter applies to all blank lines, if any."""
     return form.one_of("rest", Choice) if form.text("rest") else None
 
 
 def name_blanks(form: Form, asked: Iterable[PaperPart]) -> FormFaults:
-    """Name each line that still lacks an answer, so that the page leads there."""
-    said = choices_of(form)
-    blank = [one for part in asked for one in part.candidates if part.is_blank(one, said)]
+    """Return an error for each unanswered candidate, so that the page can link to it."""
+    choices = choices_of(form)
+    blank = [one for part in asked for one in part.candidates if part.is_blank(one, choices)]
     return FormFaults(
         [
             FormFault("unanswered", f"{CHOICE_FIELD}{one.nomination_id}", name=one.unit_name)
@@ -192,10 +195,9 @@ def name_blanks(form: Form, asked: Iterable[PaperPart]) -> FormFaults:
 @router.post("/{ballot_id}/papers")
 @answers_form(show_ballot, "/ballots/{ballot_id}")
 async def cast_paper(ballot_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
-    """Put the paper in; what it says is kept nowhere but in the box.
+    """Cast a vote; the choices are stored only in the ballot box.
 
-    The page shows the paper once more before it is sent, without asking here: what was chosen
-    leaves the voter's browser once.
+    The confirmation step runs in the browser, so the choices are sent only once.
     """
     if form.text("unread"):
         raise FormFault("paper_unread")
@@ -215,7 +217,7 @@ REFRESH_SECONDS = 15
 
 @router.get("/{ballot_id}/turnout")
 def show_turnout(ballot_id: str, desk: SignedIn) -> Response:
-    """Who is awaited now, for the whole room; once the box is closed the page stands still."""
+    """Show who has yet to vote; the page reloads itself while the ballot is open."""
     view = _view(desk, ballot_id)
     return desk.page(
         "ballot/turnout.html",
@@ -229,16 +231,16 @@ def show_turnout(ballot_id: str, desk: SignedIn) -> Response:
 # --- the count -----------------------------------------------------------------------------------
 
 MOST = 200
-"""Papers and sums on the page; the file has them all."""
+"""The most papers and hashes shown on the page; the download has all of them."""
 
 
 @router.get("/{ballot_id}/count")
 def show_count(ballot_id: str, desk: SignedIn, paper: str = "") -> Response:
-    """What came out, counted again as the page is made; ``paper`` is a receipt's sum to look for."""
+    """Recount and show the published result; `paper` is a receipt's hash to look up."""
     view = _view(desk, ballot_id)
     try:
         published = desk.parts.database.box.published(ballot_id)
-    except Unknown:  # counted before papers were sealed: totals alone were kept
+    except Unknown:  # counted before papers were encrypted: only totals were stored
         return desk.page("ballot/count.html", ballot=view.ballot, published=None)
     ballot, wording, paper = published.ballot, desk.parts.wording, paper.strip()
     found = examine(published)
@@ -269,7 +271,7 @@ RECEIPTS_SHOWN = 100
 
 @receipts_router.get("/receipts")
 def list_receipts(desk: SignedIn) -> Response:
-    """Newest first; nobody is shown another voter's."""
+    """List the user's own voting receipts, newest first."""
     records = desk.parts.records
     found = receipts_for(records, desk.actor, desk.now)
     newest, older = found[:RECEIPTS_SHOWN], found[RECEIPTS_SHOWN:]

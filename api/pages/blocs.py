@@ -1,4 +1,4 @@
-"""Blocs: who leads each of them in a year, who belongs to it, and its rounds."""
+"""Bloc pages: the leaders and members of each year, and the rounds."""
 
 from functools import partial
 
@@ -24,7 +24,7 @@ router = page_router("/blocs")
 
 @router.get("")
 def list_blocs(desk: AnyDay) -> Response:
-    """Every bloc of the province, with its latest year where this person may read it."""
+    """List the province's blocs, each with its latest round if the user may read it."""
     records = desk.records
     latest = records.latest_rounds(desk.sight)
     founds = ROTATION.open_acts(
@@ -32,7 +32,7 @@ def list_blocs(desk: AnyDay) -> Response:
     )
     return desk.page(
         "bloc/list.html",
-        # Of a day that is past no more is known of a bloc than its rounds.
+        # For a past day, a bloc is known only through its rounds.
         blocs=[one for one in records.blocs() if not desk.on or one.id in latest],
         latest=latest,
         founds=founds,
@@ -43,20 +43,20 @@ def list_blocs(desk: AnyDay) -> Response:
 @router.post("")
 @answers_form(list_blocs)
 async def found_new_bloc(desk: SignedIn, form: Form) -> AnyReceipt:
-    """The standing body enters a new bloc."""
+    """Create a bloc."""
     return await desk.parts.acts.found_bloc(desk.actor, form.key, form.name("name"))
 
 
 @router.get("/{bloc_id}")
 def show_bloc(bloc_id: str, desk: SignedIn) -> Response:
-    """One bloc: who leads it each year, who belongs to it, and its rounds."""
+    """Show a bloc's leaders by year, its members and its rounds."""
     records = desk.parts.records
     bloc = records.bloc(bloc_id)
     rounds = {one.year: one for one in records.rounds(bloc_id=bloc_id).items}
     years = records.bloc_years(bloc_id)
     to_name = _years_to_name(desk, bloc, years, set(rounds))
-    asked = year_of(desk.given("year"))
-    year = asked if asked in to_name else next(iter(to_name), 0)
+    requested_year = year_of(desk.given("year"))
+    year = requested_year if requested_year in to_name else next(iter(to_name), 0)
     plan = plan_bloc_year(bloc.id, year, years, desk.names.histories, desk.today) if year else None
     members = rotation_order(plan) if plan else ()
     free = _free(desk, plan) if plan else ()
@@ -82,8 +82,7 @@ def show_bloc(bloc_id: str, desk: SignedIn) -> Response:
 
 
 def year_to_plan(desk: Desk) -> int:
-    """The year for which blocs are set up now: of those worked on the first that none has begun, else
-    the last."""
+    """Return the first working year in which no bloc has a round, or else the last one."""
     ids = (round_id(bloc, year) for bloc in desk.names.blocs for year in desk.years)
     begun = {one.year for one in desk.parts.records.rounds_by_id(ids).values()}
     return next((one for one in desk.years if one not in begun), desk.years[-1])
@@ -92,8 +91,11 @@ def year_to_plan(desk: Desk) -> int:
 def _years_to_name(
     desk: Desk, bloc: Bloc, years: tuple[BlocYear, ...], begun: set[int]
 ) -> list[int]:
-    """The years whose leaders this person may name: the latest without a round, or the one after; then
-    others that are worked on and not begun."""
+    """List the years for which the user may appoint the bloc's leaders.
+
+    First comes the latest planned year, or the next if that has a round; then the other working
+    years without a round.
+    """
     if not _may_rotate(desk, bloc):
         return []
     latest = max((one.year for one in years), default=year_to_plan(desk))
@@ -102,7 +104,7 @@ def _years_to_name(
 
 
 def _free(desk: Desk, plan: BlocYear) -> tuple[str, ...]:
-    """The units that may join: those at work that belong to no bloc by its latest year."""
+    """List the active units that belong to no bloc in that bloc's latest year."""
     latest = {
         one.bloc_id: one.member_unit_ids for one in reversed(desk.parts.database.units.bloc_years())
     }
@@ -130,24 +132,24 @@ def _may_open(desk: Desk, bloc_id: str, year: int) -> bool:
 @router.post("/{bloc_id}/rounds")
 @answers_form(show_bloc)
 async def open_round(bloc_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
-    """The leader opens a year with a deadline for scores."""
-    wanted = read_opening(form, YearWithScores, bloc_id=bloc_id)
-    return await desk.parts.acts.openings.open(desk.actor, form.key, wanted)
+    """Open a bloc's round with a deadline for scores."""
+    opening = read_opening(form, YearWithScores, bloc_id=bloc_id)
+    return await desk.parts.acts.openings.open(desk.actor, form.key, opening)
 
 
 @router.post("/{bloc_id}/launches")
 @takes_files
 @answers_form(show_bloc)
 async def launch_year(bloc_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
-    """The bloc begins its year with a plan, for its units to register under."""
-    wanted = read_opening(form, YearWithPlan, await store_files(desk, form), bloc_id=bloc_id)
-    return await desk.parts.acts.openings.open(desk.actor, form.key, wanted)
+    """Open a bloc's round with a plan under which its units register."""
+    opening = read_opening(form, YearWithPlan, await store_files(desk, form), bloc_id=bloc_id)
+    return await desk.parts.acts.openings.open(desk.actor, form.key, opening)
 
 
 @router.post("/{bloc_id}/leaders")
 @answers_form(show_bloc)
 async def rotate_bloc_leaders(bloc_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
-    """The standing body names who leads the bloc in a year."""
+    """Appoint a bloc's leader and deputy, and set its members, for a year."""
     return await desk.parts.acts.rotate_bloc(
         desk.actor,
         form.key,

@@ -1,4 +1,4 @@
-"""What people call the cases that lines of the book name."""
+"""Display titles of the cases that audit log entries refer to."""
 
 from collections.abc import Iterable
 from functools import cached_property
@@ -15,20 +15,20 @@ _DECISIONS = {
     (True, True): "page.history.letter",
     (True, False): "page.history.letter_draft",
 }
-"""What a paper for signature is called: whether it is a letter, and whether it has its number."""
+"""The wording key of a decision's title, by (is a submission letter, has a number)."""
 
 _CASES = frozenset({"ballot", "decision", "round", "sitting"})
 
 
 def case_in(fact: str, value: str) -> str:
-    """The case that a fact names, as its chain; empty where it says something else."""
+    """Return the chain of the case that an audit entry's fact refers to, or an empty string."""
     if fact == "source" and ":" in value:
         return value
     return f"{fact}:{value}" if fact in _CASES else ""
 
 
 class CaseTitles:
-    """What people call the cases of many lines, asked of the register once a kind."""
+    """Looks up the titles of many cases with one database query per case type."""
 
     def __init__(self, words: Words, sight: Sight, chains: Iterable[str]) -> None:
         self._words = words
@@ -37,7 +37,7 @@ class CaseTitles:
         self._found = words.parts.records.called({*every, *map(_owner, every)}, sight)
 
     def name(self, chain: str) -> str:
-        """A case in words; by its kind alone where nothing better is known of it."""
+        """Return the title of a case, or the name of its type if nothing more is known."""
         noun, _, subject = chain.partition(":")
         say, names = self._words.say, self._words.names
         facts = self._found[chain].facts if chain in self._found else {}
@@ -67,7 +67,7 @@ class CaseTitles:
 
     @cached_property
     def _titles(self) -> dict[str, str]:
-        """Of movements and of the models in sight, of which a province has few."""
+        """The titles of all movements and visible exemplars, of which a province has few."""
         database = self._words.parts.database
         return {one.chain: one.name for one in database.movements.every()} | {
             one.chain: one.title
@@ -77,7 +77,7 @@ class CaseTitles:
 
 
 def _owner(chain: str) -> str:
-    """The round or sitting of a ballot, which its id begins with; any other case itself."""
+    """Return the chain of a ballot's round or sitting; return any other chain unchanged."""
     noun, _, subject = chain.partition(":")
     if noun != "ballot":
         return chain

@@ -1,4 +1,4 @@
-"""What whoever votes needs to know of each name on a list: its score, its place, what its bloc said."""
+"""What voters are shown about each candidate: score, rank and the votes of the bloc."""
 
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
@@ -16,28 +16,30 @@ from suyton.persistence.register_queries import RegisterQueries
 
 @dataclass(frozen=True)
 class CandidateProfile:
-    """What is known of one candidate before the vote; what is not known is empty."""
+    """What is known about a candidate before the vote; unknown fields are empty."""
 
     name: str = ""
     details: str = ""
-    """Of a person their unit, of a unit its bloc."""
+    """A person's unit, or a unit's bloc."""
 
     state_order: str = ""
-    """The order that is asked for, by its name."""
+    """The name of the State order that is requested."""
     bloc_name: str = ""
     score: Decimal | None = None
-    """As the bloc adopted it; of a unit alone, not of one of its people."""
+    """The score adopted by the bloc; only units have one."""
     place: int = 0
     bloc_yes: int = 0
     bloc_of: int = 0
-    """How many in the bloc could say yes; 0 where the bloc has not voted on it."""
+    """How many in the bloc were entitled to vote on it; 0 if the bloc has not voted."""
 
 
 def find_profiles(
     records: RegisterQueries, candidates: Iterable[Candidate]
 ) -> dict[str, CandidateProfile]:
-    """Find what is known of each candidate, by nomination. A round is within sight of whoever votes
-    on it."""
+    """Load the candidates' profiles, by nomination id.
+
+    Visibility is not checked: whoever votes on a round may read it.
+    """
     cases = records.nominations_by_id(one.nomination_id for one in candidates)
     return known_of(records, cases.values())
 
@@ -45,7 +47,7 @@ def find_profiles(
 def known_of(
     records: RegisterQueries, cases: Collection[Nomination]
 ) -> dict[str, CandidateProfile]:
-    """Find what is known of each candidate whose case was read already, by nomination."""
+    """Build the profiles of nominations that are already loaded, by nomination id."""
     rounds = records.rounds_by_id({one.round_id for one in cases})
     return {one.id: _make_profile(one, rounds.get(one.round_id)) for one in cases}
 
@@ -70,7 +72,7 @@ def _make_profile(case: Nomination, round_: BlocRound | None) -> CandidateProfil
 
 
 def _place(round_: BlocRound, unit_id: str) -> tuple[int, Decimal | None]:
-    """Return a unit's place, shared by equals, and its score; 0 and None before that is adopted."""
+    """Return a unit's rank (ties share one) and final score, or (0, None) before adoption."""
     finals = {one.unit_id: one.final_score for one in round_.scores}
     final = finals.get(unit_id)
     return (0, None) if final is None else (ranks(round_.scores)[unit_id], final)
@@ -78,7 +80,7 @@ def _place(round_: BlocRound, unit_id: str) -> tuple[int, Decimal | None]:
 
 @dataclass(frozen=True)
 class CandidateGroup:
-    """The items of one award that come from one bloc, as a body goes through them."""
+    """The candidates of one bloc for one award."""
 
     award_id: str
     bloc_name: str
@@ -86,13 +88,13 @@ class CandidateGroup:
 
 
 def group_candidates(
-    candidates: Iterable[Candidate], behind: Mapping[str, CandidateProfile]
+    candidates: Iterable[Candidate], profiles: Mapping[str, CandidateProfile]
 ) -> tuple[CandidateGroup, ...]:
-    """Group candidates that follow one another, by award and bloc."""
+    """Group consecutive candidates by award and bloc."""
 
     def group_of(one: Candidate) -> tuple[str, str]:
-        known = behind.get(one.nomination_id)
-        return one.award_id, known.bloc_name if known else ""
+        profile = profiles.get(one.nomination_id)
+        return one.award_id, profile.bloc_name if profile else ""
 
     return tuple(
         CandidateGroup(*same, tuple(items)) for same, items in groupby(candidates, group_of)
@@ -101,13 +103,13 @@ def group_candidates(
 
 @dataclass(frozen=True)
 class CandidateResult:
-    """What the count says of one candidate, as a bar shows it."""
+    """One candidate's result, as a bar chart shows it."""
 
     line: TallyLine
     of: int
-    """N of this line: the bar's whole length."""
+    """The size of the electorate, which is the full length of the bar."""
     in_writing: int = 0
-    """How many of those who said yes were absent and wrote so."""
+    """How many of the yes votes were written opinions of absent members."""
 
     @property
     def on_paper(self) -> int:
@@ -115,14 +117,14 @@ class CandidateResult:
 
 
 def outcomes(tally: Tally | None, opinions: Sequence[Opinion] = ()) -> dict[str, CandidateResult]:
-    """Each candidate's outcome, by nomination; empty before the count.
+    """Return each candidate's result by nomination id; empty before the count.
 
-    ``opinions`` are those that this count took in: a second ballot has its own.
+    `opinions` must be those included in this count: a second ballot has its own.
     """
     if tally is None:
         return {}
     yes = Counter(
-        id_ for one in opinions for id_, said in one.choices.items() if said is Choice.YES
+        id_ for one in opinions for id_, choice in one.choices.items() if choice is Choice.YES
     )
     return {
         line.nomination_id: CandidateResult(line, tally.electorate, yes[line.nomination_id])

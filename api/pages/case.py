@@ -1,4 +1,4 @@
-"""What the page of every case is made of: its way, its parts, and its place among one's tasks."""
+"""Components of every case page: progress steps, tabs and the position in the task queue."""
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
@@ -9,35 +9,37 @@ from suyton.domain.task import Task
 
 
 class StepStanding(StrEnum):
-    """How a step stands to the case now."""
+    """The status of a progress step."""
 
     DONE = "done"
     NOW = "now"
     TO_COME = "to_come"
     ENDED = "ended"
-    """The case went no further."""
+    """The case ended at this step."""
 
 
 @dataclass(frozen=True)
 class ProgressStep:
-    """One step of a case's way, as ``parts/case.html`` draws it."""
+    """One step of a case's progress, rendered by `parts/case.html`."""
 
     name: str
     standing: StepStanding
     said: str = ""
-    """A day or a limit, already in words."""
+    """A formatted date or deadline."""
     is_late: bool = False
 
 
 def mark_steps(
     way: Iterable[tuple[str, str, str]], now: int, *, is_late: bool
 ) -> Iterator[ProgressStep]:
-    """The steps of a way on which a case stands at the place ``now``. Each is given by its name, what
-    is said of it once it is done, and what while it is awaited."""
-    for place, (name, done, awaited) in enumerate(way):
-        if place < now:
+    """Yield progress steps, of which the one at index `now` is the current one.
+
+    Each item of `way` is (name, text when done, text while awaited).
+    """
+    for index, (name, done, awaited) in enumerate(way):
+        if index < now:
             yield ProgressStep(name, StepStanding.DONE, done)
-        elif place == now:
+        elif index == now:
             yield ProgressStep(name, StepStanding.NOW, awaited, is_late)
         else:
             yield ProgressStep(name, StepStanding.TO_COME)
@@ -45,36 +47,38 @@ def mark_steps(
 
 @dataclass(frozen=True)
 class Tab:
-    """One part of a case, at an address of its own."""
+    """A tab of a case page, with its own URL."""
 
     address: str
     name: str
     count: str = ""
     is_open: bool = False
-    """Whether it is shown though the page has another address."""
+    """Whether the tab is active although the page has another URL."""
 
 
 @dataclass(frozen=True)
 class Queue:
-    """Where a case stands among the tasks of the same kind, so that one leads to the next."""
+    """A case's position among the user's tasks for the same act, with links to its neighbours."""
 
     place: int
     length: int
     before: str
-    """Address of the one before; empty for none."""
+    """The URL of the previous task; empty if there is none."""
     after: str
 
 
 def queue_of(tasks: Iterable[Task], subject: str, act: str = "") -> Queue | None:
-    """Where ``subject`` stands among tasks for the same act, soonest due first; None where it
-    waits for nothing. Whoever skips one comes back to it: after the last comes the first."""
+    """Return the position of `subject` among the tasks for the same act; None if it has none.
+
+    The queue wraps around, so that a user who skips a task comes back to it.
+    """
     every = tuple(tasks)
     own = [task for task in every if task.subject == subject and act in ("", task.act)]
     if not own:
         return None
     alike = [task for task in every if task.act == own[0].act]
-    place = alike.index(own[0])
+    index = alike.index(own[0])
     if len(alike) == 1:
         return Queue(1, 1, "", "")
-    around = alike[place - 1], alike[(place + 1) % len(alike)]
-    return Queue(place + 1, len(alike), *(task_address(task) for task in around))
+    around = alike[index - 1], alike[(index + 1) % len(alike)]
+    return Queue(index + 1, len(alike), *(task_address(task) for task in around))

@@ -1,4 +1,4 @@
-"""Who signs with which certificate, kept by the province's administrator."""
+"""Pages on which the administrator binds signing certificates to their holders."""
 
 from collections.abc import Sequence
 
@@ -17,12 +17,12 @@ from suyton.domain.decision.certificates import BoundCertificate, seal_of
 router = page_router("/certificates")
 
 FILE_BYTES = 100_000
-"""Some authorities send a certificate with those above it."""
+"""Large enough for the certificate chain that some authorities send."""
 
 
 @router.get("")
 def list_certificates(desk: SignedIn) -> Response:
-    """Every certificate, ended ones included, and who has none."""
+    """List all certificates, including ended ones, and the holders who lack one."""
     province_id = next(iter(desk.actor.scopes(Role.ADMINISTRATOR, desk.now)), "")
     if not province_id:
         raise HTTPException(404)
@@ -52,7 +52,7 @@ def list_certificates(desk: SignedIn) -> Response:
 
 
 def holders_of(desk: Desk, province_id: str) -> dict[str, str]:
-    """Who signs for the province today, by id, and its seal."""
+    """Return the names of the province's current signers and of its seal, by holder id."""
     signers = desk.parts.database.accounts.holders(
         {Role.CHAIRMAN, Role.VICE_CHAIRMAN}, province_id, desk.now
     )
@@ -61,7 +61,7 @@ def holders_of(desk: Desk, province_id: str) -> dict[str, str]:
 
 
 def _signs_on(desk: Desk, holder: str, bound: Sequence[BoundCertificate]) -> bool:
-    """Whether the holder can still sign when those that end soon have ended."""
+    """Return whether the holder has a certificate that stays valid beyond `ENDS_SOON`."""
     until = desk.now + ENDS_SOON
     return any(
         one.holder == holder and one.is_live(desk.now) and one.certificate.valid_to > until
@@ -73,7 +73,7 @@ def _signs_on(desk: Desk, holder: str, bound: Sequence[BoundCertificate]) -> boo
 @takes_files
 @answers_form(list_certificates, "/certificates")
 async def bind_certificate(desk: SignedIn, form: Form) -> AnyReceipt:
-    """A certificate signs for its holder from now on."""
+    """Bind an uploaded certificate to its holder."""
     sent = form.needed_file("certificate")
     content = await sent.read(FILE_BYTES)
     return await desk.parts.acts.bind_certificate(
@@ -84,5 +84,5 @@ async def bind_certificate(desk: SignedIn, form: Form) -> AnyReceipt:
 @router.post("/{fingerprint}/end")
 @answers_form(list_certificates, "/certificates")
 def end_certificate(fingerprint: str, desk: SignedIn, form: Form) -> AnyReceipt:
-    """End a certificate's binding: it signs no more. What it has signed stays signed."""
+    """End a certificate's binding; its earlier signatures stay valid."""
     return desk.parts.acts.end_certificate(desk.actor, form.key, fingerprint, form.text("reason"))

@@ -24,9 +24,9 @@ def choose_citation(decision_id: str, desk: SignedIn) -> Response:
     """List the draft's names with their citations, and show the form for the chosen one."""
     decision = desk.find_decision(decision_id)
     acts = PROCEDURE.open_acts(decision.stage, desk.acting_person, scopes(decision), desk.now)
-    labels, q, wanted = label_recipients(desk, decision), desk.given("q"), desk.given("chosen")
-    if len(labels) == 1 and not wanted:
-        (wanted,) = labels
+    labels, q, chosen_id = label_recipients(desk, decision), desk.given("q"), desk.given("chosen")
+    if len(labels) == 1 and not chosen_id:
+        (chosen_id,) = labels
     return desk.page(
         "decision/citations.html",
         decision=decision,
@@ -34,8 +34,8 @@ def choose_citation(decision_id: str, desk: SignedIn) -> Response:
         labels=labels,
         q=q,
         found=[one for one in decision.standing if says(labels[one.nomination_id], q)],
-        chosen=next((one for one in decision.standing if one.nomination_id == wanted), None),
-        alike=len(_list_cited_alike(decision, wanted)),
+        chosen=next((one for one in decision.standing if one.nomination_id == chosen_id), None),
+        alike=len(_list_cited_alike(decision, chosen_id)),
     )
 
 

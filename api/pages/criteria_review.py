@@ -1,4 +1,4 @@
-"""A bloc reviews its criteria by a year's scores, and begins the next year's table from that."""
+"""Pages on which a bloc reviews its criteria against a year's scores and drafts the next table."""
 
 from dataclasses import replace
 
@@ -19,7 +19,7 @@ router = page_router("/rounds/{round_id}/criteria")
 
 @router.get("")
 def review_criteria(round_id: str, desk: SignedIn) -> Response:
-    """What the scores say of each criterion; whoever adopts the next table keeps, changes or drops it."""
+    """Show how each criterion was scored, with options to keep, change or drop it next year."""
     round_ = desk.find_round(round_id)
     return desk.page(
         "round/criteria.html",
@@ -30,7 +30,7 @@ def review_criteria(round_id: str, desk: SignedIn) -> Response:
 
 
 def _find_following(desk: Desk, round_: BlocRound) -> BlocRound | None:
-    """The bloc's next year, if this person may adopt its table now."""
+    """Return the bloc's next round if the user may adopt its score table now."""
     id_ = bloc_round.round_id(round_.bloc_id, round_.year + 1)
     found = desk.records.rounds_by_id([id_]).get(id_)
     return found if found and RoundAct.ADOPT_SCORE_TABLE in rounds.open_acts(desk, found) else None
@@ -38,7 +38,7 @@ def _find_following(desk: Desk, round_: BlocRound) -> BlocRound | None:
 
 @router.post("")
 async def begin_next_table(round_id: str, desk: SignedIn) -> Response:
-    """The next year's table as the review leaves it, in the editor. Nothing is adopted."""
+    """Open next year's score table in the editor with the review applied; nothing is saved."""
     return await run_in_threadpool(_begin_next_table, desk, round_id, await sent_form(desk.request))
 
 

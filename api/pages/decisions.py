@@ -1,4 +1,4 @@
-"""Decisions: listed, drafted, read, signed, sent back, changed."""
+"""Decision pages: listing, drafting, signing, issuing, correcting and cancelling."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
@@ -96,27 +96,29 @@ from suyton.spreadsheets.sheet_writing import Value
 
 router = page_router("/decisions")
 NAME_FIELD = "name:"
-"""A field of a correction is named by what it corrects, and by the nomination."""
+"""The prefix of a corrected name's form field; the nomination id follows it."""
 ALSO = "also"
-"""Whom somebody picks for it besides those that are open; what is typed of them stays."""
+"""The form field that adds another recipient to a correction, keeping what was typed."""
 
 
 @router.get("/{decision_id}/corrections")
 def choose_corrected(decision_id: str, desk: SignedIn) -> Response:
-    """Whom a correction is about, found by name or unit, and what was printed of them."""
+    """Show the correction form: a search of the recipients, and the details printed for each."""
     decision = desk.find_decision(decision_id)
     may_change = _may_change(desk, decision)
     given, q = {*desk.sent.many("picked"), desk.sent.text(ALSO)}, desk.sent.text("q")
-    now = as_it_stands(desk.parts.papers, decision) if may_change else decision
+    current = as_it_stands(desk.parts.papers, decision) if may_change else decision
     labels = label_recipients(desk, decision)
-    found = [one for one in now.standing if says(f"{labels[one.nomination_id]} {one.unit_name}", q)]
+    found = [
+        one for one in current.standing if says(f"{labels[one.nomination_id]} {one.unit_name}", q)
+    ]
     return desk.page(
         "decision/correction.html",
         decision=decision,
         may_change=may_change,
         q=q,
         found=found,
-        picked=[one for one in now.standing if one.nomination_id in given],
+        picked=[one for one in current.standing if one.nomination_id in given],
         signers=_signers_of(desk, decision) if may_change else None,
         labels=labels,
     )
@@ -125,7 +127,7 @@ def choose_corrected(decision_id: str, desk: SignedIn) -> Response:
 @router.post("/{decision_id}/corrections")
 @answers_form(choose_corrected)
 async def draft_correction(decision_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
-    """Draft a correction of what was typed anew."""
+    """Draft a correction from the fields that were changed."""
     if form.text(ALSO):
         raise ConfirmationNeeded
     names, more = await run_in_threadpool(_read_corrections, desk, form, decision_id)
@@ -140,7 +142,7 @@ async def draft_correction(decision_id: str, desk: SignedIn, form: Form) -> AnyR
 def _read_corrections(
     desk: Desk, form: Form, decision_id: str
 ) -> tuple[dict[str, str], dict[str, CorrectedDetails]]:
-    """What was typed otherwise than it was printed: names, and the rest, by nomination."""
+    """Return the changed names and other changed details, each by nomination id."""
     decision = desk.find_decision(decision_id)
     names: dict[str, str] = {}
     more: dict[str, CorrectedDetails] = {}
@@ -151,36 +153,36 @@ def _read_corrections(
             names[nomination_id] = name
         before = {"post": one.particulars.post, "unit": one.unit_name, "merit": one.merit}
         typed = {what: form.text(f"{what}:{nomination_id}") for what in before}
-        said = {what: new for what, new in typed.items() if new and new != before[what]}
-        if said:
-            more[nomination_id] = CorrectedDetails(**said)
+        changed = {what: new for what, new in typed.items() if new and new != before[what]}
+        if changed:
+            more[nomination_id] = CorrectedDetails(**changed)
     return names, more
 
 
 async def _change(desk: Desk, form: Form, change: Correction | Cancellation) -> AnyReceipt:
-    """Draft what changes an issued decision, once it was seen whom it takes what from."""
+    """Draft a correction or cancellation once the user has confirmed its review."""
     if change.nomination_ids:
         await check_reviewed(desk, form, lambda: Review(_change_said(desk, change)))
     return await desk.parts.acts.openings.open(desk.actor, form.key, change)
 
 
 def _change_said(desk: Desk, change: Correction | Cancellation) -> list[tuple[str, str]]:
-    """Say whose right ends and how much money comes back, or which name becomes which."""
+    """Build the review rows of a cancellation (recipients, refund) or correction (changes)."""
     decision = desk.find_decision(change.decision_id)
     concerned = [one for one in decision.standing if one.nomination_id in change.nomination_ids]
     labels = label_recipients(desk, decision)
-    said = [
+    rows = [
         (desk.say("page.decision.refers_to"), decision.number),
         (desk.say("page.decisions.subject"), change.title),
     ]
     if change.kind is DecisionKind.CANCEL:
         names = "; ".join(labels[one.nomination_id] for one in concerned)
-        said.append((desk.say("page.decision.right_ends"), names))
-        if back := sum(one.prize_vnd for one in concerned):
-            money = desk.say("page.decisions.money", vnd=back)
-            said.append((desk.say("page.decision.money_back"), money))
+        rows.append((desk.say("page.decision.right_ends"), names))
+        if refund := sum(one.prize_vnd for one in concerned):
+            money = desk.say("page.decisions.money", vnd=refund)
+            rows.append((desk.say("page.decision.money_back"), money))
         ground = desk.term("cancellation_ground", change.ground)
-        said.append((desk.say("page.decision.ground"), ground))
+        rows.append((desk.say("page.decision.ground"), ground))
     else:
         for one in concerned:
             name = change.names.get(one.nomination_id, "")
@@ -188,10 +190,10 @@ def _change_said(desk: Desk, change: Correction | Cancellation) -> list[tuple[st
             check_capitals(name, f"{NAME_FIELD}{one.nomination_id}", is_person=is_person)
             more = change.corrections.get(one.nomination_id, AS_PRINTED)
             new = "; ".join(filter(None, (name, more.post, more.unit, more.merit)))
-            said.append((desk.say("page.decisions.for"), f"{labels[one.nomination_id]} → {new}"))
+            rows.append((desk.say("page.decisions.for"), f"{labels[one.nomination_id]} → {new}"))
     signer = desk.names.people.get(change.signer_id, "")
     return [
-        *said,
+        *rows,
         (desk.say("page.reason"), change.reason),
         (desk.say("page.decisions.signer"), signer),
     ]
@@ -199,7 +201,7 @@ def _change_said(desk: Desk, change: Correction | Cancellation) -> list[tuple[st
 
 @router.get("/{decision_id}/papers/{stage}")
 def show_stored_paper(decision_id: str, stage: PaperStage, desk: AnyDay, page: int = 0) -> Response:
-    """The file itself, by the address that programs use; or the picture of one of its pages."""
+    """Redirect to the file's API URL, or with `page` return an image of that page."""
     if not page:
         file = f"/api/v1/decisions/{decision_id}/papers/{stage}{desk.past_day_query}"
         return RedirectResponse(file, 303)
@@ -209,27 +211,27 @@ def show_stored_paper(decision_id: str, stage: PaperStage, desk: AnyDay, page: i
 
 
 def _file(desk: Desk, decision_id: str, stage: PaperStage) -> bytes:
-    """A PDF of this decision; raises as :func:`decision_file` does."""
+    """Read a PDF of this decision; raises the same errors as `decision_file`."""
     records, store = desk.records, desk.parts.store
     with decision_file(records, store, desk.sight, decision_id, stage) as content:
         return content.read()
 
 
 _SIGNERS_OWN = {DecisionAct.SIGN, DecisionAct.PREPARE}
-"""Nobody else does these, not even the Chairman with what lies before another."""
+"""Acts that only the draft's own signer may do, not even the Chairman in their place."""
 _OF_THE_DRAFT = {DecisionAct.STRIKE_RECIPIENT, DecisionAct.SEND_BACK}
-"""The Chairman may do these with any draft: the competence is his."""
+"""Acts that the Chairman, as the competent authority, may do on any draft."""
 
 
 def drafting(desk: Desk) -> tuple[Province, ...]:
-    """The provinces whose standing body this person drafts for."""
+    """Return the provinces for which the user may draft decisions."""
     found = desk.list_provinces_for(PROCEDURE, DecisionAct.DRAFT, DecisionStage.NEW)
     return tuple(one for one in found if not one.merged_into)
 
 
 @router.get("")
 def list_decisions(desk: AnyDay, cursor: str = "") -> Response:
-    """The decisions, newest first, as many as the filters leave."""
+    """List the decisions that match the filters, newest first."""
     given, records = desk.asked, desk.records
     page = records.decision_lines(_read_filter(desk), cursor)
     drafts = records.decisions_by_id(
@@ -253,7 +255,7 @@ def list_decisions(desk: AnyDay, cursor: str = "") -> Response:
 
 
 def _read_filter(desk: Desk) -> DecisionFilter:
-    """The filters in this page's address."""
+    """Parse the decision filter from the query parameters."""
     given = desk.asked
     stage, year = find_choice(LISTED, given.get("stage")), year_of(given.get("year", ""))
     return DecisionFilter(given.get("award_id", ""), stage, year, desk.sight)
@@ -264,10 +266,10 @@ files_router = page_router()
 
 @files_router.get("/decisions.{kind}")
 def export_decisions(kind: FileKind, desk: AnyDay) -> Response:
-    """What the same filters show as a page, a row for each name, as a file."""
+    """Export the filtered decisions as a file, with one row per recipient."""
     columns = ("honoured", "unit", "award", "number", "dated", "stage", "signer", "prize")
-    wanted = _read_filter(desk)
-    pages = read_pages(lambda cursor: desk.records.decisions(cursor, 200, wanted))
+    filters = _read_filter(desk)
+    pages = read_pages(lambda cursor: desk.records.decisions(cursor, 200, filters))
     every = (
         one for page in pages for one in with_expected_prizes(desk.parts.papers, page, desk.moment)
     )
@@ -300,9 +302,12 @@ YEARS_BACK = 4
 
 
 def looked_at(desk: Desk, decision: Decision) -> dict[str, Any]:
-    """The paper as far as it has come, for the page to show; or what keeps it from being shown."""
+    """Return the template variables for the preview of a decision's latest file.
+
+    If it cannot be shown, `paper_fault` holds the reason.
+    """
     here = f"/decisions/{quote(decision.id)}/papers"
-    there = [stage for stage, file in papers_of(decision).items() if file is not None]
+    stages = [stage for stage, file in papers_of(decision).items() if file is not None]
     found: dict[str, object] = {
         "paper": None,
         "paper_fault": "",
@@ -320,18 +325,18 @@ def looked_at(desk: Desk, decision: Decision) -> dict[str, Any]:
                     f"/papers/{decision.scan.sha256}" if desk.on else f"{here}/issued",
                 )
             }
-        if there:
-            content = _file(desk, decision.id, there[-1])
+        if stages:
+            content = _file(desk, decision.id, stages[-1])
             if desk.on:
                 return found | {"paper": shown_at_once(content)}
-            return found | {"paper": show_paper(content, f"{here}/{there[-1]}")}
+            return found | {"paper": show_paper(content, f"{here}/{stages[-1]}")}
         if desk.on:
             return found | {"paper_fault": desk.say("page.past.no_paper")}
         reader = Reader(desk.actor, desk.now, desk.sight)
-        drawn = decision_paper(desk.parts.papers, decision.id, DecisionPaper.DRAFT, reader)
+        pdf = decision_paper(desk.parts.papers, decision.id, DecisionPaper.DRAFT, reader)
         office = desk.parts.papers.office_of(decision.province_id)
         return found | {
-            "paper": show_paper(drawn, f"{here}/drawn/draft"),
+            "paper": show_paper(pdf, f"{here}/drawn/draft"),
             "rests_on_unread": not all(one.confirmed for one in office.named_on(desk.today)),
         }
     except DomainError as error:
@@ -339,7 +344,7 @@ def looked_at(desk: Desk, decision: Decision) -> dict[str, Any]:
 
 
 def _wage_changed(desk: Desk, decision: Decision) -> tuple[int, int] | None:
-    """The base wages by which a draft's money was reckoned last, and is now, where they differ."""
+    """Return a draft's previous and current base wage, if they differ."""
     before, now = desk.find_decision(decision.id).wage_vnd, decision.wage_vnd
     return (before, now) if before and before != now and not desk.on else None
 
@@ -351,8 +356,10 @@ def show_draft_form(
     nomination_id: Annotated[tuple[str, ...], Query()] = (),
     sent_back: str = "",
 ) -> Response:
-    """What waits for a decision, award by award; then the form for one award, with these ticked, or
-    filled in as a draft that was sent back."""
+    """Show the nominations awaiting a decision by award, and the draft form for one award.
+
+    `nomination_id` preselects nominations; `sent_back` prefills from a draft that was sent back.
+    """
     provinces, chosen = drafting(desk), nomination_id
     before = desk.find_decision(sent_back) if sent_back else None
     if before:
@@ -379,19 +386,19 @@ def show_draft_form(
 
 
 def _list_waiting(desk: Desk, chosen: tuple[str, ...]) -> tuple[CaseLine, ...]:
-    """What awaits a decision, by name."""
+    """List the nominations awaiting a decision, sorted by name."""
     stages = (NominationStage.AWAITING_DECISION,)
-    wanted = NominationFilter(stages=stages, is_free=True, visible_to=desk.sight)
-    return list_with_chosen(partial(desk.records.lines, order=CaseOrder.NAME), wanted, chosen)
+    filters = NominationFilter(stages=stages, is_free=True, visible_to=desk.sight)
+    return list_with_chosen(partial(desk.records.lines, order=CaseOrder.NAME), filters, chosen)
 
 
 def read_subject(form: Form) -> str:
-    """What the decision is about, in one line however it was typed."""
+    """Read the decision's subject from the form, with whitespace collapsed."""
     return " ".join(form.text("title").split())
 
 
 def _subject(desk: Desk, ids: Sequence[str]) -> str:
-    """What a decision that names these is about; empty without any."""
+    """Return the default subject of a decision for these nominations; empty if there are none."""
     listed = list(desk.records.nominations_by_id(ids).values())
     if not listed:
         return ""
@@ -399,38 +406,37 @@ def _subject(desk: Desk, ids: Sequence[str]) -> str:
 
 
 def _award(desk: Desk, nomination_id: str) -> AwardRule:
-    """The award that a nomination is for, by the rules that judge it."""
+    """Return the rule of a nomination's award from the rulebook that applies to it."""
     nomination = desk.records.nomination(nomination_id)
     return desk.parts.rulebooks.of(nomination).award(nomination.award_id)
 
 
 @dataclass(frozen=True)
 class Signers:
-    """Those who sign for a province, as they are today: before whom a draft can be laid, and who cannot
-    sign it, each with the reason."""
+    """The signers who can receive a draft today, and those who cannot, each with the reason."""
 
     ready: Options
     barred: tuple[str, ...]
 
 
 def _signers(desk: Desk, provinces: tuple[Province, ...], nomination_id: str) -> Signers:
-    """Who can sign now what such a nomination is for: the Chairman, and whoever may for him."""
+    """List who can sign this nomination's award now: the Chairman and authorised deputies."""
     offices, award = (Role.CHAIRMAN, Role.VICE_CHAIRMAN), _award(desk, nomination_id)
     database, ready, barred = desk.parts.database, [], []
     for province in provinces:
         for account, role in database.accounts.holders(offices, province.id, desk.now):
             named = f"{account.name}, {desk.term('role', role)}"
-            leave = database.register.assignment_for(account.id, province.id, desk.now)
+            assignment = database.register.assignment_for(account.id, province.id, desk.now)
             if role is Role.CHAIRMAN:
                 ready.append((account.id, named))
             elif role not in award.signed_for_by:
                 barred.append(f"{named}: " + desk.say("page.signer.chairman_alone"))
-            elif leave is None:
+            elif assignment is None:
                 barred.append(f"{named}: " + desk.say("page.signer.unassigned"))
-            elif leave.valid_to is None:
+            elif assignment.valid_to is None:
                 ready.append((account.id, named))
             else:
-                last = desk.day(desk.day_of(leave.valid_to))
+                last = desk.day(desk.day_of(assignment.valid_to))
                 until = desk.say("page.signer.assigned_to", day=last)
                 ready.append((account.id, f"{named}, {until}"))
     return Signers(ready, tuple(barred))
@@ -443,15 +449,15 @@ def _show_draft_again(desk: Desk) -> Response:
 @router.post("/new")
 @answers_form(_show_draft_again)
 async def draft_decision(desk: SignedIn, form: Form) -> AnyReceipt:
-    """Lay a draft before its signer."""
+    """Draft a decision and submit it to its signer."""
     title, ticked, before = read_subject(form), form.many("nomination_id"), form.text("sent_back")
-    wanted = read_opening(form, Granting, title=title, nomination_ids=ticked, sent_back=before)
-    return await desk.parts.acts.openings.open(desk.actor, form.key, wanted)
+    opening = read_opening(form, Granting, title=title, nomination_ids=ticked, sent_back=before)
+    return await desk.parts.acts.openings.open(desk.actor, form.key, opening)
 
 
 @router.get("/{decision_id}")
 def show_decision(decision_id: str, desk: AnyDay) -> Response:
-    """One decision: its paper, how far it has come, and what can be done with it."""
+    """Show a decision's file, its progress and the available acts."""
     return _decision(desk, decision_id)
 
 
@@ -463,7 +469,7 @@ def show_recipients(decision_id: str, desk: AnyDay) -> Response:
 
 @router.get("/{decision_id}/history")
 def show_decision_history(decision_id: str, desk: AnyDay) -> Response:
-    """What happened to it."""
+    """Show the decision's audit log."""
     return _decision(desk, decision_id, part="history")
 
 
@@ -503,7 +509,7 @@ def _decision(desk: Desk, decision_id: str, part: str = "text") -> Response:
         readable={
             one.nomination_id for one in decision.recipients if may_read(desk.sight, one.unit_id)
         },
-        # The clerk's task on paper has the signer's limit, which is shown once.
+        # The clerk's task for a paper signature has the signer's deadline; show that only once.
         awaited=[
             one for one in records.awaited(decision.chain) if one.act != DecisionAct.ISSUE_ON_PAPER
         ],
@@ -516,8 +522,11 @@ def _decision(desk: Desk, decision_id: str, part: str = "text") -> Response:
 
 
 def _list_copies(desk: Desk, decision: Decision) -> Options:
-    """The files there are of a decision, by their addresses; what is needed most comes first: the
-    file that has come furthest, then of a draft the one to be signed by hand, later the certificates."""
+    """List a decision's downloads as (URL, label), the most useful first.
+
+    The latest file comes first; next, for a draft, the copy to sign by hand, and later the
+    certificates.
+    """
     here, past = f"/decisions/{quote(decision.id)}/papers", desk.past_day_query
     files = [
         (f"{here}/{stage}{past}", desk.term("paper_stage", stage))
@@ -525,21 +534,21 @@ def _list_copies(desk: Desk, decision: Decision) -> Options:
         if file is not None
     ]
     sources = replace(desk.parts.papers, records=desk.records)
-    drawn = [
+    rendered = [
         (f"{here}/drawn/{one}{past}", desk.term("drawn", one))
         for one in sorted(
             papers_for(sources, decision, Reader(desk.actor, desk.now, desk.sight)),
             key=lambda one: one is DecisionPaper.CERTIFICATE_OVERPRINT,  # after the money table
         )
-        if not (desk.on and one in OF_DRAFTS)  # a draft is drawn of today alone
+        if not (desk.on and one in OF_DRAFTS)  # a draft can be rendered only for today
     ]
     drafts = () if desk.on else decision_drafts(decision)
-    words = [(f"{here}/drafts/{one}", desk.term("draft", one)) for one in drafts]
-    if words:
-        words.append(("/drafts/fields", desk.say("page.drafts.link")))
+    word_drafts = [(f"{here}/drafts/{one}", desk.term("draft", one)) for one in drafts]
+    if word_drafts:
+        word_drafts.append(("/drafts/fields", desk.say("page.drafts.link")))
     if decision.stage is DecisionStage.IN_SIGNING:
-        return [*files, *reversed(drawn), *words]  # the one to be printed before the one to be read
-    return [*files[:1], *drawn, *files[1:], *words]
+        return [*files, *reversed(rendered), *word_drafts]  # the print copy before the reading copy
+    return [*files[:1], *rendered, *files[1:], *word_drafts]
 
 
 def _tabs(desk: Desk, decision: Decision, entries: int) -> tuple[Tab, ...]:
@@ -563,7 +572,7 @@ _WAY = (
 
 
 def _steps(desk: Desk, decision: Decision, drafted_at: datetime) -> tuple[ProgressStep, ...]:
-    """Drafted, signed, numbered, issued; one that was sent back went no further."""
+    """Return the progress steps: drafted, signed, numbered, issued, or where it ended early."""
     drafted = ProgressStep(
         desk.term("decision_step", "drafted"), StepStanding.DONE, desk.due(drafted_at).day
     )
@@ -584,19 +593,19 @@ def _steps(desk: Desk, decision: Decision, drafted_at: datetime) -> tuple[Progre
 
 
 def _acts(desk: Desk, decision: Decision, signing: SigningOptions) -> list[DecisionAct]:
-    """What this person may do to the draft; it lies before one signer, whatever others hold."""
+    """List the acts that the user may do on a decision; some are only for its own signer."""
     acts = PROCEDURE.open_acts(decision.stage, desk.acting_person, scopes(decision), desk.now)
     chairman = desk.actor.holds(Role.CHAIRMAN, decision.province_id, desk.now)
     barred = set(closed_acts(desk, decision))
     if desk.actor.account_id != decision.signer_id:
         barred |= _SIGNERS_OWN if chairman else {*_SIGNERS_OWN, *_OF_THE_DRAFT}
     if DecisionAct.HAND_IN in acts:
-        barred.discard(DecisionAct.PREPARE)  # whoever hands it in prepares it too
+        barred.discard(DecisionAct.PREPARE)  # whoever uploads the signed file also prepares it
     return [one for one in acts if one not in barred | signing.hidden_acts]
 
 
 def _forms(desk: Desk, decision: Decision, acts: list[DecisionAct]) -> list[ActForm]:
-    """What this person may do to the draft; signing and sealing have forms of their own."""
+    """Build the forms of the user's acts, except those that have their own, such as signing."""
     names, signers = [*label_recipients(desk, decision).items()], _signers_of(desk, decision)
     is_shared = shares_register(desk, decision.province_id)
     offers: Offers = {
@@ -638,7 +647,7 @@ def _signers_of(desk: Desk, decision: Decision) -> Signers:
 
 
 def shares_register(desk: Desk, province_id: str) -> bool:
-    """Whether other papers take numbers of the province's register, so that each is entered."""
+    """Return whether other papers share the register of numbers, so numbers must be typed in."""
     return desk.parts.papers.office_of.own(province_id).is_register_shared
 
 
@@ -652,20 +661,20 @@ def _subject_of_cancellation(desk: Desk, decision: Decision) -> str:
 
 
 def _may_change(desk: Desk, decision: Decision) -> bool:
-    """Whether this person may draft a correction or a cancellation of it."""
+    """Return whether the user may draft a correction or cancellation of the decision."""
     is_grant = decision.kind is DecisionKind.GRANT and decision.stage is DecisionStage.ISSUED
     return is_grant and _province(desk, decision) in drafting(desk)
 
 
 def _province(desk: Desk, decision: Decision) -> Province:
-    """Where it can be changed: in its province, or in the one that carries that on."""
+    """Return the decision's province, or its successor after a merger."""
     return desk.records.province(decision.province_id)
 
 
 @router.post("/{decision_id}/acts/{name}")
 @takes_papers_of(of_decision.REQUESTS)
 async def do_decision_act(decision_id: str, name: str, desk: SignedIn) -> Response:
-    """One form of the decision's page."""
+    """Submit an act on a decision."""
     again = partial(show_decision, decision_id, desk)
     if name in ENTRY_FORMS:
         return await enter_sheet(desk, decision_id, name, again)
@@ -687,7 +696,7 @@ async def draft_cancellation(decision_id: str, desk: SignedIn, form: Form) -> An
 @takes_files
 @answers_form(show_decision, "/decisions/{decision_id}")
 async def sign_decision(decision_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
-    """The signer signs: here with a password or PIN, or with a file that was signed elsewhere."""
+    """Sign a decision with a password or PIN, or upload a file that was signed elsewhere."""
     signing = desk.parts.acts.signing
     if files := await store_files(desk, form):
         return await signing.signed_outside(desk.actor, form.key, decision_id, files[0])
@@ -699,7 +708,7 @@ async def sign_decision(decision_id: str, desk: SignedIn, form: Form) -> AnyRece
 @takes_files
 @answers_form(show_decision, "/decisions/{decision_id}")
 async def issue_decision(decision_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
-    """The records clerk seals and issues it; the same two ways."""
+    """Seal and issue a decision with a password or PIN, or upload a file sealed elsewhere."""
     signing = desk.parts.acts.signing
     publish = form.text("publish") == "yes"
     if files := await store_files(desk, form):

@@ -1,7 +1,7 @@
-"""The desk: one person at one page. It knows what they may read, and draws the page.
+"""The page context: the user, visibility and rendering of one HTML request.
 
-A page holds no rules. It asks the domain which acts are open, and its forms lead to the same acts
-as the JSON API; ``sent_forms.py`` is their way.
+Pages hold no business rules. They ask the domain which acts are allowed, and their forms submit the
+same acts as the JSON API, through `sent_forms.py`.
 """
 
 from collections import Counter
@@ -74,14 +74,14 @@ from suyton.wording import Language
 NOBODY = Actor("", "")
 
 PLACE = ("cursor", "case", "nomination_id")
-"""What an address says of the place in a list, not of what is listed."""
+"""Query parameters that hold a position or selection in a list rather than a filter."""
 
 
 @dataclass
 class Desk(Words):
-    """One person, one request: what a page may use, and how it is drawn.
+    """The context of one page request: the user, the dependencies and rendering.
 
-    ``actor`` is nobody until the person has signed in.
+    `actor` is `NOBODY` unless the user is signed in.
     """
 
     request: Request
@@ -93,40 +93,40 @@ class Desk(Words):
     _near: dict[tuple[str, ...], tuple[Task, ...]] = field(default_factory=dict)
     about: str = ""
     saved_at: datetime | None = None
-    """When the form that is shown was kept, if it was."""
+    """When the restored form draft was saved, if one is shown."""
     refusal: Refusal | None = None
-    """The form that was sent and did nothing yet; the page that is drawn shows it again."""
+    """A submitted form that was not carried out and is rendered again."""
 
     @cached_property
     def sight(self) -> Sight:
-        """What the person may read."""
+        """What the user may read."""
         provinces = self.names.provinces.values
         return sight_of(self.parts.records, self.actor, self.now, provinces)
 
     @cached_property
     def province_id(self) -> str:
-        """The province by whose rules the person goes."""
+        """The id of the province whose rules apply to the user."""
         provinces = self.names.provinces.values()
         return province_for(self.parts.records, self.actor, self.now, provinces)
 
     @cached_property
     def rules(self) -> RulesInForce:
-        """The rules of that province as they hold for new cases."""
+        """The province's rules for new cases."""
         return self.parts.rulebooks.in_force(self.province_id)
 
     @cached_property
     def years(self) -> tuple[int, ...]:
-        """The years that the province works on: after New Year the one that ended comes first."""
+        """The province's working years; after New Year, the year just ended comes first."""
         return self.rules.years_worked_on(self.today)
 
     @property
     def year(self) -> int:
-        """The year that a page shows where none is asked for."""
+        """The year that pages show by default."""
         return self.years[0]
 
     @property
     def register_year(self) -> int:
-        """The year in whose registers a paper of today is numbered and filed."""
+        """The year under which today's papers are numbered and filed."""
         return self.today.year
 
     @property
@@ -135,48 +135,49 @@ class Desk(Words):
 
     @cached_property
     def seen(self) -> int:
-        """How many lines the book has on the case of this page; forms and the script bring it back."""
+        """The number of audit entries on this page's case; forms and JavaScript send it back."""
         return self.parts.database.watching.lengths([self.case]).get(self.case, 0)
 
     @property
     def address(self) -> str:
-        """This page's address with what was asked of it, to come back to the same place."""
+        """This page's path and query string."""
         url = self.request.url
         return f"{url.path}?{url.query}" if url.query else url.path
 
     @property
     def asked(self) -> QueryParams:
-        """What this page's address asks: filters, order, ticks."""
+        """The query parameters."""
         return self.request.query_params
 
     @property
     def sent(self) -> Form:
-        """The form that is shown again; an empty one where there is none."""
+        """The submitted form that is being shown again, or an empty form."""
         return self.refusal.form if self.refusal else Form(FormData())
 
     def given(self, name: str) -> str:
-        """What the form that is shown again says under this name; without one, what the address does."""
+        """Return a value from the form being shown again, or without one from the query string."""
         return self.sent.text(name) if self.refusal else self.asked.get(name, "")
 
     def address_with(self, path: str = "", /, **changes: object) -> str:
-        """Return the address of this list with something else asked of it, from its beginning. None
-        or "" asks it no more.
+        """Return this list's URL with changed query parameters and its position reset.
 
-        All that is asked of a list stands in its address, so that one can send it, keep it, take
-        it along as a file, and find it again after an act.
+        None or "" removes a parameter. A list's whole state is in its URL, so that it can be
+        shared, bookmarked, exported and returned to after an act.
         """
-        kept = [
+        unchanged = [
             (name, value)
             for name, value in self.asked.multi_items()
             if value and name not in changes and name not in PLACE
         ]
-        asked = urlencode([*kept, *((name, value) for name, value in changes.items() if value)])
+        query = urlencode(
+            [*unchanged, *((name, value) for name, value in changes.items() if value)]
+        )
         path = path or self.request.url.path
-        return f"{path}?{asked}" if asked else path
+        return f"{path}?{query}" if query else path
 
     @property
     def records(self) -> RegisterQueries:
-        """What pages read: as it stands, or as it stood on the day that this one looks back to."""
+        """The database queries, as of the past day that the page shows, if any."""
         return self.parts.records.as_of(self.on)
 
     def find_round(self, round_id: str) -> BlocRound:
@@ -189,13 +190,13 @@ class Desk(Words):
         return find_decision(self.records, self.sight, decision_id)
 
     def find_staffed_province(self) -> str:
-        """The province at whose centre the person works; raises Unknown for all others."""
+        """Return the province in whose central offices the user works, or raise `Unknown`."""
         return staffed_province(self.names.provinces.values(), self.actor, self.now)
 
     def list_provinces_for(
         self, procedure: Procedure[Any, Any], act: StrEnum, stage: StrEnum
     ) -> tuple[Province, ...]:
-        """The provinces at whose centre this person may do an act that opens a case."""
+        """List the provinces in which the user may do an act that opens a case."""
 
         def may_act(one: Province) -> bool:
             where = {
@@ -208,35 +209,37 @@ class Desk(Words):
         return tuple(filter(may_act, self.names.provinces.values()))
 
     def first_known_day(self, chain: str) -> date | None:
-        """Return the day from which on a round, sitting or decision can be looked back to."""
+        """Return the first day for which a round, sitting or decision has a past view."""
         return self.parts.records.first_known_day(chain)
 
     @property
     def acting_person(self) -> Actor:
-        """Who may act on what is shown: nobody on a day that is past."""
+        """The actor to offer acts to; `NOBODY` when a past day is shown."""
         return NOBODY if self.on else self.actor
 
     @property
     def past_day_query(self) -> str:
-        """What the address of a case ends with, so that it shows the same day as this page."""
+        """The query string that makes a link show the same past day as this page."""
         return f"?on={self.on}" if self.on else ""
 
     @cached_property
     def tasks(self) -> tuple[Task, ...]:
-        """What waits for this person, soonest due first."""
+        """The user's tasks, soonest due first."""
         return self.parts.records.tasks(self.actor, self.now)
 
     def tasks_near(self, *cases: str) -> tuple[Task, ...]:
-        """List of the person's tasks only those on these cases, and on others for the same acts: an
-        office may have thousands, and the page of a case asks for few."""
+        """List the user's tasks on these cases, and those for the same acts on other cases.
+
+        An office may have thousands of tasks, and a case page needs few. The result is cached.
+        """
         if cases not in self._near:
             self._near[cases] = self.parts.records.tasks_near(cases, self.actor, self.now)
         return self._near[cases]
 
     @property
     def menu(self) -> tuple[MenuItem, ...]:
-        """The pages this person is led to; all others still answer to their address."""
-        # A page that has read the tasks need not have them counted.
+        """The user's menu; pages that are not in it can still be opened by URL."""
+        # Skip the count query if the tasks are already loaded.
         if "tasks" in vars(self):
             pieces = {one.piece: one.subject.partition(":")[0] for one in self.tasks}
             waiting = Counter(pieces.values())
@@ -251,56 +254,57 @@ class Desk(Words):
 
     @cached_property
     def beside(self) -> Sidebar:
-        """What this person has beside every page: kept pages, notices not seen yet."""
+        """The user's bookmarks and number of unread notices."""
         return self.parts.database.personal.beside(self.actor, self.now)
 
     def cases(self, given: QueryParams) -> NominationFilter:
-        """The nominations that an address asks for, as far as this person may read them."""
+        """Parse query parameters into a nomination filter limited to what the user may read."""
         return read_filter(given, self.sight, self.actor, self.now, self.names)
 
     @property
     def kept(self) -> tuple[KeptPage, ...]:
-        """The pages that this person keeps, with what they show now."""
+        """The user's bookmarks with their current counts."""
         return tuple(map(self._kept, self.beside.links))
 
     def _kept(self, link: KeptLink) -> KeptPage:
-        """Counted only where the filter looks at open cases, of which there are few."""
-        path, _, asked = link.address.partition("?")
-        given = QueryParams(asked)
-        if path != "/nominations" or not given.get("only"):
+        """Add a count to a bookmark, but only if it filters for open cases, which are few."""
+        path, _, query = link.address.partition("?")
+        params = QueryParams(query)
+        if path != "/nominations" or not params.get("only"):
             return KeptPage(link, None, is_late=False)
-        found = self.parts.records.stages(self.cases(given), self.now).values()
-        return KeptPage(link, sum(one.cases for one in found), is_late=given["only"] == "late")
+        found = self.parts.records.stages(self.cases(params), self.now).values()
+        return KeptPage(link, sum(one.cases for one in found), is_late=params["only"] == "late")
 
     @property
     def appointments(self) -> list[Appointment]:
-        """What the person holds now; the first is the one of their home."""
+        """The user's current appointments; the first determines their home page."""
         return [one for one in self.actor.appointments if one.is_live(self.now)]
 
     @property
     def capacity(self) -> tuple[str, str]:
-        """In which role the person mostly works here, and where: the first one they hold."""
+        """The labels of the role and scope of the user's first appointment."""
         if not (held := self.appointments):
             return "", ""
         return self.term("role", held[0].role), self.names.scope(held[0].role, held[0].scope_id)
 
     @property
     def roles(self) -> tuple[str, ...]:
-        """Every role that the person holds now, with where."""
+        """The labels of the user's current roles, each with its scope."""
         return tuple(dict.fromkeys(map(self.office, self.appointments)))
 
     def retold(self, kept: str) -> str:
-        """A sentence that a process left in the book, in this person's language."""
+        """Translate a sentence that the service wrote to the audit log into the user's language."""
         return self.parts.wording.retold(self.language, kept)
 
     def queue(self, subject: str, act: str = "") -> Queue | None:
-        """Where a case (``noun:id``) stands among this person's tasks of the same kind; None where
-        they look at another day."""
+        """Return a case's position in the user's task queue; None on a past day."""
         return None if self.on else queue_of(self.tasks_near(subject), subject, act)
 
     def next_after(self, done: str) -> Task | None:
-        """What waits for this person after an act on the case ``done``, another of its kind first;
-        None where the page they are on has it already."""
+        """Return the user's next task after an act on `done`, preferring the same case type.
+
+        Returns None if the case on this page still has a task for the user.
+        """
         if any(task.subject == self.case for task in self.tasks):
             return None
         noun = done.partition(":")[0]
@@ -308,24 +312,26 @@ class Desk(Words):
 
     @cached_property
     def case(self) -> str:
-        """The case ``noun:id`` whose page this is; empty on any other."""
+        """The case (`noun:id`) that this page shows; empty on other pages."""
         return case_at(self.request.url.path)
 
     @cached_property
     def place(self) -> str:
-        """The page that its forms belong to when they are kept, however it is reached. A page that
-        knows better says so, and in ``about`` what they are about."""
+        """The path under which this page's form drafts are saved, whichever URL led to it.
+
+        A page may override it, and may describe its drafts in `about`.
+        """
         return case_address(self.case) if self.case else self.request.url.path
 
     @property
     def drafts(self) -> tuple[FormDraft, ...]:
-        """Forms that this person began and has not sent, the latest first."""
+        """The user's saved but unsent forms, newest first."""
         return self.parts.database.form_drafts.of(self.actor.account_id, self.now)
 
     def begun(self) -> Refusal | None:
-        """The form of this page that the person began last, to go on with."""
-        kept = self.parts.database.form_drafts
-        found = next(iter(kept.of(self.actor.account_id, self.now, self.place)), None)
+        """Restore the user's latest form draft for this page, if there is one."""
+        drafts = self.parts.database.form_drafts
+        found = next(iter(drafts.of(self.actor.account_id, self.now, self.place)), None)
         if found is None:
             return None
         self.saved_at = found.saved_at
@@ -333,7 +339,7 @@ class Desk(Words):
         return Refusal("", form, 200, papers=found.papers)
 
     def case_title(self, chain: str) -> str:
-        """What people call a case; empty for one that this person may not read."""
+        """Return the display title of a case; empty if the user may not read it."""
         noun, _, subject = chain.partition(":")
         records = self.parts.records
         try:
@@ -353,60 +359,60 @@ class Desk(Words):
             return ""
 
     def way_to(self, chain: str) -> str:
-        """The page of what a line of the book is about; empty where there is none for this person."""
-        is_kept_apart = chain.startswith("subscription:")
-        if is_kept_apart and not self.actor.scopes(Role.ADMINISTRATOR, self.now):
+        """Return the URL of an audit chain's page; empty if there is none for this user."""
+        is_admin_only = chain.startswith("subscription:")
+        if is_admin_only and not self.actor.scopes(Role.ADMINISTRATOR, self.now):
             return ""
         return case_address(chain)
 
     def told_in(self, entries: Iterable[SealedEntry]) -> Mapping[tuple[str, str], str]:
-        """Each fact of these lines that names a case, with what people call that case."""
+        """Map each fact of these audit entries that refers to a case to that case's title."""
         facts = {fact for one in entries for fact in one.entry.facts.items()}
         cases = {fact: case for fact in facts if (case := case_in(*fact))}
-        called = CaseTitles(self, self.sight, cases.values())
-        return {fact: called.name(case) for fact, case in cases.items()}
+        titles = CaseTitles(self, self.sight, cases.values())
+        return {fact: titles.name(case) for fact, case in cases.items()}
 
     @cached_property
     def dues(self) -> DeadlineSources:
         return DeadlineSources(self.parts.records, self.parts.rulebooks)
 
     def clocks(self, nomination: Nomination) -> tuple[ExplanationLine, ...]:
-        """The limits that run or stand still on a case now, with their clauses."""
+        """Return a nomination's running and paused deadlines, with their legal clauses."""
         return self.dues.clocks(nomination, self.now)
 
     def pack_said(self, what: str, edition: Edition) -> str:
-        """The title of a rule pack, or ``because``; in its own words where the wording has none."""
-        said = self.term(f"pack_{what}", edition.pack)
-        return str(getattr(edition, what)) if said == edition.pack else said
+        """Translate a rule pack's `title` or `because`, falling back to the pack's own text."""
+        text = self.term(f"pack_{what}", edition.pack)
+        return str(getattr(edition, what)) if text == edition.pack else text
 
     def fresh_key(self) -> str:
-        """A new idempotency key; each form carries one, so that sending it twice is one act."""
+        """Return a new idempotency key, so that submitting a form twice does one act."""
         return uuid4().hex
 
     def endings_of(self, paper: str) -> str:
-        """The endings of what may be handed in as this kind of paper: a list is a table."""
+        """Return the file extensions accepted for this kind of paper."""
         if is_scan(paper):
             return ".pdf,.jpg,.jpeg,.png"
         return TABLE_ENDINGS if is_list(paper) else self.file_endings
 
     def takes_several(self, paper: str) -> bool:
-        """Tell whether the field for this kind of paper takes several files."""
+        """Return whether the upload field for this kind of paper accepts several files."""
         return is_scan(paper)
 
     @property
     def file_endings(self) -> str:
-        """The endings of what may be handed in, as a file field's ``accept`` takes them."""
+        """The allowed upload extensions, formatted for a file input's `accept` attribute."""
         kinds = self.parts.settings.upload_kinds
         more = (".jpeg", ".jpe", ".jfif") if "jpg" in kinds else ()
         return ",".join((*(f".{kind}" for kind in kinds), *more))
 
     def page(self, template: str, *, refresh: int = 0, **facts: object) -> Response:
-        """The rendered page; with ``refresh`` it asks anew by itself after so many seconds.
+        """Render a template as the response; `refresh` reloads the page after that many seconds.
 
-        No browser keeps it (see SafeHeaders): going back asks for a new one, with a new key, so
-        that a form filled in again is a new act and not taken for the old one.
+        Browsers do not cache it (see `SafeHeaders`). Going back fetches a new idempotency key, so a
+        form that is filled in again counts as a new act.
         """
-        kept, refusal = self.request.cookies.get(RECEIPT_COOKIE, ""), self.refusal
+        receipt_cookie, refusal = self.request.cookies.get(RECEIPT_COOKIE, ""), self.refusal
         if refusal is None and self.case and facts.get("forms"):
             refusal = self.begun()
         elif refusal is not None and refusal.review is not None and refusal.review.said:
@@ -425,7 +431,7 @@ class Desk(Words):
                 names=self.names,
                 now=self.moment,
                 refusal=refusal,
-                receipt=receipt_from_cookie(kept),
+                receipt=receipt_from_cookie(receipt_cookie),
                 path=self.request.url.path,
                 **facts,
             )
@@ -434,13 +440,13 @@ class Desk(Words):
             response.headers["Retry-After"] = str(RETRY_AFTER_SECONDS)
         if refresh:
             response.headers["Refresh"] = str(refresh)
-        if kept and self.request.headers.get("sec-fetch-dest", "document") == "document":
-            # Not where the script reads a part of the page anew: nobody would have seen it.
+        if receipt_cookie and self.request.headers.get("sec-fetch-dest", "document") == "document":
+            # Keep the cookie when JavaScript fetches the page: the user would not see the receipt.
             response.delete_cookie(RECEIPT_COOKIE)
         return response
 
     def go_on(self, address: str, receipt: AnyReceipt | None = None) -> Response:
-        """To the page at ``address``, which will show the receipt once."""
+        """Redirect to `address`, passing the receipt in a cookie to be shown once."""
         response = RedirectResponse(address, 303)
         if receipt is not None:
             response.set_cookie(
@@ -455,7 +461,7 @@ class Desk(Words):
 
 
 def open_desk(request: Request) -> Desk:
-    """A desk for anyone; whoever has a live session is known at it."""
+    """Create the page context, with the user identified if the session is valid."""
     parts = parts_of(request)
     desk = Desk(request, parts, language_of(request), datetime.now(UTC))
     with parts.database.outside_moment():
@@ -473,10 +479,10 @@ AnyDesk = Annotated[Desk, Depends(open_desk)]
 
 
 class SignInNeeded(Exception):
-    """Nobody sits at this desk; whoever came is asked to sign in, and then brought back."""
+    """The user must sign in, and is then redirected back."""
 
     def __init__(self, desk: Desk, then: str = "") -> None:
-        """``then`` is where a form leads that cannot be gone back to."""
+        """Take in `then` the URL to return to after a form that cannot be reloaded."""
         self.desk = desk
         self._then = then
         super().__init__()
@@ -491,15 +497,15 @@ class SignInNeeded(Exception):
 
 
 class ProofNeeded(SignInNeeded):
-    """Whoever sits here has a key, and shows it before what they are about to do."""
+    """The user must confirm with their passkey before continuing."""
 
 
 def signed_in(desk: AnyDesk) -> Desk:
-    """A desk for those who have signed in; raises SignInNeeded for all others."""
+    """Return the page context, or raise `SignInNeeded` if the user is not signed in."""
     if not desk.is_signed_in:
         raise SignInNeeded(desk)
     if desk.case and desk.request.method == "GET":
-        # Asked before the case is read: what is shown may be newer than it says, never older.
+        # Read the revision before the case, so that the page is never older than its revision.
         _ = desk.seen
     return desk
 
@@ -508,7 +514,7 @@ SignedIn = Annotated[Desk, Depends(signed_in)]
 
 
 def require_proof(desk: SignedIn) -> Desk:
-    """A desk for what is shown, or done, only after the passkey; raises ProofNeeded."""
+    """Return the page context, or raise `ProofNeeded` if passkey confirmation is pending."""
     if desk.actor.is_unproved:
         raise ProofNeeded(desk)
     return desk
@@ -518,10 +524,10 @@ Proved = Annotated[Desk, Depends(require_proof)]
 
 
 def looking_back(desk: SignedIn, on: str = "") -> Desk:
-    """The desk for a page that also answers for days that are past, where its address names one."""
+    """Return the page context, set to the past day in the query parameter `on`, if any."""
     desk.on = day_over(on, desk.now)
     if desk.on:
-        # Units bear the names of then.
+        # Show units under the names that they had on that day.
         desk.names = Names(desk.parts.records, desk.parts.database.accounts, desk.on)
     return desk
 

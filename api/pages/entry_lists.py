@@ -1,7 +1,7 @@
-"""Units and people entered from a spreadsheet, so that a province is set up in one go.
+"""Import of units and people from a spreadsheet, to set up a province in one go.
 
-A list is read and checked whole, and what it comes to is shown before any of it is entered. Sent again,
-it enters what is new in it.
+The whole file is validated and previewed before anything is imported. Uploading it again imports
+only what is new.
 """
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -45,18 +45,18 @@ from suyton.wording import LANGUAGES
 router = page_router("/lists")
 
 WHILE_ONE_WAITS = 100
-"""A list with more that is new is entered in the background."""
+"""An import with more new items than this runs in the background."""
 
 
 @dataclass(frozen=True)
 class Listing:
-    """What can be entered by a list: what it asks, with what it begins, what it comes to."""
+    """A kind of import: its columns, the template's prefilled rows and its planning function."""
 
     columns: Callable[..., list[Column]]
     known: Callable[[Desk], Iterable[Mapping[str, str]]]
     plan: Callable[[Desk, Sequence[ListEntry], Form], ListOutcome]
     keepers: tuple[Role, ...]
-    """Who may enter it."""
+    """The roles that may run the import."""
     then: str
 
 
@@ -79,7 +79,7 @@ def _listing(desk: Desk, what: str) -> Listing:
 
 @router.get("/{what}.xlsx")
 def download_list_template(what: str, desk: SignedIn) -> Response:
-    """The list to fill in, with what is known."""
+    """Download the import template, prefilled with the existing data."""
     listing = _listing(desk, what)
     written = choice_lists.write(
         (desk.say("list.title"), desk.say("list.choices")),
@@ -92,7 +92,7 @@ def download_list_template(what: str, desk: SignedIn) -> Response:
 
 @router.get("/{what}")
 def show_list_upload(what: str, desk: SignedIn) -> Response:
-    """The page on which a list is sent."""
+    """Show the upload form of an import."""
     return _page(desk, what)
 
 
@@ -102,15 +102,15 @@ def _page(
     faults: Sequence[CellFault] = (),
     doubts: Sequence[Doubt] = (),
 ) -> Response:
-    said = group_faults(desk, faults)
+    messages = group_faults(desk, faults)
     back = _listing(desk, what).then
-    return desk.page("province/list.html", what=what, back=back, faults=said, doubts=doubts)
+    return desk.page("province/list.html", what=what, back=back, faults=messages, doubts=doubts)
 
 
 @router.post("/{what}")
 @takes_files
 async def enter_list(what: str, desk: SignedIn) -> Response:
-    """All that is new in the list, once it was looked at; or every fault of it, and nothing."""
+    """Import the new rows after a preview; if any row has an error, list all and import nothing."""
     listing = _listing(desk, what)
     outcome = ListOutcome()
 
@@ -127,16 +127,16 @@ async def enter_list(what: str, desk: SignedIn) -> Response:
             outcome.faults += _check_cells(filled)
             if not outcome.faults:
                 outcome = listing.plan(desk, filled.rows, form)
-            # What looks like a fault may be none, once it is said who is meant.
+            # Ask about similar names first: the answers may resolve what looks like an error.
             hashes = [step.content_hash for step in outcome.steps]
             is_unseen = form.asks_for_review or not form.confirms(hashes)
             if outcome.doubts or (is_unseen and not outcome.faults):
-                said = (*tell_steps(desk, outcome), *tell_passed(desk, filled.passed))
-                raise ConfirmationNeeded(Review(said, "province/list_review.html", hashes))
+                summary = (*tell_steps(desk, outcome), *tell_passed(desk, filled.passed))
+                raise ConfirmationNeeded(Review(summary, "province/list_review.html", hashes))
         if outcome.faults:
             raise FormFault("list_faulty", count=str(len(outcome.faults)))
 
-    async def doing(form: Form) -> AnyReceipt | ManyActs | None:
+    async def submit(form: Form) -> AnyReceipt | ManyActs | None:
         papers = await store_files(desk, form)
         await run_in_threadpool(plan, papers, form)
         return await _take_steps(desk, what, form.key, outcome.steps, papers)
@@ -146,16 +146,16 @@ async def enter_list(what: str, desk: SignedIn) -> Response:
 
     return await answer_form(
         desk,
-        doing,
+        submit,
         then=then,
         again=lambda: _page(desk, what, outcome.faults, outcome.doubts),
     )
 
 
 def _next_page(desk: Desk, what: str) -> str:
-    """Whoever sets a province up goes on there with what is still missing."""
-    keeps = desk.actor.scopes(Role.ADMINISTRATOR, desk.now)
-    return "/tasks" if what == "units" and keeps else LISTINGS[what].then
+    """Return the URL to go to after an import; after units, an administrator continues setup."""
+    admin_scopes = desk.actor.scopes(Role.ADMINISTRATOR, desk.now)
+    return "/tasks" if what == "units" and admin_scopes else LISTINGS[what].then
 
 
 async def _take_steps(
@@ -165,11 +165,11 @@ async def _take_steps(
     steps: Sequence[ListStep],
     papers: tuple[DocumentReference, ...],
 ) -> AnyReceipt | ManyActs | None:
-    """Take the steps in their order; those of a long list while a page shows how far they are."""
+    """Run the import steps in order, in the background if there are many."""
     if sum(len(step.whom) for step in steps) <= WHILE_ONE_WAITS:
         receipts = [await step.take(key) for step in steps]
         return receipts[-1] if receipts else None
-    if what == "people":  # nobody could be asked for their passkey later on
+    if what == "people":  # a background task cannot ask for the passkey
         person.PROCEDURE.check_proved(desk.actor)
     names = {str(nth): step.whom[0] for nth, step in enumerate(steps)}
     many = ManyActs(
@@ -188,7 +188,7 @@ async def _take_steps(
 
 @router.get("/{what}/{many_id}")
 def show_list_progress(what: str, many_id: str, desk: SignedIn) -> Response:
-    """How far a long list is entered; the page asks anew by itself, and leads on at the end."""
+    """Show a background import's progress, reloading until it ends; redirect on success."""
     _listing(desk, what)
     many = desk.parts.database.personal.find_many_acts(desk.actor.account_id, many_id)
     if not (many.left or many.refused):
@@ -204,7 +204,7 @@ def show_list_progress(what: str, many_id: str, desk: SignedIn) -> Response:
 
 
 def _check_cells(filled: FilledList) -> Iterable[CellFault]:
-    """The cells that cannot be read, or hold what no field would take."""
+    """Yield an error for each cell that is unreadable or fails text validation."""
     for row in filled.rows:
         yield from row.faults
         for column, text in row.values.items():

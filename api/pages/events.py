@@ -1,4 +1,4 @@
-"""Server-sent events for the pages: a case grew, new work waits. ``api/static/live.js`` listens."""
+"""Server-sent events about changed cases and new tasks, consumed by `api/static/live.js`."""
 
 from collections.abc import AsyncIterator, Mapping
 from typing import Annotated
@@ -17,46 +17,52 @@ from suyton.domain.authority import Role
 router = page_router()
 
 MOST_CASES = 20
-"""As many one page may follow."""
+"""The most cases that one page may follow."""
 
 
 def follow_cases(
     desk: SignedIn, case: Annotated[tuple[str, ...], Query(max_length=MOST_CASES)] = ()
 ) -> Mapping[str, int]:
-    """The cases that the address names, each as ``noun:id@length``, or from now on without a length.
+    """Return the audit chain length from which to follow each requested case.
+
+    Each `case` is `noun:id@length`; without a length it is followed from now on.
 
     Raises:
-        Unknown: one is not there, or out of sight.
+        Unknown: a case does not exist or the user may not read it.
     """
-    asked = {chain: length for chain, _, length in (one.partition("@") for one in case)}
-    for chain in asked:
+    requested = {chain: length for chain, _, length in (one.partition("@") for one in case)}
+    for chain in requested:
         noun, _, subject = chain.partition(":")
         check_sight(may_read_case(desk.parts.database, desk.sight, chain), noun, subject)
-    now = desk.parts.database.watching.lengths(asked)
-    given = {chain: count_of(length) for chain, length in asked.items()}
-    return {chain: now.get(chain, 0) if one is None else one for chain, one in given.items()}
+    current = desk.parts.database.watching.lengths(requested)
+    given = {chain: count_of(length) for chain, length in requested.items()}
+    return {chain: current.get(chain, 0) if one is None else one for chain, one in given.items()}
 
 
 @router.get("/events", response_class=EventSourceResponse)
 async def stream_changes(
     desk: SignedIn, lengths: Annotated[Mapping[str, int], Depends(follow_cases)]
 ) -> AsyncIterator[ServerSentEvent]:
-    """``case``: one of these grew, with a sentence where that matters to whoever would act;
-    ``work``: something new waits for this person."""
-    async for word in desk.parts.changes.heard(desk.actor, lengths):
-        for chain, (before, length) in word.grown.items():
+    """Stream a `case` event when a followed case changes, and a `work` event for new tasks.
+
+    A `case` event carries a message if the change matters to someone about to act.
+    """
+    async for update in desk.parts.changes.heard(desk.actor, lengths):
+        for chain, (before, length) in update.grown.items():
             news = await run_in_threadpool(_news, desk, chain, before)
             yield ServerSentEvent(event="case", data={"case": chain, "length": length, **news})
-        if word.work:
-            yield ServerSentEvent(event="work", data={"count": len(word.work)})
+        if update.work:
+            yield ServerSentEvent(event="work", data={"count": len(update.work)})
 
 
 def _news(desk: Desk, chain: str, length: int) -> Mapping[str, str | bool]:
-    """What happened to a case after its first ``length`` lines, and whether somebody did it; an
-    empty sentence where nobody need know."""
+    """Describe a case's last stage change after `length` entries, and whether a person made it.
+
+    The message is empty if the stage has not changed.
+    """
     entries = desk.parts.database.watching.since(chain, length)
     entry = news_of(entries)
     if entry is None:
         return {"said": ""}
-    said = desk.say("page.live.changed", **desk.entry_facts(entry))
-    return {"said": said, "by_person": entry.role != Role.PROCESS}
+    message = desk.say("page.live.changed", **desk.entry_facts(entry))
+    return {"said": message, "by_person": entry.role != Role.PROCESS}

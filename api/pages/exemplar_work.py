@@ -1,4 +1,4 @@
-"""Work on exemplary models: finding, writing and publishing one, and applying it elsewhere."""
+"""Pages for creating, writing and publishing exemplars, and for adopting them in other units."""
 
 from functools import partial
 from itertools import count, islice
@@ -40,15 +40,15 @@ router = page_router("/exemplars")
 OF_TAKERS = (of_exemplar.ReportUptake, of_exemplar.TakeUpExemplar, of_exemplar.GiveUpExemplar)
 OF_MAKERS = tuple(one for one in of_exemplar.REQUESTS if one not in OF_TAKERS)
 NEW_FILES = 3
-"""So many can be added each time that a model is written."""
+"""How many files can be added each time that an exemplar is saved."""
 
 
-# --- finding one -----------------------------------------------------------------------------------
+# --- creating -------------------------------------------------------------------------------------
 
 
 @router.get("/new")
 def list_exemplar_work(desk: SignedIn) -> Response:
-    """One's own models, and who could be one; with a case, the form that makes it one."""
+    """List the user's exemplars and suggestions; with a nomination, show the form to create one."""
     nomination_id = desk.given("nomination_id")
     own, years = list_own_exemplars(desk.parts, desk.sight), desk.records.years(desk.sight)
     for one in own:
@@ -73,17 +73,17 @@ def list_exemplar_work(desk: SignedIn) -> Response:
 @router.post("/new/acts/open_exemplar")
 @answers_form(list_exemplar_work)
 async def open_exemplar(desk: SignedIn, form: Form) -> AnyReceipt:
-    """The standing body makes a model of an honoured case."""
-    wanted = read_act(form, of_exemplar.OpenExemplar, desk.actor)
-    return await desk.parts.acts.open_exemplar(desk.actor, form.key, wanted)
+    """Create an exemplar from an awarded nomination."""
+    request = read_act(form, of_exemplar.OpenExemplar, desk.actor)
+    return await desk.parts.acts.open_exemplar(desk.actor, form.key, request)
 
 
-# --- writing and publishing it ---------------------------------------------------------------------
+# --- writing and publishing -----------------------------------------------------------------------
 
 
 @router.get("/{exemplar_id}/edit")
 def edit_exemplar(exemplar_id: str, desk: SignedIn) -> Response:
-    """The model in the hands of its unit and the standing body."""
+    """Show the exemplar's editor to its unit and the standing body."""
     whole = desk.records.exemplar(exemplar_id)
     check_sight(may_read(desk.sight, whole.unit_id), "exemplar", exemplar_id)
     model = with_own_uptakes(whole, desk.sight)
@@ -111,8 +111,8 @@ def edit_exemplar(exemplar_id: str, desk: SignedIn) -> Response:
 
 
 def _offer_to_makers(desk: Desk, model: Exemplar, acts: tuple[ExemplarAct, ...]) -> list[ActForm]:
-    """The acts beside the text, which has a form of its own."""
-    told = (unit_id for unit_id, one in model.uptakes.items() if one.reached is not None)
+    """Build the editor's forms, except the one for the text, which has its own."""
+    reported = (unit_id for unit_id, one in model.uptakes.items() if one.reached is not None)
     consenting = [(one.name, one.name) for one in model.people if one.consents]
     lacking = [(name, name) for name in model.without_consent]
     withdrawn = [(name, name) for name in model.withdrawn if model.is_public]
@@ -128,7 +128,7 @@ def _offer_to_makers(desk: Desk, model: Exemplar, acts: tuple[ExemplarAct, ...])
             {"person": lacking}, papers=[FileField("consent", needed=True)]
         ),
         of_exemplar.WithdrawConsent: Offer({"person": [*consenting, *withdrawn]}),
-        of_exemplar.ConfirmUptake: Offer({"unit_id": desk.names.to_choose(told)}),
+        of_exemplar.ConfirmUptake: Offer({"unit_id": desk.names.to_choose(reported)}),
         of_exemplar.ForgetExemplar: Offer(is_grave=True),
     }
     without = {
@@ -144,23 +144,23 @@ def _offer_to_makers(desk: Desk, model: Exemplar, acts: tuple[ExemplarAct, ...])
 @router.post("/{exemplar_id}/edit/acts/{name}")
 @takes_papers_of(OF_MAKERS)
 async def do_exemplar_act(exemplar_id: str, name: str, desk: SignedIn) -> Response:
-    """One form of that page."""
+    """Submit an act from the exemplar's editor."""
     again, desk.place = partial(edit_exemplar, exemplar_id, desk), f"/exemplars/{exemplar_id}/edit"
     return await do_act(desk, f"exemplar:{exemplar_id}", OF_MAKERS, name, again, then=desk.place)
 
 
-# --- applying it -----------------------------------------------------------------------------------
+# --- adopting -------------------------------------------------------------------------------------
 
 
 def list_takers(desk: Desk, model: Exemplar) -> list[str]:
-    """The units for which this person may apply the model."""
+    """List the units for which the user may adopt the exemplar."""
     own = dict.fromkeys(desk.actor.scopes(Role.UNIT_OFFICER, desk.now))
     return [one for one in own if one != model.unit_id and desk.names.is_active(one)]
 
 
 @router.get("/{exemplar_id}/uptake")
 def show_uptake(exemplar_id: str, desk: SignedIn) -> Response:
-    """A unit takes the model up, and later says with what result."""
+    """Show the page on which a unit adopts an exemplar and later reports the result."""
     model = find_exemplar(desk.parts, exemplar_id)
     takers = list_takers(desk, model)
     if not takers:
@@ -171,7 +171,7 @@ def show_uptake(exemplar_id: str, desk: SignedIn) -> Response:
     schedule = model.method.schedule(uptake.begun_on if uptake else desk.today)
     every = desk.parts.database.exemplars.every(ExemplarStage.ON_SHOW)
     desk.place = f"/exemplars/{model.id}/uptake"
-    desk.seen = 0  # what others do to it is not for this unit to follow
+    desk.seen = 0  # this unit does not follow what others do to the exemplar
     return desk.page(
         "exemplar/uptake.html",
         model=model,
@@ -185,7 +185,7 @@ def show_uptake(exemplar_id: str, desk: SignedIn) -> Response:
 
 
 def _offer_to_taker(desk: Desk, model: Exemplar, unit_id: str) -> list[ActForm]:
-    """What the unit can do, its next step first."""
+    """Build the adopting unit's forms, its next step first."""
     offer, uptake = partial(Offer, hidden=["unit_id"]), model.uptakes.get(unit_id)
     if uptake is None:
         first = {"unit_id": unit_id, "until": model.method.schedule(desk.today)[-1]}
@@ -193,17 +193,19 @@ def _offer_to_taker(desk: Desk, model: Exemplar, unit_id: str) -> list[ActForm]:
     if uptake.standing is UptakeStanding.CONFIRMED:
         return []
     figures = {name: desk.number(getattr(uptake, name)) for name in ("before", "aim", "reached")}
-    said = {"unit_id": unit_id, "until": uptake.until, **figures}
+    defaults = {"unit_id": unit_id, "until": uptake.until, **figures}
     proof = FileField("uptake_proof", needed=True, have=uptake.proof.name if uptake.proof else "")
-    offers: Offers = dict.fromkeys(OF_TAKERS, offer(defaults=said))
+    offers: Offers = dict.fromkeys(OF_TAKERS, offer(defaults=defaults))
     return build_forms(
-        desk, OF_TAKERS, {**offers, of_exemplar.ReportUptake: offer(defaults=said, papers=[proof])}
+        desk,
+        OF_TAKERS,
+        {**offers, of_exemplar.ReportUptake: offer(defaults=defaults, papers=[proof])},
     )
 
 
 @router.post("/{exemplar_id}/uptake/acts/{name}")
 @takes_papers_of(OF_TAKERS)
 async def do_uptake_act(exemplar_id: str, name: str, desk: SignedIn) -> Response:
-    """One form of that page."""
+    """Submit an act of an adopting unit."""
     again, desk.place = partial(show_uptake, exemplar_id, desk), f"/exemplars/{exemplar_id}/uptake"
     return await do_act(desk, f"exemplar:{exemplar_id}", OF_TAKERS, name, again, then=desk.place)

@@ -1,4 +1,4 @@
-"""Exemplary models as everybody reads them."""
+"""The public pages of exemplars."""
 
 from collections import Counter
 from dataclasses import replace
@@ -20,8 +20,8 @@ router = page_router("/exemplars")
 
 
 def _read_filter(desk: Desk) -> ExemplarFilter:
-    said = {name: desk.asked.get(name, "") for name in ("sector", "unit_id", "province_id", "q")}
-    return ExemplarFilter(year=year_of(desk.asked.get("year", "")), **said)
+    params = {name: desk.asked.get(name, "") for name in ("sector", "unit_id", "province_id", "q")}
+    return ExemplarFilter(year=year_of(desk.asked.get("year", "")), **params)
 
 
 def _count_visit(desk: Desk) -> None:
@@ -31,14 +31,14 @@ def _count_visit(desk: Desk) -> None:
 
 @router.get("")
 def list_exemplars(desk: AnyDesk) -> Response:
-    """What is published, by field, year, unit and words."""
+    """List published exemplars, filtered by sector, year, unit and search text."""
     _count_visit(desk)
-    every, wanted = list_shown_exemplars(desk.parts), _read_filter(desk)
+    every, filters = list_shown_exemplars(desk.parts), _read_filter(desk)
     return desk.page(
         "exemplar/list.html",
-        wanted=wanted,
-        models=wanted.choose(every),
-        sectors=Counter(one.sector for one in replace(wanted, sector="").choose(every)),
+        wanted=filters,
+        models=filters.choose(every),
+        sectors=Counter(one.sector for one in replace(filters, sector="").choose(every)),
         years=sorted({one.award.year for one in every}, reverse=True),
         units=in_alphabet({(one.unit_id, one.unit_name) for one in every}),
     )
@@ -49,7 +49,7 @@ COLUMNS = ("exemplar", "sector", "unit", "year", "number", "taken_up", "carried_
 
 @router.get(".{kind}")
 def export_exemplars(kind: FileKind, desk: SignedIn) -> Response:
-    """Exactly what the same address shows as a page."""
+    """Export the filtered exemplars as a file."""
     rows = (
         (
             *(one.title, desk.term("sector", one.sector), one.unit_name),
@@ -63,10 +63,10 @@ def export_exemplars(kind: FileKind, desk: SignedIn) -> Response:
 
 @router.get("/{exemplar_id}")
 def show_exemplar_page(exemplar_id: str, desk: AnyDesk) -> Response:
-    """One model; its unit and the centre see beforehand what everybody will."""
+    """Show an exemplar; its unit and the central offices can preview it before publication."""
     _count_visit(desk)
     model = find_exemplar(desk.parts, exemplar_id, desk.sight)
-    desk.seen = 0  # what is done to it is not for every reader to follow
+    desk.seen = 0  # public readers do not follow changes to the exemplar
     return desk.page(
         "exemplar/page.html",
         model=show_exemplar(model, desk.names.unit),
@@ -78,6 +78,6 @@ def show_exemplar_page(exemplar_id: str, desk: AnyDesk) -> Response:
 
 @router.get("/{exemplar_id}/papers/{sha256}")
 def download_method_file(exemplar_id: str, sha256: str, desk: AnyDesk) -> Response:
-    """A picture or paper of the model."""
+    """Download an image or document attached to an exemplar."""
     desk.parts.public_limits.tiles.take(desk.actor.account_id or address_of(desk.request))
     return send_method_file(desk.parts, find_exemplar(desk.parts, exemplar_id, desk.sight), sha256)

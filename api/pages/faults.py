@@ -1,4 +1,4 @@
-"""The page that says what stands in the way, and where to go from here."""
+"""The HTML error page."""
 
 import re
 from datetime import UTC, datetime
@@ -14,19 +14,19 @@ from api.schemas.fields import SEARCH_LETTERS
 from suyton.persistence.search import Found
 
 AWAY = 429
-"""From this status on nothing more is asked of a service that is busy or away."""
+"""From this HTTP status on, the service is busy or unavailable: the page makes no queries."""
 
 
 def fault_page(
     request: Request, status: int, title: str, sentence: str, seconds: str = ""
 ) -> Response:
-    """A page that says what stands in the way, and where to go from here."""
+    """Render an error page with the given status, title and message."""
     desk = Desk(request, parts_of(request), language_of(request), datetime.now(UTC))
     if status >= AWAY:
         response = desk.page("error_away.html", title=title, sentence=sentence, seconds=seconds)
     else:
         desk = open_desk(request)
-        # Not the page of the case in its address, which may be out of sight: nothing is told of it.
+        # The user may not be allowed to read the case in the URL, so reveal nothing about it.
         desk.case = ""
         response = desk.page(
             "error.html",
@@ -40,15 +40,15 @@ def fault_page(
 
 
 GUESSES = 5
-"""How many words at the end of an address are left out until something is found."""
+"""The most searches tried, each with one more trailing word dropped, and the most results."""
 
 
 def suggest_pages(desk: Desk, status: int) -> tuple[Found, ...]:
-    """What a person who came to no page was perhaps looking for."""
+    """Suggest pages after a 404 by searching for the words of the URL."""
     if status != 404 or not desk.is_signed_in:
         return ()
-    asked = unquote(desk.request.url.path)[:SEARCH_LETTERS]
-    words = re.split(r"[^\w]+", asked.strip("/"))[-12:]
+    path = unquote(desk.request.url.path)[:SEARCH_LETTERS]
+    words = re.split(r"[^\w]+", path.strip("/"))[-12:]
     for last in range(len(words), max(0, len(words) - GUESSES), -1):
         found = desk.parts.records.find(" ".join(words[1:last]), desk.sight, GUESSES)
         if found:

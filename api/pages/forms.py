@@ -1,4 +1,4 @@
-"""What a person typed into a form, read with Vietnamese habits, and why a form came back."""
+"""Parsing of posted forms in Vietnamese formats, with form errors, reviews and receipts."""
 
 import json
 import re
@@ -39,32 +39,32 @@ from suyton.wording import Language
 EnumT = TypeVar("EnumT", bound=StrEnum)
 
 MOST_FILES = 1000
-"""More than any form has fields for; how much they may weigh is said in ``api/limits.py``."""
+"""More than any form has file fields; size limits are in `api/limits.py`."""
 
 PAPER_FIELD = "paper:"
-"""A file field is named ``paper:<kind>``; a paper kept from an earlier try ``kept``."""
+"""A file field is named `paper:<kind>`; files stored by an earlier attempt come as `kept`."""
 OWN_FIELDS = frozenset({"csrf", "act", "key", "kept", "review", "seen", "onward", "confirms"})
-"""What every form brings along without being asked for it."""
+"""Control fields that the page adds to a form and the user does not fill in."""
 SECRETS = frozenset({"secret", "password", "again"})
 PASTED = "pasted"
-"""A whole table from a spreadsheet, which may be longer than any other text."""
+"""The field for a table pasted from a spreadsheet, which has a higher length limit."""
 CHOICE_FIELD = "choice:"
-"""On a voting paper: what is said of the nomination named behind it."""
+"""The prefix of a choice on a ballot paper; the nomination id follows it."""
 VOTING = frozenset({"cast", SittingAct.GIVE_OPINION.value, SittingAct.RECORD_OPINION.value})
-"""Forms that say how somebody votes, if only by the remark beside it."""
+"""Forms that disclose how somebody votes, if only through a remark."""
 
 
 LETTERS_KEPT = 200_000
-"""Of one form that is not sent yet; the longest sheet of scores has a tenth."""
+"""The most characters in a saved form draft; the longest score sheet needs a tenth."""
 LETTERS_OF_A_PLACE = 2000
-"""Of an address that is kept; one with a hundred ticked cases is not."""
+"""The most characters in a stored URL; one with a hundred ticked cases is too long."""
 DAY_ENDS = time(23, 59)
 
 
 class FormFault(Exception):
-    """What cannot be read; ``code`` names a sentence under ``fault.`` in the wording.
+    """A validation error in a form; `code` names a message under `fault.` in the wording.
 
-    ``field`` is the one it stands in, if it stands in one.
+    `field` names the invalid field, if the error concerns one.
     """
 
     def __init__(self, code: str, field: str = "", /, **facts: str) -> None:
@@ -79,7 +79,7 @@ class FormFault(Exception):
 
 
 class FormFaults(FormFault):
-    """Several of them at once, so that nobody mends a form one field at a time."""
+    """Several validation errors, so that the user can fix all fields at once."""
 
     def __init__(self, faults: Sequence[FormFault]) -> None:
         self._faults = tuple(faults)
@@ -91,14 +91,14 @@ class FormFaults(FormFault):
 
 
 def check_capitals(name: str, field: str = "", *, is_person: bool = False) -> None:
-    """Raises FormFault with the usual writing of a name that is typed in capitals throughout."""
+    """Raise `FormFault`, suggesting the usual spelling, if a name is typed all in capitals."""
     better = write_small(name, is_person=is_person)
     if better != name:
         raise FormFault("in_capitals", field, better=better)
 
 
 def read_all(readers: Mapping[str, Callable[[], Any]]) -> dict[str, Any]:
-    """What each field's reader gives; raises FormFaults naming all that cannot be read."""
+    """Call each field's reader and return the values, or raise `FormFaults` with all errors."""
     read: dict[str, Any] = {}
     faults: list[FormFault] = []
     for name, reader in readers.items():
@@ -113,17 +113,18 @@ def read_all(readers: Mapping[str, Callable[[], Any]]) -> dict[str, Any]:
 
 @dataclass(frozen=True)
 class Form:
-    """The fields of one posted form. ``act`` says which form of the page it was."""
+    """A posted form; `act` identifies which of the page's forms it is."""
 
     fields: FormData
     stored: list[DocumentReference] = field(default_factory=list)
-    """Its files as far as they are stored; they cannot be put back into a form."""
+    """The uploads stored so far; a browser cannot refill a file input."""
     language: Language = "vi"
 
     def check(self, csrf: str) -> None:
-        """Raises FormFault where the session's token is missing: another site may have sent it;
-        or where a text is too long, or holds a sign that nobody can read, which the form then shows
-        as “�”."""
+        """Raise `FormFault` if the CSRF token is wrong or a text is too long or unprintable.
+
+        The form then shows unprintable characters as “�”.
+        """
         if not compare_digest(self.text("csrf").encode(), csrf.encode()):
             raise FormFault("not_from_here")
         for name, value in self.fields.multi_items():
@@ -135,7 +136,7 @@ class Form:
 
     @property
     def asks_for_review(self) -> bool:
-        """Whether the form was sent to see what its act will do."""
+        """Whether the form was submitted to preview its act."""
         return self.text("review") == "first"
 
     @property
@@ -156,7 +157,7 @@ class Form:
 
     @property
     def key(self) -> str:
-        """The idempotency key made with the form; sending the form twice is one act."""
+        """The form's idempotency key, so that submitting it twice does one act."""
         key = self.text("key")
         if not 0 < len(key) <= KEY_LENGTH:
             raise FormFault("key_missing")
@@ -167,13 +168,13 @@ class Form:
         return _mark_unprintable(value).strip() if isinstance(value, str) else ""
 
     def needed(self, name: str) -> str:
-        """A text that may not be left out; raises FormFault."""
+        """Return a required text, or raise `FormFault` if it is blank."""
         if not is_seen(self.text(name)):
             raise FormFault("missing", name)
         return self.text(name)
 
     def name(self, name: str, *, is_person: bool = False) -> str:
-        """A name that may not be left out; raises FormFault, as :func:`check_capitals` does."""
+        """Return a required name, or raise `FormFault` if it is blank or all in capitals."""
         check_capitals(self.needed(name), name, is_person=is_person)
         return self.text(name)
 
@@ -186,19 +187,19 @@ class Form:
 
     @property
     def typed(self) -> Iterator[tuple[str, str]]:
-        """Every text field with its name, but for secrets and what the form itself brought."""
+        """The (name, value) pairs of all text fields except secrets and control fields."""
         for name, value in self.fields.multi_items():
             if isinstance(value, str) and name not in OWN_FIELDS | SECRETS:
                 yield name, _mark_unprintable(value)
 
     @property
     def is_secret(self) -> bool:
-        """Whether it holds a password, a PIN or how somebody votes: such a form is kept nowhere."""
-        tells = (name in SECRETS or name.startswith(CHOICE_FIELD) for name in self.fields)
-        return self.act in VOTING or any(tells)
+        """Whether the form holds a password, a PIN or a vote, and so must never be stored."""
+        secret_fields = (name in SECRETS or name.startswith(CHOICE_FIELD) for name in self.fields)
+        return self.act in VOTING or any(secret_fields)
 
     def starting(self, prefix: str) -> dict[str, str]:
-        """The text fields named ``prefix`` + something, by that something."""
+        """Return the text fields whose name starts with `prefix`, keyed by the rest of the name."""
         return {
             name.removeprefix(prefix): self.text(name)
             for name in self.fields
@@ -206,9 +207,10 @@ class Form:
         }
 
     def time(self, name: str, alone: time = DAY_ENDS) -> datetime:
-        """A moment in Vietnam time, as a field or a person writes it; raises FormFault.
+        """Parse a date and time in Vietnam time into UTC, or raise `FormFault`.
 
-        ``alone`` is the hour that a day without one means: of a limit, the day's end.
+        `alone` is the time for a date without one; the default, the end of the day, suits
+        deadlines.
         """
         try:
             return within_reach(moment_of(self.text(name), alone)).astimezone(UTC)
@@ -216,14 +218,14 @@ class Form:
             raise FormFault("time_unreadable", name, given=self.text(name)) from None
 
     def one_of(self, name: str, choices: Iterable[EnumT]) -> EnumT:
-        """A choice from a list; raises FormFault where none of it was chosen."""
+        """Return the selected member of `choices`, or raise `FormFault`."""
         chosen = find_choice(choices, self.text(name))
         if chosen is None:
             raise FormFault("choice_unknown", name, given=self.text(name))
         return chosen
 
     def day(self, name: str) -> date:
-        """A day, as a field or a person writes it; raises FormFault."""
+        """Parse a date, or raise `FormFault`."""
         try:
             return on_record(moment_of(self.text(name)).date())
         except ValueError:
@@ -233,7 +235,7 @@ class Form:
         return self.day(name) if self.text(name) else None
 
     def is_yes(self, name: str) -> bool:
-        """A choice between yes and no; raises FormFault where neither was chosen."""
+        """Parse a yes/no choice, or raise `FormFault` if neither was selected."""
         given = self.text(name)
         if given not in {"yes", "no"}:
             raise FormFault("choice_unknown", name, given=given)
@@ -243,12 +245,14 @@ class Form:
         return self.time(name) if self.text(name) else None
 
     def score(self, name: str) -> Decimal:
-        """A score with decimal comma or point; raises FormFault."""
+        """Parse a score with a decimal comma or point, or raise `FormFault`."""
         return score_of(self.text(name), name)
 
     def figure(self, name: str) -> Decimal:
-        """Something measured, such as ``12,5`` or ``1.240``, its thousands set apart as the form's
-        language does it. Raises FormFault."""
+        """Parse a measurement such as `12,5` or `1.240`, or raise `FormFault`.
+
+        The thousands separator depends on the form's language.
+        """
         given = self.text(name)
         apart, point = (".", ",") if self.language == "vi" else (",", ".")
         if re.fullmatch(rf"-?[1-9]\d{{0,2}}([{apart}]\d{{3}})+([{point}]\d+)?", given):
@@ -259,15 +263,17 @@ class Form:
             raise FormFault("figure_unreadable", name, given=self.text(name)) from None
 
     def rows(self, name: str, first: str) -> Iterator[str]:
-        """The rows ``name.0``, ``name.1`` … in which anything is typed; each has a field ``first``."""
-        there = takewhile(
+        """Yield the prefixes `name.0`, `name.1`, … of non-blank rows; each has a field `first`."""
+        present = takewhile(
             lambda row: f"{row}.{first}" in self.fields, (f"{name}.{at}" for at in count())
         )
-        return (row for row in there if any(self.starting(f"{row}.").values()))
+        return (row for row in present if any(self.starting(f"{row}.").values()))
 
     def whole(self, name: str) -> int:
-        """A whole number such as a year or a sum of money; that of a paper may come with its symbol,
-        as in ``3127/QĐ-UBND``. Raises FormFault."""
+        """Parse a whole number, such as a year or an amount, or raise `FormFault`.
+
+        A paper's number may be followed by its symbol, as in `3127/QĐ-UBND`.
+        """
         given = self.text(name)
         found = re.fullmatch(r"(\d{1,15})(?:/[^\W\d].*)?", given)
         if found is None:
@@ -275,12 +281,12 @@ class Form:
         return int(found[1])
 
     def file(self, name: str) -> UploadFile | None:
-        """The file that was chosen in a field, if one was."""
+        """Return the file uploaded in a field, if any."""
         chosen = self.fields.get(name)
         return chosen if isinstance(chosen, UploadFile) and chosen.filename else None
 
     def needed_file(self, name: str) -> UploadFile:
-        """Raises FormFault where none was chosen."""
+        """Return the file uploaded in a field, or raise `FormFault`."""
         chosen = self.file(name)
         if chosen is None:
             raise FormFault("file_missing", name)
@@ -288,7 +294,7 @@ class Form:
 
     @property
     def uploads(self) -> tuple[tuple[str, UploadFile], ...]:
-        """Files chosen by the person, each with the kind of paper it is."""
+        """The uploaded files, each with its kind of paper."""
         return tuple(
             (name.removeprefix(PAPER_FIELD), value)
             for name, value in self.fields.multi_items()
@@ -297,7 +303,7 @@ class Form:
 
     @property
     def kept(self) -> tuple[DocumentReference, ...]:
-        """Papers stored at an earlier try; a refused form need not be given its files again."""
+        """The files stored by an earlier attempt, so that they need not be uploaded again."""
         try:
             return tuple(_paper(value) for value in self.many("kept"))
         except (ValueError, TypeError, RecursionError):
@@ -305,9 +311,9 @@ class Form:
 
 
 async def sent_form(request: Request) -> Form:
-    """The posted form. A file is taken only by a route that says so: see :func:`takes_files`.
+    """Parse the posted form; files are accepted only on routes marked with `takes_files`.
 
-    Raises: BodyRefused; HTTPException 400 where it cannot be read.
+    Raises `BodyRefused`, or `HTTPException` 400 if the body cannot be parsed.
     """
     most = MOST_FILES if may_carry_files(request.scope) else 0
     fields = MOST_FIELDS if hasattr(request.state, "actor") else FIELDS_OF_A_STRANGER
@@ -316,8 +322,10 @@ async def sent_form(request: Request) -> Form:
 
 
 def secret_of(form: Form, or_file: str = "") -> str:
-    """Read the password or PIN of a key; raises FormFault. A form without that field lacks the
-    signed file of the kind ``or_file`` instead."""
+    """Read the password or PIN of a key, or raise `FormFault`.
+
+    If the form has no such field and `or_file` is set, the error names that missing file instead.
+    """
     if or_file and "secret" not in form.fields:
         raise FormFault("file_missing", f"{PAPER_FIELD}{or_file}")
     if not form.fields.get("secret"):
@@ -326,7 +334,7 @@ def secret_of(form: Form, or_file: str = "") -> str:
 
 
 def password_of(form: Form, name: str) -> str:
-    """A password as typed: blanks at its ends may belong to it; raises FormFault."""
+    """Read a password without stripping its spaces, or raise `FormFault` if it is empty."""
     given = form.fields.get(name)
     if not isinstance(given, str) or not given:
         raise FormFault("missing", name)
@@ -339,22 +347,24 @@ _TYPED = [re.compile(form) for form in (rf"{_DAY}(?:,? +{_CLOCK})?", rf"{_CLOCK}
 
 
 def moment_of(text: str, alone: time = time.min) -> datetime:
-    """``31/12/2026 17:00``, ``17:00 31/12/2026``, ``31/12/2026`` or what a date field sends.
+    """Parse `31/12/2026 17:00`, `17:00 31/12/2026`, `31/12/2026` or ISO text as Vietnam time.
 
-    ``alone`` is the hour that a day without one means. Raises:
-        ValueError: it is none of these, or there is no such day.
+    `alone` is the time for a date without one.
+
+    Raises:
+        ValueError: the format is unknown or the date does not exist.
     """
     found = next(filter(None, (form.fullmatch(text) for form in _TYPED)), None)
     if found is not None:
         text = "{year}-{month:0>2}-{day:0>2}".format(**found.groupdict())
         if found["hour"]:
             text += f"T{found['hour']:0>2}:{found['minute']}"
-    there = datetime.fromisoformat(text)
-    return datetime.combine(there, there.time() if "T" in text else alone, HANOI)
+    parsed = datetime.fromisoformat(text)
+    return datetime.combine(parsed, parsed.time() if "T" in text else alone, HANOI)
 
 
 def score_of(text: str, field: str = "") -> Decimal:
-    """``96,5`` or ``96.5`` as an exact number; raises FormFault."""
+    """Parse `96,5` or `96.5` as a decimal, or raise `FormFault`."""
     written = text.replace(" ", "").replace(",", ".")
     if not re.fullmatch(r"[+-]?(\d{1,12}(\.\d{0,8})?|\.\d{1,8})", written):
         raise FormFault("score_unreadable", field, given=text)
@@ -362,7 +372,7 @@ def score_of(text: str, field: str = "") -> Decimal:
 
 
 def points_of(text: str, criterion: str, field: str = "") -> Decimal:
-    """The same for the points of a criterion; its FormFault names that."""
+    """Parse a criterion's points, or raise a `FormFault` that names the criterion."""
     try:
         return score_of(text)
     except FormFault:
@@ -370,22 +380,22 @@ def points_of(text: str, criterion: str, field: str = "") -> Decimal:
 
 
 def find_choice(choices: Iterable[EnumT], text: str | None) -> EnumT | None:
-    """The choice that a field or an address names; None where it names none of these."""
+    """Return the member of `choices` that equals `text`, or None."""
     return next((one for one in choices if one == text), None)
 
 
 def count_of(text: str) -> int | None:
-    """The number that the page itself put into a field or an address; None where it is none."""
+    """Parse a non-negative integer that the page put into a field or URL; None if invalid."""
     return int(text) if re.fullmatch(r"\d{1,9}", text, re.ASCII) else None
 
 
 def year_of(text: str) -> int:
-    """The year that a field or an address names; 0 where it names none that we could count with."""
+    """Parse a year from 1000 to 2999; return 0 if invalid."""
     return int(text) if re.fullmatch(r"[12]\d{3}", text, re.ASCII) else 0
 
 
 def _mark_unprintable(text: str) -> str:
-    """A text as it is kept, with “�” for what cannot be."""
+    """Normalise a text and replace unprintable characters with “�”."""
     return UNPRINTABLE.sub("�", tidy(text))
 
 
@@ -400,12 +410,12 @@ AnyReceipt = Receipt | BallotReceipt
 
 
 def chain_of(receipt: AnyReceipt) -> str:
-    """The case ``noun:id`` that a receipt is for."""
+    """Return the case (`noun:id`) that a receipt is for."""
     return receipt.chain if isinstance(receipt, Receipt) else f"ballot:{receipt.ballot_id}"
 
 
 def case_of(receipt: AnyReceipt) -> str:
-    """The page of the case that a receipt is for."""
+    """Return the URL of the case that a receipt is for."""
     return case_address(chain_of(receipt))
 
 
@@ -414,7 +424,7 @@ _FORM = re.compile(r"([a-z_:]{1,60})\.(\d{1,9})\.([0-9a-f]{12})\.([a-z]+:[\w.%-]
 
 @dataclass(frozen=True)
 class ShownReceipt:
-    """What the next page says of an act: its audit tag, its place in the book, its seal, its case."""
+    """A receipt as the next page shows it: audit tag, sequence number, short hash and case."""
 
     tag: str
     sequence: int
@@ -423,26 +433,25 @@ class ShownReceipt:
 
     @property
     def undone_by(self) -> str:
-        """The act by which whoever did it may undo it, as long as nobody has acted on it; or none."""
+        """The act that undoes this one while nobody else has acted on the case; empty if none."""
         return TO_UNDO.get(self.tag, "")
 
 
 def receipt_to_cookie(receipt: AnyReceipt) -> str:
-    """The receipt as the cookie carries it."""
     tag = receipt.tag if isinstance(receipt, Receipt) else CAST_TAG
     noun, _, case = chain_of(receipt).partition(":")
     return f"{tag}.{receipt.sequence}.{receipt.hash[:12]}.{noun}:{quote(case, safe='')}"
 
 
 def receipt_from_cookie(said: str) -> ShownReceipt | None:
-    """The receipt in a cookie; None for none, or for anything this service did not write."""
+    """Parse a receipt cookie; return None if it is empty or malformed."""
     found = _FORM.fullmatch(said)
     return found and ShownReceipt(found[1], int(found[2]), found[3], unquote(found[4]))
 
 
 @dataclass(frozen=True)
 class FieldFault:
-    """One thing that stands in the way: its sentence, and the field it stands beside, if any."""
+    """An error message, with the name of the form field that it concerns, if any."""
 
     sentence: str
     field: str = ""
@@ -450,22 +459,22 @@ class FieldFault:
 
 @dataclass(frozen=True)
 class Review:
-    """What an act will do, as it is shown before it is recorded."""
+    """A preview of an act's effects, shown before the act is recorded."""
 
     said: Sequence[tuple[str, str]] = ()
-    """Names with their values, in the reader's language."""
+    """(label, value) pairs in the user's language."""
     page: str = "review.html"
     details: Any = None
-    """Whatever else the template shows, or the act depends on."""
+    """Other data that the template shows or the act depends on."""
 
     @property
     def content_hash(self) -> str:
-        # A line break may come back from a hidden field in another form.
+        # Ignore whitespace: a hidden field may return line breaks in another form.
         return sum_of([(name, value.split()) for name, value in self.said], self.details)
 
 
 class ConfirmationNeeded(Exception):
-    """Nothing is recorded yet: the review is shown, or without one the form as it was typed."""
+    """Nothing was recorded: show the review, or without one the form as it was filled in."""
 
     def __init__(self, review: Review | None = None) -> None:
         self.review = review or Review()
@@ -474,45 +483,45 @@ class ConfirmationNeeded(Exception):
 
 @dataclass(frozen=True)
 class Refusal:
-    """One form that did nothing yet, as its page shows it again: refused, or to be reviewed."""
+    """A form that was not carried out and is shown again: refused, or awaiting confirmation."""
 
     sentence: str
     form: Form
     status: int
     key: str = ""
-    """The form's own key where the act may have been done after all; else a new one is made."""
+    """The idempotency key to reuse if the act may have succeeded; empty to get a new one."""
     papers: tuple[DocumentReference, ...] = ()
-    """Papers that were stored before the refusal; files cannot be put back into a form."""
+    """Files stored before the refusal; a browser cannot refill a file input."""
     faults: tuple[FieldFault, ...] = ()
-    """All that is known to be wrong, where it is more than the one ``sentence``."""
+    """All errors, where `sentence` does not cover them."""
     review: Review | None = None
-    """Set where nothing is wrong: the person shall see what is about to be recorded."""
+    """Set if there is no error and the user only has to confirm."""
 
     def typed(self, act: str, name: str, default: str) -> str:
-        """What was typed into a field of the form ``act``, else ``default``."""
+        """Return the submitted value of a field if the form is `act`, otherwise `default`."""
         if self.form.act != act or name not in self.form.fields:
             return default
         return self.form.text(name)
 
     def chosen(self, act: str, name: str, default: tuple[str, ...]) -> tuple[str, ...]:
-        """Which boxes were ticked in the form ``act``, else ``default``."""
+        """Return the ticked values of a field if the form is `act`, otherwise `default`."""
         return self.form.many(name) if self.form.act == act else default
 
     def wrong(self, act: str, name: str) -> str:
-        """What is wrong with a field of the form ``act``; empty for nothing."""
+        """Return the error message for a field of the form `act`, or an empty string."""
         if self.form.act != act:
             return ""
         return next((one.sentence for one in self.faults if one.field == name), "")
 
 
-def local_path(wanted: str) -> str:
-    """``wanted`` where it is a path on this site, else the first page: never someone else's site."""
+def local_path(url: str) -> str:
+    """Return the URL if it is a path on this site, otherwise `/`, to prevent open redirects."""
     try:
-        parts = urlsplit(wanted)
+        parts = urlsplit(url)
     except ValueError:
         return "/"
-    if parts.scheme or parts.netloc or not wanted.startswith("/") or "\\" in wanted:
+    if parts.scheme or parts.netloc or not url.startswith("/") or "\\" in url:
         return "/"
-    if UNPRINTABLE.search(unquote(wanted)):  # kept, it would break every page that counts it
+    if UNPRINTABLE.search(unquote(url)):  # as a bookmark, it would break every page
         return "/"
-    return "/" if wanted.startswith("//") else wanted
+    return "/" if url.startswith("//") else url

@@ -1,4 +1,4 @@
-"""What is alike, gathered under one heading."""
+"""Grouping of list items by a key."""
 
 from collections.abc import Callable, Iterable
 from typing import TypeVar
@@ -8,7 +8,7 @@ KeyT = TypeVar("KeyT")
 
 
 def group_by(items: Iterable[ItemT], key: Callable[[ItemT], KeyT]) -> dict[KeyT, tuple[ItemT, ...]]:
-    """Group items by their key, wherever they stand; the groups come in the order of their first."""
+    """Group items by key, adjacent or not, in the order of first appearance."""
     groups: dict[KeyT, list[ItemT]] = {}
     for one in items:
         groups.setdefault(key(one), []).append(one)

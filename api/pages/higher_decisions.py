@@ -1,4 +1,4 @@
-"""What a higher level has decided on a letter that asked it for awards."""
+"""Decisions of a higher level on the nominations forwarded to it by a submission letter."""
 
 from collections.abc import Mapping
 
@@ -11,14 +11,17 @@ from suyton.domain.request import name_of
 
 
 def asked_above(desk: Desk, letter: Decision) -> Mapping[str, Nomination]:
-    """The nominations that an issued letter asks a higher level for, by id; none of any other."""
+    """Return the nominations in an issued submission letter by id; empty for other decisions."""
     if letter.kind is not DecisionKind.FORWARD or letter.stage is not DecisionStage.ISSUED:
         return {}
     return desk.records.nominations_by_id(one.nomination_id for one in letter.standing)
 
 
 def way_to_answer(desk: Desk, letter: Decision) -> str:
-    """Where this person records the answer for all who still await one; empty where they may not."""
+    """Return the URL for recording the higher level's answer on all pending nominations.
+
+    It is empty if there are none that the user may record it for.
+    """
     awaiting = [
         one.id
         for one in asked_above(desk, letter).values()

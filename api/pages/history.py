@@ -1,7 +1,7 @@
-"""The history answers in words: a question becomes filters, and the filters find the lines of the book.
+"""The audit log page, which turns a question in plain language into filters.
 
-What was understood stands below the question, each part with a way to drop it, and all of it in the
-address, so that a question can be sent to a colleague or kept.
+The filters are shown below the question and can be removed one by one. They are all in the URL, so
+that a search can be shared or bookmarked.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -32,7 +32,7 @@ from suyton.spreadsheets.sheet_writing import Value
 router = page_router()
 
 SIGNING = ("signed", "signed_for")
-"""Questions that are answered by the signer, whoever made the entry."""
+"""Actions that are attributed to the signer, whoever made the audit entry."""
 DEEDS: Mapping[str, tuple[str, ...]] = {
     **dict.fromkeys(SIGNING, SIGNATURE_TAGS),
     "returned": (
@@ -62,13 +62,13 @@ DEEDS: Mapping[str, tuple[str, ...]] = {
     "assigned": (assigning.GIVEN, assigning.REVOKED, assigning.ENTERED, assigning.ENDED),
     "complained": ("unit:complaint:made", "standing:complaint:answered"),
 }
-"""What people ask who did it, by the lines that the book has of it."""
+"""The actions that users can ask about, each with its audit tags."""
 
 OFFERED = ("signed", "signed_for", "returned", "refused", "waived", "cancelled")
-"""What inspectors ask most stands beside every question."""
+"""The actions that inspectors ask about most, suggested as filters."""
 
 BY_UNITS = frozenset({"voted"})
-"""What a unit does for others' cases as well; of anything else one asks what befell its own."""
+"""Actions for which a unit filter means “done by the unit”, not “done on the unit's cases”."""
 
 FIELDS = (
     "chain",
@@ -99,24 +99,24 @@ NOUNS = (
 
 @router.get("/history")
 def show_history(desk: SignedIn, q: str = "", cursor: str = "") -> Response:
-    """The book by what the address asks, newest first; a question ``q`` becomes such an address."""
+    """Show the filtered audit log, newest first; a question `q` redirects to its filters."""
     if question := " ".join(q.split())[:SEARCH_LETTERS]:
         return RedirectResponse(answered_at(question, asked_by(desk, question)), 303)
-    given = desk.asked
-    question = given.get("question", "")[:SEARCH_LETTERS]
-    wanted = _read_filter(desk)
-    oldest_first = given.get("order") == "oldest"
-    found = desk.parts.records.history(wanted, cursor, oldest_first=oldest_first)
-    answer = _answer(desk, given)
+    params = desk.asked
+    question = params.get("question", "")[:SEARCH_LETTERS]
+    filters = _read_filter(desk)
+    oldest_first = params.get("order") == "oldest"
+    found = desk.parts.records.history(filters, cursor, oldest_first=oldest_first)
+    answer = _answer(desk, params)
     entries = (*found.items, *(answer.entries if answer else ()))
     return desk.page(
         "history.html",
         history=found,
         answer=answer,
-        asked=given,
+        asked=params,
         unknown=_parse_question(desk, question).unknown if question else (),
-        chips=tuple(_chips(desk, given)),
-        offered=_offer_filters(desk, given),
+        chips=tuple(_chips(desk, params)),
+        offered=_offer_filters(desk, params),
         turned=desk.address_with(order="" if oldest_first else "oldest"),
         further=desk.address_with(cursor=found.next_cursor) if found.next_cursor else "",
         called=CaseTitles(desk, desk.sight, {one.entry.chain for one in entries}),
@@ -133,19 +133,19 @@ COLUMNS = ("at", "who", "what", "about", "behalf", "reason", "in_book")
 
 @router.get("/history.{kind}")
 def export_history(kind: FileKind, desk: SignedIn) -> Response:
-    """Exactly what the same address shows as a page."""
+    """Export the filtered audit log as a file."""
     title = f"lich-su-{desk.today:%Y-%m-%d}"
     return as_file(desk, kind, title, COLUMNS, cut_short(desk, _rows(desk, kind)), "history_column")
 
 
 def _rows(desk: Desk, kind: FileKind) -> Iterator[tuple[Value, ...]]:
-    """In a workbook moments are moments, so that they sort and filter."""
-    wanted, oldest_first = _read_filter(desk), desk.asked.get("order") == "oldest"
+    """Yield the export rows; a workbook gets real datetimes, so that they sort and filter."""
+    filters, oldest_first = _read_filter(desk), desk.asked.get("order") == "oldest"
     read = partial(
-        desk.parts.records.history, wanted, limit=ROWS_AT_ONCE, oldest_first=oldest_first
+        desk.parts.records.history, filters, limit=ROWS_AT_ONCE, oldest_first=oldest_first
     )
     for page in read_pages(read):
-        called = CaseTitles(desk, desk.sight, {one.entry.chain for one in page})
+        titles = CaseTitles(desk, desk.sight, {one.entry.chain for one in page})
         for one in page:
             entry = one.entry
             yield (
@@ -154,7 +154,7 @@ def _rows(desk: Desk, kind: FileKind) -> Iterator[tuple[Value, ...]]:
                 else desk.time(entry.at),
                 desk.who(one),
                 desk.term("tag", entry.tag),
-                called.name(entry.chain),
+                titles.name(entry.chain),
                 desk.behalf(one),
                 desk.retold(entry.reason),
                 one.sequence,
@@ -168,14 +168,16 @@ ROWS_AT_ONCE = 1000
 
 
 def asked_by(desk: Desk, question: str) -> dict[str, str]:
-    """What a question in plain words asks, as the fields of an address."""
+    """Translate a question in plain language into query parameters."""
     return {name: value for name, value in _fields(_parse_question(desk, question)) if value}
 
 
 def _parse_question(desk: Desk, question: str) -> ParsedQuestion:
-    """The question as it is understood; a decision's number that there is not is not understood."""
-    idle = desk.say("page.history.passed_over").split(", ")
-    read = partial(understood, question, shortened=("unit_id",), passed_over=idle, today=desk.today)
+    """Parse a question; a number that matches no single decision counts as an unknown word."""
+    stop_words = desk.say("page.history.passed_over").split(", ")
+    read = partial(
+        understood, question, shortened=("unit_id",), passed_over=stop_words, today=desk.today
+    )
     known = dict(_list_names(desk))
     found = read(known)
     if found.unknown and found.meant.get("act") in SIGNING:
@@ -189,7 +191,7 @@ def _parse_question(desk: Desk, question: str) -> ParsedQuestion:
     numbered = desk.parts.records.numbered(found.number, desk.sight, year)
     if len(numbered) != 1:
         return replace(found, number="", unknown=(found.number, *found.unknown))
-    # The day beside a number is the decision's own.
+    # A date next to a decision's number is the decision's date, not a filter.
     about = {**found.meant, "chain": numbered[0].subject}
     return replace(found, meant=about, year=0, since=None, until=None)
 
@@ -220,7 +222,7 @@ def _list_honoured(desk: Desk, found: ParsedQuestion) -> list[tuple[str, str]]:
 
 
 def answered_at(question: str, asked: Mapping[str, str]) -> str:
-    """Where the history answers a question, as it was understood."""
+    """Return the URL of the audit log page for a question and its filters."""
     return f"/history?{urlencode({**asked, 'question': question})}"
 
 
@@ -231,12 +233,12 @@ def _fields(found: ParsedQuestion) -> Iterator[tuple[str, str]]:
     yield "year", str(found.year or "")
     yield "since", found.since.isoformat() if found.since else ""
     yield "until", found.until.isoformat() if found.until else ""
-    # Of one unit's cases people want to see the whole way, with the answer marked in it.
+    # For one unit or person, list the whole history and highlight the action, not filter by it.
     yield "about" if about.keys() & {"unit_id", "honoured"} else "act", deed
 
 
 def _list_names(desk: Desk) -> Mapping[str, Names]:
-    """All that a question can name, by the names it has or had."""
+    """List everything that a question can refer to, under current and former names."""
     return {
         "unit_id": [
             (unit.unit_id, name)
@@ -267,35 +269,35 @@ def _list_names(desk: Desk) -> Mapping[str, Names]:
 
 
 def _read_filter(desk: Desk, deed: str = "") -> HistoryFilter:
-    """What the address asks, or the same of another ``deed``; what cannot be read does not filter."""
-    given = desk.asked
-    deed, unit_id = deed or given.get("act", ""), given.get("unit_id", "")
-    by_unit = given.get("act") in BY_UNITS
-    person, honoured = given.get("account_id", ""), given.get("honoured", "")
-    year = year_of(given.get("year", ""))
-    since, before = _moment(given.get("since", "")), _moment(given.get("before", ""))
-    if until := _moment(given.get("until", "")):
+    """Parse the query parameters into a filter, ignoring invalid values; `deed` overrides `act`."""
+    params = desk.asked
+    deed, unit_id = deed or params.get("act", ""), params.get("unit_id", "")
+    by_unit = params.get("act") in BY_UNITS
+    person, honoured = params.get("account_id", ""), params.get("honoured", "")
+    year = year_of(params.get("year", ""))
+    since, before = _moment(params.get("since", "")), _moment(params.get("before", ""))
+    if until := _moment(params.get("until", "")):
         before = until + timedelta(days=1)
     if year and not (unit_id or honoured):
-        # Without a unit, people mean the year in which it was done.
+        # Without a unit or person, the year is that of the entry rather than of the case.
         since = since or datetime(year, 1, 1, tzinfo=HANOI)
         before = before or datetime(year + 1, 1, 1, tzinfo=HANOI)
     return HistoryFilter(
-        chain=given.get("chain", ""),
-        noun=given.get("noun", ""),
+        chain=params.get("chain", ""),
+        noun=params.get("noun", ""),
         unit_id=unit_id if by_unit else "",
         cases_of=(unit_id, year) if honoured or (unit_id and not by_unit) else None,
         honoured=honoured,
-        bloc_id=given.get("bloc_id", ""),
-        award_id=given.get("award_id", ""),
-        stage=given.get("stage", ""),
+        bloc_id=params.get("bloc_id", ""),
+        award_id=params.get("award_id", ""),
+        stage=params.get("stage", ""),
         account_id="" if deed in SIGNING else person,
         signer_id=person if deed in SIGNING else "",
         signatures=deed in SIGNING,
-        tag=given.get("tag", ""),
+        tag=params.get("tag", ""),
         tags=DEEDS.get(deed, ()),
         for_another=deed == "signed_for",
-        to_bring=given.get("to_bring", ""),
+        to_bring=params.get("to_bring", ""),
         since=since,
         before=before,
         visible_to=desk.sight,
@@ -303,7 +305,7 @@ def _read_filter(desk: Desk, deed: str = "") -> HistoryFilter:
 
 
 def _moment(text: str) -> datetime | None:
-    """A ``date`` or ``datetime-local`` field as Vietnam time; what cannot be read does not filter."""
+    """Parse a `date` or `datetime-local` value as Vietnam time; return None if invalid."""
     try:
         moment = datetime.fromisoformat(text).replace(tzinfo=HANOI)
     except ValueError:
@@ -311,22 +313,22 @@ def _moment(text: str) -> datetime | None:
     return moment if date.min.year < moment.year < date.max.year else None
 
 
-# --- what stands around the answer ---------------------------------------------------------------
+# --- filter chips ---------------------------------------------------------------------------------
 
 
 @dataclass(frozen=True)
 class Chip:
-    """A part of the question with the address that asks without it, or with it."""
+    """A filter's label with the URL that removes or adds the filter."""
 
     words: str
     address: str
     count: int | None = None
 
 
-def _chips(desk: Desk, given: QueryParams) -> Iterator[Chip]:
-    """What is asked now."""
-    names, year_of_case = desk.names, bool(given.get("unit_id") or given.get("honoured"))
-    said: dict[str, Callable[[str], str]] = {
+def _chips(desk: Desk, params: QueryParams) -> Iterator[Chip]:
+    """Yield a chip for each active filter."""
+    names, year_of_case = desk.names, bool(params.get("unit_id") or params.get("honoured"))
+    formatters: dict[str, Callable[[str], str]] = {
         "chain": lambda chain: CaseTitles(desk, desk.sight, {chain}).name(chain),
         "unit_id": names.unit,
         "honoured": str,
@@ -341,8 +343,8 @@ def _chips(desk: Desk, given: QueryParams) -> Iterator[Chip]:
         "year": str,
         **{name: lambda text: _said_moment(desk, text) for name in DAYS},
     }
-    for name, say in said.items():
-        if value := given.get(name):
+    for name, say in formatters.items():
+        if value := params.get(name):
             label = "year_of_case" if name == "year" and year_of_case else name
             words = f"{desk.term('history_field', label)}: {say(value)}"
             yield Chip(words, desk.address_with(**{name: "", "question": ""}))
@@ -356,7 +358,7 @@ def _said_moment(desk: Desk, text: str) -> str:
 
 
 def _offer_filters(desk: Desk, given: QueryParams) -> tuple[Chip, ...]:
-    """What else could be asked of the same; counted where that is soon done."""
+    """Suggest further filters, with counts where the query is cheap."""
     if given.get("act") == "returned" and not given.get("to_bring"):
         papers = desk.parts.records.papers_to_bring(_read_filter(desk)).most_common()
         return tuple(
@@ -380,11 +382,11 @@ def _offer_filters(desk: Desk, given: QueryParams) -> tuple[Chip, ...]:
 
 
 NARROW = ("unit_id", "honoured", "chain", "account_id")
-"""A question about one of these has few lines to answer it."""
+"""Filters that leave few enough entries to count them."""
 
 
 def _times(deed: str, tags: Mapping[tuple[str, bool], int] | None) -> int | None:
-    """How often it was done, by tag and whether that was in another's stead."""
+    """Count an action's entries from counts keyed by (tag, done on another's behalf)."""
     if tags is None:
         return None
     return sum(
@@ -397,12 +399,12 @@ def _times(deed: str, tags: Mapping[tuple[str, bool], int] | None) -> int | None
 # --- the answer ----------------------------------------------------------------------------------
 
 MOST_ANSWERS = 20
-"""With more, no sentence says it."""
+"""No summary is shown for more entries than this."""
 
 
 @dataclass(frozen=True)
 class Doer:
-    """Whom an answer names, and on whose behalf they acted."""
+    """A person named in a summary, and on whose behalf they acted."""
 
     account_id: str
     name: str
@@ -411,7 +413,7 @@ class Doer:
 
 @dataclass(frozen=True)
 class HistorySummary:
-    """Who did what was asked, one line each with all that they did, the latest first."""
+    """The audit entries of one action, grouped by who did it, latest first."""
 
     deed: str
     by: Mapping[Doer, Sequence[SealedEntry]]
@@ -422,7 +424,7 @@ class HistorySummary:
 
 
 def _answer(desk: Desk, given: QueryParams) -> HistorySummary | None:
-    """The answer where one thing is asked of something; None where a list says more."""
+    """Summarise who did the requested action; None without another filter or with many entries."""
     deed = given.get("about") or given.get("act", "")
     if deed not in DEEDS or not any(given.get(name) for name in (*FIELDS, *DAYS)):
         return None
@@ -437,7 +439,7 @@ def _answer(desk: Desk, given: QueryParams) -> HistorySummary | None:
 
 
 def _doer(desk: Desk, deed: str, one: SealedEntry) -> Doer:
-    """Find who did the deed: of a paper, the signer signed it and the clerk issued it."""
+    """Return who did the action: the signer for a signature, but the clerk for issuing."""
     entry, cause, signature = one.entry, one.caused_by, one.signature
     if signature and deed == "issued":
         return Doer(
@@ -451,8 +453,8 @@ def _doer(desk: Desk, deed: str, one: SealedEntry) -> Doer:
 
 
 def fits_its_seal(one: SealedEntry) -> bool:
-    """Whether a line says what it said when it was sealed, as far as its reader can tell."""
+    """Return whether an audit entry matches its hash, as far as its visible part allows."""
     if one.is_outline and not one.entry.told_sum:
-        return True  # sealed as a whole, of which this reader sees a part
+        return True  # hashed as a whole, and this user sees only a part
     is_sealed = seal(one.previous_hash, one.sequence, one.entry) == one.hash
     return is_sealed and (one.is_outline or says_what_was_sealed(one.entry))

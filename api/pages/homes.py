@@ -1,4 +1,4 @@
-"""The first page of each person: what waits for them, and what they work with, by their role."""
+"""The home page of each role, with the user's tasks."""
 
 from collections import Counter
 from collections.abc import Callable, Container, Iterator, Mapping, Sequence
@@ -49,13 +49,13 @@ router = page_router()
 
 
 def todos(desk: Desk) -> tuple[Todo, ...]:
-    """What waits for this person, soonest due first, each with its case."""
+    """List the user's tasks with their cases, soonest due first."""
     return desk.parts.records.todos(desk.actor, desk.now)
 
 
 @router.get("/tasks")
 def show_home(desk: SignedIn) -> Response:
-    """The home of the first role that the person holds, with the tasks of all of them."""
+    """Show the home page of the user's first role, with the tasks of all their roles."""
     if not desk.appointments:
         return _without_office(desk)
     return _HOMES.get(desk.appointments[0].role, _of_unit)(desk)
@@ -66,53 +66,53 @@ def show_home(desk: SignedIn) -> Response:
 
 @dataclass(frozen=True)
 class TodoGroup:
-    """Rows under one heading."""
+    """Tasks under one heading."""
 
     name: str
     todos: tuple[Todo, ...]
 
 
 def _of_office(desk: Desk) -> Response:
-    given, records = desk.asked, desk.parts.records
-    sorts, wanted = records.todo_sorts(desk.actor, desk.now), _sort(given)
-    first = count_of(given.get("from", "")) or 0
-    shown, urgent = _queue(desk, first, ROWS), _queue(desk, 0, 1) if first else ()
-    left = sum(n for one, n in sorts.items() if one.has(wanted)) - first - len(shown)
+    params, records = desk.asked, desk.parts.records
+    sorts, task_filter = records.todo_sorts(desk.actor, desk.now), _sort(params)
+    first = count_of(params.get("from", "")) or 0
+    tasks, urgent = _queue(desk, first, ROWS), _queue(desk, 0, 1) if first else ()
+    left = sum(n for one, n in sorts.items() if one.has(task_filter)) - first - len(tasks)
     stages = _stages(desk)
     return desk.page(
         "home/office.html",
         every=sorts.total(),
         late=sum(n for one, n in sorts.items() if one.is_late),
-        chips=list(_chips(given, sorts)),
+        chips=list(_chips(params, sorts)),
         awards=_alike(sorts, "award_id"),
         acts_waiting=_alike(sorts, "act"),
-        groups=list(_group_tasks(desk, shown)),
+        groups=list(_group_tasks(desk, tasks)),
         further=desk.address_with(**{"from": first + ROWS}) if left > 0 else "",
         left=left,
-        urgent=next((one for one in urgent or shown if not one.agencies), None),
+        urgent=next((one for one in urgent or tasks if not one.agencies), None),
         stages=stages,
         may_convene=any(one.name == "to_council" and one.cases for one in stages)
         and bool(convening(desk)),
-        order=order_of(given, CaseOrder.DUE),
-        ticked=given.getlist("nomination_id"),
+        order=order_of(params, CaseOrder.DUE),
+        ticked=params.getlist("nomination_id"),
         acts=acts_for(desk),
-        letters=_list_letters(desk, shown),
-        peek=_peek(desk, shown),
+        letters=_list_letters(desk, tasks),
+        peek=_peek(desk, tasks),
     )
 
 
-def _list_letters(desk: Desk, shown: Sequence[Todo]) -> Mapping[str, tuple[int, str]]:
-    """Agencies that were asked by letter, with on how many cases and where their answer is entered."""
-    asked: dict[str, list[str]] = {}
-    for one in shown:
+def _list_letters(desk: Desk, tasks: Sequence[Todo]) -> Mapping[str, tuple[int, str]]:
+    """Map each agency consulted by letter to its case count and the URL to enter its answer."""
+    case_ids: dict[str, list[str]] = {}
+    for one in tasks:
         for agency in one.agencies if one.case else ():
-            asked.setdefault(agency, []).append(one.task.subject.removeprefix("nomination:"))
-    here = {agency for agency, _ in list_agencies(desk)} if asked else set()
+            case_ids.setdefault(agency, []).append(one.task.subject.removeprefix("nomination:"))
+    with_accounts = {agency for agency, _ in list_agencies(desk)} if case_ids else set()
     answer = partial(many_address, "answer_consultation", desk.address)
     return {
         agency: (len(ids), answer(ids, agency_id=agency))
-        for agency, ids in asked.items()
-        if agency not in here
+        for agency, ids in case_ids.items()
+        if agency not in with_accounts
     }
 
 
@@ -121,17 +121,17 @@ _ONLY = {
     "named": TodoSort(is_named=True),
     "asked": TodoSort(is_asked=True),
 }
-"""What the queue can be narrowed to besides awards and acts."""
+"""The queue's filters other than award and act."""
 
 
 def _sort(given: QueryParams) -> TodoSort:
-    """What the address narrows the queue to."""
+    """Parse the queue's filter from the query parameters."""
     only = _ONLY.get(given.get("only", ""), TodoSort())
     return replace(only, act=given.get("act", ""), award_id=given.get("award_id", ""))
 
 
 def _queue(desk: Desk, first: int = 0, most: int | None = None) -> tuple[Todo, ...]:
-    """The part of the queue that the address asks for, in its order."""
+    """Return a slice of the task queue, filtered and sorted by the query parameters."""
     given = desk.asked
     order = order_of(given, CaseOrder.DUE)
     return desk.parts.records.todos(
@@ -146,15 +146,15 @@ def _queue(desk: Desk, first: int = 0, most: int | None = None) -> tuple[Todo, .
 
 
 def _chips(given: QueryParams, sorts: Counter[TodoSort]) -> Iterator[tuple[str, int]]:
-    """Each narrower queue that has something in it, or is looked at now."""
-    for name, wanted in _ONLY.items():
-        count = sum(n for one, n in sorts.items() if one.has(wanted))
+    """Yield the name and count of each filter that matches a task or is active."""
+    for name, task_filter in _ONLY.items():
+        count = sum(n for one, n in sorts.items() if one.has(task_filter))
         if count or given.get("only") == name:
             yield name, count
 
 
 def _alike(sorts: Counter[TodoSort], field: str) -> Counter[str]:
-    """How many tasks have the same award, or the same act."""
+    """Count the tasks by `field`, which is `award_id` or `act`."""
     found: Counter[str] = Counter()
     for one, count in sorts.items():
         found[getattr(one, field)] += count
@@ -162,17 +162,17 @@ def _alike(sorts: Counter[TodoSort], field: str) -> Counter[str]:
     return found
 
 
-def _group_tasks(desk: Desk, shown: Sequence[Todo]) -> Iterator[TodoGroup]:
-    """Group tasks by how soon they are due; sorted by anything else, all in one."""
+def _group_tasks(desk: Desk, tasks: Sequence[Todo]) -> Iterator[TodoGroup]:
+    """Group tasks by urgency, or yield one group if the list is not sorted by due date."""
     if order_of(desk.asked, CaseOrder.DUE).code != CaseOrder.DUE:
-        yield TodoGroup("", tuple(shown))
+        yield TodoGroup("", tuple(tasks))
         return
     week = desk.now.astimezone(HANOI) + timedelta(days=7 - desk.today.weekday())
     monday = week.replace(hour=0, minute=0, second=0, microsecond=0)
     found: dict[str, list[Todo]] = {
         name: [] for name in ("sudden", "late", "week", "later", "asked")
     }
-    for one in shown:
+    for one in tasks:
         until = one.task.until
         soon = "week" if until and until < monday else "later"
         due = "late" if until and until < desk.now else soon
@@ -183,7 +183,7 @@ def _group_tasks(desk: Desk, shown: Sequence[Todo]) -> Iterator[TodoGroup]:
 
 @dataclass(frozen=True)
 class StationCount:
-    """A part of the way: how many stand there, how many are late, since when the oldest."""
+    """The number of cases and late cases at a station, and since when the oldest is there."""
 
     name: str
     cases: int
@@ -193,11 +193,16 @@ class StationCount:
 
 
 def _stages(desk: Desk) -> list[StationCount]:
-    """All cases that are not over, and what was honoured or asked of a higher level for the year that is
-    worked on, else for the latest."""
+    """Count all open cases by station, and one year's forwarded and awarded cases.
+
+    That year is the first working year with cases, or else the latest year with any.
+    """
     records = desk.parts.records
-    there = records.years(desk.sight)
-    year = next((one for one in (*desk.years, *reversed(there)) if one in there), desk.year)
+    years_with_cases = records.years(desk.sight)
+    year = next(
+        (one for one in (*desk.years, *reversed(years_with_cases)) if one in years_with_cases),
+        desk.year,
+    )
     ended = (*STATIONS["forwarded"], *STATIONS["honoured"])
     of_year = NominationFilter(year=year, stages=ended, visible_to=desk.sight)
     found = {
@@ -210,36 +215,36 @@ def _stages(desk: Desk) -> list[StationCount]:
     ]
 
 
-def _station(name: str, there: Sequence[StageCount], year: int) -> StationCount:
+def _station(name: str, counts: Sequence[StageCount], year: int) -> StationCount:
     of_year = "" if name in STATIONS_HERE else f"&year={year}"
     return StationCount(
         name,
-        sum(one.cases for one in there),
-        sum(one.late for one in there),
-        min((one.oldest for one in there if one.oldest), default=None),
+        sum(one.cases for one in counts),
+        sum(one.late for one in counts),
+        min((one.oldest for one in counts if one.oldest), default=None),
         f"/nominations?stage={name}{of_year}",
     )
 
 
 @dataclass(frozen=True)
 class CasePreview:
-    """What one wants to know of a case before opening it."""
+    """The summary of a case shown next to the task queue."""
 
     todo: Todo
     because: str
-    """The clause that its limit rests on; empty where whoever opened the matter set it."""
+    """The legal clause behind the deadline; empty if a person set the deadline."""
     case: Nomination | None = None
     known: CandidateProfile | None = None
-    """Its unit's place and score in the bloc."""
+    """The unit's rank and score in its bloc."""
     answers: Mapping[Answer, int] | None = None
-    """How many conditions are met, not met, and cannot be told."""
+    """How many conditions are met, not met and unclear."""
 
 
-def _peek(desk: Desk, shown: Sequence[Todo]) -> CasePreview | None:
-    """The case that the address names, else the first of the list."""
+def _peek(desk: Desk, tasks: Sequence[Todo]) -> CasePreview | None:
+    """Build the preview of the case in the query parameter `case`, or of the first task."""
     named = desk.asked.get("case", "")
-    found = next((one for one in shown if one.task.subject == named), None)
-    todo = found or next(iter(shown), None)
+    found = next((one for one in tasks if one.task.subject == named), None)
+    todo = found or next(iter(tasks), None)
     if todo is None:
         return None
     source = desk.dues.behind([todo.task])[todo.task]
@@ -248,12 +253,12 @@ def _peek(desk: Desk, shown: Sequence[Todo]) -> CasePreview | None:
         return CasePreview(todo, because)
     case = desk.parts.records.nomination(todo.case.id)
     check_sight(may_read_nomination(desk.sight, case), "nomination", case.id)
-    behind = known_of(desk.parts.records, (case,))[case.id]
-    return CasePreview(todo, because, case, behind, _answers(desk, case))
+    profile = known_of(desk.parts.records, (case,))[case.id]
+    return CasePreview(todo, because, case, profile, _answers(desk, case))
 
 
 def _answers(desk: Desk, case: Nomination) -> Mapping[Answer, int] | None:
-    """What the record says of its conditions; only for those who read the record."""
+    """Count an open case's conditions by answer; None if the user may not read the record."""
     if case.is_closed or not may_read(desk.sight, case.unit_id):
         return None
     rulebook = rulebook_of(desk, case)
@@ -271,7 +276,7 @@ COLUMNS = ("about", "award", "what", "since", "until")
 
 @router.get("/tasks.{kind}")
 def export_tasks(kind: FileKind, desk: SignedIn) -> Response:
-    """The queue as the same address shows it."""
+    """Export the filtered task queue as a file."""
     rows = (_row(desk, one) for one in _queue(desk))
     return as_file(desk, kind, f"viec-can-lam-{desk.today:%Y-%m-%d}", COLUMNS, rows)
 
@@ -291,11 +296,11 @@ def _row(desk: Desk, one: Todo) -> tuple[Value, ...]:
 MOST_SHOWN, MOST_READ = 40, 500
 HONOURS_SHOWN = 6
 ALIKE = 3
-"""As many cases for one award at one stage stand each by its name."""
+"""Up to this many similar cases are listed by name; more are collapsed into one row."""
 
 
 def _of_unit(desk: Desk) -> Response:
-    """What waits, what is under way, what can be proposed now, what was won."""
+    """Render a unit's home: tasks, open cases, rounds open for proposals, and awards won."""
     units = desk.actor.scopes(Role.UNIT_OFFICER, desk.now)
     records = desk.parts.records
     under_way = NominationFilter(unit_ids=units, is_open=True, visible_to=desk.sight)
@@ -324,7 +329,7 @@ def _of_unit(desk: Desk) -> Response:
 
 
 def _alike_cases(cases: Sequence[CaseLine]) -> list[tuple[CaseLine, int]]:
-    """Cases with how many are alike: many people for one award at one stage are one row."""
+    """Return (case, count) rows, collapsing many cases of one award and stage into one row."""
     found = group_by(
         urgent_first(cases), lambda one: (one.award_id, one.stage, one.subject_kind, one.is_urgent)
     )
@@ -336,13 +341,13 @@ def _alike_cases(cases: Sequence[CaseLine]) -> list[tuple[CaseLine, int]]:
 
 
 def _rounds(desk: Desk) -> list[BlocRound]:
-    """The rounds under way in the blocs that one belongs to or leads, the latest year first."""
+    """List the open rounds of the blocs that the user belongs to or leads, latest year first."""
     found = desk.parts.records.rounds_under_way(desk.sight.round_ids)
     return sorted(found, key=lambda one: (-one.year, place_in_alphabet(one.bloc_name)))
 
 
 def _list_unopened(desk: Desk) -> list[tuple[str, int]]:
-    """Blocs that one leads, with the years that are worked on and that nobody has begun there."""
+    """List the (bloc id, working year) pairs that the user leads and that have no round yet."""
     led = {scope for role in BLOC_ROLES for scope in desk.actor.scopes(role, desk.now)}
     years = [
         (bloc_of(one), year)
@@ -360,7 +365,7 @@ def _leads(desk: Desk, round_: BlocRound) -> bool:
 
 
 def _next_step(desk: Desk, round_: BlocRound) -> Task | None:
-    """What waits for whoever leads the bloc; None while others are awaited."""
+    """Return the user's next task as the round's leader or deputy, if any."""
     own = (one for one in desk.tasks if one.subject == round_.chain and one.role in BLOC_ROLES)
     return next(own, None)
 
@@ -369,11 +374,11 @@ def _may_propose(desk: Desk, round_: BlocRound) -> bool:
     return any(may_propose(round_, unit) for unit in own_units(desk, round_))
 
 
-# --- those who sign, seal, vote, look back, or keep the service ----------------------------------
+# --- signers, clerks, council members, auditors and administrators --------------------------------
 
 
 def _of_papers(desk: Desk) -> Response:
-    """Papers to read and sign, or to seal: how many, for whom, how much money."""
+    """Render the home of signers and clerks: papers to sign or seal, with their totals."""
     every = todos(desk)
     ids = [one.task.subject.removeprefix("decision:") for one in every if _is_paper(one)]
     drafts = desk.parts.records.decisions_by_id(ids).values()
@@ -399,7 +404,7 @@ def _is_paper(one: Todo) -> bool:
 
 
 def _name_work(desk: Desk, first: Todo, decision: Decision) -> str:
-    """Name the work by its first task; a signer who cannot sign digitally signs on paper."""
+    """Return the act that heads the page: the first task's, or signing on paper if need be."""
     if first.task.act == DecisionAct.SIGN:
         options = find_signing_options(desk, decision)
         if options.ways.on_paper and not options.is_digital:
@@ -410,16 +415,16 @@ def _name_work(desk: Desk, first: Todo, decision: Decision) -> str:
 def _list_printable(desk: Desk, tasked: Container[str]) -> list[DecisionLine]:
     """List the drafts that the clerk has no task for, but that may still come back on paper."""
     policy = desk.parts.papers.office_of.own(desk.province_id).signing
-    laid = DecisionFilter(stage=DecisionStage.IN_SIGNING, visible_to=desk.sight)
+    in_signing = DecisionFilter(stage=DecisionStage.IN_SIGNING, visible_to=desk.sight)
     return [
         one
-        for one in desk.parts.records.decision_lines(laid).items
+        for one in desk.parts.records.decision_lines(in_signing).items
         if f"decision:{one.id}" not in tasked and policy.ways_for(one.stage_since).on_paper
     ]
 
 
 def _of_council(desk: Desk) -> Response:
-    """Open votes, and the sittings to come."""
+    """Render a council member's home: open votes and upcoming sittings."""
     sittings = desk.parts.records.sittings_under_way(desk.sight)
     return desk.page(
         "home/council.html",
@@ -432,11 +437,11 @@ def _of_council(desk: Desk) -> Response:
 
 
 def _of_auditor(desk: Desk) -> Response:
-    """Questions that can be asked again, as links."""
-    asked = [
+    """Render an auditor's home, with links to common audit log searches."""
+    links = [
         (f"/history?act={deed}", icon, desk.term("question", deed)) for deed, icon in QUESTIONS
     ]
-    return desk.page("home/auditor.html", todos=todos(desk), questions=asked)
+    return desk.page("home/auditor.html", todos=todos(desk), questions=links)
 
 
 QUESTIONS = (
@@ -446,11 +451,11 @@ QUESTIONS = (
     ("waived", "clock"),
     ("cancelled", "alert"),
 )
-"""What inspectors ask most: which of ``book.DEEDS`` they mean, and its picture."""
+"""The searches that inspectors use most: a key of `history.DEEDS` and an icon."""
 
 
 def _without_office(desk: Desk) -> Response:
-    """Let whoever came by the first link begin the province. All others are told whom to ask."""
+    """Render the setup page if no province exists yet, or else tell the user whom to ask."""
     return desk.page("home/nobody.html") if desk.names.provinces else beginning(desk)
 
 
@@ -464,4 +469,4 @@ _HOMES: Mapping[Role, Callable[[Desk], Response]] = {
     Role.AUDITOR: _of_auditor,
     Role.ADMINISTRATOR: set_up,
 }
-"""Everyone else acts for a unit, a bloc or an agency."""
+"""The home page by role; all other roles get `_of_unit`."""

@@ -1,4 +1,4 @@
-"""Who has not been honoured yet: units, or the people of one, with their awards by year."""
+"""Pages that show which units, or people of a unit, have not been honoured recently."""
 
 from collections.abc import Iterable
 
@@ -18,7 +18,7 @@ YEARS_SHOWN = 4
 
 @router.get("")
 def list_honours(desk: SignedIn, award_id: str = "", since: int = 0, unit_id: str = "") -> Response:
-    """Whoever lacks the award since that year first, then whoever has waited longest."""
+    """List awards by year, starting with those who have had none since the year `since`."""
     years = range(desk.year - YEARS_SHOWN + 1, desk.year + 1)
     since = since or years.start
     found = _find(desk, award_id, unit_id)
@@ -39,7 +39,7 @@ def list_honours(desk: SignedIn, award_id: str = "", since: int = 0, unit_id: st
 def export_honours(
     kind: FileKind, desk: SignedIn, award_id: str = "", unit_id: str = ""
 ) -> Response:
-    """The same as a table, with every year in which anybody was honoured."""
+    """Export the same list as a file, with every year in which anybody was honoured."""
     found = _find(desk, award_id, unit_id)
     years = sorted({year for one in found for year in one.awards})
     rows = (_row(desk, one, years) for one in found)

@@ -1,4 +1,4 @@
-"""Whoever has yet to sign in for the first time, each with a letter that can be copied, sent or printed."""
+"""Invitation letters to copy, send or print for people who have not yet set a password."""
 
 from dataclasses import dataclass
 
@@ -20,15 +20,15 @@ router = page_router("/people/invitations")
 
 @dataclass(frozen=True)
 class Invitation:
-    """Somebody who has no password yet, and the link by which they choose one."""
+    """A person without a password, and the link by which they choose one."""
 
     person: Person
     link: LinkShown
     office: str
-    """The first of their offices, in words."""
+    """The label of their first office."""
 
     def letter(self, desk: Desk, body: str) -> tuple[str, ...]:
-        """What the letter says, one paragraph after the other; ``body`` invites."""
+        """Return the paragraphs of the invitation; `body` is the name of the inviting body."""
         say, person = desk.say, self.person
         return (
             say("page.invitations.to", name=person.name, office=self.office),
@@ -39,13 +39,13 @@ class Invitation:
         )
 
     def works(self, desk: Desk) -> bool:
-        """Whether the link can still be used."""
+        """Return whether the link has not expired."""
         return self.link.works_until > desk.now
 
 
 @router.get("")
 def list_invitations(desk: Proved, of: str = "") -> Response:
-    """Whose link still works and whose is over, with the letter to one of them."""
+    """List valid and expired invitations, and show the letter for one of them."""
     every = _invitations(desk)
     live = [one for one in every if one.works(desk)]
     return desk.page(
@@ -59,7 +59,7 @@ def list_invitations(desk: Proved, of: str = "") -> Response:
 
 @router.get("/letters")
 def show_letters(desk: Proved) -> Response:
-    """Every letter whose link works, one below the other, to be printed and cut."""
+    """Show the letters of all valid invitations on one page for printing."""
     live = [one for one in _invitations(desk) if one.works(desk)]
     return desk.page("people/letters.html", live=live, body=_body(desk))
 
@@ -67,7 +67,7 @@ def show_letters(desk: Proved) -> Response:
 @router.post("/renewal")
 @answers_form(list_invitations, "/people/invitations")
 async def renew_invitations(desk: Proved, form: Form) -> AnyReceipt | None:
-    """Everybody whose link is over gets a new one."""
+    """Replace every expired invitation link with a new one."""
     receipt, why = None, desk.say("page.invitations.over_reason")
     every = await run_in_threadpool(_invitations, desk)
     for one in (one for one in every if not one.works(desk)):
@@ -91,12 +91,12 @@ def _invitations(desk: Desk) -> list[Invitation]:
 
 
 def _body(desk: Desk) -> str:
-    """Who invites: the province's standing body."""
+    """Return the name of the province's standing body, which sends the invitations."""
     return desk.names.provinces[_find_province(desk)].standing_body_name
 
 
 def _find_province(desk: Desk) -> str:
-    """Raises Unknown for whoever keeps no accounts."""
-    kept = desk.actor.scopes(Role.ADMINISTRATOR, desk.now)
-    check_sight(bool(kept), "account", "")
-    return kept[0]
+    """Return the id of the province that the user administers, or raise `Unknown`."""
+    province_ids = desk.actor.scopes(Role.ADMINISTRATOR, desk.now)
+    check_sight(bool(province_ids), "account", "")
+    return province_ids[0]

@@ -1,4 +1,4 @@
-"""One's own passkeys, and the page on which one is shown before an act that binds the province."""
+"""Pages for managing one's passkeys and for confirming with one before a binding act."""
 
 from typing import Annotated
 from urllib.parse import quote
@@ -25,7 +25,7 @@ def _account(desk: Desk) -> Account:
 
 
 def _changing_keys(desk: SignedIn) -> Desk:
-    """A desk for one's own keys: whoever has one shows it first; raises ProofNeeded."""
+    """Return the page context; raise `ProofNeeded` if the user has a passkey yet to confirm."""
     if desk.actor.is_unproved and desk.parts.database.passkeys.has(desk.actor.account_id):
         raise ProofNeeded(desk, "/account")
     return desk
@@ -36,7 +36,7 @@ ChangingKeys = Annotated[Desk, Depends(_changing_keys)]
 
 @router.get("/prove")
 def show_key_proof(desk: SignedIn) -> Response:
-    """Show the key, or make one; then go on to where one wanted to go."""
+    """Ask the user to confirm with a passkey, or redirect them to register their first."""
     if not desk.parts.database.passkeys.has(desk.actor.account_id):
         return RedirectResponse(f"/account/keys/new?next={quote(_next(desk))}", 303)
     return _ask_for_key(desk)
@@ -53,10 +53,10 @@ def _ask_for_key(desk: Desk) -> Response:
 @router.post("/prove")
 @answers_form(_ask_for_key, str)
 def prove_key(desk: SignedIn, form: Form) -> str:
-    """The key was shown."""
-    secret, shown = own_secret(desk.request), form.text("credential")
+    """Verify the user's passkey and redirect to `next`."""
+    secret, credential = own_secret(desk.request), form.text("credential")
     try:
-        passkeys.prove(desk.parts, secret, _account(desk), shown, desk.now)
+        passkeys.prove(desk.parts, secret, _account(desk), credential, desk.now)
     except ApiFault:
         raise FormFault("key_refused") from None
     return local_path(form.text("next"))
@@ -64,13 +64,13 @@ def prove_key(desk: SignedIn, form: Form) -> str:
 
 @router.get("/account/keys/new")
 def show_new_key(desk: ChangingKeys) -> Response:
-    """The device makes a key that only it has."""
-    asked = passkeys.registration_options(desk.parts, own_secret(desk.request), _account(desk))
-    wanted = desk.given("next")
+    """Show the page that registers a new passkey on the user's device."""
+    options = passkeys.registration_options(desk.parts, own_secret(desk.request), _account(desk))
+    next_url = desk.given("next")
     return desk.page(
         "people/new_key.html",
-        asked=asked,
-        next=local_path(wanted) if wanted else "",
+        asked=options,
+        next=local_path(next_url) if next_url else "",
         is_needed=passkeys.lacks_key(desk.parts, desk.actor, desk.now),
         asks_password=_is_first(desk),
         works_at=passkeys.address(desk.parts),
@@ -80,8 +80,10 @@ def show_new_key(desk: ChangingKeys) -> Response:
 @router.post("/account/keys")
 @answers_form(show_new_key, str)
 async def add_key(desk: ChangingKeys, form: Form) -> str:
-    """Add a key to the account. It is asked for from the next sign-in on. The first one is added by
-    whoever knows the password, not by whoever finds the browser open."""
+    """Add a passkey to the account; it is required from the next sign-in on.
+
+    Adding the first one takes the password, so that an unattended browser is not enough.
+    """
     if await run_in_threadpool(_is_first, desk):
         account = await run_in_threadpool(_account, desk)
         try:
@@ -93,15 +95,19 @@ async def add_key(desk: ChangingKeys, form: Form) -> str:
 
 
 def _is_first(desk: Desk) -> bool:
-    """Whether the person has a password and no key yet."""
+    """Return whether the user has a password but no passkey yet."""
     database, account_id = desk.parts.database, desk.actor.account_id
     return not database.passkeys.has(account_id) and database.people.person(account_id).has_password
 
 
 def _add_key(desk: Desk, form: Form) -> None:
-    name, secret, made = form.needed("name"), own_secret(desk.request), form.text("credential")
+    name, secret, credential = (
+        form.needed("name"),
+        own_secret(desk.request),
+        form.text("credential"),
+    )
     try:
-        passkeys.add(desk.parts, secret, _account(desk), name, made, desk.now)
+        passkeys.add(desk.parts, secret, _account(desk), name, credential, desk.now)
     except ApiFault:
         raise FormFault("key_refused") from None
 
@@ -109,5 +115,5 @@ def _add_key(desk: Desk, form: Form) -> None:
 @router.post("/account/keys/{key_id}/end")
 @answers_form(lambda: RedirectResponse("/account", 303), "/account")
 def end_key(key_id: str, desk: ChangingKeys, form: Form) -> None:
-    """A lost device opens nothing."""
+    """Remove a passkey, for example that of a lost device."""
     desk.parts.database.passkeys.drop(desk.actor.account_id, key_id)

@@ -1,4 +1,4 @@
-"""Lists to take along: what a page lists, as a workbook or as text."""
+"""Export of lists as Excel or CSV files."""
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import partial
@@ -14,12 +14,14 @@ from suyton.spreadsheets import list_writing
 from suyton.spreadsheets.sheet_writing import Value
 
 SEPARATOR = "separator"
-"""Asked for by ``;`` where people open the file: Excel expects it under Vietnamese settings. Programs
-get commas."""
+"""The query parameter that selects `;`, which Excel expects under Vietnamese settings.
+
+API clients get commas by default.
+"""
 FileKind = Literal["xlsx", "csv"]
 
 ROWS_OF_A_FILE = 20_000
-"""A spreadsheet with more is of no use to anyone; a narrower filter is."""
+"""The most rows in an export; a longer list needs a narrower filter."""
 
 _WRITERS: Mapping[FileKind, tuple[str, Callable[..., None]]] = {
     "xlsx": (MEDIA_TYPE, list_writing.write_workbook),
@@ -28,7 +30,7 @@ _WRITERS: Mapping[FileKind, tuple[str, Callable[..., None]]] = {
 
 
 def cut_short(desk: Desk, rows: Iterable[Sequence[Value]]) -> Iterator[Sequence[Value]]:
-    """As many rows as a file takes; where the list goes on, a last one says so."""
+    """Yield up to `ROWS_OF_A_FILE` rows, followed by a notice if the list was truncated."""
     rest = iter(rows)
     yield from islice(rest, ROWS_OF_A_FILE)
     if beyond := next(rest, None):
@@ -43,8 +45,10 @@ def as_file(
     rows: Iterable[Sequence[Value]],
     vocabulary: str = "column",
 ) -> Response:
-    """Rows under the names of their columns, in a file named so that people know what it is; raises
-    ApiFault exports_busy."""
+    """Return rows as a download named `title`, with translated column headings.
+
+    Raises `ApiFault` with the code `exports_busy` if too many exports are running.
+    """
     media_type, write = _WRITERS[kind]
     if kind == "csv" and desk.asked.get(SEPARATOR) == ";":
         write = partial(write, separator=";")

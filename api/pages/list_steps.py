@@ -1,4 +1,4 @@
-"""What a list entered from a spreadsheet comes to, before any of it is done."""
+"""The plan of a spreadsheet import: its steps, ambiguous names and errors."""
 
 from collections.abc import Container, Coroutine, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -18,13 +18,13 @@ from suyton.spreadsheets.table_finding import PassedRow
 
 @dataclass(frozen=True)
 class ListStep:
-    """One act that a list comes to."""
+    """One act of an import."""
 
     what: str
-    """Under ``list_step``: ``unit``, ``bloc``, ``person``."""
+    """A wording key under `list_step`, such as `unit`, `bloc` or `person`."""
     whom: tuple[str, ...]
     act: partial[Coroutine[Any, Any, Receipt]]
-    """It still wants its key."""
+    """The call that does the act, with every argument but the idempotency key."""
 
     @property
     def content_hash(self) -> str:
@@ -32,43 +32,43 @@ class ListStep:
         return sum_of(self.what, self.whom, self.act.keywords)[:16]
 
     async def take(self, key: str) -> Receipt:
-        """Do it; once, however often the list is sent."""
+        """Do the act, under an idempotency key derived from `key` and the act's content."""
         content = sum_of(self.act.func.__name__, self.act.keywords)
         return await self.act(key=f"{key}.{content[:16]}")
 
 
 @dataclass(frozen=True)
 class Doubt:
-    """A name that looks like a known one, until somebody says whether it is meant."""
+    """An imported name that resembles an existing one; the user must say if they are the same."""
 
     name: str
     code: str
-    """Of the known one."""
+    """The code of the existing name."""
     known: str
 
     @property
     def field(self) -> str:
-        """The field of the form in which it is answered."""
+        """The name of the form field that holds the answer."""
         return f"alike:{self.name}"
 
 
 @dataclass
 class ListOutcome:
-    """All that a list comes to."""
+    """The complete plan of an import."""
 
     steps: list[ListStep] = field(default_factory=list)
     known: int = 0
-    """Rows that change nothing."""
+    """The number of rows that change nothing."""
     doubts: list[Doubt] = field(default_factory=list)
     faults: list[CellFault] = field(default_factory=list)
 
 
 NEW = "new"
-"""The answer that somebody else is meant."""
+"""The answer that means “not the same as the existing name”."""
 
 
 class Recognition:
-    """Who is meant by the names of a list; asks where a new name looks like a known one."""
+    """Matches imported names to codes, and records a `Doubt` for each near match."""
 
     def __init__(
         self,
@@ -84,9 +84,9 @@ class Recognition:
         self._form, self._doubts = form, doubts
 
     def find_code(self, name: str) -> str:
-        """The code of whoever is called so, who from now on is known."""
+        """Return the existing or a new code for a name, and remember it for later rows."""
         alike = "" if self._known.find(name) else self._known.find_alike(name)
-        if alike in self._names:  # and not only a row above
+        if alike in self._names:  # stored already, not just in an earlier row
             doubt = Doubt(name, alike, self._names[alike])
             answer = self._form.text(doubt.field)
             if answer == alike:
@@ -99,7 +99,7 @@ class Recognition:
 
 
 def find_capitals(row: ListEntry, column: str, *, is_person: bool = False) -> Iterator[CellFault]:
-    """A name typed in capitals throughout."""
+    """Yield an error if the name in a cell is typed all in capitals."""
     name = row.values[column]
     better = write_small(name, is_person=is_person)
     if better != name:
@@ -107,7 +107,7 @@ def find_capitals(row: ListEntry, column: str, *, is_person: bool = False) -> It
 
 
 def find_unprintable(desk: Desk, row: ListEntry, *columns: str) -> Iterator[CellFault]:
-    """Find the names in a row that no paper can show."""
+    """Yield an error for each name in a row that cannot be printed on a paper."""
     for column in columns:
         try:
             desk.parts.papers.renderer.check_name(row.values[column])
@@ -119,11 +119,11 @@ NAMES_TOLD = 12
 
 
 def tell_steps(desk: Desk, outcome: ListOutcome) -> Iterator[tuple[str, str]]:
-    """What is about to be done, each kind with how many and whom."""
+    """Yield the preview rows: each kind of step with its count and names."""
     by_kind: dict[str, list[str]] = {}
-    asked = {one.name for one in outcome.doubts}
+    doubtful = {one.name for one in outcome.doubts}
     for step in outcome.steps:
-        if sure := [name for name in step.whom if name not in asked]:
+        if sure := [name for name in step.whom if name not in doubtful]:
             by_kind.setdefault(step.what, []).extend(sure)
     for what, names in by_kind.items():
         yield desk.say(f"list_step.{what}", count=len(names)), _shorten(desk, names, NAMES_TOLD)
@@ -132,7 +132,7 @@ def tell_steps(desk: Desk, outcome: ListOutcome) -> Iterator[tuple[str, str]]:
 
 
 def tell_passed(desk: Desk, passed: Sequence[PassedRow]) -> Iterator[tuple[str, str]]:
-    """The rows that were taken for no part of the list, and for what instead."""
+    """Yield preview rows for the skipped spreadsheet rows, grouped by reason."""
     for why, alike in group_by(passed, lambda one: one.why).items():
         rows = [f"{one.place} “{one.text[:ROW_TOLD]}”" for one in alike]
         yield desk.say(f"passed_as.{why}", count=len(rows)), _shorten(desk, rows, NAMES_TOLD)
@@ -148,12 +148,16 @@ def _shorten(desk: Desk, named: Sequence[str], most: int) -> str:
 
 
 def group_faults(desk: Desk, faults: Iterable[CellFault]) -> list[str]:
-    """Each thing that is wrong, once, with the cells where it is."""
+    """Format each distinct error once, with the cells in which it occurs."""
     places: dict[str, list[str]] = {}
     for one in faults:
         places.setdefault(desk.say(one.sentence, **one.facts), []).append(one.place)
-    shown = {said: _shorten(desk, cells, CELLS_TOLD) for said, cells in places.items()}
-    return [": ".join(filter(None, (cells, said))) for said, cells in shown.items()]
+    cells_by_message = {
+        message: _shorten(desk, cells, CELLS_TOLD) for message, cells in places.items()
+    }
+    return [
+        ": ".join(filter(None, (cells, message))) for message, cells in cells_by_message.items()
+    ]
 
 
 CELLS_TOLD = 5

@@ -1,4 +1,4 @@
-"""The API for people: what programs can do, in groups, with examples to copy."""
+"""The HTML manual of the JSON API, generated from the OpenAPI description."""
 
 import re
 from collections import Counter
@@ -16,7 +16,7 @@ router = page_router("/api/v1/docs")
 
 @router.get("")
 def overview(desk: AnyDesk, q: str = "") -> Response:
-    """What can be done; with ``q`` the operations in which all of its words stand."""
+    """List the groups of operations; with `q`, the operations that contain all of its words."""
     every = list(operations(desk.request.app.openapi()))
     words, many = q.split(), Counter(group_of(one.id) for one in every)
     return desk.page(
@@ -35,7 +35,7 @@ def overview(desk: AnyDesk, q: str = "") -> Response:
 
 @router.get("/{group}")
 def of_group(group: str, desk: AnyDesk) -> Response:
-    """The operations for one thing that people do."""
+    """Show the operations of one group."""
     if group not in GROUPS:
         raise HTTPException(404)
     return desk.page(
@@ -49,12 +49,12 @@ def of_group(group: str, desk: AnyDesk) -> Response:
 
 
 def _title_operation(desk: Desk, one: DescribedOperation) -> str:
-    """An act is called as on the pages; what only reads has but its English summary."""
+    """Return an act's translated name if there is one, otherwise the English summary."""
     key = f"act.{one.name}"
     is_act = one.method != "GET" and desk.parts.wording.has(desk.language, key)
     return desk.say(key) if is_act and desk.language != "en" else one.summary
 
 
 def mark_code(text: str) -> Markup:
-    """A sentence of the description, with its code as code."""
+    """Escape text as HTML and turn backtick spans into `<code>` elements."""
     return Markup(re.sub(r"`+([^`]+)`+", r"<code>\1</code>", str(escape(text))))  # noqa: S704

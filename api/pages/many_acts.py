@@ -1,4 +1,4 @@
-"""One act on the cases that were ticked in a list: looked at once more, done, and reported."""
+"""Bulk acts on the nominations ticked in a list: review, execution and results."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -43,7 +43,7 @@ from workflows.addresses import update_id
 router = page_router("/many")
 
 MOST = 500
-"""More than a unit honours by one decision."""
+"""The most cases in one bulk act; more than a unit honours in one decision."""
 REFRESH_SECONDS = 2
 
 REQUESTS: Mapping[str, type[Request[Any]]] = {
@@ -60,19 +60,19 @@ PAPERS = {
     "record_unit_decision": FileField("award_decision"),
     "record_higher_decision": FileField("higher_decision"),
 }
-"""The paper that comes with an act, once for all."""
+"""The upload field of each act; one file serves all cases."""
 PAGES = {"convene": "/sittings/new", "draft": "/decisions/new"}
-"""Acts that put all of them on one list, which has a page of its own."""
+"""Acts that put all cases on one agenda or decision, with the URL of their own page."""
 
 
 def many_address(act: str, back: str, ids: Sequence[str], **more: str) -> str:
-    """Where an act on these cases is looked at; ``more`` fills its form in."""
-    asked = {"act": act, "back": back, **more, "nomination_id": ids}
-    return f"/many?{urlencode(asked, doseq=True)}"
+    """Return the URL of the review of a bulk act; `more` prefills its form."""
+    params = {"act": act, "back": back, **more, "nomination_id": ids}
+    return f"/many?{urlencode(params, doseq=True)}"
 
 
 def many_id_of(desk: Desk, key: str) -> str:
-    """The id of what a form does to many at once; the same however often it is sent."""
+    """Derive a bulk act's id from the form's idempotency key, so that resubmitting is harmless."""
     return uuid5(NAMESPACE_URL, update_id(desk.actor.account_id, key)).hex
 
 
@@ -80,8 +80,11 @@ def many_id_of(desk: Desk, key: str) -> str:
 def show_chosen(
     desk: SignedIn, act: str = "", back: str = "/nominations", waiting_in: str = "", of: str = ""
 ) -> Response:
-    """What was ticked, or all that waits for the act in one unit, or what was done together before;
-    and what is about to happen to it."""
+    """Show the review of a bulk act on the ticked cases.
+
+    `waiting_in` adds all cases that await the act in one unit; `of` adds those of an earlier bulk
+    act.
+    """
     ids = desk.asked.getlist("nomination_id")
     if waiting_in:
         ids += _list_waiting(desk, act, waiting_in)
@@ -95,35 +98,35 @@ def show_chosen(
 
 
 def _list_waiting(desk: Desk, act: str, scope_id: str) -> list[str]:
-    """The cases on which this act waits for the person in one place, the most urgent first."""
+    """List the nominations on which the user has this task in one scope, most urgent first."""
     found = (one for one in desk.tasks if (one.act, one.scope_id) == (act, scope_id))
     return [one.subject.removeprefix("nomination:") for one in found]
 
 
 def _encode_cases(desk: Desk, act: str, ids: list[str]) -> str:
-    """A decision gives one award, so its page is asked for that of the cases, if it is one."""
-    asked = [("nomination_id", one) for one in ids]
+    """Encode cases as a query string; for a draft decision, add their award if they share one."""
+    params = [("nomination_id", one) for one in ids]
     awards = {one.award_id for one in desk.parts.records.lines_by_id(ids, desk.sight).values()}
     if act == "draft" and len(awards) == 1:
-        asked = [("award_id", awards.pop()), *asked]
-    return urlencode(asked)
+        params = [("award_id", awards.pop()), *params]
+    return urlencode(params)
 
 
 @dataclass(frozen=True)
 class ChosenCase:
-    """One of the cases, and what the act would meet there."""
+    """A selected case with the result of checking the act against it."""
 
     case: Nomination
     open: int = 0
-    """Conditions that the record leaves unclear."""
+    """The number of conditions that the record leaves unclear."""
     refusal: str = ""
-    """Why the act cannot be done on it now."""
+    """Why the act cannot be done on this case now; empty if it can."""
 
 
 def _review(desk: Desk, act: str, ids: list[str], back: str, of: str = "") -> Response:
-    """Only those on which the act can be done now can be sent; the others are named with the reason.
+    """Render the review: the cases that allow the act, and the others with their reasons.
 
-    ``of`` is the id of the batch that an undo means.
+    `of` is the id of the bulk act to undo.
     """
     found = desk.parts.records.nominations_by_id(ids[:MOST])
     cases = [found[one] for one in ids[:MOST] if one in found]
@@ -180,8 +183,11 @@ def _read_seen(form: Form, case_id: str) -> int | None:
 
 
 def _offer(desk: Desk, act: str, agency_id: str, *, is_explained: bool) -> Offer:
-    """``agency_id``: whose answer it is; ``is_explained``: passing what is unclear takes one reason for
-    all."""
+    """Build the offer for a bulk act's form.
+
+    `agency_id` is the agency that answers. `is_explained` makes the remark required: passing
+    unclear cases takes one reason for all of them.
+    """
     phrases = {name: said_before(desk, REQUESTS[act]) for name in _REASONS.get(act, ())}
     papers = [PAPERS[act]] if act in PAPERS else []
     hidden = {"record_unit_decision": "remark", "answer_consultation": "consultation_id"}
@@ -204,27 +210,27 @@ def _offer(desk: Desk, act: str, agency_id: str, *, is_explained: bool) -> Offer
 
 
 DOSSIER = ("submission_letter", "achievement_report", "selection_minutes", "confirmation")
-"""What nearly every dossier has."""
+"""The kinds of paper that nearly every dossier has."""
 _REASONS = {
     "pass_appraisal": ("remark",),
     "return_for_supplement": ("reason",),
     "consult": ("question",),
 }
-"""What people write alike each time."""
+"""The fields in which the user's recent entries are suggested, by act."""
 
 
 def _look_at(desk: Desk, act: str, case: Nomination) -> ChosenCase:
-    """Try the act in thought, so that nothing is sent in vain."""
+    """Check whether the act would be accepted on a case, without recording anything."""
     if REQUESTS[act] not in of_nomination.open_requests(case, desk.actor, desk.now):
         return ChosenCase(case, refusal=desk.term("stage.office", case.stage))
     if act != of_nomination.PassAppraisal.act:
         return ChosenCase(case)
-    known = desk.parts.database.subject_records
+    subject_records = desk.parts.database.subject_records
     try:
         rulebook = desk.parts.rulebooks.of(case)
-        judgement = judged_now(known, case, rulebook, desk.now, desk.sight)
-        wanted = of_nomination.PassAppraisal(desk.actor, remark="–", judgement=judgement)
-        wanted.on(case, wanted.to_act("", desk.now), rulebook)
+        judgement = judged_now(subject_records, case, rulebook, desk.now, desk.sight)
+        request = of_nomination.PassAppraisal(desk.actor, remark="–", judgement=judgement)
+        request.on(case, request.to_act("", desk.now), rulebook)
     except DomainError as refusal:
         return ChosenCase(case, refusal=desk.refused(refusal))
     is_unclear = judgement.verdict.answer is Answer.CANNOT_TELL
@@ -233,14 +239,14 @@ def _look_at(desk: Desk, act: str, case: Nomination) -> ChosenCase:
 
 
 def _check_explained(desk: Desk, ids: tuple[str, ...]) -> None:
-    """Raises FormFault where a case is among them that passes only with a reason."""
+    """Raise `FormFault` if any of the cases can pass appraisal only with a remark."""
     found = desk.parts.records.nominations_by_id(ids).values()
     if any(_look_at(desk, of_nomination.PassAppraisal.act, one).open for one in found):
         raise FormFault("missing", "remark")
 
 
 def _name_group(desk: Desk, one: ChosenCase) -> str:
-    """What tells cases apart: whether something is unclear, then the award."""
+    """Return a case's group heading: “unclear” if a condition is, otherwise its award."""
     return desk.say("page.many.unclear") if one.open else desk.term("award", one.case.award_id)
 
 
@@ -256,14 +262,14 @@ def _review_again(desk: Desk) -> Response:
 @takes_files
 @answers_form(_review_again, lambda many: f"/many/{many.id}")
 async def begin_many_acts(desk: SignedIn, form: Form) -> ManyActs:
-    """Do it to each of them, and go where the results are."""
+    """Start the act on each selected case and redirect to the results."""
     if form.act not in REQUESTS:
         raise FormFault("choice_unknown", given=form.act)
     ticked = tuple(dict.fromkeys(form.many("nomination_id")))
     if len(ticked) > MOST:
         raise FormFault("too_many_ticked", most=str(MOST))
-    seen = await run_in_threadpool(desk.parts.records.lines_by_id, ticked, desk.sight)
-    ids = tuple(one for one in ticked if one in seen)
+    visible = await run_in_threadpool(desk.parts.records.lines_by_id, ticked, desk.sight)
+    ids = tuple(one for one in ticked if one in visible)
     if not ids:
         raise FormFault("no_case_ticked")
     many = ManyActs(
@@ -288,7 +294,7 @@ async def begin_many_acts(desk: SignedIn, form: Form) -> ManyActs:
 
 @router.get("/{many_id}")
 def show_many_acts(many_id: str, desk: SignedIn) -> Response:
-    """What came of each; the page asks anew by itself while it is under way."""
+    """Show each case's result; the page reloads itself while the bulk act is running."""
     many = desk.parts.database.personal.find_many_acts(desk.actor.account_id, many_id)
     under_way = many.is_under_way(desk.now)
     again = () if under_way else (*many.refused, *many.left)
@@ -304,7 +310,7 @@ def show_many_acts(many_id: str, desk: SignedIn) -> Response:
 
 
 def _taking_back(many: ManyActs) -> str:
-    """The page that takes back what was done, or nothing where that cannot be."""
+    """Return the URL that undoes a bulk act; empty if it cannot be undone."""
     tags = {row.tag for row in PROCEDURE.transitions if row.act == many.act}
     if not many.done or not tags & TO_UNDO.keys():
         return ""
@@ -312,7 +318,7 @@ def _taking_back(many: ManyActs) -> str:
 
 
 def _with(back: str, ids: tuple[str, ...]) -> str:
-    """The list they were chosen from, with these ticked."""
+    """Return the URL `back` with these nominations ticked."""
     if not ids:
         return back
     ticked = urlencode([("nomination_id", one) for one in ids])

@@ -1,4 +1,4 @@
-"""The menu beside every page: what this person can use, with what waits there."""
+"""The navigation menu, with the user's task counts."""
 
 from collections import Counter
 from dataclasses import dataclass
@@ -11,13 +11,13 @@ from suyton.persistence.personal import KeptLink
 
 @dataclass(frozen=True)
 class MenuItem:
-    """One line of the menu; ``label`` is a key of the wording, ``icon`` a picture's name."""
+    """A menu entry; `label` is a wording key and `icon` the name of an icon."""
 
     address: str
     label: str
     icon: str
     count: int = 0
-    """How many tasks wait there for this person."""
+    """The number of the user's tasks on that page."""
 
 
 CENTRE = frozenset({Role.STANDING_OFFICER, Role.COUNCIL_SECRETARY, Role.AUDITOR})
@@ -44,7 +44,7 @@ _WORK: tuple[tuple[str, str, str, frozenset[Role], tuple[str, ...]], ...] = (
     ),
     ("/condition", "page.condition.title", "gear", KEEPERS, ()),
 )
-"""Address, label, picture, who is led there, and whose tasks are counted there."""
+"""Each entry: URL, label, icon, the roles that see it, and the case types it counts."""
 
 LOOKING_UP = (
     MenuItem("/history", "page.history.title", "clock"),
@@ -55,11 +55,11 @@ LOOKING_UP = (
     MenuItem("/prospects", "page.prospects.title", "medal"),
     MenuItem("/what-if", "page.what_if.title", "yes"),
 )
-"""Where anyone looks something up."""
+"""The reference pages, shown to every role."""
 
 
 def work_of(actor: Actor, waiting: Counter[str], now: datetime) -> tuple[MenuItem, ...]:
-    """What this person works with, first what waits for them, counted by noun."""
+    """Build the menu for the user's roles; `waiting` holds their task counts by case type."""
     held = {one.role for one in actor.appointments if one.is_live(now)}
     return (
         MenuItem("/tasks", "page.tasks.title", "inbox", waiting.total()),
@@ -73,7 +73,7 @@ def work_of(actor: Actor, waiting: Counter[str], now: datetime) -> tuple[MenuIte
 
 @dataclass(frozen=True)
 class KeptPage:
-    """A page that the person keeps, with how many cases it shows now where that is quickly said."""
+    """A bookmark, with its current number of cases if that is cheap to count."""
 
     link: KeptLink
     count: int | None

@@ -1,7 +1,7 @@
-"""What happened to a case while somebody had its page open.
+"""Detection of changes to a case made while a user had its page open.
 
-Each form says how many lines the book had on its case when it was made. Whoever sends it later is
-told first what was done meanwhile, where that may change their mind; what they typed stays.
+Each form carries the number of audit entries that its case had when it was rendered. On submission,
+the user is first shown any later change that may affect their decision, and their input is kept.
 """
 
 from collections.abc import Iterable, Mapping
@@ -18,19 +18,19 @@ _TAGS: Mapping[str, frozenset[tuple[str, str]]] = {
     procedure.noun: frozenset((row.act.value, row.tag) for row in procedure.transitions)
     for procedure in (OF_NOMINATIONS, OF_ROUNDS, OF_SITTINGS, OF_DECISIONS)
 }
-"""By kind of case, every act with the tags that the book knows it by."""
+"""The (act, audit tag) pairs of each case type."""
 
 
 def news_of(entries: Iterable[Entry]) -> Entry | None:
-    """The last entry that moved the case to another stage: whoever looks at it should know."""
+    """Return the last entry that changed the case's stage, if any."""
     moving = [entry for entry in entries if entry.stage_from != entry.stage_to]
     return moving[-1] if moving else None
 
 
 def skip_clocks(seen: int, entries: Iterable[Entry]) -> int:
-    """Return the revision ``seen``, advanced past the clocks and counts that directly follow it.
+    """Advance the revision `seen` past the timer and count entries that directly follow it.
 
-    They raise the revision of a case but leave it at its stage, and change nobody's mind.
+    These raise a case's revision without changing its stage, and do not affect a user's decision.
     """
     for entry in entries:
         if entry.role != Role.PROCESS or entry.stage_from != entry.stage_to:
@@ -40,11 +40,13 @@ def skip_clocks(seen: int, entries: Iterable[Entry]) -> int:
 
 
 def news_before(act: str, entries: Iterable[Entry], actor: Actor, at: datetime) -> Entry | None:
-    """The last entry that whoever is about to do ``act`` must know of: somebody moved the case, or
-    did the same for those for whom this person would do it again.
+    """Return the last entry that the user must see before doing `act`, if any.
 
-    No act is stopped for a clock or a count: if it is no longer possible, the case itself says so.
-    Nor is one that belongs to another case, such as a proposal made on a round's page.
+    That is an entry in which a person changed the stage, or did the same act in a role and scope
+    that the user holds.
+
+    Timer and count entries never block an act: if it is no longer possible, the case refuses it.
+    Nor is an act blocked that belongs to another case, such as a proposal made on a round's page.
     """
     found = None
     for entry in entries:

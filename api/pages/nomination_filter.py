@@ -1,4 +1,4 @@
-"""What the address of a list asks for: which nominations, in what order."""
+"""Parsing of query parameters into the filter and sort order of a list of nominations."""
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
@@ -37,16 +37,16 @@ STATIONS: Mapping[str, tuple[NominationStage, ...]] = {
     "forwarded": (_S.FORWARDED,),
     "honoured": (_S.AWARDED,),
 }
-"""The stages as people count them, in the order of the way."""
+"""The stages, grouped as users know them, in the order of the procedure."""
 
 STATIONS_HERE = {name: stages for name, stages in STATIONS.items() if CLOSED.isdisjoint(stages)}
-"""Those at which the province still has a case in hand."""
+"""The stations at which a case is still open in the province."""
 
 
 def read_filter(
     given: QueryParams, sight: Sight, actor: Actor, now: datetime, names: Names
 ) -> NominationFilter:
-    """What an address asks of nominations; what cannot be read does not filter."""
+    """Parse query parameters into a nomination filter, ignoring invalid values."""
     stage, only = given.get("stage", ""), given.get("only", "")
     due_from, due_before = _month(given.get("due", ""))
     on = day_over(given.get("on", ""), now)
@@ -77,7 +77,7 @@ def read_filter(
 
 
 def day_over(said: str, now: datetime) -> date | None:
-    """The day as of whose end an address asks; None where it names none, or one that is not over."""
+    """Parse an ISO date; return None if it is invalid or the day is not over yet."""
     try:
         day = date.fromisoformat(said)
     except ValueError:
@@ -87,7 +87,7 @@ def day_over(said: str, now: datetime) -> date | None:
 
 @dataclass(frozen=True)
 class TableFigure:
-    """A figure of a yearly table, as an address names it."""
+    """A cell of a yearly statistics table."""
 
     year: int
     table: YearlyTable
@@ -103,7 +103,10 @@ class TableFigure:
 
 
 def cell_of(code: str, *, of_movements: bool = False) -> TableFigure | None:
-    """The figure ``2026.0603.05.1``: year, table, row and column; of honours, or of movements."""
+    """Parse a cell code such as `2026.0603.05.1` (year, table, row, column); None if invalid.
+
+    `of_movements` selects tables of movements instead of tables of honours.
+    """
     year, table, row, column = (*code.split("."), "", "", "", "")[:4]
     found = yearly_tables().get(table)
     if found is None or found.is_of_movements != of_movements or not year_of(year):
@@ -113,9 +116,9 @@ def cell_of(code: str, *, of_movements: bool = False) -> TableFigure | None:
     return TableFigure(year_of(year), found, at_row, at_column) if at_row and at_column else None
 
 
-def _month(said: str) -> tuple[datetime | None, datetime | None]:
-    """Between which moments a limit lies: in ``2026-11``, or for ``-2026-11`` until its end."""
-    month = said.removeprefix("-")
+def _month(text: str) -> tuple[datetime | None, datetime | None]:
+    """Parse a due month into (start, end): `2026-11` is that month, `-2026-11` has no start."""
+    month = text.removeprefix("-")
     if not year_of(month[:4]):
         return None, None
     try:
@@ -123,12 +126,12 @@ def _month(said: str) -> tuple[datetime | None, datetime | None]:
     except ValueError:
         return None, None
     following = (first + timedelta(days=31)).replace(day=1)
-    return None if said.startswith("-") else first, following
+    return None if text.startswith("-") else first, following
 
 
 @dataclass(frozen=True)
 class SortOrder:
-    """By what a list is sorted, as its address says; a minus before it turns it round."""
+    """The sort order of a list; in a URL, a leading minus reverses it."""
 
     by: CaseOrder
     turned: bool
@@ -138,25 +141,25 @@ class SortOrder:
         return f"-{self.by}" if self.turned else self.by.value
 
     def after(self, by: str) -> str:
-        """What a click on this column asks for: sort by it, or turn it round."""
+        """Return the `order` parameter for a click on a column: sort by it, or reverse it."""
         return f"-{by}" if by == self.by and not self.turned else by
 
 
-def order_of(given: QueryParams, usual: CaseOrder) -> SortOrder:
-    """The order that an address asks for, else the usual one."""
-    said = given.get("order", "")
-    by = find_choice(CaseOrder, said.removeprefix("-"))
-    return SortOrder(by, said.startswith("-")) if by else SortOrder(usual, turned=False)
+def order_of(params: QueryParams, usual: CaseOrder) -> SortOrder:
+    """Parse the query parameter `order`, falling back to `usual`."""
+    text = params.get("order", "")
+    by = find_choice(CaseOrder, text.removeprefix("-"))
+    return SortOrder(by, text.startswith("-")) if by else SortOrder(usual, turned=False)
 
 
 ListedT = TypeVar("ListedT", bound=Nomination | CaseLine)
 
 
 def list_with_chosen(
-    ask: Callable[..., Page[ListedT]], wanted: NominationFilter, chosen: tuple[str, ...]
+    query: Callable[..., Page[ListedT]], filters: NominationFilter, chosen: tuple[str, ...]
 ) -> tuple[ListedT, ...]:
-    """As many as one agenda or decision takes, and after them whatever else was ticked in a list."""
-    page = ask(wanted, limit=MOST_NAMES)
+    """List up to `MOST_NAMES` matching cases, followed by the chosen ones beyond that limit."""
+    page = query(filters, limit=MOST_NAMES)
     further = tuple({*chosen} - {one.id for one in page.items}) if page.next_cursor else ()
-    more = ask(replace(wanted, ids=further), limit=MOST_NAMES).items if further else ()
+    more = query(replace(filters, ids=further), limit=MOST_NAMES).items if further else ()
     return (*page.items, *more)

@@ -1,4 +1,4 @@
-"""The list of nominations, by what its address asks."""
+"""The list of nominations and its export."""
 
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
@@ -25,22 +25,22 @@ router = page_router()
 
 @router.get("/nominations")
 def list_nominations(desk: SignedIn, cursor: str = "") -> Response:
-    """The nominations this person may read, by what the address asks."""
-    given, records = desk.asked, desk.parts.records
-    asked, order = desk.cases(given), order_of(given, CaseOrder.NEWEST)
-    desk.on = asked.on
-    awards = records.facets(asked, Facet.AWARD)
+    """List the nominations that the user may read, filtered by the query parameters."""
+    params, records = desk.asked, desk.parts.records
+    filters, order = desk.cases(params), order_of(params, CaseOrder.NEWEST)
+    desk.on = filters.on
+    awards = records.facets(filters, Facet.AWARD)
     return desk.page(
         "nomination/list.html",
         may_propose=bool(desk.actor.scopes(Role.UNIT_OFFICER, desk.now)),
-        cases=_read_page(desk, asked, order, cursor, ROWS),
-        total=awards.get(asked.award_id, 0) if asked.award_id else sum(awards.values()),
+        cases=_read_page(desk, filters, order, cursor, ROWS),
+        total=awards.get(filters.award_id, 0) if filters.award_id else sum(awards.values()),
         awards=list(awards.items())[:AWARDS_SHOWN],
         years=[(year, str(year)) for year in reversed(records.years(desk.sight))],
-        asked=list(_list_filters(desk, given)),
+        asked=list(_list_filters(desk, params)),
         stages=[one for one in NominationStage if one is not NominationStage.NEW],
         order=order,
-        ticked=given.getlist("nomination_id"),
+        ticked=params.getlist("nomination_id"),
         acts=() if desk.on else acts_for(desk),
     )
 
@@ -51,7 +51,7 @@ AWARDS_SHOWN = 5
 def _read_page(
     desk: Desk, asked: NominationFilter, order: SortOrder, cursor: str, rows: int
 ) -> Page[CaseLine]:
-    """Unless an order or a kind is asked for, the list begins with sudden deeds that are under way."""
+    """Read one page; unless an order or kind is requested, open sudden cases come first."""
     page = desk.parts.records.lines(asked, order.by, cursor, rows, turned=order.turned)
     if desk.asked.get("order") or asked.kind:
         return page
@@ -63,9 +63,9 @@ def _read_page(
     return Page((*(() if cursor else first.values()), *others), page.next_cursor)
 
 
-def _list_filters(desk: Desk, given: QueryParams) -> Iterator[tuple[str, str, str]]:
-    """What was asked by the form or by a link from elsewhere, each with its words."""
-    words: Mapping[str, Callable[[str], str]] = {
+def _list_filters(desk: Desk, params: QueryParams) -> Iterator[tuple[str, str, str]]:
+    """Yield (name, value, label) for each active filter."""
+    formatters: Mapping[str, Callable[[str], str]] = {
         "text": "“{}”".format,
         "bloc_id": desk.names.bloc,
         "unit_id": desk.names.unit,
@@ -78,12 +78,14 @@ def _list_filters(desk: Desk, given: QueryParams) -> Iterator[tuple[str, str, st
         "due": lambda month: desk.say("page.list.due", month=month.removeprefix("-")),
     }
     yield from (
-        (name, given[name], said(given[name])) for name, said in words.items() if given.get(name)
+        (name, params[name], format_value(params[name]))
+        for name, format_value in formatters.items()
+        if params.get(name)
     )
 
 
 def figure_of(desk: Desk, cell: TableFigure | None) -> str:
-    """Which figure the list stands behind."""
+    """Return the label of the table cell whose cases are listed; empty for None."""
     if cell is None:
         return ""
     row, column = desk.name_of(cell.row), desk.name_of(cell.column)
@@ -91,7 +93,7 @@ def figure_of(desk: Desk, cell: TableFigure | None) -> str:
 
 
 def acts_for(desk: Desk) -> tuple[str, ...]:
-    """What this person may do to many cases at once."""
+    """Return the bulk acts that the user may do."""
     return MANY if desk.actor.scopes(Role.STANDING_OFFICER, desk.now) else ()
 
 
@@ -103,12 +105,12 @@ MANY = ("pass_appraisal", "return_for_supplement", "consult", "convene", "draft"
 
 @router.get("/nominations.{kind}")
 def export_nominations(kind: FileKind, desk: SignedIn) -> Response:
-    """Exactly what the same address shows as a page."""
-    asked = desk.cases(desk.asked)
+    """Export the filtered nominations as a file."""
+    filters = desk.cases(desk.asked)
     order = order_of(desk.asked, CaseOrder.NEWEST)
-    pages = read_pages(lambda cursor: _read_page(desk, asked, order, cursor, 1000))
+    pages = read_pages(lambda cursor: _read_page(desk, filters, order, cursor, 1000))
     rows = cut_short(desk, (_row(desk, one) for page in pages for one in page))
-    return as_file(desk, kind, f"de-nghi-{asked.on or desk.today:%Y-%m-%d}", COLUMNS, rows)
+    return as_file(desk, kind, f"de-nghi-{filters.on or desk.today:%Y-%m-%d}", COLUMNS, rows)
 
 
 COLUMNS = ("honoured", "unit", "award", "year", "stage", "since", "until", "number")

@@ -1,4 +1,4 @@
-"""The service from another machine: :class:`Suyton` for programs, ``commands`` for a terminal."""
+"""The API client: :class:`Suyton` for Python code, and `commands` for the command line."""
 
 from suyton.client.connection import Json, NoAnswer, Refused
 from suyton.client.operations import Suyton

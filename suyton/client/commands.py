@@ -1,7 +1,7 @@
-"""``suyton submit``, ``tasks``, ``sign`` and ``history``: the service from a terminal elsewhere.
+"""The client commands `suyton sign-in`, `submit`, `tasks`, `sign` and `history`.
 
-A token comes from the environment or from a file that its owner alone can read; ``suyton sign-in``
-makes that file. What is asked for goes to standard output, all else to standard error.
+The API token comes from the environment, or from a file that only its owner may read, which `suyton
+sign-in` creates. Results go to standard output and all else to standard error.
 """
 
 import json
@@ -24,18 +24,21 @@ DONE, REFUSED, WRONG = 0, 1, 2
 TOKEN, TOKEN_FILE, ADDRESS = "SUYTON_CLIENT_TOKEN", "SUYTON_CLIENT_FILE", "SUYTON_CLIENT_ADDRESS"
 LOCAL = "http://127.0.0.1:8080"
 FOR_OTHERS = 0o077
-"""The rights of everyone but a file's owner."""
+"""The file permission bits for group and others."""
 MOST_LINES = 50
 DAYS = 90
-"""A person's token runs out; a program's lasts until its account gets another link."""
+"""The lifetime of a person's token. A service account's lasts until it gets a new link."""
 
 
 class UsageFault(Exception):
-    """What was asked cannot be done as it is written; the sentence says what to do."""
+    """A usage error; the message says how to fix it."""
 
 
 def client(asked: Namespace, environ: Mapping[str, str]) -> int:
-    """0: done; 1: the service refused something; 2: what was asked cannot be done as written."""
+    """Run a client command and return its exit code.
+
+    0 is success, 1 means that the service refused or did not answer, and 2 is a usage error.
+    """
     terminal = Terminal(asked)
     try:
         if asked.command == "sign-in":
@@ -55,9 +58,11 @@ def client(asked: Namespace, environ: Mapping[str, str]) -> int:
 
 
 def say_refusal(refusal: Refused) -> str:
-    """Why, and where a field is wrong which one."""
-    faults = refusal.facts.items() if refusal.code == "request_invalid" else ()
-    return "\n".join([refusal.sentence or str(refusal), *(f"  {at}: {why}" for at, why in faults)])
+    """Format a refusal, with a line for each invalid field."""
+    field_errors = refusal.facts.items() if refusal.code == "request_invalid" else ()
+    return "\n".join(
+        [refusal.sentence or str(refusal), *(f"  {at}: {why}" for at, why in field_errors)]
+    )
 
 
 # --- the token -----------------------------------------------------------------------------------
@@ -67,50 +72,56 @@ def _file(environ: Mapping[str, str]) -> Path:
     return Path(environ.get(TOKEN_FILE) or Path.home() / ".config" / "suyton" / "token")
 
 
-def _token(terminal: Terminal, asked: Namespace, environ: Mapping[str, str]) -> tuple[str, str]:
-    """Where the service is, and the token; the file has both, or the token alone."""
-    at, token, file = asked.at or environ.get(ADDRESS, ""), environ.get(TOKEN, ""), _file(environ)
+def _token(terminal: Terminal, args: Namespace, environ: Mapping[str, str]) -> tuple[str, str]:
+    """Return the service URL and the token, from the environment or the token file.
+
+    The file holds both, or only the token.
+    """
+    url, token, file = args.at or environ.get(ADDRESS, ""), environ.get(TOKEN, ""), _file(environ)
     if token:
-        return at or LOCAL, token
+        return url or LOCAL, token
     if not file.is_file():
         raise UsageFault(terminal.say("no_token", file=file, variable=TOKEN))
     if file.stat().st_mode & FOR_OTHERS:
         raise UsageFault(terminal.say("token_open", file=file))
-    kept = file.read_text("utf-8").split()
-    if not 1 <= len(kept) <= 2:
+    words = file.read_text("utf-8").split()
+    if not 1 <= len(words) <= 2:
         raise UsageFault(terminal.say("no_token", file=file, variable=TOKEN))
-    return at or (kept[0] if len(kept) == 2 else LOCAL), kept[-1]
+    return url or (words[0] if len(words) == 2 else LOCAL), words[-1]
 
 
-def _sign_in(terminal: Terminal, asked: Namespace, environ: Mapping[str, str]) -> int:
-    """By a password; or by the link to an account that is a program's from then on."""
-    home, is_link, _ = asked.login.partition("/join/")
-    address, file = asked.at or (home if is_link else environ.get(ADDRESS)) or LOCAL, _file(environ)
+def _sign_in(terminal: Terminal, args: Namespace, environ: Mapping[str, str]) -> int:
+    """Get a token and save it to the token file.
+
+    A password signs a person in; an invitation link turns its account into a service account.
+    """
+    home, is_link, _ = args.login.partition("/join/")
+    address, file = args.at or (home if is_link else environ.get(ADDRESS)) or LOCAL, _file(environ)
     if is_link:
-        path, wanted = "/tokens/of-programs", {"link": asked.login}
+        path, body = "/tokens/of-programs", {"link": args.login}
     else:
-        path, wanted = "/tokens", {"login": asked.login, "days": DAYS}
-        wanted["password"] = _secret(terminal.say("password"))
-    with ServiceConnection(address) as line:
-        headers = {"Accept-Language": asked.lang}
-        given = line.send("POST", path, json=wanted | {"name": "suyton"}, headers=headers)
+        path, body = "/tokens", {"login": args.login, "days": DAYS}
+        body["password"] = _secret(terminal.say("password"))
+    with ServiceConnection(address) as connection:
+        headers = {"Accept-Language": args.lang}
+        response = connection.send("POST", path, json=body | {"name": "suyton"}, headers=headers)
     file.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
     file.unlink(missing_ok=True)
     file.touch(mode=0o600)
-    file.write_text(f"{address} {given['token']}\n", "utf-8")
+    file.write_text(f"{address} {response['token']}\n", "utf-8")
     terminal.tell(terminal.say("signed_in", address=address, file=file))
     return DONE
 
 
-def _secret(question: str) -> str:
-    """Typed unseen, or the first line of what another program writes."""
-    return getpass(f"{question}: ") if sys.stdin.isatty() else sys.stdin.readline().rstrip("\n")
+def _secret(prompt: str) -> str:
+    """Prompt for a secret without echo, or read one line from piped standard input."""
+    return getpass(f"{prompt}: ") if sys.stdin.isatty() else sys.stdin.readline().rstrip("\n")
 
 
 # --- the commands --------------------------------------------------------------------------------
 
 
-def _tasks(suyton: Suyton, terminal: Terminal, asked: Namespace) -> int:
+def _tasks(suyton: Suyton, terminal: Terminal, args: Namespace) -> int:
     found = list(suyton.work.tasks())
     rows = (
         (
@@ -125,11 +136,11 @@ def _tasks(suyton: Suyton, terminal: Terminal, asked: Namespace) -> int:
     return DONE
 
 
-def _history(suyton: Suyton, terminal: Terminal, asked: Namespace) -> int:
-    """Show the history of one case whole, or of everything the latest lines."""
-    chain = asked.case if ":" in asked.case or not asked.case else f"nomination:{asked.case}"
-    lines = suyton.work.history(chain=chain)
-    found = list(lines if chain else islice(lines, MOST_LINES))
+def _history(suyton: Suyton, terminal: Terminal, args: Namespace) -> int:
+    """Print a case's whole audit log, or without a case the latest entries."""
+    chain = args.case if ":" in args.case or not args.case else f"nomination:{args.case}"
+    entries = suyton.work.history(chain=chain)
+    found = list(entries if chain else islice(entries, MOST_LINES))
     rows = (
         (
             terminal.time(entry["at"]),
@@ -146,21 +157,21 @@ def _history(suyton: Suyton, terminal: Terminal, asked: Namespace) -> int:
 
 
 def _who(terminal: Terminal, line: Json) -> str:
-    """Name who stands behind an entry: of a signature that the office entered, both people."""
+    """Return who made an audit entry; for a signature entered by the office, both people."""
     signature = line.get("signature") or {}
     if signature.get("entered_by"):
         return terminal.signature(signature)
     return str((line.get("caused_by") or {}).get("name") or line["entry"]["account_name"])
 
 
-def _submit(suyton: Suyton, terminal: Terminal, asked: Namespace) -> int:
-    """Every file is read before the first is sent, so that a typing error leaves nothing half done."""
-    proposals = [_proposal(terminal, file) for file in asked.files]
+def _submit(suyton: Suyton, terminal: Terminal, args: Namespace) -> int:
+    """Submit proposal files, reading all first so that a typo leaves nothing half done."""
+    proposals = [_proposal(terminal, file) for file in args.files]
     outcomes: list[Json] = []
-    for place, (file, proposal) in enumerate(zip(asked.files, proposals, strict=True), start=1):
-        terminal.progress(f"{place}/{len(proposals)}  {file}")
+    for position, (file, proposal) in enumerate(zip(args.files, proposals, strict=True), start=1):
+        terminal.progress(f"{position}/{len(proposals)}  {file}")
         try:
-            outcomes.append({"file": str(file), **_propose(suyton, proposal, again=asked.again)})
+            outcomes.append({"file": str(file), **_propose(suyton, proposal, again=args.again)})
         except Refused as refusal:
             outcomes.append(
                 {"file": str(file), "refused": refusal.code, "why": say_refusal(refusal)}
@@ -178,7 +189,7 @@ def _submit(suyton: Suyton, terminal: Terminal, asked: Namespace) -> int:
 
 
 def _proposal(terminal: Terminal, file: Path) -> Json:
-    """What a file proposes, with the papers of its dossier by kind."""
+    """Read a TOML proposal and resolve its dossier into (kind, path) pairs."""
     try:
         proposal = tomllib.loads(file.read_text("utf-8-sig"))
     except (OSError, ValueError) as fault:
@@ -197,14 +208,16 @@ def _proposal(terminal: Terminal, file: Path) -> Json:
 
 
 def _propose(suyton: Suyton, proposal: Json, *, again: bool) -> Json:
-    """Send a proposal and tell where the case stands now. The same file is the same proposal,
-    however often it is sent."""
+    """Upload the dossier, submit the proposal and return the nomination's id, stage and receipt.
+
+    Unless `again` is set, the idempotency key is a hash of the content, so resending is harmless.
+    """
     papers = [suyton.documents.store(file=file, kind=kind) for kind, file in proposal["dossier"]]
-    wanted = proposal | {"dossier": papers}
-    same = sha256(json.dumps(wanted, sort_keys=True, default=str).encode()).hexdigest()
+    fields = proposal | {"dossier": papers}
+    content_hash = sha256(json.dumps(fields, sort_keys=True, default=str).encode()).hexdigest()
     try:
-        receipt = suyton.nominations.propose(**wanted, key=str(uuid4()) if again else same)
-    except TypeError as fault:  # a field that no proposal has
+        receipt = suyton.nominations.propose(**fields, key=str(uuid4()) if again else content_hash)
+    except TypeError as fault:  # an unknown or missing field
         raise Refused(
             "/nominations", 0, {"code": "request_invalid", "detail": str(fault)}
         ) from fault
@@ -213,18 +226,18 @@ def _propose(suyton: Suyton, proposal: Json, *, again: bool) -> Json:
     return {"nomination_id": nomination_id, "stage": stage, "receipt": receipt}
 
 
-def _sign(suyton: Suyton, terminal: Terminal, asked: Namespace) -> int:
-    """The papers are fetched first: what is signed is what was read, or nothing."""
-    if asked.signed:
-        return _sign_outside(suyton, terminal, asked)
+def _sign(suyton: Suyton, terminal: Terminal, args: Namespace) -> int:
+    """Download the decisions first and then sign them, so that what was read is signed."""
+    if args.signed:
+        return _sign_outside(suyton, terminal, args)
     waiting = [
         one["subject"].partition(":")[2] for one in suyton.work.tasks() if one["act"] == "sign"
     ]
-    decisions = [suyton.decisions.get(one) for one in asked.decisions or waiting]
+    decisions = [suyton.decisions.get(one) for one in args.decisions or waiting]
     rows = []
     for decision in decisions:
         suyton.decisions.prepare(decision["id"])
-        file = asked.papers / f"{decision['id']}.pdf"
+        file = args.papers / f"{decision['id']}.pdf"
         file.write_bytes(suyton.decisions.paper(decision["id"], "prepared"))
         rows.append(
             (decision["id"], decision["title"], str(len(decision["recipients"])), str(file))
@@ -253,11 +266,11 @@ def _report_signed(terminal: Terminal, items: Sequence[Json]) -> int:
     return DONE if all(one["standing"] == "done" for one in items) else REFUSED
 
 
-def _sign_outside(suyton: Suyton, terminal: Terminal, asked: Namespace) -> int:
-    if len(asked.decisions) != 1 or not asked.signed.is_file():
-        raise UsageFault(terminal.say("signed_wrong", file=asked.signed))
-    (decision,) = asked.decisions
-    document = suyton.documents.store(file=asked.signed, kind="signature")
+def _sign_outside(suyton: Suyton, terminal: Terminal, args: Namespace) -> int:
+    if len(args.decisions) != 1 or not args.signed.is_file():
+        raise UsageFault(terminal.say("signed_wrong", file=args.signed))
+    (decision,) = args.decisions
+    document = suyton.documents.store(file=args.signed, kind="signature")
     suyton.decisions.sign(decision, document=document)
     terminal.tell(f"✓ {decision}")
     return DONE

@@ -1,4 +1,4 @@
-"""Requests to the service, sent until there is an answer."""
+"""The HTTP connection to the service, with retries."""
 
 import time
 from typing import Any, Self
@@ -6,7 +6,7 @@ from typing import Any, Self
 import httpx
 
 PATIENCE_SECONDS = 30
-"""How long a request is sent again while the service is not ready, or lost the connection."""
+"""How long a request is retried while the service is unavailable or the connection breaks."""
 READING = frozenset({"GET", "HEAD"})
 KEY = "Idempotency-Key"
 API = "/api/v1"
@@ -15,7 +15,7 @@ Json = dict[str, Any]
 
 
 class Refused(Exception):
-    """The service refused: ``code`` and ``facts`` for programs, ``sentence`` for people."""
+    """The service refused a request: `code` and `facts` are for code, `sentence` for people."""
 
     def __init__(self, path: str, status: int, problem: Json) -> None:
         self.status = status
@@ -26,8 +26,10 @@ class Refused(Exception):
 
 
 class NoAnswer(Exception):
-    """Nobody answers at the address. An act may have been done all the same: ``key`` is the one it
-    was sent under, and the same act under it again is done once."""
+    """The service did not answer.
+
+    The act may still have been done. `key` is its idempotency key: resending with it is safe.
+    """
 
     def __init__(self, address: str, fault: httpx.TransportError, key: str) -> None:
         self.address, self.key = address, key
@@ -35,7 +37,7 @@ class NoAnswer(Exception):
 
 
 class ServiceConnection:
-    """A connection to the service at ``address``. Leave it to hang up."""
+    """A connection to the service at `address`; use it as a context manager to close it."""
 
     def __init__(self, address: str, *, transport: httpx.BaseTransport | None = None) -> None:
         self.address = address.rstrip("/")
@@ -48,21 +50,21 @@ class ServiceConnection:
         self.close()
 
     def close(self) -> None:
-        """Hang up."""
+        """Close the connection."""
         self._http.close()
 
     def send(self, method: str, path: str, **content: Any) -> Any:
-        """Send a request and give what the answer brings; raises Refused, and as :meth:`answer`."""
+        """Send a request and return the decoded response; raises `Refused` or `NoAnswer`."""
         return content_of(path, self.answer(method, path, **content))
 
     def answer(self, method: str, path: str, **content: Any) -> httpx.Response:
-        """The answer to a request, which is sent again while the service is not ready.
+        """Send a request and return the response, retrying while the status is 503.
 
-        Where the connection breaks, only what does nothing twice is sent again. Whoever never
-        reached anybody is told at once, since the address may be wrong.
+        After a broken connection, only reads and requests with an idempotency key are retried. If
+        no connection was ever made, it fails at once, since the URL may be wrong.
 
         Raises:
-            NoAnswer: none came in time.
+            NoAnswer: no response came in time.
         """
         key = content.get("headers", {}).get(KEY, "")
         give_up_at, has_reached = time.monotonic() + PATIENCE_SECONDS, False
@@ -76,15 +78,15 @@ class ServiceConnection:
                     raise NoAnswer(self.address, fault, key) from fault
                 time.sleep(1)
                 continue
-            is_away = answer.status_code == httpx.codes.SERVICE_UNAVAILABLE
-            if not is_away or time.monotonic() > give_up_at:
+            is_unavailable = answer.status_code == httpx.codes.SERVICE_UNAVAILABLE
+            if not is_unavailable or time.monotonic() > give_up_at:
                 return answer
             has_reached = True
             time.sleep(float(answer.headers.get("retry-after", "1")))
 
 
 def content_of(path: str, answer: httpx.Response) -> Any:
-    """What an answer brings: JSON as Python has it, a file as its bytes; raises Refused."""
+    """Return a response's body as parsed JSON or as bytes; raise `Refused` for an error."""
     is_json = "json" in answer.headers.get("content-type", "")
     if not answer.is_success:
         raise Refused(path, answer.status_code, answer.json() if is_json else {})

@@ -1,6 +1,6 @@
-"""Every operation of the service by its name, as the service describes them itself.
+"""The API client, whose methods are generated from the service's OpenAPI description.
 
-Nothing is written down here that the service says, so that the client never lags behind it.
+No operation is hard-coded, so the client never lags behind the service.
 """
 
 from collections.abc import Callable, Iterator, Mapping
@@ -39,7 +39,7 @@ class Suyton(ServiceConnection):
         language: str = "vi",
         transport: httpx.BaseTransport | None = None,
     ) -> None:
-        """``language`` is that of sentences for people, ``vi`` or ``en``."""
+        """Connect with an API token; `language`, `vi` or `en`, is that of the messages."""
         super().__init__(address, transport=transport)
         bearer = {"Authorization": f"Bearer {token}", "Accept-Language": language}
         self._http.headers.update(bearer)
@@ -48,20 +48,23 @@ class Suyton(ServiceConnection):
     def by_password(
         cls, address: str, login: str, password: str, *, days: int = 1, language: str = "vi"
     ) -> Self:
-        """The service as this person, by a token that runs out after ``days``; raises Refused."""
-        wanted = {"login": login, "password": password, "name": "suyton.client", "days": days}
-        with ServiceConnection(address) as line:
-            token = line.send("POST", "/tokens", json=wanted)["token"]
+        """Sign in with a password and return a client whose token expires after `days`.
+
+        Raises `Refused` if the sign-in fails.
+        """
+        body = {"login": login, "password": password, "name": "suyton.client", "days": days}
+        with ServiceConnection(address) as connection:
+            token = connection.send("POST", "/tokens", json=body)["token"]
         return cls(address, token, language=language)
 
     @cached_property
     def groups(self) -> Mapping[str, SimpleNamespace]:
-        """All operations by group and name, read from the service when first asked for."""
+        """All operations by group and name, fetched from the service on first use."""
         described, found = self.send("GET", "/openapi.json"), dict[str, Any]()
         for path, methods in described["paths"].items():
-            for method, told in methods.items():
-                group, _, name = told["operationId"].partition("-")
-                operation = _operation(self, method, path, told, described["components"]["schemas"])
+            for method, spec in methods.items():
+                group, _, name = spec["operationId"].partition("-")
+                operation = _operation(self, method, path, spec, described["components"]["schemas"])
                 found.setdefault(group, {})[name] = operation
         return {group: SimpleNamespace(**operations) for group, operations in found.items()}
 
@@ -72,21 +75,21 @@ class Suyton(ServiceConnection):
 
 
 def _operation(
-    line: Suyton, method: str, path: str, told: Json, schemas: Mapping[str, Json]
+    client: Suyton, method: str, path: str, spec: Json, schemas: Mapping[str, Json]
 ) -> Callable[..., Any]:
-    """The operation as a function: what stands in the address comes first, all else by name.
+    """Build a function for an API operation: path parameters first, all others by keyword.
 
-    In place of a case's id it takes the receipt of an act on the case, and in place of a paper's
-    reference the file: it is handed in first, as the kind of paper that its name says.
+    It accepts the receipt of an act in place of a case's id, and a `Path` in place of a document
+    reference: the file is uploaded first, with its stem as the kind of paper.
 
-    It gives what the service answers; a list's items one by one, through all its pages. An act gets
-    a key of its own, kept while it is sent again, unless ``key`` names one. Besides what
-    :meth:`Line.send` raises it raises TypeError for a field that is not known or lacks.
+    It returns the decoded response, or for a list an iterator over the items of all pages. An act
+    gets a new idempotency key, reused on retries, unless `key` is given. It raises what
+    `ServiceConnection.send` raises, and `TypeError` for an unknown or missing field.
     """
-    parameters = {one["name"]: one["in"] for one in told.get("parameters", ())}
+    parameters = {one["name"]: one["in"] for one in spec.get("parameters", ())}
     in_path = [name for name, place in parameters.items() if place == "path"]
     in_query = [name for name, place in parameters.items() if place == "query"]
-    kind, body = _body(told, schemas)
+    kind, body = _body(spec, schemas)
     needed = body.get("required", ())
     takes = [Parameter(name, Parameter.POSITIONAL_OR_KEYWORD) for name in in_path]
     takes += [_by_name(name, is_needed=name in needed) for name in body.get("properties", ())]
@@ -96,35 +99,37 @@ def _operation(
     def call(*given: Any, **named: Any) -> Any:
         values = signature.bind(*given, **named).arguments
         place = path.format_map({name: quote(_id(values.pop(name)), "") for name in in_path})
-        asked = {name: _plain(line, values.pop(name)) for name in in_query if name in values}
-        content: Json = {"params": asked}
+        query = {name: _plain(client, values.pop(name)) for name in in_query if name in values}
+        content: Json = {"params": query}
         if KEY in parameters:
             content["headers"] = {KEY: values.pop("key", None) or str(uuid4())}
         if kind == FORM:
             file: Path = values.pop("file")
             content |= {"files": {"file": (file.name, file.read_bytes())}, "data": values}
         elif kind:
-            content["json"] = {name: _plain(line, value) for name, value in values.items()}
-        return _every(line, method, place.removeprefix(API), content)
+            content["json"] = {name: _plain(client, value) for name, value in values.items()}
+        return _every(client, method, place.removeprefix(API), content)
 
-    call.__name__ = told["operationId"].partition("-")[2]
-    call.__doc__ = f"{told['summary']}. {told.get('description', '')}"
+    call.__name__ = spec["operationId"].partition("-")[2]
+    call.__doc__ = f"{spec['summary']}. {spec.get('description', '')}"
     call.__signature__ = signature  # type: ignore[attr-defined]
     return call
 
 
-def _body(told: Json, schemas: Mapping[str, Json]) -> tuple[str, Json]:
-    """The media type of what is sent and its schema; empty for nothing."""
-    for kind, one in told.get("requestBody", {}).get("content", {}).items():
-        first = one["schema"].get("oneOf", [one["schema"]])[0]  # they differ within their fields
+def _body(spec: Json, schemas: Mapping[str, Json]) -> tuple[str, Json]:
+    """Return the media type and schema of the request body; both are empty if there is none."""
+    for kind, one in spec.get("requestBody", {}).get("content", {}).items():
+        first = one["schema"].get("oneOf", [one["schema"]])[
+            0
+        ]  # the variants differ only within their fields
         name = first.get("$ref", "").rpartition("/")[2]
         return kind, schemas[name] if name else first
     return "", {}
 
 
-def _every(line: ServiceConnection, method: str, path: str, content: Json) -> Any:
-    """The answer; where it is a page of a list, the items of this one and of all that follow."""
-    answer = line.send(method, path, **content)
+def _every(connection: ServiceConnection, method: str, path: str, content: Json) -> Any:
+    """Send a request and return the response, or for a list an iterator over all its pages."""
+    answer = connection.send(method, path, **content)
     if not (isinstance(answer, dict) and "next_cursor" in answer):
         return answer
 
@@ -132,7 +137,7 @@ def _every(line: ServiceConnection, method: str, path: str, content: Json) -> An
         page = answer
         yield from page["items"]
         while cursor := page["next_cursor"]:
-            page = line.send(method, path, params=content["params"] | {"cursor": cursor})
+            page = connection.send(method, path, params=content["params"] | {"cursor": cursor})
             yield from page["items"]
 
     return items()
@@ -144,16 +149,16 @@ def _by_name(name: str, *, is_needed: bool = False) -> Parameter:
 
 
 def _id(given: Any) -> str:
-    """An id, or that of the case which a receipt is of."""
+    """Return an id as text; given a receipt, return the id of its case."""
     return str(given["chain"]).partition(":")[2] if isinstance(given, dict) else str(given)
 
 
-def _plain(line: Suyton, value: Any) -> Any:
-    """A time or a day as the service reads it, a file as its reference; all else as it is."""
+def _plain(client: Suyton, value: Any) -> Any:
+    """Convert a value for JSON: dates to ISO text, and paths, by uploading, to references."""
     if isinstance(value, date):
         return value.isoformat()
     if isinstance(value, Path):
-        return line.documents.store(file=value, kind=value.stem)
+        return client.documents.store(file=value, kind=value.stem)
     if isinstance(value, list | tuple | Iterator):
-        return [_plain(line, one) for one in value]
+        return [_plain(client, one) for one in value]
     return value

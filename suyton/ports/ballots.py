@@ -1,4 +1,4 @@
-"""The ballot box beside the process, and the outbox by which workflows hear of turnout."""
+"""Protocols for the ballot box and its encryption keys, which live outside the workflows."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -12,37 +12,40 @@ from suyton.domain.ballot.published import PublishedCount, PublishedPaper
 
 @dataclass(frozen=True)
 class OpenedBox:
-    """A closed box at its count: the sums of the sealed papers, sorted, and the opened papers in
-    an order drawn by lot. Nothing leads from the one to the other."""
+    """The contents of a closed ballot box, with nothing to link a hash to a paper.
+
+    `sealed` holds the sorted hashes of the encrypted papers, and `papers` the decrypted papers in
+    random order.
+    """
 
     sealed: tuple[str, ...]
     papers: tuple[PublishedPaper, ...]
 
 
 class BallotBox(Protocol):
-    """The ballot box beside the process. Roll and papers are kept apart."""
+    """Stores votes outside the workflow, with the voter roll separate from the papers."""
 
     def open(self, ballot: Ballot, act_key: str, at: datetime) -> None:
-        """Set up box and roll, and each voter's task; repeating changes nothing."""
+        """Create the box, the roll and each voter's task; idempotent."""
         ...
 
     def extend(self, ballot_id: str, closes_at: datetime, act_key: str, at: datetime) -> None:
-        """Move the closing; raises BallotClosed once the box is closed."""
+        """Change the closing time; raises `BallotClosed` once the box is closed."""
         ...
 
     def change_roll(self, ballot: Ballot, act_key: str, at: datetime) -> None:
-        """Have the open box take the papers of those on ``ballot``'s roll; repeating changes nothing.
+        """Replace the roll of an open box with that of `ballot`; idempotent.
 
         Raises:
-            BallotClosed: it takes no more papers.
-            AlreadyVoted: somebody who is to leave the roll has voted.
+            BallotClosed: the box takes no more papers.
+            AlreadyVoted: a voter who is to be removed has voted.
         """
         ...
 
     def call_off(self, ballot_id: str, act_key: str, at: datetime) -> None:
-        """Do away with a box that was opened by mistake; repeating changes nothing.
+        """Remove a box that was opened by mistake; idempotent.
 
-        Raises ActedOnSince where a paper is in, or the box is closed.
+        Raises `ActedOnSince` if a vote was cast or the box is closed.
         """
         ...
 
@@ -55,31 +58,36 @@ class BallotBox(Protocol):
         at: datetime,
         rest: Choice | None = None,
     ) -> BallotReceipt:
-        """One transaction: box open, voter on the roll and not voted, paper sealed and in, entry
-        written, voter's task gone, turnout in the outbox. The same key returns the same receipt.
+        """Cast a vote in one transaction; the same key returns the same receipt.
+
+        Checks that the box is open and the voter is on the roll and has not voted. Then stores the
+        encrypted paper, writes the audit entry, removes the voter's task and puts the turnout in
+        the outbox.
 
         Raises:
             Unknown, NotOnRoll, AlreadyVoted, BallotNotOpen, BallotClosed, PaperIncomplete,
-            PaperForeign.
+                PaperForeign.
         """
         ...
 
     def close(self, ballot_id: str, act_key: str, at: datetime) -> Turnout:
-        """Take no more papers; takes the same row lock as casting. Repeating returns the same."""
+        """Close the box, under the same row lock as `cast`, and return the turnout; idempotent."""
         ...
 
     def papers(self, ballot_id: str) -> OpenedBox:
-        """Open the papers of a closed box.
+        """Decrypt the papers of a closed box.
 
         Raises:
-            WrongStage: it is open still, or counted already, and its papers are gone.
-            BallotKeyMissing, PaperUnreadable: they cannot be opened; nothing is given out.
+            WrongStage: the box is still open, or was counted and its papers deleted.
+            BallotKeyMissing, PaperUnreadable: decryption failed; no paper is returned.
         """
         ...
 
     def record_count(self, published: PublishedCount, act_key: str, at: datetime) -> None:
-        """One transaction: the tally and what is published, their entry, and the sealed papers
-        gone; repeating changes nothing."""
+        """Store the published count with its audit entry, and delete the encrypted papers.
+
+        Runs in one transaction and is idempotent.
+        """
         ...
 
     def record_missed_quorum(self, tally: Tally, act_key: str, at: datetime) -> None:
@@ -91,26 +99,27 @@ class BallotBox(Protocol):
         ...
 
     def tally(self, ballot_id: str) -> Tally | None:
-        """The count, or None where it is not recorded."""
+        """Return the count, or None if it is not recorded."""
         ...
 
     def drop_key(self, ballot_id: str) -> None:
-        """Destroy the key of a counted ballot; repeating changes nothing. Raises WrongStage
-        before the count."""
+        """Destroy a counted ballot's key; idempotent. Raises `WrongStage` before the count."""
         ...
 
     def void(self, ballot_id: str, act_key: str, at: datetime) -> Tally | None:
-        """Empty a closed box whose papers cannot be opened, and destroy its key, should it turn
-        up: nobody reads them any more. Repeating changes nothing; a box that was counted all the
-        same keeps its count, which is returned."""
+        """Empty a closed box whose papers cannot be decrypted; idempotent.
+
+        Its key is destroyed if it turns up, so that nobody can read the papers later. A box that
+        was counted after all keeps its count, which is returned.
+        """
         ...
 
     def published(self, ballot_id: str) -> PublishedCount:
-        """What is published of a counted ballot.
+        """Return the published count of a ballot.
 
         Raises:
             WrongStage: it is not counted yet.
-            Unknown: no such ballot, or one counted before papers were sealed.
+            Unknown: there is no such ballot, or it was counted before papers were encrypted.
         """
         ...
 
@@ -118,21 +127,21 @@ class BallotBox(Protocol):
 
 
 class BallotKeys(Protocol):
-    """Keeps each ballot's secret key, outside the database. A secret never leaves it."""
+    """Stores each ballot's private key outside the database and never discloses it."""
 
     def make(self, ballot_id: str) -> bytes:
-        """The ballot's public key (32 bytes); repeating, and racing, gives the same."""
+        """Create a key pair and return the 32-byte public key; idempotent, even concurrently."""
         ...
 
     def unseal(self, ballot_id: str, sealed: Sequence[bytes]) -> list[bytes]:
-        """What the sealed papers hold, in their order.
+        """Decrypt ballot papers, keeping their order.
 
         Raises:
-            BallotKeyMissing: the key is not kept here.
-            PaperUnreadable: some of them do not open with it.
+            BallotKeyMissing: the key is not stored here.
+            PaperUnreadable: some papers cannot be decrypted with it.
         """
         ...
 
     def destroy(self, ballot_id: str) -> None:
-        """Overwrite the key and take it away; repeating changes nothing."""
+        """Overwrite and delete the key; idempotent."""
         ...

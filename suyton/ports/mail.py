@@ -1,23 +1,23 @@
-"""What the activities need of the post."""
+"""The Protocol for sending e-mail."""
 
 from datetime import date
 from typing import Protocol
 
 
 class PostAway(Exception):
-    """No letter can be sent now; it is tried again."""
+    """E-mail cannot be sent now; the call is retried."""
 
 
 class Post(Protocol):
-    """Writes to people what waits for them."""
+    """Sends users e-mail about their tasks and notices."""
 
     def deliver(self, day: date) -> int:
-        """Send everyone who wishes it their morning letter of this day; how many there were.
+        """Send the day's morning e-mail to everyone who opted in, and return how many were sent.
 
-        Asked again for a day, it sends only what has not gone out. Raises PostAway.
+        A second call for the same day sends only what has not gone out. Raises `PostAway`.
         """
         ...
 
     def hurry(self, day: date) -> int:
-        """Tell what is new, each thing once, to those who want to know it at once. Raises PostAway."""
+        """E-mail each new item once to those who want it immediately; raises `PostAway`."""
         ...

@@ -1,19 +1,19 @@
-"""What the activities need of the public-service portal."""
+"""The Protocol for reporting to the public-service portal."""
 
 from typing import Protocol
 
 
 class PortalAway(Exception):
-    """The portal takes nothing now; it is told again."""
+    """The portal is unavailable; the call is retried."""
 
 
 class Portal(Protocol):
-    """Where people follow their dossiers."""
+    """The public-service portal, on which people track their dossiers."""
 
     def tell(self, place: int) -> int:
-        """Tell what the book entered past this place, some at a time; up to where it is told then.
+        """Report a batch of audit entries after position `place`, and return the new position.
 
-        What the portal refuses of one dossier waits aside and is told again. Told again, nothing
-        stands there twice that has a number of its own. Raises PortalAway.
+        An update that the portal rejects for one dossier is set aside and retried. Resending does
+        not duplicate anything that has its own number. Raises `PortalAway`.
         """
         ...

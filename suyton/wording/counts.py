@@ -1,4 +1,4 @@
-"""How a published count is said: the same sentences in the command and on the page."""
+"""Messages about a published vote count, shared by the command line and the pages."""
 
 from suyton.domain.ballot.ballot import Ballot, TallyLine
 from suyton.domain.ballot.published import CountedLine, CountFinding
@@ -7,13 +7,13 @@ from suyton.wording.wording import Wording
 
 
 def finding_said(wording: Wording, language: Language, found: CountFinding) -> str:
-    """Say in a sentence what holds of a count, or what does not."""
+    """Format the result of one check of a count."""
     outcome = "holds" if found.holds else "fails"
     return wording.say(language, f"count.{outcome}.{found.code}", **found.facts)
 
 
 def arithmetic_said(wording: Wording, language: Language, ballot: Ballot, line: TallyLine) -> str:
-    """How a candidate's votes add up to the electorate, what was needed and what came of it."""
+    """Format how a candidate's votes add up to the electorate, the threshold and the result."""
     facts: dict[str, object] = {
         "uncast": ballot.electorate - line.yes - line.no - line.abstain - line.recused,
         "electorate": ballot.electorate,
@@ -27,16 +27,16 @@ def arithmetic_said(wording: Wording, language: Language, ballot: Ballot, line: 
 
 
 def line_said(wording: Wording, language: Language, ballot: Ballot, line: CountedLine) -> str:
-    """A candidate's arithmetic; where it differs, what was published beside what was counted."""
+    """Format a candidate's votes, showing published and recounted totals if they differ."""
     named = {"name": line.counted.unit_name, "award": line.counted.award_id}
     if line.holds:
         arithmetic = arithmetic_said(wording, language, ballot, line.counted)
         return wording.say(language, "count.line", **named, arithmetic=arithmetic)
-    told = {
+    totals = {
         whose: wording.say(language, "count.figures", **_figures(one))
         for whose, one in (("published", line.published), ("counted", line.counted))
     }
-    return wording.say(language, "count.line_differs", **named, **told)
+    return wording.say(language, "count.line_differs", **named, **totals)
 
 
 def _figures(line: TallyLine) -> dict[str, object]:

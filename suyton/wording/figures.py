@@ -1,4 +1,4 @@
-"""How moments, days, numbers and money are written in each language, by the Unicode locale data."""
+"""Formatting of times, dates and numbers in each language, using the Unicode locale data."""
 
 from datetime import date, datetime
 from decimal import Decimal
@@ -15,23 +15,22 @@ Language = Literal["vi", "en"]
 
 _LOCALES: Final = {"vi": Locale("vi"), "en": Locale("en", "GB")}
 _DAY: Final = {"vi": "dd/MM/yyyy", "en": "d MMM yyyy"}
-"""Offices write all digits of a day; in English a month in letters cannot be mistaken."""
+"""Vietnamese offices write dates in full digits; in English a month name avoids ambiguity."""
 
-# A page writes the same few days many times, and looking up the locale data is not free.
+# Cached, because a page formats the same few dates many times and locale lookups are slow.
 _remembered = lru_cache(maxsize=4096)
 
 
 @_remembered
 def shown_time(at: datetime, language: Language = "vi") -> str:
-    """A moment in Vietnam time, such as ``27/12/2023 14:30`` or ``27 Dec 2023, 14:30``."""
+    """Format a time in Vietnam time, as `27/12/2023 14:30` or `27 Dec 2023, 14:30`."""
     pattern = _DAY[language] + (" HH:mm" if language == "vi" else ", HH:mm")
     return format_datetime(at, pattern, tzinfo=HANOI, locale=_LOCALES[language])
 
 
 @_remembered
 def shown_clock(at: datetime, language: Language = "vi") -> str:
-    """``17:00 thứ Tư 27/12/2023`` or ``Wednesday 27 Dec 2023, 17:00``: what a person who is awaited
-    wants to know at a glance."""
+    """Format a deadline as `17:00 thứ Tư 27/12/2023` or `Wednesday 27 Dec 2023, 17:00`."""
     weekday = format_datetime(at, "EEEE", tzinfo=HANOI, locale=_LOCALES[language])
     there = at.astimezone(HANOI)
     day = shown_day(there.date(), language)
@@ -42,23 +41,23 @@ def shown_clock(at: datetime, language: Language = "vi") -> str:
 
 @_remembered
 def shown_day(day: date, language: Language = "vi") -> str:
-    """``27/12/2023`` or ``27 Dec 2023``."""
+    """Format a date as `27/12/2023` or `27 Dec 2023`."""
     return format_date(day, _DAY[language], locale=_LOCALES[language])
 
 
 @_remembered
 def shown_near_day(day: date, language: Language = "vi") -> str:
-    """``27/12`` or ``27 Dec``: a day whose year goes without saying."""
+    """Format a date without its year, as `27/12` or `27 Dec`."""
     return format_date(day, "dd/MM" if language == "vi" else "d MMM", locale=_LOCALES[language])
 
 
 @_remembered
 def shown_full_day(day: date, language: Language = "vi") -> str:
-    """``Thứ Tư, 27/12/2023`` or ``Wednesday, 27 Dec 2023``."""
+    """Format a date as `Thứ Tư, 27/12/2023` or `Wednesday, 27 Dec 2023`."""
     return format_date(day, f"EEEE, {_DAY[language]}", locale=_LOCALES[language])
 
 
 @_remembered
 def shown_number(value: Decimal | int, language: Language = "vi") -> str:
-    """Every digit that the number has: ``96,5`` and ``7.020.000`` in Vietnamese."""
+    """Format a number without rounding, such as `96,5` or `7.020.000` in Vietnamese."""
     return format_decimal(value, locale=_LOCALES[language], decimal_quantization=False)

@@ -1,4 +1,4 @@
-"""Provisions of rule packs in words, as the command line tells them."""
+"""Formatting of the provisions of rule packs for the command line."""
 
 from suyton.domain.rules.edition import Stated
 from suyton.wording.figures import Language
@@ -6,7 +6,7 @@ from suyton.wording.wording import Wording
 
 
 def provision_said(wording: Wording, language: Language, one: Stated) -> str:
-    """The value in words, with the name of a ground and the papers asked for."""
+    """Format a provision's value, with the name of its ground and the required papers."""
     words = wording.say(language, f"provision.{one.code}", **dict(one.facts))
     papers = ", ".join(wording.term(language, "paper", kind) for kind in one.papers)
     name = one.name_vi if language == "vi" else one.name_en

@@ -1,8 +1,8 @@
-"""What the service itself wrote into a case, known again by its form.
+"""Recognition of the reasons that the service itself wrote, so that they can be translated.
 
-Cases keep their reasons as Vietnamese text, for that is what a line of the audit log is sealed over.
-Those that a process wrote, or that say why rules were chosen, are sentences of ours: the wording says
-them under ``retold`` in the reader's language. The words of people stay as they are.
+Cases store their reasons as Vietnamese text, because the audit log's hashes cover that text.
+Reasons that a workflow wrote, or that explain a choice of rules, are matched against their
+templates and translated under the wording key `retold`. Text that people wrote is left unchanged.
 """
 
 import re
@@ -14,11 +14,11 @@ from suyton.domain.nomination import incidents
 from suyton.domain.rules import choice
 
 _FACTS = {"": "(?P<{}>.*)", "pack": r"(?P<{}>[\w-]+)\S*", "day": r"(?P<{}>\d\d/\d\d/\d{{4}})"}
-"""How a fact looks in a text; of a pack's edition only the pack is told."""
+"""The pattern of each kind of placeholder; of an edition, only the pack is captured."""
 
 
 def _form(text: str) -> re.Pattern[str]:
-    """What a text looks like, whatever its facts are."""
+    """Compile a message template into a regular expression that captures its placeholders."""
     parts = (
         re.escape(before) + (_FACTS.get(name, _FACTS[""]).format(name) if name else "")
         for before, name, _, _ in string.Formatter().parse(text)
@@ -30,9 +30,9 @@ _FORMS = {code: _form(text) for code, text in {**incidents.KEPT, **choice.KEPT}.
 
 
 def known_again(written: str) -> tuple[str, Mapping[str, str]] | None:
-    """The code of a text of ours with its facts; None for the words of people."""
-    for code, form in _FORMS.items():
-        if found := form.fullmatch(written):
+    """Return the code and facts of a text that the service wrote; None for any other text."""
+    for code, pattern in _FORMS.items():
+        if found := pattern.fullmatch(written):
             facts = found.groupdict()
             if "day" in facts:
                 facts["day"] = datetime.strptime(facts["day"], "%d/%m/%Y").date().isoformat()  # noqa: DTZ007 (a day, no moment)

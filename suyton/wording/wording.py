@@ -1,13 +1,14 @@
-"""Sentences by language and key, filled with facts.
+"""Translated messages by language and key, with placeholders for facts.
 
-A placeholder may name how its fact is worded: ``{roles:role}`` turns each code of a comma list
-into its ``role.…`` label; ``{until:time}`` shows an ISO time as people in Vietnam write it,
-``{since:day}`` a date, ``{now:full_day}`` one with its day of the week, ``{until:clock}`` a moment to
-meet with its day of the week, ``{vnd:amount}`` a whole number of money, ``{multiple:number}`` a decimal
-and ``{threshold:share}`` a share; ``{count:item|items}`` counts one or many; ``{source:cited}`` is where
-a rule stands, ``{name:inside}`` a name amid a sentence, and ``{reason:retold}`` a text
-out of a case, which is said anew where the service itself wrote it. So the domain hands over plain
-facts, and only this package knows how they are said.
+The domain passes plain values, and only this package formats them. A placeholder may name a format:
+    `{roles:role}`: each code in a comma-separated list becomes its `role.…` label.
+    `{until:time}`, `{since:day}`: an ISO time (in Vietnam time) or date.
+    `{until:clock}`, `{now:full_day}`: the same with the day of the week.
+    `{vnd:amount}`, `{multiple:number}`, `{threshold:share}`: money, a decimal, a share.
+    `{count:item|items}`: a count with the singular or plural.
+    `{source:cited}`: a legal citation.
+    `{name:inside}`: a name in the middle of a sentence.
+    `{reason:retold}`: a text from a case, translated if the service itself wrote it.
 """
 
 import re
@@ -32,7 +33,7 @@ from suyton.wording.figures import (
 from suyton.wording.retelling import known_again
 
 LANGUAGES: tuple[Language, ...] = ("vi", "en")
-"""Vietnamese first: it is what people get who ask for nothing else."""
+"""Vietnamese comes first because it is the default."""
 
 Terms = Mapping[str, str]
 
@@ -47,7 +48,7 @@ class Wording:
     @staticmethod
     @cache
     def load() -> "Wording":
-        """The sentences that come with the package, read once."""
+        """Load and cache the messages that ship with the package."""
         return Wording({language: dict(read_sentences(language)) for language in LANGUAGES})
 
     def with_terms(self, terms: Mapping[Language, Terms]) -> "Wording":
@@ -60,17 +61,17 @@ class Wording:
         )
 
     def has(self, language: Language, key: str) -> bool:
-        """Whether there is a sentence under this key."""
+        """Return whether there is a message under this key."""
         return key in self.sentences[language]
 
     def say(self, language: Language, key: str, /, **facts: object) -> str:
-        """The sentence under ``key``, filled with ``facts``.
+        """Return the message under `key`, filled in with `facts`.
 
-        A fact that is not given shows as its own name: a refusal must never fail to be said. The
-        fact ``variant`` selects the more exact sentence ``variant.<key>.<variant>``, if there is one.
+        A missing fact is shown as its placeholder, so that formatting a refusal never fails. The
+        fact `variant` selects the more specific message `variant.<key>.<variant>`, if there is one.
 
         Raises:
-            KeyError: there is no such sentence; a defect, kept out by the tests.
+            KeyError: there is no such message, a defect that the tests guard against.
         """
         sentence = self.sentences[language][key]
         if "variant" in facts:
@@ -80,11 +81,11 @@ class Wording:
         return self._speaker(language).vformat(sentence, (), facts)
 
     def retold(self, language: Language, written: str) -> str:
-        """A text out of a case, in the reader's language where the service itself wrote it."""
+        """Translate a text from a case if the service wrote it; otherwise return it unchanged."""
         return self._speaker(language).format_field(written, "retold")
 
     def cited(self, language: Language, source: str) -> str:
-        """Where a rule stands, in the reader's language; names and numbers stay as they are."""
+        """Translate a legal citation, leaving names and numbers unchanged."""
         return self._speaker(language).format_field(source, "cited")
 
     def _speaker(self, language: Language) -> "_Speaker":
@@ -93,12 +94,12 @@ class Wording:
         return self._speakers[language]
 
     def term(self, language: Language, vocabulary: str, code: str) -> str:
-        """The label of a code from data; a code without a label is shown as it stands."""
+        """Return the label of a code, or the code itself if it has no label."""
         return self.sentences[language].get(f"{vocabulary}.{code}", code)
 
 
 class _Speaker(string.Formatter):
-    """Fills placeholders from facts alone; the format after the colon names a vocabulary."""
+    """Fills placeholders from facts only; the format after the colon names a vocabulary."""
 
     def __init__(self, terms: Terms, language: Language) -> None:
         self._terms = terms
@@ -133,7 +134,7 @@ class _Speaker(string.Formatter):
 
     @cached_property
     def _phrases(self) -> re.Pattern[str]:
-        """What sources are put together from, the longest first."""
+        """A pattern that matches the translatable phrases of citations, longest first."""
         known = [key.removeprefix(_CITED) for key in self._terms if key.startswith(_CITED)]
         longest_first = sorted(map(re.escape, known), key=len, reverse=True)
         return re.compile(rf"\b(?:{'|'.join(longest_first)})\b")
@@ -143,7 +144,7 @@ class _Speaker(string.Formatter):
         return self.vformat(self._terms[f"retold.{found[0]}"], (), found[1]) if found else written
 
     def _written(self, value: Any, how: str) -> str:
-        """A figure of any kind, or the text that stands for one; what is none stays as it is."""
+        """Format a number, date or time, given as a value or text; return other text as it is."""
         if how in {"number", "amount"}:
             if isinstance(value, str) and not _FIGURE.fullmatch(value):
                 return value.replace("None", "–")
@@ -167,18 +168,20 @@ _FIGURE = re.compile(r"-?\d{1,18}(\.\d{1,9})?(E\+\d)?")
 _SMALL_INSIDE = re.compile(
     r"^(?:(?:Ông|Bà|Hộ gia đình|Thôn|Tổ dân phố) |(?:Xã|Phường|Đặc khu) (?!\d))"
 )
-"""What a name begins with in small letters inside a sentence (Decree 30/2020/NĐ-CP, Annex II), as
-``award_words.typ`` has it on papers."""
+"""Name prefixes that are lower case inside a sentence (Decree 30/2020/NĐ-CP, Annex II).
+
+`award_words.typ` applies the same rule on papers.
+"""
 
 _CITED = "citation."
 
 
 class _Lacking(str):
-    """Stands for a fact that was not given."""
+    """Marks the placeholder of a fact that was not given."""
 
 
 def read_sentences(language: Language) -> Iterator[tuple[str, str]]:
-    """Every sentence in the files of one language, with its dotted key."""
+    """Yield (dotted key, message) from the TOML files of one language."""
     folder = files("suyton.wording") / language
     for file in sorted(folder.iterdir(), key=lambda entry: entry.name):
         if file.name.endswith(".toml"):
