@@ -53,12 +53,12 @@ def closed_acts(desk: Desk, decision: Decision) -> Collection[DecisionAct]:
 def paper_offers(desk: Desk, decision: Decision) -> Offers:
     """Describe the forms that enter, correct and annul a signed sheet."""
     entry, request = _offer_entry(desk, decision), decision.annulment_request
-    asked = [desk.say("page.paper_entry.requested", **vars(request))] if request else []
+    lead = [desk.say("page.paper_entry.requested", **vars(request))] if request else []
     return {
         IssueOnPaper: entry,
         CorrectEntry: entry,
         RequestAnnulment: Offer(is_grave=True),
-        AnnulEntry: Offer(lead=asked, required={"reason": not asked}, is_grave=True),
+        AnnulEntry: Offer(lead=lead, required={"reason": not lead}, is_grave=True),
     }
 
 
@@ -122,7 +122,7 @@ class EntryReview:
 async def enter_sheet(
     desk: Desk, decision_id: str, form_name: str, again: Callable[[], Response]
 ) -> Response:
-    """Answer the form that enters a signed sheet or corrects its entry."""
+    """Handle the form that enters a decision signed on paper, or corrects its entry."""
 
     async def enter(form: Form) -> AnyReceipt:
         files = await store_files(desk, form)
@@ -148,5 +148,5 @@ def _review(desk: Desk, form: Form, decision_id: str, request: IssueOnPaper | Co
     scan = after.issued_paper
     pages = show_scan(desk, scan, f"/papers/{scan.sha256}") if scan and request.attached else None
     review = EntryReview(before, after, content, pages, sum_of(content), bool(reviewed))
-    said = [(desk.say("page.review.case"), before.title)]
-    raise ConfirmationNeeded(Review(said, "decision/entry_review.html", review))
+    rows = [(desk.say("page.review.case"), before.title)]
+    raise ConfirmationNeeded(Review(rows, "decision/entry_review.html", review))

@@ -1,4 +1,4 @@
-"""Papers: fetched from a dossier, drawn on request, verified by anyone."""
+"""Routes that download uploaded files, render papers, and let anyone verify a paper."""
 
 from dataclasses import replace
 
@@ -37,8 +37,10 @@ handed_in_router = page_router("/papers")
 
 @handed_in_router.get("/{sha256}")
 def download_file(sha256: str, desk: SignedIn, name: str = "", page: int = 0) -> Response:
-    """The file, always as a download: what people upload is never shown as a page of this site.
-    With ``page`` the picture that we make of that page."""
+    """Download an uploaded file, or with ``page`` a rendered image of that page.
+
+    Uploads are never displayed inline, so that they cannot act as a page of this site.
+    """
     parts = desk.parts
     if page:
         check_sight(parts.sight.may_fetch(desk.actor, sha256, desk.now), "document", sha256[:64])
@@ -52,17 +54,17 @@ router = page_router()
 
 @router.get("/drafts/fields")
 def list_draft_fields(desk: SignedIn) -> Response:
-    """Every field of every draft, with an example, and the bases that all papers name."""
-    told = {
+    """List the fields of each Word draft with examples, and the legal bases of papers."""
+    drafts = {
         one: case_papers.fields_shown(desk.parts.papers, one, desk.language) for one in DraftPaper
     }
     bases = case_papers.bases_shown(desk.parts.papers)
-    return desk.page("draft_fields.html", drafts=told, bases=bases)
+    return desk.page("draft_fields.html", drafts=drafts, bases=bases)
 
 
 @router.get("/drafts/{draft}/papers/template")
 def download_template(draft: DraftPaper, desk: SignedIn) -> Response:
-    """The template in use."""
+    """Download the Word template of a draft."""
     return case_papers.template_of(desk.parts.papers, draft)
 
 
@@ -70,26 +72,26 @@ def download_template(draft: DraftPaper, desk: SignedIn) -> Response:
 def download_unit_draft(
     nomination_id: str, paper: case_papers.NominationPaper, desk: SignedIn
 ) -> Response:
-    """The letter or the report to be edited by hand."""
+    """Download a nomination's submission letter or report as an editable draft."""
     reader = Reader(desk.actor, desk.now, desk.sight)
     return case_papers.nomination_draft(desk.parts.papers, nomination_id, reader, paper)
 
 
 @router.get("/decisions/{decision_id}/papers/drafts/decision")
 def download_decision_draft(decision_id: str, desk: SignedIn) -> Response:
-    """The decision to be edited by hand."""
+    """Download a decision as an editable draft."""
     return case_papers.decision_draft(desk.parts.papers, decision_id, desk.sight)
 
 
 @router.get("/rounds/{round_id}/papers/{kind}")
 def round_paper(round_id: str, kind: RoundPaper, desk: SignedIn, page: int = 0) -> Response:
-    """Minutes and count record of a bloc."""
+    """Render the minutes or the vote count record of a round."""
     return _show_page(case_papers.round_paper(desk.parts.papers, round_id, kind, desk.sight), page)
 
 
 @router.get("/sittings/{sitting_id}/papers/{kind}")
 def sitting_paper(sitting_id: str, kind: SittingPaper, desk: SignedIn, page: int = 0) -> Response:
-    """Minutes and count record of a sitting, and the submission that follows."""
+    """Render a sitting's minutes, its vote count record or the submission after it."""
     return _show_page(
         case_papers.sitting_paper(desk.parts.papers, sitting_id, kind, desk.sight), page
     )
@@ -99,7 +101,7 @@ def sitting_paper(sitting_id: str, kind: SittingPaper, desk: SignedIn, page: int
 def nomination_paper(
     nomination_id: str, kind: NominationPaper, desk: SignedIn, page: int = 0
 ) -> Response:
-    """Letter and report of a nomination."""
+    """Render the submission letter or the report of a nomination."""
     reader = Reader(desk.actor, desk.now, desk.sight)
     return _show_page(
         case_papers.nomination_paper(desk.parts.papers, nomination_id, kind, reader), page
@@ -108,7 +110,7 @@ def nomination_paper(
 
 @router.get("/decisions/{decision_id}/papers/drawn/{kind}")
 def decision_paper(decision_id: str, kind: DecisionPaper, desk: AnyDay, page: int = 0) -> Response:
-    """Certificates, the order of flags, the table of money; as of a past day where one is asked for."""
+    """Render a decision's certificates, flag order or prize table, optionally as of a past day."""
     reader = Reader(desk.actor, desk.now, desk.sight)
     sources = replace(desk.parts.papers, records=desk.records)
     paper = case_papers.decision_paper(sources, decision_id, kind, reader, is_download=not page)
@@ -119,20 +121,20 @@ def decision_paper(decision_id: str, kind: DecisionPaper, desk: AnyDay, page: in
 def show_notice_paper(
     nomination_id: str, kind: NoticePaper, desk: SignedIn, page: int = 0
 ) -> Response:
-    """What the unit is told."""
+    """Render a notice to the nominating unit."""
     return _show_page(
         case_papers.notice_of(desk.parts.papers, nomination_id, kind, desk.sight), page
     )
 
 
 def _show_page(paper: Response, page: int) -> Response:
-    """The paper itself, or the picture of one of its pages."""
+    """Return the paper, or an image of one of its pages if ``page`` is given."""
     return case_papers.picture_of_page(paper, page) if page else paper
 
 
 @router.get("/verify")
 def show_verify_form(desk: AnyDesk, code: str = "") -> Response:
-    """Where a code is typed or a file chosen. What was typed leads to the code's own address."""
+    """Show the verification form, or redirect a typed code to its own URL."""
     if found := read_code(code):
         return RedirectResponse(f"/verify/{found}", 303)
     return _page(desk, typed=code)
@@ -140,7 +142,7 @@ def show_verify_form(desk: AnyDesk, code: str = "") -> Response:
 
 @router.get("/verify/{code}")
 def verify_by_code(code: str, desk: AnyDesk) -> Response:
-    """What the register says of the paper that bears this code."""
+    """Show the status of the paper with this verification code."""
     desk.parts.public_limits.questions.take(desk.actor.account_id or address_of(desk.request))
     standing = standing_by_code(desk.parts.records, code)
     read = read_code(code)
@@ -152,7 +154,7 @@ def verify_by_code(code: str, desk: AnyDesk) -> Response:
 @router.post("/verify")
 @takes_files
 async def verify_by_file(desk: AnyDesk) -> Response:
-    """Check a file. It changes nothing and is kept nowhere, so that no form key is asked for."""
+    """Verify an uploaded file. Nothing is changed or stored, so no form key is required."""
     desk.parts.public_limits.checks.take(address_of(desk.request))
     desk.parts.checks.require_place()
     async with desk.request.form() as fields:
@@ -174,7 +176,7 @@ async def verify_by_file(desk: AnyDesk) -> Response:
 
 @router.get("/published")
 def list_published(desk: AnyDesk, cursor: str = "") -> Response:
-    """The decisions that were put on the public list."""
+    """List the published decisions."""
     desk.parts.public_limits.questions.take(desk.actor.account_id or address_of(desk.request))
     records = desk.parts.records
     found = records.published(cursor)
@@ -198,7 +200,7 @@ def _page(
     checked: CheckedFile | None = None,
     name: str | None = "",
 ) -> Response:
-    """What is known of a code that was ``typed``, or of the file ``name``; without either the form."""
+    """Render the result for the ``typed`` code or the file ``name``, or else the empty form."""
     in_log = checked.stood if checked else None
     if standing and in_log is None:
         in_log = find_log_entry(desk.parts.database, standing)

@@ -31,12 +31,12 @@ router = page_router()
 
 YEAR_SECONDS = 365 * 24 * 3600
 ANEW = frozenset({"csrf", "review"})
-"""What a form that goes through the sign-in page gets anew."""
+"""Fields that are not carried through the sign-in page with an interrupted form."""
 
 
 @dataclass(frozen=True)
 class InterruptedForm:
-    """A form that found its session ended. It goes through the sign-in page and back to its own."""
+    """A form submitted after its session ended, carried through the sign-in page."""
 
     to: str
     typed: tuple[tuple[str, str], ...]
@@ -46,7 +46,7 @@ class InterruptedForm:
 
     @classmethod
     def read(cls, text: str) -> "InterruptedForm | None":
-        """What stood in the sign-in page; None for nothing, or for what this class did not write."""
+        """Parse the serialised form; return None if the text is empty or malformed."""
         try:
             to, typed = json.loads(text)
             return cls(local_path(to), tuple((str(name), str(value)) for name, value in typed))
@@ -55,7 +55,7 @@ class InterruptedForm:
 
 
 def install(app: FastAPI) -> None:
-    """Let the application lead to the sign-in page whoever has not signed in."""
+    """Register the handlers that redirect to the sign-in page and to the passkey prompt."""
 
     @app.exception_handler(SignInNeeded)
     async def ask(request: Request, needed: SignInNeeded) -> Response:
@@ -71,9 +71,11 @@ def install(app: FastAPI) -> None:
 
 
 async def _unsent(request: Request) -> InterruptedForm | None:
-    """What a page of ours sent, but for secrets, votes, and more than a form without files has.
+    """Capture the submitted form, so that it can be resubmitted after signing in.
 
-    Another site's form would otherwise wait for whoever signs in, as if it were their own.
+    Return None for forms with secrets or votes, and above the size limit of forms without files.
+    Also for cross-site requests: another site's form would otherwise be offered to whoever signs in
+    as if it were their own.
     """
     size = count_of(request.headers.get("content-length", ""))
     if not _is_own(request) or not size or size > WITHOUT_FILES_MB * BYTES_PER_MB:
@@ -94,13 +96,13 @@ def _is_own(request: Request) -> bool:
 
 @router.get("/")
 def redirect_to_tasks(desk: AnyDesk) -> Response:
-    """The site's first page is what waits for the person."""
+    """Redirect to the user's tasks, or to the sign-in page."""
     return RedirectResponse("/tasks" if desk.is_signed_in else "/sign-in", 303)
 
 
 @router.get("/sign-in")
 def sign_in_page(desk: AnyDesk, next: str = "/") -> Response:  # noqa: A002 (the field's public name)
-    """The sign-in form; ``next`` is where the person wanted to go."""
+    """Show the sign-in form; ``next`` is the path to go to afterwards."""
     if desk.is_signed_in:
         return RedirectResponse(local_path(next), 303)
     return desk.page("sign_in.html", next=local_path(next), unsent=None)
@@ -108,7 +110,7 @@ def sign_in_page(desk: AnyDesk, next: str = "/") -> Response:  # noqa: A002 (the
 
 @router.post("/sign-in")
 async def sign_in(desk: AnyDesk) -> Response:
-    """Open a session; a wrong login and a wrong password are answered alike."""
+    """Start a session. A wrong login and a wrong password get the same response."""
     form = await sent_form(desk.request)
     where = local_path(form.text("next"))
     unsent = InterruptedForm.read(form.text("unsent")) if _is_own(desk.request) else None
@@ -126,8 +128,10 @@ async def sign_in(desk: AnyDesk) -> Response:
 def let_in(
     desk: Desk, account: Account, where: str, unsent: InterruptedForm | None = None
 ) -> Response:
-    """To where the person wanted to go, or back to the form that they had sent in vain; whoever has a
-    key shows it first."""
+    """Start a session, and continue to ``where`` or to the interrupted form.
+
+    A user who has a passkey is asked for it first.
+    """
     going = RedirectResponse(where, 303)
     desk.parts.database.accounts.end_session(own_secret(desk.request))
     secret, session = start_session(desk.parts, going, account, desk.now)
@@ -160,11 +164,11 @@ def key_page(
     unsent: InterruptedForm | None = None,
     to: str = "/sign-in/key",
 ) -> Response:
-    """On which a person shows their key; ``secret`` is that of their session."""
-    asked = passkeys.authentication_options(desk.parts, secret, account)
+    """Render the passkey prompt; ``secret`` is the session's secret."""
+    options = passkeys.authentication_options(desk.parts, secret, account)
     return desk.page(
         "people/key.html",
-        asked=asked,
+        asked=options,
         next=where,
         unsent=unsent,
         to=to,
@@ -174,16 +178,16 @@ def key_page(
 
 @router.post("/sign-in/key")
 async def prove_by_key(desk: AnyDesk) -> Response:
-    """The second proof, after the password."""
+    """Verify the passkey, the second factor after the password."""
     form, secret = await sent_form(desk.request), own_secret(desk.request)
     session = await run_in_threadpool(begun_session, desk.request, desk.now)
     if session is None or from_elsewhere(desk):
         return RedirectResponse("/sign-in", 303)
     where = local_path(form.text("next"))
     unsent = InterruptedForm.read(form.text("unsent")) if _is_own(desk.request) else None
-    shown = partial(passkeys.prove, desk.parts, secret, session.account, form.text("credential"))
+    verify = partial(passkeys.prove, desk.parts, secret, session.account, form.text("credential"))
     try:
-        await run_in_threadpool(shown, desk.now)
+        await run_in_threadpool(verify, desk.now)
     except ApiFault:
         desk.refusal = Refusal(desk.say("problem.key_refused"), form, 403)
         page = partial(key_page, desk, secret, session.account, where, unsent=unsent)
@@ -193,7 +197,7 @@ async def prove_by_key(desk: AnyDesk) -> Response:
 
 @router.post("/sign-out")
 async def sign_out(desk: AnyDesk) -> Response:
-    """End the session here and in the records."""
+    """End the session, in the browser and in the database."""
     form = await sent_form(desk.request)
     response = RedirectResponse("/sign-in", 303)
     try:
@@ -206,7 +210,7 @@ async def sign_out(desk: AnyDesk) -> Response:
 
 @router.post("/language")
 async def choose_language(desk: AnyDesk) -> Response:
-    """Remember the language and go back to the page the switch was on."""
+    """Store the language in a cookie, and redirect back."""
     form = await sent_form(desk.request)
     response = RedirectResponse(local_path(form.text("next")), 303)
     if form.text("language") in LANGUAGES and not from_elsewhere(desk):
@@ -222,14 +226,14 @@ async def choose_language(desk: AnyDesk) -> Response:
 
 @router.get("/static/{version}/{name}")
 def serve_static(version: str, name: str) -> Response:
-    """A style sheet or a script; its address changes with its content, so it may be kept for long."""
+    """Serve a static file. Its URL changes with its content, so it is cached for a year."""
     file = next((one for one in STATIC.iterdir() if one.name == name), None)
     if file is None:
         raise HTTPException(404)
-    kept = YEAR_SECONDS if version == static_version() else 0
-    return FileResponse(file, headers={"Cache-Control": f"public, max-age={kept}"})
+    max_age = YEAR_SECONDS if version == static_version() else 0
+    return FileResponse(file, headers={"Cache-Control": f"public, max-age={max_age}"})
 
 
 def from_elsewhere(desk: AnyDesk) -> bool:
-    """Whether another site sent the form, which no token of a session can tell here."""
+    """Return whether the request is cross-site, for forms that have no CSRF token."""
     return desk.request.headers.get("sec-fetch-site", "none") not in {"none", "same-origin"}

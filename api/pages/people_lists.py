@@ -1,4 +1,4 @@
-"""People from a spreadsheet, with the offices that they hold."""
+"""Import of people and their offices from a spreadsheet."""
 
 from collections.abc import Iterator, Sequence
 from datetime import datetime
@@ -18,11 +18,11 @@ from suyton.spreadsheets.sheet_reading import CellFault
 from suyton.wording import Language
 
 SEATS = 9
-"""So many rows are there for a council without members; what stays empty is passed over."""
+"""The number of template rows for a council without members. Rows left empty are skipped."""
 
 
 def ask_for_people(desk: Desk, *languages: Language) -> list[Column]:
-    """List what is asked of each person."""
+    """List the columns of the spreadsheet of people."""
     given = {
         _name_office(desk, one, language): str(one)
         for language in languages
@@ -41,7 +41,7 @@ def _name_office(desk: Desk, office: Office, language: Language) -> str:
 
 
 def list_empty_offices(desk: Desk) -> Iterator[dict[str, str]]:
-    """Every office that somebody must hold and nobody does."""
+    """Yield template rows for each required office that nobody holds."""
     people = desk.parts.database.people.every(desk.find_staffed_province())
     held = {Office(one.role, one.scope_id) for person in people for one in person.held(desk.now)}
     for one in list_offices(desk):
@@ -51,12 +51,12 @@ def list_empty_offices(desk: Desk) -> Iterator[dict[str, str]]:
 
 
 def _make_login(name: str) -> str:
-    """Make the username of somebody for whom nobody thought of one: ``nguyen.thi.lan``."""
+    """Derive a default login from a name, such as ``nguyen.thi.lan``."""
     return code_of(name).replace("-", ".")
 
 
 def plan_people(desk: Desk, rows: Sequence[ListEntry], form: Form) -> ListOutcome:
-    """Who is new signs in from today; who is known is given the office."""
+    """Plan the import: admit new people from today, and appoint existing ones to the office."""
     outcome, acts = ListOutcome(), desk.parts.acts
     known = {
         one.login: one for one in desk.parts.database.people.every(desk.find_staffed_province())
@@ -72,7 +72,7 @@ def plan_people(desk: Desk, rows: Sequence[ListEntry], form: Form) -> ListOutcom
         person = known.get(login)
         if person and is_named_after and _holds(person, office, desk.now):
             outcome.known += 1
-            continue  # the same list again
+            continue  # the same list was imported before
         outcome.faults += _check_person(row, login, owners.get(login))
         role = roles.get(office, office)
         if login not in owners:
@@ -92,12 +92,12 @@ def plan_people(desk: Desk, rows: Sequence[ListEntry], form: Form) -> ListOutcom
 
 
 def _check_person(row: ListEntry, login: str, owner: str | None) -> Iterator[CellFault]:
-    """What lacks, and a login that is another's or none."""
+    """Yield errors for missing cells, and for a login that is taken or invalid."""
     for needed in ("name", "office"):
         if not row.values[needed]:
             yield row.fault(needed, "fault.missing")
     if not row.values["login"] and owner is not None:
-        # Two people may bear one name, and one person two offices: only a login tells.
+        # Without a login, a namesake cannot be told from one person with two offices.
         yield row.fault("login", "cell_fault.namesake", login=login)
     elif owner and row.values["name"] and not is_same(owner, row.values["name"]):
         yield row.fault("login", "cell_fault.login_of_another", login=login, owner=owner)

@@ -1,4 +1,4 @@
-"""What a person has to themselves: the pages they keep, and what the process told them."""
+"""A user's bookmarks and notices."""
 
 from starlette.responses import Response
 
@@ -15,14 +15,14 @@ LETTERS_OF_A_NAME = 80
 
 @router.get("/links")
 def list_kept_links(desk: SignedIn) -> Response:
-    """The pages that the person keeps, each with a button to keep it no longer."""
+    """List the user's bookmarks."""
     return desk.page("links.html", kept=desk.kept)
 
 
 @router.post("/links")
 @answers_form(list_kept_links, str)
 def keep_link(desk: SignedIn, form: Form) -> str:
-    """Keep a page of this site under a name, and go back to it."""
+    """Bookmark a page of this site under a name, and redirect back to it."""
     name, address = form.text("name")[:LETTERS_OF_A_NAME], local_path(form.text("address"))
     if not name:
         raise FormFault("link_unnamed")
@@ -37,16 +37,16 @@ def keep_link(desk: SignedIn, form: Form) -> str:
 @router.post("/links/{link_id}/drop")
 @answers_form(list_kept_links, "/links")
 def drop_link(link_id: int, desk: SignedIn, form: Form) -> None:
-    """Keep a page no longer."""
+    """Delete a bookmark."""
     desk.parts.database.personal.drop(desk.actor.account_id, link_id)
 
 
 @router.get("/notices")
 def list_notices(desk: SignedIn, cursor: str = "") -> Response:
-    """What the process told me, newest first, and what of it is new since I last looked."""
+    """List the user's notices, newest first, and mark them as seen."""
     personal, account_id = desk.parts.database.personal, desk.actor.account_id
     seen_at = personal.seen_at(account_id)
     if not cursor:
         personal.mark_notices_seen(account_id, desk.now)
-    told = desk.parts.records.notices(desk.actor, desk.now, cursor)
-    return desk.page("notices.html", notices=told, seen_at=seen_at)
+    notices = desk.parts.records.notices(desk.actor, desk.now, cursor)
+    return desk.page("notices.html", notices=notices, seen_at=seen_at)

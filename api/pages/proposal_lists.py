@@ -1,7 +1,7 @@
-"""Proposing many at once: a list filled in a spreadsheet, with papers that serve for all of it.
+"""Bulk proposals from a spreadsheet, with papers shared by all its rows.
 
-A row is a form of one proposal, filled in: it is read and checked as that is. Nothing is sent before
-all rows are right; then each becomes a case of its own.
+Each row is parsed and validated as the form of a single proposal. Nothing is submitted until all
+rows are valid; then each becomes a case of its own.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
@@ -59,14 +59,14 @@ router = page_router("/proposals/list")
 
 ACT = "propose"
 LIST = "proposal_list"
-"""The kind under which the filled list is handed in; it belongs to no dossier."""
+"""The paper kind of the uploaded spreadsheet, which is not added to any dossier."""
 MOST = 500
-"""As many as one list may name."""
+"""The maximum number of proposals in one spreadsheet."""
 
 
 @dataclass(frozen=True)
 class Offered:
-    """What a unit may ask for now by one list: the awards of one year and kind of commendation."""
+    """The awards that a unit may propose in one list, for one year and kind of commendation."""
 
     unit_id: str
     year: int
@@ -75,7 +75,7 @@ class Offered:
 
     @property
     def address(self) -> str:
-        """The address of the list's page."""
+        """The URL of the upload page."""
         return f"{router.prefix}?{self.asked}"
 
     @property
@@ -87,18 +87,18 @@ class Offered:
         return {rule.id: rule for one in self.openings for rule in one.awards}
 
     def opening(self, award_id: str) -> proposals.OpenAwards:
-        """Where this award is asked for."""
+        """Return the opening that includes this award."""
         return next(one for one in self.openings if award_id in {rule.id for rule in one.awards})
 
 
 def list_offers(desk: Desk) -> tuple[Offered, ...]:
-    """Every list that this person may send today."""
+    """List the bulk proposals that the user may submit today."""
     found = group_by(proposals.openings(desk), lambda one: (one.unit_id, one.year, one.kind))
     return tuple(Offered(*key, every) for key, every in found.items())
 
 
 def _offer(desk: Desk, unit_id: str, year: str, kind: str) -> Offered | None:
-    """The first that has what an address asks for, and anything where it does not say."""
+    """Return the first offer that matches the arguments; an empty one matches any."""
     fit = (
         one
         for one in list_offers(desk)
@@ -107,7 +107,7 @@ def _offer(desk: Desk, unit_id: str, year: str, kind: str) -> Offered | None:
     return next(fit, None)
 
 
-# --- the list as a file -------------------------------------------------------------------------------
+# --- the spreadsheet template ---
 
 NAMES = ("Họ và tên", "Họ tên", "Tên cá nhân")
 NAMES_OF_ALL = (
@@ -134,11 +134,11 @@ POSTS = (
     "Công việc",
     "Công việc, chức vụ",
 )
-"""How offices head these columns in lists of their own."""
+"""Alternative column headings that offices use in their own lists."""
 
 
 def _columns(desk: Desk, offer: Offered, *languages: Language) -> list[Column]:
-    """What is asked of each row, under the names of the form's fields; choices in these languages."""
+    """List the columns, named like the form's fields, with choices in these languages."""
     rules = offer.awards.values()
 
     def choices(vocabulary: str, codes: Iterable[str]) -> dict[str, str]:
@@ -177,12 +177,12 @@ def _columns(desk: Desk, offer: Offered, *languages: Language) -> list[Column]:
         Column("summary", desk.say("list.summary"), 70, also_headed=DEEDS),
     ]
     if any(SubjectKind.INDIVIDUAL in rule.subjects for rule in rules):
-        asked = choices("occupation", (one.value for one in Occupation))
+        occupations = choices("occupation", (one.value for one in Occupation))
         occupation = Column(
             "occupation",
             desk.say("page.proposal.occupation"),
             30,
-            asked,
+            occupations,
             also_headed=POSTS,
             guess=guess_occupation,
         )
@@ -199,7 +199,7 @@ def _particulars(
     rules: Iterable[AwardRule],
     choices: Callable[[str, Iterable[str]], Mapping[str, str]],
 ) -> list[Column]:
-    """What papers say besides the name, as far as one of these awards has a use for it."""
+    """List the columns of particulars (honorific, post…) that any of these awards uses."""
     offered = {
         "honorific": choices("honorific", Honorific),
         "is_posthumous": dict.fromkeys(choices("field", ["is_posthumous"]), "yes"),
@@ -228,7 +228,7 @@ def _particulars(
 def download_proposal_template(
     desk: SignedIn, unit_id: str = "", year: str = "", kind: str = ""
 ) -> Response:
-    """The list to fill in, with everyone of the unit who has a record."""
+    """Download the spreadsheet, prefilled with the unit's subjects that have a record."""
     offer = _offer(desk, unit_id, year, kind)
     if offer is None:
         return RedirectResponse("/proposals", 303)
@@ -247,7 +247,7 @@ def download_proposal_template(
 
 
 def _fill_known_row(desk: Desk, one: Subject) -> dict[str, str]:
-    """A row with what is on record of somebody."""
+    """Build a template row from a subject's record."""
     initiatives = desk.parts.database.subject_records.record(one.id).initiatives
     return {
         "subject_name": one.name,
@@ -256,23 +256,23 @@ def _fill_known_row(desk: Desk, one: Subject) -> dict[str, str]:
     }
 
 
-# --- reading and checking it -----------------------------------------------------------------------
+# --- parsing and validation ---
 
 
 @dataclass(frozen=True)
 class ListedProposal:
-    """One row: who is put forward for what, and what is known of it before it is sent."""
+    """A validated row: the candidature, its summary and its eligibility."""
 
     wanted: Candidature
     summary: str
     answer: Answer | None = None
-    """What the rules say today; None for one that was proposed before."""
+    """Eligibility as of today; None if it was already proposed."""
     findings: tuple[str, ...] = ()
-    """Why the answer is no, or cannot be told."""
+    """Why it is ineligible, or why eligibility is unknown."""
 
     @property
     def told(self) -> tuple[str, str, tuple[str, ...]]:
-        """What the page says once of all of whom it is true."""
+        """The key by which the preview groups rows: award, eligibility and findings."""
         return self.wanted.award_id, self.answer or "", self.findings
 
     @property
@@ -283,18 +283,18 @@ class ListedProposal:
 
 @dataclass(frozen=True)
 class ReadList:
-    """What a list comes to."""
+    """The result of parsing and validating a spreadsheet of proposals."""
 
     papers: tuple[str, ...]
-    """Kinds of paper that its proposals ask for."""
+    """The kinds of paper that the proposals require."""
     rows: tuple[ListedProposal, ...] = ()
     faults: tuple[CellFault, ...] = ()
     lacking: tuple[str, ...] = ()
-    """Kinds of paper that are not there yet."""
+    """The required kinds of paper that have not been uploaded."""
     blank: int = 0
-    """Rows that ask for nothing: those known by name whom nobody puts forward."""
+    """The number of rows that propose nothing, such as unused prefilled names."""
     passed: tuple[PassedRow, ...] = ()
-    """Rows that were taken for no part of the list."""
+    """Rows that were skipped as not being part of the list."""
 
     @property
     def new(self) -> tuple[ListedProposal, ...]:
@@ -305,7 +305,7 @@ class ReadList:
 def read_list(
     desk: Desk, offer: Offered, form: Form, papers: tuple[DocumentReference, ...]
 ) -> ReadList:
-    """The list among these papers, read and checked row by row; nothing is begun."""
+    """Parse and validate the spreadsheet among ``papers``, without submitting anything."""
     needed = [rule.papers(offer.kind) for rule in offer.awards.values()]
     of_all = tuple(kind for kind in needed[0] if all(kind in every for every in needed))
     sheet = next((one for one in papers if one.kind == LIST), None)
@@ -313,13 +313,13 @@ def read_list(
         return ReadList(of_all)
 
     try:
-        asking, blank, passed = _asking(desk, offer, form, sheet)
+        rows, blank, passed = _asking(desk, offer, form, sheet)
     except FileUnusable as fault:
-        whole = CellFault("", f"cell_fault.{fault.code}", fault.facts)
-        return ReadList(of_all, faults=(whole,))
+        file_error = CellFault("", f"cell_fault.{fault.code}", fault.facts)
+        return ReadList(of_all, faults=(file_error,))
     listed: dict[str, ListedProposal] = {}
     faults: list[CellFault] = []
-    for row in asking:
+    for row in rows:
         if row.faults:
             faults += row.faults
             continue
@@ -330,80 +330,82 @@ def read_list(
             listed[one.wanted.nomination_id] = one
         except (FormFault, DomainError) as fault:
             faults += _faults(desk, row, fault)
-    asked = (
+    required = (
         offer.awards[one.wanted.award_id].papers(offer.kind, one.wanted.ground_id)
         for one in listed.values()
     )
-    kinds = tuple(dict.fromkeys(chain.from_iterable(asked))) or of_all
-    there = {one.kind for one in papers}
-    lacking = tuple(kind for kind in kinds if kind not in there)
+    kinds = tuple(dict.fromkeys(chain.from_iterable(required))) or of_all
+    uploaded = {one.kind for one in papers}
+    lacking = tuple(kind for kind in kinds if kind not in uploaded)
     return ReadList(kinds, tuple(listed.values()), tuple(faults), lacking, blank, passed)
 
 
 def _asking(
     desk: Desk, offer: Offered, form: Form, sheet: DocumentReference
 ) -> tuple[list[ListEntry], int, tuple[PassedRow, ...]]:
-    """The rows that put somebody forward, how many do not, and what stands around them; raises
-    FileUnusable."""
+    """Return the rows that propose someone, the number that do not, and the skipped rows.
+
+    Raises FileUnusable.
+    """
     if offer.kind is CommendationKind.SUDDEN and not form.text("achievement"):
         raise FileUnusable("deed_missing")
     with desk.parts.sight.opened(desk.actor, sheet.sha256, desk.now) as content:
         filled = choice_lists.read_list(content, _columns(desk, offer, *LANGUAGES))
-    asking = [
+    proposing = [
         row for row in filled.rows if row.faults or row.values["award_id"] or row.values["summary"]
     ]
-    if not asking:
+    if not proposing:
         raise FileUnusable("nobody")
-    if len(asking) > MOST:
+    if len(proposing) > MOST:
         raise FileUnusable("too_many", most=str(MOST))
-    return asking, len(filled.rows) - len(asking), filled.passed
+    return proposing, len(filled.rows) - len(proposing), filled.passed
 
 
 def _read_row(desk: Desk, offer: Offered, form: Form, row: ListEntry) -> ListedProposal:
-    """One row as the form of one proposal; raises FormFault, and as a proposal does."""
-    said = dict(row.values)
-    for column, text in said.items():
+    """Parse a row as the form of one proposal. Raises FormFault or DomainError."""
+    values = dict(row.values)
+    for column, text in values.items():
         check_text(column, text)
-    rule = offer.awards.get(said["award_id"])
+    rule = offer.awards.get(values["award_id"])
     if rule is None:
         raise FormFault("missing", "award_id")
-    said["subject_kind"] = said["subject_kind"] or _usual(rule)
-    said["ground_id"] = _ground(rule, said["subject_kind"], said.get("ground_id", ""))
-    initiatives = said.pop("initiatives", "")
+    values["subject_kind"] = values["subject_kind"] or _usual(rule)
+    values["ground_id"] = _ground(rule, values["subject_kind"], values.get("ground_id", ""))
+    initiatives = values.pop("initiatives", "")
     opening = offer.opening(rule.id)
-    said["year"] = str(opening.year)
-    filled = Form(FormData([*(one for one in form.typed if one[0] not in said), *said.items()]))
+    values["year"] = str(opening.year)
+    filled = Form(FormData([*(one for one in form.typed if one[0] not in values), *values.items()]))
     summary = filled.needed("subject_name") and filled.needed("summary")
-    wanted = proposals.wanted_of(desk, filled, opening.round, offer.unit_id, rule.id)
-    proposals.check_kept_name(wanted, filled)
-    proposals.check_occupation(wanted)
-    proposals.check_order(wanted, rule)
-    wanted = replace(
-        wanted,
+    candidature = proposals.wanted_of(desk, filled, opening.round, offer.unit_id, rule.id)
+    proposals.check_kept_name(candidature, filled)
+    proposals.check_occupation(candidature)
+    proposals.check_order(candidature, rule)
+    candidature = replace(
+        candidature,
         achieved_from=filled.optional_day("achieved_from"),
         achieved_to=filled.optional_day("achieved_to"),
-        initiatives=_initiatives(desk, wanted, initiatives),
+        initiatives=_initiatives(desk, candidature, initiatives),
     )
-    return _judge_row(desk, wanted, summary)
+    return _judge_row(desk, candidature, summary)
 
 
-def _judge_row(desk: Desk, wanted: Candidature, summary: str) -> ListedProposal:
-    """Judge a row: return it with what the rules say of it. Raises as a proposal does."""
+def _judge_row(desk: Desk, candidature: Candidature, summary: str) -> ListedProposal:
+    """Evaluate a row's eligibility. Raises the DomainError that proposing it would."""
     try:
-        case = desk.parts.acts.openings.drawn_up(Propose(desk.actor, summary), wanted)
+        case = desk.parts.acts.openings.drawn_up(Propose(desk.actor, summary), candidature)
     except AlreadyProposed:
-        return ListedProposal(wanted, summary)
+        return ListedProposal(candidature, summary)
     records = desk.parts.database.subject_records
     verdict = judged_now(records, case.nomination, case.rulebook, desk.now, desk.sight).verdict
     why = () if verdict.answer is Answer.ELIGIBLE else decisive_findings(verdict, verdict.answer)
-    said = (
+    findings = (
         finding_said(desk.parts.wording, desk.language, one.code, dict(one.facts)) for one in why
     )
-    return ListedProposal(wanted, summary, verdict.answer, tuple(said))
+    return ListedProposal(candidature, summary, verdict.answer, tuple(findings))
 
 
 def check_text(column: str, text: str) -> None:
-    """Raises FormFault for what no field would take."""
+    """Raise FormFault if the text is too long or has unprintable characters."""
     most = LETTERS_OF_A_TEXT if column == "summary" else LETTERS_OF_A_LINE
     if len(text) > most:
         raise FormFault("text_too_long", column, most=str(most))
@@ -412,14 +414,16 @@ def check_text(column: str, text: str) -> None:
 
 
 def _usual(rule: AwardRule) -> str:
-    """Return the kind of subject that a row names where it does not say: a person, if the award is
-    for people."""
+    """Return the default kind of subject: an individual, if the award allows it."""
     person = SubjectKind.INDIVIDUAL
     return (person if person in rule.subjects else rule.subjects[0]).value
 
 
 def _ground(rule: AwardRule, subject: str, name: str) -> str:
-    """The award's ground of this name; without a name none, and the rules look for the nearest."""
+    """Return the id of the award's ground with this name, or raise FormFault.
+
+    Without a name the id is empty, and the rules pick the closest ground.
+    """
     if not name:
         return ""
     fit = (one.id for one in rule.grounds if one.name_vi == name and subject in one.subjects)
@@ -428,23 +432,23 @@ def _ground(rule: AwardRule, subject: str, name: str) -> str:
     raise FormFault("ground_of_another", "ground_id", given=name)
 
 
-def _initiatives(desk: Desk, wanted: Candidature, said: str) -> tuple[str, ...]:
-    """Initiatives on record by their names, one a line."""
-    if not said:
+def _initiatives(desk: Desk, candidature: Candidature, text: str) -> tuple[str, ...]:
+    """Resolve initiative names, one per line, to the ids in the subject's record."""
+    if not text:
         return ()
     records = desk.parts.database.subject_records
-    honoured = wanted.subject_id or wanted.unit_id
-    known = honoured in {one.id for one in records.subjects_of(wanted.unit_id)}
+    honoured = candidature.subject_id or candidature.unit_id
+    known = honoured in {one.id for one in records.subjects_of(candidature.unit_id)}
     on_record = records.record(honoured).initiatives if known else ()
     by_name = {spell_alike(one.name): one.id for one in on_record}
-    names = [one for one in said.splitlines() if spell_alike(one) not in by_name]
+    names = [one for one in text.splitlines() if spell_alike(one) not in by_name]
     if names:
         raise FormFault("initiative_unknown", "initiatives", given=names[0])
-    return tuple(by_name[spell_alike(one)] for one in said.splitlines())
+    return tuple(by_name[spell_alike(one)] for one in text.splitlines())
 
 
 def _faults(desk: Desk, row: ListEntry, error: FormFault | DomainError) -> Iterator[CellFault]:
-    """What is wrong with a row, each at its cell; at the name where it is no single cell's matter."""
+    """Convert an error into cell errors, placed at the name if it concerns no single cell."""
     if isinstance(error, FormFault):
         for one in error.faults:
             at = one.field if one.field in row.places else "subject_name"
@@ -455,14 +459,14 @@ def _faults(desk: Desk, row: ListEntry, error: FormFault | DomainError) -> Itera
     yield row.fault(at, f"error.{error.code}", **facts)
 
 
-# --- its page ----------------------------------------------------------------------------------------
+# --- the upload page ---
 
 
 @router.get("")
 def show_proposal_upload(
     desk: SignedIn, unit_id: str = "", year: str = "", kind: str = "", again: str = ""
 ) -> Response:
-    """The page on which a list is sent; ``again`` takes up what was left of an earlier one."""
+    """Show the upload page; ``again`` reuses the files of an earlier bulk proposal."""
     offer = _offer(desk, unit_id, year, kind)
     if offer is None:
         return RedirectResponse("/proposals", 303)
@@ -490,23 +494,23 @@ def _page(desk: Desk, offer: Offered, read: ReadList | None = None) -> Response:
 @router.post("")
 @takes_files
 async def send_proposal_list(desk: SignedIn) -> Response:
-    """Show what a list comes to; confirmed, put everyone on it forward."""
+    """Preview the uploaded list, and on confirmation submit all its proposals."""
     typed = await sent_form(desk.request)
-    asked = (typed.text(one) for one in ("unit_id", "year", "kind"))
-    offer = await run_in_threadpool(_offer, desk, *asked)
+    params = (typed.text(one) for one in ("unit_id", "year", "kind"))
+    offer = await run_in_threadpool(_offer, desk, *params)
     if offer is None:
         return RedirectResponse("/proposals", 303)
     desk.place = offer.address
     desk.about = desk.say("page.proposal_list.title")
-    kept = desk.parts.database.personal
+    personal = desk.parts.database.personal
     read: ReadList | None = None
 
     async def doing(form: Form) -> ManyActs:
         nonlocal read
         papers = await store_files(desk, form)
         many_id = many_id_of(desk, form.key)
-        with suppress(Unknown):  # sent again, its proposals are there already
-            many = await run_in_threadpool(kept.find_many_acts, desk.actor.account_id, many_id)
+        with suppress(Unknown):  # on a resubmission the proposals already exist
+            many = await run_in_threadpool(personal.find_many_acts, desk.actor.account_id, many_id)
             if many.papers == papers:
                 return many
         read = await run_in_threadpool(read_list, desk, offer, form, papers)
@@ -524,7 +528,7 @@ async def send_proposal_list(desk: SignedIn) -> Response:
 async def _begin_many(
     desk: Desk, offer: Offered, many_id: str, read: ReadList, papers: tuple[DocumentReference, ...]
 ) -> ManyActs:
-    """Put each of them forward, with the papers that serve for all."""
+    """Start the bulk act that submits each new proposal with the shared papers."""
     new = {one.wanted.nomination_id: one for one in read.new}
     dossier = tuple(one for one in papers if one.kind != LIST)
     many = ManyActs(

@@ -1,4 +1,4 @@
-"""Proposing: what a unit may ask for now, the form of one award, and the last look before it is sent."""
+"""Pages for proposing: the open awards, the form for one award, and its review."""
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -77,10 +77,10 @@ from suyton.domain.units.organisation import Province
 router = page_router()
 
 Drafts = Sequence[tuple[str, str]]
-"""Addresses of what the service writes, each with its name."""
+"""Pairs of URL and label for the papers that the service generates."""
 
 
-# --- what is open --------------------------------------------------------------------------------
+# --- open awards ---
 
 
 @dataclass(frozen=True)
@@ -94,22 +94,22 @@ class OpenAwards:
     round: BlocRound | None = None
 
     def address(self, award_id: str) -> str:
-        """Where the form of one of its awards stands."""
+        """Return the URL of the proposal form for one of the awards."""
         return form_address(
             self.round, Candidature(self.unit_id, award_id, self.year, kind=self.kind)
         )
 
 
 def form_address(round_: BlocRound | None, wanted: Candidature) -> str:
-    """The form for one unit, award and kind of commendation."""
-    asked = {"unit_id": wanted.unit_id, "award_id": wanted.award_id}
+    """Return the URL of the proposal form for a unit, award and kind of commendation."""
+    params = {"unit_id": wanted.unit_id, "award_id": wanted.award_id}
     if round_ is not None:
-        return f"{case_address(round_.chain)}/proposal?{urlencode(asked)}"
-    return f"/proposals?{urlencode({'year': wanted.year, **asked, 'kind': wanted.kind.value})}"
+        return f"{case_address(round_.chain)}/proposal?{urlencode(params)}"
+    return f"/proposals?{urlencode({'year': wanted.year, **params, 'kind': wanted.kind.value})}"
 
 
 def openings(desk: Desk) -> list[OpenAwards]:
-    """Everything that this person's units may ask for today, the rounds of their blocs first."""
+    """List the awards that the user's units may propose today, bloc rounds first."""
     held = desk.actor.scopes(Role.UNIT_OFFICER, desk.now)
     units = sorted(filter(desk.names.is_active, held))
     rounds = desk.parts.records.rounds_under_way(desk.sight.round_ids)
@@ -136,8 +136,7 @@ def _all_year(desk: Desk, unit: str) -> Iterator[OpenAwards]:
 def _awards(
     desk: Desk, unit_id: str, rulebook: Rulebook, kind: CommendationKind, in_bloc: bool
 ) -> tuple[AwardRule, ...]:
-    """The awards given to such a unit for this kind whose way begins in a bloc, or those whose way
-    does not."""
+    """List the unit's awards of this kind whose route starts in a bloc, or outside one."""
     unit_kind = desk.names.histories.of(unit_id).kind
     return tuple(
         rule
@@ -152,24 +151,24 @@ def _awards(
 
 @dataclass(frozen=True)
 class AwardRequirements:
-    """What one award asks for on the ground that is chosen, and what the record answers."""
+    """The requirements of an award on the chosen ground, and how the record meets them."""
 
     wanted: Candidature
     rule: AwardRule
     rulebook: Rulebook
     subjects: tuple[SubjectKind, ...]
     is_named: bool
-    """Whether it must be said who it is, because it cannot be the unit itself."""
+    """Whether a subject's name is required, because the subject cannot be the unit itself."""
     grounds: tuple[Ground, ...]
     papers: tuple[str, ...]
     people: tuple[Subject, ...]
-    """Those of the unit who have a record, to be chosen by name."""
+    """The unit's subjects that have a record, to choose from."""
     has_namesake: bool
-    """Whether somebody on record has the name that is typed."""
+    """Whether a subject on record has the typed name."""
     initiatives: tuple[Initiative, ...]
-    """What the record of whoever is chosen has to offer."""
+    """The initiatives in the chosen subject's record."""
     achievements: tuple[Achievement, ...]
-    """What it was put forward or honoured for before, where a single deed is asked for."""
+    """The unit's achievements from earlier nominations; empty for a commendation for merit."""
     eligibility: EligibilityShown
     prize_vnd: int
 
@@ -177,7 +176,7 @@ class AwardRequirements:
 def _gather_requirements(
     desk: Desk, round_: BlocRound | None, wanted: Candidature
 ) -> AwardRequirements:
-    """Raises AwardUnknown, RouteUnknown."""
+    """Collect the data for the proposal form. Raises AwardUnknown or RouteUnknown."""
     where, rulebook = _judged_by(desk, round_, wanted)
     rule = rulebook.award(wanted.award_id)
     subjects = rule.subjects_for(wanted.kind)
@@ -223,19 +222,22 @@ def _are_namesakes(one: str, other: str) -> bool:
 def _judged_by(
     desk: Desk, round_: BlocRound | None, wanted: Candidature
 ) -> tuple[BlocRound | Province, Rulebook]:
-    """Where it would be opened, and by which rules."""
+    """Return the round or province in which the case would open, and its rulebook."""
     where = round_ or desk.parts.records.province_of(wanted.unit_id)
     return where, judging(desk.parts.rulebooks, wanted, where, desk.today)
 
 
 def _is_named(rule: AwardRule, wanted: Candidature) -> bool:
-    """Outside its bloc a unit cannot ask for itself what the bloc gives; raises RouteUnknown."""
+    """Return whether the proposal must name a subject. Raises RouteUnknown.
+
+    Outside its bloc, a unit cannot propose itself for an award that the bloc gives.
+    """
     in_bloc = rule.route(wanted.kind)[0] is Station.BLOC
     return wanted.subject_kind in NEVER_THE_UNIT or (in_bloc and not wanted.round_id)
 
 
 def _prize(desk: Desk, rule: AwardRule, rulebook: Rulebook, wanted: Candidature) -> int:
-    """What the award brings in whole VND, by the wage of today; 0 where that is not known."""
+    """Return the prize in whole VND at today's base wage, or 0 if it is uncertain."""
     try:
         order = wanted.particulars.state_order
         return prize_of(rule, wanted.subject_kind, rulebook, desk.today, order)
@@ -247,8 +249,10 @@ def _prize(desk: Desk, rule: AwardRule, rulebook: Rulebook, wanted: Candidature)
 def list_open_awards(
     desk: SignedIn, year: int = 0, unit_id: str = "", award_id: str = "", kind: str = ""
 ) -> Response:
-    """What may be proposed now; with unit and award, the form outside a bloc, as far as it is filled
-    in by the address."""
+    """List the open awards, or with unit and award show the form for a proposal outside a bloc.
+
+    Query parameters prefill the form.
+    """
     if not award_id or not _speaks_for(desk, unit_id):
         return desk.page("nomination/openings.html", openings=openings(desk))
     typed = FormData({**desk.asked, "year": str(year or desk.year), "kind": kind})
@@ -259,7 +263,7 @@ def list_open_awards(
 def show_bloc_proposal(
     round_id: str, desk: SignedIn, unit_id: str = "", award_id: str = ""
 ) -> Response:
-    """What may be proposed in a bloc's round; with unit and award, the form."""
+    """List the awards open in a round, or with unit and award show the proposal form."""
     round_ = desk.find_round(round_id)
     if not award_id or not _speaks_for(desk, unit_id) or not may_propose(round_, unit_id):
         here = [one for one in openings(desk) if one.round and one.round.id == round_id]
@@ -270,7 +274,7 @@ def show_bloc_proposal(
 
 
 def _first_left(desk: Desk, opening: OpenAwards) -> str:
-    """The first award for which the unit itself is not put forward yet, else the first."""
+    """Return the first award for which the unit itself is not yet proposed, else the first."""
     unit, round_id = opening.unit_id, opening.round.id if opening.round else ""
     ids = {nomination_id(round_id, unit, rule.id): rule.id for rule in opening.awards}
     there = desk.parts.records.nominations_by_id(ids)
@@ -281,7 +285,7 @@ def _first_left(desk: Desk, opening: OpenAwards) -> str:
 def _open_form(
     desk: Desk, round_: BlocRound | None, typed: Form, unit_id: str, award_id: str
 ) -> Response:
-    """The form, new or as it was left."""
+    """Render the proposal form, restoring a saved draft if there is one."""
     wanted = wanted_of(desk, typed, round_, unit_id, award_id)
     _place_form(desk, round_, wanted)
     desk.refusal = desk.begun()
@@ -295,41 +299,41 @@ def _speaks_for(desk: Desk, unit_id: str) -> bool:
 
 
 def _form(desk: Desk, round_: BlocRound | None, wanted: Candidature) -> Response:
-    asked = _gather_requirements(desk, round_, wanted)
-    cut_off = asked.rule.cut_off_for(wanted.kind)
+    requirements = _gather_requirements(desk, round_, wanted)
+    cut_off = requirements.rule.cut_off_for(wanted.kind)
     return desk.page(
         "nomination/proposal.html",
         round=round_,
-        asked=asked,
-        drafts=papers_to_sign(round_, asked.wanted),
-        wanted=asked.wanted,
-        goes_to=goes_to(desk, round_, asked),
+        asked=requirements,
+        drafts=papers_to_sign(round_, requirements.wanted),
+        wanted=requirements.wanted,
+        goes_to=goes_to(desk, round_, requirements),
         here=form_address(round_, wanted).partition("?")[0],
         occupations=tuple(Occupation),
         honorifics=tuple(Honorific),
-        asks_for_order=asks_for_order(asked.rule),
-        state_orders=[(one, one) for one in asked.rule.orders],
+        asks_for_order=asks_for_order(requirements.rule),
+        state_orders=[(one, one) for one in requirements.rule.orders],
         printed=_name_on_paper(desk, wanted),
         last_day=cut_off.day_of(wanted.year) if cut_off else None,
-        within=_within(asked.rule, wanted) if round_ else "",
+        within=_within(requirements.rule, wanted) if round_ else "",
         others=OpenAwards(
             wanted.unit_id,
             wanted.year,
             wanted.kind,
-            _awards(desk, wanted.unit_id, asked.rulebook, wanted.kind, round_ is not None),
+            _awards(desk, wanted.unit_id, requirements.rulebook, wanted.kind, round_ is not None),
             round_,
         ),
     )
 
 
 def _within(rule: AwardRule, wanted: Candidature) -> str:
-    """Where the form stands for somebody within the unit, whom the bloc does not rank."""
+    """Return the form's URL for a subject within the unit, whom the bloc does not rank."""
     if True not in rule.ways(wanted.kind):
         return ""
     return form_address(None, Candidature(wanted.unit_id, rule.id, wanted.year, kind=wanted.kind))
 
 
-# --- papers before they are asked for -------------------------------------------------------------
+# --- papers generated before submission ---
 
 
 @router.get("/proposals/papers/{paper}.{ending}")
@@ -343,8 +347,7 @@ def download_paper_to_sign(
     kind: str = "",
     round_id: str = "",
 ) -> Response:
-    """The letter or the report of a proposal as far as its form is filled in, to be signed and handed
-    in with it."""
+    """Generate the submission letter or report from the form's draft, to sign and upload."""
     check_sight(_speaks_for(desk, unit_id), "unit", unit_id)
     round_ = desk.find_round(round_id) if round_id else None
     typed = Form(FormData({"year": str(year or desk.year), "kind": kind}))
@@ -364,13 +367,13 @@ def download_paper_to_sign(
 
 
 def papers_to_sign(round_: BlocRound | None, wanted: Candidature) -> Mapping[str, Drafts]:
-    """Where the service writes a paper of the proposal, by its kind: the form is kept on the way."""
-    asked = {"unit_id": wanted.unit_id, "award_id": wanted.award_id, "year": wanted.year}
+    """Return download links by kind of paper. Each link first saves the form as a draft."""
+    params = {"unit_id": wanted.unit_id, "award_id": wanted.award_id, "year": wanted.year}
     place = {"round_id": round_.id} if round_ else {"kind": wanted.kind.value}
     here = form_address(round_, wanted).partition("?")[0]
 
     def way(paper: str, ending: str) -> str:
-        address = f"/proposals/papers/{paper}.{ending}?{urlencode({**asked, **place})}"
+        address = f"/proposals/papers/{paper}.{ending}?{urlencode({**params, **place})}"
         return f"{here}?{urlencode({'then': address})}"
 
     return {
@@ -379,51 +382,51 @@ def papers_to_sign(round_: BlocRound | None, wanted: Candidature) -> Mapping[str
     }
 
 
-# --- sending it ----------------------------------------------------------------------------------
+# --- submission ---
 
 
 @router.post("/proposals")
 @takes_files
 async def propose_outside(desk: SignedIn) -> Response:
-    """Send a proposal whose way does not begin in a bloc."""
+    """Submit a proposal whose route does not start in a bloc."""
     return await _send_proposal(desk, None)
 
 
 @router.post("/rounds/{round_id}/proposal")
 @takes_files
 async def propose_in_bloc(round_id: str, desk: SignedIn) -> Response:
-    """Send a proposal to the bloc."""
+    """Submit a proposal to the bloc."""
     return await _send_proposal(desk, await run_in_threadpool(desk.find_round, round_id))
 
 
 async def _send_proposal(desk: Desk, round_: BlocRound | None) -> Response:
     typed = await sent_form(desk.request)
-    wanted = await run_in_threadpool(
+    candidature = await run_in_threadpool(
         wanted_of, desk, typed, round_, typed.text("unit_id"), typed.text("award_id")
     )
 
-    _place_form(desk, round_, wanted)
+    _place_form(desk, round_, candidature)
 
     async def doing(form: Form) -> AnyReceipt:
         papers = await store_files(desk, form)
         if form.text("review") == "look":
             await run_in_threadpool(keep_draft, desk, form)
             raise ConfirmationNeeded
-        is_sudden = wanted.kind is CommendationKind.SUDDEN
+        is_sudden = candidature.kind is CommendationKind.SUDDEN
         readers: dict[str, Callable[[], Any]] = {
-            "subject_name": lambda: _check_named(desk, round_, wanted, form),
+            "subject_name": lambda: _check_named(desk, round_, candidature, form),
             "achievement": lambda: is_sudden and form.needed("achievement"),
-            "occupation": lambda: check_occupation(wanted),
-            "state_order": lambda: check_order(wanted, _rule(desk, round_, wanted)),
+            "occupation": lambda: check_occupation(candidature),
+            "state_order": lambda: check_order(candidature, _rule(desk, round_, candidature)),
             "achieved_from": lambda: form.optional_day("achieved_from"),
             "achieved_to": lambda: form.optional_day("achieved_to"),
             "summary": lambda: form.needed("summary"),
         }
         if form.asks_for_review:
-            readers["papers"] = lambda: _check_papers(desk, round_, papers, wanted)
+            readers["papers"] = lambda: _check_papers(desk, round_, papers, candidature)
         read = await run_in_threadpool(read_all, readers)
         dated = replace(
-            wanted, achieved_from=read["achieved_from"], achieved_to=read["achieved_to"]
+            candidature, achieved_from=read["achieved_from"], achieved_to=read["achieved_to"]
         )
         await check_reviewed(desk, form, partial(_review, desk, round_, dated, read["summary"]))
         return await desk.parts.acts.openings.propose(
@@ -433,18 +436,18 @@ async def _send_proposal(desk: Desk, round_: BlocRound | None) -> Response:
     return await answer_form(
         desk,
         doing,
-        then=case_address(f"nomination:{wanted.nomination_id}"),
-        again=partial(_form, desk, round_, wanted),
+        then=case_address(f"nomination:{candidature.nomination_id}"),
+        again=partial(_form, desk, round_, candidature),
     )
 
 
 def _review(desk: Desk, round_: BlocRound | None, wanted: Candidature, summary: str) -> Review:
     """Describe the proposal; raise the DomainError that sending it would meet."""
     check_signs(desk.parts.papers.renderer.check_signs, Propose(desk.actor, summary), wanted)
-    asked = _gather_requirements(desk, round_, wanted)
+    requirements = _gather_requirements(desk, round_, wanted)
     check_dated(wanted, desk.today)
-    route_of(wanted, asked.rule)
-    return Review(tuple(_sum_up(desk, round_, wanted, asked, summary)))
+    route_of(wanted, requirements.rule)
+    return Review(tuple(_sum_up(desk, round_, wanted, requirements, summary)))
 
 
 def _check_papers(
@@ -453,7 +456,7 @@ def _check_papers(
     papers: tuple[DocumentReference, ...],
     wanted: Candidature,
 ) -> None:
-    """Raises FormFaults, beside each paper that is not there, together with the form's others."""
+    """Raise FormFaults with one error for each missing paper."""
     rule = _rule(desk, round_, wanted)
     try:
         check_dossier(rule, papers, wanted.kind, wanted.ground_id)
@@ -463,13 +466,13 @@ def _check_papers(
 
 
 def check_order(wanted: Candidature, rule: AwardRule) -> None:
-    """Raises FormFault where it is not said which order the President is asked for."""
+    """Raise FormFault if the award needs the name of a state order and none is given."""
     if asks_for_order(rule) and not wanted.particulars.state_order:
         raise FormFault("missing", "state_order")
 
 
 def _place_form(desk: Desk, round_: BlocRound | None, wanted: Candidature) -> None:
-    """Where its form is kept until it is sent, and under which name."""
+    """Set the URL and the title under which the form's draft is saved."""
     whom = wanted.subject_name or desk.names.unit(wanted.unit_id)
     desk.place = form_address(round_, wanted)
     desk.about = f"{desk.term('award_short', wanted.award_id)}, {whom}"
@@ -482,7 +485,7 @@ def _sum_up(
     asked: AwardRequirements,
     summary: str,
 ) -> Iterator[tuple[str, str]]:
-    """All that is about to be sent, and what comes of it."""
+    """Yield the label and value of each row of the review."""
     ground = next((one for one in asked.grounds if one.id == wanted.ground_id), None)
     yield desk.say("page.proposal.whom"), _name_on_paper(desk, wanted)
     award = wanted.particulars.state_order or desk.term("award", wanted.award_id)
@@ -501,7 +504,7 @@ def _sum_up(
 def _list_typed(
     desk: Desk, wanted: Candidature, asked: AwardRequirements
 ) -> Iterator[tuple[str, str]]:
-    """What only some proposals say."""
+    """Yield the review rows of the optional fields that are filled in."""
     if wanted.occupation:
         yield desk.say("page.proposal.occupation"), desk.term("occupation", wanted.occupation)
     if wanted.achievement_name:
@@ -514,13 +517,13 @@ def _list_typed(
 
 
 def _name_on_paper(desk: Desk, wanted: Candidature) -> str:
-    """Whoever is put forward, as papers will tell it."""
+    """Return the nominee's name as papers will print it."""
     unit = desk.names.unit(wanted.unit_id)
     return wanted.particulars.line(wanted.subject_name, unit)
 
 
 def goes_to(desk: Desk, round_: BlocRound | None, asked: AwardRequirements) -> str:
-    """Name whoever looks at the proposal first."""
+    """Return the name of the body that reviews the proposal first."""
     if round_ is not None:
         return desk.names.bloc(round_.bloc_id)
     first = asked.rule.route(asked.wanted.kind, within=asked.is_named)[0]
@@ -540,7 +543,7 @@ def _check_named(desk: Desk, round_: BlocRound | None, wanted: Candidature, form
 
 
 def check_kept_name(wanted: Candidature, form: Form) -> None:
-    """Raises FormFault for a name in capitals, unless a record knows how it is written."""
+    """Raise FormFault for a name in capitals, unless a record supplies its spelling."""
     typed = " ".join(form.text("subject_name").split())
     if typed and without_mark(wanted.subject_name) == without_mark(typed):
         is_person = wanted.subject_kind in NEVER_THE_UNIT
@@ -548,7 +551,7 @@ def check_kept_name(wanted: Candidature, form: Form) -> None:
 
 
 def check_occupation(wanted: Candidature) -> None:
-    """Raises FormFault where nobody says what a person does: the yearly figures ask for it."""
+    """Raise FormFault if an individual has no occupation: the yearly statistics need it."""
     if wanted.subject_kind is SubjectKind.INDIVIDUAL and wanted.occupation is None:
         raise FormFault("missing", "occupation")
 
@@ -556,11 +559,12 @@ def check_occupation(wanted: Candidature) -> None:
 def wanted_of(
     desk: Desk, typed: Form, round_: BlocRound | None, unit_id: str, award_id: str
 ) -> Candidature:
-    """Read whom a form proposes and for what, as far as it is typed. What no list knows is the
-    usual one.
+    """Build a candidature from a form that may be incomplete.
+
+    Unrecognised choices fall back to their defaults.
 
     Raises:
-        Unknown: the unit's record, by which the form answers, is not within sight.
+        Unknown: the user may not read the unit's record, which the form would reveal.
     """
     check_sight(may_read(desk.sight, unit_id), "unit", unit_id)
     kind = find_choice(CommendationKind, typed.text("kind")) or CommendationKind.MERIT
@@ -569,7 +573,7 @@ def wanted_of(
     if name and (mark := typed.text("namesake")):
         name = f"{name} ({mark})"
     subject_id, subject_name = whom(desk.parts.database, unit_id, desk.names.unit(unit_id), name)
-    wanted = Candidature(
+    candidature = Candidature(
         unit_id=unit_id,
         award_id=award_id,
         year=round_.year if round_ else year_of(typed.text("year")),
@@ -584,20 +588,22 @@ def wanted_of(
         achievement_name=typed.text("achievement"),
         initiatives=typed.many("initiatives"),
     )
-    is_deed = bool(wanted.achievement_name)
-    return with_achievement(wanted, desk.parts.records.achievements_of(unit_id) if is_deed else ())
+    is_deed = bool(candidature.achievement_name)
+    return with_achievement(
+        candidature, desk.parts.records.achievements_of(unit_id) if is_deed else ()
+    )
 
 
 def _particulars_of(typed: Form, kind: SubjectKind, name: str) -> Particulars:
-    """Read what papers say besides the name, as far as it can be said of such a subject."""
+    """Read the particulars (address, honorific, post…) that apply to this kind of subject."""
     order = typed.text("state_order")
     if not name:
         return Particulars(state_order=order)
-    told = Particulars(address=typed.text("address"), state_order=order)
+    particulars = Particulars(address=typed.text("address"), state_order=order)
     if kind is not SubjectKind.INDIVIDUAL:
-        return told
+        return particulars
     return replace(
-        told,
+        particulars,
         honorific=find_choice(Honorific, typed.text("honorific")),
         post=typed.text("post"),
         nationality=typed.text("nationality"),

@@ -1,4 +1,4 @@
-"""Who is due for what: awards for which the years behind speak, before the year's round."""
+"""The page of prospects: who is due for which award, judging by earlier years."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -30,17 +30,19 @@ class DueAward:
     used: tuple[str, ...]
     lacking: tuple[str, ...]
     judged_at: str
-    """Where all conditions are judged on the record."""
+    """The URL of the what-if page that evaluates all conditions against the record."""
     proposed_at: str
-    """The form, where this person can put it forward now."""
+    """The URL of the proposal form; empty if the user cannot propose it now."""
 
 
 @router.get("/prospects")
 def list_prospects(
     desk: SignedIn, year: int = 0, unit_id: str = "", award_id: str = ""
 ) -> Response:
-    """List prospects of one's own units, or one that is named, with their people; else of every
-    unit in sight."""
+    """List the prospects of the user's units, or of ``unit_id``, and of their people.
+
+    Otherwise list those of every unit that the user may read.
+    """
     year = year or desk.year
     units, with_people = looked_through(
         desk.sight, desk.actor, desk.names.histories, unit_id, desk.now
@@ -78,14 +80,14 @@ def _due(desk: Desk, year: int, records: tuple[SubjectRecord, ...]) -> Iterator[
 
 
 def _judged_at(year: int, record: SubjectRecord, one: Prospect) -> str:
-    asked = {
+    params = {
         "award_id": one.award_id,
         "ground_id": one.ground_id,
         "year": year,
         "subject_id": record.subject_id,
         "judge": "yes",
     }
-    return f"/what-if?{urlencode(asked)}"
+    return f"/what-if?{urlencode(params)}"
 
 
 def _proposed_at(

@@ -1,5 +1,4 @@
-"""A province's papers: what stands on all of them, what Word drafts are made from, their numbers, and
-what of them goes to the historical archive."""
+"""A province's paper settings: letterhead, Word templates, numbers, signing mode and archive."""
 
 from collections.abc import Callable, Mapping
 from dataclasses import replace
@@ -69,11 +68,11 @@ GROUPS = {
     "council": (("council_lines", "council_symbol"),),
     "decisions": (("carried_out_by",), ("copies_to",)),
 }
-"""What stands on papers, as an office thinks of it and row by row: what changes most comes first."""
+"""The letterhead form's fields by group and row. Those that change most often come first."""
 
 
 class PapersPart(StrEnum):
-    """The parts of the province's page that are about its papers."""
+    """The tabs of the province's page that concern its papers."""
 
     OFFICE = "office"
     TEMPLATES = "templates"
@@ -84,7 +83,7 @@ class PapersPart(StrEnum):
 
 @router.get("/{province_id}/office")
 def show_office(province_id: str, desk: SignedIn) -> Response:
-    """What stands at the head and the foot of papers, to be changed by its administrator."""
+    """Show the header and footer details of papers, which the administrator can edit."""
     offices = desk.parts.papers.office_of
     along = offices.along(province_id)
     return show_part(
@@ -102,7 +101,7 @@ def show_office(province_id: str, desk: SignedIn) -> Response:
 
 @router.get("/{province_id}/templates")
 def list_templates(province_id: str, desk: SignedIn) -> Response:
-    """Each paper with whose template it is made from, and how it looks."""
+    """List the papers, each with a sample and the template that it uses."""
     sources = desk.parts.papers
     own = sources.office_of.own(province_id).templates
     acts = open_acts(desk, province_id)
@@ -127,7 +126,7 @@ def list_templates(province_id: str, desk: SignedIn) -> Response:
 
 @router.get("/{province_id}/numbers")
 def list_number_series(province_id: str, desk: SignedIn) -> Response:
-    """Each series of numbers with the next one."""
+    """List each number series with its next number."""
     symbols = desk.parts.papers.office_of(province_id).symbols
     given = desk.parts.database.centres.next_numbers(province_id, desk.register_year, symbols)
     may = ContinueNumbers.act in open_acts(desk, province_id)
@@ -161,14 +160,14 @@ def show_signing_mode(province_id: str, desk: SignedIn) -> Response:
 
 @router.get("/{province_id}/archive")
 def show_archive(province_id: str, desk: SignedIn) -> Response:
-    """What of a year goes to the historical archive, and what it has taken."""
+    """Show a year's dossiers due for the historical archive, and past handovers."""
     check_archive(desk, province_id)
     parts, asked = desk.parts, desk.given("year")
     taken = parts.database.centres.handovers(province_id)
     known = parts.records.years(parts.records.sight_of_centre(province_id))
     years = range(known.start, desk.register_year) if known else range(0)
     of_year = partial(awaiting, parts.database, parts.rulebooks, province_id, today=desk.today)
-    # What ended first is due first.
+    # Default to the oldest year that has dossiers to hand over, and no handover yet.
     untouched = (one for one in years if one not in {of.year for of in taken} and of_year(one))
     year = year_of(asked) or next(untouched, desk.register_year - 1)
     dossiers = of_year(year)
@@ -195,7 +194,7 @@ def show_archive(province_id: str, desk: SignedIn) -> Response:
 
 @router.get("/{province_id}/archive/package")
 def download_archive(province_id: str, year: Year, desk: SignedIn) -> Response:
-    """All of it in one file."""
+    """Download a year's dossiers as one archive package."""
     check_archive(desk, province_id)
     return pack_year(desk.parts, province_id, year, desk.now)
 
@@ -204,22 +203,22 @@ def download_archive(province_id: str, year: Year, desk: SignedIn) -> Response:
 def show_sample_paper(
     province_id: str, kind: DocumentKind, desk: SignedIn, page: int = 0
 ) -> Response:
-    """One of its papers as it looks today, for whoever keeps its templates."""
+    """Render a sample paper with the province's current settings."""
     check_own(desk, province_id)
-    drawn = sample_paper(desk.parts.papers, province_id, kind, desk.now)
-    return picture_of_page(drawn, page) if page else drawn
+    paper = sample_paper(desk.parts.papers, province_id, kind, desk.now)
+    return picture_of_page(paper, page) if page else paper
 
 
 @router.get("/{province_id}/drafts/{draft}")
 def download_sample_draft(province_id: str, draft: DraftPaper, desk: SignedIn) -> Response:
-    """A Word draft of nobody."""
+    """Download a Word draft filled with sample data."""
     check_own(desk, province_id)
     return sample_draft(desk.parts.papers, province_id, draft, desk.now)
 
 
 @router.get("/{province_id}/drafts/{draft}/template")
 def download_province_template(province_id: str, draft: DraftPaper, desk: SignedIn) -> Response:
-    """The Word template in use."""
+    """Download the Word template that the province uses."""
     check_own(desk, province_id)
     return template_of(desk.parts.papers, draft, province_id)
 
@@ -227,33 +226,40 @@ def download_province_template(province_id: str, draft: DraftPaper, desk: Signed
 @router.post("/{province_id}/{part}/acts/{name}")
 @takes_papers_of([UseTemplate])
 async def do_papers_act(province_id: str, part: PapersPart, name: str, desk: SignedIn) -> Response:
-    """One form of one of these parts."""
+    """Handle a form submitted from one of the paper settings tabs."""
     here = f"/provinces/{province_id}/{part}"
     again = partial(_PAGES[part], province_id, desk)
     if name == name_of(EnterOffice):
         return await answer_form(desk, partial(_enter, desk, province_id), then=here, again=again)
-    asked = (UseTemplate, DropTemplate, ContinueNumbers, ShareRegister, ChooseSigningMode, HandOver)
-    return await do_act(desk, f"province:{province_id}", asked, name, again, then=here)
+    allowed = (
+        UseTemplate,
+        DropTemplate,
+        ContinueNumbers,
+        ShareRegister,
+        ChooseSigningMode,
+        HandOver,
+    )
+    return await do_act(desk, f"province:{province_id}", allowed, name, again, then=here)
 
 
-# --- what stands on all of them ------------------------------------------------------------------
+# --- letterhead details ---
 
 
 def _law(desk: Desk, basis: Basis) -> str:
-    """Name a law on which papers rest, and say whether its title was read."""
-    said = "page.office.law" if basis.confirmed else "page.office.law_unread"
-    return desk.say(said, text=basis.text, since=basis.valid_from)
+    """Describe a legal basis of papers, noting if its title is unconfirmed."""
+    key = "page.office.law" if basis.confirmed else "page.office.law_unread"
+    return desk.say(key, text=basis.text, since=basis.valid_from)
 
 
 def _find_own_office(desk: Desk, province_id: str) -> OwnOffice:
-    """What the form is filled in with: what stands on papers today."""
+    """Return the details that papers print today, to prefill the form."""
     offices = desk.parts.papers.office_of
     own = offices.own(province_id).office
     return replace(offices(province_id).said, left_out=own.left_out, bases=own.bases)
 
 
 def _read_own_office(desk: Desk, province_id: str, form: Form) -> EnterOffice:
-    """What the province says itself by this form; raises FormFaults."""
+    """Read the form into a request with only the province's overrides. Raises FormFaults."""
     offices = desk.parts.papers.office_of
     typed = read_act(form, EnterOffice, desk.actor).with_content_sum()
     own = typed.beyond(
@@ -270,15 +276,15 @@ async def _enter(desk: Desk, province_id: str, form: Form) -> AnyReceipt:
     return await desk.parts.acts.do(province_id, form.key, wanted)
 
 
-def _changes(desk: Desk, province_id: str, wanted: EnterOffice) -> Review:
-    """What papers would say otherwise than today; raises what would keep them from being drawn."""
+def _changes(desk: Desk, province_id: str, request: EnterOffice) -> Review:
+    """Describe the changes for review. Raises if papers could not be rendered with them."""
     sources = desk.parts.papers
     check_own(desk, province_id)
-    samples(sources, province_id, wanted, desk.now)
-    after = sources.office_of.along(province_id).saying(wanted)
-    said = replace(after.said, left_out=wanted.left_out, bases=wanted.bases)
+    samples(sources, province_id, request, desk.now)
+    after = sources.office_of.along(province_id).saying(request)
+    proposed = replace(after.said, left_out=request.left_out, bases=request.bases)
     before = _find_own_office(desk, province_id)
-    changed = said.changes(before)
+    changed = proposed.changes(before)
     rows = [
         (desk.field(name_of(EnterOffice), name), write_field(one)) for name, one in changed.items()
     ] or [(desk.say("page.office.changes"), desk.say("page.office.no_changes"))]
@@ -286,12 +292,12 @@ def _changes(desk: Desk, province_id: str, wanted: EnterOffice) -> Review:
 
 
 def _looks(desk: Desk, province_id: str, refusal: Refusal) -> Mapping[DocumentKind, PaperShown]:
-    """The papers as they would be, beside the last look at what was typed."""
+    """Render sample papers with the typed details, to show beside the review."""
     if refusal.review is None or not refusal.review.said:
         return {}
-    wanted = _read_own_office(desk, province_id, refusal.form)
-    drawn = samples(desk.parts.papers, province_id, wanted, desk.now)
-    return {kind: shown_at_once(pdf) for kind, pdf in drawn.items()}
+    request = _read_own_office(desk, province_id, refusal.form)
+    pdfs = samples(desk.parts.papers, province_id, request, desk.now)
+    return {kind: shown_at_once(pdf) for kind, pdf in pdfs.items()}
 
 
 _PAGES: Mapping[PapersPart, Callable[..., Response]] = {

@@ -1,5 +1,4 @@
-"""What a province signs and prints by: whose certificates are trusted, how signatures look, and where
-texts land on certificates that are printed already."""
+"""A province's trusted certificate authorities, signature images and print offsets."""
 
 from functools import partial
 from urllib.parse import quote
@@ -40,12 +39,12 @@ router = page_router("/provinces")
 _ACTS = (FetchRevocations, UsePicture, DropFile)
 
 
-# --- whom and by what ----------------------------------------------------------------------------
+# --- authorities and signature images ---
 
 
 @router.get("/{province_id}/authorities")
 def list_authorities(province_id: str, desk: SignedIn) -> Response:
-    """Whose certificates are trusted until when, and the files that were handed in for signing."""
+    """List the trusted authorities with their expiry, and the files uploaded for signing."""
     check_own(desk, province_id)
     acts = open_acts(desk, province_id)
     own = desk.parts.papers.office_of.own(province_id)
@@ -81,7 +80,7 @@ def list_authorities(province_id: str, desk: SignedIn) -> Response:
 @router.post("/{province_id}/authorities/acts/{name}")
 @takes_papers_of([EnterAuthority, UsePicture])
 async def do_signing_act(province_id: str, name: str, desk: SignedIn) -> Response:
-    """One form of this part."""
+    """Handle a form submitted from the authorities tab."""
     here = f"/provinces/{quote(province_id)}/authorities"
     again = partial(list_authorities, province_id, desk)
     if name != name_of(EnterAuthority):
@@ -96,12 +95,12 @@ async def do_signing_act(province_id: str, name: str, desk: SignedIn) -> Respons
     return await answer_form(desk, doing, then=here, again=again)
 
 
-# --- where texts land ----------------------------------------------------------------------------
+# --- print offsets ---
 
 
 @router.get("/{province_id}/print")
 def show_print(province_id: str, desk: SignedIn) -> Response:
-    """How far texts are moved on the printed certificates of each award, with a page to test it."""
+    """Show the text offsets on each award's preprinted certificates, with a test page."""
     check_own(desk, province_id)
     office = desk.parts.papers.office_of(province_id)
     awards = {one.id: one for one in desk.parts.rulebooks.packs()[-1].awards}
@@ -131,15 +130,15 @@ def show_print(province_id: str, desk: SignedIn) -> Response:
 
 @router.get("/{province_id}/print/papers/test")
 def show_print_test(province_id: str, award_id: str, desk: SignedIn, page: int = 0) -> Response:
-    """The page to print on one's own printer and hold against the printed stock."""
+    """Render a test page to print and compare with the preprinted stock."""
     check_own(desk, province_id)
-    drawn = print_test(desk.parts.papers, province_id, award_id, desk.now)
-    return picture_of_page(drawn, page) if page else drawn
+    paper = print_test(desk.parts.papers, province_id, award_id, desk.now)
+    return picture_of_page(paper, page) if page else paper
 
 
 @router.post("/{province_id}/print/acts/{name}")
 async def do_print_act(province_id: str, name: str, desk: SignedIn) -> Response:
-    """Texts go farther from the next print on."""
+    """Change the text offsets for future prints."""
     if name != name_of(ShiftPrint):
         raise HTTPException(404)
     shown = f"/provinces/{quote(province_id)}/print"

@@ -1,4 +1,4 @@
-"""A province: begun in a new register, set up part by part, its council's posts."""
+"""Pages to create a province, follow its setup checklist, and assign council posts."""
 
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator
@@ -46,42 +46,42 @@ router = page_router("/provinces")
 
 ACTS = (SeatCouncil, DemandKeys)
 SIGNED, ISSUED = "signer:decision:signed", "clerk:decision:issued"
-"""How the book says that a certificate, or the seal, has worked."""
+"""The audit log tags which show that a signer's certificate, or the seal, has been used."""
 
 
-# --- its beginning -------------------------------------------------------------------------------
+# --- creating the province ---
 
 
 def beginning(desk: Desk) -> Response:
-    """The home of whoever was given the first link, until there is a province."""
+    """Render the form that creates the province, the first user's home page until then."""
     return desk.page("province/begin.html", form=build_form(desk, FoundProvince))
 
 
 @router.post("/acts/found_province")
 @answers_form(beginning, "/tasks")
 async def found_first_province(desk: SignedIn, form: Form) -> AnyReceipt:
-    """The register has its province, and whoever founded it keeps it."""
+    """Create the first province, with the user as its administrator."""
     wanted = read_act(form, FoundProvince, desk.actor)
     return await desk.parts.acts.found_province(desk.actor, form.key, wanted)
 
 
-# --- what it still lacks -------------------------------------------------------------------------
+# --- the setup checklist ---
 
 
 @dataclass(frozen=True)
 class SetupPart:
-    """One part of setting a province up, and where it is done."""
+    """One item of the setup checklist, with the URL where it is done."""
 
     name: str
     is_done: bool
     said: str
     address: str
     held: tuple[tuple[Role, str], ...] = ()
-    """Offices that must not be empty, each with who holds it."""
+    """The required offices, each with the names of its holders."""
 
 
 def set_up(desk: Desk) -> Response:
-    """The administrator's home: what there is, and what is missing before a round can open."""
+    """Render the administrator's home: the checklist of what a first round needs."""
     province_id = desk.find_staffed_province()
     province = desk.names.provinces[province_id]
     parts = list(_parts(desk, province, desk.parts.database.people.every(province_id)))
@@ -91,21 +91,21 @@ def set_up(desk: Desk) -> Response:
 
 
 def _parts(desk: Desk, province: Province, people: Iterable[Person]) -> Iterator[SetupPart]:
-    """Each as it stands today."""
+    """Yield the checklist items with their current status."""
     say, records, year = desk.say, desk.parts.records, year_to_plan(desk)
     yield SetupPart("province", True, province.standing_body_name, f"/provinces/{province.id}")
 
     units = {one for one in records.units_of([province.id]) if desk.names.is_active(one)}
-    said = say("page.set_up.units", count=len(units)) if units else say("page.set_up.no_units")
-    yield SetupPart("units", bool(units), said, "/units")
+    text = say("page.set_up.units", count=len(units)) if units else say("page.set_up.no_units")
+    yield SetupPart("units", bool(units), text, "/units")
 
     blocs = {one.id for one in records.blocs() if one.province_id == province.id}
     planned = {one.bloc_id for one in desk.parts.database.units.bloc_years() if one.year >= year}
-    said = say("page.set_up.blocs", count=len(blocs)) if blocs else say("page.set_up.no_blocs")
+    text = say("page.set_up.blocs", count=len(blocs)) if blocs else say("page.set_up.no_blocs")
     if idle := blocs - planned:
         named = _some(desk, map(desk.names.bloc, idle))
-        said += " " + say("page.set_up.idle", names=named, year=year)
-    yield SetupPart("blocs", bool(blocs) and not idle, said, "/blocs")
+        text += " " + say("page.set_up.idle", names=named, year=year)
+    yield SetupPart("blocs", bool(blocs) and not idle, text, "/blocs")
 
     yield _offices(desk, province, units, people)
     yield _chair(desk, province)
@@ -122,11 +122,11 @@ def _parts(desk: Desk, province: Province, people: Iterable[Person]) -> Iterator
 
 
 def _signing(desk: Desk, province: Province) -> Iterator[SetupPart]:
-    """Ask how the province signs; only digital signatures need authorities and certificates."""
+    """Yield the items on signing; only digital signing needs authorities and certificates."""
     say, policy = desk.say, desk.parts.papers.office_of.own(province.id).signing
     is_chosen = policy.chosen_at is not None
-    said = desk.term("signing_mode", policy.mode) if is_chosen else say("page.set_up.no_mode")
-    yield SetupPart("signing_mode", is_chosen, said, f"/provinces/{province.id}/signing")
+    text = desk.term("signing_mode", policy.mode) if is_chosen else say("page.set_up.no_mode")
+    yield SetupPart("signing_mode", is_chosen, text, f"/provinces/{province.id}/signing")
     if policy.mode is SigningMode.PAPER:
         return
 
@@ -135,9 +135,9 @@ def _signing(desk: Desk, province: Province) -> Iterator[SetupPart]:
     bound = desk.parts.database.certificates.all_bound(province.id)
     live = [one.certificate for one in bound if one.is_live(desk.now)]
     barred = len(live) - sum(map(desk.parts.condition.is_accepted, live))
-    said = say("page.set_up.signatures", count=len(live))
+    text = say("page.set_up.signatures", count=len(live))
     if barred:
-        said += " " + say("page.set_up.untrusted", count=barred)
+        text += " " + say("page.set_up.untrusted", count=barred)
     holders = holders_of(desk, province.id)
     untried = [
         holders[one.holder]
@@ -145,13 +145,13 @@ def _signing(desk: Desk, province: Province) -> Iterator[SetupPart]:
         if one.is_live(desk.now) and one.holder in holders and not _is_tried(desk, one)
     ]
     if untried:
-        said += " " + say("page.set_up.untried", names=_few(desk, untried))
+        text += " " + say("page.set_up.untried", names=_few(desk, untried))
     is_done = len(live) > 1 and not barred and not untried
-    yield SetupPart("signatures", is_done, said, "/certificates")
+    yield SetupPart("signatures", is_done, text, "/certificates")
 
 
 def _is_tried(desk: Desk, bound: BoundCertificate) -> bool:
-    """Whether it has signed a test page, or a decision before there was one."""
+    """Return whether the certificate has signed a test page or a decision."""
     signed = HistoryFilter(
         account_id="" if bound.is_seal else bound.holder,
         tag=ISSUED if bound.is_seal else SIGNED,
@@ -161,58 +161,60 @@ def _is_tried(desk: Desk, bound: BoundCertificate) -> bool:
 
 
 def _authorities(desk: Desk, province: Province) -> SetupPart:
-    """Whose certificates are trusted; whoever keeps the lists is told before one ends."""
+    """Build the item on trusted authorities, which warns of those about to expire."""
     trusted = desk.parts.condition.authorities()
     lapsing = ", ".join(dict.fromkeys(one.name for one in trusted if one.lapses_by(desk.now)))
-    said = desk.say("page.set_up.authorities", count=len(trusted))
+    text = desk.say("page.set_up.authorities", count=len(trusted))
     if lapsing:
-        said = desk.say("page.set_up.lapsing", names=lapsing)
+        text = desk.say("page.set_up.lapsing", names=lapsing)
     elif not trusted:
-        said = desk.say("page.set_up.no_authorities")
+        text = desk.say("page.set_up.no_authorities")
     here = f"/provinces/{province.id}/authorities"
-    return SetupPart("authorities", bool(trusted) and not lapsing, said, here)
+    return SetupPart("authorities", bool(trusted) and not lapsing, text, here)
 
 
 def _rules(desk: Desk, province: Province) -> SetupPart:
-    """What the province says itself, and whether the State still allows all of it."""
+    """Build the item on the province's own rules, undone if State rules override any."""
     own = desk.parts.database.rulebooks.own(province.id)
     if left_out := desk.rules.left_out(desk.today):
-        said = desk.say("page.set_up.rules_left_out", count=len(left_out))
+        text = desk.say("page.set_up.rules_left_out", count=len(left_out))
     elif own.rules or own.days:
-        said = desk.say("page.set_up.set_rules", rules=len(own.rules), days=len(own.days))
+        text = desk.say("page.set_up.set_rules", rules=len(own.rules), days=len(own.days))
     else:
         by_file = bool(desk.parts.settings.province_overlay)
-        said = desk.say("page.set_up.own_rules" if by_file else "page.set_up.common_rules")
-    return SetupPart("rules", not left_out, said, "/rules#own")
+        text = desk.say("page.set_up.own_rules" if by_file else "page.set_up.common_rules")
+    return SetupPart("rules", not left_out, text, "/rules#own")
 
 
 def _papers(desk: Desk, province: Province) -> Iterator[SetupPart]:
-    """What stands on papers, what drafts are made from, and from which number decisions go on."""
+    """Yield the items on letterhead details, Word templates and decision numbers."""
     say, here, centres = desk.say, f"/provinces/{province.id}", desk.parts.database.centres
     _, own = centres.heading(province.id)
     has_file = desk.parts.papers.office_of.has_file(province.id)
-    said = say("page.set_up.from_file" if has_file else "page.set_up.no_office")
-    is_said = own is not None and own.office != OwnOffice()
-    if is_said:
-        said = say("page.set_up.office")
-    yield SetupPart("office", has_file or is_said, said, f"{here}/office")
+    text = say("page.set_up.from_file" if has_file else "page.set_up.no_office")
+    is_entered = own is not None and own.office != OwnOffice()
+    if is_entered:
+        text = say("page.set_up.office")
+    yield SetupPart("office", has_file or is_entered, text, f"{here}/office")
 
     count = len(own.templates) if own else 0
-    said = say("page.set_up.templates", count=count) if count else say("page.set_up.no_templates")
-    yield SetupPart("templates", True, said, f"{here}/templates")
+    text = say("page.set_up.templates", count=count) if count else say("page.set_up.no_templates")
+    yield SetupPart("templates", True, text, f"{here}/templates")
 
     symbol = desk.parts.papers.office_of(province.id).symbols[0]
     following = centres.next_numbers(province.id, desk.register_year, [symbol])[symbol]
     is_begun = centres.has_numbers(province.id)
-    said = say("page.set_up.numbers", next=format_number(following, symbol))
+    text = say("page.set_up.numbers", next=format_number(following, symbol))
     if not is_begun:
-        said += " " + say("page.set_up.no_numbers")
-    yield SetupPart("numbers", is_begun, said, f"{here}/numbers")
+        text += " " + say("page.set_up.no_numbers")
+    yield SetupPart("numbers", is_begun, text, f"{here}/numbers")
 
 
 def _rounds(desk: Desk, bloc_ids: set[str], people: Iterable[Person]) -> SetupPart:
-    """Who begins a year that is worked on in each bloc; whoever has yet to sign in is found with their
-    link."""
+    """Build the item on rounds, which names who must open the next one.
+
+    It links to that person's page, which has their invitation link if they have yet to sign in.
+    """
     led = {
         (one.year, one.bloc_id): one.leader_unit_id
         for one in desk.parts.database.units.bloc_years()
@@ -223,21 +225,21 @@ def _rounds(desk: Desk, bloc_ids: set[str], people: Iterable[Person]) -> SetupPa
     if not idle:
         counted = Counter(one.year for one in begun.values())
         year = max(counted, default=desk.year)
-        said = desk.say("page.set_up.begun", count=counted[year], year=year)
-        return SetupPart("rounds", bool(begun), said, "/blocs")
+        text = desk.say("page.set_up.begun", count=counted[year], year=year)
+        return SetupPart("rounds", bool(begun), text, "/blocs")
     (year, bloc), leader = idle[0], Office(Role.UNIT_OFFICER, led[idle[0]])
     who = next((one for one in people if any(map(leader.is_of, one.held(desk.now)))), None)
     name = who.name if who else desk.names.unit(leader.scope_id)
-    said = desk.say("page.set_up.begins", name=name, bloc=desk.names.bloc(bloc), year=year)
+    text = desk.say("page.set_up.begins", name=name, bloc=desk.names.bloc(bloc), year=year)
     if len(idle) > 1:
-        said += " " + desk.say("page.set_up.others_begin", count=len(idle) - 1)
-    return SetupPart("rounds", False, said, f"/people/{who.id}" if who else f"/blocs/{bloc}")
+        text += " " + desk.say("page.set_up.others_begin", count=len(idle) - 1)
+    return SetupPart("rounds", False, text, f"/people/{who.id}" if who else f"/blocs/{bloc}")
 
 
 def _offices(
     desk: Desk, province: Province, units: set[str], people: Iterable[Person]
 ) -> SetupPart:
-    """Who works at the centre, and how many units have nobody."""
+    """Build the item on who holds the required offices, and which units have no officer."""
     names: dict[tuple[Role, str], list[str]] = defaultdict(list)
     for person in people:
         for one in person.held(desk.now):
@@ -246,54 +248,56 @@ def _offices(
     held = {
         role: [name for scope in province.centre for name in names[role, scope]] for role in NEEDED
     }
-    alone = [desk.names.unit(one) for one in units if not names[Role.UNIT_OFFICER, one]]
-    said = desk.say("page.set_up.alone", names=_some(desk, alone)) if alone else ""
+    unstaffed = [desk.names.unit(one) for one in units if not names[Role.UNIT_OFFICER, one]]
+    text = desk.say("page.set_up.alone", names=_some(desk, unstaffed)) if unstaffed else ""
     listed = tuple((role, _few(desk, every)) for role, every in held.items())
-    return SetupPart("people", all(held.values()) and not alone, said, "/people", listed)
+    return SetupPart("people", all(held.values()) and not unstaffed, text, "/people", listed)
 
 
 def _chair(desk: Desk, province: Province) -> SetupPart:
-    """Who chairs the council: without them none of its sittings is led."""
+    """Build the item on the council's chair, without whom nobody leads its sittings."""
     seats = desk.parts.database.accounts.council(province.council_id, desk.now).seats
     chair = next((one.name for one in seats if one.post == "chair"), "")
-    said = chair or desk.say("page.set_up.no_chair")
-    return SetupPart("council", bool(chair), said, f"/provinces/{province.id}")
+    text = chair or desk.say("page.set_up.no_chair")
+    return SetupPart("council", bool(chair), text, f"/provinces/{province.id}")
 
 
 def _assignments(desk: Desk, province: Province) -> SetupPart | None:
-    """Which vice-chairmen may not sign yet, since the Chairman has not assigned them."""
+    """Build the item on the vice-chairmen's assignments to sign; None if there are no
+    vice-chairmen.
+    """
     accounts = desk.parts.database.accounts
     signing = {one.signer_id for one in accounts.assignments(province.id) if one.is_live(desk.now)}
     vices = accounts.holders({Role.VICE_CHAIRMAN}, province.id, desk.now)
     barred = [account.name for account, _ in vices if account.id not in signing]
     if not vices:
         return None
-    said = desk.say("page.set_up.assigned", count=len(vices))
+    text = desk.say("page.set_up.assigned", count=len(vices))
     if barred:
-        said = desk.say("page.set_up.unassigned", names=_few(desk, barred))
-    return SetupPart("assignments", not barred, said, "/people")
+        text = desk.say("page.set_up.unassigned", names=_few(desk, barred))
+    return SetupPart("assignments", not barred, text, "/people")
 
 
 def _some(desk: Desk, names: Iterable[str]) -> str:
-    """Name units or blocs; of many the first three, and how many more."""
+    """Join up to three unit or bloc names, followed by the number of the rest."""
     known = [name for _, name in in_alphabet((name, name) for name in names)]
     more = desk.say("page.left_open", count=len(known) - 3) if len(known) > 3 else ""
     return ", ".join(filter(None, (*known[:3], more)))
 
 
 def _few(desk: Desk, names: list[str]) -> str:
-    """Who holds an office; of many the first, and how many."""
+    """Join up to three names; of more, give the first and the number of the others."""
     if len(names) > 3:
         return desk.say("page.set_up.many", first=names[0], others=len(names) - 1)
     return ", ".join(names)
 
 
-# --- its own page --------------------------------------------------------------------------------
+# --- the province's page ---
 
 
 @router.get("/{province_id}")
 def show_province(province_id: str, desk: SignedIn) -> Response:
-    """The bodies at its centre, and who sits in its council."""
+    """Show the province's central bodies and the members of its council."""
     check_own(desk, province_id)
     province = desk.names.provinces[province_id]
     council = desk.parts.database.accounts.council(province.council_id, desk.now)
@@ -325,24 +329,26 @@ def show_province(province_id: str, desk: SignedIn) -> Response:
 
 
 def check_own(desk: Desk, province_id: str) -> None:
-    """Raises Unknown for whoever does not work at the centre of this province."""
+    """Raise Unknown unless the user holds an office in this province's central bodies."""
     check_centre(desk.names.provinces.values(), desk.actor, province_id, desk.now)
 
 
 def check_archive(desk: Desk, province_id: str) -> None:
-    """Raises Unknown for whoever may not read each dossier of this province, like its administrators.
-    Who carries on the work of one that was merged may."""
+    """Raise Unknown unless the user may read every dossier of this province.
+
+    Administrators may not. Those who carry on the work of a merged province may.
+    """
     known = province_id in desk.names.provinces
     check_sight(known and desk.sight.has_all_of(province_id), "province", province_id)
 
 
 def open_acts(desk: Desk, province_id: str) -> tuple[CentreAct, ...]:
-    """What this person may do to the province."""
+    """List the acts that the user may perform on the province."""
     return PROCEDURE.open_acts(CentreStage.STANDING, desk.actor, scopes(province_id), desk.now)
 
 
 def show_part(desk: Desk, province_id: str, part: str, **facts: Any) -> Response:
-    """One part of the province's page, among those that this person may open; raises Unknown."""
+    """Render one tab of the province's page. Raises Unknown if the user may not open it."""
     whole, parts = f"/provinces/{quote(province_id)}", dict[str, str]()
     with suppress(Unknown):
         check_own(desk, province_id)
@@ -366,6 +372,6 @@ def show_part(desk: Desk, province_id: str, part: str, **facts: Any) -> Response
 
 @router.post("/{province_id}/acts/{name}")
 async def do_province_act(province_id: str, name: str, desk: SignedIn) -> Response:
-    """One form of the province's page."""
+    """Handle a form submitted from the province's page."""
     again = partial(show_province, province_id, desk)
     return await do_act(desk, f"province:{province_id}", ACTS, name, again)

@@ -1,4 +1,4 @@
-"""One's own last acts, each with its way back as long as nobody has built on it."""
+"""The user's recent acts, each of which can be undone until someone builds on it."""
 
 from dataclasses import dataclass
 from datetime import date
@@ -17,13 +17,13 @@ router = page_router()
 
 @dataclass(frozen=True)
 class Deed:
-    """One line of the page: an act, or one that was done on many cases at once."""
+    """One row of the page: a single act, or a bulk act on many cases."""
 
     acts: tuple[RecentAct, ...]
 
     @property
     def first(self) -> RecentAct:
-        """The act, or the one that stands for all."""
+        """The act that represents the row."""
         return next((one for one in self.acts if one.undone_by), self.acts[0])
 
     @property
@@ -33,7 +33,7 @@ class Deed:
 
 @router.get("/recent")
 def show_recent(desk: SignedIn) -> Response:
-    """What this person did last, by days."""
+    """List the user's recent acts by day."""
     found = tuple(find_recent_acts(desk.parts.database, desk.actor.account_id, desk.now))
     deeds = [
         Deed(tuple(same)) for _, same in groupby(found, lambda one: one.done_with or one.line.hash)

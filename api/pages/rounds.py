@@ -1,6 +1,6 @@
-"""A bloc's year on one page: its way, who stands on the paper and why, its ballots, its papers.
+"""The page of a bloc's round: progress, slate, ballots and papers.
 
-Scores have pages of their own: ``scores.py``.
+The pages of scores are in ``scores.py``.
 """
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
@@ -70,17 +70,17 @@ OFFERED = tuple(
     if one
     not in {of_round.LaunchYear, of_round.OpenRound, of_round.AdoptScores, of_round.AssignChecks}
 )
-"""What is asked for on the round's page; the others have pages of their own."""
+"""The acts whose forms are on the round's page; the others have pages of their own."""
 
 
 def own_units(desk: Desk, round_: BlocRound) -> tuple[str, ...]:
-    """The member units for which this person is the officer."""
+    """List the member units of which the user is an officer."""
     held = desk.acting_person.scopes(Role.UNIT_OFFICER, desk.now)
     return tuple(line.unit_id for line in round_.scores if line.unit_id in held)
 
 
 def may_propose(round_: BlocRound, unit_id: str) -> bool:
-    """Whether the bloc still takes a nomination from this unit."""
+    """Return whether the round still accepts a nomination from this unit."""
     try:
         check_may_propose(round_, unit_id)
     except DomainError:
@@ -89,21 +89,21 @@ def may_propose(round_: BlocRound, unit_id: str) -> bool:
 
 
 def open_acts(desk: Desk, round_: BlocRound, unit_id: str = "") -> tuple[RoundAct, ...]:
-    """What this person may do to the round now, speaking for ``unit_id`` where a unit acts."""
+    """List the acts that the user may perform on the round now, on behalf of ``unit_id``."""
     return PROCEDURE.open_acts(round_.stage, desk.acting_person, scopes(round_, unit_id), desk.now)
 
 
 def rulebook_of(desk: Desk, case: BlocRound | Nomination) -> Rulebook | None:
-    """The case's own pack; None where that pack is no longer here."""
+    """Return the case's rulebook, or None if its rule pack is no longer available."""
     return find_rulebook(desk.parts.rulebooks, case)
 
 
-# --- the parts of the page -------------------------------------------------------------------------
+# --- tabs ---
 
 
 @router.get("/{round_id}")
 def show_round(round_id: str, desk: AnyDay) -> Response:
-    """Where the bloc's year is: its plan while units work toward it, then who stands on the paper."""
+    """Show a round: its plan while the year is only launched, afterwards its slate."""
     round_ = desk.find_round(round_id)
     if round_.stage is RoundStage.LAUNCHED:
         return _plan(desk, round_)
@@ -112,7 +112,7 @@ def show_round(round_id: str, desk: AnyDay) -> Response:
 
 @router.get("/{round_id}/plan")
 def show_plan(round_id: str, desk: AnyDay) -> Response:
-    """What the bloc set itself, what each unit registered, and what it has reached."""
+    """Show the bloc's plan, and each unit's registered aims and results."""
     round_ = desk.find_round(round_id)
     if round_.plan is None:
         return desk.go_on(f"/rounds/{round_id}{desk.past_day_query}")
@@ -121,8 +121,8 @@ def show_plan(round_id: str, desk: AnyDay) -> Response:
 
 def _plan(desk: Desk, round_: BlocRound) -> Response:
     units = tuple(line.unit_id for line in round_.scores)
-    wanted = NominationFilter(year=round_.year, unit_ids=units, visible_to=desk.sight, on=desk.on)
-    cases = read_all(partial(desk.records.lines, wanted))
+    filters = NominationFilter(year=round_.year, unit_ids=units, visible_to=desk.sight, on=desk.on)
+    cases = read_all(partial(desk.records.lines, filters))
     own = (one for one in cases if one.honoured_name == one.unit_name)
     made = {line.unit_id: line.registration for line in round_.scores}
     return render_part(desk, round_, "round/plan.html", aims=aims_of(made, own))
@@ -130,7 +130,7 @@ def _plan(desk: Desk, round_: BlocRound) -> Response:
 
 @router.get("/{round_id}/ballots")
 def list_round_ballots(round_id: str, desk: AnyDay) -> Response:
-    """Every ballot of the round, and what the latest came to."""
+    """List the round's ballots, with the result of the latest."""
     round_ = desk.find_round(round_id)
     minutes = minutes_of_round(round_, rulebook_of(desk, round_))
     return render_part(desk, round_, "round/ballots.html", minutes=minutes)
@@ -138,21 +138,21 @@ def list_round_ballots(round_id: str, desk: AnyDay) -> Response:
 
 @router.get("/{round_id}/papers")
 def list_round_papers(round_id: str, desk: AnyDay) -> Response:
-    """The minutes, and what is drawn of the round."""
+    """List the round's uploaded minutes and the papers that can be rendered."""
     round_ = desk.find_round(round_id)
-    # These are drawn of what it is today.
+    # Papers are rendered from the current state, so none is offered for a past day.
     kinds = () if desk.on else round_papers(round_)
     return render_part(desk, round_, "round/papers.html", drawn_kinds=kinds)
 
 
 @router.get("/{round_id}/history")
 def show_round_history(round_id: str, desk: AnyDay) -> Response:
-    """What was done, by whom, on whose behalf."""
+    """Show the round's audit log."""
     return render_part(desk, desk.find_round(round_id), "round/history.html")
 
 
 def head_of(desk: Desk, round_: BlocRound) -> dict[str, Any]:
-    """What stands on top of every page of the round, and what can be done to it."""
+    """Return the template variables that all pages of the round share."""
     records = desk.records
     entries, held = records.chain(round_.chain), records.ballots(round_.chain)
     return {
@@ -166,10 +166,10 @@ def head_of(desk: Desk, round_: BlocRound) -> dict[str, Any]:
 
 
 def render_part(desk: Desk, round_: BlocRound, template: str, **facts: Any) -> Response:
-    """One part of the round's page, with the acts beside it."""
+    """Render one tab of the round's page, with the forms of its open acts."""
     records, head, units = desk.records, head_of(desk, round_), own_units(desk, round_)
-    wanted = NominationFilter(round_id=round_.id, on=desk.on)
-    nominations = tuple(read_all(partial(records.nominations, wanted)))
+    filters = NominationFilter(round_id=round_.id, on=desk.on)
+    nominations = tuple(read_all(partial(records.nominations, filters)))
     afresh = [one for one in nominations if one.stage is NominationStage.AWAITING_FRESH_BALLOT]
     acts = tuple(one for one in head["acts"] if _makes_sense(one, round_, afresh))
     forms = _forms(desk, round_, acts, units, afresh)
@@ -198,7 +198,7 @@ FRESH = NominationAct.PLACE_ON_FRESH_BALLOT
 
 
 def _makes_sense(act: RoundAct, round_: BlocRound, afresh: Collection[Nomination]) -> bool:
-    """Whether an act that the stage allows has anything to be about."""
+    """Return whether an act that the stage allows has anything to apply to."""
     if act is RoundAct.OPEN_BALLOT:
         return round_.stage is RoundStage.ADOPTED or bool(afresh)
     if act is RoundAct.REPORT and round_.stage is RoundStage.TIED:
@@ -207,7 +207,6 @@ def _makes_sense(act: RoundAct, round_: BlocRound, afresh: Collection[Nomination
 
 
 def tabs(desk: Desk, round_: BlocRound, ballots_held: int, acts_done: int) -> list[Tab]:
-    """The parts of the page by their addresses."""
     here = f"/rounds/{round_.id}"
     scored = sum(line.self_score is not None for line in round_.scores)
     history = Tab(f"{here}/history", desk.say("page.history.title"), str(acts_done))
@@ -223,7 +222,7 @@ def tabs(desk: Desk, round_: BlocRound, ballots_held: int, acts_done: int) -> li
     ]
 
 
-# --- the way of the year ---------------------------------------------------------------------------
+# --- progress steps ---
 
 _NOW = {
     RoundStage.LAUNCHED: 0,
@@ -233,13 +232,13 @@ _NOW = {
     RoundStage.COUNTED: 5,
     RoundStage.REPORTED: 6,
 }
-"""Which step a stage belongs to; while the bloc scores, see :func:`_scoring_step`."""
+"""The progress step of each stage; for the scoring stage see :func:`_scoring_step`."""
 
 
 def progress_steps(
     desk: Desk, round_: BlocRound, entries: Iterable[SealedEntry]
 ) -> list[ProgressStep]:
-    """The year's six steps: covenant, own scores, cross-checks, conference, ballot, report."""
+    """Build the six steps: covenant, self-scores, cross-checks, conference, ballot, report."""
     last = {sealed.entry.tag: desk.due(sealed.entry.at).day for sealed in entries}
     lines, every = round_.scores, len(round_.scores)
     own = sum(line.self_score is not None for line in lines)
@@ -248,7 +247,7 @@ def progress_steps(
     until = desk.distance(round_.scores_due_at)
     now = _NOW.get(round_.stage, _scoring_step(own, checked, every))
     is_late = round_.stage is RoundStage.SCORING and round_.scores_due_at < desk.moment
-    said = (
+    texts = (
         (
             "table",
             last.get("bloc:year:launched")
@@ -262,8 +261,8 @@ def progress_steps(
         ("ballot", last.get("bloc:ballot:counted", ""), _of_ballot(desk, round_)),
         ("report", last.get("bloc:round:reported", ""), desk.say("page.round.way.to_report")),
     )
-    way = ((desk.term("round_step", name), done, awaited) for name, done, awaited in said)
-    return list(mark_steps(way, now, is_late=is_late))
+    steps = ((desk.term("round_step", name), done, awaited) for name, done, awaited in texts)
+    return list(mark_steps(steps, now, is_late=is_late))
 
 
 def _scoring_step(own: int, checked: int, every: int) -> int:
@@ -279,7 +278,7 @@ def _of_ballot(desk: Desk, round_: BlocRound) -> str:
     return desk.say("page.round.way.tied" if is_tied else "page.round.way.to_open")
 
 
-# --- who stands on the paper -----------------------------------------------------------------------
+# --- the slate ---
 
 
 @dataclass(frozen=True)
@@ -288,28 +287,31 @@ class SlateLine:
 
     unit: ScoreLine
     place: int
-    """By the scores adopted, or by those there are so far; 0 for none."""
+    """The rank by adopted scores, or else by the scores so far; 0 if unranked."""
     nomination: Nomination | None = None
     hindrance: Hindrance | None = None
 
 
 @dataclass(frozen=True)
 class SlatePart:
-    """Those who stand for one award; without ``award`` those who are not on the paper."""
+    """The candidates for one award, or without ``award`` those not on the ballot paper."""
 
     lines: tuple[SlateLine, ...]
     award: AwardRule | None = None
 
     @property
     def most(self) -> int | None:
-        """How many of them may win, where that is limited."""
+        """The maximum number of winners, or None if there is no quota."""
         return self.award.bloc_ballot.quota if self.award else None
 
 
 def slate_parts(
     desk: Desk, round_: BlocRound, nominations: Sequence[Nomination]
 ) -> list[SlatePart]:
-    """Who stands for which award, then everyone else; before the ballot as it would open now."""
+    """Group the candidates by award, followed by everyone else.
+
+    Before the ballot, return the slate as it would be if the ballot opened now.
+    """
     rulebook, places = rulebook_of(desk, round_), score_table.ranks(round_.scores)
 
     def line(unit_id: str, one: Nomination | None = None) -> SlateLine:
@@ -342,23 +344,23 @@ def slate_parts(
     return [*parts, *([SlatePart(others)] if others else [])]
 
 
-# --- what one can do -------------------------------------------------------------------------------
+# --- available acts ---
 
 
 @dataclass(frozen=True)
 class BallotPreview:
-    """What opening the ballot would come to."""
+    """A preview of the ballot that would be opened."""
 
     ballot: Ballot
     needed: Tally
     silent: tuple[str, ...]
-    """Units for which nobody can vote."""
+    """Units that have no officer to cast their vote."""
     on_ties: tuple[ExplanationLine, ...]
-    """What a tie at the last place comes to, for each award where there can be one."""
+    """How a tie for the last place is resolved, for each award that can have one."""
 
     @property
     def most(self) -> int:
-        """How many can win."""
+        """The maximum number of winners across all awards."""
         stand = ((len(part.candidates), part.rule.quota) for part in self.parts)
         return sum(count if quota is None else min(count, quota) for count, quota in stand)
 
@@ -370,7 +372,7 @@ class BallotPreview:
 def _review(
     desk: Desk, round_: BlocRound, acts: tuple[RoundAct, ...], nominations: Sequence[Nomination]
 ) -> BallotPreview | None:
-    """What the leader reads before the ballot opens; None where nobody here may open one."""
+    """Build the ballot preview, or return None if the user may not open a ballot."""
     rulebook = rulebook_of(desk, round_)
     if RoundAct.OPEN_BALLOT not in acts or rulebook is None:
         return None
@@ -383,7 +385,7 @@ def _review(
 
 
 def _on_ties(ballot: Ballot, rulebook: Rulebook) -> Iterator[ExplanationLine]:
-    """One line for all awards whose ties end alike."""
+    """Yield the tie rule of each award that has more candidates than its quota."""
     for part in paper_parts(ballot.slate, ballot.rules):
         if part.rule.quota is not None and part.rule.quota < len(part.candidates):
             yield vote_rules(part.rule, rulebook.award(part.award_id).candidates)[-1]
@@ -391,7 +393,7 @@ def _on_ties(ballot: Ballot, rulebook: Rulebook) -> Iterator[ExplanationLine]:
 
 @dataclass(frozen=True)
 class RoundLink:
-    """A page where this person does something for the round."""
+    """A link to a page where the user can act on the round."""
 
     address: str
     words: str
@@ -401,7 +403,7 @@ class RoundLink:
 def _ways_on(
     desk: Desk, round_: BlocRound, acts: tuple[RoundAct, ...], units: tuple[str, ...]
 ) -> Iterator[RoundLink]:
-    """Where one can go on from here, in the order of the year."""
+    """Yield links to the pages where the user can act next, in the order of the year."""
     here, act = f"/rounds/{round_.id}", partial(desk.term, "act")
     if round_.stage is RoundStage.BALLOTING and not desk.on:
         yield RoundLink(f"/ballots/{round_.ballot_id}", desk.say("page.round.to_ballot"), True)
@@ -428,7 +430,7 @@ def _ways_on(
 def _secrecy(
     desk: Desk, round_: BlocRound, acts: tuple[RoundAct, ...], nominations: Iterable[Nomination]
 ) -> Revealing | None:
-    """What the leader is told before a ballot opens; None where nobody here may open one."""
+    """Build the secrecy warning shown before a ballot; None if the user may not open one."""
     if not {RoundAct.OPEN_BALLOT, RoundAct.HOLD_SECOND_BALLOT} & {*acts}:
         return None
     open_cases = [one for one in nominations if not one.is_closed]
@@ -436,7 +438,7 @@ def _secrecy(
 
 
 def checkers(desk: Desk, round_: BlocRound, units: tuple[str, ...]) -> list[str]:
-    """Units in whose name this person may check others' scores; leaders check for theirs."""
+    """List the units for which the user may cross-check; a leader acts for their own unit."""
     leading = {
         Role.BLOC_LEADER: round_.leader_unit_id,
         Role.BLOC_DEPUTY: round_.deputy_unit_id,
@@ -448,7 +450,7 @@ def checkers(desk: Desk, round_: BlocRound, units: tuple[str, ...]) -> list[str]
 
 
 def _why_again(desk: Desk, round_: BlocRound, afresh: Iterable[Nomination]) -> Iterator[str]:
-    """What the leader is told before a ballot that is not the bloc's first."""
+    """Yield the reasons why the bloc has to hold another ballot."""
     if round_.second is not None and round_.second.void:
         yield desk.retold(round_.second.void)
     elif round_.stage is RoundStage.ADOPTED and round_.ballots_held:
@@ -465,7 +467,7 @@ def _forms(
     own: tuple[str, ...],
     afresh: Sequence[Nomination],
 ) -> list[ActForm]:
-    """What this person may do here; scores by a table and their adoption have pages of their own."""
+    """Build the user's forms. Scoring by table and adopting scores have their own pages."""
     say = desk.say
     registering = [u for u in own if RoundAct.REGISTER in open_acts(desk, round_, u)]
     scoring = [u for u in own if RoundAct.SUBMIT_SELF_SCORE in open_acts(desk, round_, u)]
@@ -521,7 +523,7 @@ def _forms(
 
 
 def _checks(desk: Desk, round_: BlocRound, checking: Sequence[str]) -> Offer:
-    """Whose score a unit checks; the only one there is comes chosen."""
+    """Describe the cross-check form, preselecting the unit if there is only one."""
     units = _to_check(desk, round_, checking)
     offer = in_the_name_of(desk.names.to_choose(checking), "by_unit_id", unit_id=units)
     settled = {"unit_id": units[0][0]} if len(units) == 1 else {}
@@ -529,7 +531,7 @@ def _checks(desk: Desk, round_: BlocRound, checking: Sequence[str]) -> Offer:
 
 
 def _to_dispute(desk: Desk, round_: BlocRound, units: Sequence[str]) -> Offer:
-    """Where the cross-check gives one of these units other points than its own."""
+    """Describe the dispute form, for units whose cross-check differs from their self-score."""
     lines = [line for line in map(round_.line, units) if line.is_checked_otherwise]
     changed = (one for line in lines for one in score_table.changed_criteria(round_.table, line))
     criteria = [(one.code, f"{one.code}. {one.name}") for one in dict.fromkeys(changed)]
@@ -539,7 +541,7 @@ def _to_dispute(desk: Desk, round_: BlocRound, units: Sequence[str]) -> Offer:
 
 
 def _to_register(desk: Desk, round_: BlocRound, units: Sequence[str]) -> Offer:
-    """What a unit may aim at; a reason is needed once the time for it is over."""
+    """Describe the form that registers aims; a reason is required after the deadline."""
     rulebook = rulebook_of(desk, round_)
     made = {line.unit_id: line.registration for line in round_.scores}
     kinds = [desk.names.histories.of(unit_id).kind for unit_id in units]
@@ -551,8 +553,7 @@ def _to_register(desk: Desk, round_: BlocRound, units: Sequence[str]) -> Offer:
 
 
 def _to_check(desk: Desk, round_: BlocRound, checking: Collection[str]) -> Options:
-    """Offer the units whose score these units may check, with what it is; first the one that waits
-    for them."""
+    """List the units that ``checking`` may cross-check, with self-scores, awaited ones first."""
     lines = [
         line
         for line in round_.scores
@@ -569,6 +570,6 @@ def _to_check(desk: Desk, round_: BlocRound, checking: Collection[str]) -> Optio
 @router.post("/{round_id}/acts/{name}")
 @takes_papers_of(OFFERED)
 async def do_round_act(round_id: str, name: str, desk: SignedIn) -> Response:
-    """One form of the round's page."""
+    """Handle a form submitted from the round's page."""
     again = partial(show_round, round_id, desk)
     return await do_act(desk, f"round:{round_id}", OFFERED, name, again)

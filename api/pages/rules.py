@@ -1,5 +1,4 @@
-"""The rules for people: the packs, what each says of an award, how two differ, and what the
-province sets for itself."""
+"""Pages that show and compare rule packs, and let a province set its own rules."""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -48,12 +47,12 @@ from suyton.rules.own import (
 router = page_router("/rules")
 
 LATEST = 5
-"""Changes of the province's own rules that the first page tells of."""
+"""How many recent changes to the province's own rules the overview lists."""
 
 
 @router.get("")
 def list_packs(desk: SignedIn) -> Response:
-    """Every pack: its dates, why it holds, how much of it was checked; and the province's own rules."""
+    """List the rule packs with their dates and verification status, and the province's own rules."""
     own = desk.parts.database.rulebooks.own(desk.province_id)
     entries = desk.parts.records.chain(f"province:{desk.province_id}") if own.edition else ()
     return desk.page(
@@ -70,25 +69,25 @@ def list_packs(desk: SignedIn) -> Response:
 
 
 def _today(desk: Desk) -> Edition:
-    """Return the rules by which a case goes that is opened today."""
+    """Return the edition that applies to a case opened today."""
     return held_on(desk.rules.editions(), desk.today)
 
 
 def _by_path(desk: Desk, edition: Edition) -> dict[str, Stated]:
-    """Its provisions by their path; today's base wage also under the name by which the next is set."""
+    """Index the provisions by path, with today's base wage also under ``WAGE``."""
     found = {one.path: one for one in edition.provisions}
     days = [path for path in found if WAGE < path <= f"{WAGE}.{desk.today}"]
     return found | ({WAGE: found[max(days)]} if days else {})
 
 
 def _keeps(desk: Desk) -> bool:
-    """Whether this person may set rules for the province."""
+    """Return whether the user may set rules for the province."""
     return desk.actor.holds(Role.ADMINISTRATOR, desk.province_id, desk.now)
 
 
 @router.get("/diff")
 def show_pack_diff(desk: SignedIn, a: str = "", b: str = "") -> Response:
-    """What the second edition says otherwise than the first; the last two packs where none is named."""
+    """Show the differences between two editions, by default the last two."""
     every = desk.rules.editions()
     read_edition = partial(desk.parts.rulebooks.read, desk.province_id)
     before, _ = read_edition(a or every[max(0, len(every) - 2)].id)
@@ -109,12 +108,12 @@ def show_pack_diff(desk: SignedIn, a: str = "", b: str = "") -> Response:
     )
 
 
-# --- what the province sets for itself -----------------------------------------------------------
+# --- the province's own rules ---
 
 
 @router.get("/own")
 def list_settable_rules(desk: SignedIn) -> Response:
-    """Every rule that the province may set, with what holds now."""
+    """List the rules that the province may set, with their current values."""
     _check_keeps(desk)
     today = _today(desk)
     now = _by_path(desk, today)
@@ -136,7 +135,7 @@ def list_settable_rules(desk: SignedIn) -> Response:
 
 @router.get("/own/{rule}")
 def show_rule_form(rule: str, desk: SignedIn, award_id: str = "") -> Response:
-    """The form of one rule, beside what holds now."""
+    """Show the form for one rule, beside its current value."""
     _check_keeps(desk)
     known, today = settable(rule), _today(desk)
     by_path = _by_path(desk, today)
@@ -145,8 +144,10 @@ def show_rule_form(rule: str, desk: SignedIn, award_id: str = "") -> Response:
         raise HTTPException(404)
     if award_id not in awards and not (known.is_for_all and not award_id):
         award_id = awards[0]
-    said_of = {one: by_path.get(path_of(rule, one)) or by_path.get(path_of(rule)) for one in awards}
-    now = said_of.get(award_id, by_path.get(path_of(rule)))
+    by_award = {
+        one: by_path.get(path_of(rule, one)) or by_path.get(path_of(rule)) for one in awards
+    }
+    now = by_award.get(award_id, by_path.get(path_of(rule)))
     # The next base wage stands beside the present one, and does not replace it.
     chosen = write_as_typed(known, now) if now and rule != WAGE else ()
     if known.shape is Shape.WAY:
@@ -157,7 +158,7 @@ def show_rule_form(rule: str, desk: SignedIn, award_id: str = "") -> Response:
         "rules/setting.html",
         known=known,
         award_id=award_id,
-        held=list(_alike(said_of)),
+        held=list(_alike(by_award)),
         options=_options(desk, known, award_id, today),
         chosen=chosen,
         form=build_form(desk, SetRule),
@@ -171,23 +172,23 @@ def _check_keeps(desk: Desk) -> None:
 
 @dataclass(frozen=True)
 class RuleToday:
-    """What holds today, alike for some awards, or for whatever is no matter of awards."""
+    """A rule's current value, shared by these awards or independent of any award."""
 
     stated: Stated | None
     award_ids: tuple[str, ...]
 
 
-def _alike(said_of: Mapping[str, Stated | None]) -> Iterator[RuleToday]:
-    """Awards of which the same is said, by the same source, in one line."""
+def _alike(by_award: Mapping[str, Stated | None]) -> Iterator[RuleToday]:
+    """Group the awards that have the same value from the same source."""
     groups: dict[object, list[str]] = {}
-    for award_id, one in said_of.items():
+    for award_id, one in by_award.items():
         groups.setdefault(one and (one.code, one.facts, one.source), []).append(award_id)
     for award_ids in groups.values():
-        yield RuleToday(said_of[award_ids[0]], tuple(award_ids))
+        yield RuleToday(by_award[award_ids[0]], tuple(award_ids))
 
 
 def _options(desk: Desk, known: Settable, award_id: str, today: Edition) -> Options:
-    """What there is to choose from, in the words of the provision that comes of it."""
+    """List a rule's choices, each worded as the provision that it would produce."""
     if known.shape is Shape.MANY:
         if known.rule.startswith("general."):
             return desk.worded("award", today.award_ids)
@@ -202,7 +203,7 @@ def _options(desk: Desk, known: Settable, award_id: str, today: Edition) -> Opti
 
 @router.post("/acts/{name}")
 async def do_rule_act(name: str, desk: SignedIn) -> Response:
-    """One change of the province's own rules: what comes of it is shown before it counts."""
+    """Review, and on confirmation record, a change to the province's own rules."""
     kind = require_request(ON_RULES, name)
     province_id = await run_in_threadpool(lambda: desk.province_id)
 
@@ -228,7 +229,7 @@ async def do_rule_act(name: str, desk: SignedIn) -> Response:
 
 
 def _describe_change(desk: Desk, request: OnOwnRules) -> Sequence[tuple[str, str]]:
-    """What is about to be recorded, besides what it changes in the rules."""
+    """List the review rows that describe the request itself, not its effect on the rules."""
     match request:
         case SetRule() | TakeBackRule():
             found = [(desk.say("page.own_rules.rule"), desk.rule_name(request.rule))]
@@ -257,14 +258,14 @@ def _describe_change(desk: Desk, request: OnOwnRules) -> Sequence[tuple[str, str
 
 @router.get("/{edition}")
 def show_pack(edition: str, desk: SignedIn) -> Response:
-    """One pack: its awards, and what it says for all of them."""
+    """Show a rule pack: its awards and its general provisions."""
     found, _ = desk.parts.rulebooks.read(desk.province_id, edition)
     return desk.page("rules/pack.html", edition=found)
 
 
 @router.get("/{edition}/awards/{award_id}")
 def show_award_rules(edition: str, award_id: str, desk: SignedIn) -> Response:
-    """One award: for whom, on what grounds, by which way, decided by whom, with what prize."""
-    found, book = desk.parts.rulebooks.read(desk.province_id, edition)
-    provided = AwardShown.of(found, book, award_id, desk.today)
+    """Show an award's rules: subjects, grounds, route, deciding authority and prize."""
+    found, rulebook = desk.parts.rulebooks.read(desk.province_id, edition)
+    provided = AwardShown.of(found, rulebook, award_id, desk.today)
     return desk.page("rules/award.html", edition=found, provided=provided, today=desk.today)

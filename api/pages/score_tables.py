@@ -1,4 +1,4 @@
-"""A bloc's score table, edited row by row like a spreadsheet, begun from last year's."""
+"""The row-by-row editor of a bloc's score table, prefilled from an earlier year."""
 
 from collections import Counter
 from collections.abc import Iterable, Sequence
@@ -41,13 +41,13 @@ from suyton.spreadsheets.workbook import FileUnusable
 from suyton.wording import LANGUAGES
 
 _MARKED = frozenset({"x", "có", "yes"})
-"""How a line says that evidence is wanted."""
+"""Cell values which mean that the criterion requires evidence."""
 
 Kinds = dict[str, CriterionKind]
 
 
 def read_criterion(row: TypedCriterion, kinds: Kinds) -> Criterion:
-    """Read the criterion that was typed. Raises FormFault where it cannot be read."""
+    """Parse a typed criterion. Raises FormFault if it is invalid."""
     if not row.name or row.kind.lower() not in kinds:
         given = " | ".join(cell for cell in astuple(row) if cell)
         raise FormFault("criterion_unreadable", given=given)
@@ -57,7 +57,7 @@ def read_criterion(row: TypedCriterion, kinds: Kinds) -> Criterion:
 
 
 def check_codes(criteria: Sequence[Criterion]) -> None:
-    """Raises FormFault with the rows that have the same code."""
+    """Raise FormFault, naming the rows, if criteria share a code."""
     for code, times in Counter(one.code for one in criteria).items():
         if code and times > 1:
             rows = (str(nth) for nth, one in enumerate(criteria, start=1) if one.code == code)
@@ -65,13 +65,13 @@ def check_codes(criteria: Sequence[Criterion]) -> None:
 
 
 def kinds_by_name(labels: Iterable[tuple[str, str]]) -> Kinds:
-    """Each kind by its code and by its labels, such as ``bonus`` and ``Điểm thưởng``."""
+    """Index the kinds of criterion by code and label, such as ``bonus`` and ``Điểm thưởng``."""
     known = {kind.value: kind for kind in CriterionKind}
     return known | {label.lower(): CriterionKind(code) for code, label in labels}
 
 
 def typed_rows(form: Form) -> list[TypedCriterion]:
-    """The rows of the editor; blank ones are left out."""
+    """Read the editor's rows, skipping blank ones."""
     numbers = sorted(one for one in map(count_of, form.starting("name:")) if one is not None)
     names = TypedCriterion.__dataclass_fields__
     rows = [
@@ -81,7 +81,7 @@ def typed_rows(form: Form) -> list[TypedCriterion]:
 
 
 def read_rows(desk: Desk, form: Form) -> CriteriaList:
-    """The table in the chosen file; else the editor's rows, and after them what was pasted.
+    """Read the uploaded file if there is one, else the editor's rows and then pasted rows.
 
     Raises FormFault.
     """
@@ -96,7 +96,7 @@ def read_rows(desk: Desk, form: Form) -> CriteriaList:
 
 
 def rows_of(table: ScoreTable | None) -> list[TypedCriterion]:
-    """The rows by which a table would be adopted again."""
+    """Convert a score table into editor rows."""
     return [
         TypedCriterion(
             one.code,
@@ -111,7 +111,7 @@ def rows_of(table: ScoreTable | None) -> list[TypedCriterion]:
 
 
 def move_row(rows: Sequence[TypedCriterion], how: str, place: int) -> list[TypedCriterion]:
-    """The rows after a button beside one of them."""
+    """Apply a row button (remove, below, up or down), and return the new rows."""
     rows = list(rows)
     if not 0 <= place < len(rows):
         return rows
@@ -129,14 +129,14 @@ router = page_router("/rounds/{round_id}/score-table")
 
 @router.get("")
 def show_score_table(round_id: str, desk: SignedIn) -> Response:
-    """The table that holds; whoever may adopt another edits it here."""
+    """Show the current score table, editable for users who may adopt another."""
     return render_table(desk, round_id)
 
 
 def render_table(
     desk: Desk, round_id: str, rows: Sequence[TypedCriterion] = (), passed: Sequence[PassedRow] = ()
 ) -> Response:
-    """The table's page; its editor begins with ``rows``, else with the table of this year or the last."""
+    """Render the editor with ``rows``, else with this year's table or an earlier one."""
     round_ = desk.find_round(round_id)
     head = rounds.head_of(desk, round_)
     earlier = _of_an_earlier_year(desk, round_)
@@ -160,7 +160,7 @@ def render_table(
 
 
 def _total(desk: Desk, rows: Iterable[TypedCriterion]) -> Decimal:
-    """What the maxima add up to, as far as they can be read; bonuses are beside it."""
+    """Add up the maxima of the valid rows, excluding bonuses."""
     criteria, kinds = [], _kinds(desk)
     for row in rows:
         with suppress(FormFault):
@@ -170,14 +170,14 @@ def _total(desk: Desk, rows: Iterable[TypedCriterion]) -> Decimal:
 
 @router.post("/sum")
 async def sum_score_table(round_id: str, desk: SignedIn) -> Response:
-    """What the maxima come to while the table is typed. Nothing is adopted."""
+    """Return the total of the typed maxima as JSON, without saving anything."""
     async with desk.request.form(max_fields=MOST_FIELDS) as fields:
         total = await run_in_threadpool(lambda: _total(desk, typed_rows(Form(fields))))
         return JSONResponse({"total": desk.number(total), "faults": {}})
 
 
 def _of_an_earlier_year(desk: Desk, round_: BlocRound) -> BlocRound | None:
-    """The bloc's latest round before this one that scored by a table."""
+    """Return the bloc's latest earlier round that has a score table."""
     every = desk.parts.records.rounds(bloc_id=round_.bloc_id).items
     before = [one for one in every if one.year < round_.year and one.table is not None]
     return max(before, key=lambda one: one.year, default=None)
@@ -185,28 +185,28 @@ def _of_an_earlier_year(desk: Desk, round_: BlocRound) -> BlocRound | None:
 
 @router.get("/rows")
 def redirect_to_score_table(round_id: str, desk: SignedIn) -> Response:
-    """Lead whoever comes back by address to the table that holds."""
+    """Redirect a GET of the editor's form URL to the score table."""
     return desk.go_on(f"/rounds/{round_id}/score-table")
 
 
 @router.post("/rows")
 @takes_files
 async def change_rows(round_id: str, desk: SignedIn) -> Response:
-    """Add, take away or move a row, or read the rows of a file; nothing is adopted."""
+    """Add, remove or move a row, or load rows from a file, without saving anything."""
     async with desk.request.form() as fields:
         return await run_in_threadpool(_change_rows, desk, round_id, Form(fields))
 
 
 def _change_rows(desk: Desk, round_id: str, form: Form) -> Response:
-    how, _, said = form.text("row").partition(":")
-    place = count_of(said)
+    how, _, index = form.text("row").partition(":")
+    place = count_of(index)
     try:
         read = read_rows(desk, form)
     except FormFault as fault:
         desk.refusal = Refusal(desk.say_fault(fault), form, 422)
         return render_table(desk, round_id)
     rows = move_row(read.rows, how, -1 if place is None else place)
-    # What was pasted stands in rows now, and is not to be added again.
+    # The pasted text has become rows, and must not be added again.
     others = [(name, value) for name, value in form.fields.multi_items() if name != PASTED]
     desk.refusal = Refusal("", Form(FormData(others)), 200)
     return render_table(desk, round_id, rows, read.passed)
@@ -215,8 +215,8 @@ def _change_rows(desk: Desk, round_id: str, form: Form) -> Response:
 @router.post("")
 @answers_form(render_table, "/rounds/{round_id}/score-table")
 async def adopt_typed_table(round_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
-    """The bloc adopts its table, or another version of it."""
-    if form.text("paper:criteria_list"):  # this button sends its name alone
+    """Adopt the typed score table, or a new version of it."""
+    if form.text("paper:criteria_list"):  # this button submits only the file's name
         raise FormFault("table_unread")
     kinds = _kinds(desk)
     criteria = tuple(read_criterion(row, kinds) for row in read_rows(desk, form).rows)
@@ -229,7 +229,7 @@ async def adopt_typed_table(round_id: str, desk: SignedIn, form: Form) -> AnyRec
 
 
 def _kinds(desk: Desk) -> Kinds:
-    """Kinds of criterion by their labels in every language: a table is pasted as it was shown."""
+    """Index the kinds of criterion by their labels in every language, for pasted tables."""
     say = desk.parts.wording.term
     return kinds_by_name(
         (kind.value, say(language, "criterion_kind", kind.value))

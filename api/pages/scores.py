@@ -1,6 +1,6 @@
-"""The scores of a bloc's year in one grid: criteria down, units across, and what the conference decides.
+"""The score grid of a round (criteria by units), and the conference's adoption of scores.
 
-Where the bloc has no table each unit has one total, and the grid one row.
+If the bloc has no score table, each unit has one total and the grid has one row.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -36,12 +36,12 @@ from suyton.domain.round.sheets import AdoptSheets
 router = page_router("/rounds/{round_id}")
 
 PICK, POINTS, REASON = "pick:", "points:", "reason:"
-"""What the conference says of a place: whose figure stands, or another, and why."""
+"""Prefixes of a cell's form fields: whose score to adopt, or other points, and the reason."""
 
 
 @dataclass(frozen=True)
 class ScoreCell:
-    """What one unit got for one criterion: by itself, by its checker, by the conference."""
+    """One unit's points for one criterion: self-score, cross-check and final score."""
 
     unit: ScoreLine
     criterion: Criterion
@@ -51,7 +51,7 @@ class ScoreCell:
 
     @property
     def key(self) -> str:
-        """Names the place in the form."""
+        """The cell's key in form field names."""
         return f"{self.unit.unit_id}:{self.criterion.code}"
 
     @cached_property
@@ -79,7 +79,7 @@ class UnitScores:
 
 @dataclass(frozen=True)
 class Grid:
-    """All scores of the round; the units stand by their place."""
+    """All scores of a round, with the units ordered by rank."""
 
     units: tuple[ScoreLine, ...]
     places: Mapping[str, int]
@@ -101,17 +101,17 @@ class Grid:
 
     @property
     def changed(self) -> list[ScoreCell]:
-        """Where the figures differ, unit by unit."""
+        """The cells whose scores differ, ordered by unit."""
         found = (cell for cell in self.cells.values() if cell.is_changed)
         return sorted(found, key=lambda cell: self.units.index(cell.unit))
 
 
 Sheets = Mapping[tuple[str, SheetKind], Mapping[str, SheetLine]]
-"""What stands on the sheets of a round: by unit and kind, then by criterion."""
+"""The lines of a round's score sheets, by unit and sheet kind, then by criterion."""
 
 
 def grid_of(desk: Desk, round_: BlocRound) -> Grid:
-    """The grid of a round, whether it scores by a table or by one total."""
+    """Build a round's grid, whether it scores by a table or by one total."""
     criteria = round_.table.criteria if round_.table else (_total(desk, round_),)
     sheets, places = _sheets(desk, round_), ranks(round_.scores)
     units = sorted(round_.scores, key=lambda line: places.get(line.unit_id, len(round_.scores)))
@@ -148,7 +148,7 @@ def _sheets(desk: Desk, round_: BlocRound) -> Sheets:
 
 @router.get("/scores")
 def show_score_grid(round_id: str, desk: AnyDay, wall: str = "") -> Response:
-    """All scores side by side; ``wall`` shows them to the whole room, and anew by itself."""
+    """Show the score grid; ``wall`` selects the auto-refreshing projector view."""
     if not wall:
         return _scores(desk, round_id)
     round_ = desk.find_round(round_id)
@@ -175,12 +175,12 @@ def _scores(desk: Desk, round_id: str) -> Response:
 
 
 def _places(grid: Grid, form: Form) -> list[ScoreCell]:
-    """Where figures differ, and the places that the conference has taken up besides."""
-    asked = (*form.starting(PICK), form.text("more"))
+    """List the cells to decide: those whose scores differ, and those added in the form."""
+    keys = (*form.starting(PICK), form.text("more"))
     cells, listed = grid.cells, grid.changed
     return [
         *listed,
-        *(cells[key] for key in dict.fromkeys(asked) if key in cells and cells[key] not in listed),
+        *(cells[key] for key in dict.fromkeys(keys) if key in cells and cells[key] not in listed),
     ]
 
 
@@ -188,13 +188,13 @@ def _places(grid: Grid, form: Form) -> list[ScoreCell]:
 @router.get("/sheet-adoption")
 @router.get("/places")
 def redirect_to_scores(round_id: str, desk: SignedIn) -> Response:
-    """Earlier addresses of what the conference does."""
+    """Redirect former URLs to the adoption form."""
     return desk.go_on(f"/rounds/{round_id}/scores#decide")
 
 
 @router.post("/places")
 async def settle_another_place(round_id: str, desk: SignedIn) -> Response:
-    """Another place for the conference to decide; what was typed so far stays."""
+    """Add a cell to the adoption form, keeping what was typed."""
     async with desk.request.form(max_fields=MOST_FIELDS) as fields:
         desk.refusal = Refusal("", Form(fields), 200)
         return await run_in_threadpool(_scores, desk, round_id)
@@ -203,7 +203,7 @@ async def settle_another_place(round_id: str, desk: SignedIn) -> Response:
 @router.post("/adoption")
 @answers_form(_scores, "/rounds/{round_id}")
 async def adopt_scores(round_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
-    """The conference adopts what stands, with the changes it makes."""
+    """Adopt the scores, with the conference's changes."""
     round_ = await run_in_threadpool(desk.find_round, round_id)
     grid = await run_in_threadpool(grid_of, desk, round_)
     changes, remark = list(_changes(form, grid)), form.text("remark")
@@ -218,7 +218,7 @@ async def adopt_scores(round_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
 
 
 def _changes(form: Form, grid: Grid) -> Iterator[tuple[str, SheetLine]]:
-    """What the conference gives other points than there were, with its reason; raises FormFault."""
+    """Yield unit id and sheet line for each cell that the form changes. Raises FormFault."""
     cells, reasons = grid.cells, form.starting(REASON)
     for key, pick in form.starting(PICK).items():
         cell = cells.get(key)
@@ -236,7 +236,7 @@ Changes = Sequence[tuple[str, SheetLine]]
 
 
 def _sheets_adopted(round_: BlocRound, changes: Changes) -> tuple[FinalSheet, ...]:
-    """Every unit with a sheet; one that never filled any stays without a score."""
+    """Build the final sheets. A unit that submitted no sheet remains without a score."""
     return tuple(
         FinalSheet(line.unit_id, tuple(one for unit, one in changes if unit == line.unit_id))
         for line in round_.scores
@@ -254,12 +254,12 @@ def _totals_adopted(round_: BlocRound, changes: Changes) -> tuple[FinalScore, ..
     return tuple((stands | changed).values())
 
 
-# --- who checks whom -------------------------------------------------------------------------------
+# --- cross-check assignments ---
 
 
 @router.get("/checks")
 def show_checks(round_id: str, desk: SignedIn) -> Response:
-    """Who checks whom; the leader begins from a proposal."""
+    """Show which unit cross-checks which, with a suggested assignment for the leader."""
     round_ = desk.find_round(round_id)
     head = rounds.head_of(desk, round_)
     return desk.page(
@@ -273,7 +273,7 @@ def show_checks(round_id: str, desk: SignedIn) -> Response:
 @router.post("/checks")
 @answers_form(show_checks, "/rounds/{round_id}/checks")
 async def assign_checks(round_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
-    """The leader says who checks whom; whoever is left to anyone is not assigned."""
+    """Assign the cross-checks. A unit with no checker chosen may be checked by any other."""
     chosen = form.starting("checker:")
     given = tuple(Check(unit_id, by) for unit_id, by in chosen.items() if by)
     return await desk.parts.acts.do(round_id, form.key, AssignChecks(desk.actor, given))

@@ -1,4 +1,4 @@
-"""One search over everything that has a page."""
+"""The site-wide search."""
 
 from starlette.responses import RedirectResponse, Response
 
@@ -17,8 +17,11 @@ MOST = 60
 
 @router.get("/search")
 def show_search_results(desk: SignedIn, q: str = "") -> Response:
-    """What was found, grouped, the best first; the exact number of a decision leads to it, and a
-    question to the history that answers it."""
+    """Show the search results in groups, best first.
+
+    An exact decision number redirects to the decision, and a question to the audit log entries that
+    answer it.
+    """
     text = " ".join(q.split())[:SEARCH_LETTERS]
     records = desk.parts.records
     number, rest = cut_number(text)
@@ -26,7 +29,7 @@ def show_search_results(desk: SignedIn, q: str = "") -> Response:
     if len(exact) == 1:
         return RedirectResponse(case_address(exact[0].subject), 303)
     found = records.find(text, desk.sight, MOST) if text else ()
-    if text and not found and (asked := asked_by(desk, text)):
-        return RedirectResponse(answered_at(text, asked), 303)
+    if text and not found and (question := asked_by(desk, text)):
+        return RedirectResponse(answered_at(text, question), 303)
     groups = group_by(found, lambda one: one.noun)
     return desk.page("search.html", q=text, groups=groups, most=MOST, found=found)

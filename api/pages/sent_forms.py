@@ -1,7 +1,7 @@
-"""The way of a form that was sent: it is read, its act is done, and the next page follows.
+"""Handling of submitted forms: perform the act, then redirect or show the errors.
 
-``forms.py`` reads what was typed. ``answer_form`` has the act done, and goes on to the next page with
-the receipt, or shows the form again with what was typed and the sentence that stands in the way.
+``forms.py`` parses the fields. ``answer_form`` performs the act and redirects with the receipt, or
+renders the form again with the typed values and the error message.
 """
 
 import inspect
@@ -40,7 +40,7 @@ from suyton.persistence.form_drafts import FormDraft
 from workflows.addresses import update_id
 
 Done = TypeVar("Done")
-"""What an act gives: a receipt, which the next page shows, or anything else that names it."""
+"""An act's result: a receipt, which the next page shows, or any other value."""
 
 
 ShowPage = Callable[..., Response]
@@ -49,14 +49,15 @@ ShowPage = Callable[..., Response]
 def answers_form(
     page: ShowPage, then: str | Callable[[Any], str] = case_of
 ) -> Callable[[Callable[..., Any]], Any]:
-    """Make a route of a function that does what its ``form`` asks; see :func:`answer_form`.
+    """Turn a function that handles a ``form`` into a route; see :func:`answer_form`.
 
-    ``page`` is the route that shows the form. It is given what it takes of this one's address, and so are
-    the braces of ``then``. A function that is not ``async`` runs in a thread.
+    ``page`` is the route that renders the form. It receives those of this route's parameters that
+    it declares, and they also fill the braces in ``then``. A function that is not ``async`` runs in
+    a thread.
     """
 
     def make_route(doing: Callable[..., Any]) -> Any:
-        takes, shown = inspect.signature(doing), inspect.signature(page).parameters
+        signature, page_params = inspect.signature(doing), inspect.signature(page).parameters
         do = doing if inspect.iscoroutinefunction(doing) else partial(run_in_threadpool, doing)
 
         async def answer(**given: Any) -> Response:
@@ -65,12 +66,12 @@ def answers_form(
                 given["desk"],
                 lambda form: do(form=form, **given),
                 then=then.format(**quoted) if isinstance(then, str) else then,
-                again=partial(page, **{name: given[name] for name in given if name in shown}),
+                again=partial(page, **{name: given[name] for name in given if name in page_params}),
             )
 
-        # FastAPI reads from the signature what to take from the request.
-        asked = [one for one in takes.parameters.values() if one.name != "form"]
-        answer.__signature__ = inspect.Signature(asked, return_annotation=Response)  # type: ignore[attr-defined]
+        # FastAPI reads the route's parameters from its signature.
+        route_params = [one for one in signature.parameters.values() if one.name != "form"]
+        answer.__signature__ = inspect.Signature(route_params, return_annotation=Response)  # type: ignore[attr-defined]
         answer.__name__ = doing.__name__
         return answer
 
@@ -84,8 +85,10 @@ async def answer_form(
     then: str | Callable[[Done], str],
     again: ShowPage,
 ) -> Response:
-    """Have ``doing`` do what the sent form asks, and go on to ``then``; where it is refused or to be
-    looked at once more, show the form ``again``."""
+    """Handle the submitted form with ``doing``, and redirect to ``then``.
+
+    If the form is refused or needs confirmation, render it with ``again`` instead.
+    """
     form = await sent_form(desk.request)
     try:
         answer = await _answer(desk, form, doing, then)
@@ -110,7 +113,7 @@ async def _answer(
             await run_in_threadpool(keep_draft, desk, form)
             return desk.go_on(local_path(desk.asked.get("then", desk.place)))
         if news := await run_in_threadpool(_find_news, desk, form):
-            await store_files(desk, form)  # so that nobody need choose them again
+            await store_files(desk, form)  # so that the user need not upload them again
             raise FormFault("case_moved", **desk.entry_facts(news))
         if form.text("review") == "change":
             form.stored[:] = form.kept
@@ -123,13 +126,13 @@ async def _answer(
         faults = tuple(FieldFault(desk.say_fault(one), one.field) for one in fault.faults)
         return Refusal(faults[0].sentence, form, 422, papers=tuple(form.stored), faults=faults)
     except KeyNeeded:
-        with suppress(FormFault):  # what was typed waits where the form stands
+        with suppress(FormFault):  # save a draft, to restore after the passkey prompt
             await run_in_threadpool(keep_draft, desk, form)
         raise ProofNeeded(desk, then if isinstance(then, str) else "") from None
     except DomainError as error:
         note_refusal(desk.request, error.code)
         status = status_of(error)
-        # The engine may have taken the act in although it did not answer in time.
+        # Temporal may have accepted the act despite the timeout, so a retry reuses the key.
         key = form.text("key") if status == 503 else ""
         sentence, faults = await run_in_threadpool(_say_refusal, desk, error, form)
         return Refusal(sentence, form, status, key, tuple(form.stored), faults)
@@ -142,7 +145,7 @@ async def _answer(
 
 
 async def store_files(desk: Desk, form: Form) -> tuple[DocumentReference, ...]:
-    """Store the chosen files and add those kept from an earlier try of the same form."""
+    """Store the uploaded files, and add those from an earlier attempt at the same form."""
     form.stored[:] = form.kept
     uploaded: list[DocumentReference] = []
     for kind, upload in form.uploads:
@@ -160,16 +163,16 @@ async def store_files(desk: Desk, form: Form) -> tuple[DocumentReference, ...]:
 
 
 def keep_draft(desk: Desk, form: Form) -> None:
-    """Keep a form as it is typed so far; one with a secret or a vote is kept nowhere.
+    """Save the form as a draft, unless it contains a secret or a vote.
 
     Raises:
-        FormFault: it is longer than any form that people fill in.
+        FormFault: the draft is too long.
     """
     if form.is_secret or not form.act:
         return
     typed = tuple(form.typed)
-    letters = sum(len(name) + len(value) for name, value in typed)
-    if letters > LETTERS_KEPT or len(desk.place + form.act) > LETTERS_OF_A_PLACE:
+    length = sum(len(name) + len(value) for name, value in typed)
+    if length > LETTERS_KEPT or len(desk.place + form.act) > LETTERS_OF_A_PLACE:
         raise FormFault("draft_too_long")
     draft = FormDraft(
         desk.actor.account_id,
@@ -185,8 +188,10 @@ def keep_draft(desk: Desk, form: Form) -> None:
 
 
 def _find_news(desk: Desk, form: Form) -> Entry | None:
-    """What somebody did to the case since the form's page was read, where that may change the
-    person's mind. The same form sent again is no news."""
+    """Find an audit entry, newer than the form's page, that might change the user's mind.
+
+    Return None if this same form has already been recorded.
+    """
     seen = count_of(form.text("seen"))
     if not desk.case or seen is None:
         return None
@@ -197,7 +202,7 @@ def _find_news(desk: Desk, form: Form) -> Entry | None:
 
 
 def _say_refusal(desk: Desk, error: DomainError, form: Form) -> tuple[str, tuple[FieldFault, ...]]:
-    """A refusal in words, and beside which fields of the form it stands."""
+    """Return a refusal's message, and the field errors to show in the form."""
     sentence = desk.refused(error)
     if isinstance(error, DossierIncomplete):
         missing = (f"{PAPER_FIELD}{kind}" for kind in error.facts["missing"].split(", "))

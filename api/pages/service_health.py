@@ -1,4 +1,4 @@
-"""The state of the service, for those who keep it and those who look over its book."""
+"""The service health page, for administrators and auditors."""
 
 from fastapi import HTTPException
 from starlette.concurrency import run_in_threadpool
@@ -16,11 +16,11 @@ NIGHTS = 14
 
 @router.get("/condition")
 async def show_service_health(desk: SignedIn) -> Response:
-    """What is amiss, whom it hits, and what the last walks over the book came to."""
+    """Show current problems, whom they affect, and the latest audit log verifications."""
     if not may_see_service_state(desk.actor, desk.now):
         raise HTTPException(404)
     troubles = await desk.parts.condition.troubles()
-    walks = await run_in_threadpool(desk.parts.database.verifications.latest, NIGHTS)
+    verifications = await run_in_threadpool(desk.parts.database.verifications.latest, NIGHTS)
     return await run_in_threadpool(
-        desk.page, "condition.html", troubles=troubles, walks=walks, remedies=remedies.CODES
+        desk.page, "condition.html", troubles=troubles, walks=verifications, remedies=remedies.CODES
     )

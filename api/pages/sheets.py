@@ -1,4 +1,4 @@
-"""One unit's sheet: filled by the unit, checked by another, on a page like a spreadsheet or as a file."""
+"""A unit's score sheet: filled in by the unit and checked by another, online or as a file."""
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
@@ -32,7 +32,7 @@ files_router = page_router("/rounds/{round_id}/sheets/{unit_id}")
 
 @files_router.get("/file")
 def download_sheet(round_id: str, unit_id: str, desk: SignedIn) -> Response:
-    """The unit's own sheet with its present figures, to be filled in a spreadsheet."""
+    """Download the unit's sheet as a spreadsheet, with its current points."""
     round_ = desk.find_round(round_id)
     sheet = files.sheet_to_fill(desk.parts.records, round_, unit_id)
     return files.download(sheet, desk.parts.wording, desk.language)
@@ -41,7 +41,7 @@ def download_sheet(round_id: str, unit_id: str, desk: SignedIn) -> Response:
 @files_router.post("/reading")
 @takes_files
 async def read_sheet_file(round_id: str, unit_id: str, desk: SignedIn) -> Response:
-    """The form filled from a file; or every fault of the file, and nothing taken from it."""
+    """Prefill the form from an uploaded sheet. If the file has errors, only list them."""
     async with desk.request.form() as fields:
         return await run_in_threadpool(_show_file, desk, round_id, unit_id, Form(fields))
 
@@ -56,8 +56,8 @@ def _show_file(desk: Desk, round_id: str, unit_id: str, form: Form) -> Response:
     except FormFault as fault:
         desk.refusal = Refusal(desk.say_fault(fault), form, 422)
     except errors.SheetFileFaulty as faulty:
-        said = cells_said(desk.parts.wording, desk.language, faulty.facts["cells"])
-        found = ReadFile(faults=tuple(said))
+        messages = cells_said(desk.parts.wording, desk.language, faulty.facts["cells"])
+        found = ReadFile(faults=tuple(messages))
         sentence = desk.say("page.sheet.file_refused", count=faulty.facts["count"])
         desk.refusal = Refusal(sentence, form, 422)
     return sheet_page(desk, round_id, unit_id, found)
@@ -70,7 +70,7 @@ EVIDENCE = "evidence:"
 
 @dataclass(frozen=True)
 class ReadFile:
-    """What reading a file came to: its lines, or everything that is wrong with it."""
+    """The result of parsing an uploaded sheet: its lines, or all its errors."""
 
     lines: tuple[SheetLine, ...] = ()
     faults: tuple[str, ...] = ()
@@ -81,12 +81,12 @@ NOTHING_READ = ReadFile()
 
 @router.get("/sheets/{unit_id}")
 def show_sheet(round_id: str, unit_id: str, desk: SignedIn) -> Response:
-    """One unit's sheet; whoever may fill or check it writes into it."""
+    """Show a unit's sheet, editable for users who may fill it in or check it."""
     return sheet_page(desk, round_id, unit_id)
 
 
 def sheet_page(desk: Desk, round_id: str, unit_id: str, read: ReadFile = NOTHING_READ) -> Response:
-    """The page of one unit's sheet; ``read`` fills the form from a file."""
+    """Render a unit's sheet; ``read`` prefills the form from a file."""
     round_, refusal = desk.find_round(round_id), desk.refusal
     line, table = round_.line(unit_id), table_of(round_)
     own = rounds.own_units(desk, round_)
@@ -118,7 +118,7 @@ def sheet_page(desk: Desk, round_id: str, unit_id: str, read: ReadFile = NOTHING
 def _offer_earned(
     desk: Desk, round_: BlocRound, unit_id: str
 ) -> list[tuple[str, DocumentReference]]:
-    """What the unit has reached with exemplary models, as evidence for the criteria that reward it."""
+    """List the unit's results with exemplary models, as evidence for criteria that reward them."""
     return [
         (title, replace(proof, kind=EVIDENCE + criterion.code))
         for criterion in table_of(round_).criteria
@@ -128,12 +128,12 @@ def _offer_earned(
 
 
 def _list_to_check(round_: BlocRound, own: Collection[str]) -> list[str]:
-    """The units whose sheets these are awaited to check."""
+    """List the units whose sheets the ``own`` units have yet to check."""
     return [line.unit_id for line in round_.scores if line.checker in own and line.is_to_check]
 
 
 def _start(cells: Iterable[ScoreCell], read: Iterable[SheetLine]) -> dict[str, SheetLine]:
-    """Return the lines from which a self-score starts: those sent, over them those of a file."""
+    """Return the form's initial lines: the submitted self-score, overridden by a file's lines."""
     own = {cell.criterion.code: cell.own for cell in cells if cell.own}
     return own | {line.code: line for line in read}
 
@@ -141,7 +141,7 @@ def _start(cells: Iterable[ScoreCell], read: Iterable[SheetLine]) -> dict[str, S
 def _list_kept_evidence(
     cells: Iterable[ScoreCell], read: Iterable[SheetLine], refusal: Refusal | None
 ) -> tuple[DocumentReference, ...]:
-    """The evidence that need not be handed in again, each paper marked with its criterion."""
+    """List the evidence that is already stored, each paper marked with its criterion."""
     if refusal is not None and refusal.form.act == "submit_self_sheet":
         return refusal.papers
     return tuple(
@@ -153,13 +153,13 @@ def _list_kept_evidence(
 
 @dataclass(frozen=True)
 class TypedSheet:
-    """A sheet as it was typed: what can be read of it, and everything that is wrong."""
+    """A parsed sheet form: its readable lines and all its errors."""
 
     lines: tuple[SheetLine, ...]
     faults: tuple[FormFault, ...]
 
     def whole(self) -> tuple[SheetLine, ...]:
-        """The lines; raises FormFaults where anything is wrong."""
+        """Return the lines, or raise FormFaults if there are errors."""
         if self.faults:
             raise FormFaults(self.faults)
         return self.lines
@@ -172,7 +172,7 @@ def typed_sheet(
     unit_id: str,
     papers: Iterable[DocumentReference] = (),
 ) -> TypedSheet:
-    """The lines as typed; a criterion left blank is left out."""
+    """Parse and validate the sheet form, skipping blank criteria."""
     table, reasons = table_of(round_), form.starting(REASON)
     evidence = group_by(papers, lambda one: one.kind.removeprefix(EVIDENCE))
     lines, faults = [], []
@@ -195,7 +195,7 @@ def typed_sheet(
 def _against(
     table: ScoreTable, lines: Sequence[SheetLine], form: Form, unit: ScoreLine
 ) -> Iterator[errors.DomainError]:
-    """Everything that the table says against these lines; nothing where it is another table's."""
+    """Validate the lines against the table, unless the form is for another version of it."""
     if form.text("table_version") != str(table.version):
         return
     wrong = list(score_table.faults(table, lines))
@@ -210,7 +210,7 @@ def _against(
 
 
 def _beside(desk: Desk, error: errors.DomainError) -> FormFault:
-    """A refusal as it stands beside its criterion."""
+    """Convert a refusal into a field error at its criterion."""
     where: dict[type[errors.DomainError], str] = {
         errors.EvidenceMissing: f"paper:{EVIDENCE}",
         errors.CriterionUnexplained: REASON,
@@ -222,7 +222,7 @@ def _beside(desk: Desk, error: errors.DomainError) -> FormFault:
 
 @router.post("/sheets/{unit_id}/sum")
 async def sum_typed_sheet(round_id: str, unit_id: str, desk: SignedIn) -> Response:
-    """What the sheet comes to as it is typed, and what is wrong so far. Nothing is sent."""
+    """Return the typed sheet's total and errors as JSON, without submitting it."""
     async with desk.request.form(max_fields=MOST_FIELDS) as fields:
         return await run_in_threadpool(_reckon_total, desk, round_id, unit_id, Form(fields))
 
@@ -238,7 +238,9 @@ def _reckon_total(desk: Desk, round_id: str, unit_id: str, form: Form) -> Respon
     faults = {
         one.field: desk.say_fault(one)
         for one in typed.faults
-        if form.text(one.field.replace(REASON, POINTS, 1))  # what is still blank is no fault yet
+        if form.text(
+            one.field.replace(REASON, POINTS, 1)
+        )  # a field that is still blank is not an error yet
     }
     return JSONResponse({"total": desk.number(_add_up(table, typed.lines)), "faults": faults})
 
@@ -247,7 +249,7 @@ def _reckon_total(desk: Desk, round_id: str, unit_id: str, form: Form) -> Respon
 @takes_files
 @answers_form(sheet_page, "/rounds/{round_id}/sheets/{unit_id}")
 async def submit_self_sheet(round_id: str, unit_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
-    """A unit scores itself, criterion by criterion."""
+    """Submit a unit's self-score sheet."""
     papers = await store_files(desk, form)
     round_ = await run_in_threadpool(desk.find_round, round_id)
     typed = await run_in_threadpool(typed_sheet, desk, form, round_, unit_id, papers)
@@ -259,7 +261,7 @@ async def submit_self_sheet(round_id: str, unit_id: str, desk: SignedIn, form: F
 @router.post("/sheets/{unit_id}/check")
 @answers_form(sheet_page, "/rounds/{round_id}/sheets/{unit_id}")
 async def cross_check_sheet(round_id: str, unit_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
-    """Another unit checks it."""
+    """Submit the cross-check of another unit's sheet."""
     round_ = await run_in_threadpool(desk.find_round, round_id)
     typed = await run_in_threadpool(typed_sheet, desk, form, round_, unit_id)
     version, lines = form.whole("table_version"), typed.whole()
@@ -270,7 +272,7 @@ async def cross_check_sheet(round_id: str, unit_id: str, desk: SignedIn, form: F
 
 @router.get("/mine/{act}")
 def redirect_to_own_sheet(round_id: str, act: RoundAct, desk: SignedIn) -> Response:
-    """To the sheet that this person is awaited to fill or to check; with one total to its form."""
+    """Redirect to the sheet that the user has to fill in or check, else to the round's form."""
     round_ = desk.find_round(round_id)
     own = rounds.own_units(desk, round_)
     awaited = {

@@ -1,8 +1,8 @@
-"""The signing desk: what waits for a signature or the seal, the very paper, and the pen.
+"""Pages for reading, signing and sealing decisions, singly or in batches.
 
-One paper or four hundred are signed on one confirmation. A paper is read once its reader says so, or
-signs it where it lies open; to look at a page notes nothing. What is unread is signed only from the
-page that lists it.
+One confirmation signs one paper or hundreds. A paper counts as read when the user says so, or signs
+it while it is displayed; merely viewing it records nothing. Unread papers can be signed only from
+the page that lists them.
 """
 
 from collections import Counter
@@ -43,12 +43,12 @@ router = page_router("/signing")
 
 REFRESH_SECONDS = 2
 LISTED_AT_ONCE = 500
-"""What is due later follows once these are done."""
+"""The maximum number of papers listed. Those due later appear once these are done."""
 
 
 @dataclass(frozen=True)
 class DecisionToSign:
-    """A decision that lies before this person, and whether they have read its paper."""
+    """A decision that awaits the user's signature or seal, and whether they have read it."""
 
     task: Task
     decision: Decision
@@ -66,52 +66,56 @@ class DecisionToSign:
 
     @property
     def is_due(self) -> bool:
-        """Whether it is signed or issued together with others."""
+        """Whether it is included when all papers are signed or issued together."""
         return not self.is_left and not self.lacks_number
 
     @property
     def words(self) -> str:
-        """What the decision says, summed: the form brings it back, to tell whether it still does."""
+        """The hash of the decision's content, which the form sends back to detect changes."""
         return sum_of_words(self.decision)
 
     @property
     def address(self) -> str:
-        """The desk with this paper on it."""
+        """The URL of the signing page with this paper displayed."""
         return f"/signing?act={self.task.act}&decision_id={quote(self.decision.id)}"
 
 
 @router.get("")
 def show_signing_desk(desk: Proved, act: str = "", decision_id: str = "") -> Response:
-    """The paper asked for, else the first that is unread, beside all that waits with it."""
+    """Show the requested paper, else the first unread one, beside the list of those waiting."""
     waiting = Counter(task.act for task in desk.tasks if task.act in set(BatchAct))
-    doing = BatchAct(act if act in waiting else next(iter(waiting), BatchAct.SIGN))
-    laid = _list_papers(desk, doing)
-    here = next((one for one in laid if one.decision.id == decision_id), None)
-    here = here or next((one for one in laid if not one.is_read), next(iter(laid), None))
-    signing = find_signing_options(desk, here.decision) if here else None
+    batch_act = BatchAct(act if act in waiting else next(iter(waiting), BatchAct.SIGN))
+    pending = _list_papers(desk, batch_act)
+    current = next((one for one in pending if one.decision.id == decision_id), None)
+    current = current or next(
+        (one for one in pending if not one.is_read), next(iter(pending), None)
+    )
+    signing = find_signing_options(desk, current.decision) if current else None
     return desk.page(
         "signing/desk.html",
-        act=doing,
+        act=batch_act,
         waiting=waiting,
-        laid=laid,
-        place=next((at for at, one in enumerate(laid) if here and one.task == here.task), 0),
-        assignment=_assignment(desk, here.decision) if here else None,
-        next_number=desk.parts.records.next_number(here.decision, desk.register_year)
-        if here and here.decision.stage is DecisionStage.SIGNED
+        laid=pending,
+        place=next(
+            (at for at, one in enumerate(pending) if current and one.task == current.task), 0
+        ),
+        assignment=_assignment(desk, current.decision) if current else None,
+        next_number=desk.parts.records.next_number(current.decision, desk.register_year)
+        if current and current.decision.stage is DecisionStage.SIGNED
         else "",
         signing=signing,
-        others=[] if here else _list_other_todos(desk),
+        others=[] if current else _list_other_todos(desk),
         may_try=signing.has_certificate if signing else _may_try(desk),
-        returning=build_form(desk, SendBack) if doing is BatchAct.SIGN else None,
+        returning=build_form(desk, SendBack) if batch_act is BatchAct.SIGN else None,
         honoured=partial(count_honoured, desk),
         batches=desk.parts.database.signing_batches.latest(desk.actor.account_id),
-        **(looked_at(desk, here.decision) if here else {}),
+        **(looked_at(desk, current.decision) if current else {}),
     )
 
 
 @router.get("/all")
 def review_all(desk: Proved, act: BatchAct = BatchAct.SIGN) -> Response:
-    """Everything that waits, the unread first, to be signed or issued on one confirmation."""
+    """List all waiting papers, unread first, to sign or issue with one confirmation."""
     taken = [one for one in _list_papers(desk, act) if one.is_due]
     if taken and not find_signing_options(desk, taken[0].decision).has_key:
         return RedirectResponse(taken[0].address, 303)  # a batch needs a key in the service
@@ -119,7 +123,7 @@ def review_all(desk: Proved, act: BatchAct = BatchAct.SIGN) -> Response:
 
 
 def _may_try(desk: Desk) -> bool:
-    """Tell whether the person has a certificate to try, in a province that signs digitally."""
+    """Return whether the user has a certificate to test, in a province that signs digitally."""
     mode = desk.parts.papers.office_of.own(desk.province_id).signing.mode
     own = own_certificates(desk.parts.database.certificates, desk.actor, desk.now)
     return bool(own) and mode is not SigningMode.PAPER
@@ -134,7 +138,7 @@ def _list_other_todos(desk: Desk) -> list[Todo]:
 
 
 def _list_papers(desk: Desk, act: BatchAct) -> tuple[DecisionToSign, ...]:
-    """In the order of the tasks: soonest due first."""
+    """List the decisions that await this act by the user, soonest due first."""
     tasks = {task.subject.removeprefix("decision:"): task for task in desk.tasks if task.act == act}
     ids = list(tasks)[:LISTED_AT_ONCE]
     found = desk.parts.records.decisions_by_id(ids)
@@ -153,8 +157,10 @@ def _list_papers(desk: Desk, act: BatchAct) -> tuple[DecisionToSign, ...]:
 
 
 def _assignment(desk: Desk, decision: Decision) -> Assignment | None:
-    """Find the assignment by which the person signs for the Chairman now. None for the Chairman, or
-    without one."""
+    """Find the assignment under which the user signs for the Chairman now.
+
+    Return None if the Chairman signs, or if there is no assignment.
+    """
     if decision.signer_role is Role.CHAIRMAN:
         return None
     register = desk.parts.database.register
@@ -162,7 +168,7 @@ def _assignment(desk: Desk, decision: Decision) -> Assignment | None:
 
 
 def count_honoured(desk: Desk, decisions: Iterable[Decision]) -> str:
-    """Count those honoured of each kind: “36 tập thể, 2 cá nhân”."""
+    """Count the recipients by kind of subject, as in “36 tập thể, 2 cá nhân”."""
     counted = Counter(one.subject_kind for decision in decisions for one in decision.standing)
     return ", ".join(
         f"{count} {desk.term('subject_kind', kind).lower()}" for kind, count in counted.items()
@@ -179,11 +185,11 @@ def _show_again(desk: Desk) -> Response:
 @router.post("")
 @answers_form(_show_again, lambda batch: f"/signing/{batch.id}")
 async def begin_signing(desk: Proved, form: Form) -> SigningBatch:
-    """Begin the batch, and go where its progress is shown. A wrong PIN begins none."""
+    """Start a signing batch and redirect to its progress. A wrong PIN starts nothing."""
     act, here = form.one_of("act", BatchAct), form.text("here")
     read_ids = [here] if form.text("which") == "this" else form.text("decision_id").split()
-    wanted = [*read_ids, *form.text("unread").split()]
-    if not wanted:
+    decision_ids = [*read_ids, *form.text("unread").split()]
+    if not decision_ids:
         raise FormFault("nothing_ticked")
     secret = secret_of(form)
     if here in read_ids and form.text("words"):
@@ -195,15 +201,17 @@ async def begin_signing(desk: Proved, form: Form) -> SigningBatch:
         desk.actor,
         form.key,
         act,
-        wanted,
+        decision_ids,
         SecretStr(secret),
         publish=form.text("publish") == "yes",
     )
 
 
 def _note_read(desk: Desk, form: Form, decision_id: str) -> None:
-    """Note that the person has read the file that their page showed; raises FormFault where the
-    decision says something else by now. What no longer waits for them needs no reading."""
+    """Record that the user has read the displayed file, if the decision still awaits them.
+
+    Raises FormFault if the decision has changed since.
+    """
     if not _waits(desk, decision_id):
         return
     found = desk.find_decision(decision_id)
@@ -214,20 +222,25 @@ def _note_read(desk: Desk, form: Form, decision_id: str) -> None:
 
 
 def _holder(desk: Desk, act: BatchAct, read_ids: list[str]) -> str:
-    """Tell whose key is to open. Raises FormFault if a paper says something else than was read."""
-    laid = {one.decision.id: one for one in _list_papers(desk, act)}
-    changed = [laid[one].decision for one in read_ids if one in laid and not laid[one].is_read]
+    """Return the holder of the key to sign with: the user, or the province's seal.
+
+    Raises FormFault if a paper has changed since it was read.
+    """
+    pending = {one.decision.id: one for one in _list_papers(desk, act)}
+    changed = [
+        pending[one].decision for one in read_ids if one in pending and not pending[one].is_read
+    ]
     if changed:
         raise FormFault("changed_since_read", names="; ".join(map(desk.decision_name, changed)))
-    if act is BatchAct.ISSUE and laid:
-        return seal_of(next(iter(laid.values())).decision.province_id)
+    if act is BatchAct.ISSUE and pending:
+        return seal_of(next(iter(pending.values())).decision.province_id)
     return desk.actor.account_id
 
 
 @router.post("/papers/{decision_id}/reading")
 @answers_form(show_signing_desk, "/signing?act={act}")
 def note_paper_read(decision_id: str, desk: Proved, form: Form, act: str = "") -> None:
-    """The person has read the paper, and goes on to the next that is unread."""
+    """Mark the paper as read, and go to the next unread one."""
     _note_read(desk, form, decision_id)
 
 
@@ -235,7 +248,7 @@ _show_to_sign = partial(show_signing_desk, act=BatchAct.SIGN)
 
 
 def _waits(desk: Desk, decision_id: str) -> bool:
-    """Whether the decision waits for this person."""
+    """Return whether the user has a task on the decision."""
     return f"decision:{decision_id}" in {one.subject for one in desk.tasks}
 
 
@@ -244,20 +257,20 @@ def _waits(desk: Desk, decision_id: str) -> bool:
 def leave_for_later(decision_id: str, desk: Proved, form: Form) -> None:
     """Leave the paper for later, or take it up again."""
     check_sight(_waits(desk, decision_id), "decision", decision_id)
-    left, kept = form.is_yes("is_left"), desk.parts.database.read_papers
-    kept.leave(desk.actor.account_id, decision_id, left)
+    left, read_papers = form.is_yes("is_left"), desk.parts.database.read_papers
+    read_papers.leave(desk.actor.account_id, decision_id, left)
 
 
 @router.post("/papers/{decision_id}/acts/send_back")
 @answers_form(_show_to_sign, "/signing")
 async def send_paper_back(decision_id: str, desk: Proved, form: Form) -> AnyReceipt:
-    """Send the one being read back to whoever drafted it, and go on to the next."""
+    """Return the displayed paper to its drafter, and go to the next one."""
     return await desk.parts.acts.do(decision_id, form.key, read_act(form, SendBack, desk.actor))
 
 
 @router.get("/{batch_id}")
 def show_batch(batch_id: str, desk: Proved) -> Response:
-    """How far a batch has come; the page asks anew by itself while it is under way."""
+    """Show a batch's progress. The page refreshes itself while the batch runs."""
     batch = own_batch(desk.parts.database.signing_batches, desk.actor, batch_id)
     standing = batch.standing(desk.now)
     return desk.page(
@@ -272,7 +285,7 @@ def show_batch(batch_id: str, desk: Proved) -> Response:
 
 
 def _readable(desk: Desk, ids: Iterable[str]) -> dict[str, Decision]:
-    """Anyone may name any decision; its title is told to those who may read it."""
+    """Load those decisions that the user may read, since a batch can name any id."""
     found = desk.parts.records.decisions_by_id(ids)
     return {one.id: one for one in found.values() if may_read_decision(desk.sight, one)}
 
@@ -280,6 +293,6 @@ def _readable(desk: Desk, ids: Iterable[str]) -> dict[str, Decision]:
 @router.post("/{batch_id}/stop")
 @answers_form(show_batch, "/signing/{batch_id}")
 def stop_signing(batch_id: str, desk: Proved, form: Form) -> None:
-    """Begin nothing further of it."""
+    """Stop the batch from starting on any further paper."""
     own_batch(desk.parts.database.signing_batches, desk.actor, batch_id)
     desk.parts.database.signing_batches.ask_stop(batch_id)

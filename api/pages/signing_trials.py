@@ -1,4 +1,4 @@
-"""Whoever signs tries it once on a page of no value, before a paper of the province waits for it."""
+"""Pages where a signer tries a certificate on a test page before signing real papers."""
 
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
@@ -17,14 +17,14 @@ router = page_router("/signing/test")
 
 @router.get("")
 def show_own_certificates(desk: Proved) -> Response:
-    """Each certificate that this person signs with, to be tried once before it is needed."""
+    """List the user's certificates, each with a form to test it."""
     own = own_certificates(desk.parts.database.certificates, desk.actor, desk.now)
     return desk.page("signing/test.html", own=own, has_key=desk.parts.has_key)
 
 
 @router.get("/{fingerprint}/papers/test")
 def download_test_page(fingerprint: str, desk: Proved) -> Response:
-    """The page to be signed by one's own tool."""
+    """Download the test page, to sign with external software."""
     own = _own(desk, fingerprint)
     return as_file(desk.parts.papers.papers.lay_test(own), PDF, "trang-thu-ky.pdf")
 
@@ -37,7 +37,7 @@ def _own(desk: Desk, fingerprint: str) -> BoundCertificate:
 @takes_files
 @answers_form(show_own_certificates, "/signing/test")
 async def try_certificate(fingerprint: str, desk: Proved, form: Form) -> AnyReceipt:
-    """The page is signed here by a PIN, or comes back signed."""
+    """Test a certificate: sign the test page with a PIN, or check an uploaded signed copy."""
     acts, own = desk.parts.acts.signing, await run_in_threadpool(_own, desk, fingerprint)
     if form.file("signed") or "secret" not in form.fields:
         signed = await form.needed_file("signed").read()

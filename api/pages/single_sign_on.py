@@ -1,4 +1,4 @@
-"""Signing in through a provider: there and back, with the offices that it says somebody holds."""
+"""Single sign-on with OpenID Connect, and synchronisation of offices from its claims."""
 
 from collections.abc import Mapping
 from hmac import compare_digest
@@ -32,18 +32,20 @@ async def redirect_to_provider(
     next: str = "/",  # noqa: A002 (the field's public name)
     ties: str = "",
 ) -> Response:
-    """To the provider. ``ties`` is the session's token where somebody ties it to their account."""
+    """Redirect to the provider. To link it to the current account, ``ties`` is the CSRF token."""
     from api import openid
 
     provider = _provider(desk, provider_id)
-    tying = bool(ties) and desk.is_signed_in and compare_digest(ties.encode(), desk.csrf.encode())
+    is_linking = (
+        bool(ties) and desk.is_signed_in and compare_digest(ties.encode(), desk.csrf.encode())
+    )
     try:
-        address, attempt = await run_in_threadpool(
-            openid.begin, provider, _back(desk, provider), local_path(next), ties=tying
+        url, attempt = await run_in_threadpool(
+            openid.begin, provider, _back(desk, provider), local_path(next), ties=is_linking
         )
     except openid.ProviderRefused:
         return await _show_refusal(desk, "fault.provider_away", provider)
-    response = RedirectResponse(address, 303)
+    response = RedirectResponse(url, 303)
     response.set_cookie(
         cookie_name(ATTEMPT_COOKIE, desk.parts.settings),
         str(attempt),
@@ -57,14 +59,14 @@ async def redirect_to_provider(
 
 @router.get("/back/{provider_id}")
 async def return_from_provider(provider_id: str, desk: AnyDesk) -> Response:
-    """The provider sends somebody back; whoever it is signs in, or ties it to their account."""
+    """Handle the provider's callback: sign the user in, or link their account."""
     from api import openid
 
     provider, name = _provider(desk, provider_id), cookie_name(ATTEMPT_COOKIE, desk.parts.settings)
     attempt = Attempt.read(desk.request.cookies.get(name, ""))
     if attempt is None or attempt.provider != provider.id:
         return await _show_refusal(desk, "fault.provider_refused", provider)
-    # Behind a proxy the request's own address is another than the one that the provider was told.
+    # Behind a proxy, the request's URL differs from the redirect URI given to the provider.
     sent = f"{_back(desk, provider)}?{desk.request.url.query}"
     try:
         claims = await run_in_threadpool(
@@ -94,7 +96,7 @@ def _back(desk: Desk, provider: Provider) -> str:
 def _account(
     desk: Desk, provider: Provider, attempt: Attempt, claims: Mapping[str, Any]
 ) -> Account | None:
-    """Find the account of the provider's person, or tie one to them now where that may be."""
+    """Find the account linked to the provider's subject, or link one now if allowed."""
     accounts, subject = desk.parts.database.accounts, str(claims["sub"])
     if attempt.ties:
         return accounts.tie(desk.actor.account_id, provider.id, subject)
@@ -108,19 +110,21 @@ def _account(
 async def _follow(
     desk: Desk, provider: Provider, account: Account, claims: Mapping[str, Any]
 ) -> None:
-    """Give and end the offices that the provider decides on; others stay as they are, and so do
-    those whose claim it withheld."""
+    """Grant and revoke the offices that the provider manages, according to its claims.
+
+    Other offices stay unchanged, as do those whose claim the provider withheld.
+    """
     person = await run_in_threadpool(desk.parts.database.people.person, account.id)
     held = {f"{one.role}/{one.scope_id}" for one in person.held(desk.now) if not one.in_place_of}
-    said = {one.office for one in provider.offices if one.is_in(claims)}
+    claimed = {one.office for one in provider.offices if one.is_in(claims)}
     lacking = provider.lacking(claims)
-    untold = {one.office for one in provider.offices if one.claim in lacking}
+    withheld = {one.office for one in provider.offices if one.claim in lacking}
     for office in sorted({one.office for one in provider.offices}):
         key = f"{provider.id}:{uuid4().hex}"
-        if office in said - held:
-            wanted = Appoint(PROCESS, office, desk.today, remark=provider.name)
-            await desk.parts.acts.do(account.id, key, wanted)
-        elif office in held - said - untold:
+        if office in claimed - held:
+            request = Appoint(PROCESS, office, desk.today, remark=provider.name)
+            await desk.parts.acts.do(account.id, key, request)
+        elif office in held - claimed - withheld:
             await desk.parts.acts.do(account.id, key, Relieve(PROCESS, office, provider.name))
 
 

@@ -1,7 +1,7 @@
-"""Statistics: who was honoured, where cases stand and how long they take, each figure with its list.
+"""Statistics pages: honours, open cases and durations, each figure linked to its list.
 
-The charts are bars of SVG beside their figures in a table, drawn by two macros. A library would
-write the text into the picture, with sizes and styles of its own that the content policy forbids.
+Two template macros render the charts as SVG bars in a table. A chart library would put the text
+into the image, with inline styles that the Content Security Policy forbids.
 """
 
 from collections import Counter
@@ -27,12 +27,12 @@ from suyton.spreadsheets.sheet_writing import Value
 router = page_router()
 
 SHADES = ("won", "flag", "solid", "pale")
-"""For the awards given most often; the last is for all others together where there are more."""
+"""Colours of the most frequent awards. If there are more awards, the rest share the last."""
 
 
 @dataclass(frozen=True)
 class BarSegment:
-    """A piece of a bar, in hundredths of the longest."""
+    """A segment of a bar, measured in percent of the longest bar."""
 
     shade: str
     start: float
@@ -42,7 +42,7 @@ class BarSegment:
 
 @dataclass(frozen=True)
 class Bar:
-    """One row of a chart: a figure, the list behind it, and its pieces."""
+    """One row of a chart: its total, the URL of the list behind it, and its segments."""
 
     name: str
     address: str
@@ -52,17 +52,17 @@ class Bar:
 
 @router.get("/statistics")
 def show_statistics(desk: SignedIn) -> Response:
-    """The figures that this person may read, narrowed by what the address asks."""
-    asked, figures = _figures(desk)
+    """Show the statistics that the user may read, filtered by the query parameters."""
+    filters, figures = _figures(desk)
     shades = _shades(figures.honoured)
     return desk.page(
         "statistics.html",
-        year=asked.year,
+        year=filters.year,
         figures=figures,
         total=sum(one.cases for one in figures.honoured),
         shades=shades,
-        by="unit" if asked.bloc_id or asked.unit_id else "bloc",
-        honoured=_draw_honoured(desk, asked, figures.honoured, shades),
+        by="unit" if filters.bloc_id or filters.unit_id else "bloc",
+        honoured=_draw_honoured(desk, filters, figures.honoured, shades),
         waiting=_waiting(desk, figures.open),
         pace=_pace(desk, figures.pace),
         sorts=_sorts(figures.honoured),
@@ -70,27 +70,27 @@ def show_statistics(desk: SignedIn) -> Response:
             desk.parts, desk.province_id, year_of(desk.asked.get("year", "")) or desk.year, desk.on
         ),
         reports=province_of(desk) is not None,
-        behind=partial(_list, desk, stage="honoured", year=asked.year),
+        behind=partial(_list, desk, stage="honoured", year=filters.year),
     )
 
 
 @router.get("/statistics/timeliness")
 def show_timeliness(desk: SignedIn, year: str = "") -> Response:
-    """From deed to award by kind, against the limits; and what lies longest, where."""
+    """Show the time from achievement to award against the limits, and the longest waits."""
     timed = desk.records.timeliness(year_of(year) or desk.year, desk.sight, desk.parts.rulebooks.of)
     return desk.page("timeliness.html", timed=timed, years=desk.records.years(desk.sight))
 
 
 def _figures(desk: Desk) -> tuple[NominationFilter, Figures]:
-    """What was asked, with the year that it came to, and the figures."""
-    asked = desk.cases(desk.asked)
-    desk.on = asked.on
-    figures = desk.parts.records.figures(asked, desk.moment, desk.years)
-    return replace(asked, year=figures.year), figures
+    """Return the filter, with its year resolved, and the statistics that match it."""
+    filters = desk.cases(desk.asked)
+    desk.on = filters.on
+    figures = desk.parts.records.figures(filters, desk.moment, desk.years)
+    return replace(filters, year=figures.year), figures
 
 
 def _shades(honoured: Iterable[Honoured]) -> Mapping[str, tuple[str, int]]:
-    """Each award with its shade and number, most first; what is left over shares the last shade."""
+    """Map awards to colour and count, most frequent first; the rest share the last colour."""
     awards: Counter[str] = Counter()
     for one in honoured:
         awards[one.award_id] += one.cases
@@ -103,12 +103,12 @@ def _shades(honoured: Iterable[Honoured]) -> Mapping[str, tuple[str, int]]:
 
 def _draw_honoured(
     desk: Desk,
-    asked: NominationFilter,
+    filters: NominationFilter,
     honoured: Iterable[Honoured],
     shades: Mapping[str, tuple[str, int]],
 ) -> list[Bar]:
-    """Draw the honoured by bloc; within one bloc by unit."""
-    by_unit = bool(asked.bloc_id or asked.unit_id)
+    """Build a bar of honours for each bloc, or for each unit if filtered by bloc or unit."""
+    by_unit = bool(filters.bloc_id or filters.unit_id)
     rows: dict[str, Counter[str]] = {}
     for one in honoured:
         row = rows.setdefault(one.unit_id if by_unit else one.bloc_id, Counter())
@@ -123,7 +123,7 @@ def _draw_honoured(
     return [
         Bar(
             name(key) if key else desk.say("page.statistics.outside"),
-            _list(desk, stage="honoured", year=asked.year, **{field: key}) if key else "",
+            _list(desk, stage="honoured", year=filters.year, **{field: key}) if key else "",
             row.total(),
             tuple(_parts(pieces(row), longest)),
         )
@@ -141,7 +141,7 @@ def _say_count(desk: Desk, award_id: str, count: int) -> str:
 def _parts(
     pieces: Iterable[tuple[str, float, str]], longest: float, start: float = 0
 ) -> Iterator[BarSegment]:
-    """Pieces one after the other; those of no length are left out."""
+    """Lay out segments one after another, skipping empty ones."""
     for shade, length, words in pieces:
         if length:
             yield BarSegment(
@@ -151,13 +151,13 @@ def _parts(
 
 
 def _list(desk: Desk, **changes: object) -> str:
-    """The nominations behind a figure."""
+    """Return the URL of the list of nominations behind a figure."""
     credited = "yes" if desk.names.histories.successions else ""
     return desk.address_with("/nominations", credited=credited, **changes)
 
 
 def _waiting(desk: Desk, found: Iterable[OpenCases]) -> list[Bar]:
-    """Open cases by station, with how long they have stood at their stage."""
+    """Build a bar of open cases for each station, split by how long they have waited."""
     by_stage = {one.stage: one for one in found}
     rows = {
         name: [by_stage[stage] for stage in stages if stage in by_stage]
@@ -180,7 +180,7 @@ def _waiting(desk: Desk, found: Iterable[OpenCases]) -> list[Bar]:
 
 @dataclass(frozen=True)
 class PaceChart:
-    """How many days the way took in all, where longest, and one bar for each station."""
+    """The total processing time in days, the slowest station, and a bar for each station."""
 
     days: Decimal
     longest_at: str
@@ -189,12 +189,12 @@ class PaceChart:
 
 
 def _days(span: float) -> Decimal:
-    """Whole days; of fewer than ten their tenths count too."""
+    """Round to whole days, or to tenths below ten days."""
     return Decimal(str(round(span, 1))) if span < 10 else Decimal(round(span))
 
 
 def _pace(desk: Desk, pace: Pace) -> PaceChart | None:
-    """None until a case has gone all the way."""
+    """Build the chart of processing times, or return None if no case has finished."""
     days = {
         name: sum(pace.days.get(stage, 0) for stage in stages)
         for name, stages in STATIONS_HERE.items()
@@ -215,7 +215,7 @@ Sorts = Mapping[tuple[str, str], Counter[str]]
 
 
 def _sorts(honoured: Iterable[Honoured]) -> Sorts:
-    """Honours by award, for each kind of subject and each way of honouring that there was."""
+    """Count honours by award, for each kind of subject and of commendation that has any."""
     kinds = [("subject_kind", one.value) for one in SubjectKind]
     kinds += [("kind", one.value) for one in CommendationKind]
     found: dict[tuple[str, str], Counter[str]] = {key: Counter() for key in kinds}
@@ -230,11 +230,11 @@ COLUMNS = ("year", "bloc", "unit", "award", "subject_kind", "kind", "cases")
 
 @router.get("/statistics.{kind}")
 def export_statistics(kind: FileKind, desk: SignedIn) -> Response:
-    """The honours behind the charts, one sort a row."""
-    asked, figures = _figures(desk)
-    rows = (_row(desk, asked.year, one) for one in figures.honoured)
+    """Export the counts of honours behind the charts."""
+    filters, figures = _figures(desk)
+    rows = (_row(desk, filters.year, one) for one in figures.honoured)
     return as_file(
-        desk, kind, f"thong-ke-{asked.year}{(desk.on and f'-{desk.on}') or ''}", COLUMNS, rows
+        desk, kind, f"thong-ke-{filters.year}{(desk.on and f'-{desk.on}') or ''}", COLUMNS, rows
     )
 
 

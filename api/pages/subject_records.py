@@ -1,4 +1,4 @@
-"""Records of units and people: what is declared, what counts, and what more would bring."""
+"""Pages for the records of units and people, and the what-if eligibility check."""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, fields, replace
@@ -63,14 +63,14 @@ from workflows.addresses import update_id
 
 @dataclass(frozen=True)
 class FactField:
-    """One field of a form: how it is asked, and the vocabulary that words its codes."""
+    """A field of a fact's form: its input control, and the vocabulary that labels its codes."""
 
     name: str
     control: str = "text"
     """``text``, ``number``, ``day``, ``code``, ``award`` or ``yes``."""
     vocabulary: str = ""
     codes: tuple[str, ...] = ()
-    """What may be chosen; empty: every code that the vocabulary words."""
+    """The allowed codes; empty for all codes of the vocabulary."""
     required: bool = True
 
 
@@ -118,13 +118,14 @@ FIELDS: Mapping[FactKind, tuple[FactField, ...]] = {
     ),
     FactKind.MEMBER_HONOURS: (_YEAR, _AWARD, FactField("count", "number")),
 }
-"""Every kind has its form; a test holds it against the enumeration."""
+"""The form of each kind of fact. A test checks that no kind is missing."""
 
 
 def content_typed(kind: FactKind, typed: Mapping[str, str], unit_id: str) -> dict[str, Any]:
-    """What was typed, as the API takes it; a field left empty is left out.
+    """Convert form values into the API's format of a fact, omitting empty fields.
 
-    An initiative counts once, whoever is behind it, but two units may give theirs one name.
+    An initiative's id derives from its name and unit: it counts once whoever its authors are, but
+    two units may use the same name.
     """
     content: dict[str, Any] = {
         field.name: typed[field.name] for field in FIELDS[kind] if typed.get(field.name)
@@ -138,20 +139,22 @@ def content_typed(kind: FactKind, typed: Mapping[str, str], unit_id: str) -> dic
 
 
 def fact_words(desk: Desk, kind: FactKind, content: Fact) -> str:
-    """What a fact says, but for its year."""
+    """Format a fact as text, without its year."""
     return "; ".join(_say_fact(desk, kind, content))
 
 
 def _say_fact(desk: Desk, kind: FactKind, content: Fact) -> Iterator[str]:
-    asked = {field.name: field for field in FIELDS[kind]}
+    form_fields = {field.name: field for field in FIELDS[kind]}
     for field in fields(content):
         value = getattr(content, field.name)
-        shown = asked.get(field.name)
-        # A “no” is said where the form asks for yes or no; elsewhere it is what goes without saying.
-        untold = value is None or value == "" or value == () or (value is False and shown is None)
-        if untold or field.name in {"id", "achievement_id", "year", "evidence", "nomination_id"}:
+        form_field = form_fields.get(field.name)
+        # False is shown only for fields that the form asks about; elsewhere it is the default.
+        is_empty = (
+            value is None or value == "" or value == () or (value is False and form_field is None)
+        )
+        if is_empty or field.name in {"id", "achievement_id", "year", "evidence", "nomination_id"}:
             continue
-        words = _value(desk, shown.vocabulary if shown else "", value)
+        words = _value(desk, form_field.vocabulary if form_field else "", value)
         yield f"{desk.term('fact_field', field.name)}: {words}"
 
 
@@ -168,13 +171,16 @@ def _value(desk: Desk, vocabulary: str, value: object) -> str:
 YES, NO = "yes", "no"
 MOST_INITIATIVES = 20
 SUPPOSED = "supposed"
-"""Stands for the paper of a fact given by hand."""
+"""A placeholder for the evidence of a hypothetical fact."""
 
 
 def read_facts(
     given: Mapping[str, str], subject: SubjectKind, claim: Claim
 ) -> tuple[SubjectRecord, Claim]:
-    """The record and the completed claim; raises FormFault naming the field that is wrong."""
+    """Build a hypothetical record and complete the claim from the what-if form.
+
+    Raises FormFault, naming the invalid field.
+    """
     record = SubjectRecord("", subject, "", "")
     for name, value in given.items():
         try:
@@ -190,7 +196,7 @@ def read_facts(
 
 
 def _suppose_fact(record: SubjectRecord, claimed: int, name: str, value: str) -> SubjectRecord:
-    """The record with what one field says of it; ``claimed`` is the year of the claim."""
+    """Return the record with one field's fact added; ``claimed`` is the year of the claim."""
     head, parts = change_named(name)
     first, last = date(claimed, 1, 1), date(claimed, 12, 31)
     match head:
@@ -200,10 +206,10 @@ def _suppose_fact(record: SubjectRecord, claimed: int, name: str, value: str) ->
         case "honour" if _yes(value):
             honour = Honour(parts["what"], int(parts["year"]))
             return replace(record, honours=(*record.honours, honour))
-        case "attestation":  # with the paper that proves it supposed to be there
+        case "attestation":  # its evidence is assumed to exist
             attested = Attestation(int(parts["year"]), parts["what"], _yes(value), SUPPOSED)
             return replace(record, attestations=(*record.attestations, attested))
-        case "initiative":  # so many of one scope, taken as recognised in the year claimed
+        case "initiative":  # a number of initiatives of one scope, recognised in the claimed year
             numbers = range(1, _count_initiatives(value) + 1)
             found = (Initiative(f"{parts['what']}-{n}", "", parts["what"], last) for n in numbers)
             return replace(record, initiatives=(*record.initiatives, *found))
@@ -214,7 +220,7 @@ def _suppose_fact(record: SubjectRecord, claimed: int, name: str, value: str) ->
         case "member_honours":
             members = MemberHonours(int(parts["year"]), parts["what"], int(value))
             return replace(record, member_honours=(*record.member_honours, members))
-        case "known_year" if _yes(value):  # asked where nobody may have been disciplined in it
+        case "known_year" if _yes(value):  # asked when the year must be free of discipline
             return replace(record, known_years=record.known_years | {int(parts["year"])})
         case "hold":  # a matter under way all through the year
             hold = RecordedHold(HoldCause(value).value, first)
@@ -226,7 +232,7 @@ def _suppose_fact(record: SubjectRecord, claimed: int, name: str, value: str) ->
 
 
 def _complete_claim(claim: Claim, name: str, value: str) -> Claim:
-    """The claim with what one field says of it."""
+    """Return the claim with one field's value applied."""
     match change_named(name)[0]:
         case "scores":
             return replace(claim, leads_bloc=_yes(value))
@@ -254,7 +260,7 @@ CALENDAR_YEARS = range(1900, 9001)
 
 @dataclass(frozen=True)
 class WhatIfTrial:
-    """What was asked so far, and what came of it."""
+    """The state of a what-if check: the input so far, and the result."""
 
     rule: AwardRule | None = None
     claim: Claim | None = None
@@ -264,7 +270,7 @@ class WhatIfTrial:
 
 @what_if_router.get("")
 def show_what_if(desk: SignedIn) -> Response:
-    """The choice of award and subject, then the facts that its rules ask for, then the verdict."""
+    """Show the what-if check: choose award and subject, enter the facts, get the verdict."""
     given = {name: value.strip() for name, value in desk.asked.items()}
     tried = WhatIfTrial()
     try:
@@ -321,8 +327,7 @@ def _try_claim(desk: Desk, given: dict[str, str], *, without_facts: bool = False
 
 
 def _subjects(desk: Desk, chosen: str) -> list[tuple[str, str]]:
-    """List whose record this person may start from: whom their units put forward, and
-    ``chosen``."""
+    """List the subjects whose record the user may start from: their units', and ``chosen``."""
     records = desk.parts.database.subject_records
     units = sorted(desk.actor.scopes(Role.UNIT_OFFICER, desk.now))
     found = {one.id: one.name for unit in units for one in records.subjects_of(unit)}
@@ -332,7 +337,7 @@ def _subjects(desk: Desk, chosen: str) -> list[tuple[str, str]]:
 
 
 def _year(desk: Desk, given: dict[str, str], without_facts: bool) -> int:
-    """The year typed; raises FormFault, unless a page with a fault already said so is drawn."""
+    """Parse the year. If it is invalid raise FormFault, or with ``without_facts`` use the default."""
     text = given.get("year", "")
     if year_of(text) in CALENDAR_YEARS:
         return year_of(text)
@@ -342,7 +347,7 @@ def _year(desk: Desk, given: dict[str, str], without_facts: bool) -> int:
 
 
 def _name_field(desk: Desk, fault: FormFault) -> dict[str, str]:
-    """A fault's facts, with the field named as its label names it."""
+    """Return the error's facts, with the field's name replaced by its label."""
     if "name" not in fault.facts:
         return fault.facts
     head, parts = change_named(fault.facts["name"])
@@ -359,7 +364,7 @@ router = page_router("/subjects")
 
 @router.get("/{subject_id}")
 def show_subject(subject_id: str, desk: SignedIn) -> Response:
-    """Everything kept of one subject, the latest year first."""
+    """Show a subject's record, latest year first."""
     records = desk.parts.database.subject_records
     file = stored_file(records, subject_id, desk.sight)
     subject = file.subject
@@ -389,7 +394,7 @@ def show_subject(subject_id: str, desk: SignedIn) -> Response:
 
 
 def _may(desk: Desk, subject: Subject, act: str, standing: FactStanding) -> bool:
-    """Whether a form for this act is worth showing to this person."""
+    """Return whether the user may perform this act on a fact of this standing."""
     open_acts = PROCEDURE.open_acts(standing, desk.actor, scopes(subject), desk.now)
     return FactAct(act) in open_acts
 
@@ -400,7 +405,7 @@ def _may_close(desk: Desk, subject: Subject) -> bool:
 
 
 def _may_carry(desk: Desk, subject: Subject) -> bool:
-    """Whether this person moves the record to another unit. A unit's own stays."""
+    """Return whether the user may move the record to another unit. A unit's own cannot move."""
     open_acts = carrying.PROCEDURE.open_acts(
         RecordStanding.ALONE, desk.actor, scopes(subject), desk.now
     )
@@ -411,7 +416,7 @@ def _may_carry(desk: Desk, subject: Subject) -> bool:
 @takes_files
 @answers_form(show_subject, "/subjects/{subject_id}")
 async def declare_fact(subject_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
-    """The unit or the standing body declares a fact, with the paper that proves it."""
+    """Declare a fact with its evidence, as the unit or the standing body."""
     kind = form.one_of("fact_kind", FactKind)
     of_unit = await run_in_threadpool(desk.parts.database.subject_records.subject, subject_id)
     typed = content_typed(kind, form.starting("fact:"), of_unit.unit_id)
@@ -427,14 +432,14 @@ async def declare_fact(subject_id: str, desk: SignedIn, form: Form) -> AnyReceip
 @router.post("/{subject_id}/facts/{fact_id}/confirm")
 @answers_form(show_subject, "/subjects/{subject_id}")
 def confirm_fact(subject_id: str, fact_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
-    """The standing body confirms a fact."""
+    """Confirm a fact, as the standing body."""
     return desk.parts.database.subject_records.confirm(subject_id, fact_id, *_done_by(desk, form))
 
 
 @router.post("/{subject_id}/facts/{fact_id}/strike")
 @answers_form(show_subject, "/subjects/{subject_id}")
 def strike_fact(subject_id: str, fact_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
-    """The standing body strikes a fact."""
+    """Strike a fact, as the standing body."""
     return desk.parts.database.subject_records.strike(
         subject_id, fact_id, form.text("reason"), *_done_by(desk, form)
     )
@@ -443,7 +448,7 @@ def strike_fact(subject_id: str, fact_id: str, desk: SignedIn, form: Form) -> An
 @router.post("/{subject_id}/closed-years")
 @answers_form(show_subject, "/subjects/{subject_id}")
 def close_year(subject_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
-    """The standing body closes a year."""
+    """Close a year of the record, as the standing body."""
     return desk.parts.database.subject_records.close_year(
         subject_id, form.whole("year"), *_done_by(desk, form)
     )
@@ -452,7 +457,7 @@ def close_year(subject_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
 @router.post("/{subject_id}/unit")
 @answers_form(show_subject)
 def carry_record(subject_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
-    """The standing body lets the record count at the unit to which the person went."""
+    """Carry the record over to the person's new unit, as the standing body."""
     return desk.parts.database.subject_records.carry(
         subject_id, form.needed("unit_id"), *_done_by(desk, form)
     )
@@ -461,12 +466,12 @@ def carry_record(subject_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
 @router.post("/{subject_id}/parting")
 @answers_form(show_subject, "/subjects/{subject_id}")
 def part_records(subject_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
-    """The standing body takes apart the records of two people."""
+    """Separate the records of two different people, as the standing body."""
     return desk.parts.database.subject_records.part(
         subject_id, form.text("reason"), *_done_by(desk, form)
     )
 
 
 def _done_by(desk: Desk, form: Form) -> tuple[Actor, str, datetime]:
-    """Who does it, under which key, and when."""
+    """Return the actor, the idempotency key and the time of the act."""
     return desk.actor, update_id(desk.actor.account_id, form.key), desk.now

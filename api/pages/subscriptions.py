@@ -1,4 +1,4 @@
-"""Other systems that are told what happens, kept by the province's administrator."""
+"""Pages where the province's administrator manages webhook subscriptions."""
 
 from functools import partial
 
@@ -20,13 +20,13 @@ router = page_router("/subscriptions")
 
 @router.get("")
 def list_subscriptions(desk: SignedIn) -> Response:
-    """Every subscription, ended ones included."""
-    kept = desk.actor.scopes(Role.ADMINISTRATOR, desk.now)
-    if not kept:
+    """List all subscriptions, including ended ones."""
+    province_ids = desk.actor.scopes(Role.ADMINISTRATOR, desk.now)
+    if not province_ids:
         raise HTTPException(404)
     return desk.page(
         "subscription/list.html",
-        subscriptions=desk.parts.database.subscriptions.of_provinces(kept),
+        subscriptions=desk.parts.database.subscriptions.of_provinces(province_ids),
         forms=[build_form(desk, Subscribe)],
     )
 
@@ -34,25 +34,25 @@ def list_subscriptions(desk: SignedIn) -> Response:
 @router.post("/acts/subscribe")
 @answers_form(list_subscriptions)
 async def begin_subscription(desk: SignedIn, form: Form) -> AnyReceipt:
-    """Another system is to be told what happens."""
-    wanted = read_act(form, Subscribe, desk.actor)
-    return await desk.parts.acts.subscribe(desk.actor, form.key, wanted)
+    """Subscribe another system to events."""
+    request = read_act(form, Subscribe, desk.actor)
+    return await desk.parts.acts.subscribe(desk.actor, form.key, request)
 
 
 @router.get("/{subscription_id}")
 def show_subscription(subscription_id: str, desk: SignedIn) -> Response:
-    """Show what the subscription's receiver must know, and what has not arrived there."""
+    """Show a subscription's keys and secrets, and its undelivered events."""
     found = own_subscription(desk.parts.database, desk.actor, subscription_id, desk.now)
     where = {Role.ADMINISTRATOR: found.province_id}
     acts = PROCEDURE.open_acts(found.stage, desk.actor, where, desk.now)
     case, tag, cursor = (desk.asked.get(name, "") for name in ("case", "tag", "cursor"))
     receiver = desk.parts.database.subscriptions.receiver(found.id)
-    closing = desk.parts.closing
+    cipher = desk.parts.closing
     return desk.page(
         "subscription/page.html",
         subscription=found,
         keys=public_keys(found, desk.now),
-        secrets=() if desk.actor.is_unproved else shared_secrets(receiver, closing, desk.now),
+        secrets=() if desk.actor.is_unproved else shared_secrets(receiver, cipher, desk.now),
         unsent=desk.parts.database.subscriptions.unsent(found.id, case, tag, cursor),
         entries=desk.parts.records.chain(found.chain),
         forms=build_forms(desk, [one for one in REQUESTS if one.act in acts], {}),
@@ -61,6 +61,6 @@ def show_subscription(subscription_id: str, desk: SignedIn) -> Response:
 
 @router.post("/{subscription_id}/acts/{name}")
 async def do_subscription_act(subscription_id: str, name: str, desk: SignedIn) -> Response:
-    """One form of the subscription's page."""
+    """Handle a form submitted from the subscription's page."""
     again = partial(show_subscription, subscription_id, desk)
     return await do_act(desk, f"subscription:{subscription_id}", REQUESTS, name, again)

@@ -1,4 +1,4 @@
-"""Units from a spreadsheet, with the blocs to which they belong this year."""
+"""Import of units, and of their bloc membership for the year, from a spreadsheet."""
 
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
@@ -21,15 +21,15 @@ from suyton.wording import Language
 LEADER, DEPUTY = "leader", "deputy"
 UNIT_HEADINGS = ("Tên đơn vị", "Cơ quan, đơn vị", "Tên cơ quan, đơn vị", "Đơn vị, địa phương")
 PLACE_HEADINGS = ("Chức danh trong khối", "Vai trò trong khối", "Trưởng khối, phó khối")
-"""How offices head these columns in lists of their own."""
+"""Alternative column headings that offices use in their own lists."""
 LISTED = "Danh mục đơn vị, khối thi đua"
-"""What the book names as the ground of units that were there before the service was."""
+"""What the audit log records as the founding decision of units that predate the service."""
 FOUNDED_AT_ONCE = 200
-"""In one transaction, for which others wait."""
+"""The number of units created per transaction, limited because other writers wait for it."""
 
 
 def ask_for_units(desk: Desk, *languages: Language) -> list[Column]:
-    """List what is asked of each unit."""
+    """List the columns of the spreadsheet of units."""
     say = desk.parts.wording.say
     places = {
         say(language, f"page.bloc_page.{place}"): place
@@ -47,7 +47,7 @@ def ask_for_units(desk: Desk, *languages: Language) -> list[Column]:
 
 
 def list_known_units(desk: Desk) -> Iterator[dict[str, str]]:
-    """List the units at work, each with its bloc of the year for which blocs are set up."""
+    """Yield a template row for each active unit, with its bloc in the year being planned."""
     now = year_to_plan(desk)
     year = [one for one in desk.parts.database.units.bloc_years() if one.year == now]
     for unit_id, name in in_alphabet(desk.names.to_choose(_own_units(desk))):
@@ -66,18 +66,18 @@ def list_known_units(desk: Desk) -> Iterator[dict[str, str]]:
 
 
 def _own_units(desk: Desk) -> dict[str, UnitHistory]:
-    """Another province may have some of the same names."""
+    """Return only this province's units, since another province may use the same names."""
     kept = desk.parts.records.units_kept(desk.province_id)
     return {one: desk.names.histories.of(one) for one in kept}
 
 
 def plan_units(desk: Desk, rows: Sequence[ListEntry], form: Form) -> ListOutcome:
-    """New units, then new blocs, then who belongs to each."""
+    """Plan the import: new units, then new blocs, then each bloc's members."""
     outcome = ListOutcome()
-    own, kept = _own_units(desk), desk.parts.records.blocs_kept(desk.province_id)
+    own, bloc_ids = _own_units(desk), desk.parts.records.blocs_kept(desk.province_id)
     named = {one: (*it.every_name, it.short_name_on(desk.today)) for one, it in own.items()}
     units = Recognition(named, desk.names.histories.by_id, desk.province_id, form, outcome.doubts)
-    named = {one: (desk.names.blocs[one].name,) for one in kept}
+    named = {one: (desk.names.blocs[one].name,) for one in bloc_ids}
     blocs = Recognition(named, desk.names.blocs, desk.province_id, form, outcome.doubts)
 
     listed = [(units.find_code(row.values["name"]), row) for row in rows]
@@ -105,7 +105,7 @@ def plan_units(desk: Desk, rows: Sequence[ListEntry], form: Form) -> ListOutcome
 
 
 def _enter_units(desk: Desk, listed: Sequence[tuple[str, ListEntry]]) -> Iterator[ListStep]:
-    """Units that are new are founded; of one that is known the list may say the kind."""
+    """Yield the steps that create new units and update the kind of existing ones."""
     acts, new = desk.parts.acts, []
     for unit_id, row in listed:
         known, name = desk.names.histories.by_id.get(unit_id), row.values["name"]
@@ -124,7 +124,7 @@ def _enter_units(desk: Desk, listed: Sequence[tuple[str, ListEntry]]) -> Iterato
 def _plan_year(
     desk: Desk, bloc_id: str, joined: Mapping[str, ListEntry], known: set[BlocYear]
 ) -> ListStep | CellFault | None:
-    """Who belongs to a bloc this year and who leads it; None where that is known."""
+    """Plan a bloc's members and leaders for the year; return None if they are unchanged."""
     row = next(iter(joined.values()))
     leaders, deputies = (
         [unit_id for unit_id, one in joined.items() if one.values["place"] == place]
@@ -152,28 +152,28 @@ def _sort_members(year: BlocYear) -> BlocYear:
 
 
 def _check_units(desk: Desk, listed: Sequence[tuple[str, ListEntry]]) -> Iterator[CellFault]:
-    """A row without a name, a unit that stands twice, an abbreviation that another has."""
-    borne = KnownNames(
+    """Yield errors for missing or invalid names, duplicate units and taken short names."""
+    names = KnownNames(
         {
             unit_id: (one.name_on(desk.today), one.short_name_on(desk.today))
             for unit_id, one in _own_units(desk).items()
             if one.is_active_on(desk.today)
         }
     )
-    there: set[str] = set()
+    seen: set[str] = set()
     for unit_id, row in listed:
         name, short_name = row.values["name"], row.values["short_name"]
         if not name:
             yield row.fault("name", "fault.missing")
         elif not any(letter.isalpha() for letter in name):
             yield row.fault("name", "cell_fault.no_name", given=name)
-        elif unit_id in there:
+        elif unit_id in seen:
             yield row.fault("name", "cell_fault.twice", given=name)
-        elif short_name and borne.find(short_name) not in {"", unit_id}:
+        elif short_name and names.find(short_name) not in {"", unit_id}:
             yield row.fault("short_name", "error.short_name_taken", name=short_name)
         elif unit_id not in desk.names.histories.by_id:
             yield from find_capitals(row, "name")
             yield from find_unprintable(desk, row, "name", "short_name")
-        there.add(unit_id)
+        seen.add(unit_id)
         for one in filter(None, (name, short_name)):
-            borne.add(unit_id, one)
+            names.add(unit_id, one)

@@ -41,7 +41,7 @@ assignments_router = page_router("/assignments")
 
 @assignments_router.get("")
 def list_assignments(desk: SignedIn) -> Response:
-    """Every assignment, ended ones included."""
+    """List all assignments, including ended ones."""
     accounts = desk.parts.database.accounts
     chairing = desk.actor.scopes(Role.CHAIRMAN, desk.now)
     entering = _entering(desk)
@@ -68,13 +68,13 @@ def list_assignments(desk: SignedIn) -> Response:
 
 
 def _entering(desk: Desk) -> tuple[str, ...]:
-    """The provinces whose Chairman's decisions on paper this person enters."""
+    """List the provinces in which the user may enter assignments made on paper."""
     entering = assigning.PROCEDURE, assigning.AssignmentAct.ENTER, assigning.AssignmentStage.NEW
     return tuple(one.id for one in desk.list_provinces_for(*entering))
 
 
 def _laid_before(desk: Desk, signer_id: str) -> list[str]:
-    """What people call the drafts that wait for this signer: without an assignment, in vain."""
+    """List the names of the drafts that await this signer, who needs an assignment for them."""
     signer = desk.parts.database.accounts.actor(signer_id)
     tasks = desk.parts.records.tasks(signer, desk.now)
     ids = [one.subject.partition(":")[2] for one in tasks if one.act in SIGNER_TASKS]
@@ -82,7 +82,7 @@ def _laid_before(desk: Desk, signer_id: str) -> list[str]:
 
 
 def _vice_chairmen(desk: Desk, chairing: tuple[str, ...]) -> Options:
-    """Each vice-chairman whom this Chairman may assign, as ``province/account``."""
+    """List the vice-chairmen who can be assigned in these provinces, as ``province/account``."""
     holders = desk.parts.database.accounts.holders
     return [
         (f"{province_id}/{account.id}", account.name)
@@ -96,7 +96,7 @@ def _vice_chairmen(desk: Desk, chairing: tuple[str, ...]) -> Options:
 @takes_files
 @answers_form(list_assignments, "/assignments")
 async def assign_signer(desk: SignedIn, form: Form) -> AnyReceipt:
-    """The Chairman lets a vice-chairman sign for him, or his office enters that he has, on paper."""
+    """Assign a vice-chairman to sign for the Chairman, or enter an assignment made on paper."""
     province_id, _, signer_id = form.needed("signer").partition("/")
     is_on_paper = "number" in form.fields
     has_start = bool(form.text("valid_from")) or not is_on_paper
@@ -105,13 +105,13 @@ async def assign_signer(desk: SignedIn, form: Form) -> AnyReceipt:
     scans = await store_files(desk, form) if is_on_paper else ()
     paper = None
     if is_on_paper:
-        said = read_all(
+        values = read_all(
             {
                 "number": partial(form.needed, "number"),
                 "decided_on": partial(form.day, "decided_on"),
             }
         )
-        paper = PaperAssignment(**said)
+        paper = PaperAssignment(**values)
     assign = desk.parts.acts.assign
     return await run_in_threadpool(
         assign, desk.actor, form.key, province_id, signer_id, period, paper, scans
@@ -121,7 +121,7 @@ async def assign_signer(desk: SignedIn, form: Form) -> AnyReceipt:
 @assignments_router.post("/{assignment_id}/revocation")
 @answers_form(list_assignments, "/assignments")
 def revoke_assignment(assignment_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
-    """The Chairman ends an assignment now, or his office one that it has entered."""
+    """Revoke an assignment, as the Chairman or as the office that entered it."""
     act = Act(update_id(desk.actor.account_id, form.key), desk.actor, desk.now, form.text("reason"))
     from_start = bool(form.text("from_start"))
     return desk.parts.database.accounts.revoke_assignment(assignment_id, act, from_start=from_start)
@@ -132,7 +132,7 @@ router = page_router("/units")
 
 @dataclass(frozen=True)
 class UnitLine:
-    """A unit as the list shows it: by its name of today, with those it bore before."""
+    """A row of the list of units: the current name, with the former names."""
 
     id: str
     name: str
@@ -145,7 +145,7 @@ class UnitLine:
 
 @router.get("")
 def list_units(desk: AnyDay, q: str = "") -> Response:
-    """Every unit that is or was called so, under its name of today or of the day looked back to."""
+    """List the units whose current or former name matches ``q``, optionally as of a past day."""
     q = q[:SEARCH_LETTERS]
     units, latest = desk.records.unit_histories().by_id.values(), (desk.on or date.max).year
     blocs = {
@@ -155,34 +155,34 @@ def list_units(desk: AnyDay, q: str = "") -> Response:
         if year.year <= latest
     }
     lines = [_line(desk, unit, blocs.get(unit.unit_id)) for unit in units]
-    called = sorted(
+    matching = sorted(
         (line for line in lines if says(" ".join((line.name, *line.before)), q)),
         key=lambda line: place_in_alphabet(line.name),
     )
     where = own_scopes(desk.acting_person, desk.now)
     founds = PROCEDURE.open_acts(UnitStage.NEW, desk.acting_person, where, desk.now)
-    unsaid = (one for one in lines if one.kind is None and one.is_active)
+    unclassified = (one for one in lines if one.kind is None and one.is_active)
     return desk.page(
         "unit/list.html",
-        units=called,
+        units=matching,
         asked=q,
         total=len(units),
         founds=founds,
         kinds=kinds_to_choose(desk),
-        # What nobody has said yet is proposed by the name, for whoever keeps the units to confirm.
-        without_kind=[(one, guess_kind(one.name)) for one in unsaid] if founds else [],
+        # For unclassified units, guess the kind from the name for the user to confirm.
+        without_kind=[(one, guess_kind(one.name)) for one in unclassified] if founds else [],
     )
 
 
 def kinds_to_choose(desk: Desk) -> Options:
-    """What a unit may be, nothing chosen yet."""
+    """List the kinds of unit for a select field, with an empty option first."""
     return [("", ""), *desk.worded("unit_kind", UnitKind)]
 
 
 @router.post("")
 @answers_form(list_units)
 async def found_new_unit(desk: SignedIn, form: Form) -> AnyReceipt:
-    """The standing body enters a new unit."""
+    """Create a unit, as the standing body."""
     return await desk.parts.acts.found_unit(
         desk.actor,
         form.key,
@@ -196,7 +196,7 @@ async def found_new_unit(desk: SignedIn, form: Form) -> AnyReceipt:
 @router.post("/kinds")
 @answers_form(list_units, "/units")
 async def classify_units(desk: SignedIn, form: Form) -> AnyReceipt | None:
-    """Whoever keeps the units confirms or corrects what their names propose."""
+    """Set the kinds of several units, confirming or correcting the guesses."""
     receipt, classify = None, desk.parts.acts.classify_unit
     for unit_id, kind in form.starting("kind:").items():
         if kind in set(UnitKind):
@@ -214,7 +214,7 @@ def _line(desk: Desk, unit: UnitHistory, bloc: BlocYear | None) -> UnitLine:
 
 @router.get("/{unit_id}")
 def show_unit(unit_id: str, desk: SignedIn) -> Response:
-    """One unit: its names, its end, whom it carries on, and what was entered about it."""
+    """Show a unit: its names, ending, predecessors and audit log."""
     units = desk.names.histories
     unit = units.of(unit_id)
     province = desk.parts.records.province_of(unit_id)
@@ -247,7 +247,7 @@ def show_unit(unit_id: str, desk: SignedIn) -> Response:
 @router.post("/{unit_id}/kind")
 @answers_form(show_unit, "/units/{unit_id}")
 async def classify_unit(unit_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
-    """Whoever keeps the units says of what kind this one is."""
+    """Set the unit's kind."""
     kind = form.one_of("kind", UnitKind)
     return await desk.parts.acts.classify_unit(desk.actor, form.key, unit_id, kind)
 
@@ -255,7 +255,7 @@ async def classify_unit(unit_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
 @router.post("/{unit_id}/names")
 @answers_form(show_unit, "/units/{unit_id}")
 async def rename_unit(unit_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
-    """The standing body enters a new name."""
+    """Record a unit's new name, as the standing body."""
     name = UnitName(
         form.name("name"),
         form.day("effective_on"),
@@ -268,7 +268,7 @@ async def rename_unit(unit_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
 @router.post("/{unit_id}/spelling")
 @answers_form(show_unit, "/units/{unit_id}")
 async def respell_unit(unit_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
-    """A name that was typed wrongly is mended, without a decision."""
+    """Correct a typing error in a unit's name, which needs no decision."""
     name, short_name = form.name("name"), form.text("short_name")
     return await desk.parts.acts.respell_unit(desk.actor, form.key, unit_id, name, short_name)
 
@@ -276,7 +276,7 @@ async def respell_unit(unit_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
 @router.post("/{unit_id}/ending")
 @answers_form(show_unit, "/units/{unit_id}")
 async def end_unit(unit_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
-    """The standing body enters a merger, or a dissolution: the form with no successor."""
+    """Record a unit's merger, or its dissolution if the form names no successor."""
     ending = UnitEnding(
         form.day("effective_on"), form.text("decision_number"), form.text("successor_id")
     )
@@ -285,10 +285,10 @@ async def end_unit(unit_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
 
 
 def _describe_ending(desk: Desk, unit_id: str, ending: UnitEnding) -> Review:
-    said = [(desk.say("page.unit"), desk.names.unit(unit_id))]
+    rows = [(desk.say("page.unit"), desk.names.unit(unit_id))]
     if ending.successor_id:
         successor = desk.names.unit(ending.successor_id)
-        said.append((desk.say("page.unit_page.successor"), successor))
-    said.append((desk.say("page.unit_page.effective_on"), desk.day(ending.ended_on)))
-    said.append((desk.say("page.unit_page.by_decision"), ending.decision_number))
-    return Review(said)
+        rows.append((desk.say("page.unit_page.successor"), successor))
+    rows.append((desk.say("page.unit_page.effective_on"), desk.day(ending.ended_on)))
+    rows.append((desk.say("page.unit_page.by_decision"), ending.decision_number))
+    return Review(rows)

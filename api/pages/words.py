@@ -1,4 +1,4 @@
-"""What a page says: everything in the reader's language, and times as they stand to now."""
+"""Localisation for pages: messages, labels, numbers and times in the user's language."""
 
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -32,23 +32,23 @@ from suyton.wording import Language
 from suyton.wording.figures import shown_day, shown_near_day, shown_number, shown_time
 
 Options = Sequence[tuple[str, str]]
-"""What can be chosen: value and words."""
+"""The options of a select field, as pairs of value and label."""
 
 
 def in_alphabet(named: Iterable[tuple[str, str]], *, are_people: bool = False) -> Options:
-    """Pairs of id and name, by name in the order of the Vietnamese alphabet."""
+    """Sort pairs of id and name by name, in Vietnamese alphabetical order."""
     return sorted(named, key=lambda one: place_in_alphabet(one[1], is_person=are_people))
 
 
 MOMENTS = frozenset({"closes_at", "meets_at", "until", "scores_due_at", "valid_from", "valid_to"})
-"""Facts that are ISO times."""
+"""The names of facts whose values are ISO timestamps."""
 
 DAYS = frozenset(
     {"effective_on", "begins_on", "ends_on", "day_off", "day_worked", "day_taken_back"}
 )
 
 OUR_VALUE = "giá trị mặc định của phần mềm"
-"""What the packs cite where no text sets a value."""
+"""The source that rule packs cite where no legal text sets a value."""
 
 CODED = (
     "capacity",
@@ -71,56 +71,54 @@ OF_RULES = (
     *("tie", "paper_form", "candidates", "recusal", "silence", "unproven", "stand_ins"),
     *("unreturned", "voting_form", "equal_scores", "year_plan", "role", "station", "paper"),
 )
-"""The same for the value of a rule that a province sets itself."""
+"""Vocabularies in which the value of a province's own rule may be a code."""
 
 _OF_A_SHEET = re.compile(r"(?:(.+):)?(criterion|sheet|place|checker)(?::(.+))?")
-"""A fact of a filled sheet: of one unit where the conference adopts all, of one criterion or whole."""
+"""Matches the name of a score sheet fact, optionally prefixed by unit and suffixed by criterion."""
 _OPINION = re.compile(r"opinion:(.+):([a-z]+)")
-"""What an absent member wrote, entered with the count: whose opinion, and what was said."""
+"""Matches the name of the fact for a written opinion: the member, then the choice or remark."""
 _REASON_OF = re.compile(r"(.+):reason")
 _COUNT = re.compile(r"(\d+/\d+) ([a-z_]+)")
 """A line of a count, such as ``9/7 carried``."""
 
 
 HALF_A_YEAR = 183
-"""Beyond it a day without its year could be mistaken."""
+"""In days. Dates at least this far away are shown with their year."""
 
 
 @dataclass(frozen=True)
 class Due:
-    """A limit as people look at it: the day, and how far off it is."""
+    """A deadline for display: its formatted day, and how far off it is."""
 
     at: datetime
     day: str
     days: int
-    """Days of the calendar from today; negative once it has passed."""
+    """Calendar days from today; negative once the deadline has passed."""
     is_late: bool
 
 
 class Words:
-    """How a page speaks to its reader. A desk is this, and knows who the reader is."""
+    """Formats messages and values in the user's language. The base class of `Desk`."""
 
     parts: Parts
     language: Language
     now: datetime
     actor: Actor
-    """Who reads it."""
     on: date | None = None
-    """The day that is past and as of whose end a page shows something."""
+    """The past day as of whose end the page shows its data; None for the present."""
 
     @property
     def today(self) -> date:
-        """The day in Hanoi."""
+        """The current date in Hanoi."""
         return self.day_of(self.now)
 
     @staticmethod
     def day_of(at: datetime) -> date:
-        """The day of a moment in Hanoi, as a field for days takes it."""
+        """Return the date of a timestamp in Hanoi."""
         return at.astimezone(HANOI).date()
 
     @property
     def yesterday(self) -> date:
-        """The last day that is over."""
         return self.today - timedelta(days=1)
 
     @cached_property
@@ -134,17 +132,17 @@ class Words:
         return self.parts.wording.term(self.language, vocabulary, str(code))
 
     def _find_term(self, vocabularies: Iterable[str], code: str) -> str:
-        """A code in the words of the first vocabulary that has it; empty where none has."""
+        """Return the code's label from the first vocabulary that has it, or an empty string."""
         worded = (self.term(vocabulary, code) for vocabulary in vocabularies)
         return next((label for label in worded if label != code), "")
 
     def field(self, act: str, name: str) -> str:
-        """What a field of an act's form is called."""
+        """Return the label of a field in an act's form."""
         own = f"field_of.{act}.{name}"
         return self.say(own if self.parts.wording.has(self.language, own) else f"field.{name}")
 
     def fault(self, act: str, wrong: FieldFault) -> str:
-        """A fault as the list on top of the form names it: where, and what."""
+        """Format a field error for the summary above the form: field label, then message."""
         own, every = f"field_of.{act}.{wrong.field}", f"field.{wrong.field}"
         known = next(
             (key for key in (own, every) if self.parts.wording.has(self.language, key)), ""
@@ -155,15 +153,15 @@ class Words:
         return wrong.sentence if is_unnamed else f"{where}: {wrong.sentence}"
 
     def button(self, act: str) -> str:
-        """What the button says that does an act: what comes of it, or the act's name."""
+        """Return the label of an act's button, falling back to the act's name."""
         return self._find_term(("button", "act"), act) or act
 
     def todo(self, act: str) -> str:
-        """An act as a short thing to do, for lists of tasks."""
+        """Return an act's short label for task lists."""
         return self._find_term(("todo", "act"), act) or act
 
     def hint(self, name: str) -> str:
-        """What helps to fill in a field; empty where nothing is needed."""
+        """Return a field's help text, or an empty string."""
         key = f"hint.{name}"
         return self.say(key) if self.parts.wording.has(self.language, key) else ""
 
@@ -175,55 +173,55 @@ class Words:
 
     @property
     def moment(self) -> datetime:
-        """What the page shows: now, or the end of a day that is past."""
+        """The time as of which the page is shown: now, or the end of a past day."""
         return end_of(self.on) if self.on else self.now
 
     def due(self, at: datetime) -> Due:
-        """How a limit stands to the moment that is shown, by the calendar of Vietnam."""
+        """Describe a deadline relative to the page's time, by the calendar in Vietnam."""
         days = (self.day_of(at) - self.day_of(self.moment)).days
-        shown = shown_near_day if abs(days) < HALF_A_YEAR else shown_day
-        return Due(at, shown(self.day_of(at), self.language), days, at < self.moment)
+        format_day = shown_near_day if abs(days) < HALF_A_YEAR else shown_day
+        return Due(at, format_day(self.day_of(at), self.language), days, at < self.moment)
 
     def distance(self, at: datetime) -> str:
-        """How far off a limit is, in words: “còn 3 ngày”, “hôm nay”, “quá 2 ngày”."""
+        """Format the time until a deadline: “còn 3 ngày”, “hôm nay”, “quá 2 ngày”."""
         found = self.due(at)
         if found.days == 0:
             return self.say("page.due.passed_today" if found.is_late else "page.due.today")
         return self.say("page.due.late" if found.is_late else "page.due.left", days=abs(found.days))
 
     def since(self, at: datetime) -> str:
-        """The day from which something is so: “hôm nay”, “10/12”."""
+        """Format the day on which something began: “hôm nay”, “10/12”."""
         found = self.due(at)
         is_today = found.days == 0 and not self.on
         return self.say("page.due.today") if is_today else found.day
 
     def waited(self, at: datetime) -> str:
-        """Say for how long something has waited, as a column shows it."""
+        """Format the number of days that something has waited since ``at``."""
         days = -self.due(at).days
         return self.say("page.home.days", count=days) if days else self.say("page.due.today")
 
     def clock(self, at: datetime) -> str:
-        """A moment of the past; one of today by the clock alone."""
+        """Format a past timestamp, without the date if it is today."""
         there = at.astimezone(HANOI)
         return f"{there:%H:%M}" if there.date() == self.today else self.time(at)
 
     def number(self, value: Decimal | None) -> str:
-        """A score as the language writes it: 96,5 in Vietnamese."""
+        """Format a number for the language, such as 96,5 in Vietnamese."""
         return "" if value is None else shown_number(value, self.language)
 
     def outcome_name(self, outcome: str, *, own: bool) -> str:
-        """An outcome by the name that the office gives it, or by what the unit itself is told."""
+        """Return an outcome's label for the office, or with ``own`` for the nominating unit."""
         return self.term("outcome.unit" if own else "outcome.office", outcome)
 
     def notice(self, notice: Notice) -> str:
-        """What a notice says."""
+        """Return the text of a notice."""
         return self.say(f"notice.{notice.code}", **notice.told)
 
     def who(self, sealed: SealedEntry, *besides: str) -> str:
-        """Who did it; of what the process entered, who stands behind it."""
+        """Name the actor of an audit entry; for an automatic one, the person who caused it."""
         entry = sealed.entry
-        if said := actor_said(self.parts.wording, self.language, sealed, *besides):
-            return said
+        if name := actor_said(self.parts.wording, self.language, sealed, *besides):
+            return name
         if entry.role == Role.PROCESS:
             return self.term("role", entry.role)
         return ", ".join((entry.account_name or self.say("page.history.destroyed"), *besides))
@@ -249,20 +247,22 @@ class Words:
         return self.names.scope(by.role, by.on_behalf_of) if by.on_behalf_of else ""
 
     def entry_facts(self, entry: Entry) -> dict[str, str]:
-        """What was done and when, for a sentence that tells of it: today by the clock alone."""
+        """Return an audit entry's action and time, as parameters for a message."""
         return {"what": self.term("tag", entry.tag), "at": self.clock(entry.at)}
 
     def spoken(self, line: ExplanationLine) -> str:
-        """A line of an explanation, in words."""
+        """Return the text of one line of an explanation."""
         return self.say(f"explanation.{line.code}", **dict(line.facts))
 
     def said(self, one: Stated) -> str:
-        """A provision of a rule pack, in words."""
+        """Return the text of a rule pack's provision."""
         return self.say(f"provision.{one.code}", **dict(one.facts))
 
     def rule_name(self, rule: str, *, is_short: bool = False) -> str:
-        """What a rule is called, such as ``council_ballot.quorum``; short where its like stand."""
-        if rule.startswith(f"{WAGE}."):  # each stands under its day
+        """Return the label of a rule such as ``council_ballot.quorum``; ``is_short`` omits its
+        group.
+        """
+        if rule.startswith(f"{WAGE}."):  # each base wage is stored under its date
             rule = WAGE
         head, _, key = rule.rpartition(".")
         vocabulary = {"route": "kind", "prize": "subject_kind"}.get(head, "rule_name")
@@ -272,21 +272,21 @@ class Words:
         return f"{self.term('rule_name', head)}: {name}"
 
     def refused(self, error: DomainError) -> str:
-        """What stands in the way, in words."""
+        """Return the message for a domain error."""
         return self.why_not(error.code, error.facts)
 
     def say_fault(self, fault: FormFault) -> str:
-        """What cannot be read of a form, in words."""
+        """Return the message for a form error."""
         return self.say(f"fault.{fault.code}", **fault.facts)
 
     def why_not(self, code: str, facts: Mapping[str, str]) -> str:
-        """Say what stood in the way, of a refusal that was kept by its code and facts."""
+        """Return the message for a refusal, given its stored code and facts."""
         parts, language = self.parts, self.language
         named = name_cases(parts.database, parts.wording, language, facts, self.actor, self.now)
         return self.say(f"error.{code}", **word_facts(parts.wording, language, named))
 
     def clause(self, source: str) -> str:
-        """Where a rule stands, as a case's pages say it; the rules' own pages say all of it."""
+        """Shorten a rule's citation for a case's pages; the rule pages show it in full."""
         if OUR_VALUE not in source.casefold():
             return self.parts.wording.cited(self.language, source)
         followed = source.partition(", theo ")[2]
@@ -295,11 +295,11 @@ class Words:
         return self.parts.wording.cited(self.language, followed)
 
     def name_of(self, one: AwardRule | Ground | TableLine | YearlyTable) -> str:
-        """What the rules call something, in the reader's language."""
+        """Return the Vietnamese or English name, according to the user's language."""
         return one.name_vi if self.language == "vi" else one.name_en
 
     def decision_name(self, decision: Decision | DecisionLine) -> str:
-        """What people call a decision: whom it names, after what it does where it does not grant."""
+        """Name a decision by its recipients, prefixed with its kind unless it is a grant."""
         name = decision.honoured_name
         if decision.names > 1:
             name = self.say("page.decisions.and_more", name=name, count=decision.names - 1)
@@ -308,18 +308,18 @@ class Words:
         return f"{self.term('decision_kind', decision.kind)}: {name}"
 
     def unit_as_written(self, unit_id: str, written: str) -> str:
-        """A name that stands in a case, with what the unit is called today if that is another."""
+        """Return a unit's name as recorded in a case, with its current name if that differs."""
         printed = self.names.unit_printed(unit_id)
         if printed in (written, unit_id):
             return written
         return self.say("page.units.formerly", printed=printed, name=written)
 
     def worded(self, vocabulary: str, codes: Iterable[object]) -> Options:
-        """Codes to choose from, each with its words."""
+        """Build select options from codes, labelled from a vocabulary."""
         return [(str(code), self.term(vocabulary, code)) for code in codes]
 
     def vocabulary(self, prefix: str) -> list[str]:
-        """Every code that has a label under ``prefix``, in the order of the wording."""
+        """List the codes that have a label under ``prefix``, in the order of the wording file."""
         start = f"{prefix}."
         terms = self.parts.wording.sentences[self.language]
         return [key.removeprefix(start) for key in terms if key.startswith(start)]
@@ -343,25 +343,25 @@ class Words:
         return in_alphabet(self.names.people.items(), are_people=True)
 
     def percent(self, line: LineMinutes) -> str:
-        """A share to two decimals, as the language writes it: 86,67 % in Vietnamese."""
+        """Format a share as a percentage with two decimals, such as 86,67 % in Vietnamese."""
         return f"{self.number(Decimal(line.hundredths).scaleb(-2))} %"
 
     def fact_name(self, name: str) -> str:
-        """The label of a fact; one kept by unit or by nomination is called by those names."""
+        """Return a fact's label, replacing unit and nomination ids in it with their names."""
         if explained := _REASON_OF.fullmatch(name):
             return f"{self.named(explained[1])} ({self.say('page.reason').lower()})"
         if opinion := _OPINION.fullmatch(name):
             remark = opinion[2] == "remark"
-            said = self.say("page.remark") if remark else self.term("choice", opinion[2])
-            return f"{self.named(opinion[1])}: {said.lower()}"
+            label = self.say("page.remark") if remark else self.term("choice", opinion[2])
+            return f"{self.named(opinion[1])}: {label.lower()}"
         if sheet := _OF_A_SHEET.fullmatch(name):
             unit, what, code = sheet.groups(default="")
-            said = self.say(f"sheet_fact.{what}", code=code)
-            return f"{self.named(unit)}: {said}" if unit else said
+            label = self.say(f"sheet_fact.{what}", code=code)
+            return f"{self.named(unit)}: {label}" if unit else label
         return self._find_term(("fact", "field"), name) or self.named(name)
 
     def fact_value(self, name: str, value: str) -> str:
-        """A value for people: times in Vietnam time, codes and ids by their names."""
+        """Format a fact's value: times in Vietnam time, codes and ids as their names."""
         if say := self._facts.get(name):
             return say(value)
         if (opinion := _OPINION.fullmatch(name)) and opinion[2] != "remark":
@@ -372,7 +372,7 @@ class Words:
 
     @cached_property
     def _facts(self) -> Mapping[str, Callable[[str], str]]:
-        """How values are said that are neither a code nor the name of a case."""
+        """The formatters of the facts that need their own, by fact name."""
 
         def each(say: Callable[[str], str]) -> Callable[[str], str]:
             return lambda value: "; ".join(map(say, value.split(", ")))
@@ -399,13 +399,13 @@ class Words:
         }
 
     def _say_published(self, value: str) -> str:
-        """When a decision was published; of a ballot, which count was."""
+        """Format a decision's publication time, or the hash of a ballot's published count."""
         if value.isalnum():
             return self.say("page.history.published_count", sha256=value)
         return self.time(datetime.fromisoformat(value))
 
     def _own_value(self, code: str) -> str:
-        """Part of a rule's value, such as ``3/4`` or ``casting``."""
+        """Format one part of a rule's value, such as ``3/4`` or ``casting``."""
         return self._find_term(OF_RULES, code) or code
 
     def _ground(self, ground_id: str) -> str:
@@ -414,17 +414,17 @@ class Words:
         return next((self.name_of(one) for one in grounds if one.id == ground_id), ground_id)
 
     def office(self, held: Office | Appointment) -> str:
-        """A role and where it counts."""
+        """Format an office as its role and scope."""
         where = self.names.scope(held.role, held.scope_id)
         return f"{self.term('role', held.role)}, {where}"
 
     def tell_apart(self, person: Person) -> str:
-        """Somebody with their offices, by which namesakes are told apart."""
+        """Return a person's name with their offices, to distinguish namesakes."""
         offices = map(self.office, person.held(self.now))
         return ", ".join(dict.fromkeys((person.name, *offices)))
 
     def period(self, held: Appointment) -> str:
-        """The days of an office, the last one included."""
+        """Format an appointment's period, including its last day."""
         first = self.day(self.day_of(held.valid_from))
         if held.valid_to is None:
             return self.say("page.people.since", first=first)
@@ -432,7 +432,7 @@ class Words:
         return self.say("page.people.period", first=first, last=last)
 
     def named(self, subject: str) -> str:
-        """A unit by its name, a nomination by unit and award, anything else as it stands."""
+        """Resolve the id of a person, unit or nomination to a name; return others unchanged."""
         year, _, rest = subject.partition(".")
         parts = rest.split(".")
         if year.isdecimal() and len(parts) == 3:

@@ -1,4 +1,4 @@
-"""The tables on emulation and commendation for the ministry: each figure opens the list that it counts."""
+"""The yearly statistical tables for the ministry. Each figure links to the list it counts."""
 
 from collections import Counter
 from dataclasses import dataclass
@@ -28,13 +28,13 @@ from suyton.spreadsheets.list_writing import workbook
 router = page_router("/statistics/tables")
 
 DECEMBER = 12
-"""It belongs to the next year's tables."""
+"""December counts towards the next year's tables."""
 YEARS = 5
-"""As many can be chosen from."""
+"""The number of years offered for selection."""
 
 
 def province_of(desk: Desk) -> Province | None:
-    """Find the province whose tables this person may see: the only one whose centre is theirs."""
+    """Return the province whose cases the user may all read, if there is exactly one."""
     own = [one for one in desk.names.provinces.values() if desk.sight.has_all_of(one.id)]
     return own[0] if len(own) == 1 else None
 
@@ -56,14 +56,14 @@ class FilledTable:
         return self.table.figures(self.there, row)
 
     def address(self, row: TableLine, column: TableLine) -> str:
-        """The list behind a figure."""
+        """Return the URL of the list behind a figure."""
         cell = TableFigure(self.year, self.table, row, column)
         listed = "movements" if self.table.is_of_movements else "nominations"
         return f"/{listed}?counted={cell.code}"
 
 
 def launched_in(desk: Desk, year: int) -> list[Movement | BlocRound]:
-    """The thematic movements that began in a year of the tables, and the years that blocs launched."""
+    """List the thematic movements begun, and the bloc years launched, in a reporting year."""
     (first, last), sight, records = period_of(year), desk.sight, desk.parts.records
     blocs = (one.id for one in records.blocs() if sight.has_all_of(one.province_id))
     rounds = records.rounds_by_id(round_id(one, year) for one in blocs).values()
@@ -78,7 +78,7 @@ def launched_in(desk: Desk, year: int) -> list[Movement | BlocRound]:
 
 
 def _fill_table(desk: Desk, code: str) -> FilledTable:
-    """Raises Unknown where there is no such table, or none for this person."""
+    """Compute a table. Raises Unknown if it does not exist or the user may not see it."""
     table, province = yearly_tables().get(code), province_of(desk)
     if table is None or province is None:
         raise Unknown(noun="yearly_table", id=code)
@@ -91,7 +91,7 @@ def _fill_table(desk: Desk, code: str) -> FilledTable:
 
 @router.get("/{code}.xlsx")
 def download_table_workbook(code: str, desk: SignedIn) -> Response:
-    """The table as it is shown."""
+    """Download the table as a spreadsheet."""
     filled = _fill_table(desk, code)
     headings = ["", desk.say("page.yearly.number"), *map(desk.name_of, filled.table.columns)]
     rows = (
@@ -104,17 +104,17 @@ def download_table_workbook(code: str, desk: SignedIn) -> Response:
 
 @router.get("/{code}.pdf")
 def download_table_paper(code: str, desk: SignedIn) -> Response:
-    """The table ready to be signed and sent, as of today."""
+    """Download the table as of today, as a PDF ready for signing."""
     filled, sources = _fill_table(desk, code), desk.parts.papers
     office = sources.office_of(filled.province.id)
-    said = yearly_table_of(filled.table, filled.there, filled.year, office, desk.today)
+    content = yearly_table_of(filled.table, filled.there, filled.year, office, desk.today)
     counted_at = datetime.combine(desk.today, time(), HANOI)
-    return sources.drawn(DocumentKind.YEARLY_TABLE, said, counted_at, filled.file_name)
+    return sources.drawn(DocumentKind.YEARLY_TABLE, content, counted_at, filled.file_name)
 
 
 @router.get("/{code}")
 def show_yearly_table(code: str, desk: SignedIn) -> Response:
-    """The table of the year asked for, else of the one that is worked on."""
+    """Show the table for the requested year, by default the current working year."""
     last = desk.years[-1] + (desk.today.month == DECEMBER)
     return desk.page(
         "yearly_table.html",

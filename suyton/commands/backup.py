@@ -1,9 +1,10 @@
-"""``suyton backup`` and ``suyton restore``: all that a service must not lose, in the order that holds.
+"""``suyton backup`` and ``suyton restore``.
 
-The engine is copied before the register, and the documents last. So the register has every act that
-the engine knows of, every file that it names is there, and a case that lags behind begins anew from
-it. The other way round a decision would go on under a number that the register gives once more.
-The keys of ballots are never copied: they would open the papers after the count.
+Temporal is copied first, then the database, and the documents last. So the database has every act
+that Temporal knows of, every file that it refers to exists, and a workflow that lags behind is
+restarted from it. In the opposite order, a decision could keep a number that the database would
+then assign again. Ballot keys are never copied: they would decrypt the ballot papers after the
+count.
 """
 
 import sys
@@ -25,67 +26,69 @@ from suyton.process import CannotStart, Instance, database_url
 from suyton.settings import Settings
 
 DOCUMENTS = "documents"
-"""Beside the backups, which share it: a file under its sum never changes."""
+"""The folder of documents that all backups share, since a file stored by hash never changes."""
 REGISTER, ABOUT = "register", "about.txt"
 UNFINISHED = ".unfinished"
 ABANDONED = timedelta(days=1)
-"""No backup takes so long: what is unfinished since then was cut off."""
+"""An unfinished backup older than this is assumed to have been interrupted."""
 
 
 @dataclass(frozen=True)
 class Stores:
-    """Where a service keeps what must outlive it."""
+    """The locations of a service's persistent data."""
 
     databases: Mapping[str, str]
-    """Their addresses by their names in a backup, in the order in which they are copied."""
+    """Database URLs by their name in a backup, in the order in which they are copied."""
     documents: Path | None
-    """None: a bucket, which has ways of its own to keep what was in it."""
+    """None if documents are in a bucket, which has its own means of backup."""
     home: Path | None = None
     """The folder of an embedded service."""
     service: str = ""
-    """The register's address by the service's own role, where another owns it."""
+    """The database URL for the service's role, if a different role owns the database."""
 
     @classmethod
     def of(cls, environ: Mapping[str, str], home: Path) -> Self:
         """Find the stores in the settings, else those of the embedded service in ``home``."""
         if "SUYTON_DATABASE_URL" in environ:
             settings = Settings.read(environ)
-            engine = {f"engine-{n}": url for n, url in enumerate(settings.engine_database_urls, 1)}
+            temporal = {
+                f"engine-{n}": url for n, url in enumerate(settings.engine_database_urls, 1)
+            }
             owner, service = settings.owner_database_url, settings.database_url
-            register = {REGISTER: owner or service}
-            return cls(engine | register, settings.store_dir, service=service if owner else "")
-        engine = {"engine-1": f"sqlite:///{(home / 'temporal.db').absolute()}"}
-        return cls(engine | {REGISTER: database_url(home)}, home / DOCUMENTS, home)
+            database = {REGISTER: owner or service}
+            return cls(temporal | database, settings.store_dir, service=service if owner else "")
+        temporal = {"engine-1": f"sqlite:///{(home / 'temporal.db').absolute()}"}
+        return cls(temporal | {REGISTER: database_url(home)}, home / DOCUMENTS, home)
 
 
 def backup(stores: Stores, folder: Path, keep_days: int = 0) -> int:
-    """Copy everything into a new folder of ``folder`` while people work; raises CannotStart.
+    """Back up the running service into a new subfolder of ``folder``. Raises CannotStart.
 
-    With ``keep_days`` backups that are older are removed afterwards, and documents that the service
-    has destroyed since before then.
+    With ``keep_days``, older backups are then removed, as are documents that the service destroyed
+    before that time.
     """
     taken, damaged = _copy(stores, folder)
-    with Database.connect(stores.databases[REGISTER]) as register:
-        if register.records.is_ready():  # that of another version is copied too
-            register.note_backup(datetime.now(UTC))
+    with Database.connect(stores.databases[REGISTER]) as database:
+        if database.records.is_ready():  # a database of another version is backed up too
+            database.note_backup(datetime.now(UTC))
     if keep_days:
         _clear(folder, timedelta(days=keep_days))
     return _report_copies(f"In {taken}", stores, damaged)
 
 
 def _copy(stores: Stores, folder: Path, suffix: str = "") -> tuple[Path, tuple[str, ...]]:
-    """The new folder, and the documents that were damaged."""
+    """Copy the stores; return the new folder and the hashes of damaged documents."""
     taken = folder / f"{datetime.now(UTC):%Y-%m-%dT%H-%M-%S}{suffix}"
     unfinished = taken.with_suffix(UNFINISHED)
     unfinished.mkdir(mode=0o700, parents=True)
     try:
         (unfinished / ABOUT).write_text(copying.describe(stores.databases[REGISTER]), "utf-8")
-        for name, address in stores.databases.items():
-            copying.copy(address, unfinished / name)
+        for name, url in stores.databases.items():
+            copying.copy(url, unfinished / name)
         damaged: tuple[str, ...] = ()
         if stores.documents is not None:
             damaged = FolderStore(stores.documents).copy_to(FolderStore(folder / DOCUMENTS))
-    except BaseException:  # it would keep a full disk full
+    except BaseException:  # a partial backup would keep a full disk full
         rmtree(unfinished, ignore_errors=True)
         raise
     unfinished.rename(taken)
@@ -93,7 +96,7 @@ def _copy(stores: Stores, folder: Path, suffix: str = "") -> tuple[Path, tuple[s
 
 
 def _clear(folder: Path, age: timedelta) -> None:
-    """Remove what is older than ``age``, and backups that were cut off."""
+    """Remove backups and documents older than ``age``, and interrupted backups."""
     now = datetime.now(UTC).timestamp()
 
     def is_older(path: Path, age: timedelta) -> bool:
@@ -108,16 +111,16 @@ def _clear(folder: Path, age: timedelta) -> None:
 
 
 def check(stores: Stores, folder: Path) -> int:
-    """Prove the newest backup of ``folder``: put it into an empty database, and verify what is there."""
+    """Restore the newest backup in ``folder`` into an empty database, and verify it."""
     from suyton.commands.production import verify_register
 
     taken = _find_newest(folder)
     sys.stdout.write(f"Checks {taken}: {_about(taken)}.\n")
     with (
-        copying.open_copy(taken / REGISTER, stores.databases[REGISTER]) as address,
-        Database.connect(address) as register,
+        copying.open_copy(taken / REGISTER, stores.databases[REGISTER]) as url,
+        Database.connect(url) as database,
     ):
-        return verify_register(register, FolderStore(folder / DOCUMENTS))
+        return verify_register(database, FolderStore(folder / DOCUMENTS))
 
 
 def _find_newest(folder: Path) -> Path:
@@ -130,9 +133,10 @@ def _find_newest(folder: Path) -> Path:
 def restore(
     stores: Stores, taken: Path, *, is_agreed: bool = False, without_engine: bool = False
 ) -> int:
-    """Put back what :func:`backup` copied, while the service is stopped, whole or not at all.
+    """Restore a backup into a stopped service, completely or not at all.
 
-    What is there is copied first. A folder of backups stands for the newest. Raises CannotStart.
+    The existing data is backed up first. If ``taken`` is a folder of backups, its newest is used.
+    Raises CannotStart.
     """
     if not (taken / REGISTER).exists() and any(taken.glob("????-??-??T*")):
         taken = _find_newest(taken)
@@ -147,60 +151,60 @@ def restore(
         )
         if not (is_agreed or not sys.stdin.isatty() or input("Go on? [y/N] ").lower() == "y"):
             raise CannotStart("Nothing was changed.")
-        there = {name: url for name, url in stores.databases.items() if copying.is_there(url)}
-        before, told = taken, None
-        if REGISTER in there:
-            told = _last_told(there[REGISTER])
-            before, _ = _copy(replace(stores, databases=there), taken.parent, "-before-restore")
+        existing = {name: url for name, url in stores.databases.items() if copying.is_there(url)}
+        before, last_event = taken, None
+        if REGISTER in existing:
+            last_event = _last_told(existing[REGISTER])
+            before, _ = _copy(replace(stores, databases=existing), taken.parent, "-before-restore")
             sys.stdout.write(f"What was there is kept in {before}.\n")
         damaged: tuple[str, ...] = ()
         if stores.documents is not None:
-            kept = FolderStore(taken.parent / DOCUMENTS)
-            damaged = kept.copy_to(FolderStore(stores.documents), anew=True)
-        _replace_databases(stores, taken, before, told)
+            backed_up = FolderStore(taken.parent / DOCUMENTS)
+            damaged = backed_up.copy_to(FolderStore(stores.documents), anew=True)
+        _replace_databases(stores, taken, before, last_event)
     return _report_copies("Put back", stores, damaged)
 
 
 def _check_parts(stores: Stores, taken: Path, *, without_engine: bool) -> None:
-    """Check that the backup has what the settings name, and they name what it has."""
+    """Raise CannotStart unless the backup and the settings name the same databases."""
     parts = {one.name for one in taken.glob("*") if one.name != ABOUT}
     if lacking := [name for name in stores.databases if name not in parts]:
         raise CannotStart(f"{taken} is no whole backup: it lacks {', '.join(lacking)}.")
-    homeless = sorted(parts - set(stores.databases))
-    if homeless and not without_engine:
+    unconfigured = sorted(parts - set(stores.databases))
+    if unconfigured and not without_engine:
         raise CannotStart(
-            f"{taken} also holds {', '.join(homeless)}, and no setting says where that belongs. Set "
+            f"{taken} also holds {', '.join(unconfigured)}, and no setting says where that belongs. Set "
             "SUYTON_ENGINE_DATABASE_URLS as for the backup; or add --without-engine, empty Temporal's "
             "database, and run `suyton repair` afterwards."
         )
 
 
-def _last_told(address: str) -> int | None:
-    """The last event that others heard of from a register that is to be replaced, if it can be read."""
-    with Database.connect(address) as register:
+def _last_told(url: str) -> int | None:
+    """Return the position of the last event sent to other systems, or None if unreadable."""
+    with Database.connect(url) as database:
         try:
-            return register.order.last_told()
+            return database.order.last_told()
         except SQLAlchemyError:
             return None
 
 
-def _replace_databases(stores: Stores, taken: Path, before: Path, told: int | None) -> None:
+def _replace_databases(stores: Stores, taken: Path, before: Path, last_event: int | None) -> None:
     replaced = []
     try:
-        for name, address in stores.databases.items():
-            copying.put_back(taken / name, address)
+        for name, url in stores.databases.items():
+            copying.put_back(taken / name, url)
             replaced.append(name)
-        with Database.connect(stores.databases[REGISTER]) as register:
-            register.migrate()
-            register.order.go_on_after_restore(told)
+        with Database.connect(stores.databases[REGISTER]) as database:
+            database.migrate()
+            database.order.go_on_after_restore(last_event)
     except CannotStart:
         for name in replaced:
             copying.put_back(before / name, stores.databases[name])
         raise
     finally:
         if stores.service:
-            with Database.connect(stores.databases[REGISTER]) as register:
-                let_serve(register.engine, stores.service)
+            with Database.connect(stores.databases[REGISTER]) as database:
+                let_serve(database.engine, stores.service)
 
 
 def _about(taken: Path) -> str:
@@ -209,9 +213,9 @@ def _about(taken: Path) -> str:
 
 
 def _report_copies(done: str, stores: Stores, damaged: Iterable[str]) -> int:
-    """Say what was done; 1 where a document was damaged and left out."""
-    told = [*stores.databases, *([DOCUMENTS] if stores.documents else [])]
-    sys.stdout.write(f"{done}: {', '.join(told)}.\n")
+    """Print what was copied. Return 1 if a damaged document was skipped, else 0."""
+    names = [*stores.databases, *([DOCUMENTS] if stores.documents else [])]
+    sys.stdout.write(f"{done}: {', '.join(names)}.\n")
     if len(stores.databases) == 1:
         sys.stdout.write("Temporal's database is not among them: SUYTON_ENGINE_DATABASE_URLS.\n")
     for sha256 in damaged:

@@ -1,4 +1,4 @@
-"""``suyton verify case``: what a case file says, and whether it holds, without database or network."""
+"""``suyton verify case``: print and verify an exported case file, without database or network."""
 
 import sys
 from collections.abc import Iterator
@@ -16,18 +16,18 @@ from suyton.wording import Wording
 HOLDS, FAILS, UNREADABLE = 0, 1, 2
 
 
-def verify_case(asked: Any) -> int:
-    """0: everything holds; 1: something does not; 2: no case file."""
+def verify_case(args: Any) -> int:
+    """Verify a case file. Return 0 if it is valid, 1 if not, 2 if it is unreadable."""
     wording = Wording.load()
-    say = partial(wording.say, asked.lang)
+    say = partial(wording.say, args.lang)
     try:
-        keys = [Verifier.read(one) for one in asked.log]
-        with asked.file.open("rb") as file:
+        keys = [Verifier.read(one) for one in args.log]
+        with args.file.open("rb") as file:
             found = examine(file, keys)
     except (NoCaseFile, OSError, ProofFault) as fault:
-        sys.stderr.write(f"{say('case_file.unreadable', file=asked.file, why=fault)}\n")
+        sys.stderr.write(f"{say('case_file.unreadable', file=args.file, why=fault)}\n")
         return UNREADABLE
-    lines = [*_tell_lines(found, wording, asked.lang)]
+    lines = [*_tell_lines(found, wording, args.lang)]
     lines += [f"✗ {say(f'case_file.fault.{one.code}', **one.facts)}" for one in found.faults]
     if not keys:
         lines.append(say("case_file.own_key", key=found.key))
@@ -38,13 +38,13 @@ def verify_case(asked: Any) -> int:
 
 def _tell_lines(found: Examined, wording: Wording, language: Any) -> Iterator[str]:
     yield wording.say(language, "case_file.of", lines=len(found.lines), files=found.files)
-    for place, entry in found.lines:
-        said = entry.said
-        what = wording.term(language, "tag", str(said["tag"]))
-        reason = " ".join(str(said.get("reason") or "").split())
+    for position, entry in found.lines:
+        fields = entry.said
+        what = wording.term(language, "tag", str(fields["tag"]))
+        reason = " ".join(str(fields.get("reason") or "").split())
         why = f": {reason}" if reason else ""
-        who = said.get("account_name") or said["account_id"]
-        facts = said.get("facts")
-        if said["tag"] in ENTERED_BY_OFFICE and isinstance(facts, dict):
+        who = fields.get("account_name") or fields["account_id"]
+        facts = fields.get("facts")
+        if fields["tag"] in ENTERED_BY_OFFICE and isinstance(facts, dict):
             what += f" ({wording.term(language, 'fact', 'signer')}: {facts.get('signer', '')})"
-        yield f"{place:>9}  {entry.at.astimezone(HANOI):%d/%m/%Y %H:%M}  {who}: {what}{why}"
+        yield f"{position:>9}  {entry.at.astimezone(HANOI):%d/%m/%Y %H:%M}  {who}: {what}{why}"

@@ -1,4 +1,4 @@
-"""``suyton certificate``: whose certificate is whose, entered by the province's administrator."""
+"""``suyton certificate``: bind signing certificates to their holders, as the administrator."""
 
 import argparse
 import asyncio
@@ -22,17 +22,17 @@ from suyton.wording import Wording
 
 
 def certificate(asked: argparse.Namespace, environ: Mapping[str, str]) -> int:
-    """Bind, end or list; the exit status."""
+    """Bind, unbind or list certificates, and return the exit status."""
     try:
         with Database.connect(RegisterSettings.read(environ).database_url) as database:
-            said = _ACTIONS[asked.action](database, asked, environ)
+            lines = _ACTIONS[asked.action](database, asked, environ)
     except SettingsFault as fault:
         sys.stderr.write(f"{fault}\n")
         return 2
     except DomainError as refusal:
         sys.stderr.write(f"{_say(refusal)}\n")
         return 2
-    sys.stdout.write("".join(f"{line}\n" for line in said))
+    sys.stdout.write("".join(f"{line}\n" for line in lines))
     return 0
 
 
@@ -41,53 +41,53 @@ def _say(refusal: DomainError) -> str:
 
 
 def _open_trust(database: Database, environ: Mapping[str, str]) -> TrustFolder:
-    """Open the authorities that the service trusts. Raises SettingsFault without its settings."""
+    """Open the store of trusted authorities. Raises SettingsFault if it is not configured."""
     settings, folder = StoreSettings.read(environ), environ.get(name_of("trust_dir"))
-    laid = LaidFiles(store_of(settings), database.centres.laid_files).folder
-    return TrustFolder(Path(folder) if folder else None, laid, database.revocations)
+    uploaded = LaidFiles(store_of(settings), database.centres.laid_files).folder
+    return TrustFolder(Path(folder) if folder else None, uploaded, database.revocations)
 
 
-def _bind(database: Database, asked: argparse.Namespace, environ: Mapping[str, str]) -> list[str]:
-    found = read_certificate(asked.file)
+def _bind(database: Database, args: argparse.Namespace, environ: Mapping[str, str]) -> list[str]:
+    found = read_certificate(args.file)
     now = datetime.now(UTC)
-    actor = _person(database, asked.by)
-    holder = asked.holder
+    actor = _person(database, args.by)
+    holder = args.holder
     if holder == "seal":
-        holder = seal_of(asked.province)
+        holder = seal_of(args.province)
     elif not holder.startswith("seal:"):
         holder = _person(database, holder).account_id
-    bound = BoundCertificate(holder, asked.province, found, now)
+    bound = BoundCertificate(holder, args.province, found, now)
     try:
         trust, unchecked = _open_trust(database, environ), ""
     except SettingsFault as fault:
         trust, unchecked = TrustFolder(None), f"Its path was not validated. {fault}"
     binder = CertificateBinder(trust, database.certificates, database.revocations)
-    content = asked.file.read_bytes()
+    content = args.file.read_bytes()
     asyncio.run(binder.bind(bound, content, actor, f"command:{found.fingerprint}"))
-    said = [
+    lines = [
         f"{found.subject}: signs for {holder}, until {found.valid_to.astimezone(HANOI):%Y-%m-%d}."
     ]
     if unchecked:
-        said.append(unchecked)
+        lines.append(unchecked)
     elif problem := find_problem(content, trust):
-        said.append(f"It cannot sign yet. {_say(problem)}")
-    return said
+        lines.append(f"It cannot sign yet. {_say(problem)}")
+    return lines
 
 
-def _unbind(database: Database, asked: argparse.Namespace, _: Mapping[str, str]) -> list[str]:
-    actor = _person(database, asked.by)
-    key = f"command:{asked.fingerprint}:unbound"
+def _unbind(database: Database, args: argparse.Namespace, _: Mapping[str, str]) -> list[str]:
+    actor = _person(database, args.by)
+    key = f"command:{args.fingerprint}:unbound"
     now = datetime.now(UTC)
-    database.certificates.unbind(asked.fingerprint, actor, key, now, asked.reason)
-    return [f"{asked.fingerprint}: signs no more. What it has signed stays signed."]
+    database.certificates.unbind(args.fingerprint, actor, key, now, args.reason)
+    return [f"{args.fingerprint}: signs no more. What it has signed stays signed."]
 
 
-def _list(database: Database, asked: argparse.Namespace, _: Mapping[str, str]) -> list[str]:
+def _list(database: Database, args: argparse.Namespace, _: Mapping[str, str]) -> list[str]:
     return [
         f"{'in use' if one.unbound_at is None else 'ended '}  {one.holder}  "
         f"{one.certificate.subject}  until {one.certificate.valid_to.astimezone(HANOI):%Y-%m-%d}  "
         f"{one.certificate.fingerprint}"
-        for one in database.certificates.all_bound(asked.province)
+        for one in database.certificates.all_bound(args.province)
     ]
 
 
@@ -99,7 +99,7 @@ _ACTIONS: Mapping[str, Callable[[Database, argparse.Namespace, Mapping[str, str]
 
 
 def _person(database: Database, named: str) -> Actor:
-    """Find whoever signs in under this name. Raises Unknown."""
+    """Return the actor with this login or account id. Raises Unknown."""
     for account in database.accounts.accounts():
         if named in {account.login, account.id}:
             return database.accounts.actor(account.id)

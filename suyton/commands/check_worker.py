@@ -1,5 +1,4 @@
-"""``suyton check-worker``: for whoever restarts a worker that hangs. It is asked every half minute,
-so it loads little."""
+"""``suyton check-worker``: a liveness probe. It runs every half minute, so it imports little."""
 
 import asyncio
 import socket
@@ -11,21 +10,21 @@ from workflows.connection import AWAY, connect_by, workers
 
 
 def check_worker(environ: Mapping[str, str]) -> int:
-    """0 where a worker of this machine, or container, asks Temporal for work."""
+    """Return 0 if a worker on this host polls Temporal, 1 if none, 2 for invalid settings."""
     try:
         at_work = asyncio.run(is_at_work(Settings.read(environ)))
     except SettingsFault as fault:
         sys.stderr.write(f"{fault}\n")
         return 2
-    said = "A worker asks for work." if at_work else "No worker of this machine asks for work."
-    sys.stdout.write(f"{said}\n")
+    message = "A worker asks for work." if at_work else "No worker of this machine asks for work."
+    sys.stdout.write(f"{message}\n")
     return 0 if at_work else 1
 
 
 async def is_at_work(settings: Settings) -> bool:
-    """Whether Temporal has been asked for work from this machine lately."""
+    """Return whether a worker on this host or container has polled Temporal recently."""
     try:
-        asking = await workers(await connect_by(settings, lazy=True))
+        pollers = await workers(await connect_by(settings, lazy=True))
     except AWAY:
         return False
-    return any(one.endswith(f"@{socket.gethostname()}") for one in asking)
+    return any(one.endswith(f"@{socket.gethostname()}") for one in pollers)

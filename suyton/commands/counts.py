@@ -1,4 +1,4 @@
-"""``suyton verify count``: count a published ballot again, with nothing but its file."""
+"""``suyton verify count``: recount a published ballot from its file alone."""
 
 import sys
 from collections.abc import Iterator
@@ -17,7 +17,7 @@ HOLDS, FAILS, UNREADABLE = 0, 1, 2
 
 
 class CountPrinter:
-    """Says what was found, in one language, with the awards by their names in our packs."""
+    """Formats the result of a recount in one language, with award names from the rule packs."""
 
     def __init__(self, language: Language) -> None:
         awards = [award for pack in RulePacks.load().sources() for award in pack.awards]
@@ -27,11 +27,10 @@ class CountPrinter:
         self._language = language
 
     def say(self, key: str, **facts: object) -> str:
-        """One sentence."""
         return self._wording.say(self._language, f"count.{key}", **facts)
 
     def told(self, published: PublishedCount, found: CountExamination) -> Iterator[str]:
-        """What is counted, what holds in it and what does not."""
+        """Yield the report's lines: the ballot, then each check and whether it passed."""
         ballot = published.ballot
         yield self.say("of", ballot=ballot.id, title=ballot.title)
         yield self.say(
@@ -47,39 +46,43 @@ class CountPrinter:
             if line.rule.quota is not None:
                 yield f"  {self.say('quota', award=line.award_id, quota=line.rule.quota)}"
         for counted in found.lines:
-            told = line_said(self._wording, self._language, ballot, counted)
-            yield f"{_mark(counted.holds)} {told}"
+            text = line_said(self._wording, self._language, ballot, counted)
+            yield f"{_mark(counted.holds)} {text}"
         if not found.lines:
             yield self.say("not_counted")
 
     def verdict(self, found: CountExamination) -> str:
-        """All of it in one sentence."""
+        """Return the overall result as one sentence."""
         return (
             self.say("not_all_holds", wrong=found.wrong) if found.wrong else self.say("all_holds")
         )
 
 
-def verify_count(asked: Any) -> int:
-    """0: everything agrees; 1: something does not, or no such receipt; 2: no published count."""
-    telling = CountPrinter(asked.lang)
-    file: Path = asked.file
+def verify_count(args: Any) -> int:
+    """Recount a published ballot, and return the exit status.
+
+    0: everything agrees. 1: something differs, or the receipt is missing. 2: the file is
+    unreadable.
+    """
+    printer = CountPrinter(args.lang)
+    file: Path = args.file
     try:
         content = file.read_bytes()
         published = from_bytes(content)
     except OSError:
-        return _refuse(telling.say("no_file", file=file))
+        return _refuse(printer.say("no_file", file=file))
     except CountFileFault as fault:
         return _refuse(
-            telling.say("unreadable", file=file, place=fault.place, problem=fault.problem)
+            printer.say("unreadable", file=file, place=fault.place, problem=fault.problem)
         )
     found = examine(published)
     holds = not found.wrong
-    lines = [telling.say("sum", sum=sha256(content).hexdigest()), *telling.told(published, found)]
-    lines.append(telling.verdict(found))
-    if asked.receipt is not None:
-        stands = receipt_stands(published, asked.receipt)
+    lines = [printer.say("sum", sum=sha256(content).hexdigest()), *printer.told(published, found)]
+    lines.append(printer.verdict(found))
+    if args.receipt is not None:
+        stands = receipt_stands(published, args.receipt)
         key = "receipt_stands" if stands else "receipt_missing"
-        lines.append(f"{_mark(stands)} {telling.say(key, paper=asked.receipt)}")
+        lines.append(f"{_mark(stands)} {printer.say(key, paper=args.receipt)}")
         holds = holds and stands
     sys.stdout.writelines(f"{printable(line)}\n" for line in lines)
     return HOLDS if holds else FAILS

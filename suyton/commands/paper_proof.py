@@ -1,4 +1,4 @@
-"""``suyton verify paper``: whether a paper stood in a log, from the file and public keys alone."""
+"""``suyton verify paper``: check a paper's transparency log proof, using only public keys."""
 
 import argparse
 import sys
@@ -10,27 +10,27 @@ from suyton.transparency.tree import ProofFault
 from suyton.wording import Language, Wording
 
 
-def verify_paper(asked: argparse.Namespace) -> int:
-    """0: it stood there; 1: it does not prove it; 2: a file or a key cannot be read."""
+def verify_paper(args: argparse.Namespace) -> int:
+    """Verify the proof. Return 0 if it holds, 1 if not, 2 if a file or key is unreadable."""
     wording = Wording.load()
     try:
-        logs, witnesses = (list(map(Verifier.read, keys)) for keys in (asked.log, asked.witness))
-        written, sums = proof_of(asked.file.read_bytes())
+        logs, witnesses = (list(map(Verifier.read, keys)) for keys in (args.log, args.witness))
+        written, hashes = proof_of(args.file.read_bytes())
     except (ProofFault, OSError) as fault:
         sys.stderr.write(f"{fault}\n")
         return 2
-    except Exception:  # whatever a made-up file does to its reader
-        sys.stderr.write(f"{wording.say(asked.lang, 'page.verify.unreadable')}\n")
+    except Exception:  # a crafted file can make the parser raise anything
+        sys.stderr.write(f"{wording.say(args.lang, 'page.verify.unreadable')}\n")
         return 2
     try:
         proof = Proof.read(written)
-        if not proof.is_of(sums):
+        if not proof.is_of(hashes):
             raise ProofFault("it is of another file")
         found = proof.check(logs, witnesses)
     except ProofFault as fault:
-        sys.stdout.write(f"✗ {wording.say(asked.lang, 'page.verify.log_false')}: {fault}\n")
+        sys.stdout.write(f"✗ {wording.say(args.lang, 'page.verify.log_false')}: {fault}\n")
         return 1
-    _tell(wording, asked.lang, found)
+    _tell(wording, args.lang, found)
     return 0
 
 

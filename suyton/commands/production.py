@@ -47,7 +47,7 @@ log = logging.getLogger("suyton")
 
 
 def story(name: str, base_url: str) -> int:
-    """Play a story; 0 when everything came out as its source says."""
+    """Play a demo story. Return 0 if all results match its source."""
     if name not in stories.STORIES:
         sys.stderr.write(f"There is no story “{name}”. There is: {', '.join(stories.STORIES)}.\n")
         return 2
@@ -57,17 +57,18 @@ def story(name: str, base_url: str) -> int:
 def verify(
     environ: Mapping[str, str], home: Path, sum_file: Path | None, checkpoints: Sequence[Path] = ()
 ) -> int:
-    """Look through the whole book; 1 when something does not hold, 2 when that cannot be told.
+    """Verify the whole audit log. Return 1 if it is broken, 2 if it cannot be checked.
 
-    ``checkpoints`` of its log were kept elsewhere. Without settings: the embedded service's book.
-    Violations of invariants are listed on standard error, and do not change the status.
+    ``checkpoints`` are transparency log checkpoints that were stored elsewhere. Without settings,
+    the embedded service's database is used. Violations of invariants are listed on standard error,
+    and do not change the status.
     """
     if sum_file is None and "SUYTON_DATABASE_URL" not in environ:
         sum_file = home / "book-sum"
 
     def check(database: Database) -> int:
-        kept = [Checkpoint.read(file.read_text("utf-8")) for file in checkpoints]
-        status = verify_register(database, store_of(_stores(environ, home)), sum_file, kept)
+        saved = [Checkpoint.read(file.read_text("utf-8")) for file in checkpoints]
+        status = verify_register(database, store_of(_stores(environ, home)), sum_file, saved)
         report_violations(database.consistency.find_violations(), sys.stderr)
         return status
 
@@ -111,7 +112,10 @@ def _register(settings: StoreSettings) -> Iterator[Database]:
 
 
 def renew_access(environ: Mapping[str, str], home: Path, login: str, reason: str) -> int:
-    """A link for somebody whom no administrator can give one: the only one who lost their key."""
+    """Print a link to regain access, for a user whom no administrator can give one.
+
+    That is the case when the only administrator has lost their passkey.
+    """
     now, renew = datetime.now(UTC), RenewAccess(PROCESS, reason)
     try:
         with _register(_stores(environ, home)) as database:
@@ -137,44 +141,44 @@ def verify_register(
     sum_file: Path | None = None,
     kept: Sequence[Checkpoint] = (),
 ) -> int:
-    """Look through the whole audit log; 1 when something does not hold."""
+    """Verify the whole audit log and the documents. Return 1 if anything is broken."""
     chains = database.records.chains()
     before = sum_file.read_text().strip() if sum_file and sum_file.exists() else ""
-    faults = 0
+    errors = 0
     for link in database.verifications.walk(documents, before, _progress(chains), kept):
-        faults += 1
+        errors += 1
         _say(f"✗ {link.chain}, entry {link.sequence}: {link.fault}")
-    book_sum = database.marks.to_keep(before)
+    log_hash = database.marks.to_keep(before)
     if sum_file:
-        sum_file.write_text(f"{book_sum}\n")
-    if faults:
-        _say(f"{faults} faults in {chains} chains.")
+        sum_file.write_text(f"{log_hash}\n")
+    if errors:
+        _say(f"{errors} faults in {chains} chains.")
         return 1
-    _say(f"✓ All {chains} chains hold. Sum of the audit log: {book_sum}")
+    _say(f"✓ All {chains} chains hold. Sum of the audit log: {log_hash}")
     return 0
 
 
 def _progress(chains: int) -> Callable[[int], object]:
-    """Tells whoever sits before the screen how far it is."""
+    """Return a callback that prints progress if standard error is a terminal."""
 
-    def tell(walked: int) -> None:
-        sys.stderr.write(f"\r{walked} of {chains} chains\r")
+    def report(done: int) -> None:
+        sys.stderr.write(f"\r{done} of {chains} chains\r")
 
-    return tell if sys.stderr.isatty() else int
+    return report if sys.stderr.isatty() else int
 
 
 def load_province(environ: Mapping[str, str], file: Path) -> int:
-    """Load a province file into the register named by the settings; its office must be in order too."""
+    """Validate a province file and its office file, and load it into the database."""
     try:
         settings = RegisterSettings.read(environ)
-        wanted = read_province(file)
-        _check_names(settings, wanted, file)
-        _check_office(settings, wanted.province.id)
+        province_file = read_province(file)
+        _check_names(settings, province_file, file)
+        _check_office(settings, province_file.province.id)
         with Database.connect(settings.database_url) as database:
             loaded = province.load(database, path=file)
             own = database.rulebooks.own(loaded.province.id)
-            keepers = dict.fromkeys(one.id for one, _ in loaded.holders(Role.ADMINISTRATOR))
-            links = [database.accounts.link(one) for one in keepers]
+            administrators = dict.fromkeys(one.id for one, _ in loaded.holders(Role.ADMINISTRATOR))
+            links = [database.accounts.link(one) for one in administrators]
     except (SettingsFault, DataFileFault, OSError) as fault:
         sys.stderr.write(f"{fault}\n")
         return 2
@@ -187,7 +191,7 @@ def load_province(environ: Mapping[str, str], file: Path) -> int:
 
 
 def _check_names(settings: RegisterSettings, wanted: ProvinceFile, file: Path) -> None:
-    """Raise DataFileFault for a name that no paper can show."""
+    """Raise DataFileFault for a name that cannot be printed on papers."""
     names = (
         *(wanted.province.name, wanted.province.standing_body_name, wanted.council.name),
         *(name for one in wanted.units for name in (one.name, one.short_name)),
@@ -205,10 +209,10 @@ def _check_names(settings: RegisterSettings, wanted: ProvinceFile, file: Path) -
 
 
 def _check_office(settings: RegisterSettings, province_id: str) -> None:
-    """Draw what the province's file of offices says, if it has one, on papers of nobody.
+    """Render sample papers with the province's office file, if it has one.
 
     Raises:
-        DataFileFault: no paper can bear it.
+        DataFileFault: papers cannot be rendered with it.
     """
     folder = settings.templates_dir
     if not IssuingOffices(folder).has_file(province_id):
@@ -219,32 +223,32 @@ def _check_office(settings: RegisterSettings, province_id: str) -> None:
     try:
         drawn_samples(office, TypstRenderer(folder), rulebook, datetime.now(UTC), terms)
     except DomainError as refusal:
-        said = wording.say("en", f"error.{refusal.code}", **refusal.facts)
+        message = wording.say("en", f"error.{refusal.code}", **refusal.facts)
         file = f"offices/{province_id}.toml"
-        raise DataFileFault(file, "(file)", said, "what a paper can bear") from refusal
+        raise DataFileFault(file, "(file)", message, "what a paper can bear") from refusal
 
 
 def change_keys(action: str, file: Path) -> int:
-    """Make the file of payload keys, add a key to it, or put its newest key to use."""
+    """Create the payload key file, add a key to it, or promote its newest key."""
     acts = {
         "new": (payload_keys.new_file, "is in use"),
         "add": (payload_keys.add_key, "opens from the next start on, and closes once promoted"),
         "promote": (payload_keys.promote_key, "closes from the next start on"),
     }
-    act, said = acts[action]
+    act, message = acts[action]
     try:
         key_id = act(file)
     except KeysFault as fault:
         sys.stderr.write(f"{fault}\n")
         return 2
-    _say(f"{file}: key {key_id} {said}.")
+    _say(f"{file}: key {key_id} {message}.")
     return 0
 
 
 def in_production(command: str, environ: Mapping[str, str], *, is_restored: bool = False) -> int:
-    """``api`` or ``migrate``; each asks only for the settings that it uses.
+    """Run ``api`` or ``migrate``; each requires only the settings that it uses.
 
-    ``is_restored``: other tools than ours have put the database back before it is migrated.
+    ``is_restored`` means that the database was restored by external tools before the migration.
     """
     try:
         if command == "migrate":
@@ -258,7 +262,7 @@ def in_production(command: str, environ: Mapping[str, str], *, is_restored: bool
 
 
 def _migrate(settings: RegisterSettings, is_restored: bool) -> int:
-    """The schema first, then the packs of this version: a changed one is found before it serves."""
+    """Migrate the schema, then store the rule packs, to detect a changed pack before serving."""
     start_logging(settings.log_level, form=settings.log_format)
     with Database.connect(settings.owner_database_url or settings.database_url) as database:
         database.migrate()
@@ -271,7 +275,7 @@ def _migrate(settings: RegisterSettings, is_restored: bool) -> int:
 
 
 def rulebooks_of(settings: RegisterSettings, database: Database) -> KeptRulebooks:
-    """The packs with the province's overlay, kept; raises CannotStart."""
+    """Load the rule packs with the province's overlay, and store them. Raises CannotStart."""
     packs = RulePacks.load(overlay=settings.province_overlay)
     try:
         rulebooks = keep_rulebooks(packs, database.rulebooks)
@@ -289,12 +293,12 @@ def rulebooks_of(settings: RegisterSettings, database: Database) -> KeptRulebook
 
 
 def how_to_begin(database: Database, public_url: str, language: Language = "en") -> str:
-    """What somebody who starts the service is told while it has no province; then nothing."""
+    """Return the first-run message with its sign-up link; empty once a province exists."""
     link = database.accounts.first_link(datetime.now(UTC))
     if link is None:
         return ""
-    address = f"{public_url}/join/{link.code}"
-    return Wording.load().say(language, "console.no_province", address=address)
+    url = f"{public_url}/join/{link.code}"
+    return Wording.load().say(language, "console.no_province", address=url)
 
 
 async def _api(settings: Settings, keys: PayloadKeys | None) -> int:
@@ -336,13 +340,13 @@ async def _api(settings: Settings, keys: PayloadKeys | None) -> int:
             client=client,
         )
         monitor.follow(app)
-        gc.freeze()  # what the start has built stays: nobody need look for garbage in it
+        gc.freeze()  # objects created at startup are permanent, so the collector can skip them
         config = uvicorn.Config(
             app,
             settings.api_host,
             settings.api_port,
             log_config=None,
-            access_log=False,  # the application writes a line of its own for each request
+            access_log=False,  # the application logs each request itself
             forwarded_allow_ips=settings.trusted_proxies,
         )
         await asyncio.gather(ProductionServer(config, app.state.parts.let_go).serve(), warm_up(app))
@@ -350,7 +354,7 @@ async def _api(settings: Settings, keys: PayloadKeys | None) -> int:
 
 
 class ProductionServer(uvicorn.Server):
-    """uvicorn that first lets go of those who only listen for changes, then ends as ever."""
+    """A uvicorn server that closes event streams and long polls before shutting down."""
 
     def __init__(self, config: uvicorn.Config, let_go: Callable[[], None]) -> None:
         super().__init__(config)

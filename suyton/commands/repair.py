@@ -1,4 +1,4 @@
-"""``suyton repair``: compare register and engine, and begin anew what the engine has lost."""
+"""``suyton repair``: compare the database with Temporal, and restart lost workflows."""
 
 import asyncio
 import sys
@@ -32,7 +32,7 @@ WORKER_WITHIN_SECONDS = 30
 
 
 def repair(environ: Mapping[str, str], *, only_look: bool, by_register: bool) -> int:
-    """Tell every case on which they differ, and mend it; 1 while some are left as they are."""
+    """Report and repair the cases that differ. Return 1 if any remain unrepaired."""
     start_logging("ERROR")
     return asyncio.run(_repair(Settings.read(environ), only_look, by_register))
 
@@ -47,16 +47,16 @@ async def _repair(settings: Settings, only_look: bool, by_register: bool) -> int
         await _worker_there(client)
         repairs = Repairs(client, database, rulebooks_of(settings, database))
         found = await repairs.compare()
-        mended = [one for one in found if not only_look and (by_register or one.gap in TO_MEND)]
-        await repairs.mend(mended)
+        repaired = [one for one in found if not only_look and (by_register or one.gap in TO_MEND)]
+        await repairs.mend(repaired)
         # After the urgent part: this reads every case.
         unheard = await asyncio.to_thread(find_unheard, database, {one.chain for one in found})
         found = (*found, *unheard)
         if not only_look:
             await repairs.mend(unheard)
-            mended += unheard
-    sys.stdout.writelines(f"{line}\n" for line in report_gaps(found, mended, only_look=only_look))
-    return int(len(mended) < len(found))
+            repaired += unheard
+    sys.stdout.writelines(f"{line}\n" for line in report_gaps(found, repaired, only_look=only_look))
+    return int(len(repaired) < len(found))
 
 
 def find_unheard(
@@ -73,7 +73,7 @@ def find_unheard(
 def report_gaps(
     found: Collection[CaseGap], mended: Collection[CaseGap], *, only_look: bool
 ) -> Iterator[str]:
-    """The count and what to do, then each case: there may be hundreds."""
+    """Yield the summary and advice first, then each case, since there may be hundreds."""
     lost = sum(one.gap in TO_MEND for one in found)
     if only_look:
         yield f"{len(found)} cases differ; `suyton repair` starts {lost} of them again."
@@ -87,7 +87,7 @@ def report_gaps(
 
 
 async def _worker_there(client: Client) -> None:
-    """Cases answer through a worker, which may have been started a moment ago."""
+    """Wait for a worker, which may have just started: workflows need one to answer queries."""
     for _ in range(WORKER_WITHIN_SECONDS):
         if any((await workers(client)).values()):
             return

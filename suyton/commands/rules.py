@@ -1,6 +1,6 @@
 """``suyton rules``: check, list, explain and compare the rule packs, without a running service.
 
-``suyton rules acts`` tells the procedures in the code likewise: who may do what, at which stage.
+``suyton rules acts`` prints the procedures defined in the code: who may do what, at which stage.
 """
 
 import os
@@ -24,15 +24,15 @@ from suyton.wording.provisions import provision_said
 
 SHORT_HASH = 12
 EXAMPLES = (10, 15, 17)
-"""Electorates for which a share is also told as a number of votes."""
+"""Electorate sizes for which a share is also printed as a number of votes."""
 
 
 class NotInThePacks(Exception):
-    """What was asked for is not there; the message names what is."""
+    """The requested item does not exist. The message lists those that do."""
 
 
 class RulePrinter:
-    """Tells provisions in one language, with the awards by their names in these packs."""
+    """Formats provisions in one language, with the award names from the given packs."""
 
     def __init__(self, language: Language, packs: tuple[Pack, ...]) -> None:
         names = {
@@ -44,7 +44,7 @@ class RulePrinter:
         self._language = language
 
     def said(self, one: Stated) -> str:
-        """The provision in words; a share also as votes of some electorates."""
+        """Format a provision; for a threshold or quorum, add example numbers of votes."""
         words = provision_said(self._wording, self._language, one)
         if one.key not in {"threshold", "quorum"}:
             return words
@@ -52,20 +52,20 @@ class RulePrinter:
         return f"{words} ({'; '.join(f'N = {n}: {share.least_of(n)}' for n in EXAMPLES)})"
 
     def source(self, source: str, confirmed: bool) -> str:
-        """Where it stands, and whether that was checked against the text."""
+        """Format a citation, and whether it was checked against the legal text."""
         checked = "confirmed" if confirmed else "unconfirmed"
         return f"{source}; {self._wording.say(self._language, f'provision.source.{checked}')}"
 
     def difference(self, one: Difference) -> Iterator[str]:
-        """The path with its sign, then what it said and says, each with its source."""
+        """Yield a diff: the marked path, then the old and new provisions with their sources."""
         yield f"{'+' if one.before is None else '-' if one.after is None else '~'} {one.path}"
-        for sign, told in (("-", one.before), ("+", one.after)):
-            if told:
-                yield f"    {sign} {self.said(told)} [{self.source(told.source, told.confirmed)}]"
+        for sign, provision in (("-", one.before), ("+", one.after)):
+            if provision:
+                yield f"    {sign} {self.said(provision)} [{self.source(provision.source, provision.confirmed)}]"
 
 
 def rules(asked: Any) -> int:
-    """Run ``rules <action>``: 0 when done, 1 for a fault in a file or for what is not there."""
+    """Run ``rules <action>``. Return 0, or 1 for an invalid file or an unknown item."""
     actions: dict[str, Callable[[Any], Iterator[str]]] = {
         "check": _check,
         "list": _list,
@@ -81,13 +81,13 @@ def rules(asked: Any) -> int:
     try:
         sys.stdout.writelines(f"{line}\n" for line in lines)
         sys.stdout.flush()
-    except BrokenPipeError:  # ``| head`` has read enough; what is left has nowhere to go
+    except BrokenPipeError:  # the reader, such as ``head``, has closed the pipe
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
     return 0
 
 
-def _check(asked: Any) -> Iterator[str]:
-    packs = _load_packs(asked)
+def _check(args: Any) -> Iterator[str]:
+    packs = _load_packs(args)
     for pack in packs.sources():
         unread = sum(not found.citation.confirmed for found in pack.provisions.values())
         yield (
@@ -102,11 +102,11 @@ def _check(asked: Any) -> Iterator[str]:
         "counted without swaps"
     )
     for rule, why in packs.left_out(datetime.now(HANOI).date()).items():
-        yield f"✗ {asked.province}: {rule.rule} no longer holds: {why}"
+        yield f"✗ {args.province}: {rule.rule} no longer holds: {why}"
 
 
-def _list(asked: Any) -> Iterator[str]:
-    for pack in _load_packs(asked).sources():
+def _list(args: Any) -> Iterator[str]:
+    for pack in _load_packs(args).sources():
         yield f"{pack.edition}: {pack.title}"
         for award in pack.awards:
             decided_by = pack.provisions[f"award.{award.id}.decided_by"].value
@@ -115,48 +115,48 @@ def _list(asked: Any) -> Iterator[str]:
                 yield f"    {kind}: {' → '.join(stations)}"
 
 
-def _explain(asked: Any) -> Iterator[str]:
-    packs = _load_packs(asked).sources()
-    # Without a pack named: the newest, which is what someone who asks today mostly means.
-    pack = _pack(packs, asked.pack) if asked.pack else packs[-1]
-    telling = RulePrinter(asked.lang, (pack,))
+def _explain(args: Any) -> Iterator[str]:
+    packs = _load_packs(args).sources()
+    # Default to the newest pack, which is usually the one meant.
+    pack = _pack(packs, args.pack) if args.pack else packs[-1]
+    printer = RulePrinter(args.lang, (pack,))
     found = edition(pack).across
     yield f"{pack.edition}: {pack.title} (from {pack.valid_from})"
-    if asked.award:
-        award = _award(pack, asked.award)
-        name = award.name_vi if asked.lang == "vi" else award.name_en
-        source = telling.source(award.citation.source, award.citation.confirmed)
+    if args.award:
+        award = _award(pack, args.award)
+        name = award.name_vi if args.lang == "vi" else award.name_en
+        source = printer.source(award.citation.source, award.citation.confirmed)
         found = edition(pack).of_award(award.id)
         yield f"{name} [{source}]"
     for one in found:
         inner = "  " * (".condition." in one.path)
-        yield f"{inner}{one.rest}: {telling.said(one)}"
-        yield f"{inner}    [{telling.source(one.source, one.confirmed)}]"
+        yield f"{inner}{one.rest}: {printer.said(one)}"
+        yield f"{inner}    [{printer.source(one.source, one.confirmed)}]"
 
 
-def _diff(asked: Any) -> Iterator[str]:
-    old = _find_pack(asked.old, RulePacks.load(overlay=asked.overlay))
-    new = _find_pack(asked.new, _load_packs(asked))
-    if asked.award and asked.award not in {one.id for pack in (old, new) for one in pack.awards}:
-        _award(new, asked.award)
-    telling = RulePrinter(asked.lang, (old, new))
-    root = f"award.{asked.award}" if asked.award else ""
+def _diff(args: Any) -> Iterator[str]:
+    old = _find_pack(args.old, RulePacks.load(overlay=args.overlay))
+    new = _find_pack(args.new, _load_packs(args))
+    if args.award and args.award not in {one.id for pack in (old, new) for one in pack.awards}:
+        _award(new, args.award)
+    printer = RulePrinter(args.lang, (old, new))
+    root = f"award.{args.award}" if args.award else ""
     found = [
         one
         for one in differences(edition(old), edition(new))
         if not root or one.path == root or one.path.startswith(f"{root}.")
     ]
     for difference in sorted(found, key=lambda one: one.path):
-        yield from telling.difference(difference)
-    yield f"{len(found)} provisions differ between {asked.old} and {asked.new}."
+        yield from printer.difference(difference)
+    yield f"{len(found)} provisions differ between {args.old} and {args.new}."
 
 
-def _acts(asked: Any) -> Iterator[str]:
-    """Tell who may do what, at which stage, where that leads and how the audit log names it."""
-    found = [one for one in PROCEDURES if asked.case in {"", one.noun}]
+def _acts(args: Any) -> Iterator[str]:
+    """Yield each act's roles, stages, next stage and audit log tag."""
+    found = [one for one in PROCEDURES if args.case in {"", one.noun}]
     if not found:
         known = ", ".join(one.noun for one in PROCEDURES)
-        raise NotInThePacks(f"There are no acts on “{asked.case}”. There are on: {known}.")
+        raise NotInThePacks(f"There are no acts on “{args.case}”. There are on: {known}.")
     for procedure in found:
         yield procedure.noun
         for row in procedure.transitions:
@@ -165,19 +165,19 @@ def _acts(asked: Any) -> Iterator[str]:
             yield f"      at {', '.join(sorted(row.at))}{leads} [{row.tag}]"
 
 
-def _load_packs(asked: Any) -> RulePacks:
-    """The packs as one who asks wants them: with a file of a province's, and what it set itself."""
-    packs = RulePacks.load(getattr(asked, "directory", None), asked.overlay)
-    if not asked.province:
+def _load_packs(args: Any) -> RulePacks:
+    """Load the packs with the requested overlay file and the province's own rules."""
+    packs = RulePacks.load(getattr(args, "directory", None), args.overlay)
+    if not args.province:
         return packs
     with Database.connect(RegisterSettings.read(os.environ).database_url) as database:
-        return packs.with_own(database.rulebooks.own(asked.province))
+        return packs.with_own(database.rulebooks.own(args.province))
 
 
 def _find_pack(name: str, packs: RulePacks) -> Pack:
-    """A pack by ``<id>``, or by ``<id>+<overlay>``."""
-    pack_id, plus, its_own = name.partition("+")
-    return _pack((RulePacks.load(overlay=its_own) if plus else packs).sources(), pack_id)
+    """Find a pack by ``<id>`` or ``<id>+<overlay>``."""
+    pack_id, plus, overlay = name.partition("+")
+    return _pack((RulePacks.load(overlay=overlay) if plus else packs).sources(), pack_id)
 
 
 def _pack(packs: tuple[Pack, ...], pack_id: str) -> Pack:

@@ -1,7 +1,7 @@
 """``make run``: Temporal's dev server, SQLite, the worker and the API, supervised as one.
 
-It is the production code on small parts. State lives in one folder, so that a second start goes
-on where the first one stopped, with every timer and every waiting person.
+This runs the production code on embedded infrastructure. All state is in one folder, so a restart
+resumes with every timer and open task.
 """
 
 import asyncio
@@ -51,7 +51,7 @@ WORKER_STOPS_WITHIN_SECONDS = 8
 
 @dataclass(frozen=True)
 class ServeOptions:
-    """What ``suyton serve`` was asked for."""
+    """The options of ``suyton serve``."""
 
     home: Path
     host: str
@@ -59,63 +59,65 @@ class ServeOptions:
     play_story: bool
     metrics_address: str = ""
     is_empty: bool = False
-    """Whether somebody begins a province of their own, instead of the demonstration."""
+    """Whether to start without a province, instead of loading the demo."""
     province_id: str = "bac-kan"
-    """The demonstration to begin with, one of ``DEMONSTRATIONS``; a folder keeps the one it has."""
+    """The demo to load, a key of ``DEMONSTRATIONS``. A folder that has one keeps it."""
     language: Language = "vi"
-    """Of what is said on the console."""
+    """The language of console output."""
 
     @property
     def base_url(self) -> str:
         return f"http://{self.host}:{self.port}"
 
     def say(self, key: str, **facts: object) -> str:
-        """A sentence of ``console`` in the console's language."""
+        """Return the ``console`` message with this key, in the console's language."""
         return Wording.load().say(self.language, f"console.{key}", **facts)
 
     def tell(self, key: str, **facts: object) -> None:
-        """Say it on the console at once, whoever reads along."""
+        """Print a console message, and flush it in case the output is piped."""
         print(self.say(key, **facts), flush=True)  # noqa: T201 (what the command is for)
 
 
-def serve(wish: ServeOptions) -> int:
-    """Run the embedded service until Ctrl-C; the exit status."""
+def serve(options: ServeOptions) -> int:
+    """Run the embedded service until Ctrl-C, and return the exit status."""
     try:
-        check_port(wish.host, wish.port)
-        with Instance.claim(wish.home) as instance:
-            return uvloop.run(_serve(wish, instance))
+        check_port(options.host, options.port)
+        with Instance.claim(options.home) as instance:
+            return uvloop.run(_serve(options, instance))
     except CannotStart as fault:
-        sys.stderr.write(f"{fault.said(wish.language)}\n")
+        sys.stderr.write(f"{fault.said(options.language)}\n")
         return 1
 
 
-async def _serve(wish: ServeOptions, instance: Instance) -> int:
+async def _serve(options: ServeOptions, instance: Instance) -> int:
     start_logging("INFO", instance.home / "log" / "suyton.log")
     stop = _stop_on_signals()
-    async with contextlib.AsyncExitStack() as closing:
+    async with contextlib.AsyncExitStack() as stack:
         keys_of_ballots = FolderKeys(instance.ballot_keys)
         database = Database.connect(
-            instance.database_url, ballot_keys=keys_of_ballots, log_keys=_log_keys(instance, wish)
+            instance.database_url,
+            ballot_keys=keys_of_ballots,
+            log_keys=_log_keys(instance, options),
         )
-        closing.callback(database.close)
+        stack.callback(database.close)
         store = FolderStore(instance.store, limit_mb=50)
-        wanted = "" if wish.is_empty else wish.province_id
-        rulebooks = await asyncio.to_thread(prepare, database, store, wanted)
+        demo_id = "" if options.is_empty else options.province_id
+        rulebooks = await asyncio.to_thread(prepare, database, store, demo_id)
         demonstration = find_demonstration(database)
         if demonstration:
             await asyncio.to_thread(_give_keys, database, instance, demonstration)
         keys = _payload_keys(instance, database)
         temporal = TemporalServer(instance.temporal_file, instance.home / "log" / "temporal.log")
-        closing.push_async_callback(temporal.stop)
+        stack.push_async_callback(temporal.stop)
         await temporal.start()
         watching = asyncio.create_task(temporal.watch())
-        closing.callback(watching.cancel)
-        monitor = closing.enter_context(watch_process(database, wish.metrics_address))
+        stack.callback(watching.cancel)
+        monitor = stack.enter_context(watch_process(database, options.metrics_address))
         client = await connect(
             temporal.address, keys=keys, rules=database.rulebooks, runtime=monitor.runtime
         )
         await prepare_namespace(client)
-        settings = _settings(wish, instance, temporal, _overlay(demonstration))
+        settings = _settings(options, instance, temporal, _overlay(demonstration))
         paperwork = paperwork_of(
             settings,
             store,
@@ -123,10 +125,10 @@ async def _serve(wish: ServeOptions, instance: Instance) -> int:
             database.centres.laid_files,
             database.revocations,
         )
-        post, courier = OfficePost.of(settings, database), Webhooks.of(settings, database)
-        worker = build_worker(client, database, paperwork, post, courier)
+        mailer, webhooks = OfficePost.of(settings, database), Webhooks.of(settings, database)
+        worker = build_worker(client, database, paperwork, mailer, webhooks)
         working = asyncio.create_task(worker.run())
-        closing.push_async_callback(_end_worker, working, worker.shutdown)
+        stack.push_async_callback(_end_worker, working, worker.shutdown)
         app = create_app(
             settings,
             database=database,
@@ -135,32 +137,32 @@ async def _serve(wish: ServeOptions, instance: Instance) -> int:
             client=client,
         )
         server = ApiServer(
-            uvicorn.Config(app, wish.host, wish.port, log_config=None, access_log=False)
+            uvicorn.Config(app, options.host, options.port, log_config=None, access_log=False)
         )
         await server.begin()
-        closing.push_async_callback(server.end)
+        stack.push_async_callback(server.end)
         warming = asyncio.create_task(warm_up(app))
-        closing.callback(warming.cancel)
-        mending = asyncio.create_task(_mend(app.state.parts.repairs))
-        closing.callback(mending.cancel)
-        # Whoever only listens for changes would keep the server from ending.
-        closing.callback(app.state.parts.let_go)
-        pages = _pages(wish, temporal, is_encrypted=keys is not None)
+        stack.callback(warming.cancel)
+        repairing = asyncio.create_task(_mend(app.state.parts.repairs))
+        stack.callback(repairing.cancel)
+        # Open event streams would keep the server from shutting down.
+        stack.callback(app.state.parts.let_go)
+        pages = _pages(options, temporal, is_encrypted=keys is not None)
         if demonstration:
-            greet = partial(_demonstrate, wish, instance, pages, demonstration, stop.is_set)
+            greet = partial(_demonstrate, options, instance, pages, demonstration, stop.is_set)
         else:
-            greet = partial(_begin, wish, pages, database)
-        return await _serve_until(stop, wish, greet, {"worker": working, "api": server.serving})
+            greet = partial(_begin, options, pages, database)
+        return await _serve_until(stop, options, greet, {"worker": working, "api": server.serving})
 
 
 async def _serve_until(
     stop: asyncio.Event,
-    wish: ServeOptions,
+    options: ServeOptions,
     greet: Callable[[], None],
     parts: dict[str, "asyncio.Task[None]"],
 ) -> int:
-    """Tell people how to begin, then serve until stopped or a part fails."""
-    wish.tell("ready", address=wish.base_url)
+    """Print how to begin, then serve until stopped or until the worker or API fails."""
+    options.tell("ready", address=options.base_url)
     stopping = asyncio.create_task(stop.wait())
     playing = asyncio.create_task(asyncio.to_thread(greet))
     everything = {stopping, *parts.values()}
@@ -170,21 +172,21 @@ async def _serve_until(
         if part.done():
             sys.stderr.write(f"The {name} ended unexpectedly: {part.exception()}\n")
             return 1
-    wish.tell("ending")
+    options.tell("ending")
     return 0
 
 
 async def _mend(repairs: Repairs) -> None:
-    """Begin anew what the engine has lost, as after `suyton restore`; people are served meanwhile."""
+    """Restart, in the background, the workflows that Temporal has lost, as after a restore."""
     with contextlib.suppress(RPCError):
         found = await repairs.compare()
         await repairs.mend(one for one in found if one.gap in TO_MEND)
 
 
 def prepare(database: Database, store: FolderStore, wanted: str = "bac-kan") -> KeptRulebooks:
-    """Bring an embedded service's register up to this version; raises CannotStart.
+    """Migrate the embedded service's database and store the rule packs. Raises CannotStart.
 
-    The ``wanted`` demonstration, if any, is loaded unless somebody has begun another province.
+    The ``wanted`` demo, if any, is loaded unless the database already has another province.
     """
     database.migrate()
     begun = find_demonstration(database) or ("" if database.records.provinces() else wanted)
@@ -200,19 +202,22 @@ def prepare(database: Database, store: FolderStore, wanted: str = "bac-kan") -> 
 
 
 def find_demonstration(database: Database) -> str:
-    """The id of the demonstration's province; empty where somebody has begun one of their own."""
+    """Return the id of the demo province in the database, or an empty string."""
     there = (one.id for one in database.records.provinces() if one.id in province.DEMONSTRATIONS)
     return next(there, "")
 
 
 def _overlay(demonstration: str) -> str:
-    """Bắc Kạn has rules of its own. Those of Sơn Hà show all that a province may set, and ask for more
-    proofs than its units have: there the rules of the State hold."""
+    """Return the rule overlay for a demo province; only Bắc Kạn uses one.
+
+    Sơn Hà's overlay shows everything that a province may set, and requires more evidence than its
+    demo units have, so that demo runs on the State's rules.
+    """
     return demonstration if demonstration == "bac-kan" else ""
 
 
 def _give_keys(database: Database, instance: Instance, demonstration: str) -> None:
-    """The demonstration signs with keys of its own."""
+    """Create and bind the demo's signing keys."""
     signing.give_keys(
         read_province(province.DEMONSTRATIONS[demonstration]),
         database.accounts,
@@ -223,8 +228,11 @@ def _give_keys(database: Database, instance: Instance, demonstration: str) -> No
 
 
 def _payload_keys(instance: Instance, database: Database) -> PayloadKeys | None:
-    """A province's own cases are encrypted, with keys made on the first start. Those of the
-    demonstration can be read on Temporal's page, unless an earlier version has begun them."""
+    """Read the payload encryption keys, creating them on the first start.
+
+    The demo gets none, so that its payloads can be read in Temporal's web UI, unless an earlier
+    version has already created the key file.
+    """
     file = instance.payload_keys
     try:
         if not file.exists():
@@ -236,18 +244,18 @@ def _payload_keys(instance: Instance, database: Database) -> PayloadKeys | None:
         raise CannotStart(str(fault)) from fault
 
 
-def _log_keys(instance: Instance, wish: ServeOptions) -> LogKeys:
-    """Read the transparency log's keys, or make them. It keeps the name that it is given here."""
+def _log_keys(instance: Instance, options: ServeOptions) -> LogKeys:
+    """Read or create the transparency log's key. The log keeps the name given at creation."""
     try:
         if not instance.log_key.exists():
-            new_key(instance.log_key, f"{wish.host}:{wish.port}/log")
+            new_key(instance.log_key, f"{options.host}:{options.port}/log")
         return LogKeys(read_key(instance.log_key))
     except SettingsFault as fault:
         raise CannotStart(str(fault)) from fault
 
 
 def _settings(
-    wish: ServeOptions, instance: Instance, temporal: TemporalServer, overlay: str
+    options: ServeOptions, instance: Instance, temporal: TemporalServer, overlay: str
 ) -> Settings:
     keys = instance.payload_keys
     return Settings(
@@ -259,46 +267,51 @@ def _settings(
         signing_keys_dir=instance.signing_keys,
         trust_dir=instance.trust,
         payload_keys_file=keys if keys.exists() else None,
-        public_url=wish.base_url,
-        api_host=wish.host,
-        api_port=wish.port,
+        public_url=options.base_url,
+        api_host=options.host,
+        api_port=options.port,
         cookie_secure=False,  # plain HTTP on this machine
     )
 
 
 def _pages(
-    wish: ServeOptions, temporal: TemporalServer, *, is_encrypted: bool
+    options: ServeOptions, temporal: TemporalServer, *, is_encrypted: bool
 ) -> Mapping[str, str]:
-    """What can be opened in a browser, by its name in ``console.page``."""
-    note = f"  ({wish.say('encrypted')})" if is_encrypted else ""
+    """Return the URLs to open in a browser, by their key in ``console.page``."""
+    note = f"  ({options.say('encrypted')})" if is_encrypted else ""
     return {
-        "product": wish.base_url,
-        "api": f"{wish.base_url}/api/v1/docs",
+        "product": options.base_url,
+        "api": f"{options.base_url}/api/v1/docs",
         "temporal": f"{temporal.page}{note}",
     }
 
 
 def _demonstrate(
-    wish: ServeOptions,
+    options: ServeOptions,
     instance: Instance,
     pages: Mapping[str, str],
     demonstration: str,
     is_stopped: Callable[[], bool],
 ) -> None:
-    """Play the conference of 2023 once, where it took place, and show what there is to do."""
+    """Play the 2023 story once, in the Bắc Kạn demo only, and print what to try."""
     password = read_province(province.DEMONSTRATIONS[demonstration]).initial_password
-    has_story = wish.play_story and demonstration == "bac-kan"
-    with contextlib.suppress(Stopped, NoAnswer), Site(wish.base_url, password) as site:
-        tour = Tour(site, pages, wish.language, is_stopped=is_stopped)
+    has_story = options.play_story and demonstration == "bac-kan"
+    with contextlib.suppress(Stopped, NoAnswer), Site(options.base_url, password) as site:
+        tour = Tour(site, pages, options.language, is_stopped=is_stopped)
         if has_story and not instance.story_played.exists() and tour.play():
             instance.story_played.touch()
         tour.look_around(has_cases=demonstration == "bac-kan")
 
 
-def _begin(wish: ServeOptions, pages: Mapping[str, str], database: Database) -> None:
-    """Show where everything is, and where somebody sets up a province of their own."""
-    begin = how_to_begin(database, wish.base_url, wish.language)
-    lines = (*list_pages(pages, wish.say), *(("", begin) if begin else ()), "", wish.say("to_end"))
+def _begin(options: ServeOptions, pages: Mapping[str, str], database: Database) -> None:
+    """Print the URLs, and the link for setting up a province."""
+    begin = how_to_begin(database, options.base_url, options.language)
+    lines = (
+        *list_pages(pages, options.say),
+        *(("", begin) if begin else ()),
+        "",
+        options.say("to_end"),
+    )
     print("\n".join(lines), flush=True)  # noqa: T201
 
 
@@ -312,9 +325,9 @@ def _stop_on_signals() -> asyncio.Event:
 async def _end_worker(
     task: "asyncio.Task[None]", shutdown: Callable[[], Coroutine[None, None, None]]
 ) -> None:
-    """Ask a worker to stop; one that does not listen is left behind with the process."""
-    asked = asyncio.create_task(shutdown())
-    await asyncio.wait({asked, task}, timeout=WORKER_STOPS_WITHIN_SECONDS)
+    """Shut the worker down, and cancel it if it does not stop in time."""
+    stopping = asyncio.create_task(shutdown())
+    await asyncio.wait({stopping, task}, timeout=WORKER_STOPS_WITHIN_SECONDS)
     task.cancel()
 
 
@@ -332,7 +345,7 @@ class ApiServer(uvicorn.Server):
         yield
 
     async def begin(self) -> None:
-        """Start serving; returns once requests are taken."""
+        """Start serving, and return once requests are accepted."""
         self.serving = asyncio.create_task(self.serve())
         while not self.started and not self.serving.done():  # noqa: ASYNC110 (uvicorn offers a flag, no event)
             await asyncio.sleep(0.01)

@@ -1,4 +1,4 @@
-"""What a command says on a terminal, in one language: sentences, tables, progress."""
+"""Localised terminal output of commands: messages, tables and progress."""
 
 import json
 import sys
@@ -10,7 +10,7 @@ from suyton.wording import Wording
 
 
 class Terminal:
-    """Says things in one language, as tables or, for programs, as JSON."""
+    """Prints output in one language, as tables or as JSON."""
 
     def __init__(self, asked: Namespace) -> None:
         self._wording, self._language, self._as_json = Wording.load(), asked.lang, asked.json
@@ -25,7 +25,7 @@ class Terminal:
         return self.say("time", at=moment) if moment else ""
 
     def refusal(self, code: str, facts: Mapping[str, str]) -> str:
-        """Why something was refused that was asked of the service before."""
+        """Return the message for a refusal that the service recorded earlier."""
         return self._wording.say(self._language, f"error.{code}", **facts)
 
     def signature(self, signature: Mapping[str, Any]) -> str:
@@ -38,13 +38,13 @@ class Terminal:
         sys.stderr.writelines(f"{printable(line)}\n" for line in sentence.splitlines())
 
     def progress(self, sentence: str) -> None:
-        """Where someone looks on, the last line says how far it is."""
+        """Overwrite the progress line, if standard error is a terminal."""
         if sys.stderr.isatty():
             sys.stderr.write(f"\r\033[K{printable(sentence)}")
             sys.stderr.flush()
 
     def show(self, found: Sequence[Any], *columns: str, rows: Iterable[Sequence[str]]) -> None:
-        """What was found: as it came, or as a table with these columns."""
+        """Print the results as JSON, or as a table with these columns."""
         self.progress("")
         if self._as_json:
             sys.stdout.write(json.dumps(found, ensure_ascii=False, indent=2) + "\n")
@@ -60,7 +60,5 @@ class Terminal:
 
 
 def printable(text: str) -> str:
-    """Replace control characters: what others wrote must not command the terminal."""
-    return "".join(
-        letter if letter.isprintable() else "\N{REPLACEMENT CHARACTER}" for letter in text
-    )
+    """Replace control characters, so that untrusted text cannot control the terminal."""
+    return "".join(char if char.isprintable() else "\N{REPLACEMENT CHARACTER}" for char in text)

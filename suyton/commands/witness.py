@@ -17,11 +17,11 @@ from suyton.transparency.tree import ProofFault
 from suyton.transparency.witnessing import WitnessBook, WitnessResponse
 
 MOST_BYTES = 64 * 1024
-"""Of a checkpoint with its proof; sixty hashes and a hundred signatures have room."""
+"""The size limit of a checkpoint with its proof: enough for 60 hashes and 100 signatures."""
 
 
 def new_log_key(file: Path, name: str) -> int:
-    """Make the key, and say what others need to check the log."""
+    """Create the transparency log's signing key, and print its public key."""
     try:
         public = new_key(file, name)
     except SettingsFault as fault:
@@ -33,24 +33,24 @@ def new_log_key(file: Path, name: str) -> int:
     return 0
 
 
-def witness(asked: argparse.Namespace) -> int:
-    """Look at a log once, or serve until Ctrl-C; 1 where a log is not what it was."""
+def witness(args: argparse.Namespace) -> int:
+    """Check a log once, or serve as a witness. Return 1 if the log was rewritten."""
     try:
-        book = WitnessBook.open(asked.file, asked.name, asked.follow)
+        state = WitnessBook.open(args.file, args.name, args.follow)
     except (ProofFault, OSError, ValueError, KeyError) as fault:
-        sys.stderr.write(f"{asked.file} cannot be used: {fault}.\n")
+        sys.stderr.write(f"{args.file} cannot be used: {fault}.\n")
         return 2
-    sys.stdout.write(f"This witness signs with\n{book.key}\n")
-    if asked.look:
-        return _look(book, asked.look)
-    if asked.port:
-        uvicorn.run(serving(book), host=asked.host, port=asked.port, log_level="warning")
+    sys.stdout.write(f"This witness signs with\n{state.key}\n")
+    if args.look:
+        return _look(state, args.look)
+    if args.port:
+        uvicorn.run(serving(state), host=args.host, port=args.port, log_level="warning")
     return 0
 
 
-def _look(book: WitnessBook, address: str) -> int:
+def _look(state: WitnessBook, url: str) -> int:
     try:
-        seen = book.look(address.rstrip("/"))
+        seen = state.look(url.rstrip("/"))
     except ProofFault as fault:
         sys.stderr.write(f"✗ This log is not what it was: {fault}. Keep this witness's file.\n")
         return 1
@@ -61,21 +61,21 @@ def _look(book: WitnessBook, address: str) -> int:
     return 0
 
 
-def serving(book: WitnessBook) -> Starlette:
-    """The witness on the web (C2SP, tlog-witness)."""
+def serving(state: WitnessBook) -> Starlette:
+    """Build the witness's HTTP application (C2SP, tlog-witness)."""
 
     async def add_checkpoint(request: Request) -> Response:
-        asked = b""
-        async for piece in request.stream():
-            asked += piece
-            if len(asked) > MOST_BYTES:
+        body = b""
+        async for chunk in request.stream():
+            body += chunk
+            if len(body) > MOST_BYTES:
                 return Response(status_code=413)
         return _make_response(
-            await run_in_threadpool(book.add_checkpoint, asked.decode(errors="replace"))
+            await run_in_threadpool(state.add_checkpoint, body.decode(errors="replace"))
         )
 
     async def last(request: Request) -> Response:
-        return _make_response(book.shown(request.path_params["origin"]))
+        return _make_response(state.shown(request.path_params["origin"]))
 
     return Starlette(
         routes=[

@@ -21,7 +21,7 @@ CHECK_REASON = "Chấm chéo theo minh chứng kèm theo."
 def play_year(
     player: Player, script: RoundScript, score: Callable[[Player, RoundScript], None]
 ) -> None:
-    """From its opening to its report; ``score`` is how the bloc comes by its scores."""
+    """Play a round from opening to report; ``score`` plays its scoring."""
     open_round(player, script)
     propose_all(player, script)
     score(player, script)
@@ -30,27 +30,26 @@ def play_year(
 
 
 def act_on_round(
-    player: Player, script: RoundScript, login: str, path: str, step: str, body: Json, told: str
+    player: Player, script: RoundScript, login: str, path: str, step: str, body: Json, message: str
 ) -> None:
-    """As :meth:`Player.act`, where ``path`` and ``step`` are those within the bloc's round."""
-    player.act(login, f"/rounds/{script.id}/{path}", f"{script.id}:{step}", body, told)
+    """Call :meth:`Player.act`, with ``path`` and ``step`` relative to the round."""
+    player.act(login, f"/rounds/{script.id}/{path}", f"{script.id}:{step}", body, message)
 
 
 def open_round(player: Player, script: RoundScript) -> None:
-    """The leader opens the year for scores."""
+    """Open the round for scoring, as the bloc's leader."""
     body = {"bloc_id": script.bloc_id, "year": script.year, "scores_due_at": from_now(SCORING_TIME)}
-    told = f"Khối trưởng mở đợt bình xét năm {script.year}"
-    player.act(script.leader_login, "/rounds", f"{script.id}:open", body, told)
+    message = f"Khối trưởng mở đợt bình xét năm {script.year}"
+    player.act(script.leader_login, "/rounds", f"{script.id}:open", body, message)
 
 
 def propose_all(player: Player, script: RoundScript) -> None:
-    """Each unit puts itself forward with its dossier."""
     for candidate in script.candidates:
         propose(player, script, candidate)
 
 
 def propose(player: Player, script: RoundScript, candidate: CandidateScript) -> str:
-    """One unit's nomination; gives back its id."""
+    """Submit a unit's nomination with its dossier, and return its id."""
     unit = candidate.unit_id
     body = {
         "round_id": script.id,
@@ -60,19 +59,19 @@ def propose(player: Player, script: RoundScript, candidate: CandidateScript) -> 
         "dossier": [_paper(player, unit, kind, script.year) for kind in DOSSIER],
     }
     award = "Cờ thi đua" if candidate.award_id.endswith("flag") else "Bằng khen"
-    told = f"Gửi đề nghị {award} kèm {len(DOSSIER)} tài liệu"
-    player.act(unit, "/nominations", f"{nomination_id(script, candidate)}:propose", body, told)
+    message = f"Gửi đề nghị {award} kèm {len(DOSSIER)} tài liệu"
+    player.act(unit, "/nominations", f"{nomination_id(script, candidate)}:propose", body, message)
     return nomination_id(script, candidate)
 
 
 def score_by_totals(player: Player, script: RoundScript) -> None:
-    """A bloc without a table: one score in all for each unit."""
+    """Score and adopt one total per unit, for a bloc without a score table."""
     score_all(player, script)
     adopt(player, script)
 
 
 def score_all(player: Player, script: RoundScript) -> None:
-    """Each unit scores itself, then the next one in the list checks it."""
+    """Submit each unit's self-score, then its cross-check by the next unit in the list."""
     for candidate in script.candidates:
         self_score(player, script, candidate)
     for candidate in script.candidates:
@@ -82,27 +81,29 @@ def score_all(player: Player, script: RoundScript) -> None:
 def self_score(player: Player, script: RoundScript, candidate: CandidateScript) -> None:
     """Submit the unit's own score."""
     unit, score = candidate.unit_id, str(candidate.self_score)
-    body, told = {"unit_id": unit, "score": score}, f"Tự chấm {score} điểm"
-    act_on_round(player, script, unit, "self-scores", f"self:{unit}", body, told)
+    body, message = {"unit_id": unit, "score": score}, f"Tự chấm {score} điểm"
+    act_on_round(player, script, unit, "self-scores", f"self:{unit}", body, message)
 
 
 def cross_check(player: Player, script: RoundScript, candidate: CandidateScript) -> None:
     """Check the unit's score, as the next unit in the list."""
     unit, score = candidate.unit_id, str(candidate.checked_score)
-    checker, told = script.checker_of(candidate), f"Chấm chéo {unit}: {score} điểm"
+    checker, message = script.checker_of(candidate), f"Chấm chéo {unit}: {score} điểm"
     body = {"unit_id": unit, "by_unit_id": checker, "score": score, "reason": CHECK_REASON}
-    act_on_round(player, script, checker, "cross-checks", f"check:{unit}", body, told)
+    act_on_round(player, script, checker, "cross-checks", f"check:{unit}", body, message)
 
 
 def adopt(player: Player, script: RoundScript) -> None:
-    """The conference adopts the checked scores as they are."""
+    """Adopt the cross-checked scores unchanged."""
     finals = [{"unit_id": c.unit_id, "score": str(c.checked_score)} for c in script.candidates]
-    told = "Hội nghị thông qua bảng điểm"
-    act_on_round(player, script, script.leader_login, "adoption", "adopt", {"finals": finals}, told)
+    message = "Hội nghị thông qua bảng điểm"
+    act_on_round(
+        player, script, script.leader_login, "adoption", "adopt", {"finals": finals}, message
+    )
 
 
 def vote(player: Player, script: RoundScript) -> Json:
-    """Every unit casts its paper; gives back the round once the count is in."""
+    """Open the ballot, cast every unit's paper, and return the round once it is counted."""
     leader, path = script.leader_login, f"/rounds/{script.id}"
     closes_at = {"closes_at": from_now(BALLOT_TIME)}
     act_on_round(player, script, leader, "ballot", "ballot", closes_at, "Mở bỏ phiếu kín suy tôn")
@@ -121,19 +122,19 @@ def vote(player: Player, script: RoundScript) -> Json:
 
 
 def report(player: Player, script: RoundScript) -> None:
-    """The leader sends the result with its minutes to the standing body."""
+    """Report the result with its minutes to the standing body, as the leader."""
     body = {"minutes": [hand_in_minutes(player, script.leader_login, script.id)]}
-    told = "Báo cáo kết quả suy tôn kèm biên bản lên cơ quan thường trực"
-    act_on_round(player, script, script.leader_login, "report", "report", body, told)
+    message = "Báo cáo kết quả suy tôn kèm biên bản lên cơ quan thường trực"
+    act_on_round(player, script, script.leader_login, "report", "report", body, message)
     for nomination in nomination_ids(script):
         path = f"/nominations/{nomination}"
         player.wait_past(script.leader_login, path, {"in_bloc", "in_ballot", "acclaimed"})
 
 
 def paper_of(script: RoundScript, voter: int) -> dict[str, str]:
-    """The paper of the voter at this place: every candidate gets just its number of yes votes.
+    """Build the ballot paper of the voter at this index, giving candidates their scripted votes.
 
-    The yes votes of a candidate go to itself and to the voters after it in the list.
+    A candidate's yes votes come from itself and from the voters after it in the list.
     """
     voters = len(script.candidates)
     return {
@@ -145,25 +146,24 @@ def paper_of(script: RoundScript, voter: int) -> dict[str, str]:
 
 
 def nomination_id(script: RoundScript, candidate: CandidateScript) -> str:
-    """As the service names it: one unit, one award, one round."""
+    """Return the id that the service gives the candidate's nomination."""
     return f"{script.id}.{candidate.unit_id}.{candidate.award_id}"
 
 
 def nomination_ids(script: RoundScript) -> list[str]:
-    """Of every candidate, in the order of the script."""
     return [nomination_id(script, candidate) for candidate in script.candidates]
 
 
 def hand_in_minutes(player: Player, leader: str, round_id: str) -> Json:
-    """The minutes of the conference as the service draws them, signed on paper and scanned."""
+    """Download the conference's rendered minutes, and upload them as if signed and scanned."""
     person, name = player.site.person(leader), player.term("paper", "conference_minutes")
     path = f"/rounds/{round_id}/papers/bloc_minutes"
-    drawn: bytes = player.site.send("GET", path, headers=person.headers)
-    return person.upload(f"{name}.pdf", "selection_minutes", drawn)
+    pdf: bytes = player.site.send("GET", path, headers=person.headers)
+    return person.upload(f"{name}.pdf", "selection_minutes", pdf)
 
 
 def _paper(player: Player, login: str, kind: str, year: int) -> Json:
-    """What a unit of Bắc Kạn hands in; one of another province sends a line of text in its place."""
+    """Upload a dossier paper: a PDF for a unit of Bắc Kạn, otherwise a line of text."""
     person, title = player.site.person(login), player.term("paper", kind)
     province = read_province(BAC_KAN)
     try:
@@ -175,5 +175,5 @@ def _paper(player: Player, login: str, kind: str, year: int) -> Json:
 
 
 def _tell_deed(unit_id: str, year: int) -> str:
-    """What the unit has done in the year, with figures."""
+    """Invent a sentence on the unit's achievements in the year."""
     return read_subjects().tell_deed("collective", f"{unit_id}:{year}", unit_id)

@@ -15,15 +15,15 @@ KEY_PASSWORD = "suyton-demo"  # noqa: S105 (opens the demonstration's own keys, 
 COUNCIL = "hoi-dong-tdkt"
 
 SITTING_IN = timedelta(minutes=5)
-"""The members are called for a time still to come; on its day the secretary may open it."""
+"""A sitting must be convened for a future time, but can be opened at any time on its day."""
 VOTING_TIME = timedelta(seconds=8)
-"""Enough for the room to vote; the sitting then ends at its deadline with an opinion missing."""
+"""Long enough for those present to vote. The sitting then times out with an opinion missing."""
 NEARLY_OVER = timedelta(seconds=4)
 LATER = timedelta(days=7)
 
 
 def appraise(player: Player, nomination: str) -> None:
-    """The standing body finds the dossier fit for the council."""
+    """Pass the nomination's appraisal, as the standing body."""
     player.act(
         STANDING_OFFICER,
         f"/nominations/{nomination}/appraisal",
@@ -36,7 +36,7 @@ def appraise(player: Player, nomination: str) -> None:
 def convene(
     player: Player, step: str, nominations: Sequence[str], meets_in: timedelta = SITTING_IN
 ) -> str:
-    """The secretary calls a sitting over these nominations; gives back its id."""
+    """Convene a sitting on these nominations, and return its id."""
     for nomination in nominations:
         player.wait_past(STANDING_OFFICER, f"/nominations/{nomination}", {"in_appraisal"})
     body = {
@@ -44,8 +44,8 @@ def convene(
         "meets_at": from_now(meets_in),
         "nomination_ids": list(nominations),
     }
-    told = f"Triệu tập phiên họp Hội đồng về {len(nominations)} đề nghị"
-    receipt = player.act(SECRETARY, "/sittings", f"{step}:convene", body, told)
+    message = f"Triệu tập phiên họp Hội đồng về {len(nominations)} đề nghị"
+    receipt = player.act(SECRETARY, "/sittings", f"{step}:convene", body, message)
     for nomination in nominations:
         player.wait_past(STANDING_OFFICER, f"/nominations/{nomination}", {"awaiting_council"})
     return case_of(receipt)
@@ -54,27 +54,27 @@ def convene(
 def open_vote(
     player: Player, sitting: str, present: Sequence[str], voting_time: timedelta = VOTING_TIME
 ) -> None:
-    """The secretary records who is there, which opens the vote."""
+    """Record attendance, which opens the vote."""
     body = {
         "present": list(present),
         "closes_at": from_now(voting_time),
         "postpone_to": from_now(LATER),
     }
-    told = f"Điểm danh {len(present)} thành viên có mặt, mở bỏ phiếu"
-    player.act(SECRETARY, f"/sittings/{sitting}/presence", f"{sitting}:presence", body, told)
+    message = f"Điểm danh {len(present)} thành viên có mặt, mở bỏ phiếu"
+    player.act(SECRETARY, f"/sittings/{sitting}/presence", f"{sitting}:presence", body, message)
 
 
 def vote(player: Player, sitting: str, script: SittingScript) -> Json:
-    """The room votes, some of the absent answer, the deadline passes; the sitting as it ended."""
+    """Cast the votes and written opinions, wait for the vote to end, and return the sitting."""
     path = f"/sittings/{sitting}"
     case = player.read(SECRETARY, path)
     agenda = {item["nomination_id"]: item["award_id"] for item in case["agenda"]}
 
-    def answer(login: str, to: str, step: str, told: str) -> None:
+    def answer(login: str, to: str, step: str, message: str) -> None:
         if case["stage"] == "voting" and _is_nearly_over(case):  # the deadline only moves later
             _keep_open(player, path)
         choices = choices_of(script, login, agenda)
-        player.act(login, to, f"{sitting}:{step}:{login}", {"choices": choices}, told)
+        player.act(login, to, f"{sitting}:{step}:{login}", {"choices": choices}, message)
 
     for login in script.present:
         answer(login, f"/ballots/{case['ballot_id']}/papers", "paper", "Bỏ phiếu tại Hội đồng")
@@ -96,7 +96,7 @@ def recommend_all(
     seats: tuple[str, ...],
     voting_time: timedelta = VOTING_TIME,
 ) -> None:
-    """A sitting to which every member comes, and is for every one of these."""
+    """Play a sitting in which every member attends and votes for every nomination."""
     sitting = convene(player, step, nominations)
     player.sign_in(seats)
     open_vote(player, sitting, seats, voting_time)
@@ -104,7 +104,7 @@ def recommend_all(
 
 
 def choices_of(script: SittingScript, login: str, agenda: dict[str, str]) -> dict[str, str]:
-    """A member's answer for each item: yes, unless the script says that they are against."""
+    """Return a member's choices: yes for each item, unless the script says otherwise."""
     return {
         nomination: "no" if login in script.against.get(award_id, ()) else "yes"
         for nomination, award_id in agenda.items()
@@ -116,7 +116,7 @@ def _is_nearly_over(sitting: Json) -> bool:
 
 
 def _keep_open(player: Player, path: str) -> None:
-    """On a slow machine the room may need more time than planned; extending takes a reason."""
+    """Extend the vote if it is about to close, as can happen on a slow machine."""
     case = player.read(SECRETARY, path)
     if case["stage"] != "voting" or not _is_nearly_over(case):
         return
@@ -131,7 +131,7 @@ def _keep_open(player: Player, path: str) -> None:
 
 
 def draft(player: Player, step: str, script: DecisionScript, nominations: Sequence[str]) -> str:
-    """The standing body lays a decision before its signer; gives back its id."""
+    """Draft a decision for its signer, and return its id."""
     for nomination in nominations:
         player.wait_past(STANDING_OFFICER, f"/nominations/{nomination}", {"in_council"})
     body = {
@@ -140,20 +140,20 @@ def draft(player: Player, step: str, script: DecisionScript, nominations: Sequen
         "nomination_ids": list(nominations),
         "signer_id": script.signer_login,
     }
-    told = f"Trình ký quyết định cho {len(nominations)} đơn vị"
-    return case_of(player.act(STANDING_OFFICER, "/decisions", f"{step}:draft", body, told))
+    message = f"Trình ký quyết định cho {len(nominations)} đơn vị"
+    return case_of(player.act(STANDING_OFFICER, "/decisions", f"{step}:draft", body, message))
 
 
 def sign(player: Player, decision: str, script: DecisionScript) -> Json:
-    """Signed, then numbered, sealed and issued; the decision once its recipients have been told."""
+    """Sign and issue a decision, and return it once its nominations have been updated."""
     path = f"/decisions/{decision}"
     opened = {"secret": KEY_PASSWORD}
     player.act(
         script.signer_login, f"{path}/signature", f"{decision}:sign", opened, "Ký quyết định"
     )
     sealed = opened | {"publish": True}
-    told = "Cấp số, đóng dấu và ban hành"
-    player.act(RECORDS_CLERK, f"{path}/issue", f"{decision}:issue", sealed, told)
+    message = "Cấp số, đóng dấu và ban hành"
+    player.act(RECORDS_CLERK, f"{path}/issue", f"{decision}:issue", sealed, message)
     signed = player.read(STANDING_OFFICER, path)
     player.note(f"Quyết định số {signed['number']} ({player.term('capacity', signed['capacity'])})")
     for recipient in signed["recipients"]:

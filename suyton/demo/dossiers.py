@@ -1,8 +1,7 @@
-"""What a province's units put forward in one year: drawn by lot from all that the rules allow.
+"""Random dossiers for one year of a demo province, covering all that the rules allow.
 
-Every award is asked for, about as often as in a province; each by its ways, on its grounds and for its
-kinds of subject in turn. All names are invented. The same seed gives the same dossiers, and the same
-things befall them on their way.
+Each award is proposed about as often as in a real province, cycling through its routes, grounds and
+kinds of subject. All names are invented. The same seed gives the same dossiers and fates.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
@@ -36,11 +35,11 @@ OF_A_HUNDRED = {
     "prime_minister_certificate_of_merit": 3,
     "state_order": 3,
 }
-"""How many of a hundred dossiers ask for an award, roughly; one for each of the others."""
+"""The approximate percentage of dossiers for each award; 1 for awards not listed."""
 
 
 class Fate(StrEnum):
-    """What befalls a dossier on its way, if its way leads there."""
+    """The event scripted for a dossier, which occurs if its route reaches that stage."""
 
     NOTHING = "nothing"
     RETURNED = "returned"
@@ -51,29 +50,29 @@ class Fate(StrEnum):
     REFUSED = "refused"
     WITHDRAWN = "withdrawn"
     PUT_OFF = "put_off"
-    """By the sitting, as the next two."""
+    """This and the next two are decided by the sitting."""
     SENT_BACK = "sent_back"
     HELD_THERE = "held_there"
     VOTED_DOWN = "voted_down"
     STRUCK = "struck"
-    """By the signer, before signing."""
+    """Struck by the signer, before signing."""
     WITHDRAWN_LATE = "withdrawn_late"
     CORRECTED = "corrected"
-    """By a later decision, as the next one."""
+    """This and the next one are done by a later decision."""
     CANCELLED = "cancelled"
     COMPLAINED_OF = "complained_of"
 
 
 @dataclass(frozen=True)
 class PossibleClaim:
-    """One thing that the rules allow to ask for."""
+    """A combination of award, kind, subject and ground that the rules allow."""
 
     award_id: str
     kind: str
     subject_kind: str
     ground_id: str = ""
     units_alone: bool = False
-    """A bloc gives it to the best of its units, and to nobody within one."""
+    """Whether a bloc gives the award only to its units, never to a subject within one."""
 
 
 @dataclass(frozen=True)
@@ -85,12 +84,12 @@ class Dossier:
     unit_id: str
     subject_name: str
     deed: str
-    """What it is for, with figures."""
+    """A sentence that describes the achievement."""
     fate: Fate
 
 
 def claims(awards: Iterable[Json]) -> Iterator[PossibleClaim]:
-    """What is asked for, without end. All awards come first: a few dossiers know them all."""
+    """Yield claims endlessly. Each award comes once first, so a small sample covers all."""
     ways = {award["id"]: cycle(_claims(award)) for award in awards}
     often = {award_id: OF_A_HUNDRED.get(award_id, 1) for award_id in ways}
     for turn in cycle(range(max(often.values()))):
@@ -111,7 +110,7 @@ def _claims(award: Json) -> Iterator[PossibleClaim]:
 
 
 def route(award: Json, kind: str, *, within: bool) -> Json:
-    """The way of a claim; ``within``: for somebody who is not the unit itself."""
+    """Return the award's route; ``within`` is for a subject other than the unit itself."""
     ways = {one["within"]: one for one in award["routes"] if one["kind"] == kind}
     found: Json = ways.get(within, ways[False])
     return found
@@ -120,13 +119,15 @@ def route(award: Json, kind: str, *, within: bool) -> Json:
 def draw_dossiers(
     seed: int, wanted: int, claims: Iterator[PossibleClaim], units: Sequence[str], known: Subjects
 ) -> list[Dossier]:
-    """So many dossiers: the claims as they come, each by the unit that has sent fewest of those that may
-    still make it. Something befalls every other one."""
-    lot = Random(f"season:{seed}")  # noqa: S311 (a game, no secret)
-    names = lot.sample(list(people()), wanted)
-    fates = cycle(lot.sample(list(Fate)[1:], len(Fate) - 1))
-    sent = dict.fromkeys(lot.sample(units, len(units)), 0)
-    stood: set[tuple[str, str, str]] = set()
+    """Generate ``wanted`` dossiers, every second one with a fate.
+
+    Each claim goes to the unit with the fewest dossiers among those that can still make it.
+    """
+    rng = Random(f"season:{seed}")  # noqa: S311 (a game, no secret)
+    names = rng.sample(list(people()), wanted)
+    fates = cycle(rng.sample(list(Fate)[1:], len(Fate) - 1))
+    sent = dict.fromkeys(rng.sample(units, len(units)), 0)
+    proposed: set[tuple[str, str, str]] = set()
     found: list[Dossier] = []
     for claim in claims:
         number = len(found)
@@ -136,13 +137,13 @@ def draw_dossiers(
             (unit, subject)
             for unit in sorted(sent, key=sent.__getitem__)
             for subject in _subjects(claim, known.of(unit), names[number])
-            if (claim.award_id, unit, subject) not in stood
+            if (claim.award_id, unit, subject) not in proposed
         )
         unit, subject = next(free, ("", ""))
         if not unit:
-            continue  # each one who could be put forward has been
+            continue  # every possible subject has already been proposed
         sent[unit] += 1
-        stood.add((claim.award_id, unit, subject))
+        proposed.add((claim.award_id, unit, subject))
         deed = _tell_deed(claim, known.of(unit), subject, f"{seed}:{number}", known)
         fate = next(fates) if number % 2 else Fate.NOTHING
         found.append(Dossier(number, claim, unit, subject, deed, fate))
@@ -150,8 +151,10 @@ def draw_dossiers(
 
 
 def _subjects(claim: PossibleClaim, unit: UnitSubjects, name: str) -> tuple[str, ...]:
-    """Whom a unit could put forward, as printed; the empty name is the unit itself. Whoever lives in a
-    village, and the village, is put forward by its commune."""
+    """List the names of the subjects that a unit could propose; empty means the unit itself.
+
+    Villages and households are proposed by their commune.
+    """
     title = "bà" if name.split()[1] in OF_WOMEN else "ông"
     match claim.subject_kind, claim.award_id:
         case "individual", _:
@@ -180,7 +183,7 @@ def _tell_deed(
 
 
 def people() -> Iterator[str]:
-    """A few thousand names, men's and women's."""
+    """Yield a few thousand invented names of men and women."""
     for middle, given in (MEN, WOMEN):
         for name in product(SURNAMES.split(), middle.split(), given.split()):
             yield " ".join(name)

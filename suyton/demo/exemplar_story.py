@@ -31,7 +31,7 @@ METHOD: Json = NAMED | {
 
 
 def spread_exemplar(player: Player) -> None:
-    """From the standing body's choice to the first confirmed result."""
+    """Play an exemplary model from its selection to the first confirmed result."""
     here = f"/exemplars/{exemplar_id(CASE)}"
 
     def do(login: str, act: str, path: str, body: Json) -> None:
@@ -44,7 +44,7 @@ def spread_exemplar(player: Player) -> None:
     try:
         do(OFFICE, "open_exemplar", "/exemplars", NAMED | {"nomination_id": CASE})
     except Refused as refusal:
-        if refusal.code == NotAwarded.code:  # somebody has tried out a cancellation on it
+        if refusal.code == NotAwarded.code:  # a demo user has cancelled the award
             return
         raise
     if player.read(OFFICE, here)["stage"] == "forgotten":

@@ -1,7 +1,7 @@
-"""An authority, certificates and keys for the demonstration, made on its first start.
+"""A certificate authority, certificates and keys for the demo, created on its first start.
 
-Every name in them says that they are a demonstration: whoever is shown such a signature
-elsewhere sees that it has no legal worth.
+Every name in them is marked as a demo, so that anyone shown such a signature sees that it has no
+legal value.
 """
 
 import math
@@ -24,16 +24,16 @@ from suyton.documents.signing.trust import CRLS, ROOTS
 from suyton.domain.decision.certificates import SEAL
 
 MARK = "BẢN MINH HỌA - KHÔNG CÓ GIÁ TRỊ PHÁP LÝ"
-"""Demonstration: of no legal worth."""
+"""In English: “Demonstration: of no legal value”."""
 
 PASSWORD = "suyton-demo"  # noqa: S105 (printed at every start; it opens the demonstration's keys alone)
 LASTS = timedelta(days=3650)
 
 
 def make_demonstration(keys: Path, trust: Path, holders: Mapping[str, str]) -> None:
-    """Keys for ``holders`` (holder to name) in ``keys``, the authority and its CRL in ``trust``.
+    """Create keys for ``holders`` (id to name) in ``keys``, and the CA and its CRL in ``trust``.
 
-    What is there already stays; so a second start signs with the same certificates.
+    Existing files are kept, so a restart signs with the same certificates.
     """
     keys.mkdir(mode=0o700, parents=True, exist_ok=True)
     for part in (ROOTS, CRLS):
@@ -45,22 +45,22 @@ def make_demonstration(keys: Path, trust: Path, holders: Mapping[str, str]) -> N
             _write_file(certificate_file(keys, holder), _certificate_of(file), mode=0o644)
         if not (picture := file.with_suffix(".png")).exists():
             is_seal = holder.startswith(SEAL)
-            drawn = demonstration_seal() if is_seal else demonstration_signature()
-            _write_file(picture, drawn, mode=0o644)
+            png = demonstration_seal() if is_seal else demonstration_signature()
+            _write_file(picture, png, mode=0o644)
 
 
 def key_file(keys: Path, holder: str) -> Path:
-    """Where a holder's key lies; a seal's colon is no letter of a file name everywhere."""
+    """Return the path of a holder's key, without the colon that some file systems forbid."""
     return keys / f"{holder.replace(':', '_')}.p12"
 
 
 def certificate_file(keys: Path, holder: str) -> Path:
-    """A holder's certificate alone, to be bound in the register."""
+    """Return the path of a holder's certificate, to be bound in the database."""
     return key_file(keys, holder).with_suffix(".crt")
 
 
 class _Authority:
-    """A root that issues everything here."""
+    """The root certificate authority of the demo."""
 
     def __init__(self, key: ec.EllipticCurvePrivateKey, certificate: x509.Certificate) -> None:
         self.key = key
@@ -68,13 +68,14 @@ class _Authority:
 
 
 def _authority(keys: Path, trust: Path) -> _Authority:
-    kept, root = keys / "authority.key", trust / ROOTS / "authority.crt"
-    if kept.exists() and root.exists():
-        key = serialization.load_pem_private_key(kept.read_bytes(), None)
+    key_path, root = keys / "authority.key", trust / ROOTS / "authority.crt"
+    if key_path.exists() and root.exists():
+        key = serialization.load_pem_private_key(key_path.read_bytes(), None)
         assert isinstance(key, ec.EllipticCurvePrivateKey)  # noqa: S101 (we wrote it)
         return _Authority(key, x509.load_pem_x509_certificate(root.read_bytes()))
     key = ec.generate_private_key(ec.SECP256R1())
-    # Not 128 bytes in DER: asn1crypto takes that for no length, and encodes the name over and over.
+    # The name must not be 128 bytes in DER: asn1crypto mistakes that for an indefinite length, and
+    # re-encodes the name repeatedly.
     name = _name("Cơ quan cấp chứng thư chữ ký số minh họa")
     certificate = (
         _begin_certificate(name, name, key.public_key())
@@ -87,8 +88,8 @@ def _authority(keys: Path, trust: Path) -> _Authority:
     plain = serialization.NoEncryption()
     private = key.private_bytes(pem, serialization.PrivateFormat.PKCS8, plain)
     _write_file(trust / CRLS / "authority.crl", _revocations(authority), mode=0o644)
-    _write_file(kept, private, mode=0o600)
-    # Last, so that a start that was cut off here makes them anew.
+    _write_file(key_path, private, mode=0o600)
+    # Written last, so that an interrupted start creates everything again.
     _write_file(root, certificate.public_bytes(pem), mode=0o644)
     return authority
 
@@ -120,7 +121,7 @@ def _certificate_of(file: Path) -> bytes:
 
 
 def _revocations(authority: _Authority) -> bytes:
-    """A list of what was revoked (RFC 5280, section 5): nothing."""
+    """Build an empty certificate revocation list (RFC 5280, section 5)."""
     now = datetime.now(UTC)
     builder = (
         x509.CertificateRevocationListBuilder()
@@ -159,7 +160,7 @@ def _name(common: str) -> x509.Name:
 
 
 def _usage(*, issues: bool) -> x509.KeyUsage:
-    """A person's certificate commits its owner (non-repudiation); the root's issues others."""
+    """Return the key usage: issuing for the root, signing and non-repudiation for others."""
     return x509.KeyUsage(
         digital_signature=not issues,
         content_commitment=not issues,
@@ -174,7 +175,7 @@ def _usage(*, issues: bool) -> x509.KeyUsage:
 
 
 def _write_file(file: Path, content: bytes, *, mode: int) -> None:
-    """Whole or not at all, and never readable by more than ``mode`` says."""
+    """Write a file atomically, never with wider permissions than ``mode``."""
     written = file.with_name(f"{file.name}.new")
     descriptor = os.open(written, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, mode)
     with os.fdopen(descriptor, "wb") as opened:
@@ -185,18 +186,18 @@ def _write_file(file: Path, content: bytes, *, mode: int) -> None:
 
 
 BLUE, RED = (20, 50, 160, 255), (200, 20, 30, 255)
-"""Of a person's signature and of an office's seal (Decree 30/2020/NĐ-CP, Annex I)."""
+"""The colours of a person's signature and an office's seal (Decree 30/2020/NĐ-CP, Annex I)."""
 
 PICTURE_MARK = "BẢN MINH HỌA"
 PIXELS_PER_MM = 12
-"""About 300 to the inch, as the pictures of real ones are kept."""
+"""About 300 dpi, like the stored images of real signatures and seals."""
 
 SIGNATURE_MM, SEAL_MM = (50, 22), (36, 36)
 
 
 @cache
 def demonstration_signature() -> bytes:
-    """A blue scribble as PNG, transparent."""
+    """Render a blue scribble as a transparent PNG."""
     picture, pen = _blank(SIGNATURE_MM)
     width, height = picture.size
     points = [
@@ -213,7 +214,7 @@ def demonstration_signature() -> bytes:
 
 @cache
 def demonstration_seal() -> bytes:
-    """A red ring with the mark across it as PNG, transparent."""
+    """Render a red ring with the demo mark across it as a transparent PNG."""
     picture, pen = _blank(SEAL_MM)
     side = picture.size[0]
     for inset, line in ((0.01, 0.03), (0.09, 0.008)):

@@ -4,7 +4,7 @@ from enum import StrEnum
 
 
 class Phase(StrEnum):
-    """In their order."""
+    """The phases of a province's year, in order."""
 
     PROPOSALS = "proposals"
     VOTING = "voting"

@@ -18,11 +18,11 @@ INITIATIVE = "initiative"
 
 
 def open_round(staff: Staff, bloc_id: str) -> list[str]:
-    """Have a bloc's round opened, by whoever leads it this year; gives back its members."""
+    """Open a bloc's round and assign its cross-checks, as its leader. Return the members."""
     of_year = _year_of(staff, bloc_id)
     leader, members = staff.of_unit(of_year["leader_unit_id"]), of_year["member_unit_ids"]
-    wanted = {"bloc_id": bloc_id, "year": staff.year, "scores_due_at": from_now(SCORING_TIME)}
-    staff.once(leader, "/rounds", bloc_id, wanted)
+    body = {"bloc_id": bloc_id, "year": staff.year, "scores_due_at": from_now(SCORING_TIME)}
+    staff.once(leader, "/rounds", bloc_id, body)
     ring = zip(members, [*members[1:], members[0]], strict=True)
     checks = [{"unit_id": unit, "by_unit_id": by} for unit, by in ring]
     staff.once(leader, f"/rounds/{staff.year}.{bloc_id}/checks", "", {"checks": checks})
@@ -30,7 +30,7 @@ def open_round(staff: Staff, bloc_id: str) -> list[str]:
 
 
 def _year_of(staff: Staff, bloc_id: str) -> Json:
-    """The bloc in this year. Where nobody leads it yet the leaders rotate, as they do every year."""
+    """Return the bloc's members and leaders for the year, rotating the leaders if it has none."""
     last: Json = {}
     for last in staff.player.read(staff.office, f"/blocs/{bloc_id}")["years"]:
         if last["year"] == staff.year:
@@ -42,12 +42,12 @@ def _year_of(staff: Staff, bloc_id: str) -> Json:
 
 
 def propose(staff: Staff, dossier: Dossier) -> str:
-    """A unit sends a dossier; gives back the nomination's id."""
+    """Submit a dossier as its unit, and return the nomination's id."""
     login, claim = staff.of_unit(dossier.unit_id), dossier.claim
     award = staff.awards[claim.award_id]
     way = route(award, claim.kind, within=bool(dossier.subject_name))
     is_first_in_bloc = way["stations"][0] == "bloc"
-    wanted = {
+    body = {
         "unit_id": dossier.unit_id,
         "award_id": claim.award_id,
         "year": staff.year,
@@ -66,7 +66,7 @@ def propose(staff: Staff, dossier: Dossier) -> str:
         **_subject(dossier, by_decision=way["stations"][-1] == "decision"),
         **_achievement(staff.year, dossier, award),
     }
-    return case_of(staff.once(login, "/nominations", str(dossier.number), wanted))
+    return case_of(staff.once(login, "/nominations", str(dossier.number), body))
 
 
 def _papers(award: Json, way: Json, ground_id: str) -> Iterator[str]:
@@ -75,14 +75,16 @@ def _papers(award: Json, way: Json, ground_id: str) -> Iterator[str]:
 
 
 def code_subject(dossier: Dossier) -> str:
-    """The code of who is honoured; empty for the unit itself."""
+    """Return the id of the dossier's subject; empty for the unit itself."""
     name = dossier.subject_name
     return "-".join(fold_for_search(f"{dossier.unit_id} {name}").split()) if name else ""
 
 
 def _subject(dossier: Dossier, *, by_decision: bool) -> Json:
-    """Who is honoured, where it is not the unit itself. A sign is missing where a later decision will
-    correct the name."""
+    """Return the subject's fields, or none for the unit itself.
+
+    If a later decision is to correct the name, one character is dropped from it.
+    """
     name = dossier.subject_name
     # Parts, villages and enterprises have several dossiers, which must agree with their record.
     is_person = dossier.claim.subject_kind in {"individual", "household"}
@@ -92,13 +94,13 @@ def _subject(dossier: Dossier, *, by_decision: bool) -> Json:
 
 
 def _achievement(year: int, dossier: Dossier, award: Json) -> dict[str, Any]:
-    """What it is given for: one deed, a movement of some years, or initiatives."""
+    """Return the fields of the achievement: one deed, a movement's period, or initiatives."""
     conditions = [*award["requirements"], *(c for g in award["grounds"] for c in g["conditions"])]
     match dossier.claim.kind:
         case "sudden":
             day = min(date(year, 11, dossier.number % 28 + 1), datetime.now(HANOI).date())
-            told = f"{dossier.deed}, ngày {day:%d/%m/%Y}"
-            return {"achievement": told, "achieved_from": str(day), "achieved_to": str(day)}
+            text = f"{dossier.deed}, ngày {day:%d/%m/%Y}"
+            return {"achievement": text, "achieved_from": str(day), "achieved_to": str(day)}
         case "movement":
             first, last = date(year - 4, 1, 1), date(year, 10, 31)
             return {"achieved_from": first.isoformat(), "achieved_to": last.isoformat()}

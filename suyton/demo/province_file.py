@@ -1,4 +1,4 @@
-"""A province as a file gives it: read strictly, checked that its parts name one another."""
+"""Strict parsing of a province file, including the references between its sections."""
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
@@ -44,10 +44,10 @@ class LaterName:
 
 @dataclass(frozen=True)
 class ProvinceFile:
-    """Everything that must stand in the register before a first round can be opened."""
+    """Everything that the database needs before a first round can be opened."""
 
     initial_password: str
-    """New accounts sign in with it; empty where the file gives none."""
+    """The password of new accounts; empty if the file gives none."""
     province: Province
     units: tuple[Unit, ...]
     blocs: tuple[Bloc, ...]
@@ -58,19 +58,19 @@ class ProvinceFile:
     later_names: tuple[LaterName, ...] = ()
 
     def holders(self, *roles: Role) -> Iterator[tuple[Account, str]]:
-        """Whoever is given one of these roles, and at which body."""
+        """Yield the account and scope id of each appointment to one of these roles."""
         for officer in self.officers:
             for held in officer.appointments:
                 if held.role in roles:
                     yield officer.account, held.scope_id
 
     def holder(self, role: Role, scope_id: str = "") -> str:
-        """The first who holds this role there; for whom there is only one, without saying where."""
+        """Return the login of the first holder of a role, in ``scope_id`` if one is given."""
         return next(one.login for one, there in self.holders(role) if scope_id in {"", there})
 
 
 def read_province(file: Path) -> ProvinceFile:
-    """The province in ``file``; raises DataFileFault for the first thing that is wrong."""
+    """Parse a province file. Raises DataFileFault at the first error."""
     whole = Section.read(file)
     officers = tuple(_officer(section) for section in whole.sections("account"))
     province = _province(whole.section("province"), whole.section("council"))
@@ -166,7 +166,7 @@ def _council(section: Section, province_id: str, officers: tuple[Officer, ...]) 
     committee = section.texts("committee") if section.has("committee") else ()
     for login in committee:
         _check_known(section, "committee", login, names)
-    # Whoever has a seat votes, and may only do so in the office of a member.
+    # Every seat votes, and voting requires the role of council member.
     members = tuple(_holders(officers, Role.COUNCIL_MEMBER, [section.text("id")]))
     seats = []
     for seat in section.sections("seat"):
@@ -186,21 +186,21 @@ def _council(section: Section, province_id: str, officers: tuple[Officer, ...]) 
 
 
 def _check_offices(whole: Section, province: Province, officers: tuple[Officer, ...]) -> None:
-    """Somebody holds each office without which no case comes to its end."""
+    """Raise DataFileFault if an office that cases depend on has no holder."""
     for role in (Role.ADMINISTRATOR, *NEEDED):
         if not province.merged_into and not any(_holders(officers, role, province.centre)):
             whole.fault("account", f"gives nobody the office {role}", f"somebody who is {role}")
 
 
 def _holders(officers: Iterable[Officer], role: Role, scopes: Iterable[str]) -> Iterator[str]:
-    """The logins of those who are given this office at one of these bodies."""
+    """Yield the logins of the officers who hold the role in one of these scopes."""
     for officer in officers:
         if any(one.role is role and one.scope_id in scopes for one in officer.appointments):
             yield officer.account.login
 
 
 def _officer(section: Section) -> Officer:
-    """An account's id is its login: a province file names each person once."""
+    """Parse an account. Its login serves as its id, since a file names each person once."""
     login = section.text("login")
     account = Account(login, login, section.text("name"))
     appointments = tuple(_appointment(held) for held in section.sections("appointments"))
@@ -231,7 +231,7 @@ def _assignment(section: Section, province_id: str, logins: list[str]) -> Assign
 
 
 def _end(section: Section) -> datetime | None:
-    """``until`` is the first day on which it no longer holds."""
+    """Parse the optional ``until``, the first day on which the period no longer applies."""
     return _midnight(section, "until") if section.has("until") else None
 
 

@@ -12,7 +12,7 @@ from suyton.demo.player import Player
 from suyton.demo.story_file import CandidateScript, RoundScript
 
 ASSIGNED, CHECKED = "A", "C"
-"""The criteria that take most of what a unit's own score lacks, and what its checker takes off."""
+"""The criterion where a self-score loses most points, and the one that the checker reduces."""
 FULL = {
     ASSIGNED: Decimal(50),
     "B": Decimal(20),
@@ -53,17 +53,20 @@ VERSION = 1
 
 
 def adopt_table(player: Player, script: RoundScript, table: Json) -> bool:
-    """The bloc adopts a table; False where an earlier version has played this year by totals."""
+    """Adopt a score table. Return False if an earlier version scored this round by totals."""
     round_ = player.read(script.leader_login, f"/rounds/{script.id}")
     if not round_["table"] and any(line["self_score"] for line in round_["scores"]):
         return False
-    told = "Khối thông qua bảng điểm của năm"
-    act_on_round(player, script, script.leader_login, "score-table", "table", table, told)
+    message = "Khối thông qua bảng điểm của năm"
+    act_on_round(player, script, script.leader_login, "score-table", "table", table, message)
     return True
 
 
 def review_table(player: Player, script: RoundScript) -> Json:
-    """Last year's table, in which the last criterion that told no units apart gives way to models."""
+    """Return last year's table with the last criterion advised for dropping replaced.
+
+    The new criterion rewards the uptake of exemplary models.
+    """
     weighed = player.read(
         script.leader_login, f"/rounds/{script.year - 1}.{script.bloc_id}/criteria"
     )
@@ -77,7 +80,7 @@ def review_table(player: Player, script: RoundScript) -> Json:
 
 
 def score_by_table(player: Player, script: RoundScript) -> None:
-    """From the bloc's table to the totals that the conference adopts."""
+    """Adopt a table, fill in and cross-check the sheets, and adopt the scores."""
     if not adopt_table(player, script, TABLE):
         score_by_totals(player, script)
         return
@@ -87,12 +90,12 @@ def score_by_table(player: Player, script: RoundScript) -> None:
         check_sheet(player, script, candidate)
     finals = [{"unit_id": candidate.unit_id} for candidate in script.candidates]
     body = {"table_version": VERSION, "finals": finals}
-    told = "Hội nghị thông qua điểm theo bảng điểm"
-    act_on_round(player, script, script.leader_login, "sheet-adoption", "adopt", body, told)
+    message = "Hội nghị thông qua điểm theo bảng điểm"
+    act_on_round(player, script, script.leader_login, "sheet-adoption", "adopt", body, message)
 
 
 def lines_of(own: Decimal, checked: Decimal) -> list[Json]:
-    """Lines that add up to ``checked``, of a unit that gave itself ``own``."""
+    """Build sheet lines that add up to ``checked``, for a unit whose self-score is ``own``."""
     lacking = sum(FULL.values()) - own
     share = lacking // 2 / 2
     less = {ASSIGNED: lacking - 2 * share, "B": share, "D": share, CHECKED: own - checked}
@@ -104,17 +107,17 @@ def lines_of(own: Decimal, checked: Decimal) -> list[Json]:
 
 
 def fill_sheet(player: Player, script: RoundScript, candidate: CandidateScript) -> None:
-    """A unit scores itself."""
+    """Submit the unit's self-score sheet."""
     unit, score = candidate.unit_id, candidate.self_score
     body = {"unit_id": unit, "table_version": VERSION, "lines": lines_of(score, score)}
-    told = f"Tự chấm theo bảng điểm: {score} điểm"
-    act_on_round(player, script, unit, "self-sheets", f"self:{unit}", body, told)
+    message = f"Tự chấm theo bảng điểm: {score} điểm"
+    act_on_round(player, script, unit, "self-sheets", f"self:{unit}", body, message)
 
 
 def check_sheet(player: Player, script: RoundScript, candidate: CandidateScript) -> None:
-    """The next unit in the list checks it."""
+    """Cross-check the unit's sheet, as the next unit in the list."""
     unit, checker = candidate.unit_id, script.checker_of(candidate)
     lines = lines_of(candidate.self_score, candidate.checked_score)
     body = {"unit_id": unit, "by_unit_id": checker, "table_version": VERSION, "lines": lines}
-    told = f"Chấm chéo {unit} theo bảng điểm: {candidate.checked_score} điểm"
-    act_on_round(player, script, checker, "sheet-checks", f"check:{unit}", body, told)
+    message = f"Chấm chéo {unit} theo bảng điểm: {candidate.checked_score} điểm"
+    act_on_round(player, script, checker, "sheet-checks", f"check:{unit}", body, message)

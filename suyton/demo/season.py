@@ -1,8 +1,8 @@
-"""A province's year as its offices live it: everyone sees what waits for them, and does it.
+"""A simulation of a province's year, in which every user works through their task list.
 
-Nobody follows a script. People ask for their tasks, as their first page does, and take the next act;
-what they begin of themselves, such as a withdrawal, is the fate that was drawn with a dossier. So a
-case without a next step stands still here as it would in an office, and is named at the end.
+There is no script. Users fetch their tasks and perform the next act; acts on their own initiative,
+such as a withdrawal, follow from the dossier's random fate. So a case without a next task gets
+stuck as it would in a real office, and is reported at the end.
 """
 
 import time
@@ -28,12 +28,11 @@ from suyton.domain.nomination.nomination import CLOSED
 from suyton.wording import Language, Wording
 
 HANDS = 8
-"""So many people are at it at once."""
+"""The number of acts performed concurrently."""
 PATIENCE_SECONDS = 120
-"""Whoever has heard nothing for so long will hear nothing more; one act can take half a minute where
-much is at once."""
+"""Give up on a phase after this long without progress. Under load one act can take 30 s."""
 IMPATIENCE_SECONDS = 3
-"""Where half of the work is left lying, cases stand still all the same."""
+"""The shorter timeout when half of the tasks are skipped, since cases then stall anyway."""
 PAUSE_SECONDS = 0.3
 
 PASSED: dict[Phase, frozenset[str]] = {
@@ -44,12 +43,12 @@ PASSED: dict[Phase, frozenset[str]] = {
     Phase.SIGNING: frozenset({"awaiting_decision", "in_signing"}),
     Phase.CLOSING: frozenset({"in_recovery"}),
 }
-"""Where no case stands any more once a phase is over."""
+"""The stages that every case has left once a phase is over."""
 
 
 @dataclass(frozen=True)
 class SeasonOptions:
-    """Which year, how far it is to come, and what it is made of."""
+    """The year to simulate, the phase to stop in, the number of dossiers and the seed."""
 
     year: int
     until: Phase = Phase.CLOSING
@@ -60,16 +59,18 @@ class SeasonOptions:
 def play(
     base_url: str, wish: SeasonOptions, *, echo: Echo = print, language: Language = "vi"
 ) -> int:
-    """Fill the demonstration's province at ``base_url``; 1 if something stood still, else 0.
+    """Simulate a year in the demo at ``base_url``. Return 1 if anything failed or got stuck.
 
-    Again it goes on from where the year stands, and does nothing twice.
+    A second run resumes where the year stands, and repeats nothing.
     """
     password = read_province(BAC_KAN).initial_password
     try:
         with Site(base_url, password) as site:
-            there = {one["id"] for one in site.person(STANDING_OFFICER).ask("/provinces")["items"]}
+            province_ids = {
+                one["id"] for one in site.person(STANDING_OFFICER).ask("/provinces")["items"]
+            }
             province = read_province(
-                next(DEMONSTRATIONS[one] for one in DEMONSTRATIONS if one in there)
+                next(DEMONSTRATIONS[one] for one in DEMONSTRATIONS if one in province_ids)
             )
             player = Player(site, f"season-{wish.year}-{wish.seed}", lambda line: None)
             season = Season(Staff(player, province, wish.year), wish, echo, language)
@@ -81,7 +82,7 @@ def play(
 
 
 class Season:
-    """One year at the service."""
+    """The simulation of one year."""
 
     def __init__(self, staff: Staff, wish: SeasonOptions, echo: Echo, language: Language) -> None:
         self._staff = staff
@@ -92,10 +93,10 @@ class Season:
         self._left: dict[str, bool] = {}
         self._seen: Counter[str] = Counter()
         self.refusals: dict[str, Refused] = {}
-        """What was refused and has not been done since."""
+        """The refused acts that have not succeeded since."""
 
     def play(self) -> None:
-        """Bring the year as far as wished."""
+        """Play the phases up to the requested one."""
         staff = self._staff
         staff.player.sign_in(staff.logins())
         for phase in Phase:
@@ -111,24 +112,24 @@ class Season:
                 return
 
     def _begin(self, *, half: bool) -> None:
-        """Rounds open, and units put forward whom they have chosen."""
-        staff, wish = self._staff, self._wish
+        """Open the rounds and submit the dossiers."""
+        staff, options = self._staff, self._wish
         for bloc in staff.province.blocs:
             members = open_round(staff, bloc.id)
-            staff.round_of |= dict.fromkeys(members, f"{wish.year}.{bloc.id}")
-        every = draw_dossiers(
-            wish.seed,
-            wish.dossiers,
+            staff.round_of |= dict.fromkeys(members, f"{options.year}.{bloc.id}")
+        dossiers = draw_dossiers(
+            options.seed,
+            options.dossiers,
             claims(staff.awards.values()),
             sorted(staff.round_of),
             read_subjects(),
         )
-        sent = every[: len(every) // 2] if half else every
-        there = {
+        sent = dossiers[: len(dossiers) // 2] if half else dossiers
+        existing = {
             (case["award_id"], case["unit_id"], case["subject_id"]): str(case["id"])
             for case in staff.cases()
         }
-        self._do({f"propose {one}": partial(self._propose, one, there) for one in sent})
+        self._do({f"propose {one}": partial(self._propose, one, existing) for one in sent})
 
     def _propose(self, dossier: Dossier, there: Mapping[tuple[str, str, str], str]) -> None:
         whom = dossier.claim.award_id, dossier.unit_id, code_subject(dossier)
@@ -137,19 +138,19 @@ class Season:
         self._staff.names[case_id] = dossier.subject_name
 
     def _work(self, phase: Phase, *, half: bool) -> None:
-        """Until nobody has anything to do. ``half``: everyone leaves every other task lying."""
+        """Perform tasks until none is left. With ``half``, skip every second task."""
         staff = self._staff
         so_far = list(Phase)[: list(Phase).index(phase) + 1]
-        patience = IMPATIENCE_SECONDS if half else PATIENCE_SECONDS
-        heard_at = time.monotonic()
+        timeout = IMPATIENCE_SECONDS if half else PATIENCE_SECONDS
+        progressed_at = time.monotonic()
         while True:
             done = staff.player.done
             lists = {str(name): partial(LISTS[name], staff) for name in so_far if name in LISTS}
             self._do(dict(self._tasks(so_far, half=half)))
             self._do(lists)
             if staff.player.done > done:
-                heard_at = time.monotonic()
-            elif time.monotonic() - heard_at > patience or not self._is_awaited():
+                progressed_at = time.monotonic()
+            elif time.monotonic() - progressed_at > timeout or not self._is_awaited():
                 return
             else:
                 time.sleep(PAUSE_SECONDS)
@@ -157,7 +158,7 @@ class Season:
     def _tasks(
         self, phases: list[Phase], *, half: bool
     ) -> Iterator[tuple[str, Callable[[], None]]]:
-        """What waits for anyone in this year, and how they do it."""
+        """Yield the name and the handler of each open task in these phases."""
         habits = {act: habit for phase in phases for act, habit in HABITS[phase].items()}
         for login, task in self._staff.tasks():
             act, name = task["act"], f"{task['act']} {task['subject']} {login}"
@@ -165,28 +166,28 @@ class Season:
                 yield name, partial(habits[act], self._staff, login, task)
 
     def _is_left(self, act: str, name: str) -> bool:
-        """Of tasks of one sort the first is done, the second left, and so on."""
+        """Return whether to skip this task: every second task of each kind is skipped."""
         if name not in self._left:
             self._left[name] = self._seen[act] % 2 == 1
             self._seen[act] += 1
         return self._left[name]
 
     def _do(self, acts: Mapping[str, Callable[[], None]]) -> None:
-        """All of them, several at once. What is refused is tried again as long as it waits."""
+        """Perform the acts concurrently. Refused ones are retried on the next pass if still due."""
 
         def attempt(name: str) -> None:
             try:
                 acts[name]()
                 self.refusals.pop(name, None)
             except Refused as refusal:
-                if refusal.code != EnteredUntold.code:  # it is in the book all the same
+                if refusal.code != EnteredUntold.code:  # the act is in the audit log nevertheless
                     self.refusals[name] = refusal
 
-        with ThreadPoolExecutor(HANDS) as hands:
-            list(hands.map(attempt, acts))
+        with ThreadPoolExecutor(HANDS) as pool:
+            list(pool.map(attempt, acts))
 
     def _is_awaited(self) -> bool:
-        """Whether a case is still where the year has passed by."""
+        """Return whether any case is still at a stage that it should have left."""
         return any(True for _ in self._staff.cases(*self._stages)) if self._stages else False
 
     def _say(self, key: str, **facts: object) -> None:
@@ -196,7 +197,10 @@ class Season:
         return self._staff.player.wording.term(self._language, "stage.office", case["stage"])
 
     def tell(self) -> int:
-        """What became of the dossiers, by award; and what stood still, in a year that is over."""
+        """Print the outcomes by award.
+
+        For a complete year, return 1 if any case is stuck or refused.
+        """
         cases = list(self._staff.cases())
         standing: dict[str, Counter[str]] = defaultdict(Counter)
         for case in cases:
@@ -209,8 +213,8 @@ class Season:
                 self._echo(f"  {count:4} {stage}")
         if self._wish.until is not Phase.CLOSING:
             return 0
-        still = [one for one in cases if one["stage"] not in CLOSED]
-        for case in still:
+        stuck = [one for one in cases if one["stage"] not in CLOSED]
+        for case in stuck:
             self._say("stuck", case=case["id"], stage=self._stage(case))
         alike = Counter(one.code for one in self.refusals.values())
         for name, refusal in {
@@ -219,4 +223,4 @@ class Season:
             self._say(
                 "refused", count=alike[refusal.code], code=refusal.code, name=name, fault=refusal
             )
-        return 1 if still or self.refusals else 0
+        return 1 if stuck or self.refusals else 0

@@ -22,7 +22,7 @@ IN_A_WEEK = timedelta(days=7)
 def _candidate(
     unit_id: str, award_id: str, score: str, votes: int, own: str = ""
 ) -> CandidateScript:
-    """``own`` is what the unit gave itself where the check came to another score."""
+    """Build a candidate; ``own`` is the self-score, if it differs from the checked score."""
     return CandidateScript(unit_id, award_id, Decimal(own or score), Decimal(score), votes)
 
 
@@ -61,9 +61,9 @@ CULTURE = RoundScript(
 
 
 def leave_open(player: Player, province: ProvinceFile) -> None:
-    """Bring each bloc of the year as far as its work is to wait for people.
+    """Play each bloc's year up to the point where tasks wait for demo users.
 
-    Doing it again changes nothing, whatever people did there meanwhile.
+    Running it again changes nothing, whatever users have done in the meantime.
     """
     player.step("next_exemplar")
     spread_exemplar(player)
@@ -77,7 +77,7 @@ def leave_open(player: Player, province: ProvinceFile) -> None:
 
 
 def _culture(player: Player) -> None:
-    """Ten units: four proposals, one of them returned, some scores in, the others awaited."""
+    """Play the bloc of ten units: four proposals, one of them returned, and some scores."""
     bloc_story.open_round(player, CULTURE)
     bloc_story.propose_all(player, CULTURE)
     table = score_table_story.review_table(player, CULTURE)
@@ -97,7 +97,7 @@ def _culture(player: Player) -> None:
 
 
 def _sittings_and_decisions(player: Player, province: ProvinceFile) -> None:
-    """One sitting over, with its decisions before their signers; one voting; one to be opened."""
+    """Leave three sittings: one over with decisions to sign, one voting, one yet to open."""
     seats = tuple(seat.account_id for seat in province.council.seats)
     flag, _, agriculture, industry = bloc_story.nomination_ids(ECONOMY)
     inspectorate, _, _ = bloc_story.nomination_ids(INTERNAL_AFFAIRS)

@@ -20,12 +20,12 @@ def give_keys(
     keys: Path,
     trust: Path,
 ) -> None:
-    """Keys for everyone who signs and for the seal, bound in the register. Again changes nothing."""
+    """Create keys for each signer and the seal, and bind their certificates. Idempotent."""
     province_id = province.province.id
     holders = {one.id: one.name for one, _ in province.holders(Role.CHAIRMAN, Role.VICE_CHAIRMAN)}
     holders[seal_of(province_id)] = f"Ủy ban nhân dân {province.province.name}"
     make_demonstration(keys, trust, holders)
-    # A process whose clock is slow must know of them too.
+    # Backdated, so that a process with a slow clock also finds them valid.
     since = datetime.now(UTC) - timedelta(hours=1)
     administrator = accounts.actor(province.holder(Role.ADMINISTRATOR))
     for holder in holders:

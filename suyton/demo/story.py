@@ -13,14 +13,14 @@ from suyton.demo.verdict import differences
 from suyton.wording import Wording
 
 STORIES = {"bac-kan-2023": Path(__file__).with_name("bac_kan_2023.toml")}
-"""By the name under which ``suyton story`` plays them."""
+"""The story files, by the name that ``suyton story`` takes."""
 
 
 def play(base_url: str, *, echo: Echo = print, name: str = "bac-kan-2023") -> int:
-    """Play a story against the service at ``base_url``; the exit status.
+    """Play a story against the service at ``base_url``, and return the exit status.
 
-    0: everything came out as the article says. 1: something differs, or the service refused or
-    could not be reached; ``echo`` has had the sentence. Playing again does nothing twice.
+    0: all results match the article. 1: something differs, or the service refused or was
+    unreachable; the reason goes to ``echo``. Playing again repeats no act.
 
     Raises:
         KeyError: there is no story of this name.
@@ -41,7 +41,7 @@ def play(base_url: str, *, echo: Echo = print, name: str = "bac-kan-2023") -> in
 
 
 def take_place(player: Player, story: Story) -> list[str]:
-    """Play the story to its end; what came out otherwise than the article says."""
+    """Play the story to its end, and return its differences from the article."""
     _bloc(player, story)
     nominations = [_list_named(story, decision.award_id) for decision in story.decisions]
     sitting = _council(player, story, [one for several in nominations for one in several])
@@ -89,8 +89,7 @@ def _decisions(player: Player, story: Story, nominations: list[list[str]]) -> li
 
 
 def _list_named(story: Story, award_id: str) -> list[str]:
-    """The nominations that the article names for an award, in the order of the script: the story
-    follows whom the bloc acclaimed."""
+    """List the nominations that the article names for an award, in the script's order."""
     units = [one.unit_id for one in story.article.outcomes if one.award_id == award_id]
     return [
         bloc_story.nomination_id(story.round, candidate)

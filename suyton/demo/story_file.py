@@ -1,4 +1,4 @@
-"""A story as its file tells it: who is put forward, how everyone votes, and what must come of it."""
+"""Parsing of a story file: the nominations, the votes and the expected results."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -31,14 +31,14 @@ class RoundScript:
         return f"{self.year}.{self.bloc_id}"
 
     def checker_of(self, candidate: CandidateScript) -> str:
-        """The unit that checks its score: the next one in the list."""
+        """Return the unit that cross-checks the candidate: the next one in the list."""
         place = self.candidates.index(candidate)
         return self.candidates[(place + 1) % len(self.candidates)].unit_id
 
 
 @dataclass(frozen=True)
 class SittingScript:
-    """Who comes, who votes against what, who answers in writing; ``votes`` is what that makes."""
+    """A sitting's attendance, no votes and written opinions; ``votes`` are the expected totals."""
 
     members: int
     present: tuple[str, ...]
@@ -56,7 +56,7 @@ class DecisionScript:
 
 @dataclass(frozen=True)
 class ReportedResult:
-    """What the article says of a unit, and its words."""
+    """A unit's award as the article reports it, with the article's wording."""
 
     unit_id: str
     award_id: str
@@ -85,7 +85,7 @@ class Story:
 
 
 def read_story(file: Path) -> Story:
-    """The story in ``file``; raises DataFileFault for the first thing that is wrong."""
+    """Parse a story file. Raises DataFileFault at the first error."""
     whole = Section.read(file)
     story = Story(
         id=whole.text("id"),
@@ -101,9 +101,9 @@ def read_story(file: Path) -> Story:
 
 def _article(section: Section) -> Article:
     outcomes = []
-    for told in section.sections("outcome"):
-        outcomes.append(ReportedResult(told.text("unit"), told.text("award"), told.text("wording")))
-        told.finish()
+    for item in section.sections("outcome"):
+        outcomes.append(ReportedResult(item.text("unit"), item.text("award"), item.text("wording")))
+        item.finish()
     bodies = tuple(section.text(f"{body}_wording") for body in ("bloc", "leader", "deputy"))
     article = Article(
         source=section.text("source"),
@@ -122,7 +122,7 @@ def _round(section: Section) -> RoundScript:
         bloc_id=section.text("bloc_id"),
         year=section.count("year"),
         leader_login=section.text("leader_login"),
-        candidates=tuple(_candidate(told) for told in section.sections("candidate")),
+        candidates=tuple(_candidate(item) for item in section.sections("candidate")),
     )
     section.finish()
     return round_
@@ -163,13 +163,13 @@ def _decision(section: Section) -> DecisionScript:
 
 
 def _must_be_marked(section: Section) -> None:
-    """What the article does not say must say of itself that it was made up."""
+    """Raise DataFileFault unless the section, which has no source, is marked as invented."""
     if not section.flag("invented"):
         section.fault("invented", "is false", "true: the article gives no such figure")
 
 
 def _score(section: Section, key: str) -> Decimal:
-    """Scores are written as texts: a float would round them."""
+    """Parse a score, which is written as a string because a float would round it."""
     try:
         return Decimal(section.text(key))
     except InvalidOperation:

@@ -19,7 +19,7 @@ BAC_KAN_RECORDS = Path(__file__).with_name("bac_kan_records.toml")
 
 @dataclass(frozen=True)
 class UnitFacts:
-    """What the file says of one unit."""
+    """The facts about one unit."""
 
     unit_id: str
     facts: tuple[Fact, ...]
@@ -28,14 +28,14 @@ class UnitFacts:
 
 @dataclass(frozen=True)
 class RecordsFile:
-    """Every unit's facts, and the words of the one paper that proves them."""
+    """The facts of all units, and the text of the one paper that serves as their evidence."""
 
     paper: str
     units: tuple[UnitFacts, ...]
 
 
 def read_records(file: Path = BAC_KAN_RECORDS) -> RecordsFile:
-    """The records in ``file``; raises DataFileFault for the first thing that is wrong."""
+    """Parse a records file. Raises DataFileFault at the first error."""
     whole = Section.read(file)
     if not whole.flag("invented"):
         whole.fault("invented", "is false", "true: no real fact belongs into a demonstration")
@@ -48,7 +48,7 @@ def read_records(file: Path = BAC_KAN_RECORDS) -> RecordsFile:
 def load(
     database: Database, store: DocumentStore, province: ProvinceFile, at: datetime | None = None
 ) -> None:
-    """Each unit's own officer declares its facts; the standing body confirms them."""
+    """Declare each unit's facts as its officer, and confirm them as the standing body."""
     now = at or datetime.now(UTC)
     records, accounts = database.subject_records, database.accounts
     file = read_records()
@@ -57,11 +57,11 @@ def load(
     standing = accounts.actor(province.holder(Role.STANDING_OFFICER))
     for unit in file.units:
         officer = accounts.actor(province.holder(Role.UNIT_OFFICER, unit.unit_id))
-        there = {one.id for one in records.file(unit.unit_id).facts}
+        existing = {one.id for one in records.file(unit.unit_id).facts}
         for number, fact in enumerate(unit.facts, start=1):
             fact_id = f"{unit.unit_id}-{number}"
             key = f"records-file:{fact_id}"
-            if fact_id not in there:
+            if fact_id not in existing:
                 records.declare(unit.unit_id, fact_id, fact, proof, officer, key, now)
             if unit.confirmed:
                 records.confirm(unit.unit_id, fact_id, standing, f"{key}:confirm", now)

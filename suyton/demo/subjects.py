@@ -26,25 +26,25 @@ class UnitSubjects:
 
 @dataclass(frozen=True)
 class Subjects:
-    """All of them, and what every person, household or enterprise may have done."""
+    """The subjects by unit, and sentence templates for achievements by kind of subject."""
 
     units: Mapping[str, UnitSubjects]
     deeds: Mapping[str, tuple[str, ...]]
 
     def of(self, unit_id: str) -> UnitSubjects:
-        """A unit that the file does not have puts forward itself and its people."""
+        """Return a unit's subjects; a unit missing from the file has only itself and its people."""
         return self.units.get(unit_id, UnitSubjects(unit_id))
 
     def tell_deed(self, kind: str, seed: str, unit_id: str = "") -> str:
-        """What somebody of this kind has done, in a sentence with figures; the same for one seed."""
-        lot = Random(seed)  # noqa: S311 (a game, no secret)
-        told = lot.choice((kind == "collective" and self.of(unit_id).deeds) or self.deeds[kind])
-        return SPAN.sub(lambda span: str(lot.randint(int(span[1]), int(span[2]))), told)
+        """Invent a sentence on an achievement, with figures. The same seed gives the same text."""
+        rng = Random(seed)  # noqa: S311 (a game, no secret)
+        template = rng.choice((kind == "collective" and self.of(unit_id).deeds) or self.deeds[kind])
+        return SPAN.sub(lambda span: str(rng.randint(int(span[1]), int(span[2]))), template)
 
 
 @cache
 def read_subjects() -> Subjects:
-    """The file; raises DataFileFault for the first thing that is wrong."""
+    """Parse the subjects file. Raises DataFileFault at the first error."""
     whole = Section.read(FILE)
     units = tuple(map(_unit, whole.sections("unit")))
     deeds = whole.section("deeds")

@@ -1,4 +1,4 @@
-"""What ``make run`` shows on the console: a story as it goes, how it ended, and what to do next."""
+"""The console output of ``make run``: the story's progress, its result, and what to try."""
 
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
@@ -27,7 +27,7 @@ TO_TRY = {
 
 
 class Stopped(Exception):
-    """Ctrl-C came while the story was played; the next start goes on with it."""
+    """The user pressed Ctrl-C during the story, which resumes on the next start."""
 
 
 class Tour:
@@ -42,7 +42,7 @@ class Tour:
         is_stopped: Callable[[], bool] = lambda: False,
         echo: Echo = partial(print, flush=True),
     ) -> None:
-        """``pages`` as in :func:`list_pages`."""
+        """Set up the tour; ``pages`` is as in :func:`list_pages`."""
         self._site = site
         self._pages = pages
         self._language = language
@@ -52,10 +52,10 @@ class Tour:
         self._province = read_province(BAC_KAN)
 
     def play(self) -> bool:
-        """The conference of 2023, and the next year left open; whether all went as it should.
+        """Play the 2023 conference and the open next year; return whether all went as expected.
 
         Raises:
-            Stopped: nobody looks on any more.
+            Stopped: the service is shutting down.
         """
         self._tell(self._say("early", login=SUBMITS, password=self._province.initial_password))
         self._tell(f"\n{self._say('playing')}")
@@ -63,12 +63,12 @@ class Tour:
         story = read_story(STORIES["bac-kan-2023"])
         began = time.monotonic()
 
-        def told(step: str) -> None:
+        def print_step(step: str) -> None:
             minutes, seconds = divmod(round(time.monotonic() - began), 60)
             self._tell(f"  {minutes}:{seconds:02}  {self._say(f'step.{step}')}")
 
         def player(story_id: str) -> Player:
-            return Guided(self._site, story_id, self._heed, told)
+            return Guided(self._site, story_id, self._heed, print_step)
 
         try:
             found = take_place(player(story.id), story)
@@ -81,11 +81,10 @@ class Tour:
         return not found
 
     def look_around(self, *, has_cases: bool = True) -> None:
-        """Say where everything is, whom to be, and what to try; where nothing has been played, how to
-        fill the year.
+        """Print the URLs, the demo logins, and what to try or, without cases, how to add some.
 
         Raises:
-            Stopped: nobody looks on any more.
+            Stopped: the service is shutting down.
         """
         people = list(self._people())
         tries = (self._say(f"try.{name}", **who) for name, who in TO_TRY.items())
@@ -107,7 +106,7 @@ class Tour:
             self._tell(line)
 
     def _outcome(self, story: Story, differing: list[str]) -> Iterator[str]:
-        """Who the newspaper says was awarded; it is what came out here, unless told otherwise."""
+        """Yield the differences from the article or, if there are none, the awards it reports."""
         if differing:
             yield from (self._say("differs", difference=one) for one in differing)
             return
@@ -120,7 +119,7 @@ class Tour:
         )
 
     def _people(self) -> Iterator[tuple[str, str, str]]:
-        """Login, who that is, and what waits; without those who have changed their password."""
+        """Yield each login with its description and tasks, skipping users with a changed password."""
         for login in PEOPLE:
             try:
                 tasks = self._site.person(login).ask("/tasks")["items"]
@@ -148,7 +147,7 @@ class Tour:
 
 
 class Guided(Player):
-    """Tells each step of a story, and no single act."""
+    """A player that prints each step of a story, but not the individual acts."""
 
     def __init__(self, site: Site, story_id: str, heed: Echo, told: Echo) -> None:
         super().__init__(site, story_id, heed)
@@ -159,13 +158,13 @@ class Guided(Player):
 
 
 def list_pages(pages: Mapping[str, str], say: Callable[..., str]) -> Iterator[str]:
-    """What can be opened in a browser: addresses by their names in ``console.page``."""
+    """Yield the lines that list the URLs, labelled by their keys in ``console.page``."""
     yield f"\n{say('to_open')}"
-    yield from _table((say(f"page.{name}"), address) for name, address in pages.items())
+    yield from _table((say(f"page.{name}"), url) for name, url in pages.items())
 
 
 def _table(rows: Iterable[tuple[str, ...]]) -> Iterator[str]:
-    """Columns side by side; what stands in the first one is not said twice."""
+    """Format rows as aligned columns, blanking repeated values in the first."""
     lines = list(rows)
     widths = [max(map(len, column)) for column in zip(*lines, strict=True)]
     before = ""

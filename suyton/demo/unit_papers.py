@@ -1,4 +1,4 @@
-"""The papers that units of a demonstration hand in, drawn as the service draws its own."""
+"""The papers that demo units upload, rendered with Typst like the service's own."""
 
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, time
@@ -19,7 +19,7 @@ HANDED_IN_ON = (12, 15)
 """Month and day: a year's dossiers come when it is nearly over."""
 
 ALL_OF_THEM = "các tập thể, cá nhân có thành tích xuất sắc"
-"""Whom a paper is about that a unit hands in once for the year."""
+"""The subject named in a paper that a unit shares among all its nominations."""
 SYMBOLS = {"submission_letter": "TTr", "selection_minutes": "BB"}
 PARTS = {
     "submission_letter": (
@@ -33,7 +33,7 @@ PARTS = {
         ("III. KẾT QUẢ", "9/9 phiếu đồng ý, đạt 100%."),
     ),
 }
-"""By the kind of paper; all others are written like the report."""
+"""The sections by kind of paper. Other kinds use those of the report."""
 OF_A_REPORT = (
     ("I. NỘI DUNG ĐỀ NGHỊ", "Đề nghị khen thưởng {honoured}."),
     ("II. THÀNH TÍCH ĐẠT ĐƯỢC", "{deed}"),
@@ -43,7 +43,7 @@ OF_A_REPORT = (
 
 @dataclass(frozen=True)
 class UnitPaper:
-    """What a paper is, and what it says of whom."""
+    """The kind and content of a paper."""
 
     kind: str
     title: str
@@ -53,18 +53,18 @@ class UnitPaper:
 
 
 def find_unit(province: ProvinceFile, login: str) -> Unit:
-    """The unit that somebody speaks for; raises LookupError where they speak for none there."""
+    """Return the unit of which ``login`` is an officer. Raises LookupError if there is none."""
     scopes = {there for one, there in province.holders(Role.UNIT_OFFICER) if one.login == login}
     found = [one for one in province.units if one.id in scopes]
     return found[0]
 
 
 def draw_paper(province: ProvinceFile, unit: Unit, paper: UnitPaper) -> bytes:
-    """The paper as PDF; the same words give the same bytes on one day."""
+    """Render the paper as PDF. The same content gives the same bytes on the same day."""
     office = read_office(province.province.id)
     body = unit_body(unit, office)
     on = min(date(paper.year, *HANDED_IN_ON), datetime.now(HANOI).date())
-    said = {
+    values = {
         "unit": body.name,
         "honoured": paper.honoured,
         "year": paper.year,
@@ -78,7 +78,7 @@ def draw_paper(province: ProvinceFile, unit: Unit, paper: UnitPaper) -> bytes:
             "subject": f"Đề nghị khen thưởng năm {paper.year}",
         },
         "parts": [
-            {"title": title, "text": text.format_map(said)}
+            {"title": title, "text": text.format_map(values)}
             for title, text in PARTS.get(paper.kind, OF_A_REPORT)
         ],
         "note": "Tài liệu minh họa, không có giá trị thật.",

@@ -1,4 +1,4 @@
-"""Whether a story came out as the article says, and as its invented votes must."""
+"""Comparison of a story's results with the article and with the scripted votes."""
 
 from collections.abc import Iterator
 
@@ -11,7 +11,7 @@ FOR_THE_CHAIRMAN = "for_the_chairman"
 
 
 def differences(player: Player, story: Story, sitting: Json, signed: list[Json]) -> Iterator[str]:
-    """One sentence for each thing that is not as it must be; none when all is."""
+    """Yield a sentence for each result that differs from what is expected."""
     round_ = player.read(story.round.leader_login, f"/rounds/{story.round.id}")
     yield from _bloc(story, round_)
     yield from _bloc_votes(story, round_)
@@ -23,12 +23,12 @@ def differences(player: Player, story: Story, sitting: Json, signed: list[Json])
 
 def _bloc(story: Story, round_: Json) -> Iterator[str]:
     article = story.article
-    told = {
+    pairs = {
         "số đơn vị": (article.members, len(round_["scores"])),
         "Khối trưởng": (article.leader_unit_id, round_["leader_unit_id"]),
         "Khối phó": (article.deputy_unit_id, round_["deputy_unit_id"]),
     }
-    for what, (expected, found) in told.items():
+    for what, (expected, found) in pairs.items():
         if expected != found:
             yield f"{what}: bài báo nêu {expected}, hệ thống có {found}"
 
@@ -61,7 +61,7 @@ def _council(story: Story, sitting: Json) -> Iterator[str]:
 
 
 def _awards(player: Player, story: Story) -> Iterator[str]:
-    """Those whom the article names are awarded, everyone else is not; each unit by its own eyes."""
+    """Check, as each unit, that exactly those named in the article were awarded."""
     named = {(outcome.unit_id, outcome.award_id): outcome for outcome in story.article.outcomes}
     for candidate in story.round.candidates:
         nomination = nomination_id(story.round, candidate)
@@ -89,11 +89,11 @@ def _decisions(story: Story, signed: list[Json]) -> Iterator[str]:
 
 
 def _notices(player: Player, story: Story) -> Iterator[str]:
-    """Every unit was told of the very outcome of its nomination, whatever it was."""
+    """Check that every unit was notified of its nomination's outcome."""
     for candidate in story.round.candidates:
         nomination = nomination_id(story.round, candidate)
         stage = player.read(candidate.unit_id, f"/nominations/{nomination}")["stage"]
         notices = player.read(candidate.unit_id, "/notices", limit=200)["items"]
-        told = {(notice["subject"], notice["code"]) for notice in notices}
-        if (f"nomination:{nomination}", f"nomination_{stage}") not in told:
+        received = {(notice["subject"], notice["code"]) for notice in notices}
+        if (f"nomination:{nomination}", f"nomination_{stage}") not in received:
             yield f"{candidate.unit_id}: chưa nhận thông báo kết quả {stage}"
