@@ -1,1 +1,1 @@
-"""What workflows have done to the world: activities, each safe to repeat."""
+"""Temporal activities: the workflows' I/O. Each is idempotent."""

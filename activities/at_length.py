@@ -1,4 +1,4 @@
-"""Work that takes minutes: in a thread of its own, while Temporal hears that it goes on."""
+"""Run long blocking work in its own thread while the activity sends heartbeats."""
 
 import asyncio
 from collections.abc import Callable
@@ -9,13 +9,13 @@ from typing import TypeVar
 from temporalio import activity
 
 BEAT = timedelta(seconds=10)
-"""So often Temporal hears of it; see ``workflows/options.py``."""
+"""The heartbeat interval; see the heartbeat timeouts in `workflows/options.py`."""
 
 Done = TypeVar("Done")
 
 
 class Thread:
-    """A thread for work that takes minutes. It keeps no act waiting, and no worker from ending."""
+    """A dedicated thread for work that takes minutes, so that it delays neither acts nor shutdown."""
 
     def __init__(self, name: str) -> None:
         self._working = ThreadPoolExecutor(1, name)

@@ -1,4 +1,4 @@
-"""A refusal crosses Temporal as an application failure of the same code, and back."""
+"""Convert refusals (`DomainError`) to Temporal's `ApplicationError` and back."""
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
@@ -15,9 +15,9 @@ R = TypeVar("R")
 
 
 def to_failure(error: DomainError) -> ApplicationError:
-    """The failure that carries a refusal. Repeating a refused act cannot help, so none is retried.
+    """Convert a refusal to a non-retryable `ApplicationError` whose type is its code.
 
-    It is benign: a refusal is an answer, which no log or trace need call a failure.
+    It is marked benign, so that logs and traces do not report a refusal as a failure.
     """
     return ApplicationError(
         str(error),
@@ -30,7 +30,7 @@ def to_failure(error: DomainError) -> ApplicationError:
 
 
 def refusal_in(failure: BaseException | None) -> DomainError | None:
-    """The refusal somewhere in the causes of a Temporal failure, if that is what it was."""
+    """Return the refusal among the causes of a Temporal failure, if there is one."""
     while failure is not None:
         if isinstance(failure, ApplicationError) and failure.type in ALL_ERRORS:
             facts, *judged = failure.details or ({},)
@@ -43,7 +43,7 @@ def refusal_in(failure: BaseException | None) -> DomainError | None:
 
 @contextmanager
 def refusals(revision: int | None = None) -> Iterator[None]:
-    """Turn a refusal raised inside into its failure; ``revision`` is that of the case as judged."""
+    """Re-raise a refusal as an `ApplicationError`, with the revision that it was based on."""
     try:
         yield
     except DomainError as error:
@@ -52,10 +52,10 @@ def refusals(revision: int | None = None) -> Iterator[None]:
 
 
 def refusing_activity(body: Callable[P, R]) -> Callable[P, R]:
-    """Define an activity that a refusal ends at once. Every other fault is retried.
+    """Define an activity in which a refusal is final and every other error is retried.
 
-    Activities are defined with ``no_thread_cancel_exception``: a cancelled one finishes its
-    transaction, instead of being torn out of the driver and leaving it in an unknown state.
+    `no_thread_cancel_exception` lets a cancelled activity finish its transaction, instead of
+    interrupting the database driver and leaving it in an unknown state.
     """
 
     @wraps(body)

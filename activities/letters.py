@@ -1,4 +1,4 @@
-"""Write to people what waits for them, and what is new."""
+"""Activities that e-mail users their tasks and notices."""
 
 from datetime import date
 
@@ -9,7 +9,7 @@ from suyton.ports import Post
 
 
 class LetterActivities:
-    """Letters of the morning, and of the moment."""
+    """Sends the morning e-mails and the immediate ones."""
 
     def __init__(self, post: Post) -> None:
         self._post = post
@@ -17,12 +17,10 @@ class LetterActivities:
 
     @activity.defn
     async def send_letters(self, day: str) -> int:
-        """Send the morning letters and return how many went out. Delivered again, each person still
-        gets one letter a day."""
+        """Send the morning e-mails and return their number. A retry skips those already sent."""
         return await self._thread.run(self._post.deliver, date.fromisoformat(day))
 
     @activity.defn
     async def send_news(self, day: str) -> int:
-        """Send news to those who want it at once, and return how many letters went out. Delivered
-        again, nobody is told the same twice."""
+        """Send the immediate e-mails and return their number. A retry skips those already sent."""
         return await self._thread.run(self._post.hurry, date.fromisoformat(day))

@@ -1,4 +1,4 @@
-"""Tell the public-service portal how dossiers go on."""
+"""The activity that reports the progress of dossiers to the public-service portal."""
 
 from temporalio import activity
 
@@ -6,13 +6,12 @@ from suyton.ports import Portal
 
 
 class PortalActivities:
-    """Tells the portal how dossiers go on. Without a portal everything counts as told."""
+    """Reports to the portal; does nothing if none is configured."""
 
     def __init__(self, portal: Portal | None) -> None:
         self._portal = portal
 
     @activity.defn(no_thread_cancel_exception=True)
     def tell_portal(self, place: int) -> int:
-        """Tell the portal what was entered after ``place``, and return up to where it is told
-        now."""
+        """Report the audit entries after position `place`, and return the position reached."""
         return self._portal.tell(place) if self._portal else place

@@ -1,4 +1,4 @@
-"""Remind people of days that no case's own workflow waits for."""
+"""The activity for reminders that no case's workflow has a timer for."""
 
 from collections.abc import Callable
 from datetime import datetime
@@ -12,6 +12,5 @@ class ReminderActivities:
 
     @activity.defn(no_thread_cancel_exception=True)
     def remind_of_uptakes(self, at: datetime) -> None:
-        """Remind units whose result with an exemplary model is soon due. Delivered again, each is
-        still reminded once."""
+        """Remind units whose result with an exemplary model is soon due, each only once."""
         self._remind(at)

@@ -1,4 +1,4 @@
-"""Tell the receivers of subscriptions what happens, as it happens."""
+"""The activity that sends webhooks to a subscription's receiver."""
 
 import asyncio
 from datetime import timedelta
@@ -9,10 +9,10 @@ from activities.at_length import BEAT
 from suyton.ports import Courier, SendResult
 
 SPELL = timedelta(minutes=10)
-"""After so long the workflow hears that it goes on. Each time costs it some lines of its history."""
+"""How long one activity runs. Each run adds a few events to the workflow's history."""
 
 PAUSE = timedelta(seconds=1)
-"""Between two looks where nothing is to be sent."""
+"""The polling interval while there is nothing to send."""
 
 
 class SubscriptionActivities:
@@ -21,7 +21,7 @@ class SubscriptionActivities:
 
     @activity.defn
     async def send_events(self, subscription_id: str) -> bool:
-        """Send whatever happens for a while; whether it goes on after that."""
+        """Send events for up to `SPELL`; return whether the subscription is still active."""
         now = asyncio.get_running_loop().time
         until = now() + SPELL.total_seconds()
         while now() < until and not activity.is_worker_shutdown():
@@ -33,7 +33,7 @@ class SubscriptionActivities:
         return True
 
     async def _beating(self, subscription_id: str) -> SendResult:
-        """Send, while Temporal hears that it goes on."""
+        """Send the pending events, with heartbeats meanwhile."""
         sending = asyncio.ensure_future(self._courier.send(subscription_id))
         try:
             while not sending.done():

@@ -1,1 +1,1 @@
-"""What the service knows (domain, rules) and what it touches (persistence, documents, notices)."""
+"""The service's domain and rules, and its adapters (database, documents, e-mail, webhooks)."""

@@ -97,13 +97,13 @@ def _parser() -> argparse.ArgumentParser:
 
 def _payload_keys(keys: argparse.ArgumentParser) -> None:
     actions = keys.add_subparsers(dest="action", required=True, metavar="ACTION")
-    for action, told in KEY_ACTIONS.items():
-        actions.add_parser(action, help=told).add_argument("file", type=Path)
+    for action, help_text in KEY_ACTIONS.items():
+        actions.add_parser(action, help=help_text).add_argument("file", type=Path)
     actions.add_parser("check", help="tell whether the older keys are still needed")
 
 
 def _of_console(command: argparse.ArgumentParser) -> None:
-    """``--lang`` for a command that speaks as the console does."""
+    """Add `--lang`, which defaults to the language of the locale."""
     language = language_of_console(os.environ)
     command.add_argument("--lang", choices=("vi", "en"), default=language, help="(as LANG says)")
 
@@ -148,7 +148,7 @@ def _keeping(commands: "argparse._SubParsersAction[argparse.ArgumentParser]") ->
 
 
 def _client(commands: "argparse._SubParsersAction[argparse.ArgumentParser]") -> None:
-    """What works from any machine, see docs/other-systems.md."""
+    """Add the commands that call the API from any machine; see docs/other-systems.md."""
     everywhere = argparse.ArgumentParser(add_help=False)
     everywhere.add_argument("--at", help="the service's address (where one signed in)")
     everywhere.add_argument("--lang", choices=("vi", "en"), default="vi")
@@ -267,170 +267,171 @@ def _rules(rules: argparse.ArgumentParser) -> None:
 
 
 def run(arguments: Sequence[str]) -> int:
-    """Run one command; its exit status."""
-    asked = _parser().parse_args(arguments)
+    """Run one command and return its exit status."""
+    args = _parser().parse_args(arguments)
     if fault := foreign_package():
         sys.stderr.write(f"{fault}\n")
         return 1
-    return COMMANDS.get(asked.command, _in_production)(asked)
+    return COMMANDS.get(args.command, _in_production)(args)
 
 
-# Each imports what it needs itself: a command that checks one file starts without the service.
+# Each handler imports lazily, so that a command that checks one file starts without loading the
+# service.
 
 
-def _serving(asked: argparse.Namespace) -> int:
+def _serving(args: argparse.Namespace) -> int:
     from suyton.wording import Wording
 
     # Before the imports: the first ones after an installation take seconds.
-    print(Wording.load().say(asked.lang, "console.starting"), flush=True)  # noqa: T201
+    print(Wording.load().say(args.lang, "console.starting"), flush=True)  # noqa: T201
 
     from suyton.commands.serve import ServeOptions, serve
 
     return serve(
         ServeOptions(
-            asked.var,
-            asked.host,
-            asked.port,
-            not asked.no_story,
-            asked.metrics,
-            is_empty=asked.empty,
-            province_id=asked.province,
-            language=asked.lang,
+            args.var,
+            args.host,
+            args.port,
+            not args.no_story,
+            args.metrics,
+            is_empty=args.empty,
+            province_id=args.province,
+            language=args.lang,
         )
     )
 
 
-def _playing(asked: argparse.Namespace) -> int:
+def _playing(args: argparse.Namespace) -> int:
     from suyton.demo.season import SeasonOptions, play
 
-    wish = SeasonOptions(asked.year, asked.stage, asked.dossiers, asked.seed)
-    return play(asked.at, wish, language=asked.lang)
+    options = SeasonOptions(args.year, args.stage, args.dossiers, args.seed)
+    return play(args.at, options, language=args.lang)
 
 
-def _reading_rules(asked: argparse.Namespace) -> int:
+def _reading_rules(args: argparse.Namespace) -> int:
     from suyton.commands.rules import rules
 
-    return rules(asked)
+    return rules(args)
 
 
-def _verifying(asked: argparse.Namespace) -> int:
-    """The whole book, or one file that proves itself."""
-    match asked.what:
+def _verifying(args: argparse.Namespace) -> int:
+    """Verify the whole audit log, the invariants, or one self-contained file."""
+    match args.what:
         case "case":
             from suyton.commands.cases import verify_case
 
-            return verify_case(asked)
+            return verify_case(args)
         case "count":
             from suyton.commands.counts import verify_count
 
-            return verify_count(asked)
+            return verify_count(args)
         case "paper":
             from suyton.commands.paper_proof import verify_paper
 
-            return verify_paper(asked)
+            return verify_paper(args)
         case "invariants":
-            return _on_invariants(asked)
-    return _in_production(asked)
+            return _on_invariants(args)
+    return _in_production(args)
 
 
-def _repairing(asked: argparse.Namespace) -> int:
-    if asked.what and (asked.only_look or asked.by_register):
+def _repairing(args: argparse.Namespace) -> int:
+    if args.what and (args.only_look or args.by_register):
         sys.stderr.write(
-            f"`suyton repair {asked.what}` takes neither --only-look nor --by-register. "
+            f"`suyton repair {args.what}` takes neither --only-look nor --by-register. "
             "To look, run `suyton verify invariants`.\n"
         )
         return 2
-    return _on_invariants(asked) if asked.what else _keep(asked)
+    return _on_invariants(args) if args.what else _keep(args)
 
 
-def _on_invariants(asked: argparse.Namespace) -> int:
+def _on_invariants(args: argparse.Namespace) -> int:
     from suyton.commands import invariants
     from suyton.commands.production import run_on_database
 
-    run = partial(run_on_database, os.environ, asked.var)
-    match asked.what:
+    run = partial(run_on_database, os.environ, args.var)
+    match args.what:
         case "data":
             return run(invariants.repair_data)
         case "accept":
-            return run(partial(invariants.accept_violation, code=asked.code, reason=asked.reason))
-    return run(partial(invariants.verify_invariants, at_once=asked.at_once))
+            return run(partial(invariants.accept_violation, code=args.code, reason=args.reason))
+    return run(partial(invariants.verify_invariants, at_once=args.at_once))
 
 
-def _binding(asked: argparse.Namespace) -> int:
+def _binding(args: argparse.Namespace) -> int:
     from suyton.commands.certificates import certificate
 
-    return certificate(asked, os.environ)
+    return certificate(args, os.environ)
 
 
-def _witnessing(asked: argparse.Namespace) -> int:
+def _witnessing(args: argparse.Namespace) -> int:
     from suyton.commands.witness import new_log_key, witness
 
-    return witness(asked) if asked.command == "witness" else new_log_key(asked.file, asked.name)
+    return witness(args) if args.command == "witness" else new_log_key(args.file, args.name)
 
 
-def _from_elsewhere(asked: argparse.Namespace) -> int:
+def _from_elsewhere(args: argparse.Namespace) -> int:
     from suyton.client.commands import client
 
-    return client(asked, os.environ)
+    return client(args, os.environ)
 
 
-def _checking_worker(_asked: argparse.Namespace) -> int:
+def _checking_worker(_args: argparse.Namespace) -> int:
     from suyton.commands.check_worker import check_worker
 
     return check_worker(os.environ)
 
 
-def _working(_asked: argparse.Namespace) -> int:
+def _working(_args: argparse.Namespace) -> int:
     import worker
 
     return worker.work(os.environ)
 
 
-def _in_production(asked: argparse.Namespace) -> int:
+def _in_production(args: argparse.Namespace) -> int:
     from suyton.commands import production as commands
 
-    match asked.command:
+    match args.command:
         case "story":
-            return commands.story(asked.name, asked.at)
+            return commands.story(args.name, args.at)
         case "verify":
-            return commands.verify(os.environ, asked.var, asked.sum_file, asked.checkpoint)
+            return commands.verify(os.environ, args.var, args.sum_file, args.checkpoint)
         case "access":
-            return commands.renew_access(os.environ, asked.var, asked.login, asked.reason)
+            return commands.renew_access(os.environ, args.var, args.login, args.reason)
         case "province":
-            return commands.load_province(os.environ, asked.file)
-        case "payload-keys" if asked.action == "check":
+            return commands.load_province(os.environ, args.file)
+        case "payload-keys" if args.action == "check":
             from suyton.commands.key_usage import check_keys
 
             return check_keys(os.environ)
         case "payload-keys":
-            return commands.change_keys(asked.action, asked.file)
+            return commands.change_keys(args.action, args.file)
         case "migrate":
-            return commands.in_production("migrate", os.environ, is_restored=asked.restored)
-    return commands.in_production(asked.command, os.environ)
+            return commands.in_production("migrate", os.environ, is_restored=args.restored)
+    return commands.in_production(args.command, os.environ)
 
 
-def _keep(asked: argparse.Namespace) -> int:
-    """Keep a service from losing its cases, or bring them back."""
+def _keep(args: argparse.Namespace) -> int:
+    """Run `backup`, `restore` or `repair`."""
     from suyton.commands.backup import Stores, backup, check, restore
     from suyton.commands.repair import repair
     from suyton.settings import SettingsFault
 
     try:
-        match asked.command:
-            case "backup" if asked.check:
-                return check(Stores.of(os.environ, asked.var), asked.folder)
+        match args.command:
+            case "backup" if args.check:
+                return check(Stores.of(os.environ, args.var), args.folder)
             case "backup":
-                stores = Stores.of(os.environ, asked.var)
-                return backup(stores, asked.folder, asked.keep_days)
+                stores = Stores.of(os.environ, args.var)
+                return backup(stores, args.folder, args.keep_days)
             case "restore":
-                stores = Stores.of(os.environ, asked.var)
+                stores = Stores.of(os.environ, args.var)
                 return restore(
                     stores,
-                    asked.folder,
-                    is_agreed=asked.yes,
-                    without_engine=asked.without_engine,
+                    args.folder,
+                    is_agreed=args.yes,
+                    without_engine=args.without_engine,
                 )
-        return repair(os.environ, only_look=asked.only_look, by_register=asked.by_register)
+        return repair(os.environ, only_look=args.only_look, by_register=args.by_register)
     except (SettingsFault, CannotStart) as fault:
         sys.stderr.write(f"{fault}\n")
         return 2
@@ -450,20 +451,19 @@ COMMANDS: Mapping[str, Callable[[argparse.Namespace], int]] = {
     **dict.fromkeys(("backup", "restore"), _keep),
     **dict.fromkeys(("sign-in", "tasks", "submit", "sign", "history"), _from_elsewhere),
 }
-"""Every other command works on the service as it is set up; see :func:`_in_production`."""
+"""Handlers by command. `_in_production` handles all others."""
 
 
 def main() -> None:
-    """The entry point."""
     for stream in (sys.stdout, sys.stderr):
-        if isinstance(stream, TextIOWrapper):  # a console without our letters shows others
+        if isinstance(stream, TextIOWrapper):  # the console may lack Vietnamese characters
             stream.reconfigure(errors="replace")
-    gc.set_threshold(50_000)  # else a fifth of a start goes into looking for garbage in imports
+    gc.set_threshold(50_000)  # otherwise garbage collection takes a fifth of the startup
     try:
         status = run(sys.argv[1:])
     except KeyboardInterrupt:
         status = 130
-    except SystemExit as exit_:  # argparse has said what is wrong
+    except SystemExit as exit_:  # argparse has printed the error
         status = exit_.code if isinstance(exit_.code, int) else 1
     end(status)
 

@@ -1,4 +1,4 @@
-"""Strict reading of TOML data files: every key asked for is known, every other one is a fault."""
+"""Strict reading of TOML data files: a missing, invalid or unknown key is an error."""
 
 import tomllib
 from collections.abc import Mapping
@@ -8,7 +8,7 @@ from typing import NoReturn
 
 
 class DataFileFault(Exception):
-    """A data file is wrong: which file, which key, what is the matter and what is allowed."""
+    """A data file is invalid. Names the file, the key, the problem and what is allowed."""
 
     def __init__(self, file: str, key: str, problem: str, allowed: str) -> None:
         self.file = file
@@ -19,7 +19,7 @@ class DataFileFault(Exception):
 
 
 class Section:
-    """One table of a data file. :meth:`finish` refuses keys that nobody asked for."""
+    """One table of a TOML file, with typed getters. `finish` rejects keys that were never read."""
 
     def __init__(self, file: str, path: str, values: Mapping[str, object]) -> None:
         self.file = file
@@ -29,7 +29,7 @@ class Section:
 
     @classmethod
     def read(cls, file: Path) -> "Section":
-        """The whole file as a section; raises DataFileFault where it is not TOML."""
+        """Read a whole file; raise DataFileFault if it is unreadable or not TOML."""
         name = f"{file.parent.name}/{file.name}"
         try:
             values = tomllib.loads(file.read_text("utf-8-sig"))
@@ -40,29 +40,29 @@ class Section:
         return cls(name, "", values)
 
     def key(self, name: str) -> str:
-        """The full name of a key, as an error shows it."""
+        """Return the dotted path of a key, for error messages."""
         return f"{self.path}.{name}" if self.path else name
 
     def fault(self, name: str, problem: str, allowed: str) -> NoReturn:
-        """Refuse the file because of this key."""
+        """Raise DataFileFault for this key."""
         raise DataFileFault(self.file, self.key(name), problem, allowed)
 
     def names(self) -> tuple[str, ...]:
-        """The keys that stand in this table."""
+        """List the keys of this table."""
         return tuple(self._values)
 
     def has(self, name: str) -> bool:
         return name in self._values
 
     def value(self, name: str, allowed: str) -> object:
-        """The raw value of a key that must be there."""
+        """Return the raw value of a required key."""
         self._asked[name] = None
         if name not in self._values:
             self.fault(name, "is missing", allowed)
         return self._values[name]
 
     def text(self, name: str, default: str | None = None) -> str:
-        """A text that is not blank; with a default it may be left out."""
+        """Return a non-blank string. The key is optional if there is a default."""
         allowed = "a text that is not blank"
         if default is not None and not self.has(name):
             self._asked[name] = None
@@ -79,7 +79,7 @@ class Section:
         return value
 
     def day(self, name: str) -> date:
-        """A date without a time, such as 2024-01-01."""
+        """Return a date without a time, such as 2024-01-01."""
         value = self.value(name, "a date such as 2024-01-01")
         if not isinstance(value, date) or isinstance(value, datetime):
             self.fault(name, f"is {value!r}", "a date such as 2024-01-01")
@@ -92,7 +92,7 @@ class Section:
         return Section(self.file, self.key(name), value)
 
     def sections(self, name: str) -> tuple["Section", ...]:
-        """The tables of an array of tables, at least one."""
+        """Return the tables of a non-empty array of tables."""
         value = self.value(name, "one or more tables")
         if not isinstance(value, list) or not value or not all(isinstance(v, dict) for v in value):
             self.fault(name, f"is {value!r}", "one or more tables")
@@ -102,7 +102,7 @@ class Section:
         )
 
     def texts(self, name: str) -> tuple[str, ...]:
-        """A list of texts, each once."""
+        """Return a list of distinct, non-empty strings."""
         allowed = "a list of texts, each once"
         value = self.value(name, allowed)
         if not isinstance(value, list) or not all(isinstance(text, str) and text for text in value):
@@ -112,7 +112,7 @@ class Section:
         return tuple(value)
 
     def count(self, name: str) -> int:
-        """A whole number from 1."""
+        """Return a positive integer."""
         allowed = "a whole number from 1"
         value = self.value(name, allowed)
         if not isinstance(value, int) or isinstance(value, bool) or value < 1:
@@ -120,7 +120,7 @@ class Section:
         return value
 
     def finish(self) -> None:
-        """Refuse keys that nobody asked for."""
+        """Raise DataFileFault if the table has a key that was never read."""
         for name in self._values:
             if name not in self._asked:
                 self.fault(name, "is not known here", ", ".join(self._asked) or "nothing")

@@ -1,8 +1,8 @@
-"""Letters to people: what is due soon, what else waits for them, what became of their cases.
+"""E-mail users their due tasks, their other tasks and news of their cases.
 
-Each chooses what they are told at once, in the morning or never; nothing comes on a day on which the
-offices are closed. A letter names cases and leads to the service. It never carries a paper, a secret,
-or what somebody wrote of a case: a mailbox is read by others too.
+For each topic a user chooses at once, in the morning or never. Nothing is sent on non-working days.
+An e-mail names cases and links to the service. It never contains a paper, a secret or free text
+about a case, because others may read the mailbox.
 """
 
 import smtplib
@@ -32,24 +32,27 @@ from suyton.settings import Settings
 from suyton.wording import Wording
 
 NAMED = 20
-"""So many things of a kind are named; of more only the count."""
+"""How many items an e-mail lists per topic; the rest are only counted."""
 SOON = timedelta(days=3)
 PATIENCE_SECONDS = 30
 PLAIN = policy.SMTP.clone(cte_type="7bit")
-"""Passes through every server, also one that takes no 8BITMIME."""
+"""7-bit encoding, which also passes servers without 8BITMIME."""
 WRITTEN = frozenset({"reason", "question", "answer"})
-"""Facts in which people write freely."""
+"""The facts of a notice that hold free text, which e-mails leave out."""
 
 
 @dataclass(frozen=True)
 class Mailbox:
-    """The server that takes letters, as ``smtp://user:password@host:587`` or ``smtps://`` names it."""
+    """An SMTP server, given as `smtp://user:password@host:587` or `smtps://…`."""
 
     url: str
     sender: str
 
     def send(self, letter: EmailMessage) -> None:
-        """Raises SMTPRecipientsRefused or SMTPDataError for this letter, other errors for all."""
+        """Send one e-mail.
+
+        SMTPRecipientsRefused and SMTPDataError concern only this e-mail; other errors affect all.
+        """
         parts = urlsplit(self.url)
         host, port, trusted = parts.hostname or "", parts.port or 0, ssl.create_default_context()
         with (
@@ -59,7 +62,7 @@ class Mailbox:
         ) as server:
             server.ehlo()
             if parts.scheme == "smtp" and (parts.username or server.has_extn("starttls")):
-                # A password is never sent in the clear: a server without TLS is refused then.
+                # Never send a password in clear text: this fails if the server lacks TLS.
                 server.starttls(context=trusted)
             if parts.username:
                 server.login(unquote(parts.username), unquote(parts.password or ""))
@@ -71,12 +74,12 @@ def _short_hash(*parts: object) -> str:
 
 
 def _task_id(part: LetterTopic, task: Task) -> str:
-    """Identify a task, so that one that recurs, gets another limit or becomes due is new."""
+    """Hash a task, so that it counts as new if it recurs, gets a new deadline or becomes due."""
     return _short_hash(part, task.subject, task.act, task.scope_id, task.since, task.until)
 
 
 class OfficePost:
-    """Writes, sends and notes each letter. Without a mailbox they are only shown on people's pages."""
+    """Composes, sends and records e-mails. Without an SMTP server they only appear on users' pages."""
 
     def __init__(
         self,
@@ -85,7 +88,7 @@ class OfficePost:
         mailbox: Mailbox | None = None,
         overlay: str = "",
     ) -> None:
-        """``overlay`` names the province's rules file, which may have a calendar of its own."""
+        """Take as `overlay` the province's rules file, which may have its own calendar."""
         self._overlay = overlay
         self._database = database
         self._wording = Wording.load()
@@ -94,17 +97,19 @@ class OfficePost:
 
     @classmethod
     def of(cls, settings: Settings, database: Database) -> Self:
-        """Build the post from the settings."""
+        """Build the mailer from the settings."""
         mailbox = Mailbox(settings.smtp_url, settings.mail_from) if settings.smtp_url else None
         return cls(database, settings.public_url, mailbox, settings.province_overlay)
 
     def deliver(self, day: date) -> int:
-        """Everyone's morning letter of this day; raises PostAway."""
+        """Send this day's morning e-mails and return their number; raises PostAway."""
         return self._deliver(Rhythm.MORNING, day)
 
     def hurry(self, day: date) -> int:
-        """Send what is new to those who want to know it at once, and again what a mailbox has put
-        off. Raises PostAway."""
+        """Retry deferred e-mails, send the immediate ones, and return their number.
+
+        Raises PostAway.
+        """
         sent = 0
         for letter, wish in self._database.letters.put_off(day):
             again = self._sent(letter, wish)
@@ -132,7 +137,7 @@ class OfficePost:
         return RulePacks.load(overlay=self._overlay)
 
     def _is_working_day(self, day: date, province_id: str) -> bool:
-        """Ask the current calendar, with the days that the province has set itself."""
+        """Check the day against the current calendar, including the province's own days."""
         own = self._database.rulebooks.own(self._database.records.province(province_id).id)
         days = self._packs.calendar.with_own(own.days)
         rulebook = self._packs.packs()[-1]
@@ -143,16 +148,16 @@ class OfficePost:
     def _letter(
         self, wish: MailWish, rhythm: Rhythm, day: date, before: Sequence[Letter]
     ) -> Letter | None:
-        """None where there is nothing to tell."""
+        """Compose a user's e-mail, or return None if there is nothing to report."""
         now = datetime.now(UTC)
-        # What was put off until its day was over never arrived.
+        # An e-mail that was still deferred at the end of its day never arrived.
         arrived = [one for one in before if one.day == day or not one.is_put_off]
         reported = {id_ for one in arrived for id_ in one.reported or ()}
         older = (one.text.splitlines() for one in arrived if one.reported is None)
         known_by_text = Counter(line.removeprefix("- ") for lines in older for line in lines)
         person = self._database.accounts.actor(wish.account_id)
 
-        def untold(part: LetterTopic, items: Mapping[str, str]) -> Iterator[str]:
+        def unreported(part: LetterTopic, items: Mapping[str, str]) -> Iterator[str]:
             """Yield the ids to report: every task in the morning, anything else once."""
             is_daily = rhythm is Rhythm.MORNING and part is not LetterTopic.NEWS
             for id_, line in items.items():
@@ -162,7 +167,7 @@ class OfficePost:
                     known_by_text[line] -= 1
 
         news = dict(self._news(wish, person, wish.of(rhythm), now))
-        ids = {part: [*untold(part, items)] for part, items in news.items()}
+        ids = {part: [*unreported(part, items)] for part, items in news.items()}
         parts = {part: [news[part][id_] for id_ in new] for part, new in ids.items()}
         if not any(parts.values()):
             return None
@@ -173,13 +178,13 @@ class OfficePost:
         return Letter(person.account_id, day, subject, text, now, rhythm, reported=every)
 
     def _news(
-        self, wish: MailWish, person: Actor, wanted: Collection[LetterTopic], now: datetime
+        self, wish: MailWish, person: Actor, topics: Collection[LetterTopic], now: datetime
     ) -> Iterator[tuple[LetterTopic, dict[str, str]]]:
-        """Yield each part that is wanted, with its lines by the id of their task or notice."""
+        """Yield each wanted topic with its lines of text, keyed by the id of the task or notice."""
         records, say = self._database.records, partial(self._wording.say, wish.language)
         todos = [one.task for one in records.todos(person, now) if not one.agencies]
         soon = {one for one in todos if one.until and one.until < now + SOON}
-        if LetterTopic.DUE in wanted:
+        if LetterTopic.DUE in topics:
             due = {
                 _task_id(LetterTopic.DUE, one): say(
                     "mail.by", act=self._act(wish, one), title=one.title, until=one.until
@@ -188,7 +193,7 @@ class OfficePost:
                 if one in soon
             }
             yield LetterTopic.DUE, due
-        if LetterTopic.WAITING in wanted:
+        if LetterTopic.WAITING in topics:
             waiting = {
                 _task_id(LetterTopic.WAITING, one): say(
                     "mail.until", act=self._act(wish, one), title=one.title, until=one.until
@@ -196,11 +201,11 @@ class OfficePost:
                 if one.until
                 else f"{self._act(wish, one)}: {one.title}"
                 for one in todos
-                if one not in soon or LetterTopic.DUE not in wanted
+                if one not in soon or LetterTopic.DUE not in topics
                 if wish.waiting is Rhythm.MORNING or one.since > wish.chosen_at
             }
             yield LetterTopic.WAITING, waiting
-        if LetterTopic.NEWS in wanted:
+        if LetterTopic.NEWS in topics:
             since = max(wish.chosen_at, now - KEPT)
             notices = read_all(partial(records.notices, person, now, since=since))
             news = {
@@ -228,7 +233,7 @@ class OfficePost:
 
     def _told(self, wish: MailWish, facts: Mapping[str, str]) -> Mapping[str, str]:
         inside = self._wording.say(wish.language, "mail.inside")
-        return {name: inside if name in WRITTEN else said for name, said in facts.items()}
+        return {name: inside if name in WRITTEN else value for name, value in facts.items()}
 
     def _sent(self, letter: Letter, wish: MailWish) -> Letter:
         if self._mailbox is None:
@@ -238,7 +243,7 @@ class OfficePost:
         message = EmailMessage(PLAIN)
         message["From"], message["To"] = self._mailbox.sender, wish.address
         message["Subject"], message["Date"] = letter.subject, format_datetime(letter.sent_at)
-        # The same for the same letter: one that was sent twice is shown once.
+        # A stable Message-ID, so that an e-mail that is sent twice is shown once.
         host, text = urlsplit(self._at).hostname, _short_hash(letter.text, letter.reported)
         message["Message-ID"] = f"<{letter.day}.{text}.{letter.account_id}@{host}>"
         message["Auto-Submitted"] = "auto-generated"
@@ -246,11 +251,11 @@ class OfficePost:
         try:
             self._mailbox.send(message)
         except smtplib.SMTPRecipientsRefused as refused:
-            (code, said), *_ = refused.recipients.values()
+            (code, reply), *_ = refused.recipients.values()
         except smtplib.SMTPDataError as refused:
-            code, said = refused.smtp_code, cast(bytes, refused.smtp_error)
+            code, reply = refused.smtp_code, cast(bytes, refused.smtp_error)
         except (smtplib.SMTPException, OSError) as fault:
             raise PostAway(type(fault).__name__) from fault
         else:
             return replace(letter, refusal="")
-        return replace(letter, refusal=f"{code} {said.decode(errors='replace')}")
+        return replace(letter, refusal=f"{code} {reply.decode(errors='replace')}")

@@ -1,8 +1,8 @@
-"""Messages to servers of strangers, whose addresses people give us.
+"""Send HTTP requests to URLs that users supply, with protection against SSRF.
 
-Such an address may lead back into the own network, at once or when its name is asked for a second
-time. So the name is resolved here, every address is looked at, and the very one that was is connected
-to. No redirect is followed, and nothing of an answer is read but its head.
+Such a host name may resolve to the internal network, at once or on a second lookup (DNS rebinding).
+So it is resolved here, every IP address is checked, and a checked one is connected to. Redirects
+are not followed, and only the response's status and headers are read.
 """
 
 import asyncio
@@ -16,19 +16,19 @@ import anyio
 import httpcore
 
 PATIENCE_SECONDS = 20
-"""For a whole answer, however slowly it comes."""
+"""The timeout of the whole request, however slowly the response arrives."""
 
 TRANSLATED = IPv6Network("64:ff9b::/96")
-"""In these an address of the other kind is hidden."""
+"""The NAT64 prefix, whose addresses embed an IPv4 address."""
 
 
 class PrivateAddress(Exception):
-    """The name leads into the own network."""
+    """The host name resolves to an address that is not public."""
 
 
 @dataclass(frozen=True)
 class DeliveryResult:
-    """What came of a message: an HTTP status, or a word for why there was none."""
+    """The outcome of a request: an HTTP status, or a word for why there was no response."""
 
     said: str
     headers: Mapping[str, str] = field(default_factory=dict)
@@ -38,26 +38,26 @@ class DeliveryResult:
         return self.said.startswith("2")
 
     def rest(self, at: datetime) -> timedelta:
-        """How long whoever answered asks to be left in peace (RFC 9110, 10.2.3): seconds or a date."""
-        asked = self.headers.get("retry-after", "")
-        if self.said not in {"429", "503"} or not asked:
+        """Return the delay that `Retry-After` asks for, in seconds or as a date (RFC 9110, 10.2.3)."""
+        retry_after = self.headers.get("retry-after", "")
+        if self.said not in {"429", "503"} or not retry_after:
             return timedelta()
         try:
-            if asked.isdecimal():
-                return timedelta(seconds=int(asked))
-            return max(parsedate_to_datetime(asked) - at, timedelta())
+            if retry_after.isdecimal():
+                return timedelta(seconds=int(retry_after))
+            return max(parsedate_to_datetime(retry_after) - at, timedelta())
         except (ValueError, TypeError, OverflowError):
             return timedelta()
 
 
 class PublicSender:
-    """Whoever is let ``inside`` may also be in the own network, and do without encryption."""
+    """POSTs to public HTTPS URLs. With `inside`, also to internal addresses and over plain HTTP."""
 
     def __init__(self, *, inside: bool = False) -> None:
         self._inside = inside
 
     async def post(self, address: str, headers: Mapping[str, str], body: bytes) -> DeliveryResult:
-        """Send a message and wait for its answer; whatever goes wrong is an answer too."""
+        """POST the body and return the outcome. Network errors are returned, not raised."""
         if not self._inside and not address.lower().startswith("https:"):
             return DeliveryResult("plain")
         backend = None if self._inside else _LookingFirst()
@@ -65,14 +65,14 @@ class PublicSender:
             async with (
                 asyncio.timeout(PATIENCE_SECONDS),
                 httpcore.AsyncConnectionPool(network_backend=backend) as pool,
-                pool.stream("POST", address, headers=[*headers.items()], content=body) as answer,
+                pool.stream("POST", address, headers=[*headers.items()], content=body) as response,
             ):
-                # Any byte may stand there (RFC 9110, 5.5).
-                told = {
-                    name.decode("latin-1").lower(): said.decode("latin-1")
-                    for name, said in answer.headers
+                # Headers may contain any byte (RFC 9110, 5.5).
+                response_headers = {
+                    name.decode("latin-1").lower(): value.decode("latin-1")
+                    for name, value in response.headers
                 }
-                return DeliveryResult(str(answer.status), told)
+                return DeliveryResult(str(response.status), response_headers)
         except TimeoutError:
             return DeliveryResult("slow")
         except PrivateAddress:
@@ -82,7 +82,7 @@ class PublicSender:
 
 
 class _LookingFirst(httpcore.AnyIOBackend):
-    """Connects to public addresses alone. Whom a certificate must name stays the name."""
+    """Connects only to public IP addresses. TLS still verifies the host name."""
 
     async def connect_tcp(
         self,
@@ -100,7 +100,7 @@ class _LookingFirst(httpcore.AnyIOBackend):
 
 
 def is_public(address: str) -> bool:
-    """Whether an IP address belongs to the internet, and to nobody's own network."""
+    """Return whether an IP address is a public unicast address with no IPv4 address embedded."""
     ip = ip_address(address.partition("%")[0])
     if isinstance(ip, IPv6Address) and (
         ip.ipv4_mapped or ip.sixtofour or ip.teredo or ip in TRANSLATED

@@ -1,11 +1,11 @@
-"""Small files that only their owner may read, such as keys; written whole or not at all."""
+"""Write small files that only their owner may read, such as key files."""
 
 import os
 from pathlib import Path
 
 
 def begin(file: Path, text: str) -> None:
-    """A new file; raises FileExistsError, OSError."""
+    """Create a file with mode 0600; raises FileExistsError or another OSError."""
     handle = os.open(file, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
     with os.fdopen(handle, "w", encoding="utf-8") as out:
         out.write(text)
@@ -14,8 +14,8 @@ def begin(file: Path, text: str) -> None:
 
 
 def replace(file: Path, text: str) -> None:
-    """The file with another text, from one moment to the next; raises OSError."""
-    beside = file.with_name(f"{file.name}.new")
-    beside.unlink(missing_ok=True)
-    begin(beside, text)
-    beside.replace(file)
+    """Replace a file's content atomically; raises OSError."""
+    temporary = file.with_name(f"{file.name}.new")
+    temporary.unlink(missing_ok=True)
+    begin(temporary, text)
+    temporary.replace(file)

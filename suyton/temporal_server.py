@@ -1,4 +1,4 @@
-"""Temporal's dev server with its own page, beside a service that runs on one machine."""
+"""Run Temporal's dev server and Web UI as a subprocess, for a service on one machine."""
 
 import asyncio
 import contextlib
@@ -18,21 +18,23 @@ from suyton.process import CannotStart, hold_port
 from workflows.connection import connect
 
 VERSION = "1.7.0"
-"""Of the ``temporal`` program that is fetched where there is none. Its server is of the minor version
-that docker-compose.yml ships."""
+"""The Temporal CLI version to download if none is installed.
+
+Its server has the same minor version as the one in docker-compose.yml.
+"""
 
 PORT, PAGE_PORT = 7233, 8233
-"""Where everybody looks for Temporal and its page: the ``temporal`` program does too."""
+"""The default ports of Temporal and its Web UI, which the Temporal CLI expects too."""
 
 READY_WITHIN_SECONDS = 30
 STOP_WITHIN_SECONDS = 5
 
 
 def find_program() -> Path:
-    """The ``temporal`` program beside the interpreter or on the path, else fetched and put beside.
+    """Find the Temporal CLI next to the interpreter or on PATH, or else download it.
 
     Raises:
-        CannotStart: there is none, and none can be had.
+        CannotStart: it is not installed and cannot be downloaded.
     """
     beside = Path(sys.executable).with_name("temporal")
     path = os.pathsep.join((str(beside.parent), os.environ.get("PATH", "")))
@@ -41,7 +43,7 @@ def find_program() -> Path:
 
 
 def _fetch_program(to: Path) -> Path:
-    """From conda-forge where micromamba is at hand, else from its makers by their SDK."""
+    """Install the Temporal CLI from conda-forge with micromamba, or else through the SDK."""
     try:
         with tempfile.TemporaryDirectory(dir=to.parent) as name:
             folder = Path(name)
@@ -52,11 +54,11 @@ def _fetch_program(to: Path) -> Path:
 
 
 def _install_program(folder: Path) -> Path | None:
-    """None where micromamba is missing or does not find it."""
-    wanted = ("-c", "conda-forge", f"temporalio-cli={VERSION}")
+    """Install the CLI with micromamba; return None if that is missing or fails."""
+    package = ("-c", "conda-forge", f"temporalio-cli={VERSION}")
     with contextlib.suppress(FileNotFoundError):
         subprocess.run(  # noqa: S603
-            ("micromamba", "create", "-y", "-q", "-p", str(folder / "conda"), *wanted),  # noqa: S607
+            ("micromamba", "create", "-y", "-q", "-p", str(folder / "conda"), *package),  # noqa: S607
             capture_output=True,
             check=False,
         )
@@ -64,7 +66,7 @@ def _install_program(folder: Path) -> Path | None:
 
 
 async def _download_program(folder: Path) -> Path:
-    """The SDK downloads it to start it."""
+    """Download the CLI by having the SDK start a local server."""
     async with await WorkflowEnvironment.start_local(
         dev_server_download_version=f"v{VERSION}", download_dest_dir=str(folder)
     ):
@@ -91,7 +93,7 @@ class TemporalServer:
 
     @property
     def page(self) -> str:
-        """Where a browser finds its own page."""
+        """The URL of the Temporal Web UI."""
         return f"http://127.0.0.1:{self.page_port}"
 
     @property
@@ -100,10 +102,10 @@ class TemporalServer:
         return self._process.pid if self._process else 0
 
     async def start(self) -> None:
-        """Start it and wait until it takes requests, which is a while after it listens.
+        """Start the server and wait until it accepts requests, a while after it listens.
 
         Raises:
-            CannotStart: there is no program, it ended at once or did not answer in time.
+            CannotStart: there is no Temporal CLI, or the server exited or did not answer in time.
         """
         program = await asyncio.to_thread(find_program)
         self._log = self._log or self._log_path.open("ab")
@@ -112,7 +114,7 @@ class TemporalServer:
             stdin=asyncio.subprocess.DEVNULL,
             stdout=self._log,
             stderr=self._log,
-            # Ctrl-C is for us: the server must outlive the worker that still talks to it.
+            # Keep Ctrl-C from the server: it must outlive the worker that still uses it.
             start_new_session=True,
         )
         self._pid_file.write_text(str(self._process.pid), "ascii")
@@ -126,16 +128,16 @@ class TemporalServer:
         raise CannotStart(cause="engine", log=self._log_path)
 
     def _end_leftover(self) -> None:
-        """End the server that a killed service has left: two of them would write one database."""
+        """Stop a server that a killed service left behind, so that two do not share a database."""
         if not self._pid_file.exists():
             return
         pid = self._pid_file.read_text("ascii")
-        asked = ["ps", "-ww", "-o", "command=", "-p", pid]  # whole, however narrow the terminal
+        command = ["ps", "-ww", "-o", "command=", "-p", pid]  # -ww: do not cut at terminal width
         for _ in range(STOP_WITHIN_SECONDS * 20):
-            running = subprocess.run(asked, capture_output=True, text=True, check=False).stdout  # noqa: S603
+            running = subprocess.run(command, capture_output=True, text=True, check=False).stdout  # noqa: S603
             if str(self._database) not in running:
                 break
-            with contextlib.suppress(ProcessLookupError):  # it may end between the two
+            with contextlib.suppress(ProcessLookupError):  # it may have exited meanwhile
                 os.kill(int(pid), signal.SIGTERM)
             time.sleep(0.05)
         else:
@@ -146,20 +148,20 @@ class TemporalServer:
     def _command(self, program: str) -> list[str]:
         start = (program, "server", "start-dev")
         options = subprocess.run((*start, "--help"), capture_output=True, text=True, check=False)  # noqa: S603
-        no_news = "--ui-disable-news-fetch"  # from 1.8 on its page has news from elsewhere
+        no_news = "--ui-disable-news-fetch"  # from 1.8 on the Web UI fetches news from the internet
         return [
             *start,
             *("--ip", "127.0.0.1", "--port", str(self.port)),
             *("--ui-port", str(self.page_port), *([no_news] if no_news in options.stdout else [])),
             *("--db-filename", str(self._database)),
             *("--sqlite-pragma", "journal_mode=WAL", "--sqlite-pragma", "synchronous=FULL"),
-            # A lone person otherwise waits 25 ms for each task that the server dispatches.
+            # Otherwise a single user waits 25 ms for each task that the server dispatches.
             *("--dynamic-config-value", "history.transferProcessorMaxPollRPS=2000"),
             *("--log-level", "warn"),
         ]
 
     async def watch(self) -> None:
-        """Start it again whenever it dies, until stopped."""
+        """Restart the server whenever it dies, until stopped."""
         while self._process is not None and not self._stopping:
             status = await self._process.wait()
             if not self._stopping:
@@ -167,7 +169,7 @@ class TemporalServer:
                 await self.start()
 
     async def stop(self) -> None:
-        """End it: politely, then not."""
+        """Stop the server with SIGTERM, then with SIGKILL after a timeout."""
         self._stopping = True
         if self._process is not None and self._process.returncode is None:
             self._process.terminate()
@@ -184,7 +186,7 @@ class TemporalServer:
             held.close()
 
 
-if __name__ == "__main__":  # while `make` installs, so that nobody waits for it later
+if __name__ == "__main__":  # `make` runs this on install, to download the CLI early
     try:
         find_program()
     except CannotStart as fault:

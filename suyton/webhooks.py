@@ -1,8 +1,8 @@
-"""Word of what happens, sent to other systems as Standard Webhooks.
+"""Send events to other systems as Standard Webhooks.
 
-A message says which kind of act was done, when and on which case, and leads to the rest. It is
-signed for its one receiver. In each case events arrive in their order: while one has not arrived,
-those after it wait, and other cases go on.
+A message says which kind of act was done, when and on which case, and links to the details. It is
+signed for its one receiver. Events of one case arrive in order: an undelivered one holds back the
+later ones, while other cases go on.
 """
 
 import base64
@@ -44,7 +44,7 @@ from suyton.settings import Settings
 
 AT_ONCE = 50
 GONE = "410"
-"""The receiver wants no more."""
+"""The HTTP status by which a receiver unsubscribes."""
 
 _JSON = TypeAdapter(Event)
 
@@ -53,20 +53,22 @@ KeyedT = TypeVar("KeyedT", bound=Subscribe | ChangeKey)
 
 
 def with_fresh_key(request: KeyedT, closing: Secrets) -> KeyedT:
-    """The request with a new key (Ed25519), as Standard Webhooks writes one."""
+    """Return the request with a new Ed25519 key pair, the private key encrypted."""
     signing_key = f"{_PRIVATE}{base64.b64encode(secrets.token_bytes(32)).decode()}"
     public = WebhookAsymmetricSigner(signing_key).public_key()
     return replace(request, fresh_key=public, signing_key=closing.close(signing_key))
 
 
 _PRIVATE = "whsk_"
-"""So a subscription's own key begins that was made before those that sign were kept apart. It is
-good until it is changed."""
+"""The prefix of a private key.
+
+Older subscriptions hold one in place of the public key, from before signing keys were stored
+separately. It stays valid until it is rotated.
+"""
 
 
 def public_keys(subscription: Subscription, at: datetime) -> tuple[str, ...]:
-    """List the keys by which the receiver knows that a message is ours, the newest first. They are
-    no secret."""
+    """List the public keys with which the receiver verifies our messages, newest first."""
     return tuple(
         WebhookAsymmetricSigner(one).public_key() if one.startswith(_PRIVATE) else one
         for one in subscription.keys_at(at)
@@ -74,8 +76,10 @@ def public_keys(subscription: Subscription, at: datetime) -> tuple[str, ...]:
 
 
 def shared_secrets(receiver: Receiver, closing: Secrets, at: datetime) -> tuple[str, ...]:
-    """List the secrets by which a receiver knows our messages whose library has no public keys, the
-    newest first. Each is made from what signs, and whoever has it can sign for this receiver."""
+    """List the HMAC secrets for receivers that cannot verify public keys, newest first.
+
+    Each is derived from a signing key. Whoever has it can forge messages to this receiver.
+    """
     return tuple(_shared_secret(one) for one in _open_keys(receiver, closing, at))
 
 
@@ -85,16 +89,18 @@ def _shared_secret(signing_key: str) -> str:
     return f"whsec_{base64.b64encode(made).decode()}"
 
 
-def _open_keys(receiver: Receiver, closing: Secrets, at: datetime) -> Iterator[str]:
-    """Where the payload key is lost that closed a key, that one signs no more: its receiver says so,
-    and the administrators change it."""
+def _open_keys(receiver: Receiver, secret_cipher: Secrets, at: datetime) -> Iterator[str]:
+    """Yield the decrypted signing keys, skipping those whose payload key is lost.
+
+    The receiver then rejects the messages, and an administrator rotates the key.
+    """
     for name in receiver.subscription.keys_at(at):
         with suppress(PayloadUnreadable):
-            yield closing.open(receiver.signing_keys.get(name, name))
+            yield secret_cipher.open(receiver.signing_keys.get(name, name))
 
 
 class Webhooks:
-    """The courier: it looks up what is new for a subscription and sends it."""
+    """Implements the `Courier` port: finds a subscription's new events and sends them."""
 
     def __init__(
         self,
@@ -112,12 +118,12 @@ class Webhooks:
 
     @classmethod
     def of(cls, settings: Settings, database: Database) -> Self:
-        """Build the webhooks from the settings. Raises KeysFault."""
+        """Build the webhook sender from the settings. Raises KeysFault."""
         outside, closing = PublicSender(inside=settings.webhooks_inside), Secrets(keys_of(settings))
         return cls(database, settings.public_url, outside, closing)
 
     async def send(self, subscription_id: str) -> SendResult:
-        """Send what failed before and is due again, then what is new."""
+        """Retry the failed deliveries that are due, then send the new events."""
         receiver = await run_in_threadpool(self._receiver, subscription_id)
         if receiver is None:
             return SendResult.OVER
@@ -145,37 +151,39 @@ class Webhooks:
         return SendResult.SOME if again or new.lines else SendResult.NOTHING
 
     def _receiver(self, subscription_id: str) -> Receiver | None:
-        """None where nothing is sent any more. What signs is closed by the payload key in use, so
-        that the one before can leave its file."""
+        """Load the receiver, or return None if the subscription is unknown or closed.
+
+        Re-encrypts its signing keys with the current payload key, so that old keys can be removed.
+        """
         try:
             receiver = self._kept.receiver(subscription_id)
         except Unknown:
             return None
         if receiver.subscription.is_closed:
             return None
-        anew: dict[str, str] = {}
-        for name, kept in receiver.signing_keys.items():
-            if not self._closing.is_closed(kept):
+        reencrypted: dict[str, str] = {}
+        for name, stored in receiver.signing_keys.items():
+            if not self._closing.is_closed(stored):
                 with suppress(PayloadUnreadable):
-                    anew[name] = self._closing.close(self._closing.open(kept))
-        if anew:
-            self._kept.keep_closed(subscription_id, anew)
-        return replace(receiver, signing_keys={**receiver.signing_keys, **anew})
+                    reencrypted[name] = self._closing.close(self._closing.open(stored))
+        if reencrypted:
+            self._kept.keep_closed(subscription_id, reencrypted)
+        return replace(receiver, signing_keys={**receiver.signing_keys, **reencrypted})
 
     def _new(self, receiver: Receiver) -> tuple[OrderedLines, set[str]]:
-        """The next events for this receiver, and the cases of which something has not arrived."""
+        """Return the receiver's next events, and the audit chains with undelivered events."""
         subscription, reached = receiver.subscription, receiver.reached
-        if reached >= self._order.last_told():  # as every second while nothing happens
+        if reached >= self._order.last_told():  # fast path: polled every second
             return OrderedLines((), reached), set()
         held_up = self._kept.held_up(subscription.id)
         if sum(held_up.values()) >= MOST_UNSENT:
             return OrderedLines((), reached), set(held_up)
         sight = self._records.sight_of_centre(subscription.province_id)
-        wanted = HistoryFilter(visible_to=sight, tags=subscription.types)
-        return self._order.seen(reached, wanted, AT_ONCE), set(held_up)
+        filters = HistoryFilter(visible_to=sight, tags=subscription.types)
+        return self._order.seen(reached, filters, AT_ONCE), set(held_up)
 
     async def _deliver(self, receiver: Receiver, line: OrderedLine) -> DeliveryResult:
-        """Send one event and note what came of it."""
+        """Send one event, or the initial challenge, and record the result."""
         id_, is_proof, now = receiver.subscription.id, line.place == 0, datetime.now(UTC)
         answer = await (self._ask(receiver, line) if is_proof else self._tell(receiver, line))
         if answer.said == GONE:
@@ -213,7 +221,7 @@ class Webhooks:
         return await self._outside.post(subscription.address, headers | dict(more or {}), body)
 
     async def _ask(self, receiver: Receiver, line: OrderedLine) -> DeliveryResult:
-        """Whether whoever answers there holds this subscription's key, as only its receiver does."""
+        """Send a challenge, and verify that the endpoint answers it with the subscription's key."""
         challenge = base64.b64encode(secrets.token_bytes(32)).decode()
         answer = await self._tell(receiver, line, {"webhook-challenge": challenge})
         if not answer.is_taken:
@@ -232,7 +240,7 @@ class Webhooks:
 
 
 def _ends(answer: DeliveryResult) -> SendResult | None:
-    """Whether this receiver is sent nothing further now, whatever waits."""
+    """Return a result if sending must stop: the receiver unsubscribed or asked for a delay."""
     if answer.said == GONE:
         return SendResult.OVER
     return SendResult.NOTHING if answer.rest(datetime.now(UTC)) else None

@@ -1,1 +1,1 @@
-"""The process: deterministic Temporal workflows that tell the regulation's story. No I/O."""
+"""Temporal workflows that run the award process. They are deterministic and do no I/O."""

@@ -1,68 +1,66 @@
-"""Where things are found on Temporal: the task queue, workflow ids and update ids."""
+"""Names in Temporal: the task queue, schedule ids, workflow ids and update ids.
+
+A case's workflow id is also the name of its chain in the audit log.
+"""
 
 TASK_QUEUE = "suyton"
 
 DEPLOYMENT = "suyton"
-"""Under which name Temporal keeps the versions of our workers."""
+"""The name of the Temporal worker deployment, which holds the versions of our workers."""
 
 VERIFICATION = "verification"
-"""The schedule that looks through the book every night, and the workflow that it starts."""
+"""The id of the schedule that verifies the audit log every night, and of its workflow."""
 
 
 PORTAL = "portal"
-"""The schedule that tells the public-service portal, and the workflow that it starts."""
+"""The id of the schedule that reports to the public-service portal, and of its workflow."""
 
 REMINDERS = "reminders"
-"""The schedule that reminds units every morning, and the workflows that it starts."""
+"""The id of the schedule that reminds units every morning, and of its workflow."""
 
 LETTERS, LETTERS_AT_ONCE = "letters", "letters-at-once"
-"""The schedules that write to people every working morning, and what they want to know at once; and
-the workflows that they start."""
+"""The ids of the schedules, and their workflows, for morning e-mails and immediate e-mails."""
 
 
 def nomination_workflow_id(nomination_id: str) -> str:
-    """The workflow that holds this nomination; the same words name its audit chain."""
     return f"nomination:{nomination_id}"
 
 
 def round_workflow_id(round_id: str) -> str:
-    """The workflow that holds this bloc's year; the same words name its audit chain."""
     return f"round:{round_id}"
 
 
 def sitting_workflow_id(sitting_id: str) -> str:
-    """The workflow that holds this sitting; the same words name its audit chain."""
     return f"sitting:{sitting_id}"
 
 
 def decision_workflow_id(decision_id: str) -> str:
-    """The workflow that holds this decision; the same words name its audit chain."""
     return f"decision:{decision_id}"
 
 
 def is_workflow(chain: str) -> bool:
-    """Whether this chain of the book is that of a case which a workflow holds."""
+    """Return whether this audit chain belongs to a case that runs as a Temporal workflow."""
     return chain.split(":", 1)[0] in {"nomination", "round", "sitting", "decision"}
 
 
 def update_id(account_id: str, idempotency_key: str) -> str:
-    """Build the id of a person's update. Two people may choose the same key by chance."""
+    """Build an update id. It includes the account, as two users may choose the same key."""
     return f"{account_id}:{idempotency_key}"
 
 
 _AGAIN = "\n"
-"""No key has a line break."""
+"""Separates an act's key from the attempt in an update id. No key contains a line break."""
 
 
 def asked_again(done_as: str, attempt: str) -> str:
-    """The id of an update that was refused before for a reason that holds no more.
+    """Build a new update id to retry an act whose reason for refusal no longer holds.
 
-    Temporal gives the first answer again to whoever asks under the same id, for as long as a run
-    lasts. The act itself keeps its key.
+    Within a run, Temporal answers a repeated update id with the first result. The act keeps its
+    idempotency key (see `key_of`).
     """
     return f"{done_as}{_AGAIN}{attempt}"
 
 
 def key_of(update: str) -> str:
-    """The act's key, whichever attempt at it an update is."""
+    """Return the act's idempotency key: the update id without the attempt."""
     return update.partition(_AGAIN)[0]

@@ -1,7 +1,7 @@
-"""One ballot over a slate: open the box, watch turnout and deadline, close, count.
+"""Workflow code for one ballot: open the box, track turnout, close the box and count.
 
-People put their papers into the box beside the process. The workflow only hears how many are
-in, closes early when all are, and otherwise at the deadline.
+Votes go into the ballot box without passing through the workflow. The workflow is only signalled
+the turnout, and closes the box when everyone has voted or at the deadline.
 """
 
 from collections.abc import Awaitable, Callable, Mapping
@@ -20,27 +20,28 @@ from workflows.options import COUNT_AGAIN_AFTER, COUNT_WITHIN
 from workflows.writing import call_activity
 
 MARKS_WITHDRAWN = "mark-what-is-withdrawn-during-a-vote"
-"""A patch: before it, papers and minutes did not say that a candidate had withdrawn."""
+"""Patch id. Before it, ballot papers and minutes did not show that a candidate had withdrawn."""
 
 HOLDS_AGAIN = "hold-a-void-second-ballot-again"
-"""A patch: before it, a second ballot counted as held though too few voted or its papers stayed shut."""
+"""Patch id. Before it, a second ballot was used up even without a quorum or with unreadable papers.
+"""
 
 Hindered = Callable[[DomainError], Awaitable[None]]
-"""Says to somebody who can help that the papers of a ballot cannot be opened, and why."""
+"""Notifies someone who can help that a ballot cannot be counted, and why."""
 
 
 class BallotWatch:
-    """Watches the ballots of one body, one at a time."""
+    """Runs the ballot box activities of one round or sitting, for one ballot at a time."""
 
     def __init__(self, ballot_id: str, votes_cast: int) -> None:
-        """``ballot_id`` is the ballot whose box is set up already, if any."""
+        """Start tracking `ballot_id`, whose box is already open; empty if there is none."""
         self.votes_cast = votes_cast
         self.closed_turnout: Turnout | None = None
         """The turnout of the box that was closed last."""
         self._ballot_id = ballot_id
 
     async def open(self, ballot: Ballot) -> None:
-        """Set up the box for a new ballot; a box that is set up is left as it is."""
+        """Open the box for a ballot, unless it is already open."""
         if self._ballot_id == ballot.id:
             return
         self.votes_cast = 0
@@ -48,45 +49,44 @@ class BallotWatch:
         self._ballot_id = ballot.id
 
     async def open_again(self, ballot: Ballot) -> None:
-        """Set up the box where there may be one already, and ask it how many papers are in."""
-        self._ballot_id = ""  # whoever closes it waits
+        """Open a box that may already exist, and read its turnout from the database."""
+        self._ballot_id = ""  # makes `opened` wait, so the box is not closed meanwhile
         await call_activity(BallotActivities.open_box, ballot)
         turnout = await call_activity(BallotActivities.turnout, ballot.id)
         self.votes_cast = max(self.votes_cast, turnout.cast)
         self._ballot_id = ballot.id
 
     def is_open(self, ballot_id: str) -> bool:
-        """Whether this ballot's box is set up."""
         return self._ballot_id == ballot_id
 
     async def opened(self, ballot_id: Callable[[], str]) -> None:
-        """Wait for the box: the state says that people vote a moment before it is set up."""
+        """Wait until the box is open, which is shortly after the case enters the voting stage."""
         await workflow.wait_condition(lambda: self._ballot_id == ballot_id())
 
     def hear(self, turnout: VotesCast, ballot_id: str) -> None:
-        """Note how many papers are in; counts that arrive late or for an earlier ballot are old."""
+        """Record the turnout, ignoring signals that are out of order or for another ballot."""
         if turnout.ballot_id == ballot_id:
             self.votes_cast = max(self.votes_cast, turnout.cast)
 
     async def extend(self, ballot_id: str, until: datetime, key: str) -> None:
-        """Keep the box open longer; refused once it is closed."""
+        """Move the box's closing time. Refused once the box is closed."""
         await call_activity(
             BallotActivities.extend_box, BoxAct(ballot_id, key, workflow.now(), until)
         )
 
     async def change_roll(self, ballot: Ballot, key: str) -> None:
-        """Let those on this ballot's roll vote; refused for whoever leaves it and has voted."""
+        """Replace the box's voter roll. Refused if it drops someone who has voted."""
         await call_activity(BallotActivities.change_roll, RollChange(ballot, key, workflow.now()))
 
     async def call_off(self, ballot_id: str) -> None:
-        """Do away with a box that was opened by mistake; refused once a paper is in."""
+        """Cancel a box that was opened by mistake. Refused once someone has voted."""
         await self.opened(lambda: ballot_id)
         await call_activity(
             BallotActivities.call_off_box, BoxAct(ballot_id, "call_off", workflow.now())
         )
 
     async def close(self, ballot_id: str) -> None:
-        """Take no more papers."""
+        """Close the box and remember its turnout."""
         closing = BoxAct(ballot_id, "close", workflow.now())
         self.closed_turnout = await call_activity(BallotActivities.close_box, closing)
 
@@ -102,37 +102,38 @@ class BallotWatch:
         electorate: int | None = None,
         until: datetime | None = None,
     ) -> Tally | None:
-        """Count the closed box together with written opinions, without the withdrawn.
+        """Count the closed box and the written opinions, leaving out withdrawn candidates.
 
-        ``electorate`` is N where the count takes another than the ballot was opened with. While
-        the papers cannot be opened it says so once and tries again; None when they stay shut
-        ``until`` then (a day, if nothing else is said), so that the body must vote again. None at
-        once if somebody would be counted twice.
+        `electorate` overrides the number of members that the ballot was opened with.
+
+        If the papers cannot be decrypted, call `hindered` once and retry until `until` (by default
+        for a day). After that, or at once if someone would be counted twice, void the ballot and
+        return None, so that the body votes again.
         """
         slate = tuple(line for line in ballot.slate if line.nomination_id not in withdrawn)
         members = ballot.electorate if electorate is None else electorate
         counted = replace(ballot, slate=slate, electorate=members)
-        wanted = BallotCount(counted, opinions, ranking, "count", workflow.now(), authors)
+        count_input = BallotCount(counted, opinions, ranking, "count", workflow.now(), authors)
         end = until or workflow.now() + COUNT_WITHIN
-        told = False
+        has_notified = False
         while True:
             try:
-                return await call_activity(BallotActivities.count_box, wanted)
+                return await call_activity(BallotActivities.count_box, count_input)
             except ApplicationError as failure:
                 refusal = refusal_in(failure)
                 if not isinstance(refusal, BallotKeyMissing | PaperUnreadable | TooManyVotes):
                     raise
-            if not told:
+            if not has_notified:
                 await hindered(refusal)
-                told = True
+                has_notified = True
             if isinstance(refusal, TooManyVotes) or workflow.now() + COUNT_AGAIN_AFTER > end:
                 return await self.void(ballot.id)
             await workflow.sleep(COUNT_AGAIN_AFTER)
 
     async def void(self, ballot_id: str) -> Tally | None:
-        """Do away with the papers of a closed box: they are counted for nobody.
+        """Destroy the papers of a closed box without counting them.
 
-        A delivery of the count that was given up may have ended after all; then its tally stands.
+        Return the tally if a timed-out attempt to count finished after all; that tally stands.
         """
         return await call_activity(
             BallotActivities.void_box, BoxAct(ballot_id, "void", workflow.now())

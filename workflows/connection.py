@@ -1,4 +1,4 @@
-"""The one place where a Temporal client is made, and where one asks who works there."""
+"""Create the Temporal client, and list the workers that poll our task queue."""
 
 import asyncio
 from collections.abc import Mapping, Sequence
@@ -20,7 +20,7 @@ from suyton.settings import Settings
 from workflows.addresses import TASK_QUEUE
 
 IMPATIENT = RetryConfig(max_elapsed_time_millis=3_000)
-"""A person waits behind most calls: when Temporal is away they should hear it soon."""
+"""A user is waiting behind most calls, so fail soon when Temporal is unavailable."""
 
 
 async def connect(
@@ -36,17 +36,23 @@ async def connect(
     runtime: Runtime | None = None,
     interceptors: Sequence[Interceptor] = (),
 ) -> Client:
-    """A client for the Temporal server at ``address`` (``host:port``).
+    """Connect to the Temporal server at `address` (`host:port`).
 
-    ``lazy`` puts off the connection to the first call, so that the API can start, and answer
-    questions, while Temporal is away. With ``keys`` everything that Temporal is given is
-    encrypted; all processes of one province need the same keys. Whoever starts or runs cases gives
-    ``rules``, where those are kept that cases name by their sum; ``run_query`` runs the queries
-    for them. ``runtime`` and ``interceptors`` are what watches over this process
-    (``suyton.monitoring``). With an ``api_key`` TLS is on.
+    Args:
+        address: the Temporal frontend.
+        namespace: the Temporal namespace.
+        api_key: turns TLS on, if given.
+        tls: whether and how to use TLS.
+        lazy: connect on the first call, so that the API can start and serve reads while Temporal is
+            unavailable.
+        keys: encrypt all payloads. All processes of a province need the same keys.
+        rules: stores the rules that payloads refer to by hash. Needed to start or run cases.
+        run_query: runs the database queries for `rules`.
+        runtime: the SDK's metrics and logging (see `suyton.monitoring`).
+        interceptors: for tracing.
 
     Raises:
-        RuntimeError: the server cannot be reached (unless ``lazy``).
+        RuntimeError: the server cannot be reached (unless `lazy`).
     """
     converter = encrypting(DATA_CONVERTER, keys) if keys else DATA_CONVERTER
     return await Client.connect(
@@ -72,7 +78,7 @@ async def connect_by(
     runtime: Runtime | None = None,
     interceptors: Sequence[Interceptor] = (),
 ) -> Client:
-    """A client as the settings say; see :func:`connect`."""
+    """Connect to the Temporal server that the settings name; see `connect`."""
     return await connect(
         settings.temporal_address,
         settings.temporal_namespace,
@@ -100,42 +106,43 @@ def _tls(settings: Settings) -> bool | TLSConfig | None:
 
 
 RPC_LIMIT = timedelta(seconds=10)
-"""How long one call to Temporal may take."""
+"""The timeout of one call to Temporal."""
 
 AWAY = (RPCError, RuntimeError, TimeoutError)
-"""In each of these ways a client may say that Temporal is away."""
+"""The exceptions that the client may raise when Temporal is unavailable."""
 
 ASKS_AGAIN_WITHIN = timedelta(seconds=90)
-"""A worker asks for its next task, waits a minute at most, and asks again."""
+"""A live worker polls again within this time: one long poll lasts a minute at most."""
 
 
 async def workers(client: Client, *, within: timedelta = RPC_LIMIT) -> Mapping[str, bool]:
-    """Tell of each worker on our task queue, as ``process@machine``, whether Temporal gives it
-    work. It gives none to another version than the current one. A worker that was killed is still
-    listed for :data:`ASKS_AGAIN_WITHIN`.
+    """Map each worker on our task queue (`process@machine`) to whether it gets tasks.
+
+    Only workers of the current version get tasks. A killed worker stays listed for
+    `ASKS_AGAIN_WITHIN`.
 
     Raises:
-        AWAY: Temporal is away.
+        AWAY: Temporal is unavailable.
     """
-    asked = DescribeTaskQueueRequest(
+    request = DescribeTaskQueueRequest(
         namespace=client.namespace, task_queue=TaskQueue(name=TASK_QUEUE)
     )
-    # A call's own time limit does not count the connecting, which a silent server draws out to 30 s.
+    # The RPC timeout excludes connecting, which takes 30 s if the server does not respond.
     async with asyncio.timeout(within.total_seconds()):
-        found = await client.workflow_service.describe_task_queue(asked)
+        response = await client.workflow_service.describe_task_queue(request)
     since = datetime.now(UTC) - ASKS_AGAIN_WITHIN
-    current = found.versioning_info.current_deployment_version.build_id
+    current = response.versioning_info.current_deployment_version.build_id
     return {
         one.identity: _version(one) == current
-        for one in found.pollers
+        for one in response.pollers
         if one.last_access_time.ToDatetime(UTC) > since
     }
 
 
 def _version(poller: PollerInfo) -> str:
-    """Empty for a worker without one, as the current version is where none was chosen."""
-    said = poller.deployment_options
+    """Return a worker's build id; empty if unversioned, like an unset current version."""
+    options = poller.deployment_options
     is_versioned = (
-        said.worker_versioning_mode == WorkerVersioningMode.WORKER_VERSIONING_MODE_VERSIONED
+        options.worker_versioning_mode == WorkerVersioningMode.WORKER_VERSIONING_MODE_VERSIONED
     )
-    return said.build_id if is_versioned else ""
+    return options.build_id if is_versioned else ""

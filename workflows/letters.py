@@ -1,4 +1,4 @@
-"""People are written what waits for them: every working morning, and some of it at once."""
+"""The workflow that e-mails users their tasks and notices."""
 
 from temporalio import workflow
 
@@ -9,7 +9,7 @@ from workflows import options
 
 @workflow.defn
 class LettersWorkflow:
-    """The letters of one morning, or of one moment. Schedules start it, see ``workflows/namespace.py``."""
+    """Sends the morning e-mails, or the immediate ones. Scheduled in `workflows/namespace.py`."""
 
     @workflow.run
     async def run(self, at_once: bool = False) -> int:

@@ -1,4 +1,4 @@
-"""What Temporal must know before a worker starts: what it is to begin by itself, and when."""
+"""Set up the Temporal namespace before a worker starts: search attributes and schedules."""
 
 from contextlib import suppress
 from dataclasses import replace
@@ -43,7 +43,7 @@ NIGHTLY = Schedule(
         time_zone_name="Asia/Ho_Chi_Minh",
     ),
 )
-"""The book is looked through at two in the morning. One that still goes on is not overtaken."""
+"""Verifies the audit log at 02:00. Skipped while the previous run is still going."""
 
 BEFORE_LETTERS = Schedule(
     action=ScheduleActionStartWorkflow(RemindersWorkflow.run, id=REMINDERS, task_queue=TASK_QUEUE),
@@ -52,7 +52,7 @@ BEFORE_LETTERS = Schedule(
         time_zone_name="Asia/Ho_Chi_Minh",
     ),
 )
-"""Reminders are there when the morning's letters are written."""
+"""Creates reminders at 06:00, in time for the morning e-mails."""
 
 MORNINGS = Schedule(
     action=ScheduleActionStartWorkflow(LettersWorkflow.run, id=LETTERS, task_queue=TASK_QUEUE),
@@ -63,7 +63,7 @@ MORNINGS = Schedule(
         time_zone_name="Asia/Ho_Chi_Minh",
     ),
 )
-"""People find their letter when they come to work; whether they do, the post asks the calendar."""
+"""Sends e-mails at 06:30, before work. The mailer itself skips non-working days."""
 
 NEWS = Schedule(
     action=ScheduleActionStartWorkflow(
@@ -76,30 +76,31 @@ NEWS = Schedule(
         time_zone_name="Asia/Ho_Chi_Minh",
     ),
 )
-"""Whoever wants to know something at once knows it within five minutes of the office's hours."""
+"""Sends immediate e-mails every five minutes during office hours."""
 
 
 EACH_MINUTE = Schedule(
     action=ScheduleActionStartWorkflow(PortalWorkflow.run, id=PORTAL, task_queue=TASK_QUEUE),
     spec=ScheduleSpec(intervals=[ScheduleIntervalSpec(every=timedelta(minutes=1))]),
 )
-"""So soon somebody sees at the public-service portal how their dossier goes on."""
+"""Reports the progress of dossiers to the public-service portal."""
 
 
 async def prepare(client: Client, *, tells_portal: bool = False) -> None:
-    """Tell the namespace what this version asks of it; again, or by several at once, is harmless.
+    """Register the search attributes, and create or update the schedules.
 
-    A schedule that somebody has paused stays so.
+    Safe to repeat and to run concurrently. A paused schedule stays paused.
     """
     for key in SEARCH_ATTRIBUTES:
-        wanted = AddSearchAttributesRequest(
+        request = AddSearchAttributesRequest(
             namespace=client.namespace,
             search_attributes={key.name: IndexedValueType.ValueType(key.indexed_value_type)},
         )
-        # A hosted Temporal may leave this to its own console; cases start without them as well.
+        # A hosted Temporal may allow this only in its console. Cases also start without search
+        # attributes.
         with suppress(RPCError):
-            await client.operator_service.add_search_attributes(wanted)
-    # The first walk is made at once: a fault should not wait for the night to be seen.
+            await client.operator_service.add_search_attributes(request)
+    # Verify at once the first time, so that an error shows before the night.
     await _keep(client, VERIFICATION, NIGHTLY, at_once=True)
     await _keep(client, REMINDERS, BEFORE_LETTERS)
     await _keep(client, LETTERS, MORNINGS)
@@ -108,11 +109,11 @@ async def prepare(client: Client, *, tells_portal: bool = False) -> None:
     await _keep(client, LETTERS_AT_ONCE, NEWS)
 
 
-async def _keep(client: Client, name: str, wanted: Schedule, *, at_once: bool = False) -> None:
-    def as_it_is_now(found: ScheduleUpdateInput) -> ScheduleUpdate:
-        return ScheduleUpdate(replace(wanted, state=found.description.schedule.state))
+async def _keep(client: Client, name: str, schedule: Schedule, *, at_once: bool = False) -> None:
+    def keep_state(found: ScheduleUpdateInput) -> ScheduleUpdate:
+        return ScheduleUpdate(replace(schedule, state=found.description.schedule.state))
 
     try:
-        await client.create_schedule(name, wanted, trigger_immediately=at_once)
+        await client.create_schedule(name, schedule, trigger_immediately=at_once)
     except ScheduleAlreadyRunningError:
-        await client.get_schedule_handle(name).update(as_it_is_now)
+        await client.get_schedule_handle(name).update(keep_state)

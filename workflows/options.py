@@ -1,4 +1,4 @@
-"""Every time-out and retry policy, named, with its reason."""
+"""Timeouts, retry policies and size limits of the workflows, each with its reason."""
 
 from datetime import timedelta
 from typing import TypedDict
@@ -22,7 +22,7 @@ class Patiently(TypedDict):
 
 
 class AtLength(TypedDict):
-    """Options of an activity that works for minutes and says so meanwhile."""
+    """Options of a long-running activity that sends heartbeats."""
 
     schedule_to_close_timeout: timedelta
     heartbeat_timeout: timedelta
@@ -32,79 +32,83 @@ class AtLength(TypedDict):
 QUICKLY = Quickly(
     # One transaction takes milliseconds; a lock may queue for some seconds.
     start_to_close_timeout=timedelta(seconds=10),
-    # Past this the database is away: stop holding the workflow task and wait as an activity does.
+    # After this, assume that the database is unavailable: release the workflow task and fall back
+    # to a regular activity.
     schedule_to_close_timeout=timedelta(seconds=15),
     retry_policy=RetryPolicy(initial_interval=timedelta(milliseconds=50), maximum_attempts=5),
 )
-"""Reading and writing the register: a local activity costs a third of a regular one."""
+"""For database reads and writes. A local activity costs a third of a regular one."""
 
 PATIENTLY = Patiently(
     start_to_close_timeout=timedelta(seconds=30),
-    # The act was accepted and must be written some day; only a refusal ends it.
+    # The act was accepted and must be written eventually; only a refusal stops the retries.
     retry_policy=RetryPolicy(
         initial_interval=timedelta(seconds=1), maximum_interval=timedelta(minutes=1)
     ),
 )
-"""The same work while the database is away for long."""
+"""For the same reads and writes during a database outage."""
 
 WITH_THE_PORTAL = Patiently(
-    # It works for some twenty seconds, and may then still wait for a dossier's last answers.
+    # It runs for about 20 seconds, plus the portal's responses for the last dossier.
     start_to_close_timeout=timedelta(minutes=3),
     retry_policy=PATIENTLY["retry_policy"],
 )
-"""Telling the public-service portal, which may be slow."""
+"""For reports to the public-service portal, which may be slow."""
 
 AT_LENGTH = AtLength(
-    # The next one begins a day later.
+    # End before the next daily run starts.
     schedule_to_close_timeout=timedelta(hours=20),
-    # A worker that was killed is missed after this long, and another one begins anew.
+    # A killed worker is noticed after this long, and another one starts over.
     heartbeat_timeout=timedelta(minutes=1),
     retry_policy=RetryPolicy(
         initial_interval=timedelta(seconds=10), maximum_interval=timedelta(minutes=10)
     ),
 )
-"""Walking the whole book."""
+"""For verifying the audit log, and for sending e-mails and reminders."""
 
 IN_SPELLS = AtLength(
-    # One spell takes ten minutes, and one that no worker takes up is still to be done.
+    # One run takes ten minutes, but must not expire while no worker is available.
     schedule_to_close_timeout=timedelta(days=365),
     heartbeat_timeout=timedelta(minutes=1),
     retry_policy=RetryPolicy(
         initial_interval=timedelta(seconds=1), maximum_interval=timedelta(minutes=1)
     ),
 )
-"""Telling others what happens."""
+"""For sending webhooks."""
 
 START_WITHIN = timedelta(minutes=1)
 """A workflow whose starting act was refused has nothing to do and ends after this long."""
 
 PLACED_WITHIN = timedelta(seconds=5)
-"""A recipient learns in milliseconds that it is in a draft; past this something keeps it."""
+"""A recipient normally handles its placing in a draft in milliseconds; after this it is stuck."""
 
 PLACED_PAUSE = timedelta(milliseconds=100)
-"""Between two looks at whether every recipient has learnt of the draft."""
+"""The polling interval while waiting for recipients to be placed in a draft."""
 
 PLACED_SOON = 50
-"""While more recipients than these have not learnt of the draft, nobody is kept waiting for it."""
+"""With more recipients than this still to be placed, an act is refused instead of waiting."""
 
 SIGNALS_AT_ONCE = 20
 """A long list signals this many nominations at a time, so that other cases get their turn."""
 
 COUNT_AGAIN_AFTER = timedelta(minutes=15)
-"""Papers that do not open stay so until somebody brings back the folder of keys."""
+"""The retry interval of a count. Papers stay unreadable until someone restores the key folder."""
 
 COUNT_WITHIN = timedelta(days=1)
-"""Past this the keys are lost: a body that waits for its result votes again."""
+"""After this the ballot's key counts as lost, and the body votes again."""
 
 RECEIPTS_KEPT = 200
-"""Receipts carried when a workflow goes on as new. Older ones are found in the register."""
+"""Receipts carried across continue-as-new. Older ones are looked up in the database."""
 
 CASE_BYTES = 1_000_000
-"""How long a case may grow by what people write. Past 2 MB it could not go on as new, and stood still;
-the rules and receipts that it brings along take a part of that."""
+"""How large user input may make a case's state.
+
+Above 2 MB continue-as-new would fail and the case be stuck; its rules and receipts count towards
+that limit too.
+"""
 
 SHORT_BYTES = 2_000
-"""What an act may still add to a case that is longer."""
+"""How much one act may still add to a case that exceeds `CASE_BYTES`."""
 
 NAMED_AT_ONCE = 100
-"""Nominations read in one answer: 300 of them came to 385 kB, and the server warns at 256 kB."""
+"""Nominations per activity result: 300 came to 385 kB, and Temporal warns at 256 kB."""

@@ -11,16 +11,16 @@ from suyton.domain.placing import SHORT_LIST
 from workflows.options import SIGNALS_AT_ONCE
 
 ANSWERS_FIRST = "answer-before-signalling-a-long-list"
-"""A patch: before it, an act answered only after every nomination had been signalled."""
+"""Patch id. Before it, an update returned only after every nomination had been signalled."""
 
 Send = Callable[[Sequence[Done]], Awaitable[None]]
 
 
 class Outbox:
-    """Sends a short list's signals at once, and a long list's in batches after the act's answer.
+    """Sends a short list's signals at once, and a long list's in batches in the background.
 
-    Each nomination gets its signals in the order in which they were given. The queue is workflow
-    state, so a replay restores it; a run must not end while it :attr:`is_sending`.
+    Each nomination gets its signals in order. The queue is workflow state, so a replay restores it;
+    a run must not end while `is_sending` is true.
     """
 
     def __init__(self, *, answers_first: bool) -> None:
@@ -44,8 +44,10 @@ class Outbox:
 
     @property
     def is_sending(self) -> bool:
-        """Whether signals are queued or on their way. Raises what the sending task raised, which
-        nobody else would see."""
+        """Whether signals are queued or in flight.
+
+        Raises any exception of the sending task, which would otherwise go unnoticed.
+        """
         if self._sender is None or self._sender.cancelled():
             return False
         if self._sender.done():

@@ -1,12 +1,14 @@
-"""The patch that implies earlier ones. Each patch that a run asks for costs it two events."""
+"""The Temporal patch that implies earlier ones. Each patch marker adds two history events."""
 
 from temporalio import workflow
 
 WRITES_LESS = "write-less-for-each-act"
-"""A patch: before it, each notice had a transaction of its own after its act, a reminder came even
-if its time was past when the wait began, and every act of a queue updated the stage attribute."""
+"""Patch id. Before it, each notice was written in its own transaction after the act, a reminder was
+sent even if its time was past when the wait began, and every queued act updated the `Stage` search
+attribute.
+"""
 
 
 def has_earlier_patch(patch: str) -> bool:
-    """Ask for a patch that is older than ``WRITES_LESS``, without a marker of its own in new runs."""
+    """Check a patch that is older than `WRITES_LESS`, without adding its marker to new runs."""
     return workflow.patched(WRITES_LESS) or workflow.patched(patch)

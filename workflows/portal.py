@@ -1,4 +1,4 @@
-"""Every minute the public-service portal is told how dossiers go on."""
+"""The workflow that reports the progress of dossiers to the public-service portal."""
 
 from temporalio import workflow
 
@@ -8,24 +8,23 @@ from workflows import options
 
 @workflow.defn
 class PortalWorkflow:
-    """Tells the portal what was entered since the last run. A schedule starts it, see
-    ``workflows/namespace.py``.
+    """Reports the audit entries added since the last run. Scheduled in `workflows/namespace.py`.
 
-    It ends with the place in the book up to which the portal has been told, and the next run begins
-    there: Temporal hands each run the result of the last. While the portal is away this run waits,
-    and no other overtakes it, so nothing is left out and nothing comes out of turn. A dossier that
-    the portal refuses steps aside and is told again later.
+    It returns the audit log position that it reached, and the next run starts from that last
+    completion result. While the portal is unavailable this run waits and no other starts, so
+    nothing is skipped or reordered. A dossier that the portal rejects goes to a backlog and is
+    retried later.
     """
 
     @workflow.run
     async def run(self) -> int:
-        told = workflow.get_last_completion_result(int) or 0
+        reported = workflow.get_last_completion_result(int) or 0
         while True:
-            place = await workflow.execute_activity_method(
-                PortalActivities.tell_portal, told, **options.WITH_THE_PORTAL
+            reached = await workflow.execute_activity_method(
+                PortalActivities.tell_portal, reported, **options.WITH_THE_PORTAL
             )
-            if place == told:
-                return told
-            told = place
+            if reached == reported:
+                return reported
+            reported = reached
             if workflow.info().is_continue_as_new_suggested():
-                return told
+                return reported

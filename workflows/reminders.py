@@ -1,4 +1,4 @@
-"""Units that apply an exemplary model are reminded of the day that they have named."""
+"""The workflow that reminds units of their own deadline for applying an exemplary model."""
 
 from temporalio import workflow
 
@@ -8,7 +8,7 @@ from workflows import options
 
 @workflow.defn
 class RemindersWorkflow:
-    """The reminders of one morning. A schedule starts it, see ``workflows/namespace.py``."""
+    """Creates one morning's reminders. Scheduled in `workflows/namespace.py`."""
 
     @workflow.run
     async def run(self) -> None:

@@ -1,7 +1,7 @@
-"""What the workflows of nominations, rounds, sittings and decisions do alike.
+"""Code shared by the workflows of nominations, rounds, sittings and decisions.
 
-They take one act at a time, write it, wait for the next one, say where the case stands, and
-continue as new before a history grows too long.
+Each applies one act at a time, writes it to the database, answers status queries, and uses
+continue-as-new before its history grows too long.
 """
 
 import asyncio
@@ -47,22 +47,22 @@ T = TypeVar("T", bound=ClosableCase)
 
 
 def no_limit() -> None:
-    """Return no limit, for a stage that may last as long as it takes."""
+    """Return no deadline: the default for a stage without one."""
 
 
 async def nobody() -> None:
-    """Tell nobody, in a stage without a reminder or without a notice that its limit has passed."""
+    """Notify nobody: the default for a stage without a reminder or an overdue notice."""
 
 
 LOOKS_UP = "look-in-the-register-before-denying"
-"""A patch: before it, a case that the engine had put back struck itself off the lists it was on."""
+"""Patch id. Before it, a case whose Temporal state was rolled back struck itself off its lists."""
 
 Take = Callable[[Act], Step[T]]
-"""What an act would come to now; raises a DomainError where it is refused."""
+"""Computes an act's step from the current state; raises DomainError if the act is refused."""
 
 
 class RunningCase(Generic[T]):
-    """Holds one case. People's acts and those of other bodies pass through it one at a time."""
+    """Holds one case's state, and applies acts from updates, signals and timers one at a time."""
 
     def __init__(
         self,
@@ -79,31 +79,36 @@ class RunningCase(Generic[T]):
         self.limit_moved_at: datetime | None = None
         """When an act of this run last moved the deadline."""
         self.acts_under_way = 0
-        """How many acts are being written or wait their turn."""
-        # Asked as the run begins: a signal may reach a worker with a query, as if it were replayed,
-        # and a patch first asked then is denied (docs/deploying-changes.md).
+        """How many acts are being written or waiting for the lock."""
+        # Check patches when the run starts: a signal may reach a worker together with a query, as
+        # if replayed, and a patch first checked then returns False (docs/deploying-changes.md).
         self.writes_less = workflow.patched(WRITES_LESS)
         self._looks_up = has_earlier_patch(LOOKS_UP)
         self._act_lock = asyncio.Lock()
-        """Guards ``state`` from judging an act until it is written: without it another act could be
-        judged by the state before, or ``catch_up_with_register`` replace it in between."""
+        """Guards `state` from validating an act until it is written.
+
+        Otherwise another act could be validated against stale state, or `catch_up_with_register`
+        could replace it in between.
+        """
         self._signal_lock = asyncio.Lock()
-        """Keeps signals to nominations in the order of the acts that they tell of."""
+        """Keeps signals to nominations in the order of their acts."""
         is_list = not state.chain.startswith("nomination:")
         self.outbox = Outbox(answers_first=is_list and workflow.patched(ANSWERS_FIRST))
 
     def check(self, take: Callable[[Act], object], act: Act) -> None:
-        """Refuse in a validator, before it enters history, an act that would be refused now.
+        """Validate an act in an update validator, so that a refusal never enters history.
 
-        An act that has its receipt already passes, to be answered with that receipt.
+        An act that already has a receipt passes, so that the handler can return that receipt.
         """
         if act.key not in self._receipts:
             with refusals(self.state.revision):
                 take(act)
 
     def check_room(self, after: T) -> None:
-        """Refuse a long text once the case is nearly as long as the engine carries; what is short
-        still passes, so that nobody can write so much that the others can do no more."""
+        """Raise `CaseFull` if a long text is added to a case near Temporal's payload limit.
+
+        Short acts still pass, so that one user cannot block the others by filling the case.
+        """
         size = payload_size(after)
         if size > options.CASE_BYTES and size - payload_size(self.state) > options.SHORT_BYTES:
             raise CaseFull()
@@ -116,10 +121,10 @@ class RunningCase(Generic[T]):
         first: Callable[[], Awaitable[None]] | None = None,
         cause: Cause = None,
     ) -> Receipt:
-        """Do an act and write it; the same act again gives the same receipt.
+        """Apply an act and write it to the database. A repeated act returns the same receipt.
 
-        ``first`` runs once the act is judged possible and before it is written. ``cause`` decides
-        which notices are written with it.
+        `first` runs after the act is validated and before it is written. `cause` decides which
+        notices are written with it.
         """
         try:
             with self._under_way():
@@ -169,15 +174,15 @@ class RunningCase(Generic[T]):
                 if self._noun.find_due_at() != due_at:
                     self.limit_moved_at = act.at
             else:
-                # The act was done in an earlier run, and others since: it changes nothing now.
+                # An earlier run wrote this act, and others followed it: load the latest state.
                 await self._load_newer_state()
             return receipt
 
     async def _load_newer_state(self) -> bool:
-        """Go on from the register where it is ahead.
+        """Load the state from the database if it is newer; return whether it was.
 
-        An act is written before Temporal knows that it was accepted. If the server or the worker
-        dies in between, the act stands in the book and this workflow has forgotten it.
+        An act is written before Temporal records that its update was accepted. If the server or the
+        worker dies in between, the act is in the audit log but not in this workflow's state.
         """
         stored = await self._noun.stored()
         if stored is None or stored.revision <= self.state.revision:
@@ -188,20 +193,20 @@ class RunningCase(Generic[T]):
         return True
 
     async def catch_up_with_register(self) -> bool:
-        """Go on from the register where it is ahead, and do what follows from that."""
+        """Load newer state from the database and send what was missed; return whether it was."""
         async with self._act_lock:
             was_behind = await self._load_newer_state()
         await self._announce_what_was_missed()
         return was_behind
 
     async def _announce_what_was_missed(self) -> None:
-        # Not while the case is held: whoever is told may answer, and is then let in.
+        # Outside the lock: a signalled workflow may signal back, and that handler needs it.
         if self._state_before_catching_up is not None:
             before, self._state_before_catching_up = self._state_before_catching_up, None
             await self._noun.announce_since(before)
 
     async def run_exclusively(self, body: Callable[[], Awaitable[bool]]) -> bool:
-        """Run ``body`` while no act is being judged or written."""
+        """Run `body` under the lock, while no act is being validated or written."""
         async with self._act_lock:
             return await body()
 
@@ -210,24 +215,25 @@ class RunningCase(Generic[T]):
         acts: Iterable[Done],
         if_ended: Callable[[NominationWithdrawn], Awaitable[None]] | None = None,
     ) -> None:
-        """Tell nominations what is done to them, after everything before, and call ``if_ended`` for
-        each that has ended. Of a long list this returns first (:class:`Outbox`).
+        """Signal acts to nominations in order, and call `if_ended` for each that has ended.
 
-        Acts on one case may overlap while they wait. Were their signals to overlap too, an award
-        could reach a nomination before it knows that it is in the draft, and be ignored.
+        For a long list this returns before the signals are sent (see `Outbox`).
+
+        Update handlers may interleave. If their signals did too, an award could reach a nomination
+        before the signal that places it in the draft, and be ignored.
         """
 
         async def send(batch: Sequence[Done]) -> None:
             async with self._signal_lock:
-                unheard = await signals.tell_nominations(batch)
+                undelivered = await signals.tell_nominations(batch)
             if if_ended is not None:
-                for gone in await signals.find_ended(unheard):
+                for gone in await signals.find_ended(undelivered):
                     await if_ended(gone)
 
         await self.outbox.send(acts, send)
 
     async def tell_or_reopen(self, acts: Iterable[Done], rulebook: Rulebook) -> None:
-        """Signal nominations in the same order, and reopen those whose workflow has ended."""
+        """Signal nominations in order, and reopen those whose workflow has ended."""
 
         async def send(batch: Sequence[Done]) -> None:
             async with self._signal_lock:
@@ -241,7 +247,7 @@ class RunningCase(Generic[T]):
             await self.outbox.wait_until_sent()
 
     def is_idle(self) -> bool:
-        """Whether no handler runs and no signal is left to send, so that the run may end."""
+        """Return whether no handler is running and no signal is queued, so that the run may end."""
         return workflow.all_handlers_finished() and not self.outbox.is_sending
 
     async def do_unless_refused(
@@ -252,9 +258,9 @@ class RunningCase(Generic[T]):
         first: Callable[[], Awaitable[None]] | None = None,
         cause: Cause = None,
     ) -> bool:
-        """Do what another body or a clock does, unless the case has gone another way meanwhile.
+        """Apply an act from a signal or a timer; return False if it is refused.
 
-        What is refused by a state that has been left behind, here or in the register, is judged again.
+        A refusal based on a stale state, in the workflow or compared with the database, is retried.
         """
         while True:
             judged = self.state.revision
@@ -277,7 +283,7 @@ class RunningCase(Generic[T]):
 
     @property
     def is_writing(self) -> bool:
-        """Whether an act is being judged or written; a clock's act has no handler that tells it."""
+        """Whether an act is being validated or written, including a timer's, which has no handler."""
         return self._act_lock.locked()
 
     @property
@@ -287,13 +293,13 @@ class RunningCase(Generic[T]):
 
     @property
     def receipts(self) -> dict[str, Receipt]:
-        """The latest receipts, to be carried on."""
+        """The latest receipts, to be carried across continue-as-new."""
         latest = list(self._receipts.items())[-options.RECEIPTS_KEPT :]
         return dict(latest)
 
     @property
     def is_long(self) -> bool:
-        """Whether this run's history should end here and the case go on in a new one."""
+        """Whether the history is long enough for continue-as-new."""
         run = workflow.info()
         return (
             run.is_continue_as_new_suggested()
@@ -302,12 +308,12 @@ class RunningCase(Generic[T]):
 
 
 def payload_size(state: object) -> int:
-    """How many bytes the state takes where Temporal carries it."""
+    """Return the size of the state as a Temporal payload, in bytes."""
     return len(workflow.payload_converter().to_payload(state).data)
 
 
 def act_of(request: Request[Any]) -> Act:
-    """The act of the update being handled: its id is the caller's key, its time the workflow's."""
+    """Build the act of the current update, from the update id and the workflow's time."""
     update = workflow.current_update_info()
     if update is None:
         raise RuntimeError("an act of a person comes by update")
@@ -317,15 +323,15 @@ def act_of(request: Request[Any]) -> Act:
 def act_of_process(
     key: str, reason: str = "", attachments: tuple[DocumentReference, ...] = ()
 ) -> Act:
-    """An act that no person does: a count, a clock, another body's act."""
+    """Build an act that no user performs: a count, a timer, or another workflow's signal."""
     return Act(key, PROCESS, workflow.now(), reason, attachments)
 
 
 class CaseWorkflow(ABC, Generic[T]):
-    """The part that every noun's workflow has: how people's acts come in, and how it waits.
+    """Base class of the case workflows: update handling, status queries and waiting.
 
-    A noun's own class lists the requests it takes (:func:`takes`), tells its story in ``run``,
-    and names in ``do`` what is special to some of its acts.
+    A subclass lists its requests with `handles_updates`, describes its process in `run`, and
+    overrides `do` for acts that need extra steps.
     """
 
     _case: RunningCase[T]
@@ -335,11 +341,11 @@ class CaseWorkflow(ABC, Generic[T]):
     """Who has to do what, in a sentence; set by :meth:`_wait_for`."""
     _due_at: DueAt = staticmethod(no_limit)
 
-    # --- the register ----------------------------------------------------------------------------
+    # --- database --------------------------------------------------------------------------------
 
     @abstractmethod
     async def write(self, step: Step[T], notices: tuple[Notice, ...] = ()) -> tuple[Receipt, T]:
-        """Record a step; gives the receipt and the state as recorded."""
+        """Write a step to the database; return the receipt and the state as stored."""
 
     async def write_with_notices(self, step: Step[T], cause: Cause) -> tuple[Receipt, T]:
         """Record a step and its notices in one transaction."""
@@ -350,33 +356,33 @@ class CaseWorkflow(ABC, Generic[T]):
 
     @abstractmethod
     async def stored(self) -> T | None:
-        """The case as the register has it."""
+        """Load the case from the database."""
 
     @abstractmethod
     async def announce_since(self, before: T) -> None:
-        """Do what follows from the state now, ``before`` being the last one this run knew.
+        """Send what follows from the acts since `before`, the last state that this run knew.
 
-        The case has caught up with the register: an act that was written, and then forgotten
-        with the task that wrote it, may not have told anyone. Everything told has its key, so
-        telling it twice is harmless.
+        Called after catching up with the database: an act that was written in a workflow task that
+        then failed may have sent nothing. Signals and notices have idempotency keys, so repeating
+        them is harmless.
         """
 
     @abstractmethod
     async def announce_all(self) -> None:
-        """Do and tell all that follows from the case as it stands, whatever was done and told of it.
+        """Resend everything that follows from the current state, whatever was sent before.
 
-        Asked of a case that begins anew from the register because the engine has lost it, and of
-        the lists that such a case is on.
+        Called on a case that is restarted from the database because Temporal lost it, and on the
+        lists that hold such a case.
         """
 
-    # --- what people do --------------------------------------------------------------------------
+    # --- updates ---------------------------------------------------------------------------------
 
     async def do(self, request: Request[T]) -> Receipt:
-        """Do what a person asks. A noun adds what only some of its acts need."""
+        """Handle an update. Subclasses add the extra steps that some acts need."""
         return await self._judge_and_write(request)
 
     async def _judge_and_write(self, request: Request[T]) -> Receipt:
-        """Judge the act by the case as it is, and write it."""
+        """Validate the request against the current state, and write the act."""
 
         async def first() -> None:
             await self._prepare_act(request)
@@ -385,10 +391,10 @@ class CaseWorkflow(ABC, Generic[T]):
         return await self._case.do(take, act_of(request), first=first, cause=request)
 
     async def _prepare_act(self, request: Request[T]) -> None:
-        """Do what must be done once the act is judged possible and before it is written."""
+        """Do any work needed after the act is validated and before it is written."""
 
     def check(self, request: Request[T]) -> None:
-        """Refuse, before it enters history, what would be refused now."""
+        """Validate an update, so that a refused act never enters the workflow history."""
 
         def take(act: Act) -> None:
             after = self._judge_of(request)(act).state
@@ -399,22 +405,21 @@ class CaseWorkflow(ABC, Generic[T]):
 
     @workflow.signal
     async def look_up(self, unknown: UnknownAct) -> None:
-        """Catch up with the register if this run does not know an act that the book may hold."""
+        """Catch up with the database if this run has no receipt for the given act."""
         if unknown.key not in self._case.receipts:
             await self._case.catch_up_with_register()
 
     @workflow.signal
     async def say_again(self, unheard: Unheard) -> None:
-        """Repeat what other cases must know: this one or one of them has begun anew from the
-        register."""
+        """Resend this case's signals, because it or a related case was restarted."""
         workflow.logger.info("case.says_again", extra={"begun_anew": unheard.chain})
         await self.announce_all()
 
-    # --- where it stands -------------------------------------------------------------------------
+    # --- queries ---------------------------------------------------------------------------------
 
     @workflow.query
     def status(self) -> CaseStatus:
-        """Tell the stage, its limit, who is awaited and the last act; never how anyone voted."""
+        """Return the stage, its deadline, who must act and the last act; never anyone's vote."""
         state = self._state
         return CaseStatus(
             stage=state.stage,
@@ -428,9 +433,9 @@ class CaseWorkflow(ABC, Generic[T]):
         )
 
     def show_status(self) -> None:
-        """Show the status on Temporal's own page, and the stage as a search attribute."""
+        """Update the status in the Temporal Web UI and the `Stage` search attribute."""
         if self._case.acts_under_way and self._case.writes_less:
-            return  # the last of them shows it
+            return  # the last queued act updates it
         workflow.set_current_details(self.status().as_markdown())
         show_stage(self._state.stage)
 
@@ -439,19 +444,19 @@ class CaseWorkflow(ABC, Generic[T]):
 
     @abstractmethod
     def _tasks(self) -> tuple[Task, ...]:
-        """List who is awaited for an act on this case, and for which."""
+        """List who must act on this case, and how."""
 
     def _holder(self) -> str:
-        """Name the workflow of the list that the case is on."""
+        """Return the workflow id of the list that holds the case, if any."""
         return ""
 
     def _decision(self) -> str:
-        """Name the decision that the case has led to, by its number or else its id."""
+        """Return the number, or else the id, of the decision that the case has led to."""
         return ""
 
     @workflow.query
     def known(self) -> WorkerProgress:
-        """Tell how far this run has come, to compare it with the register and with Temporal."""
+        """Return this run's progress, for comparison with the database and Temporal."""
         run = workflow.info()
         return WorkerProgress(self._state.revision, run.run_id, run.get_current_history_length())
 
@@ -462,18 +467,17 @@ class CaseWorkflow(ABC, Generic[T]):
     def _judge_of(self, request: Request[T]) -> Take[T]:
         def take(act: Act) -> Step[T]:
             step = self._fill_in_looked_up(request).step(self._state, act, self._rulebook)
-            request.check_revision(self._state.revision)  # last: a stranger learns nothing
+            request.check_revision(self._state.revision)  # last, so only authorised users see it
             return step
 
         return take
 
     def _fill_in_looked_up(self, request: Request[T]) -> Request[T]:
-        """The request with what only this run knows, such as who has withdrawn since the count."""
+        """Add to the request what only this run knows, such as withdrawals since the count."""
         return request
 
     async def _wait_for_first_act(self) -> bool:
-        """Wait for the act that opens the case. False if none was accepted: there is nothing to
-        do."""
+        """Wait for the act that opens the case; return False if none is accepted in time."""
         if await wait_until(
             lambda: self._state.stage != "new", self._first_act_by, "the first act"
         ):
@@ -483,7 +487,7 @@ class CaseWorkflow(ABC, Generic[T]):
         return self._state.stage != "new"
 
     async def _wait_for_reopening(self) -> bool:
-        """Wait for the act for which an ended case was woken. False if it does not come."""
+        """Wait for the act that a closed case was reopened for; return False if none comes."""
         before = self._state.revision
         await wait_until(
             lambda: self._state.revision > before, self._first_act_by, "the reopening act"
@@ -498,10 +502,10 @@ class CaseWorkflow(ABC, Generic[T]):
     async def _wait_for(
         self, whom: str, due_at: DueAt = no_limit, remind: Tell = nobody, overdue: Tell = nobody
     ) -> None:
-        """Wait until an act moves the case on from its stage, or moves its limit.
+        """Wait until an act changes the case's stage or deadline.
 
-        ``whom`` says who has to do what, for the query ``status`` and Temporal's own page. They are
-        reminded before the limit, and it is called late after it. The limit itself decides nothing.
+        `whom` says who has to do what, for the query `status` and the Temporal Web UI. `remind` is
+        called before the deadline and `overdue` after it. The deadline never changes the case.
         """
         self._show_waiting(whom, due_at)
         since = (self._state.stage, due_at())
@@ -514,7 +518,7 @@ class CaseWorkflow(ABC, Generic[T]):
         await self._wait_until(moved)
 
     def _show_waiting(self, whom: str, due_at: DueAt = no_limit) -> None:
-        """Say on ``status`` and on Temporal's page who has to do what, and until when."""
+        """Set who has to do what by when, for the query `status` and the Temporal Web UI."""
         self._waits_for, self._due_at = whom, due_at
         self.show_status()
 
@@ -536,33 +540,33 @@ class CaseWorkflow(ABC, Generic[T]):
         return None if at is not None and at <= began and self._case.writes_less else at
 
     async def _wait_until(self, done: Callable[[], bool]) -> None:
-        """Wait without a deadline; a long history is carried on meanwhile."""
+        """Wait for `done` without a deadline; continue-as-new if the history grows too long."""
         await workflow.wait_condition(lambda: done() or self._case.is_long)
         if self._case.is_long:
             await self._continue_as_new()
 
     async def _continue_as_new(self) -> NoReturn:
-        """Continue in a new run once nobody waits for an answer and nothing is being written."""
+        """Continue-as-new once no handler is running and nothing is being written or sent."""
         await workflow.wait_condition(lambda: self._case.is_idle() and not self._case.is_writing)
         workflow.continue_as_new(self._next_run_input())
 
     @abstractmethod
     def _next_run_input(self) -> object:
-        """The case as the next run begins with it."""
+        """Return the workflow input for continue-as-new."""
 
 
 W = TypeVar("W", bound=type[CaseWorkflow[Any]])
 
 
 def handles_updates(*requests: type[Request[Any]]) -> Callable[[W], W]:
-    """Give a workflow an update, with its validator, for each request that people may make."""
+    """Return a class decorator that adds an update and a validator for each request class."""
 
-    def dressed(kind: W) -> W:
+    def decorator(kind: W) -> W:
         for request in requests:
             setattr(kind, name_of(request), _update(request))
         return kind
 
-    return dressed
+    return decorator
 
 
 def _update(kind: type[Request[Any]]) -> object:
@@ -576,7 +580,7 @@ def _update(kind: type[Request[Any]]) -> object:
     def check(self: Any, request: Any) -> None:
         self.check(request)
 
-    # Temporal reads what it decodes from here, and would take a typed ``self`` for an argument.
+    # Temporal decodes arguments by these annotations, and would take a typed `self` for one.
     handle.__annotations__ = {"request": kind, "return": Receipt}
     check.__annotations__ = {"request": kind, "return": None}
     handle.__doc__ = kind.__doc__

@@ -1,6 +1,7 @@
-"""By what Temporal finds cases: `Award = "provincial_emulation_flag" and Stage = "in_appraisal"`.
+"""Temporal search attributes of case workflows.
 
-Search attributes cannot be encrypted, so they hold codes alone, as a workflow's id does.
+Example: `Award = "provincial_emulation_flag" and Stage = "in_appraisal"`. Search attributes cannot
+be encrypted, so like workflow ids they hold only codes.
 """
 
 from typing import Any
@@ -11,19 +12,19 @@ from temporalio.common import SearchAttributeKey, SearchAttributePair, TypedSear
 from workflows.messages import AnyCase, DecisionCase, NominationCase, RoundCase, SittingCase
 
 ABOUT = SearchAttributeKey.for_keyword_list("About")
-"""The parts of a case's name: the year, the bloc, the unit, the award."""
+"""The parts of a case's id: year, bloc, unit, award."""
 AWARD = SearchAttributeKey.for_keyword("Award")
 UNIT = SearchAttributeKey.for_keyword("Unit")
 YEAR = SearchAttributeKey.for_int("EmulationYear")
-"""Not “Year”, which is a word of the query language itself."""
+"""Not “Year”, which is reserved in Temporal's query language."""
 STAGE = SearchAttributeKey.for_keyword("Stage")
-"""Where the case stands; the workflow keeps it up to date."""
+"""The case's stage; the workflow keeps it up to date."""
 
 ALL = (ABOUT, AWARD, UNIT, YEAR, STAGE)
 
 
 def search_attributes_of(chain: str, case: AnyCase) -> TypedSearchAttributes:
-    """Tell by what the case of this chain is found as it begins."""
+    """Return the search attributes that a case's workflow starts with."""
     found: dict[SearchAttributeKey[Any], object] = {ABOUT: chain.partition(":")[2].split(".")}
     match case:
         case NominationCase(state):
@@ -39,16 +40,16 @@ def search_attributes_of(chain: str, case: AnyCase) -> TypedSearchAttributes:
 
 
 def search_attributes_of_child(chain: str, case: AnyCase) -> TypedSearchAttributes | None:
-    """Return the search attributes of a case that a workflow begins; None if it has none itself."""
+    """Return a child workflow's search attributes, or None if this workflow has none."""
     is_known = workflow.info().typed_search_attributes.get(STAGE) is not None
     return search_attributes_of(chain, case) if is_known else None
 
 
 def show_stage(stage: str) -> None:
-    """Keep the stage up to date by which the running case is found.
+    """Update the `Stage` search attribute, if the workflow started with it.
 
-    A case that began without it, on an older version or where Temporal does not know it, goes on so.
+    It is missing in older runs, and in namespaces where it is not registered.
     """
-    shown = workflow.info().typed_search_attributes.get(STAGE)
-    if shown not in {None, stage}:
+    current = workflow.info().typed_search_attributes.get(STAGE)
+    if current not in {None, stage}:
         workflow.upsert_search_attributes([STAGE.value_set(stage)])

@@ -1,7 +1,7 @@
-"""How workflows tell one another what was done to a nomination, and that one has withdrawn.
+"""Signals between nominations and the lists that hold them (rounds, sittings, decisions).
 
-A signal that cannot be delivered is for a case that has ended meanwhile (withdrawn, say), which
-needs it no more. One from a list the case is not on is not heeded.
+An undeliverable signal means that the case has ended meanwhile, for example by withdrawal. A
+nomination ignores signals from a list that it is not on.
 """
 
 import asyncio
@@ -22,13 +22,15 @@ from workflows.search_attributes import search_attributes_of_child
 from workflows.writing import call_activity
 
 READS_IN_PARTS = "read-long-lists-in-parts"
-"""A patch: before it, a list came in one answer, which the engine refused from some 790 names on."""
+"""Patch id. Before it, a list was one activity result, which Temporal rejected from about 790
+names.
+"""
 
 
-async def _signal(workflow_id: str, name: str, told: object) -> bool:
+async def _signal(workflow_id: str, name: str, argument: object) -> bool:
     """Send a signal to a workflow. Return False if it could not be delivered."""
     try:
-        await workflow.get_external_workflow_handle(workflow_id).signal(name, told)
+        await workflow.get_external_workflow_handle(workflow_id).signal(name, argument)
     except ApplicationError as failure:
         details = {"to": workflow_id, "signal": name, "why": failure.type}
         workflow.logger.info("signal.undelivered", extra=details)
@@ -40,7 +42,7 @@ async def _signal(workflow_id: str, name: str, told: object) -> bool:
 
 
 async def tell_nominations(acts: Iterable[Done]) -> tuple[str, ...]:
-    """Tell nominations what is done to them, all at once; names those that have ended."""
+    """Signal acts to nominations concurrently; return the ids of those that have ended."""
     acts = tuple(acts)
     arrived = await asyncio.gather(
         *(_signal(addresses.nomination_workflow_id(one), "hear", act) for one, act in acts)
@@ -51,7 +53,7 @@ async def tell_nominations(acts: Iterable[Done]) -> tuple[str, ...]:
 
 
 async def tell_or_reopen(acts: Iterable[Done], rulebook: Rulebook) -> None:
-    """Tell nominations what is done to them, and reopen the cases that have ended."""
+    """Signal acts to nominations, and restart the workflows of those that have ended."""
     await asyncio.gather(*(_tell_or_reopen(one, act, rulebook) for one, act in acts))
 
 
@@ -73,7 +75,7 @@ async def _tell_or_reopen(nomination_id: str, act: BodyAct, rulebook: Rulebook) 
 
 
 async def find_ended(nomination_ids: tuple[str, ...]) -> tuple[NominationWithdrawn, ...]:
-    """Find which nominations a signal did not reach because their case is over, as withdrawals."""
+    """Return a withdrawal message for each of these nominations that is closed."""
     return tuple(
         withdrawal_message(case)
         for case in await find_nominations(nomination_ids)
@@ -82,19 +84,22 @@ async def find_ended(nomination_ids: tuple[str, ...]) -> tuple[NominationWithdra
 
 
 async def find_nominations(nomination_ids: tuple[str, ...]) -> tuple[Nomination, ...]:
-    """Nominations by their ids; of a long list in parts, since an answer may not grow without end."""
+    """Load nominations by id, in batches to stay within Temporal's payload limit."""
     found: list[Nomination] = []
-    for place in range(0, len(nomination_ids), options.NAMED_AT_ONCE):
-        part = nomination_ids[place : place + options.NAMED_AT_ONCE]
-        found += await call_activity(RegisterActivities.nominations_named, part)
+    for start in range(0, len(nomination_ids), options.NAMED_AT_ONCE):
+        batch = nomination_ids[start : start + options.NAMED_AT_ONCE]
+        found += await call_activity(RegisterActivities.nominations_named, batch)
     return tuple(found)
 
 
 async def ask_again(nominations: Iterable[str], by: str) -> None:
-    """Have nominations repeat what they asked of a list that has begun anew."""
-    told = Unheard(by)
+    """Signal nominations to resend their requests to a list that was restarted."""
+    restarted = Unheard(by)
     await asyncio.gather(
-        *(_signal(addresses.nomination_workflow_id(one), "say_again", told) for one in nominations)
+        *(
+            _signal(addresses.nomination_workflow_id(one), "say_again", restarted)
+            for one in nominations
+        )
     )
 
 
@@ -102,14 +107,16 @@ async def ask_again(nominations: Iterable[str], by: str) -> None:
 
 
 def withdrawal_message(nomination: Nomination, key: str = "") -> NominationWithdrawn:
-    """Build the message that a nomination is no longer available, and why. Without ``key`` it gets
-    one that is always the same for an ended case."""
+    """Build the signal that a nomination is no longer available, and why.
+
+    The default `key` is stable for a closed case.
+    """
     key = key or f"{nomination.chain}:{nomination.revision}"
     return NominationWithdrawn(nomination.id, nomination.reason or incidents.NO_LONGER_THERE, key)
 
 
 def holder(nomination: Nomination, stage: NominationStage) -> str | None:
-    """The workflow of the list that holds a nomination at this stage."""
+    """Return the workflow id of the list that holds a nomination at this stage, if any."""
     return {
         NominationStage.IN_BALLOT: addresses.round_workflow_id(nomination.round_id),
         NominationStage.IN_COUNCIL: addresses.sitting_workflow_id(nomination.sitting_id),
@@ -118,28 +125,28 @@ def holder(nomination: Nomination, stage: NominationStage) -> str | None:
 
 
 async def tell_list_withdrawn(after: Nomination, stage: NominationStage, key: str) -> None:
-    """Tell the round or sitting that held a nomination that it has gone; a decision is asked first."""
-    told = holder(after, stage)
-    if told is not None and stage is not NominationStage.IN_SIGNING:
-        await _signal(told, "nomination_withdrawn", withdrawal_message(after, key))
+    """Signal a withdrawal to the round or sitting. For a decision, use `ask_to_strike`."""
+    workflow_id = holder(after, stage)
+    if workflow_id is not None and stage is not NominationStage.IN_SIGNING:
+        await _signal(workflow_id, "nomination_withdrawn", withdrawal_message(after, key))
 
 
 async def decline(nomination: Nomination, act: BodyAct) -> None:
-    """Answer a list that has put the nomination on it too late: it must be left off."""
+    """Signal a list that placed the nomination too late to leave it off."""
     if holder(nomination, nomination.stage) != act.source:
         await _signal(act.source, "nomination_withdrawn", withdrawal_message(nomination, act.key))
 
 
 async def ask_to_strike(decision_id: str, wish: NominationWithdrawn) -> None:
-    """Ask a decision to strike a nomination; it answers by one of the two below."""
+    """Ask a decision to strike a nomination; it replies by `answer_struck` or `answer_signed`."""
     await _signal(addresses.decision_workflow_id(decision_id), "nomination_withdrawn", wish)
 
 
 async def answer_struck(wish: NominationWithdrawn) -> None:
-    """Tell a nomination that the decision no longer names it."""
+    """Signal a nomination that the decision no longer names it."""
     await _signal(addresses.nomination_workflow_id(wish.nomination_id), "hear_struck", wish)
 
 
 async def answer_signed(wish: NominationWithdrawn) -> None:
-    """Tell a nomination that the decision names it for good: it is signed, if not issued yet."""
+    """Signal a nomination that it is too late to leave: the decision is signed."""
     await _signal(addresses.nomination_workflow_id(wish.nomination_id), "hear_signed", wish)

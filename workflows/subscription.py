@@ -1,4 +1,4 @@
-"""Another system is told what happens in a province, for as long as it is subscribed."""
+"""The workflow that sends webhooks to another system for as long as it is subscribed."""
 
 from temporalio import workflow
 
@@ -8,7 +8,7 @@ from workflows import options
 
 @workflow.defn
 class SubscriptionWorkflow:
-    """Sends events to the receiver of one subscription. The register says how far it was told."""
+    """Sends events to one subscription's receiver. The database stores the position reached."""
 
     @workflow.run
     async def run(self, subscription_id: str) -> None:

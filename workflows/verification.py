@@ -1,4 +1,4 @@
-"""The book is looked through every night, whether or not anyone thinks of it."""
+"""The workflow that verifies the audit log every night."""
 
 from temporalio import workflow
 
@@ -9,11 +9,12 @@ from workflows import options
 
 @workflow.defn
 class VerificationWorkflow:
-    """One walk over the whole book. A schedule starts it, see ``workflows/namespace.py``."""
+    """Verifies the whole audit log once. Scheduled in `workflows/namespace.py`."""
 
     @workflow.run
     async def run(self) -> Verification:
-        # Temporal keeps it apart from the register, so a register that was put back is told by it.
+        # Temporal stores the last hash outside the database, so it reveals a database that was
+        # rolled back.
         last: Verification | None = workflow.get_last_completion_result(Verification)
         return await workflow.execute_activity_method(
             VerificationActivities.verify_book,

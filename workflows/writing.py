@@ -1,4 +1,4 @@
-"""How a workflow waits, writes and reads: patiently where the database is away."""
+"""Workflow helpers that call database activities and wait for deadlines."""
 
 from collections.abc import Awaitable, Callable
 from datetime import datetime
@@ -17,10 +17,10 @@ R = TypeVar("R")
 
 
 async def call_activity(activity: Callable[[Any, Any], R], question: object) -> R:
-    """Call an activity: locally first, then as a regular one until the database is back.
+    """Run a local activity, falling back to a regular one while the database is unavailable.
 
-    A local activity answers in milliseconds, and is not tried for long. A refusal is raised as its
-    failure.
+    A local activity takes milliseconds, but is retried only briefly. A refusal is raised as an
+    `ApplicationError`.
     """
     try:
         try:
@@ -41,9 +41,9 @@ async def call_activity(activity: Callable[[Any, Any], R], question: object) -> 
         raise to_failure(refusal) from failure
 
 
-def _summary_of(question: object) -> str | None:
-    """Say on Temporal's page which act an activity records, or which notice it leaves."""
-    match question:
+def _summary_of(argument: object) -> str | None:
+    """Return the activity's summary for the Temporal Web UI: the act's tag or the notice's code."""
+    match argument:
         case Step(entry=entry) | StepWithNotices(step=Step(entry=entry)):
             return entry.tag
         case Notice(code=code) | (Notice(code=code), *_):
@@ -52,9 +52,9 @@ def _summary_of(question: object) -> str | None:
 
 
 async def wait_until(done: Callable[[], bool], at: datetime | None, until: str = "") -> bool:
-    """Wait until ``done``, at longest until ``at`` (None: without end); whether it was done.
+    """Wait for `done`, at most until `at` (None: forever); return whether it is done.
 
-    ``until`` says on Temporal's page what the timer is for.
+    `until` labels the timer in the Temporal Web UI.
     """
     if at is None:
         await workflow.wait_condition(done)
@@ -73,10 +73,10 @@ Tell = Callable[[], Awaitable[None]]
 
 
 class Deadline:
-    """Watches one deadline that others may move while it runs.
+    """Waits for a deadline that may be moved meanwhile.
 
-    ``due_at`` and ``remind_at`` are asked anew after every move, so that an extension is
-    simply a later answer. Where ``remind_at`` gives None, nobody is reminded.
+    `due_at` and `remind_at` are called again after every move. If `remind_at` returns None, no
+    reminder is sent.
     """
 
     def __init__(self, due_at: DueAt, remind_at: DueAt, remind: Tell) -> None:
@@ -86,7 +86,7 @@ class Deadline:
         self._reminded_for: datetime | None = None
 
     async def wait_for(self, done: Callable[[], bool]) -> bool:
-        """Wait for ``done``; False when the deadline passes first. Reminds once for each due date."""
+        """Wait for `done`, reminding once per due date; return False if the deadline passes."""
         while not done():
             due_at = self._due_at()
 

@@ -1,1 +1,1 @@
-"""What an operator sees of a process: figures, traces and the log."""
+"""Monitoring of a process: metrics, traces and logs."""

@@ -1,7 +1,7 @@
-"""The log: one line an event, for people or as JSON.
+"""Logging: one line per event, as plain text or JSON.
 
-No password, token, reason or choice is ever given to a logger. The message of a fault may repeat
-any of them, so a fault is told by its kind and its place in the code, never by its words.
+No password, token, reason or vote is ever passed to a logger. An exception's message may contain
+any of them, so only its type and location are logged.
 """
 
 import json
@@ -17,23 +17,23 @@ from typing import Literal
 from suyton.process import HOME, OURS
 
 request_id: ContextVar[str] = ContextVar("request_id", default="")
-"""The request being answered; every line that is logged meanwhile names it."""
+"""The id of the current HTTP request, added to every log line."""
 
 _OWN = frozenset(logging.makeLogRecord({}).__dict__) | {
     *("message", "asctime", "taskName"),
-    "color_message",  # uvicorn's, the message again
+    "color_message",  # uvicorn's copy of the message
 }
 
 SAID_AGAIN_AFTER_SECONDS = 60
 REMEMBERED = 1_000
-"""Different warnings that are kept in mind; past this all are forgotten."""
+"""How many distinct warnings `SaidOnce` tracks before it forgets them all."""
 
 
 class PlainFormatter(logging.Formatter):
     """``2026-11-23T18:00:00.123Z INFO suyton.worker worker.started key=value``."""
 
     def format(self, record: logging.LogRecord) -> str:
-        """The line, with its data at its end."""
+        """Format the record as one line that ends with its `key=value` data."""
         data = (f"{name}={_one_word(str(value))}" for name, value in data_of(record).items())
         return " ".join(
             (_moment(record), record.levelname, record.name, _write_message(record), *data)
@@ -41,10 +41,10 @@ class PlainFormatter(logging.Formatter):
 
 
 class JsonFormatter(logging.Formatter):
-    """The same as one JSON object a line."""
+    """Formats each record as one JSON object per line."""
 
     def format(self, record: logging.LogRecord) -> str:
-        """``event`` is what happened; beside it stands its data."""
+        """Format the record as JSON, with the message under `event` next to its data."""
         line = {
             "time": _moment(record),
             "level": record.levelname,
@@ -60,21 +60,21 @@ FORMATS = {"text": PlainFormatter, "json": JsonFormatter}
 def start_logging(
     level: str, file: Path | None = None, form: Literal["text", "json"] = "text"
 ) -> None:
-    """Log to standard error, or to ``file`` where a person reads the console."""
+    """Configure logging to standard error, or to `file` if given."""
     handler = logging.StreamHandler() if file is None else logging.FileHandler(file, "a", "utf-8")
     handler.setFormatter(FORMATS[form]())
     handler.addFilter(SaidOnce())
     logging.basicConfig(level=level, handlers=[handler], force=True)
     logging.captureWarnings(True)
-    # Each look at the schema, as for every question about health, would write that it begins.
+    # Alembic would otherwise log on every schema check, including each health check.
     logging.getLogger("alembic.runtime.migration").addFilter(
         lambda record: str(record.msg).startswith("Running")
     )
 
 
 def data_of(record: logging.LogRecord) -> dict[str, object]:
-    """What a line is about: request, case, whatever the caller gave as ``extra``, and the fault."""
-    # The Temporal SDK attaches whole descriptions of the run; these words say enough.
+    """Return a record's structured data: request, case, `extra` fields and exception."""
+    # The Temporal SDK attaches the full workflow or activity info; a few fields are enough.
     run = {**getattr(record, "temporal_workflow", {}), **getattr(record, "temporal_activity", {})}
     data = {called: run[name] for name, called in _OF_A_RUN.items() if name in run}
     data |= {
@@ -92,24 +92,27 @@ def data_of(record: logging.LogRecord) -> dict[str, object]:
 _OF_A_RUN = {"workflow_id": "case", "activity_type": "activity", "attempt": "attempt"}
 
 
-def _fault(fault: BaseException, *, whole: bool) -> dict[str, str]:
-    """Tell the kind of a fault, and where in our own code it came from; ``whole`` gives the way
-    there too."""
-    way = [
+def _fault(error: BaseException, *, whole: bool) -> dict[str, str]:
+    """Return an exception's type and its location in our code; with `whole`, the call path."""
+    frames = [
         f"{frame.f_code.co_filename.removeprefix(f'{HOME}/')}:{line}"
-        for frame, line in traceback.walk_tb(fault.__traceback__)
+        for frame, line in traceback.walk_tb(error.__traceback__)
     ]
-    ours = [place for place in way if place.startswith(_OUR_FILES)] or way or ["nowhere"]
-    return {"fault": type(fault).__name__, "at": ">".join(ours if whole else ours[-1:])}
+    ours = (
+        [frame_name for frame_name in frames if frame_name.startswith(_OUR_FILES)]
+        or frames
+        or ["nowhere"]
+    )
+    return {"fault": type(error).__name__, "at": ">".join(ours if whole else ours[-1:])}
 
 
 _OUR_FILES = (*(f"{name}/" for name in OURS), "worker.py")
 
 
 def _write_message(record: logging.LogRecord) -> str:
-    """The message on one line, without signs that a terminal would obey."""
+    """Return the message on one line, without control characters."""
     return "".join(
-        sign if sign.isprintable() else " " for sign in " ".join(record.getMessage().split())
+        char if char.isprintable() else " " for char in " ".join(record.getMessage().split())
     )
 
 
@@ -123,10 +126,10 @@ def _moment(record: logging.LogRecord) -> str:
 
 
 class SaidOnce(logging.Filter):
-    """While something is away the same is tried, and fails, many times a second.
+    """Rate-limits repeated warnings, which an outage causes many times a second.
 
-    The same warning is written once a minute, with how often it was not (``also``). At DEBUG
-    every one is written.
+    The same warning or error is logged once a minute, with the number suppressed as `also`. At
+    DEBUG level nothing is suppressed.
     """
 
     def __init__(self) -> None:
@@ -134,21 +137,21 @@ class SaidOnce(logging.Filter):
         self._said: dict[tuple[str, ...], tuple[float, int]] = {}
 
     def filter(self, record: logging.LogRecord) -> bool:
-        """Whether this line is written."""
+        """Return whether to log this record."""
         if record.levelno < logging.WARNING or logging.root.isEnabledFor(logging.DEBUG):
             return True
         now = time.monotonic()
         fault = record.exc_info and record.exc_info[1]
         where = _fault(fault, whole=False).values() if fault else ()
-        # “retried 7 times” says what “retried 6 times” has said.
+        # Ignore digits: “retried 7 times” repeats “retried 6 times”.
         line = (record.name, re.sub(r"\d+", "", record.getMessage()), *where)
-        said_at, left_out = self._said.get(line, (float("-inf"), 0))
-        if now - said_at < SAID_AGAIN_AFTER_SECONDS:
-            self._said[line] = said_at, left_out + 1
+        logged_at, suppressed = self._said.get(line, (float("-inf"), 0))
+        if now - logged_at < SAID_AGAIN_AFTER_SECONDS:
+            self._said[line] = logged_at, suppressed + 1
             return False
         if len(self._said) >= REMEMBERED:
             self._said.clear()
         self._said[line] = now, 0
-        if left_out:
-            record.also = left_out
+        if suppressed:
+            record.also = suppressed
         return True

@@ -1,6 +1,6 @@
-"""Figures in Prometheus' form, served on an address of their own and off unless it is set.
+"""Prometheus metrics, served on their own port if an address is configured.
 
-No label has a value that people choose, and none names a person or a case.
+No label holds user input, or identifies a person or a case.
 """
 
 import time
@@ -27,24 +27,24 @@ REQUESTS = Histogram(
 )
 REFUSALS = Counter("suyton_refusals", "Requests that were refused or failed, by code.", ["code"])
 for _code in ("internal_error", "engine_away"):
-    REFUSALS.labels(_code)  # the first one is seen only beside a zero
+    REFUSALS.labels(_code)  # start at zero, or the first increase would not show
 TROUBLE = Gauge("suyton_trouble", "1 while /health/ready names it.", ["kind"])
 ACTS_WAITING = Gauge(
     "suyton_acts_waiting_for_engine", "Acts that this process has sent to the engine, unanswered."
 )
 
 COUNTED_AGAIN_AFTER_SECONDS = 10
-"""However many ask, the register is asked no more often than this."""
+"""How long the database metrics are cached, however often they are scraped."""
 
 
 @contextmanager
 def serve_metrics(address: str, database: Database) -> Iterator[PrometheusConfig | None]:
-    """Serve the figures of this process at ``host:port`` meanwhile; an empty address serves none.
+    """Serve this process's metrics at `host:port`, unless the address is empty.
 
-    Gives what the Temporal SDK needs to add its own.
+    Yields the configuration with which the Temporal SDK adds its own metrics.
 
     Raises:
-        CannotStart: another program has the port.
+        CannotStart: the port is in use.
     """
     if not address:
         yield None
@@ -57,7 +57,7 @@ def serve_metrics(address: str, database: Database) -> Iterator[PrometheusConfig
         everything.register(one)
     server, thread = serve(int(port), host, everything)
     try:
-        # Named and measured as Temporal's own handbook has them.
+        # Use the names and units of Temporal's documentation.
         yield PrometheusConfig(
             of_sdk, counters_total_suffix=True, unit_suffix=True, durations_as_seconds=True
         )
@@ -68,7 +68,7 @@ def serve_metrics(address: str, database: Database) -> Iterator[PrometheusConfig
 
 
 class RegisterMetrics:
-    """What the province has on hand, and how the register is."""
+    """Collects metrics from the database: connections, open cases, tasks and backlogs."""
 
     def __init__(self, database: Database) -> None:
         self._database = database
@@ -76,16 +76,18 @@ class RegisterMetrics:
         self._counted_at = float("-inf")
 
     def collect(self) -> Iterable[Metric]:
-        """Count connections and cases, at most once in some seconds."""
+        """Return the metrics, cached for `COUNTED_AGAIN_AFTER_SECONDS`."""
         if time.monotonic() - self._counted_at > COUNTED_AGAIN_AFTER_SECONDS:
             self._counted = [*self._connections(), *self._cases()]
             self._counted_at = time.monotonic()
         return self._counted
 
     def _connections(self) -> Iterator[Metric]:
-        told = "Connections to the register that this process "
-        yield _gauge("connections_in_use", f"{told}uses.", {(): self._database.connections_in_use})
-        yield _gauge("connections_allowed", f"{told}may use.", {(): self._database.connections})
+        prefix = "Connections to the register that this process "
+        yield _gauge(
+            "connections_in_use", f"{prefix}uses.", {(): self._database.connections_in_use}
+        )
+        yield _gauge("connections_allowed", f"{prefix}may use.", {(): self._database.connections})
 
     def _cases(self) -> Iterator[Metric]:
         answers = "Whether the register answers this process."
@@ -108,22 +110,22 @@ class RegisterMetrics:
 
 
 def _gauge(
-    name: str, told: str, values: Mapping[tuple[str, ...], float], *labels: str
+    name: str, description: str, values: Mapping[tuple[str, ...], float], *labels: str
 ) -> GaugeMetricFamily:
-    family = GaugeMetricFamily(f"suyton_{name}", told, labels=labels)
+    family = GaugeMetricFamily(f"suyton_{name}", description, labels=labels)
     for of, value in values.items():
         family.add_metric(of, value)
     return family
 
 
 class TemporalMetrics:
-    """What the Temporal SDK counts; it has a server of its own, which only this process asks."""
+    """Collects the Temporal SDK's metrics from its own server on localhost."""
 
     def __init__(self, address: str) -> None:
         self._address = address
 
     def collect(self) -> Iterable[Metric]:
-        """Read Temporal's own metrics. Nothing while it is away, as before the first connection."""
+        """Scrape the SDK's metrics; none while its server is down, as before the first connection."""
         try:
             with urlopen(f"http://{self._address}/metrics", timeout=2) as answer:
                 return list(text_string_to_metric_families(answer.read().decode()))

@@ -1,4 +1,4 @@
-"""What each process of the service sets up, so that an operator sees how it is."""
+"""Set up metrics, tracing and the Temporal SDK's logging for a process."""
 
 import logging
 from collections.abc import Iterator, Sequence
@@ -27,10 +27,10 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class Monitor:
-    """What the parts of a process are built with."""
+    """The monitoring hooks that the Temporal client and the API are built with."""
 
     runtime: Runtime
-    """The Temporal SDK's: it counts and logs by itself."""
+    """The Temporal SDK's runtime, which has its own metrics and logging."""
     traces: "Traces | None"
 
     @property
@@ -48,32 +48,32 @@ class Monitor:
 def watch_process(
     database: Database, metrics_address: str = "", traces_url: str = ""
 ) -> Iterator[Monitor]:
-    """Watch over this process until it ends; without addresses it only logs.
+    """Start metrics and tracing, each only if its address is given, and stop them on exit.
 
     Raises:
-        CannotStart: another program has the port for the figures.
+        CannotStart: the metrics port is in use.
     """
-    with ExitStack() as closing:
-        figures = closing.enter_context(metrics.serve_metrics(metrics_address, database))
+    with ExitStack() as stack:
+        prometheus = stack.enter_context(metrics.serve_metrics(metrics_address, database))
         traces = None
         if traces_url:
             from suyton.monitoring.traces import Traces
 
             traces = Traces.to(traces_url)
-            closing.callback(traces.close)
+            stack.callback(traces.close)
             traces.follow_statements(database.engine)
-        yield Monitor(Runtime(telemetry=TelemetryConfig(_logging(), figures)), traces)
+        yield Monitor(Runtime(telemetry=TelemetryConfig(_logging(), prometheus)), traces)
 
 
 def _logging() -> LoggingConfig:
-    """The SDK logs as we do: its core writes to our log, and what a line is about stands once."""
+    """Forward the SDK core's logs to Python logging, and keep context out of the messages."""
     activity.logger.activity_info_on_message = False
     workflow.logger.workflow_info_on_message = False
     forwarding = LogForwardingConfig(
         logging.getLogger("temporalio.core"),
         append_target_to_name=False,
         prepend_target_on_message=False,
-        # They may repeat what a fault said.
+        # The fields may contain an exception's message.
         append_log_fields_to_message=False,
     )
     return LoggingConfig(TelemetryFilter(core_level="WARN", other_level="ERROR"), forwarding)

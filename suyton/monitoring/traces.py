@@ -1,6 +1,6 @@
-"""Traces by OpenTelemetry: an act is one trace, from its request to the transaction of its row.
+"""OpenTelemetry tracing: each act is one trace, from HTTP request to database transaction.
 
-Nothing here is imported unless an address is set to which traces are sent.
+This module is imported only if a collector's URL is configured.
 """
 
 from collections.abc import Sequence
@@ -39,92 +39,93 @@ TOLD = frozenset(
         *("temporalRunID", "temporalActivityID"),
     }
 )
-"""What leaves this process beside a span's name and times. Statements hold no values; addresses,
-messages of faults, the keys of acts and the names of cases may hold people's names, reasons and
-what was searched for. The engine finds a case by its run."""
+"""The span attributes that may be exported.
+
+SQL statements hold no values, but URLs, error messages, idempotency keys and workflow ids may hold
+names, reasons and search terms. The run id is enough to find a case in Temporal.
+"""
 
 
 class Traces:
-    """Traces of this process, sent on until it is closed."""
+    """Records this process's traces and exports them until closed."""
 
     def __init__(self, exporter: SpanExporter) -> None:
-        # A request may bring the number of a trace, but no baggage and no wish to go unseen.
+        # Accept a request's trace id, but not its baggage or its sampling decision.
         set_global_textmap(TraceContextTextMapPropagator())
         self._provider = TracerProvider(ALWAYS_ON, Resource({SERVICE_NAME: "suyton"}))
         self._provider.add_span_processor(BatchSpanProcessor(RedactingExporter(exporter)))
-        # The newer plugin shows a workflow only once it has ended, which here takes months.
+        # The SDK's newer plugin exports a workflow only once it has ended, which here takes months.
         following = TracingInterceptor(self._provider.get_tracer("suyton"))
         self.interceptors = (following, RequestTracing())
 
     @classmethod
     def to(cls, address: str) -> "Traces":
-        """Traces for the collector at a web address (OTLP over HTTP)."""
+        """Create traces that are exported to the collector at this URL (OTLP over HTTP)."""
         return cls(OTLPSpanExporter(f"{address.rstrip('/')}/v1/traces"))
 
     def follow_statements(self, engine: Engine) -> None:
-        """A span for each statement on this engine."""
-        # It asks for SQLAlchemy below 2.1, and works as well with that.
+        """Record a span for each SQL statement on this SQLAlchemy engine."""
+        # The instrumentor declares SQLAlchemy < 2.1, but works with 2.1 too.
         SQLAlchemyInstrumentor().instrument(
             engine=engine, tracer_provider=self._provider, skip_dep_check=True
         )
 
     def follow_requests(self, app: FastAPI) -> None:
-        """A span for each request, named by its route."""
+        """Record a span for each HTTP request, named by its route."""
         FastAPIInstrumentor.instrument_app(
             app, tracer_provider=self._provider, exclude_spans=["receive", "send"]
         )
 
     def flush(self) -> None:
-        """Send what is still here."""
+        """Export the buffered spans."""
         self._provider.force_flush()
 
     def close(self) -> None:
-        """Send what is still here, and follow nothing more."""
+        """Export the buffered spans and stop tracing."""
         SQLAlchemyInstrumentor().uninstrument()
         self._provider.shutdown()
 
 
 class RequestTracing(ClientInterceptor, Interceptor):
-    """What an act does belongs to the trace of its request; that of the case's first day, where the
-    SDK puts it, may be months old."""
+    """Puts an update's spans into the trace of its HTTP request.
+
+    The SDK would put them into the trace that started the workflow, which may be months old.
+    """
 
     def workflow_interceptor_class(
         self, _: WorkflowInterceptorClassInput
     ) -> type[WorkflowInboundInterceptor]:
-        """Stands behind the SDK's own."""
+        """Return the interceptor, which must run after the SDK's own."""
         return _OfItsRequest
 
 
 class _OfItsRequest(WorkflowInboundInterceptor):
     async def handle_update_handler(self, input: HandleUpdateInput) -> Any:  # noqa: A002
-        if told := input.headers.get("_tracer-data"):
-            (carrier,) = PayloadConverter.default.from_payloads([told])
-            # Each act has a task of its own, and what is attached ends with that.
+        if header := input.headers.get("_tracer-data"):
+            (carrier,) = PayloadConverter.default.from_payloads([header])
+            # No detach needed: each update has its own task, and the context ends with it.
             attach(TraceContextTextMapPropagator().extract(carrier, get_current()))
         return await super().handle_update_handler(input)
 
 
 class RedactingExporter(SpanExporter):
-    """Hands spans on without anything that is not in ``TOLD``.
+    """Strips the attributes that are not in `TOLD` before exporting spans.
 
-    Statements that belong to nobody's request are those of the service's own rounds, several a
-    second; they stay here.
+    Drops SQL spans without a parent: they come from background polling, several a second.
     """
 
     def __init__(self, following: SpanExporter) -> None:
         self._following = following
 
     def export(self, spans: Sequence[ReadableSpan]) -> SpanExportResult:
-        """Hand these on."""
-        told = [
+        redacted = [
             _discreet(span)
             for span in spans
             if span.parent or not {"db.system", "db.system.name"} & set(span.attributes or {})
         ]
-        return self._following.export(told) if told else SpanExportResult.SUCCESS
+        return self._following.export(redacted) if redacted else SpanExportResult.SUCCESS
 
     def shutdown(self) -> None:
-        """End the exporter that follows this one."""
         self._following.shutdown()
 
 

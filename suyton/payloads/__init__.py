@@ -1,1 +1,1 @@
-"""What Temporal carries: JSON, with rules named by their sum, and encrypted (docs/security.md)."""
+"""Temporal payloads: JSON, with rules replaced by their hash, encrypted (docs/security.md)."""

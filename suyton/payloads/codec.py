@@ -1,7 +1,8 @@
-"""Encryption over every payload that Temporal is given: inputs, results, updates, failures.
+"""Encrypt every Temporal payload: inputs, results, updates and failures.
 
-Temporal then keeps names, reasons and amounts that only the province's own processes can read.
-Workflow ids, types, times and search attributes stay readable: the server works by them.
+Only the province's own processes can then read names, reasons and amounts. Workflow ids, types,
+times and search attributes stay readable, because the server needs them.
+
 Source: Temporal's payload codec contract.
 """
 
@@ -23,27 +24,26 @@ KEY_ID = "encryption-key-id"
 
 
 class AesGcmCodec(PayloadCodec):
-    """Closes with the first key of the file; opens with whichever the payload names.
+    """Encrypts with the first key of the key file, and decrypts with the key that a payload names.
 
-    What was written before a key was configured is passed through, so that encryption can be
-    switched on under running cases.
+    Unencrypted payloads pass through, so that encryption can be turned on while cases are running.
     """
 
     def __init__(self, keys: PayloadKeys) -> None:
         self._cipher = Cipher(keys)
 
     async def encode(self, payloads: Sequence[Payload]) -> list[Payload]:
-        """Each payload closed whole, with its own metadata inside."""
+        """Encrypt each payload, including its metadata."""
         return [self._close(payload) for payload in payloads]
 
     async def decode(self, payloads: Sequence[Payload]) -> list[Payload]:
-        """Each payload as it was; raises PayloadUnreadable."""
+        """Decrypt each payload; raises PayloadUnreadable."""
         return [self._open(payload) for payload in payloads]
 
     def _close(self, payload: Payload) -> Payload:
         name = self._cipher.current.encode("ascii")
-        closed = self._cipher.close(payload.SerializeToString())
-        return Payload(metadata={"encoding": ENCODING, KEY_ID: name}, data=closed)
+        encrypted = self._cipher.close(payload.SerializeToString())
+        return Payload(metadata={"encoding": ENCODING, KEY_ID: name}, data=encrypted)
 
     def _open(self, payload: Payload) -> Payload:
         if payload.metadata.get("encoding") != ENCODING:
@@ -53,7 +53,7 @@ class AesGcmCodec(PayloadCodec):
 
 
 def encrypting(converter: DataConverter, keys: PayloadKeys) -> DataConverter:
-    """The converter with everything closed, what failures say included."""
+    """Return the converter with encryption added, also of failure messages."""
     return replace(
         converter,
         payload_codec=AesGcmCodec(keys),

@@ -1,7 +1,7 @@
-"""Plain dataclasses to JSON and back, with each type's reader built once for the whole process.
+"""The Temporal data converter: dataclasses to JSON and back, with cached Pydantic adapters.
 
-The SDK makes a converter for every run of a workflow, and each would build its readers anew:
-17 ms for a nomination's case alone. Readers depend on the type and on nothing else.
+The SDK creates a converter for every workflow run, and each would rebuild its type adapters: 17 ms
+for a nomination's input alone. They depend only on the type, so the process shares them.
 """
 
 from dataclasses import replace
@@ -22,7 +22,7 @@ from suyton.payloads.rules_by_sum import RULES_SUM
 
 
 class SharedRules(PydanticJSONPlainPayloadConverter):
-    """Cases that name the same rules hold one rulebook between them, for as long as any does."""
+    """Makes cases with the same rules share one `Rulebook` object, through a weak cache."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -40,7 +40,7 @@ _JSON = SharedRules()
 
 
 class SharedReaders(CompositePayloadConverter):
-    """The SDK's Pydantic converter, sharing its readers between runs."""
+    """The SDK's Pydantic converter, with its type adapters shared between workflow runs."""
 
     def __init__(self) -> None:
         super().__init__(

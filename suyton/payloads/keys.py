@@ -1,7 +1,8 @@
-"""The keys that encrypt what Temporal carries: a small file, the key in use first.
+"""Read, create and rotate the key file that encrypts Temporal payloads.
 
-A line is ``id base64``; lines that begin with ``#`` are remarks. Every key in the file opens what
-it has closed, so a key may leave the file only when ``suyton payload-keys check`` finds no use.
+Each line is `id base64`, the current key first; lines that begin with `#` are comments. Old data
+needs the key that encrypted it, so remove a key only when `suyton payload-keys check` finds no use
+of it.
 """
 
 import base64
@@ -27,7 +28,7 @@ class KeysFault(SettingsFault):
 
 @dataclass(frozen=True)
 class PayloadKeys:
-    """Keys by id, in the order of the file: the first closes, all of them open."""
+    """Keys by id, in file order. The first encrypts; all of them decrypt."""
 
     keys: Mapping[str, bytes]
 
@@ -38,10 +39,10 @@ class PayloadKeys:
 
     @classmethod
     def read(cls, file: Path) -> "PayloadKeys":
-        """The keys in ``file``.
+        """Read the keys from `file`.
 
         Raises:
-            KeysFault: it cannot be read, has no key, or a line is not ``id base64``.
+            KeysFault: it cannot be read, has no key, or a line is not `id base64`.
         """
         try:
             lines = file.read_text(encoding="ascii", errors="replace").splitlines()
@@ -63,16 +64,16 @@ class PayloadKeys:
 
 
 def keys_of(settings: Settings) -> PayloadKeys | None:
-    """The keys that the settings name, or None where nothing is encrypted; raises KeysFault."""
+    """Read the configured key file, or return None if there is none; raises KeysFault."""
     file = settings.payload_keys_file
     return PayloadKeys.read(file) if file else None
 
 
 def new_file(file: Path) -> str:
-    """A new file with one key, readable by its owner alone; the key's id.
+    """Create a key file with one key, readable only by its owner, and return the key's id.
 
     Raises:
-        KeysFault: the file is there already, or cannot be written.
+        KeysFault: the file already exists, or cannot be written.
     """
     key_id, line = _new_key()
     try:
@@ -85,7 +86,7 @@ def new_file(file: Path) -> str:
 
 
 def add_key(file: Path) -> str:
-    """A new key at the end of the file: it opens, and closes nothing before it is promoted."""
+    """Append a new key and return its id. It only decrypts until it is promoted."""
     PayloadKeys.read(file)
     key_id, line = _new_key()
     text = file.read_text(encoding="utf-8")
@@ -94,7 +95,7 @@ def add_key(file: Path) -> str:
 
 
 def promote_key(file: Path) -> str:
-    """The last key of the file comes first: from the next start on it closes; its id."""
+    """Move the last key to the top and return its id. It encrypts from the next start on."""
     PayloadKeys.read(file)
     lines = file.read_text(encoding="utf-8").splitlines()
     remarks = [line for line in lines if line.startswith("#")]

@@ -1,7 +1,7 @@
-"""A case names its rules by their SHA-256, and the register keeps them once: a claim check.
+"""Replace the rules in a payload by their SHA-256 hash (the claim check pattern).
 
-Workflows and their messages know nothing of it. What was written with its rules inside is read as
-it is.
+The database stores each set of rules once. This is invisible to workflows. Older payloads with the
+rules inline are read unchanged.
 """
 
 import asyncio
@@ -18,18 +18,18 @@ from suyton.payloads.cipher import PayloadUnreadable
 from suyton.ports import RulebookArchive
 
 FIELD = "rulebook"
-"""Of a message that carries rules."""
+"""The field in which a message carries its rules."""
 RULES_SUM = "rules-sha256"
-"""In the metadata of a payload whose rules are named."""
+"""The metadata key of a payload whose rules were replaced by their hash."""
 MOST_HELD = 128
-"""So many are held in memory, each of 30 to 120 kB."""
+"""How many sets of rules are cached in memory, each of 30 to 120 kB."""
 
 RunQuery = Callable[[Callable[[], Payload]], Awaitable[Payload]]
 """Runs a conversion that needs the database, outside the event loop."""
 
 
 class RulesBySum(PayloadCodec):
-    """Takes the rules out of a message before the ``next_codec`` has it, and puts them back after."""
+    """Replaces rules by their hash before `next_codec` encodes, and restores them after decoding."""
 
     def __init__(
         self,
@@ -43,7 +43,7 @@ class RulesBySum(PayloadCodec):
         self._rules_named = lru_cache(MOST_HELD)(self._read_rules)
 
     async def encode(self, payloads: Sequence[Payload]) -> list[Payload]:
-        """The rules are in the register before Temporal hears of their sum."""
+        """Store the rules in the database and replace them by their hash, then run the next codec."""
         named = [
             await self._run(partial(self._take_rules_out, one)) if _may_hold_rules(one) else one
             for one in payloads
@@ -51,7 +51,7 @@ class RulesBySum(PayloadCodec):
         return await self._next.encode(named) if self._next else named
 
     async def decode(self, payloads: Sequence[Payload]) -> list[Payload]:
-        """Each payload as it was; raises PayloadUnreadable."""
+        """Run the next codec, then restore the rules; raises PayloadUnreadable."""
         named = await self._next.decode(payloads) if self._next else payloads
         return [
             await self._run(partial(self._put_rules_back, one))
@@ -66,7 +66,7 @@ class RulesBySum(PayloadCodec):
             return payload
         rules = to_json(message[FIELD])
         sha256 = hashlib.sha256(rules).hexdigest()
-        # Asked each time: a register that was put back may have lost what this process kept there.
+        # Not cached: a restored database may have lost the rules that this process stored.
         self._archive.keep_carried(sha256, rules.decode())
         metadata = {**payload.metadata, RULES_SUM: sha256.encode()}
         return Payload(metadata=metadata, data=to_json(message | {FIELD: sha256}))
@@ -94,5 +94,5 @@ def _may_hold_rules(payload: Payload) -> bool:
 def naming_rules(
     converter: DataConverter, archive: RulebookArchive, run_query: RunQuery = asyncio.to_thread
 ) -> DataConverter:
-    """The converter with rules named by their sum, before whatever else it does to payloads."""
+    """Return the converter with rules replaced by their hash before its own codec runs."""
     return replace(converter, payload_codec=RulesBySum(archive, converter.payload_codec, run_query))

@@ -1,6 +1,5 @@
-"""The National Public Service Portal (Cổng Dịch vụ công quốc gia), where whoever filed an award dossier
-follows it.
+"""Integration with the National Public Service Portal (Cổng Dịch vụ công quốc gia).
 
-``interface.py`` alone knows how the portal is spoken to. ``telling.py`` tells it how dossiers go on,
-and ``api/portal_intake.py`` proposes those that were filed there.
+Whoever filed an award dossier tracks it there. `interface.py` is the HTTP client, `telling.py`
+reports the progress of dossiers, and `api/portal_intake.py` proposes those filed at the portal.
 """

@@ -1,8 +1,8 @@
-"""How the portal is spoken to: all that is guessed of it stands in this file.
+"""The HTTP client of the portal. All guesses about its API are in this file.
 
-No description of the portal's interface was at hand. The names of services and fields, the session
-and the ten statuses are those that public code of other systems uses (OpenCPS above all); what is
-our own guess says so here, and is to be tried with the province's account before it goes live.
+No specification was available. The names of services and fields, the session and the ten statuses
+come from public code of other systems (mainly OpenCPS). Our own guesses are marked, and must be
+tested with the province's account before going live.
 """
 
 from base64 import b64decode
@@ -28,7 +28,7 @@ from suyton.wording import Wording
 
 PATIENCE_SECONDS = 20
 SOURCE = "dichvucong.gov.vn"
-"""By which the inbox knows a dossier that was filed at the portal; its id is the number there."""
+"""The inbox source of dossiers filed at the portal. Their event id is the portal's number."""
 
 _S = NominationStage
 NEW, NOT_RECEIVED, UNDER_WAY = "1", "3", "4"
@@ -40,12 +40,15 @@ STATUSES: Mapping[NominationStage, str] = {
     _S.FORWARDED: "9",
     **dict.fromkeys((_S.AWARDED, _S.CANCELLED), "10"),
 }
-"""Of the portal's ten: 2 received, 4 under way, 5 to be supplemented, 7 withdrawn, 8 stopped, 9 done,
-10 result given. Which of our stages is which is guessed; all others are under way."""
+"""The portal's status by stage: 2 received, 4 under way, 5 to be supplemented, 7 withdrawn, 8
+stopped, 9 done, 10 result given. The mapping is guessed; all other stages are under way.
+"""
 
 LIST_FILED, FETCH_PAPER = "LayDanhSachHoSo", "getfile"
-"""Guessed. Public code has new dossiers handed to it, with these fields; nobody's asks for them. A file
-it fetches by its ``DuongDan``, in base64, from an adapter of its province."""
+"""Guessed. In public code, new dossiers are pushed, with these fields, and never polled.
+
+Files are fetched by their `DuongDan`, in base64, from a provincial adapter.
+"""
 
 PERSON, ORGANISATION = "1", "2"
 
@@ -54,7 +57,7 @@ Json = dict[str, Any]
 
 @dataclass(frozen=True)
 class Access:
-    """How the province reaches the portal, as its file says."""
+    """The province's portal configuration, read from a TOML file."""
 
     address: str
     sign_in: str
@@ -64,26 +67,28 @@ class Access:
     user: str
     password: str
     since: datetime
-    """Dossiers from before are not told."""
+    """Dossiers proposed before this are not reported."""
     procedures: Mapping[str, str]
-    """The procedure's code in the national list, by award; an award without one is not told."""
+    """The national procedure code by award. Awards without one are not reported."""
     units: Mapping[str, str]
-    """Which unit of ours somebody is who files at the portal, by their number there (``MaDoiTuong``).
-    Without any nothing is fetched."""
+    """Our unit ids by the filer's number at the portal (`MaDoiTuong`).
+
+    If empty, nothing is fetched.
+    """
     papers: Mapping[str, str]
-    """What a part of a dossier is here, by its code in the national list."""
+    """Our kinds of paper by the national code of a dossier's part."""
     public_url: str
-    """Where the portal sends people for our papers."""
+    """The base URL of the links to our papers that the portal shows."""
 
     @classmethod
     def of(cls, settings: Settings) -> Self | None:
-        """None without a file."""
+        """Read the configured portal file, or return None if there is none."""
         file = settings.portal_file
         return cls.read(file, settings.public_url) if file else None
 
     @classmethod
     def read(cls, file: Path, public_url: str) -> Self:
-        """Raises DataFileFault."""
+        """Read the configuration from `file`; raises DataFileFault."""
         whole = Section.read(file)
         password = Path(whole.text("password_file"))
         if not password.is_file():
@@ -125,7 +130,7 @@ class FiledPaper(BaseModel):
 
 
 class Filed(BaseModel):
-    """A dossier that was filed at the portal and waits to be received, with all that it says there."""
+    """A dossier that was filed at the portal and waits to be received. Unknown fields are kept."""
 
     number: Said = Field(alias="MaHoSo", pattern=r"^\S{1,90}$")
     procedure: Said = Field(alias="MaTTHC")
@@ -139,13 +144,15 @@ class Filed(BaseModel):
 
     @property
     def person(self) -> str | None:
-        """Who is put forward; None where it is the unit itself."""
+        """The nominated person, or None if the unit itself is nominated."""
         return self.owner if self.owner_kind == PERSON else None
 
 
 class PortalLine:
-    """One session at the portal, until it is closed. Signing in and all that is asked raise PortalAway
-    where there is no answer, or it is no."""
+    """One signed-in HTTP session with the portal.
+
+    Signing in and every call raise PortalAway if the portal is unavailable or returns an error.
+    """
 
     def __init__(self, access: Access) -> None:
         self.access = access
@@ -165,8 +172,11 @@ class PortalLine:
         self._http.close()
 
     def report(self, case: Nomination, proposed: SealedEntry, move: Entry) -> None:
-        """Tell where a dossier stands, what was done and in which office. Names and reasons stay behind
-        our own access check, and so do the papers: that the portal takes their addresses is guessed."""
+        """Report a dossier's status, the act that changed it and the office that acted.
+
+        Officials' names and reasons are not sent. Papers are sent as URLs behind our own permission
+        check; that the portal accepts URLs is guessed.
+        """
         day = proposed.entry.at.astimezone(HANOI)
         ours = f"{self.access.unit}-{day:%y%m%d}-{int(proposed.hash[:8], 16):010}"  # a guessed form
         number = number_in(proposed.entry) or ours
@@ -198,19 +208,19 @@ class PortalLine:
         self._tell(dossier, is_there, move.role, move.at, _term("tag", move.tag), status)
 
     def refuse(self, filed: Filed, reason: str) -> None:
-        """Tell whoever filed a dossier why it was not received."""
+        """Report to the portal why a filed dossier was not received."""
         dossier = filed.model_dump(by_alias=True) | {"TrangThaiHoSo": NOT_RECEIVED}
         self._tell(dossier, True, Role.STANDING_OFFICER, datetime.now(UTC), reason, NOT_RECEIVED)
 
     def list_filed(self, procedure: str) -> Mapping[str, Json]:
-        """The dossiers of one procedure that wait to be received, by their numbers; see :class:`Filed`."""
+        """Return one procedure's dossiers that wait to be received, by number; see `Filed`."""
         found = self._ask(LIST_FILED, MaTTHC=procedure, TrangThaiHoSo=NEW).get("result") or []
         if not isinstance(found, list) or not all(isinstance(one, dict) for one in found):
             raise PortalAway(f"{LIST_FILED}: no list")
         return {str(one.get("MaHoSo")): one for one in found}
 
     def fetch_papers(self, filed: Filed) -> Iterator[tuple[str, str, bytes]]:
-        """Each file of a dossier: its name, what kind of paper it is here, and its content."""
+        """Download each file of a dossier, and yield its name, our kind of paper and its content."""
         for one in (one for one in filed.papers if one.is_deleted != "True"):
             try:
                 given = self._ask(FETCH_PAPER, DuongDan=one.path)["result"]
@@ -222,7 +232,7 @@ class PortalLine:
     def _tell(
         self, dossier: Json, is_there: bool, role: str, at: datetime, what: str, status: str
     ) -> None:
-        """The dossier first: progress is told of those that the portal knows."""
+        """Send the dossier, then its progress: the portal needs to know the dossier first."""
         progress = {
             "MaHoSo": dossier["MaHoSo"],
             "NguoiXuLy": _term("role", role),
@@ -233,26 +243,26 @@ class PortalLine:
         self._ask("DongBoHoSoMC", isUpdating=str(is_there), data=[dossier])
         self._ask("CapNhatTienDoHoSoMC", data=[progress])
 
-    def _ask(self, service: str, /, **asked: Any) -> Json:
-        bearing = {"session": self._session, "madonvi": self.access.unit, "service": service}
-        return self._post(self.access.report, bearing | asked)
+    def _ask(self, service: str, /, **params: Any) -> Json:
+        envelope = {"session": self._session, "madonvi": self.access.unit, "service": service}
+        return self._post(self.access.report, envelope | params)
 
-    def _post(self, path: str, asked: Json) -> Json:
-        service = asked.get("service", "sign-in")
+    def _post(self, path: str, body: Json) -> Json:
+        service = body.get("service", "sign-in")
         try:
-            answer: Json = self._http.post(path, json=asked).raise_for_status().json()
-            said = int(answer.get("error_code") or 0)
+            answer: Json = self._http.post(path, json=body).raise_for_status().json()
+            error_code = int(answer.get("error_code") or 0)
         except httpx.HTTPStatusError as fault:
             raise PortalAway(f"{service}: HTTP {fault.response.status_code}") from fault
         except (httpx.HTTPError, ValueError, TypeError, AttributeError) as fault:
             raise PortalAway(f"{service}: {type(fault).__name__}") from fault
-        if said:
-            raise PortalAway(f"{service}: error_code {said}")
+        if error_code:
+            raise PortalAway(f"{service}: error_code {error_code}")
         return answer
 
 
 def number_in(proposed: Entry) -> str:
-    """The portal's number of a dossier that was filed there; empty for any other."""
+    """Return the portal's number of a dossier that was filed there, else an empty string."""
     source, _, given = proposed.key.partition(":")[2].partition(" ")
     return given if source == SOURCE else ""
 

@@ -1,4 +1,4 @@
-"""The portal is told how dossiers go on, in the order of the book."""
+"""Report the progress of dossiers to the portal, in the order of the audit log."""
 
 import logging
 import time
@@ -17,16 +17,15 @@ from suyton.settings import Settings
 
 AT_ONCE, MOST_OF_ONE = 100, 5_000
 TURN_SECONDS = 20
-"""After so long it is noted how far the portal has heard."""
+"""After this long `tell` returns, so that the position reached is saved."""
 AGAIN_AFTER = timedelta(minutes=15)
-"""What the portal refused of a dossier is told again: there or in the province's file somebody may
-have mended it."""
+"""When to retry a rejected dossier: someone may have fixed the portal or our configuration."""
 
 log = logging.getLogger("suyton.portal")
 
 
 class PublicServicePortal:
-    """The Portal port."""
+    """Implements the `Portal` port."""
 
     def __init__(self, database: Database, access: Access) -> None:
         self._order = database.order
@@ -36,18 +35,18 @@ class PublicServicePortal:
 
     @classmethod
     def of(cls, settings: Settings, database: Database) -> Self | None:
-        """None where the province has no access."""
+        """Build the reporter from the settings, or return None if no portal is configured."""
         access = Access.of(settings)
         return cls(database, access) if access else None
 
     def tell(self, place: int) -> int:
         until = time.monotonic() + TURN_SECONDS
         self._order.last()
-        entered, aside = self._order.after(place, AT_ONCE), self._untold.all()
-        due = [one for one in aside.values() if one.due_at <= datetime.now(UTC)]
+        entered, backlog = self._order.after(place, AT_ONCE), self._untold.all()
+        due = [one for one in backlog.values() if one.due_at <= datetime.now(UTC)]
         if not due and not any(map(_moves, entered)):
             return entered[-1].place if entered else place
-        waiting = {*aside}
+        waiting = {*backlog}
         with closing(PortalLine(self._access)) as line:
             for placed in entered:
                 chain = placed.sealed.entry.chain
@@ -64,23 +63,25 @@ class PublicServicePortal:
                     break
         return place
 
-    def _took(self, line: PortalLine, told: int, entered: Iterable[PlacedEntry]) -> bool:
-        """Tell what one dossier came to. What the portal does not take waits aside, and what comes later
-        of it waits behind."""
+    def _took(self, line: PortalLine, position: int, entered: Iterable[PlacedEntry]) -> bool:
+        """Report one dossier's stage changes; return whether the portal accepted them all.
+
+        On an error the dossier goes to the backlog, and its later entries wait behind it.
+        """
         for placed in filter(_moves, entered):
             try:
                 self._report(line, placed.sealed)
             except PortalAway as fault:
                 chain, again = placed.sealed.entry.chain, datetime.now(UTC) + AGAIN_AFTER
                 log.warning("portal.refuses", extra={"chain": chain, "reason": str(fault)})
-                self._untold.keep(PortalBacklogItem(chain, told, str(fault), again))
+                self._untold.keep(PortalBacklogItem(chain, position, str(fault), again))
                 return False
-            told = placed.place
+            position = placed.place
         return True
 
     def _report(self, line: PortalLine, move: SealedEntry) -> None:
         first, *later = self._records.chain(move.entry.chain)
-        # One that was withdrawn may have been filed anew, under another number.
+        # A withdrawn dossier may have been filed again, under another number.
         anew = (one for one in later if one.entry.tag in PROPOSED)
         *_, proposed = first, *(one for one in anew if one.sequence <= move.sequence)
         case = self._records.nomination(move.entry.chain.partition(":")[2])
@@ -89,6 +90,6 @@ class PublicServicePortal:
 
 
 def _moves(placed: PlacedEntry) -> bool:
-    """Whether it takes a case further: what an office notes on the way is not the portal's."""
+    """Return whether an audit entry changes a nomination's stage; only those are reported."""
     entry = placed.sealed.entry
     return entry.chain.startswith("nomination:") and entry.stage_from != entry.stage_to
