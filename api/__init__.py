@@ -1,1 +1,1 @@
-"""HTTP in, HTTP out. It holds no rules."""
+"""The HTTP layer: JSON routes and HTML pages. Business rules live in the domain."""

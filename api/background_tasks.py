@@ -1,7 +1,7 @@
-"""What runs beside the requests: turnout is told, and much is done at once.
+"""Background tasks: signals to workflows, signing batches and bulk acts.
 
-Casting a paper does not wait for Temporal. The word of it is in the same transaction as the
-paper, so it is told sooner or later, at least once; a workflow heeds the highest count only.
+Casting a vote does not wait for Temporal. A turnout update goes into an outbox in the vote's
+transaction and is delivered at least once; the workflow uses only the highest count.
 """
 
 import asyncio
@@ -44,7 +44,7 @@ BATCH = 200
 
 
 class TurnoutRelay(Chore):
-    """Tells a ballot's workflow how many papers are in; it is nudged when one has been cast."""
+    """Signals each ballot's turnout to its workflow. Nudged whenever a vote is cast."""
 
     name = "turnout"
     pause_seconds = 1.0
@@ -60,29 +60,30 @@ class TurnoutRelay(Chore):
             pass
 
     async def tell(self) -> int:
-        """Tell what is in the outbox now; how many words that were."""
-        words = await run_in_threadpool(self._outbox.pending, BATCH)
-        for word in latest(words):
-            await self._signal(word)
-        if words:
-            await run_in_threadpool(self._outbox.sent, [word.id for word in words])
-        return len(words)
+        """Send one batch from the outbox, and return how many updates it held."""
+        updates = await run_in_threadpool(self._outbox.pending, BATCH)
+        for update in latest(updates):
+            await self._signal(update)
+        if updates:
+            await run_in_threadpool(self._outbox.sent, [update.id for update in updates])
+        return len(updates)
 
-    async def _signal(self, word: TurnoutWord) -> None:
-        turnout = word.turnout
+    async def _signal(self, update: TurnoutWord) -> None:
+        turnout = update.turnout
         cast = VotesCast(turnout.ballot_id, turnout.cast, turnout.roll)
-        if not await send_signal(self._client, word.workflow_id, "votes_cast", cast):
-            # One that has counted and gone needs no word any more; one begun anew asks the box.
-            await self._bring_back(word.workflow_id)
+        if not await send_signal(self._client, update.workflow_id, "votes_cast", cast):
+            # Restart a lost workflow, which reads the turnout itself. A finished one needs no
+            # signal.
+            await self._bring_back(update.workflow_id)
 
 
 def latest(words: Iterable[TurnoutWord]) -> tuple[TurnoutWord, ...]:
-    """The last word for each ballot: it says all that the earlier ones say."""
-    return tuple({word.turnout.ballot_id: word for word in words}.values())
+    """Return the last update of each ballot, which supersedes the earlier ones."""
+    return tuple({update.turnout.ballot_id: update for update in words}.values())
 
 
 class DepartureWatch(Chore):
-    """Tells a council's vote whom it awaits in vain: a member who has left can vote no more."""
+    """Signals to a sitting's workflow which members have left and can no longer vote."""
 
     name = "departures"
     pause_seconds = 30.0
@@ -97,7 +98,7 @@ class DepartureWatch(Chore):
         await self.look(datetime.now(UTC))
 
     async def look(self, now: datetime) -> None:
-        """Tell each sitting for which that has changed since the last look."""
+        """Signal each sitting whose departed voters have changed since the last check."""
         found = await run_in_threadpool(self._records.awaited_in_vain, now)
         for sitting in {*found, *self._told}:
             left = found.get(sitting, ())
@@ -107,7 +108,7 @@ class DepartureWatch(Chore):
 
 
 class SubscriptionStarter(Chore):
-    """Sees to it that each subscription has its workflow, also where Temporal was away or put back."""
+    """Starts missing subscription workflows, also after a Temporal outage or restore."""
 
     name = "subscriptions"
     pause_seconds = 600.0
@@ -119,7 +120,6 @@ class SubscriptionStarter(Chore):
         self._client = client
 
     async def take_turn(self) -> None:
-        """Start what is missing; one that runs is left as it is."""
         for chain in await run_in_threadpool(self._subscriptions.going_on):
             await self._client.start_workflow(
                 "SubscriptionWorkflow",
@@ -133,14 +133,14 @@ class SubscriptionStarter(Chore):
 
 BEAT_SECONDS = 10.0
 PAUSES = (1.0, 2.0, 4.0, 8.0)
-"""Seconds between the tries where Temporal is away: it may only be starting anew."""
+"""Seconds between retries while Temporal is unavailable; it may only be restarting."""
 
 
 batches_log = logging.getLogger("suyton.batches")
 
 
 async def patiently(act: Callable[[], Awaitable[object]]) -> None:
-    """Do an act, and again with the same key while the engine is away or the case is moving."""
+    """Run an act, retrying while Temporal is unavailable or the case is unsettled."""
     for pause in PAUSES:
         try:
             await act()
@@ -152,7 +152,7 @@ async def patiently(act: Callable[[], Awaitable[object]]) -> None:
 
 
 class BatchSigner:
-    """Begins batches and runs them for as long as the application serves."""
+    """Runs signing batches in the background."""
 
     def __init__(self, database: Database, signing: SigningActs) -> None:
         self._database = database
@@ -171,15 +171,16 @@ class BatchSigner:
         *,
         publish: bool = False,
     ) -> SigningBatch:
-        """Begin a batch and give it back at once; sent again with the same key it is the same one.
+        """Start a batch and return it at once. The same key returns the same batch.
 
         Raises:
-            IdempotencyKeyReused: the key was used for a batch of other content.
-            KeyNeeded: they are to show their passkey first.
+            IdempotencyKeyReused: the key was used for a different batch.
+            KeyNeeded: the actor must confirm with a passkey first.
         """
         DECISIONS.check_proved(actor)
         account_id = actor.account_id
-        # Sent again it has the same id; short, because it stands in the key of each of its acts.
+        # Deterministic, so that a retry gets the same id. Short, because each act's key contains
+        # it.
         batch_id = uuid5(NAMESPACE_URL, update_id(account_id, key)).hex
         now = datetime.now(UTC)
         batch = signing_batch.begin_batch(
@@ -190,7 +191,7 @@ class BatchSigner:
         return await run_in_threadpool(self._batches.batch, batch.id)
 
     async def close(self) -> None:
-        """Begin nothing further, and give the decisions in hand time to be finished."""
+        """Start no more decisions, and give those in progress time to finish."""
         self._closing = True
         await self._in_hand.close()
 
@@ -205,14 +206,14 @@ class BatchSigner:
                     break
                 batch = await self._one(batch, decision_id, secret)
         except Exception as fault:
-            # Its message could repeat what a library was given; its kind cannot.
+            # Log only the type: the message could contain a secret passed to a library.
             batches_log.error("batch.ended %s %s", batch.id, type(fault).__name__)
         finally:
             beating.cancel()
             await run_in_threadpool(self._batches.end, batch.id, datetime.now(UTC))
 
     async def _one(self, batch: SigningBatch, decision_id: str, secret: SecretStr) -> SigningBatch:
-        """Try one decision; whatever refuses it is noted with it."""
+        """Sign or issue one decision, and record the result in the batch."""
         if error := await refusal_of(partial(self._act, batch, decision_id, secret)):
             refusal = await run_in_threadpool(self._as_told, batch, decision_id, error)
             batch = signing_batch.mark_failed(batch, decision_id, refusal, datetime.now(UTC))
@@ -227,7 +228,7 @@ class BatchSigner:
         return refusal_as_told(self._database, actor, [("decision_id", decision_id)], error)
 
     async def _act(self, batch: SigningBatch, decision_id: str, secret: SecretStr) -> None:
-        # Asked anew for each: a capacity may end while a long list is signed.
+        # Reload for each decision: the actor's role may end during a long batch.
         actor = await run_in_threadpool(self._database.accounts.actor, batch.account_id)
         key, opened = f"{batch.id}:{decision_id}", secret.get_secret_value()
         if batch.act is BatchAct.SIGN:
@@ -236,7 +237,7 @@ class BatchSigner:
             await self._signing.issue(actor, key, decision_id, opened, batch.publish)
 
     async def _beat(self, batch_id: str) -> None:
-        """Signs of life also while one decision takes long."""
+        """Record a heartbeat regularly, even while one decision takes long."""
         while True:
             await asyncio.sleep(BEAT_SECONDS)
             with suppress(Exception):
@@ -258,41 +259,41 @@ class DraftReturner(Chore):
 
 
 AT_ONCE = 8
-"""How many cases are dealt with side by side; each has a workflow of its own."""
+"""Cases processed concurrently; each has its own workflow."""
 SHORT_SECONDS = 2.0
-"""What is done by then needs no page that shows how far it has come."""
+"""A bulk act that finishes within this time needs no progress page."""
 
 
 Doing = Callable[[str, str], Awaitable[object]]
-"""An act on one case, by its id and a key."""
+"""Performs an act, given a case id and an idempotency key."""
 
 
 class ManyActsRunner:
-    """Does one act on many cases; each gets its own result, whatever becomes of the others."""
+    """Performs one act on many cases. Each succeeds or fails independently."""
 
     def __init__(self, kept: Personal) -> None:
         self._kept = kept
         self._in_hand = WorkInHand()
 
     async def begin(self, many: ManyActs, doing: Doing, at_once: int = AT_ONCE) -> None:
-        """Begin, unless the same was begun before; come back when it is done or takes long.
+        """Start a bulk act unless already started, and wait up to `SHORT_SECONDS` for it.
 
-        One ``at_once`` keeps their order.
+        With `at_once=1` the cases are processed in order.
         """
         if await run_in_threadpool(self._kept.begin, many):
             task = self._in_hand.begin(self._run(many, doing, at_once))
             await asyncio.wait({task}, timeout=SHORT_SECONDS)
 
     async def close(self) -> None:
-        """Give what is in hand time to be finished."""
+        """Give running bulk acts time to finish."""
         await self._in_hand.close()
 
     async def _run(self, many: ManyActs, doing: Doing, at_once: int) -> None:
-        places, writing = asyncio.Semaphore(at_once), asyncio.Lock()
+        slots, writing = asyncio.Semaphore(at_once), asyncio.Lock()
 
         async def one(case_id: str) -> None:
             nonlocal many
-            async with places:
+            async with slots:
                 refusal = await refusal_of(partial(doing, case_id, f"{many.id}:{case_id}"))
             async with writing:
                 many = many.tried(case_id, refusal, datetime.now(UTC))
@@ -300,13 +301,13 @@ class ManyActsRunner:
 
         tried = await asyncio.gather(*map(one, many.case_ids), return_exceptions=True)
         for fault in (one for one in tried if one is not None):
-            # What met a fault stays untried on the page, to be chosen again.
+            # The page lists this case as untried, so that the user can select it again.
             batches_log.error("many.fault %s %s", many.id, type(fault).__name__)
         await run_in_threadpool(self._kept.note, many.ended(datetime.now(UTC)))
 
 
 async def refusal_of(act: Callable[[], Awaitable[object]]) -> DomainError | None:
-    """Do an act; what refuses it, if anything does."""
+    """Run an act with retries, and return its refusal, or None on success."""
     try:
         await patiently(act)
     except DomainError as refusal:

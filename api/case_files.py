@@ -1,5 +1,4 @@
-"""Case files for inspectors and archives: what the book has of a case, with its proofs, its files and
-its counts."""
+"""Case files for inspectors and archives: ZIPs of audit entries, proofs, papers and counts."""
 
 from collections.abc import Collection, Iterator
 from io import BytesIO
@@ -29,24 +28,23 @@ from suyton.sealing import count_file
 
 
 def of_nomination(parts: Parts, sight: Sight, nomination_id: str) -> StreamingResponse:
-    """Send the case file of a nomination, to those alone from whom the case has no secrets."""
+    """Stream a nomination's case file to a user who may read the whole province."""
     case = seen_nomination(parts.records, sight, nomination_id)
     check_sight(sight.has_all_of(case.province_id), "nomination", nomination_id)
     return stream_file(case_file(parts, case), f"{case.chain.replace(':', '-')}.zip")
 
 
 def of_decision(parts: Parts, sight: Sight, decision_id: str) -> StreamingResponse:
-    """The decision alone; each of its nominations has a file of its own."""
+    """Stream a decision's case file, which excludes its nominations' case files."""
     case = parts.records.decision(decision_id)
     check_sight(sight.has_all_of(case.province_id), "decision", decision_id)
     return stream_file(case_file(parts, case), f"{case.chain.replace(':', '-')}.zip")
 
 
 def case_file(parts: Parts, case: Nomination | Decision) -> BinaryIO:
-    """Pack the case file. That of a nomination has the ballots it stood on too, and the decision
-    that names it.
+    """Build the ZIP. A nomination's also covers its ballots and its decision.
 
-    Raises ApiFault where this service signs no log.
+    Raises ApiFault if the service has no signed transparency log.
     """
     if isinstance(case, Decision):
         return _pack_case(parts, case)
@@ -73,14 +71,14 @@ def _pack_case(
     if key is None or not proofs:
         raise ApiFault("log_unsigned")
     placed = log.placed([chain, *also])
-    said = case_history(
+    content = case_history(
         case.title,
         [(one.place, _who(parts, one.sealed), one.sealed.entry) for one in placed],
         parts.papers.office_of(case.province_id),
         parts.papers.term,
     )
     at = placed[-1].sealed.entry.at
-    drawn = parts.papers.renderer.render(DocumentKind.CASE_HISTORY, said, at)
+    rendered = parts.papers.renderer.render(DocumentKind.CASE_HISTORY, content, at)
     papers = {paper.sha256: paper for one in placed for paper in one.sealed.entry.attachments}
 
     def files() -> Iterator[tuple[str, BinaryIO]]:
@@ -96,11 +94,11 @@ def _pack_case(
             if edition.text:
                 yield f"{edition.id}.rules.json", BytesIO(edition.text.encode())
 
-    return pack(proofs, key, files(), drawn.pdf)
+    return pack(proofs, key, files(), rendered.pdf)
 
 
 def _who(parts: Parts, sealed: SealedEntry) -> str:
-    """In Vietnamese, as all papers are."""
+    """Return who is responsible for an audit entry, in Vietnamese like all papers."""
     return actor_said(parts.wording, "vi", sealed) or sealed.entry.account_name
 
 
@@ -108,7 +106,6 @@ _ENDINGS = {media_type: ending for ending, media_type in MEDIA_TYPES.items()}
 
 
 def file_name(paper: DocumentReference) -> str:
-    """Such as every system unpacks it, with an ending that is one of ours: whoever names a paper in an
-    act writes what they like."""
+    """Return a portable file name with a known extension; the given name is untrusted."""
     ending = _ENDINGS.get(paper.media_type, "txt")
     return f"{paper.sha256[:12]}-{kept_name(paper.name or paper.kind, ending)}"

@@ -1,4 +1,4 @@
-"""What a refusal names by its code, said as its reader knows it: cases, initiatives and people."""
+"""Replaces the ids of cases, initiatives and people in a refusal with readable names."""
 
 from collections.abc import Mapping
 from contextlib import suppress
@@ -12,9 +12,9 @@ from suyton.persistence.lists import Sight
 from suyton.wording import Language, Wording
 
 CODED = frozenset({"nomination", "round", "holder", "subject"})
-"""Facts that may hold the code of a case or of a person."""
+"""Keys of refusal facts that may hold the id of a case or a person."""
 USED = frozenset({"achievement", "initiative"})
-"""Beside these a nomination may be another unit's, which is not named."""
+"""With these keys the nomination may be another unit's, which must not be named."""
 
 
 def name_cases(
@@ -25,39 +25,39 @@ def name_cases(
     reader: Actor,
     at: datetime,
 ) -> dict[str, str]:
-    """The facts with names for codes; what this person may not read stays as it is."""
-    said = dict(facts)
+    """Return the facts with ids replaced by names, where the reader may see them."""
+    named = dict(facts)
     if not CODED & facts.keys():
-        return said
+        return named
     records = database.records
     sight = sight_of(records, reader, at)
     if "nomination" in facts:
         chain = f"nomination:{facts['nomination']}"
         name = _name_nomination(database, wording, language, chain, sight)
         if name and "initiative" in facts:
-            said["initiative"] = _name_initiative(database, facts, sight)
+            named["initiative"] = _name_initiative(database, facts, sight)
         other = wording.say(language, "named.other") if USED & facts.keys() else ""
-        said["nomination"] = name or other or facts["nomination"]
+        named["nomination"] = name or other or facts["nomination"]
     if facts.get("subject", "").startswith("nomination:"):
         name = _name_nomination(database, wording, language, facts["subject"], sight)
-        said["subject"] = name or wording.term(language, "noun", "nomination")
+        named["subject"] = name or wording.term(language, "noun", "nomination")
     with suppress(Unknown):
         if "round" in facts:
-            there = records.round(facts["round"])
-            said["round"] = wording.say(
-                language, "page.round.title", bloc=there.bloc_name, year=there.year
+            round_ = records.round(facts["round"])
+            named["round"] = wording.say(
+                language, "page.round.title", bloc=round_.bloc_name, year=round_.year
             )
         if "holder" in facts:
             person = database.people.person(facts["holder"])
             check_staffed(records.provinces(), reader, person, at)
-            said["holder"] = person.name
-    return said
+            named["holder"] = person.name
+    return named
 
 
 def _name_nomination(
     database: Database, wording: Wording, language: Language, chain: str, sight: Sight
 ) -> str:
-    """Such as ``“Bằng khen cho Sở Y tế, năm 2026”``; empty for one out of sight."""
+    """Return a nomination's display name, or "" if the reader may not see it."""
     found = database.records.called([chain], sight).get(chain)
     if found is None:
         return ""
@@ -65,7 +65,7 @@ def _name_nomination(
 
 
 def _name_initiative(database: Database, facts: Mapping[str, str], sight: Sight) -> str:
-    """Name an initiative as the record of whoever uses it does."""
+    """Return the initiative's name from the nominee's record if readable, else its id."""
     code = facts["initiative"]
     user = database.records.nomination(facts["nomination"])
     if not may_read(sight, user.unit_id):

@@ -1,8 +1,8 @@
-"""Papers that are drawn when someone asks for them: the same for programs and for the pages.
+"""Renders the papers of a case on request, for the JSON API and the pages.
 
-What may be read of a case may be read as its paper. The state dates the paper, so that the same
-state gives the same bytes. Each function raises Unknown, also for what is out of sight, NotDrawn and
-TemplateFailed.
+Whoever may read a case may read its papers. A paper is dated by the case's state, so the same state
+gives the same bytes. The functions raise Unknown (also for a case that the user may not see),
+NotDrawn and TemplateFailed.
 """
 
 import re
@@ -105,15 +105,16 @@ FILE_NAMES = {
     DocumentKind.NOTICE_OF_AWARD: "thong-bao-khen-thuong",
     DocumentKind.NOTICE_OF_NON_AWARD: "thong-bao-ket-qua-xet",
 }
-"""File names bear neither diacritics nor special characters (as provinces' rules on electronic
-dossiers ask)."""
+"""File names have no diacritics or special characters, as provincial rules on electronic dossiers
+require.
+"""
 
 _FOREIGN = re.compile(r"[^A-Za-z0-9.-]+")
 
 
 @dataclass(frozen=True)
 class Reader:
-    """Who asks, when, and what they may read."""
+    """The requesting user, the time of the request, and what they may read."""
 
     actor: Actor
     at: datetime
@@ -122,24 +123,24 @@ class Reader:
 
 @dataclass(frozen=True)
 class PaperSources:
-    """Built once in ``create_app``; papers take what they need from here."""
+    """The dependencies for rendering papers, built once at startup."""
 
     records: RegisterQueries
     subject_records: SubjectRecords
     rulebooks: Rulebooks
     renderer: TypstRenderer
     papers: DecisionPapers
-    """Draws a decision as it is laid before its signer."""
+    """Renders a decision for signature."""
     drafts: DocxDrafts
     office_of: IssuingOffices
     store: DocumentStore
-    """Where the provinces' own templates lie."""
+    """Holds the provinces' own templates."""
     wording: Wording
     names_on: Callable[[Decision, datetime], tuple[Recipient, ...]]
-    """Whom a decision names, under the names of that day."""
+    """Returns a decision's recipients with their names on a given day."""
     accounts: Accounts
     public_url: str = ""
-    """Where people outside verify papers."""
+    """Base URL at which the public verifies papers."""
     prints: PaperEntries | None = None
     """Records downloaded drafts and gives each its print version."""
     readers: Personal | None = None
@@ -153,44 +154,43 @@ class PaperSources:
         return self.prints.record_print(draft, datetime.now(UTC), shows_version=shows_version)
 
     def address_of(self, decision: Decision) -> str:
-        """Where an issued decision can be verified; empty for those of before codes."""
+        """Return a decision's verification URL, or "" for an old one without a code."""
         return verify_address(self.public_url, decision.code)
 
     def office(self, case: Nomination | BlocRound, at: datetime | None = None) -> IssuingOffice:
-        """Return the office of the province that dealt with the case when it came to where it is,
-        or at another time."""
+        """Return the issuing office of the case's province at `at`, or at its last stage change."""
         day = (at or case.stage_since).astimezone(HANOI).date()
         return self.office_of(self.records.province(case.province_id, day).id)
 
     def term(self, vocabulary: str, code: str, /) -> str:
-        """Papers are written in Vietnamese, whatever language their reader has chosen."""
+        """Translate a code into Vietnamese, the language of all papers."""
         return self.wording.term("vi", vocabulary, code)
 
     def awards(self, cases: Iterable[Nomination]) -> dict[str, str]:
-        """What each nomination asks for, by its id."""
+        """Return the award that each nomination asks for, by nomination id."""
         return {
             one.id: whole_award(self.rulebooks.of(one).award(one.award_id), one) for one in cases
         }
 
     def known_awards(self, case: Nomination) -> dict[str, AwardRule]:
-        """Every award of every pack; where packs differ, as the pack of the case has it."""
+        """Return the awards of all rule packs by id; the case's own pack takes precedence."""
         every = {one.id: one for pack in self.rulebooks.packs() for one in pack.awards}
         return every | {one.id: one for one in self.rulebooks.of(case).awards}
 
     def drawn(self, kind: DocumentKind, content: Content, at: datetime, subject: str) -> Response:
-        """The paper as PDF. ``at`` dates the file: the state's time, never that of asking."""
-        drawn = self.renderer.render(kind, content, at)
-        return as_file(drawn.pdf, PDF, f"{FILE_NAMES[kind]}-{subject}.pdf")
+        """Render a PDF response. `at` dates the file: pass the state's time, not the request's."""
+        rendered = self.renderer.render(kind, content, at)
+        return as_file(rendered.pdf, PDF, f"{FILE_NAMES[kind]}-{subject}.pdf")
 
     def drafted(
         self, kind: DocumentKind, content: Content, province_id: str, subject: str
     ) -> Response:
-        """The draft in Word, from the province's own template if it has one."""
+        """Render a Word draft, from the province's own template if it has one."""
         written = self.drafts.write(kind, content, self.own_template(kind, province_id))
         return as_file(written, DOCX, f"{FILE_NAMES[kind]}-{subject}.docx")
 
     def own_template(self, kind: DocumentKind, province_id: str) -> bytes:
-        """The Word file that the province handed in; empty where there is none."""
+        """Return the province's uploaded Word template, or empty bytes."""
         own = self.office_of.own(province_id).templates.get(kind)
         return self.handed_in(own) if own else b""
 
@@ -200,49 +200,51 @@ class PaperSources:
 
 
 def as_file(content: bytes, media_type: str, name: str) -> Response:
-    """A file of our own making: a PDF is looked at in the browser, anything else is kept."""
-    shown = "inline" if media_type == PDF else "attachment"
+    """Build the response for a generated file: inline for a PDF, else a download."""
+    disposition = "inline" if media_type == PDF else "attachment"
     return Response(
         content,
         media_type=media_type,
-        headers={"Content-Disposition": f'{shown}; filename="{_FOREIGN.sub("-", name)}"'},
+        headers={"Content-Disposition": f'{disposition}; filename="{_FOREIGN.sub("-", name)}"'},
     )
 
 
 @dataclass(frozen=True)
 class PaperShown:
-    """One of our papers as ``parts/paper.html`` shows it in a page; ``address`` gives the PDF, and
-    with ``?page=1`` the picture of that page."""
+    """A paper's preview for ``parts/paper.html``.
+
+    ``address`` is the PDF's URL; with ``?page=1`` it returns an image of that page.
+    """
 
     address: str
     pages: tuple[PageWords, ...]
     sha256: str
     pictures: tuple[str, ...] = ()
-    """Those of a paper that is kept nowhere, and so has no address, in the page itself."""
+    """Page images as data URLs, for a paper that is not stored and so has no URL."""
 
 
 def show_paper(paper: Response | bytes, address: str) -> PaperShown:
-    """A paper that was drawn, or the PDF of one that is stored, ready to be looked at."""
+    """Build the preview of a rendered or stored PDF."""
     pdf = _pdf_of(paper)
     return PaperShown(address, words(pdf), sha256(pdf).hexdigest())
 
 
 def shown_at_once(pdf: bytes) -> PaperShown:
-    """A paper that is drawn for this one look."""
-    drawn = show_paper(pdf, "")
-    pages = (picture(pdf, page) or b"" for page in range(1, len(drawn.pages) + 1))
+    """Build a preview with inline page images, for a PDF that has no URL."""
+    preview = show_paper(pdf, "")
+    pages = (picture(pdf, page) or b"" for page in range(1, len(preview.pages) + 1))
     return replace(
-        drawn, pictures=tuple(f"data:image/png;base64,{b64encode(one).decode()}" for one in pages)
+        preview, pictures=tuple(f"data:image/png;base64,{b64encode(one).decode()}" for one in pages)
     )
 
 
 def picture_of_page(paper: Response | bytes, page: int) -> Response:
-    """The picture of one page; raises Unknown where there is no such page."""
+    """Render one page as a PNG response; raise Unknown if there is no such page."""
     return as_picture(picture(_pdf_of(paper), page), page)
 
 
 def as_picture(png: bytes | None, page: int) -> Response:
-    """A page's picture; raises Unknown where there is no such page."""
+    """Wrap a page image in a response; raise Unknown if there is none."""
     if not png:
         raise Unknown(noun="page", id=str(page))
     return Response(png, media_type="image/png")
@@ -268,22 +270,21 @@ class SittingPaper(StrEnum):
 
 
 class NominationPaper(StrEnum):
-    """Papers of a nomination, which its unit may take as a beginning."""
+    """Papers of a nomination, which its unit may use as a starting point."""
 
     SUBMISSION_LETTER = DocumentKind.SUBMISSION_LETTER.value
     ACHIEVEMENT_REPORT = DocumentKind.ACHIEVEMENT_REPORT.value
 
 
 class Ending(StrEnum):
-    """As what a paper to be signed is given."""
+    """The file format of a paper that is to be signed."""
 
     DOCX = "docx"
     PDF = "pdf"
 
 
 def round_papers(round_: BlocRound) -> tuple[RoundPaper, ...]:
-    """List the papers that there are of a round. A count is recorded before a tie is settled,
-    minutes after."""
+    """List a round's available papers. The minutes wait until any tie is settled."""
     if round_.tally is None or round_.stage is RoundStage.BALLOTING:
         return ()
     if round_.stage is RoundStage.TIED:
@@ -292,76 +293,79 @@ def round_papers(round_: BlocRound) -> tuple[RoundPaper, ...]:
 
 
 def sitting_papers(sitting: Sitting) -> tuple[SittingPaper, ...]:
-    """List the papers that there are of a sitting. Before the count there are none: they would be a
-    partial result."""
+    """List a sitting's available papers: none during the vote, to hide partial results."""
     if sitting.stage is SittingStage.VOTING:
         return ()
     lines = sitting.tally.lines if sitting.tally else ()
-    there = [SittingPaper.VOTE_COUNT_RECORD] if sitting.tally else []
+    papers = [SittingPaper.VOTE_COUNT_RECORD] if sitting.tally else []
     if sitting.stage is SittingStage.CONCLUDED:
-        there.insert(0, SittingPaper.COUNCIL_MINUTES)
+        papers.insert(0, SittingPaper.COUNCIL_MINUTES)
         if any(line.result is LineResult.CARRIED for line in lines):
-            there.append(SittingPaper.SUBMISSION_TO_CHAIRMAN)
-    return tuple(there)
+            papers.append(SittingPaper.SUBMISSION_TO_CHAIRMAN)
+    return tuple(papers)
 
 
 def nomination_papers(sight: Sight, nomination: Nomination) -> tuple[NominationPaper, ...]:
-    """List a nomination's papers that a person may read. The report holds the record, which the
-    bloc does not read."""
+    """List the nomination's papers that the user may read.
+
+    The report contains the nominee's record, which the bloc may not read.
+    """
     if may_read(sight, nomination.unit_id):
         return tuple(NominationPaper)
     return (NominationPaper.SUBMISSION_LETTER,)
 
 
-def round_paper(sources: PaperSources, round_id: str, wanted: RoundPaper, sight: Sight) -> Response:
-    """A paper of a bloc's year."""
+def round_paper(sources: PaperSources, round_id: str, paper: RoundPaper, sight: Sight) -> Response:
+    """Render a paper of a round as a PDF."""
     round_ = find_round(sources.records, sight, round_id)
-    check_paper_exists(wanted, round_papers(round_))
+    check_paper_exists(paper, round_papers(round_))
     cases = sources.records.nominations_by_id(one.nomination_id for one in round_.slate)
     office, awards = sources.office(round_), sources.awards(cases.values())
     counted_at, rulebook = _counted_at(sources, round_), find_rulebook(sources.rulebooks, round_)
-    if wanted is RoundPaper.VOTE_COUNT_RECORD:
-        said = vote_count_of_round(round_, counted_at, office, awards, rulebook)
+    if paper is RoundPaper.VOTE_COUNT_RECORD:
+        content = vote_count_of_round(round_, counted_at, office, awards, rulebook)
     else:
         unreturned = _list_unreturned(sources, round_)
-        said = bloc_minutes(round_, counted_at, unreturned, office, awards, rulebook)
-    return sources.drawn(DocumentKind(wanted.value), said, round_.stage_since, round_id)
+        content = bloc_minutes(round_, counted_at, unreturned, office, awards, rulebook)
+    return sources.drawn(DocumentKind(paper.value), content, round_.stage_since, round_id)
 
 
 def sitting_paper(
-    sources: PaperSources, sitting_id: str, wanted: SittingPaper, sight: Sight
+    sources: PaperSources, sitting_id: str, paper: SittingPaper, sight: Sight
 ) -> Response:
-    """A paper of a sitting."""
+    """Render a paper of a sitting as a PDF."""
     sitting = find_sitting(sources.records, sight, sitting_id)
-    check_paper_exists(wanted, sitting_papers(sitting))
+    check_paper_exists(paper, sitting_papers(sitting))
     items = [*sitting.agenda, *(one.item for one in sitting.set_aside)]
     cases = sources.records.nominations_by_id(one.nomination_id for one in items)
     office, awards = sources.office_of(sitting.province_id), sources.awards(cases.values())
     course = read_course(one.entry for one in sources.records.chain(sitting.chain))
-    if wanted is SittingPaper.COUNCIL_MINUTES:
+    if paper is SittingPaper.COUNCIL_MINUTES:
         at = course.opened_at or sitting.stage_since
         holders = sources.accounts.holders({Role.COUNCIL_SECRETARY}, sitting.council_id, at)
         secretaries = {account.id: account.name for account, _ in holders}
-        said = council_minutes(sitting, office, awards, course, secretaries)
-    elif wanted is SittingPaper.VOTE_COUNT_RECORD:
-        said = vote_count_of_sitting(sitting, _counted_at(sources, sitting), office, awards, course)
+        content = council_minutes(sitting, office, awards, course, secretaries)
+    elif paper is SittingPaper.VOTE_COUNT_RECORD:
+        content = vote_count_of_sitting(
+            sitting, _counted_at(sources, sitting), office, awards, course
+        )
     else:
-        laid = {
+        submitted = {
             name: SubmittedCase(one.subject_kind, one.is_decided_above)
             for name, one in cases.items()
         }
-        said = submission_to_chairman(sitting, laid, office, awards, sources.term)
-    return sources.drawn(DocumentKind(wanted.value), said, sitting.stage_since, sitting_id)
+        content = submission_to_chairman(sitting, submitted, office, awards, sources.term)
+    return sources.drawn(DocumentKind(paper.value), content, sitting.stage_since, sitting_id)
 
 
 def nomination_paper(
-    sources: PaperSources, nomination_id: str, wanted: NominationPaper, reader: Reader
+    sources: PaperSources, nomination_id: str, paper: NominationPaper, reader: Reader
 ) -> Response:
-    """A paper of a nomination, as its unit could have written it when it proposed."""
+    """Render a nomination's paper as a PDF, dated when it was proposed."""
     nomination = seen_nomination(sources.records, reader.sight, nomination_id)
-    check_paper_exists(wanted, nomination_papers(reader.sight, nomination))
-    said, at = _say_for_unit(sources, nomination, wanted, reader), proposed_at(nomination)
-    return sources.drawn(DocumentKind(wanted.value), said, at, nomination_id)
+    check_paper_exists(paper, nomination_papers(reader.sight, nomination))
+    content, at = _say_for_unit(sources, nomination, paper, reader), proposed_at(nomination)
+    return sources.drawn(DocumentKind(paper.value), content, at, nomination_id)
 
 
 def paper_before_sending(
@@ -371,20 +375,20 @@ def paper_before_sending(
     ending: Ending,
     reader: Reader,
 ) -> Response:
-    """A paper of a nomination that is not sent yet, to be signed and handed in with it."""
-    kind, said = DocumentKind(wanted.value), _say_for_unit(sources, nomination, wanted, reader)
+    """Render a paper of an unsent nomination, to be signed and submitted with it."""
+    kind, content = DocumentKind(wanted.value), _say_for_unit(sources, nomination, wanted, reader)
     if ending is Ending.DOCX:
-        return sources.drafted(kind, said, nomination.province_id, nomination.id)
-    drawn = sources.drawn(kind, said, nomination.stage_since, nomination.id)
-    shown = drawn.headers["Content-Disposition"]
-    drawn.headers["Content-Disposition"] = shown.replace("inline", "attachment")
-    return drawn
+        return sources.drafted(kind, content, nomination.province_id, nomination.id)
+    response = sources.drawn(kind, content, nomination.stage_since, nomination.id)
+    disposition = response.headers["Content-Disposition"]
+    response.headers["Content-Disposition"] = disposition.replace("inline", "attachment")
+    return response
 
 
 def _say_for_unit(
-    sources: PaperSources, nomination: Nomination, wanted: NominationPaper, reader: Reader
+    sources: PaperSources, nomination: Nomination, paper: NominationPaper, reader: Reader
 ) -> Content:
-    if wanted is NominationPaper.ACHIEVEMENT_REPORT:
+    if paper is NominationPaper.ACHIEVEMENT_REPORT:
         return _report_of(sources, nomination, reader)
     unit = _unit_of(sources, nomination)
     award = sources.rulebooks.of(nomination).award(nomination.award_id)
@@ -392,15 +396,15 @@ def _say_for_unit(
     return submission_letter(nomination, unit, award, office, sources.term)
 
 
-def check_paper_exists(wanted: StrEnum, there: tuple[StrEnum, ...]) -> None:
-    """Raises NotDrawn where there is no such paper of the case, or none for this person."""
-    if wanted not in there:
-        raise NotDrawn(paper=wanted.value)
+def check_paper_exists(paper: StrEnum, available: tuple[StrEnum, ...]) -> None:
+    """Raise NotDrawn unless the paper is among the available ones."""
+    if paper not in available:
+        raise NotDrawn(paper=paper.value)
 
 
 def _report_of(sources: PaperSources, nomination: Nomination, reader: Reader) -> Content:
     at = proposed_at(nomination)
-    # A unit that is to mend its report needs what has come on record since.
+    # A unit revising a returned report needs the facts recorded since it proposed.
     until = None if nomination.stage is NominationStage.RETURNED else at
     record = read_nominee_record(sources.subject_records, nomination, reader.sight, until)
     if record.disciplines and sources.readers:
@@ -421,7 +425,7 @@ def _report_of(sources: PaperSources, nomination: Nomination, reader: Reader) ->
 
 
 def _unit_of(sources: PaperSources, nomination: Nomination) -> Unit:
-    """The unit by the name it had when it proposed; an abbreviation goes with its own name."""
+    """Return the unit under its name when it proposed, with no short name if renamed since."""
     unit = sources.records.unit(nomination.unit_id)
     if unit.name == nomination.unit_name:
         return unit
@@ -429,7 +433,7 @@ def _unit_of(sources: PaperSources, nomination: Nomination) -> Unit:
 
 
 def _find_own_score(sources: PaperSources, nomination: Nomination) -> UnitScore | None:
-    """The unit's own score: of a person nothing is scored in a bloc."""
+    """Return the unit's score in its round; None for a person, who is not scored."""
     if not nomination.round_id or nomination.subject_id:
         return None
     round_ = sources.records.round(nomination.round_id)
@@ -438,22 +442,22 @@ def _find_own_score(sources: PaperSources, nomination: Nomination) -> UnitScore 
 
 
 def _counted_at(sources: PaperSources, case: BlocRound | Sitting) -> datetime:
-    """When its ballot was counted, however the case went on."""
-    book = sources.records.chain(f"ballot:{case.tally.ballot_id}") if case.tally else ()
+    """Return when the case's ballot was counted or voided."""
+    entries = sources.records.chain(f"ballot:{case.tally.ballot_id}") if case.tally else ()
     ended = {BallotStage.COUNTED, BallotStage.VOID}
-    counts = (one.entry.at for one in book if one.entry.stage_to in ended)
+    counts = (one.entry.at for one in entries if one.entry.stage_to in ended)
     return next(counts, case.stage_since)
 
 
 def _list_unreturned(sources: PaperSources, round_: BlocRound) -> tuple[str, ...]:
-    """Units whose paper is not in, of the ballot that the count is of."""
+    """List the units that did not vote in the counted ballot."""
     ballot_id = round_.tally.ballot_id if round_.tally else round_.ballot_id
     return tuple(one.name for one in sources.records.ballot(ballot_id).turnout.awaited)
 
 
 @dataclass(frozen=True)
 class FieldShown:
-    """A field of a draft: what it means, and what stands in the template."""
+    """A field of a Word draft: its meaning, and how a template refers to it."""
 
     path: str
     meaning: str
@@ -463,7 +467,7 @@ class FieldShown:
 
 @dataclass(frozen=True)
 class BasisShown:
-    """A law or decree that a province's papers name, from ``valid_from`` until before ``valid_to``."""
+    """A law or decree cited in a province's papers. ``valid_to`` is exclusive."""
 
     province: str
     text: str
@@ -477,32 +481,31 @@ def nomination_draft(
     sources: PaperSources,
     nomination_id: str,
     reader: Reader,
-    wanted: NominationPaper = NominationPaper.SUBMISSION_LETTER,
+    paper: NominationPaper = NominationPaper.SUBMISSION_LETTER,
 ) -> Response:
-    """The letter or the report of a nomination; raises Unknown, NotDrawn, TemplateFailed."""
+    """Render a nomination's submission letter or achievement report as a Word draft."""
     nomination = seen_nomination(sources.records, reader.sight, nomination_id)
-    check_paper_exists(wanted, nomination_papers(reader.sight, nomination))
-    said = _say_for_unit(sources, nomination, wanted, reader)
+    check_paper_exists(paper, nomination_papers(reader.sight, nomination))
+    content = _say_for_unit(sources, nomination, paper, reader)
     province_id = sources.office(nomination, proposed_at(nomination)).province_id
-    return sources.drafted(DocumentKind(wanted.value), said, province_id, nomination_id)
+    return sources.drafted(DocumentKind(paper.value), content, province_id, nomination_id)
 
 
 def decision_draft(sources: PaperSources, decision_id: str, sight: Sight) -> Response:
-    """A decision that grants an award; raises Unknown, TemplateFailed."""
+    """Render a decision that grants an award as a Word draft."""
     decision = find_decision(sources.records, sight, decision_id)
     check_paper_exists(DraftPaper.DECISION, decision_drafts(decision))
-    said = _decision_of(sources, decision)
-    return sources.drafted(DocumentKind.DECISION, said, decision.province_id, decision_id)
+    content = _decision_of(sources, decision)
+    return sources.drafted(DocumentKind.DECISION, content, decision.province_id, decision_id)
 
 
 def decision_drafts(decision: Decision) -> tuple[DraftPaper, ...]:
-    """List a decision's Word drafts. What corrects, cancels or forwards has no template."""
+    """List a decision's Word drafts. Only a grant has a template."""
     return (DraftPaper.DECISION,) if decision.kind is DecisionKind.GRANT else ()
 
 
 def template_of(sources: PaperSources, draft: DraftPaper, province_id: str = "") -> Response:
-    """The template that comes along, or of a province the one in use, to begin another from; raises
-    TemplateFailed."""
+    """Return the province's own Word template if there is one, else the built-in one."""
     kind = DocumentKind(draft.value)
     own = sources.own_template(kind, province_id) if province_id else b""
     return as_file(own or sources.drafts.template(kind), DOCX, f"mau-{FILE_NAMES[kind]}.docx")
@@ -511,8 +514,8 @@ def template_of(sources: PaperSources, draft: DraftPaper, province_id: str = "")
 def fields_shown(
     sources: PaperSources, draft: DraftPaper, language: Language
 ) -> tuple[FieldShown, ...]:
-    """Every field of a draft, with an example of nobody, in the words of the reader."""
-    # Read from a draft itself, so that the list cannot fall behind.
+    """List a draft's fields with sample values, described in the reader's language."""
+    # Derive the fields from a sample draft, so that the list cannot go stale.
     office = sources.office_of(sources.records.provinces()[0].id)
     sample = _fill_sample(sources, DocumentKind(draft.value), office, AT)
     return tuple(
@@ -527,7 +530,7 @@ def fields_shown(
 
 
 def bases_shown(sources: PaperSources) -> tuple[BasisShown, ...]:
-    """What each province's papers rest on and where that was read; raises TemplateFailed."""
+    """List the legal bases of each province's papers, with their sources."""
     offices = [sources.office_of(province.id) for province in sources.records.provinces()]
     return tuple(
         BasisShown(
@@ -539,7 +542,7 @@ def bases_shown(sources: PaperSources) -> tuple[BasisShown, ...]:
 
 
 def _decision_of(sources: PaperSources, decision: Decision) -> Content:
-    """What the decision says, dated by the day on which it was last changed."""
+    """Build the decision's content, dated by its last stage change."""
     rulebook = rules_of(sources, decision)
     if decision.stage is DecisionStage.IN_SIGNING:
         decision = as_laid(sources, decision, rulebook, datetime.now(UTC))
@@ -550,11 +553,11 @@ def _decision_of(sources: PaperSources, decision: Decision) -> Content:
 
 
 class DecisionPaper(StrEnum):
-    """What is drawn of a draft, for its signer; and of an issued decision that grants awards."""
+    """Papers rendered for a draft decision, or for an issued decision that grants awards."""
 
     DRAFT = "draft"
     PRINTED_DRAFT = "printed_draft"
-    """The same to be printed and signed by hand."""
+    """The draft, for printing and signing by hand."""
     CERTIFICATE = DocumentKind.CERTIFICATE.value
     CERTIFICATE_OVERPRINT = DocumentKind.CERTIFICATE_OVERPRINT.value
     FLAG_ORDER_SHEET = DocumentKind.FLAG_ORDER_SHEET.value
@@ -562,7 +565,7 @@ class DecisionPaper(StrEnum):
 
 
 class NoticePaper(StrEnum):
-    """What the unit of a nomination is told on paper."""
+    """Notices that inform a unit of its nomination's result."""
 
     NOTICE_OF_AWARD = DocumentKind.NOTICE_OF_AWARD.value
     NOTICE_OF_NON_AWARD = DocumentKind.NOTICE_OF_NON_AWARD.value
@@ -584,9 +587,11 @@ _NOT_AWARDED = frozenset(
 
 
 def decision_papers(sources: PaperSources, decision: Decision) -> tuple[DecisionPaper, ...]:
-    """List the papers that there are of a decision: a draft to be read before it is signed; of what
-    is issued and granted, flags are ordered where the office says that the award is one. A correction
-    has those of the names that it corrects."""
+    """List a decision's available papers.
+
+    A draft can be read before signing. An issued grant has certificates, or an order sheet if the
+    award is a flag. A correction has these papers for the names that it corrects.
+    """
     if decision.stage is DecisionStage.SENT_BACK:
         return (DecisionPaper.DRAFT,)
     if decision.stage is DecisionStage.IN_SIGNING:
@@ -604,8 +609,10 @@ def decision_papers(sources: PaperSources, decision: Decision) -> tuple[Decision
 
 
 def as_it_stands(sources: PaperSources, decision: Decision) -> Decision:
-    """Return an issued decision with those whom it honours now, by the names that they have now; for
-    a correction the decision that it corrects, with those alone whom it names."""
+    """Return an issued decision with later corrections and cancellations applied.
+
+    For a correction, return the corrected decision with only the corrected recipients.
+    """
     corrects = decision.kind is DecisionKind.CORRECT
     granted = sources.records.decision(decision.refers_to) if corrects else decision
     after = apply_changes(granted, sources.records.changes_of(granted.id))
@@ -620,13 +627,13 @@ def as_it_stands(sources: PaperSources, decision: Decision) -> Decision:
 def papers_for(
     sources: PaperSources, decision: Decision, reader: Reader
 ) -> tuple[DecisionPaper, ...]:
-    """List a decision's papers for this person. Certificates are for those who print them."""
-    there = decision_papers(sources, decision)
-    if DecisionPaper.PRINTED_DRAFT in there and not _ways_of(sources, decision).on_paper:
+    """List a decision's papers for this user. Certificates need permission to print."""
+    papers = decision_papers(sources, decision)
+    if DecisionPaper.PRINTED_DRAFT in papers and not _ways_of(sources, decision).on_paper:
         return (DecisionPaper.DRAFT,)
     if may_print(decision, reader.actor, reader.at):
-        return there
-    return tuple(one for one in there if one not in _CERTIFICATES)
+        return papers
+    return tuple(one for one in papers if one not in _CERTIFICATES)
 
 
 def _ways_of(sources: PaperSources, draft: Decision) -> SigningWays:
@@ -634,8 +641,7 @@ def _ways_of(sources: PaperSources, draft: Decision) -> SigningWays:
 
 
 def notices(sight: Sight, nomination: Nomination) -> tuple[NoticePaper, ...]:
-    """The one that there is, once the case has ended with or without an award: for the unit that is
-    told so, and the centre."""
+    """List the notice of a finished nomination, for its unit and the province's centre."""
     if not may_read(sight, nomination.unit_id):
         return ()
     if nomination.stage is NominationStage.AWARDED and nomination.decision_id:
@@ -646,85 +652,90 @@ def notices(sight: Sight, nomination: Nomination) -> tuple[NoticePaper, ...]:
 def decision_paper(
     sources: PaperSources,
     decision_id: str,
-    wanted: DecisionPaper,
+    paper: DecisionPaper,
     reader: Reader,
     *,
     is_download: bool = False,
 ) -> Response:
-    """A paper of a decision; raises NotAuthorised for a certificate that others print."""
+    """Render a decision's paper as a PDF.
+
+    Raises NotAuthorised for a certificate if the user may not print it.
+    """
     decision = find_decision(sources.records, reader.sight, decision_id)
-    check_paper_exists(wanted, decision_papers(sources, decision))
-    if wanted is DecisionPaper.PRINTED_DRAFT:
+    check_paper_exists(paper, decision_papers(sources, decision))
+    if paper is DecisionPaper.PRINTED_DRAFT:
         _ways_of(sources, decision).check_on_paper()
-    if wanted in _CERTIFICATES:
+    if paper in _CERTIFICATES:
         check_may_print(decision, reader.actor, reader.at)
-    if wanted in OF_DRAFTS:
-        is_printed = wanted is DecisionPaper.PRINTED_DRAFT
+    if paper in OF_DRAFTS:
+        is_printed = paper is DecisionPaper.PRINTED_DRAFT
         return _draft(sources, decision, is_printed=is_printed, is_download=is_download)
     office, rulebook = sources.office_of(decision.province_id), rules_of(sources, decision)
     granted = as_it_stands(sources, decision)
     on = day_of(granted)
-    if wanted is DecisionPaper.FLAG_ORDER_SHEET:
-        said = flag_order_of(granted, office, rulebook, on)
-    elif wanted is DecisionPaper.MONEY_TABLE:
-        said = money_table_of(granted, office, rulebook, signed_on(granted), on)
+    if paper is DecisionPaper.FLAG_ORDER_SHEET:
+        content = flag_order_of(granted, office, rulebook, on)
+    elif paper is DecisionPaper.MONEY_TABLE:
+        content = money_table_of(granted, office, rulebook, signed_on(granted), on)
     else:
-        said = certificates_of(granted, office, rulebook, on, address=sources.address_of(granted))
-    return sources.drawn(DocumentKind(wanted.value), said, decision.stage_since, decision_id)
+        content = certificates_of(
+            granted, office, rulebook, on, address=sources.address_of(granted)
+        )
+    return sources.drawn(DocumentKind(paper.value), content, decision.stage_since, decision_id)
 
 
 def _draft(
     sources: PaperSources, decision: Decision, *, is_printed: bool, is_download: bool
 ) -> Response:
-    """The very file that preparing it now lays before its signer: what is read is what is signed.
-    Printed, it has room for number and day, and its version in the footer."""
+    """Render exactly the PDF that the signer would be given now.
+
+    The printed variant has blanks for the number and date, and its version in the footer.
+    """
     rulebook = rules_of(sources, decision)
     referred = sources.records.decision(decision.refers_to) if decision.refers_to else None
     was_sent_back = decision.stage is DecisionStage.SENT_BACK
     at = decision.stage_since if was_sent_back else datetime.now(UTC)
-    laid = as_laid(sources, decision, rulebook, at)
+    draft = as_laid(sources, decision, rulebook, at)
     if is_printed:
-        laid = replace(laid, print_version=sources.record_print(laid, shows_version=True))
+        draft = replace(draft, print_version=sources.record_print(draft, shows_version=True))
     elif is_download and not was_sent_back:
-        sources.record_print(laid)
+        sources.record_print(draft)
     refers_on = day_of(referred) if referred else None
-    pdf = sources.papers.prepare(laid, rulebook, refers_on, decision.stage_since)
+    pdf = sources.papers.prepare(draft, rulebook, refers_on, decision.stage_since)
     if is_printed:
-        pdf = sources.papers.fill(laid, pdf)
+        pdf = sources.papers.fill(draft, pdf)
     return as_file(pdf, PDF, f"{FILE_NAMES[KINDS[decision.kind]]}-{decision.id}.pdf")
 
 
 def sample_paper(
-    sources: PaperSources, province_id: str, wanted: DocumentKind, at: datetime
+    sources: PaperSources, province_id: str, kind: DocumentKind, at: datetime
 ) -> Response:
-    """How a province's paper looks today, filled with people who do not exist."""
-    check_paper_exists(wanted, SAMPLED)
-    said = _fill_sample(sources, wanted, sources.office_of(province_id), at)
-    return sources.drawn(wanted, said, at, "mau")
+    """Render a province's paper with sample data."""
+    check_paper_exists(kind, SAMPLED)
+    content = _fill_sample(sources, kind, sources.office_of(province_id), at)
+    return sources.drawn(kind, content, at, "mau")
 
 
 def print_test(sources: PaperSources, province_id: str, award_id: str, at: datetime) -> Response:
-    """A page for one's own printer: the texts of a certificate where they land on printed stock, with a
-    ruler at its edges."""
+    """Render a printer alignment page: a certificate's overprint text with rulers."""
     rulebook, office = sources.rulebooks.packs()[-1], sources.office_of(province_id)
-    said = ruled_certificate(office, rulebook, award_id, at.astimezone(HANOI).date())
-    return sources.drawn(DocumentKind.CERTIFICATE_OVERPRINT, said, at, "in-thu")
+    content = ruled_certificate(office, rulebook, award_id, at.astimezone(HANOI).date())
+    return sources.drawn(DocumentKind.CERTIFICATE_OVERPRINT, content, at, "in-thu")
 
 
 def sample_draft(
     sources: PaperSources, province_id: str, draft: DraftPaper, at: datetime
 ) -> Response:
-    """Fill a Word draft for people who do not exist, to show what it looks like."""
+    """Render a Word draft with sample data."""
     kind = DocumentKind(draft.value)
-    said = _fill_sample(sources, kind, sources.office_of(province_id), at)
-    return sources.drafted(kind, said, province_id, "mau")
+    content = _fill_sample(sources, kind, sources.office_of(province_id), at)
+    return sources.drafted(kind, content, province_id, "mau")
 
 
 def samples(
     sources: PaperSources, province_id: str, own: OwnOffice, at: datetime
 ) -> dict[DocumentKind, bytes]:
-    """How the papers would look with what the province says of its office; raises as
-    :func:`drawn_samples` does."""
+    """Render sample papers with proposed office details; raise as `drawn_samples` does."""
     office = sources.office_of.along(province_id).saying(own)
     rulebook = sources.rulebooks.packs()[-1]
     return drawn_samples(office, sources.renderer, rulebook, at, sources.term)
@@ -733,10 +744,10 @@ def samples(
 def try_template(
     sources: PaperSources, province_id: str, draft: DraftPaper, template: DocumentReference
 ) -> None:
-    """Fill a Word template with a paper of nobody; raises TemplateFailed, FileTooHard."""
+    """Test a Word template with sample data; raise TemplateFailed or FileTooHard."""
     kind = DocumentKind(draft.value)
-    said = _fill_sample(sources, kind, sources.office_of(province_id), AT)
-    sources.drafts.write(kind, said, sources.handed_in(template))
+    content = _fill_sample(sources, kind, sources.office_of(province_id), AT)
+    sources.drafts.write(kind, content, sources.handed_in(template))
 
 
 def _fill_sample(
@@ -749,7 +760,7 @@ def _fill_sample(
 def as_laid(
     sources: PaperSources, decision: Decision, rulebook: Rulebook, at: datetime
 ) -> Decision:
-    """The draft with the names and the money of the day."""
+    """Return the draft with the recipients' names and prize money valid at `at`."""
     priced = add_prizes(with_current_grant(sources.records, decision), rulebook, at)
     return name_recipients(priced, sources.names_on(priced, at))
 
@@ -765,16 +776,16 @@ def with_current_grant(records: RegisterQueries, decision: Decision) -> Decision
 
 
 def notice_of(
-    sources: PaperSources, nomination_id: str, wanted: NoticePaper, sight: Sight
+    sources: PaperSources, nomination_id: str, paper: NoticePaper, sight: Sight
 ) -> Response:
-    """Draw the notice that tells a nomination's unit what became of it."""
+    """Render the notice that informs a unit of its nomination's result."""
     nomination = seen_nomination(sources.records, sight, nomination_id)
-    check_paper_exists(wanted, notices(sight, nomination))
-    if wanted is NoticePaper.NOTICE_OF_AWARD:
-        said = _award_told(sources, nomination)
+    check_paper_exists(paper, notices(sight, nomination))
+    if paper is NoticePaper.NOTICE_OF_AWARD:
+        content = _award_told(sources, nomination)
     else:
-        said = _non_award_told(sources, nomination)
-    return sources.drawn(DocumentKind(wanted.value), said, nomination.stage_since, nomination_id)
+        content = _non_award_told(sources, nomination)
+    return sources.drawn(DocumentKind(paper.value), content, nomination.stage_since, nomination_id)
 
 
 def _award_told(sources: PaperSources, nomination: Nomination) -> Content:
@@ -785,7 +796,7 @@ def _award_told(sources: PaperSources, nomination: Nomination) -> Content:
     office = sources.office_of(decision.province_id)
     award = sources.rulebooks.of(nomination).award(nomination.award_id)
     if nomination.is_decided_above and nomination.decided_at:
-        # The letter is the province's own; who decided is above it.
+        # Our decision is only the forwarding letter: cite the higher authority's number and date.
         granting = replace(decision, number=nomination.decision_number)
         day = nomination.decided_at.astimezone(HANOI).date()
         return notice_of_award(granting, found[0], office, award, day)
@@ -805,22 +816,24 @@ def _non_award_told(sources: PaperSources, nomination: Nomination) -> Content:
 
 
 def _count_of(sources: PaperSources, nomination: Nomination) -> LineMinutes | None:
-    """The count that ended the case; None where none did."""
+    """Return the nomination's line of the vote count that rejected it, if any."""
     lines: tuple[LineMinutes, ...] = ()
     if nomination.stage is NominationStage.NOT_RECOMMENDED and nomination.sitting_id:
         lines = minutes_of(sources.records.sitting(nomination.sitting_id)).lines
     elif nomination.stage is NominationStage.NOT_ACCLAIMED and nomination.round_id:
         round_ = sources.records.round(nomination.round_id)
-        told = minutes_of_round(round_, find_rulebook(sources.rulebooks, round_))
-        lines = told.lines if told else ()
+        minutes = minutes_of_round(round_, find_rulebook(sources.rulebooks, round_))
+        lines = minutes.lines if minutes else ()
     return next((one for one in lines if one.nomination_id == nomination.id), None)
 
 
 def with_expected_prizes(
     sources: PaperSources, decisions: Iterable[Decision], at: datetime
 ) -> tuple[Decision, ...]:
-    """Return decisions, each draft with the money that preparing it at ``at`` would put in it, and
-    without the paper that says another."""
+    """Return the decisions, each draft with the prize money it would get if prepared at `at`.
+
+    A prepared paper that shows other amounts is dropped.
+    """
     every = tuple(with_current_grant(sources.records, one) for one in decisions)
     firsts = sources.records.nominations_by_id(
         one.recipients[0].nomination_id for one in every if one.stage is DecisionStage.IN_SIGNING
@@ -829,7 +842,7 @@ def with_expected_prizes(
     def with_money(one: Decision) -> Decision:
         first = firsts.get(one.recipients[0].nomination_id)
         if first is not None and one.stage is DecisionStage.IN_SIGNING:
-            with suppress(PrizeUncertain):  # preparing it says so, to whoever signs it
+            with suppress(PrizeUncertain):  # the signer gets this error when preparing it
                 priced = add_prizes(one, sources.rulebooks.of(first), at)
                 return priced if is_paid_alike(one, priced) else replace(priced, paper=None)
         return one
@@ -844,6 +857,6 @@ def with_expected_prizes(
 
 
 def rules_of(sources: PaperSources, decision: Decision) -> Rulebook:
-    """All cases of one decision are judged by one pack."""
+    """Return the decision's rulebook; all its nominations share one rule pack."""
     first = sources.records.nomination(decision.recipients[0].nomination_id)
     return sources.rulebooks.of(first)

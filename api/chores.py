@@ -1,4 +1,4 @@
-"""Work beside the requests: what is done again and again, and what a request began and left running."""
+"""Base classes for background work: periodic tasks, and tasks that outlive a request."""
 
 import asyncio
 import logging
@@ -8,33 +8,32 @@ from contextlib import suppress
 from typing import Any, ClassVar
 
 CLOSING_SECONDS = 10.0
-"""How long a closing service waits for what is in hand."""
+"""How long shutdown waits for running tasks."""
 
 
 class Chore(ABC):
-    """Done again and again for as long as the application serves. Doing it twice must be harmless:
-    each process of the API does it."""
+    """A periodic background task. It must be idempotent: every API process runs it."""
 
     name: ClassVar[str]
-    """What its log is called."""
+    """The name of its logger."""
     pause_seconds: ClassVar[float]
-    """Between two turns, unless somebody nudges."""
+    """The interval between runs, unless nudged."""
     retry_seconds: ClassVar[float | None] = None
-    """After a turn that failed, where that is to be sooner."""
+    """The delay after a failed run, if different."""
 
     def __init__(self) -> None:
         self._nudged = asyncio.Event()
 
     @abstractmethod
     async def take_turn(self) -> object:
-        """Do what is to be done now."""
+        """Run the task once."""
 
     def nudge(self) -> None:
-        """There may be something to do at once."""
+        """Wake the task for an immediate run."""
         self._nudged.set()
 
     async def run(self) -> None:
-        """Take turns until cancelled. Whatever is away now, the next turn makes up for this one."""
+        """Run the task repeatedly until cancelled, logging and retrying failures."""
         while True:
             self._nudged.clear()
             try:
@@ -50,7 +49,7 @@ class Chore(ABC):
 
 
 class WorkInHand:
-    """What requests began and did not wait for."""
+    """Tracks asyncio tasks that requests started and did not wait for."""
 
     def __init__(self) -> None:
         self._running: set[asyncio.Task[None]] = set()
@@ -62,7 +61,7 @@ class WorkInHand:
         return task
 
     async def close(self) -> None:
-        """Give it time to be finished, and end what is not."""
+        """Wait up to `CLOSING_SECONDS` for the tasks, then cancel the rest."""
         if self._running:
             _, slow = await asyncio.wait(self._running, timeout=CLOSING_SECONDS)
             for task in slow:

@@ -1,4 +1,4 @@
-"""Dossiers that are kept for ever: those of a year, and which of them the archive has yet to take."""
+"""Permanently retained dossiers, and their handover to the historical archive."""
 
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -23,7 +23,7 @@ Dossier = Nomination | Decision
 def list_ended(
     database: Database, rulebooks: Rulebooks, province_id: str, year: int
 ) -> list[Dossier]:
-    """The dossiers that ended in a year and are kept for ever, decisions first."""
+    """List the permanently retained dossiers that ended in a year, decisions first."""
     records = database.records
     sight = records.sight_of_centre(province_id)
     issued = DecisionFilter(stage=DecisionStage.ISSUED, dated_in=year, visible_to=sight)
@@ -39,7 +39,7 @@ def list_ended(
 
 
 def keep_until(case: Nomination, rulebooks: Rulebooks) -> date | None:
-    """The last day on which the dossier of a closed case is kept; None: for ever."""
+    """Return the last day of a closed case's retention, or None if it is permanent."""
     return retention().keep_until(case, rulebooks.of(case).award(case.award_id).decided_by)
 
 
@@ -50,7 +50,7 @@ def _is_for_good(case: Nomination, rulebooks: Rulebooks) -> bool:
 def awaiting(
     database: Database, rulebooks: Rulebooks, province_id: str, year: int, today: date
 ) -> list[Dossier]:
-    """List the dossiers that the archive has yet to take; none of a year that is not over."""
+    """List a year's dossiers not yet handed over; none until the year has ended."""
     if year >= today.year:
         return []
     taken = {of for one in database.centres.handovers(province_id) for of in one.dossiers}
@@ -60,15 +60,15 @@ def awaiting(
 
 @dataclass(frozen=True)
 class Archived:
-    """How a dossier that is kept for ever stands with the historical archive."""
+    """The handover status of a permanently retained dossier."""
 
     due: date
-    """By when it must be there."""
+    """The deadline for the handover."""
     taken: Handover | None
 
 
 def find_archived(database: Database, rulebooks: Rulebooks, case: Dossier) -> Archived | None:
-    """None for one that is under way, or will be destroyed one day."""
+    """Return the handover status; None if the case is open or not retained permanently."""
     if isinstance(case, Decision):
         is_for_good = case.stage is DecisionStage.ISSUED
     else:
@@ -80,29 +80,29 @@ def find_archived(database: Database, rulebooks: Rulebooks, case: Dossier) -> Ar
 
 
 def lacks(case: Dossier, rulebooks: Rulebooks) -> list[str]:
-    """Kinds of paper that the rules ask for and the dossier has not."""
+    """List the required kinds of paper that the dossier lacks."""
     if isinstance(case, Decision):
         return []
     needed = rulebooks.of(case).award(case.award_id).papers(case.kind, case.ground_id)
-    there = {paper.kind for paper in case.dossier}
-    return [kind for kind in needed if kind not in there]
+    present = {paper.kind for paper in case.dossier}
+    return [kind for kind in needed if kind not in present]
 
 
 def since(case: Dossier) -> date:
-    """The first day of its papers."""
+    """Return the dossier's start date."""
     begun = case.proposed_at if isinstance(case, Nomination) else None
     return begun.astimezone(HANOI).date() if begun else until(case)
 
 
 def until(case: Dossier) -> date:
-    """The day on which it was decided."""
+    """Return the date on which the case was decided."""
     if isinstance(case, Decision):
         return day_of(case)
     return (case.decided_at or case.stage_since).astimezone(HANOI).date()
 
 
 def title(term: Callable[[str, str], str], case: Dossier) -> str:
-    """What the dossier is called in a table of contents."""
+    """Return the dossier's title for a table of contents."""
     if isinstance(case, Decision):
         return f"{case.number}: {case.title}"
     return f"{term('award', case.named_award)}: {case.title}"

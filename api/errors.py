@@ -1,4 +1,4 @@
-"""Which HTTP status each refusal gets. Nothing else in the service knows of statuses."""
+"""Maps error codes to HTTP statuses."""
 
 from suyton.domain import errors
 
@@ -40,14 +40,14 @@ FAULTS: dict[str, int] = {
     "register_away": 503,
     "exports_busy": 503,
 }
-"""Status by code, for what goes wrong before the domain is asked."""
+"""Status by code, for errors of the HTTP layer."""
 
 RETRY_AFTER_SECONDS = 2
-"""How soon a caller may try again what could not be answered."""
+"""The default ``Retry-After`` of a 503 response."""
 
 
 class ApiFault(Exception):
-    """Something stands in the way before the domain is asked; ``code`` is one of FAULTS."""
+    """An error of the HTTP layer; ``code`` is a key of `FAULTS`."""
 
     def __init__(self, code: str, **facts: str) -> None:
         self.code = code
@@ -56,12 +56,12 @@ class ApiFault(Exception):
 
 
 class SignInRefused(ApiFault):
-    """The login or the password is wrong; nobody is told which."""
+    """The login or the password is wrong; the caller is not told which."""
 
     def __init__(self) -> None:
         super().__init__("sign_in_refused")
 
 
 def status_of(error: errors.DomainError) -> int:
-    """The HTTP status of a refusal."""
+    """Return the HTTP status of a refusal."""
     return REFUSALS[error.code]

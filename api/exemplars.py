@@ -1,4 +1,4 @@
-"""Exemplary models as pages and programs read them alike."""
+"""Queries on exemplary models, shared by the pages and the JSON API."""
 
 from collections.abc import Callable, Iterator
 from dataclasses import replace
@@ -21,27 +21,27 @@ PUBLIC = Sight(everything=False)
 
 
 def find_exemplar(parts: Parts, exemplar_id: str, sight: Sight = PUBLIC) -> Exemplar:
-    """A model that is published, or the reader's own; raises Unknown."""
+    """Return a model that is published or the reader's own; else raise Unknown."""
     model = parts.records.exemplar(exemplar_id)
     check_sight(model.is_public or may_read(sight, model.unit_id), "exemplar", exemplar_id)
     return model
 
 
 def list_own_exemplars(parts: Parts, sight: Sight) -> list[Exemplar]:
-    """The models of the units within sight, at whatever stage, the last moved first."""
+    """List the models of the visible units, most recent stage change first."""
     own = (one for one in parts.database.exemplars.every() if may_read(sight, one.unit_id))
     latest = sorted(own, key=lambda one: one.stage_since, reverse=True)
     return [with_own_uptakes(one, sight) for one in latest]
 
 
 def with_own_uptakes(model: Exemplar, sight: Sight) -> Exemplar:
-    """What a unit aims at and reports is between it and the centre."""
+    """Return the model with only the uptakes of units that the reader may see."""
     uptakes = {unit: one for unit, one in model.uptakes.items() if may_read(sight, unit)}
     return replace(model, uptakes=uptakes)
 
 
 def list_shown_exemplars(parts: Parts) -> list[ShownExemplar]:
-    """All that are published."""
+    """List all published models."""
     name = name_units(parts)
     return [
         show_exemplar(one, name) for one in parts.database.exemplars.every(ExemplarStage.ON_SHOW)
@@ -49,17 +49,17 @@ def list_shown_exemplars(parts: Parts) -> list[ShownExemplar]:
 
 
 def name_units(parts: Parts) -> Callable[[str], str]:
-    """Return what tells a unit's name of today."""
+    """Return a function from a unit's id to its current name."""
     units, today = parts.records.unit_histories(), datetime.now(HANOI).date()
     return lambda unit_id: units.of(unit_id).name_on(today)
 
 
 def send_method_file(parts: Parts, model: Exemplar, sha256: str) -> Response:
-    """A file that the model shows now, a picture as we draw it; raises Unknown."""
+    """Send a file of the model, re-encoding a picture as JPEG; or raise Unknown."""
     found = next((one for one in model.method.papers if one.sha256 == sha256), None)
     paper = require_found(found, "document", sha256[:64])
     with parts.store.open(sha256) as content:
-        # The media type in a reference is the sender's word.
+        # Detect the type from the content: the uploader's media type is untrusted.
         is_picture = MEDIA_TYPES.get(kind_of(content), "").startswith("image/")
     if is_picture or paper in model.method.pictures:
         return Response(parts.leafing.photo(sha256), media_type="image/jpeg")
@@ -69,7 +69,7 @@ def send_method_file(parts: Parts, model: Exemplar, sha256: str) -> Response:
 def list_earned_proofs(
     parts: Parts, unit_id: str, round_chain: str
 ) -> Iterator[tuple[str, DocumentReference]]:
-    """A unit's confirmed results that no other round has as evidence: the model's title, the proof."""
+    """Yield title and proof of the unit's confirmed uptakes that no other round has used."""
     for model in parts.database.exemplars.every():
         uptake = model.uptakes.get(unit_id)
         if uptake and uptake.confirmed_on and uptake.proof:
@@ -79,6 +79,6 @@ def list_earned_proofs(
 
 
 def count_exemplars(parts: Parts, province_id: str, year: int, on: date | None) -> ExemplarCounts:
-    """What the report of a province's year says of its models."""
+    """Count a province's models for its yearly report."""
     every = parts.database.exemplars.every()
     return count_year((one for one in every if one.province_id == province_id), year, on)

@@ -1,4 +1,4 @@
-"""Why something is as it is or due when it is, gathered for the JSON routes and the pages."""
+"""Explains a nomination's status, deadlines and eligibility, for routes and pages."""
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
@@ -32,10 +32,9 @@ def explain_nomination(
     sight: Sight,
     now: datetime,
 ) -> Explanation:
-    """Why a case is where it is, for someone with this sight.
+    """Explain why a nomination is at its stage, as far as the reader may know.
 
-    Raises:
-        RulesMissing: the pack that judges it is no longer here.
+    Raises RulesMissing if its rule pack is no longer installed.
     """
     entries = (sealed.entry for sealed in records.chain(nomination.chain))
     return explain(
@@ -48,11 +47,11 @@ def explain_nomination(
 
 
 def tasks_of(records: RegisterQueries, nomination: Nomination, sight: Sight) -> tuple[Task, ...]:
-    """List the tasks on a case and, as far as the reader may know, on the body it lies before."""
+    """List the visible tasks of a nomination and of its round, sitting or decision."""
     found = records.awaited(nomination.chain)
     if nomination.stage in IN_ROUND:
         return (*found, *_with_voters(records, records.round(nomination.round_id)))
-    # Who of the council has not answered, and whose signature is awaited, is the centre's matter.
+    # Only the province's centre may see which council votes or signatures are pending.
     is_central = sight.has_all_of(nomination.province_id)
     if is_central and nomination.stage is NominationStage.IN_COUNCIL:
         return (*found, *_with_voters(records, records.sitting(nomination.sitting_id)))
@@ -62,24 +61,23 @@ def tasks_of(records: RegisterQueries, nomination: Nomination, sight: Sight) -> 
 
 
 def _with_voters(records: RegisterQueries, body: BlocRound | Sitting) -> tuple[Task, ...]:
-    """Everyone awaited at a round or sitting, and whose vote its open ballot still lacks."""
+    """List the tasks of a round or sitting, including its ballot's pending votes."""
     voters = records.awaited(f"ballot:{body.ballot_id}") if body.ballot_id else ()
     return (*records.awaited(body.chain), *voters)
 
 
 class DeadlineSources:
-    """Clauses behind times, for one request; each case and pack is read once."""
+    """Finds the legal clauses behind deadlines. Caches nominations for one request."""
 
     def __init__(self, records: RegisterQueries, rulebooks: Rulebooks) -> None:
         self._records = records
         self._rulebooks = rulebooks
         self._cases: dict[str, Nomination] = {}
         self._first_of: dict[str, str] = {}
-        """Of decisions: the nomination that stands first on each."""
+        """The id of each decision's first nomination, by decision id."""
 
     def behind(self, tasks: Iterable[Task]) -> dict[Task, Citation | None]:
-        """Find the clause that sets each task's time. None where whoever opened the matter set it,
-        or there is none."""
+        """Map each task to the clause that sets its deadline; None if set by hand or absent."""
         every = tuple(tasks)
         timed = [task.subject.partition(":")[::2] for task in every if task.until]
         drafts = {subject for noun, subject in timed if noun == "decision"} - set(self._first_of)
@@ -87,18 +85,18 @@ class DeadlineSources:
             for found in self._records.decisions_by_id(sorted(drafts)).values():
                 first = next((one.nomination_id for one in found.recipients), "")
                 self._first_of[found.id] = first
-        wanted = {self._case_id(task) for task in every if task.until} - {"", *self._cases}
-        if wanted:
-            self._cases |= self._records.nominations_by_id(sorted(wanted))
+        missing = {self._case_id(task) for task in every if task.until} - {"", *self._cases}
+        if missing:
+            self._cases |= self._records.nominations_by_id(sorted(missing))
         return {task: self._source(task, self._case_id(task)) for task in every}
 
     def clocks(self, nomination: Nomination, now: datetime) -> tuple[ExplanationLine, ...]:
-        """The limits that run or stand still on a case; none where its pack is gone."""
+        """List a nomination's running and paused deadlines; none if its rule pack is missing."""
         rulebook = find_rulebook(self._rulebooks, nomination)
         return clocks(nomination, rulebook, now) if rulebook else ()
 
     def _case_id(self, task: Task) -> str:
-        """The nomination by whose pack a task's time is set: its own, or one that it decides."""
+        """Return the id of the nomination whose rule pack sets the task's deadline, or ""."""
         noun, _, subject = task.subject.partition(":")
         if noun == "decision":
             return self._first_of.get(subject, "")
@@ -111,7 +109,7 @@ class DeadlineSources:
 
 
 def find_rulebook(rulebooks: Rulebooks, case: BlocRound | Nomination) -> Rulebook | None:
-    """The case's own rules; None where their pack is no longer here."""
+    """Return the case's rulebook, or None if its rule pack is no longer installed."""
     try:
         return rulebooks.of(case)
     except RulesMissing:
@@ -124,43 +122,43 @@ class FindingShown:
 
     rule: str
     ground: str
-    """The ground it belongs to; empty for what every claim must meet."""
+    """The ground it belongs to; empty for a rule that applies to every ground."""
     answer: Answer
     sentence: str
     source: str
     confirmed: bool
     """Whether the source was checked against a text of the instrument."""
     used: tuple[str, ...]
-    """The facts on record that it looked at."""
+    """The recorded facts that the rule used."""
     would_change: tuple[str, ...]
     """What would change the answer."""
 
 
 @dataclass(frozen=True)
 class EligibilityShown:
-    """The verdict on a case as of now; it binds nobody before the appraisal."""
+    """The current verdict on a nomination. It is not binding before the appraisal."""
 
     nomination_id: str
     pack_id: str
     answer: Answer
     ground: str
-    """The ground that holds, or fails least."""
+    """The ground that is met, or comes closest."""
     findings: tuple[FindingShown, ...]
 
 
 def judged_now(
     records: SubjectRecords, nomination: Nomination, rulebook: Rulebook, at: datetime, sight: Sight
 ) -> Judgement:
-    """A case judged by its own rulebook on what is on record at ``at``, as this reader is told."""
+    """Judge a nomination by its own rulebook at `at`, on the record as the reader sees it."""
     evidence = records.evidence(question_of(nomination))
-    told = replace(evidence, record=record_as_told(evidence.record, sight))
-    return judge_nomination(nomination, told, rulebook, at)
+    visible = replace(evidence, record=record_as_told(evidence.record, sight))
+    return judge_nomination(nomination, visible, rulebook, at)
 
 
 def eligibility_shown(
     nomination: Nomination, judgement: Judgement, wording: Wording, language: Language
 ) -> EligibilityShown:
-    """A verdict for people, finding by finding."""
+    """Build the eligibility response, with each finding in the reader's language."""
     verdict = judgement.verdict
     return EligibilityShown(
         nomination.id,
@@ -175,7 +173,7 @@ def _show_findings(
     findings: tuple[Finding, ...], wording: Wording, language: Language
 ) -> Iterator[FindingShown]:
     for one in findings:
-        changes = (change_said(wording, language, wanted) for wanted in one.would_change)
+        changes = (change_said(wording, language, change) for change in one.would_change)
         yield FindingShown(
             one.rule_id,
             one.ground_id,

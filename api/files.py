@@ -1,8 +1,7 @@
-"""Files on their way in and out: stored, examined, and sent to those who may have them.
+"""File uploads, downloads, read permissions and public verification of PDFs.
 
-FastAPI reads the body of a route that declares a form before it asks any dependency: a stranger
-could fill the disk before being refused. So a route that takes a file declares none, and reads it
-here.
+FastAPI reads a declared form before it runs any dependency, so an unauthenticated user could fill
+the disk before being refused. Upload routes therefore declare no form and read it themselves.
 """
 
 import asyncio
@@ -68,26 +67,31 @@ from suyton.wording import Language, Wording
 
 
 def take_in(
-    uploads: Uploads, register: HandedIn, file: UploadFile, kind: str, account_id: str, at: datetime
+    uploads: Uploads,
+    upload_log: HandedIn,
+    file: UploadFile,
+    kind: str,
+    account_id: str,
+    at: datetime,
 ) -> DocumentReference:
-    """Store a file and note who handed it in, and under which name; sending it again is harmless.
+    """Store an upload and record its uploader and name. Idempotent.
 
-    Raises: FilesUnused, and as :meth:`Uploads.take`.
+    Raises FilesUnused, and as :meth:`Uploads.take` does.
     """
-    unused = register.unused(account_id, at - timedelta(days=UNUSED_DAYS))
+    unused = upload_log.unused(account_id, at - timedelta(days=UNUSED_DAYS))
     uploads.check_room(unused, file.size or 0)
     name = file.filename or ""
     reference = uploads.take(file.file, name, kind)
-    register.note(reference, account_id, clean_name(name), at)
+    upload_log.note(reference, account_id, clean_name(name), at)
     return reference
 
 
 REQUIRED = "Field required"
-"""What is said of a field that lacks, as FastAPI says it too."""
+"""FastAPI's message for a missing field."""
 
 
 def the_file(fields: FormData, name: str = "file") -> UploadFile:
-    """The file under ``name``; raises ApiFault request_invalid where there is none."""
+    """Return the form's file `name`; raise ApiFault request_invalid if it is missing."""
     given = fields.get(name)
     if not isinstance(given, UploadFile):
         raise ApiFault("request_invalid", **{f"body.{name}": REQUIRED})
@@ -95,7 +99,7 @@ def the_file(fields: FormData, name: str = "file") -> UploadFile:
 
 
 def the_text(fields: FormData, name: str, default: str, longest: int) -> str:
-    """The text under ``name``; raises ApiFault request_invalid for one that is too long."""
+    """Return the form's text `name`; raise ApiFault request_invalid if it is too long."""
     given = fields.get(name, default)
     if not isinstance(given, str) or len(given) > longest:
         raise ApiFault("request_invalid", **{f"body.{name}": f"Text of at most {longest} signs"})
@@ -103,7 +107,7 @@ def the_text(fields: FormData, name: str, default: str, longest: int) -> str:
 
 
 def file_form(**texts: dict[str, Any]) -> dict[str, Any]:
-    """How the description of the API shows such a form: the file, and these fields of text."""
+    """Return the OpenAPI request body of a form with one file and these text fields."""
     file = {"type": "string", "format": "binary"}
     fields = {name: {"type": "string", **more} for name, more in texts.items()}
     schema = {"type": "object", "required": ["file"], "properties": {"file": file, **fields}}
@@ -118,12 +122,12 @@ CHUNK_BYTES = 256 * 1024
 def stream_file(
     content: BinaryIO, name: str, media_type: str = "application/octet-stream"
 ) -> StreamingResponse:
-    """The bytes, piece by piece. What people uploaded keeps no media type of its own."""
+    """Stream a file as a download. Uploads get the generic media type."""
     return StreamingResponse(_chunks(content), media_type=media_type, headers=download_as(name))
 
 
 def stream_decision_file(content: BinaryIO, stem: str) -> StreamingResponse:
-    """Send a decision's file as what it is: earlier releases took scans that are not PDFs."""
+    """Stream a decision's file with its detected type: old scans may not be PDFs."""
     kind = kind_of(content)
     content.seek(0)
     kind = kind if kind in MEDIA_TYPES else "pdf"
@@ -131,7 +135,7 @@ def stream_decision_file(content: BinaryIO, stem: str) -> StreamingResponse:
 
 
 def download_as(name: str) -> dict[str, str]:
-    """The header by which a browser keeps an answer as a file of this name."""
+    """Return the Content-Disposition header for a download with this name."""
     return {"Content-Disposition": f"attachment; filename*=UTF-8''{quote(name, safe='')}"}
 
 
@@ -142,10 +146,9 @@ def _chunks(content: BinaryIO) -> Iterator[bytes]:
 
 
 class FileSight:
-    """Who may fetch a file: whoever handed it in, and whoever is shown a field or entry that names it.
+    """Read permissions for files: the uploader, and whoever sees a field or entry naming it.
 
-    A file is asked for by its SHA-256, which cannot be guessed but can be passed on, so that having
-    it is no leave to read.
+    A file's SHA-256 cannot be guessed but can be passed on, so knowing it grants no access.
     """
 
     def __init__(self, store: DocumentStore, database: Database) -> None:
@@ -155,7 +158,7 @@ class FileSight:
         self._scans = Scans(store)
 
     def may_fetch(self, actor: Actor, sha256: str, at: datetime) -> bool:
-        """Whether this person may read the file now."""
+        """Return whether the user may read the file at `at`."""
         handed_in = self._database.handed_in
         if handed_in.is_from(sha256, actor.account_id):
             return True
@@ -170,11 +173,11 @@ class FileSight:
         )
 
     def _is_shown_in(self, chain: str, sight: Sight, sha256: str) -> bool:
-        """Tell whether the file is named by a part of the case that this reader is shown."""
+        """Return whether a part of the case that the reader may see refers to the file."""
         noun, _, subject = chain.partition(":")
         if noun == "exemplar":
-            wanted = HistoryFilter(chain=chain, visible_to=sight)
-            return _names_file(tuple(read_all(partial(self._records.history, wanted))), sha256)
+            query = HistoryFilter(chain=chain, visible_to=sight)
+            return _names_file(tuple(read_all(partial(self._records.history, query))), sha256)
         if not may_read_case(self._database, sight, chain):
             return False
         if noun == "nomination":
@@ -185,21 +188,19 @@ class FileSight:
         return noun != "decision" or _names_file(self._records.chain(chain, sight), sha256)
 
     def opened(self, actor: Actor, sha256: str, at: datetime) -> BinaryIO:
-        """The file's bytes.
+        """Open the file for this user.
 
         Raises:
-            Unknown: it is not for this person, or there is no such file; they cannot tell which.
-            DocumentMissing, DocumentDamaged, StoreAway: it should be there and is not.
+            Unknown: the user may not read it or it does not exist; they cannot tell which.
+            DocumentMissing, DocumentDamaged, StoreAway: the store cannot deliver it.
         """
         check_sight(self.may_fetch(actor, sha256, at), "document", sha256[:64])
         return self._store.open(sha256)
 
     def check_named(self, actor: Actor, papers: Iterable[DocumentReference]) -> None:
-        """Check that whoever names files in an act has them at hand.
+        """Raise DocumentMissing unless each file is stored and the user may read it.
 
-        Raises:
-            DocumentMissing: one is not in the store, or not for this person: naming it in a case
-                of one's own would else be a way to read it.
+        Otherwise attaching a file to one's own case would be a way to read it.
         """
         now, hashes = datetime.now(UTC), [paper.sha256 for paper in papers]
         own = self._database.handed_in.find_own(hashes, actor.account_id) if hashes else ()
@@ -220,13 +221,13 @@ class FileSight:
         return scan
 
 
-def _names_file(shown: object, sha256: str) -> bool:
-    """Tell whether a state or an audit entry refers to the file, in whichever field."""
-    if isinstance(shown, DocumentReference):
-        return shown.sha256 == sha256
-    if is_dataclass(shown):
-        shown = [getattr(shown, one.name) for one in dataclass_fields(shown)]
-    return isinstance(shown, tuple | list) and any(_names_file(one, sha256) for one in shown)
+def _names_file(value: object, sha256: str) -> bool:
+    """Return whether any field of a state or audit entry refers to the file."""
+    if isinstance(value, DocumentReference):
+        return value.sha256 == sha256
+    if is_dataclass(value):
+        value = [getattr(value, one.name) for one in dataclass_fields(value)]
+    return isinstance(value, tuple | list) and any(_names_file(one, sha256) for one in value)
 
 
 def decision_file(
@@ -236,10 +237,9 @@ def decision_file(
     decision_id: str,
     stage: PaperStage,
 ) -> BinaryIO:
-    """A decision's PDF as it was prepared, signed, numbered or issued.
+    """Open a decision's PDF as it was prepared, signed, numbered or issued.
 
-    Raises:
-        Unknown, DocumentNotPrepared, DocumentMissing, DocumentDamaged, StoreAway.
+    Raises Unknown, DocumentNotPrepared, DocumentMissing, DocumentDamaged or StoreAway.
     """
     decision = find_decision(records, sight, decision_id)
     document = papers_of(decision)[stage]
@@ -253,18 +253,18 @@ _VOCABULARIES = ("sheet_file.", "criterion_kind.")
 
 
 def sheet_to_fill(records: RegisterQueries, round_: BlocRound, unit_id: str) -> SheetToFill:
-    """The unit's own sheet as it stands; raises NotAMember, NoScoreTable."""
+    """Return the unit's current self-score sheet; raise NotAMember or NoScoreTable."""
     line, table = round_.line(unit_id), table_of(round_)
     own = records.score_sheets(round_)[line.self_sheet.sha256].lines if line.self_sheet else ()
     return SheetToFill(round_.id, unit_id, table, own)
 
 
 def download(sheet: SheetToFill, wording: Wording, language: Language) -> Response:
-    """A score sheet as a file, always as a download."""
+    """Return a score sheet as an XLSX download."""
     labels = {
-        key.removeprefix(prefix): said
+        key.removeprefix(prefix): label
         for prefix in _VOCABULARIES
-        for key, said in wording.sentences[language].items()
+        for key, label in wording.sentences[language].items()
         if key.startswith(prefix)
     }
     headers = download_as(f"{sheet.round_id}-{sheet.unit_id}.xlsx")
@@ -272,26 +272,26 @@ def download(sheet: SheetToFill, wording: Wording, language: Language) -> Respon
 
 
 LIMIT_MB = 20
-"""Of a file to check. Ours are well below: 400 recipients come to half a megabyte."""
+"""Size limit of a file to verify. Ours are far smaller: 400 recipients take 0.5 MB."""
 
 
 @dataclass(frozen=True)
 class CheckedFile:
-    """A file as it was examined, and what the register knows of it."""
+    """The result of verifying a file, and what the database knows of it."""
 
     examination: Examination
     stage: PaperStage | None = None
-    """Which file of a decision it is, byte for byte; None: it is none of the register's."""
+    """Which version of a decision's file it matches byte for byte; None if none."""
     standing: PaperStanding | None = None
-    """Of the decision that it is a file of, once that is issued."""
+    """The status of the matching decision, once that is issued."""
     stood: LoggedEntry | None = None
-    """Its place in the transparency log, by the proof that the file brings along."""
+    """Its transparency log entry, according to the proof embedded in the file."""
     is_replaced: bool = False
     """True for a former scan of a decision: it was replaced, or its entry was annulled."""
 
 
 def proof_of(database: Database, standing: PaperStanding) -> Proof | None:
-    """Prove that the signature of an issued paper stands in the log. None where there is no log."""
+    """Return the transparency log's inclusion proof for a paper's signature, if any."""
     decision = database.records.decision_by_code(standing.code)
     if decision is None or decision.signed_paper is None:
         return None
@@ -299,7 +299,7 @@ def proof_of(database: Database, standing: PaperStanding) -> Proof | None:
 
 
 def find_log_entry(database: Database, standing: PaperStanding) -> LoggedEntry | None:
-    """Find the log entry of a paper's signature. None without a log, or if the book was changed."""
+    """Find the log entry of a paper's signature; None without a log or a valid proof."""
     with suppress(ProofFault):
         if proof := proof_of(database, standing):
             return database.log.standing(proof)
@@ -307,15 +307,14 @@ def find_log_entry(database: Database, standing: PaperStanding) -> LoggedEntry |
 
 
 def standing_by_code(records: RegisterQueries, typed: str) -> PaperStanding | None:
-    """The issued paper that bears this code. One not issued is answered as one that is not there."""
+    """Return the status of the issued paper with this code; None if unknown or not issued."""
     code = read_code(typed)
     decision = records.decision_by_code(code) if code else None
     return _standing(records, decision) if decision else None
 
 
 class PublicChecks:
-    """Checks files for anyone, a few at once; whoever comes while all places are taken is told so,
-    and holds up nobody."""
+    """Verifies files for the public, a few at a time. Refuses rather than queues when busy."""
 
     def __init__(self, database: Database, examiner: ConfinedExaminer) -> None:
         self._database = database
@@ -323,41 +322,40 @@ class PublicChecks:
         self._places = asyncio.Semaphore(AT_ONCE)
 
     def require_place(self) -> None:
-        """Raises CheckerBusy. Asked before a file is read, so that none is sent in vain."""
+        """Raise CheckerBusy if no slot is free. Call it before reading the upload."""
         if self._places.locked():
             raise CheckerBusy()
 
     async def check(self, content: BinaryIO) -> CheckedFile:
-        """As :func:`check_file`."""
+        """Run :func:`check_file` in a free slot."""
         self.require_place()
         async with self._places:
             return await run_in_threadpool(check_file, self._database, self._examiner, content)
 
 
 def check_file(database: Database, examiner: ConfinedExaminer, content: BinaryIO) -> CheckedFile:
-    """Examine a file and look it up; nothing of it is kept.
+    """Verify a PDF's signatures and look it up by hash, without storing it.
 
-    Raises:
-        FileTooLarge, FileTooHard, CheckerBusy.
+    Raises FileTooLarge, FileTooHard or CheckerBusy.
     """
-    with tempfile.NamedTemporaryFile(prefix="suyton-check-", suffix=".pdf") as kept:
-        sum_ = _copy(content, kept.file)
-        kept.flush()
-        found = replace(examiner.examine(Path(kept.name)), sha256=sum_)
-    records, stood = database.records, _find_log_entry(database, found)
-    # Only of a decision that is issued is anything said: of a draft nobody outside should know.
-    checked = CheckedFile(found, stood=stood)
-    for stage, decision in records.decisions_of_file(sum_):
+    with tempfile.NamedTemporaryFile(prefix="suyton-check-", suffix=".pdf") as temporary:
+        file_hash = _copy(content, temporary.file)
+        temporary.flush()
+        found = replace(examiner.examine(Path(temporary.name)), sha256=file_hash)
+    records, log_entry = database.records, _find_log_entry(database, found)
+    # Report only issued decisions: the public must not learn of drafts.
+    checked = CheckedFile(found, stood=log_entry)
+    for stage, decision in records.decisions_of_file(file_hash):
         standing = _standing(records, decision)
-        if stage is PaperStage.ISSUED and (standing is None or standing.sha256 != sum_):
+        if stage is PaperStage.ISSUED and (standing is None or standing.sha256 != file_hash):
             checked = replace(checked, standing=standing, is_replaced=True)
         elif standing is not None:
-            return CheckedFile(found, stage, standing, stood)
+            return CheckedFile(found, stage, standing, log_entry)
     return checked
 
 
 def _find_log_entry(database: Database, found: Examination) -> LoggedEntry | None:
-    """By the file's own proof; None where it has none, or one that does not hold."""
+    """Find the log entry by the file's embedded proof; None if that is missing or invalid."""
     with suppress(ProofFault):
         proof = Proof.read(found.proof)
         if proof.is_of({one.sha256 for one in found.signatures}):

@@ -24,11 +24,11 @@ from suyton.spreadsheets.sheet_writing import Value
 
 
 def pack_year(parts: Parts, province_id: str, year: int, at: datetime) -> StreamingResponse:
-    """Pack what the archive has yet to take of a year. It is written while it is sent.
+    """Stream a ZIP of the year's dossiers that the archive has not yet received.
 
     Raises:
-        NothingToHandOver: it has all, or the year is not over.
-        ApiFault: this service signs no log.
+        NothingToHandOver: none is left, or the year has not ended.
+        ApiFault: the service has no signed transparency log, or no export slot is free.
     """
     today = at.astimezone(HANOI).date()
     dossiers = awaiting(parts.database, parts.rulebooks, province_id, year, today)
@@ -38,20 +38,21 @@ def pack_year(parts: Parts, province_id: str, year: int, at: datetime) -> Stream
         raise ApiFault("log_unsigned")
     package = Package(parts, province_id, year, dossiers, at)
     named = {"Content-Disposition": f'attachment; filename="{package.name}.zip"'}
-    # Begun here, where it can still be refused; a place held by what has begun is always given back.
+    # Start the generator while an error response is still possible. Once started, it always
+    # releases its slot.
     chunks = _hold_place(parts.exports, package.written())
     whole = chain([next(chunks)], chunks)
     return StreamingResponse(whole, media_type="application/zip", headers=named)
 
 
-def _hold_place(places: ExportPlaces, chunks: Iterator[bytes]) -> Iterator[bytes]:
-    with places.take():
+def _hold_place(slots: ExportPlaces, chunks: Iterator[bytes]) -> Iterator[bytes]:
+    with slots.take():
         yield from chunks
 
 
 @dataclass(frozen=True)
 class Package:
-    """Each dossier as the case file that proves itself, then what people look up."""
+    """A BagIt package: one verifiable case file per dossier, plus tables of contents."""
 
     parts: Parts
     province_id: str
@@ -90,7 +91,7 @@ class Package:
         yield "doc-truoc.txt", BytesIO(self._say("read_me", year=self.year).encode("utf-8-sig"))
 
     def _papers(self, case: Dossier) -> list[tuple[date, DocumentReference]]:
-        """List each paper of a case once, with the day on which the book first names it."""
+        """List each paper of a case once, with the date of its first audit entry."""
         found: dict[str, tuple[date, DocumentReference]] = {}
         for sealed in self.parts.records.chain(case.chain):
             for paper in sealed.entry.attachments:
@@ -124,7 +125,7 @@ class Package:
 
     def _listed(self, vocabulary: str, rows: Sequence[Sequence[Value]]) -> BinaryIO:
         words = self.parts.wording.sentences["vi"]
-        headings = [said for key, said in words.items() if key.startswith(f"{vocabulary}.")]
+        headings = [heading for key, heading in words.items() if key.startswith(f"{vocabulary}.")]
         return BytesIO(workbook(self._term("archive_list", vocabulary), headings, rows))
 
     def _term(self, vocabulary: str, code: str) -> str:

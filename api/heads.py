@@ -1,4 +1,4 @@
-"""``HEAD``: what monitors and ``curl -I`` ask."""
+"""Support for HTTP ``HEAD`` requests, which monitors and ``curl -I`` send."""
 
 from anyio import CancelScope
 from starlette.datastructures import Headers
@@ -15,7 +15,7 @@ class Heads:
         if scope["type"] != "http" or scope["method"] != "HEAD":
             await self._app(scope, receive, send)
             return
-        scope["method"] = "GET"  # by which a route is found
+        scope["method"] = "GET"  # routes are matched by method
 
         async def head(message: Message) -> None:
             if message["type"] != "http.response.start":
@@ -24,7 +24,7 @@ class Heads:
             await send(message)
             await send({"type": "http.response.body"})
             if "content-length" not in Headers(raw=message["headers"]):
-                answering.cancel()  # a stream, which may have no end
+                answering.cancel()  # a stream, which may never end
 
         with CancelScope() as answering:
             await self._app(scope, receive, head)

@@ -1,4 +1,4 @@
-"""Units, or the people of one, with the awards of each year: for programs and the pages alike."""
+"""Awards by year of units and their people, for the JSON API and the pages."""
 
 from collections.abc import Collection
 from datetime import date, datetime
@@ -18,20 +18,23 @@ from suyton.persistence.lists import Sight
 def find_honoured(
     database: Database, sight: Sight, actor: Actor, award_id: str, unit_id: str, at: datetime
 ) -> list[YearsHonoured]:
-    """Whoever has waited longest for that award, or for any, first. Of one's own units or the one that is
-    named, with their people; else of every unit in sight, those of which nothing is on record too."""
+    """List subjects with their awards, longest without this award (or any) first.
+
+    Covers the given unit or the user's own units, with their people; otherwise every visible unit,
+    even one without a record.
+    """
     units, today = database.records.unit_histories(), at.astimezone(HANOI).date()
-    looked_at, with_people = looked_through(sight, actor, units, unit_id, at)
-    names = {one: units.of(one).name_on(today) for one in looked_at}
-    records = _read_records(database, looked_at, with_people=with_people)
+    unit_ids, with_people = looked_through(sight, actor, units, unit_id, at)
+    names = {one: units.of(one).name_on(today) for one in unit_ids}
+    records = _read_records(database, unit_ids, with_people=with_people)
     known = {one.subject_id for one in records}
-    unheard = (
+    unrecorded = (
         SubjectRecord(one, SubjectKind.COLLECTIVE, name, one)
         for one, name in names.items()
         if one not in known
     )
     every = sorted(
-        follow_mergers((*records, *unheard), units, today),
+        follow_mergers((*records, *unrecorded), units, today),
         key=lambda one: place_in_alphabet(names.get(one.subject_id, one.name)),
     )
     return list_honoured(every, award_id)

@@ -1,4 +1,4 @@
-"""Who calls, how they sign in, in which language, and under which key they act."""
+"""Authentication: sessions, tokens and passwords. Also language and idempotency key."""
 
 import logging
 from dataclasses import dataclass, replace
@@ -29,7 +29,7 @@ from suyton.wording import LANGUAGES, Language
 SESSION_COOKIE = "suyton_session"
 DEVICE_COOKIE = "suyton_device"
 OVER_HTTPS = "__Host-"
-"""Before a cookie's name: no other host and no plain connection can set it (RFC 6265bis, 4.1.3.2)."""
+"""Cookie prefix that stops other hosts and plain HTTP from setting it (RFC 6265bis, 4.1.3.2)."""
 YEAR = timedelta(days=365)
 LANGUAGE_COOKIE = "language"
 
@@ -38,17 +38,17 @@ log = logging.getLogger("suyton.sign_in")
 
 
 def _kept_by(request: Request, cookie: str) -> str:
-    """What the caller's browser keeps for us under this name; empty for nothing."""
+    """Return the value of one of our cookies, or ""."""
     return request.cookies.get(cookie_name(cookie, parts_of(request).settings), "")
 
 
 def own_secret(request: Request) -> str:
-    """The secret of the session in which the caller asks; empty for none."""
+    """Return the secret from the session cookie, or ""."""
     return _kept_by(request, SESSION_COOKIE)
 
 
 def cookie_name(cookie: str, settings: Settings) -> str:
-    """What a cookie of ours is called; over HTTPS so that no other host can set it."""
+    """Return a cookie's full name, with the ``__Host-`` prefix under HTTPS."""
     return f"{OVER_HTTPS}{cookie}" if settings.cookie_secure else cookie
 
 
@@ -67,15 +67,15 @@ class Caller:
     actor: Actor
     at: datetime
     told_by: str = ""
-    """The other system whose event a program passes on, and the event's id there; empty for none."""
+    """Source and id of the external event that an API client passes on; else empty."""
     reads_only: bool = False
-    """Whether they ask by a token that does nothing but read."""
+    """Whether the request uses a read-only token."""
     sight: Sight | None = None
-    """What they may read; known from the start where the request only reads."""
+    """What the caller may read. Preloaded for GET and HEAD requests only."""
 
     @property
     def today(self) -> date:
-        """The day in Vietnam on which they ask."""
+        """The date of the request in Vietnam."""
         return self.at.astimezone(HANOI).date()
 
 
@@ -84,11 +84,11 @@ def signed_in(
     bearer: Annotated[HTTPAuthorizationCredentials | None, Depends(_bearer)],
     _: Annotated[str | None, Depends(_cookie)],
 ) -> Caller:
-    """The caller; a token is looked at before a cookie, which is described by its name over HTTPS.
+    """Authenticate the caller by bearer token or, without one, by session cookie.
 
     Raises:
-        ApiFault: not_signed_in; csrf_missing where a browser's session acts without it;
-            token_reads_only, token_narrow.
+        ApiFault: not_signed_in, token_reads_only, token_narrow, or csrf_missing for a write by
+            session without the CSRF token.
     """
     parts, now = parts_of(request), datetime.now(UTC)
     with parts.database.outside_moment():
@@ -101,7 +101,7 @@ def signed_in(
         sight = sight_of(parts.records, actor, now, found.provinces.values) if is_read else None
     reads_only = found.token is not None and found.token.reads_only
     caller = Caller(found.account, actor, now, reads_only=reads_only, sight=sight)
-    request.state.actor = caller.actor  # whoever refuses an act must know who is told so
+    request.state.actor = caller.actor  # the error handler redacts refusals for this user
     return caller
 
 
@@ -110,8 +110,10 @@ def asking(
     bearer: Annotated[HTTPAuthorizationCredentials | None, Depends(_bearer)],
     _: Annotated[str | None, Depends(_cookie)],
 ) -> Caller:
-    """The caller of a question that is posted, being long. It changes nothing, so a browser's
-    session is enough; raises ApiFault not_signed_in."""
+    """Authenticate a POST that only reads, and so needs no CSRF token.
+
+    Raises ApiFault not_signed_in or token_narrow.
+    """
     now = datetime.now(UTC)
     if bearer is not None:
         found = _of_token(request, bearer.credentials, now, asks=True)
@@ -123,13 +125,13 @@ def asking(
 
 
 def identify_browser(request: Request, now: datetime) -> Identity | None:
-    """Find who holds the live session of the caller's browser, once every proof was given."""
+    """Return the identity of the browser's session, unless it still awaits a passkey."""
     found = _of_cookie(request, now)
     return found if found and found.session and not found.session.awaits_key else None
 
 
 def begun_session(request: Request, now: datetime) -> SignInSession | None:
-    """Find the caller's session, though a key may still have to be shown."""
+    """Return the caller's session, even if it still awaits a passkey."""
     found = _of_cookie(request, now)
     return found.session if found else None
 
@@ -140,7 +142,7 @@ def _of_cookie(request: Request, now: datetime) -> Identity | None:
         return None
     idle = timedelta(minutes=parts.settings.session_idle_minutes)
     found = parts.database.callers.by_session(secret, now, idle)
-    # What a page's script reads by itself keeps nobody signed in.
+    # Background reads by JavaScript do not extend the session.
     by_hand = request.headers.get("sec-fetch-dest", "document") == "document"
     is_use = by_hand or request.method not in READING
     if found and found.session and is_use and _is_stale(found.session.used_at, now):
@@ -155,7 +157,7 @@ def _is_stale(used_at: datetime | None, now: datetime) -> bool:
 def _of_token(
     request: Request, secret: str, now: datetime, *, asks: bool = False
 ) -> Identity | None:
-    """Find whose token it is, and check its limits. ``asks``: what is posted changes nothing."""
+    """Look up a token and check its restrictions. ``asks`` marks a POST that only reads."""
     database = parts_of(request).database
     found = database.callers.by_token(secret, now)
     if found is None or (token := found.token) is None:
@@ -172,7 +174,7 @@ def _of_token(
 def _of_browser(request: Request, now: datetime) -> Identity | None:
     found = identify_browser(request, now)
     if found and found.session and request.method not in READING:
-        # A cookie comes along with whatever another site makes the browser send.
+        # The browser also sends the cookie with cross-site requests.
         given = request.headers.get("x-csrf-token", "")
         if not compare_digest(given.encode(), found.session.csrf.encode()):
             raise ApiFault("csrf_missing")
@@ -180,21 +182,21 @@ def _of_browser(request: Request, now: datetime) -> Identity | None:
 
 
 async def admit_person(request: Request, login: str, password: str, at: datetime) -> Account:
-    """The account whose password this is.
+    """Check a login and password under the rate limits, and return the account.
 
     Raises:
-        SignInRefused: alike for a wrong login and a wrong password.
+        SignInRefused: the login or the password is wrong.
         ApiFault: too_many_attempts.
     """
     parts, address = parts_of(request), address_of(request)
     accounts, limits = parts.database.accounts, parts.sign_in_limits
-    kept = _kept_by(request, DEVICE_COOKIE)
-    device = await run_in_threadpool(accounts.device_known, login, kept)
+    device_cookie = _kept_by(request, DEVICE_COOKIE)
+    device = await run_in_threadpool(accounts.device_known, login, device_cookie)
     async with limits.guess(login.strip().lower(), address, device):
         check = partial(accounts.check_password, login, password, at)
         account = await to_thread.run_sync(check, limiter=limits.places)
         if account is None:
-            # Not what was typed: some type their password where the login belongs.
+            # Never log the typed login: some users type their password there.
             tried = await run_in_threadpool(accounts.id_of, login) or "unknown"
             log.info("sign_in.refused", extra={"account": tried, "address": address})
             raise SignInRefused()
@@ -202,26 +204,27 @@ async def admit_person(request: Request, login: str, password: str, at: datetime
 
 
 async def change_password(
-    request: Request, account: Account, present: str, wanted: str, at: datetime
+    request: Request, account: Account, present: str, new_password: str, at: datetime
 ) -> None:
-    """The caller has another password. Every other session and token of theirs ends.
+    """Change the password, and end the account's other sessions and tokens.
 
     Raises:
-        SignInRefused: the present one is wrong.
+        SignInRefused: the current password is wrong.
         ApiFault: too_many_attempts.
-        PasswordShort, PasswordKnown.
+        PasswordShort, PasswordKnown: the new password is too weak.
     """
     await admit_person(request, account.login, present, at)
-    kept = request.headers.get("authorization", "").partition(" ")[2] or own_secret(request)
+    current_secret = request.headers.get("authorization", "").partition(" ")[2] or own_secret(
+        request
+    )
     change = parts_of(request).database.accounts.change_password
-    await run_in_threadpool(change, account, wanted, kept)
+    await run_in_threadpool(change, account, new_password, current_secret)
 
 
 def start_session(
     parts: Parts, response: Response, account: Account, at: datetime
 ) -> tuple[str, SignInSession]:
-    """Sign this browser in, and let it be known again when the account signs in here. Gives the
-    session with its secret."""
+    """Open a session, set the session and device cookies, and return secret and session."""
     settings, accounts = parts.settings, parts.database.accounts
     expires_at = at + timedelta(hours=settings.session_hours)
     secret, session = accounts.open_session(account.id, at, expires_at)
@@ -243,13 +246,13 @@ def start_session(
 
 
 def finish_session(request: Request, response: Response) -> None:
-    """The session ends in the browser and in the records."""
+    """End the session in the database and delete its cookie."""
     parts = parts_of(request)
     parts.database.accounts.end_session(own_secret(request))
     response.delete_cookie(
         cookie_name(SESSION_COOKIE, parts.settings), secure=parts.settings.cookie_secure
     )
-    # Going back in the browser shows nothing of what was read.
+    # Keep the Back button from showing cached pages after sign-out.
     response.headers["Clear-Site-Data"] = '"cache"'
 
 
@@ -264,7 +267,7 @@ async def idempotency_key(
         ),
     ] = None,
 ) -> str:
-    """The caller's key for one act; raises ApiFault idempotency_key_missing."""
+    """Return the Idempotency-Key header; raise ApiFault if it is missing or invalid."""
     if key is None or not 0 < len(key) <= KEY_LENGTH or not key.isprintable():
         raise ApiFault("idempotency_key_missing")
     return key
@@ -276,22 +279,23 @@ Key = Annotated[str, Depends(idempotency_key)]
 
 
 def language_of(request: Request) -> Language:
-    """The language that the caller chose by the switch on a page, else the one that their browser or
-    program asks for first; Vietnamese where neither names one that we speak."""
+    """Return the language from the cookie, else from Accept-Language, else Vietnamese."""
     chosen = request.cookies.get(LANGUAGE_COOKIE)
     return next((one for one in LANGUAGES if one == chosen), _language_asked(request))
 
 
 def _language_asked(request: Request) -> Language:
-    """The language with the greatest weight among those we speak; the first of equals."""
+    """Return the supported language with the highest weight; the first wins a tie."""
     best: Language = LANGUAGES[0]
     weight = 0.0
     for part in request.headers.get("accept-language", "").split(","):
         name, _, options = part.strip().partition(";")
-        spoken = next((one for one in LANGUAGES if name.strip().lower().split("-")[0] == one), None)
+        language = next(
+            (one for one in LANGUAGES if name.strip().lower().split("-")[0] == one), None
+        )
         given = _weight(options)
-        if spoken is not None and given > weight:
-            best, weight = spoken, given
+        if language is not None and given > weight:
+            best, weight = language, given
     return best
 
 

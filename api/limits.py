@@ -1,4 +1,4 @@
-"""How much one caller may send, how slowly, how often they may ask, and guess a password."""
+"""Limits on request size, upload speed, request rate and sign-ins; security headers."""
 
 import asyncio
 import ipaddress
@@ -26,42 +26,46 @@ from api.files import LIMIT_MB as CHECKED_FILE_MB
 BYTES_PER_MB = 1024 * 1024
 
 FILES_IN_A_FORM = 4
-"""As many papers of the full size may come with one form of a page; smaller ones may be more."""
+"""How many files of the maximum size fit in one page form; more fit if they are smaller."""
 
 FIELDS_MB = 1
-"""For what stands beside the files in a form: fields, boundaries, names."""
+"""Extra room in a form for fields, boundaries and file names."""
 
 WITHOUT_FILES_MB = 1
-"""JSON, or a form without files. The engine takes no message of 2 MB, and while a form is read the
-service does nothing else."""
+"""Limit for JSON or a form without files.
+
+Temporal rejects messages of 2 MB, and parsing a form blocks the event loop.
+"""
 
 MOST_FIELDS, FIELDS_OF_A_STRANGER = 10_000, 1_000
-"""Of a page's form: a list has one for each name, a bloc's adoption three for each disputed score.
-Whoever has not signed in sends no such form."""
+"""Maximum fields in a page form, for signed-in and for anonymous users.
+
+A list has one per name, and a bloc's adoption three per disputed score.
+"""
 
 GRACE_SECONDS = 30
 LEAST_BYTES_A_SECOND = 16 * 1024
-"""How slowly a body may come: a paper of 50 MB has almost an hour, a form that stops half a minute."""
+"""Minimum upload speed: 50 MB may take almost an hour; a stalled body fails after 30 seconds."""
 
 PATIENCE_SECONDS = 10
 UNREAD_BYTES = 4 * BYTES_PER_MB
-"""How long, and how much of a body that nobody reads, see :meth:`BodyLimit.__call__`."""
+"""Time and size limits for draining an unread body; see :meth:`BodyLimit.__call__`."""
 
 
 Endpoint = TypeVar("Endpoint", bound=Callable[..., object])
 
 _with_files: dict[object, Collection[str] | None] = {}
-"""By endpoint: the acts whose forms may carry files; None: whatever is sent there may."""
+"""The acts whose forms may carry files, by endpoint; None allows all."""
 
 
 def takes_files(endpoint: Endpoint) -> Endpoint:
-    """Marks a route whose form may carry files; any other is sent little, and no file."""
+    """Mark a route as accepting uploads. Other routes accept only a small body."""
     _with_files[endpoint] = None
     return endpoint
 
 
 def takes_files_with(acts: Collection[str]) -> Callable[[Endpoint], Endpoint]:
-    """Marks a route of many acts, named by ``{name}``, of which these may carry files."""
+    """Mark a route with a ``{name}`` parameter as accepting uploads for these acts."""
 
     def marked(endpoint: Endpoint) -> Endpoint:
         _with_files[endpoint] = acts
@@ -71,13 +75,13 @@ def takes_files_with(acts: Collection[str]) -> Callable[[Endpoint], Endpoint]:
 
 
 def may_carry_files(scope: Scope) -> bool:
-    """Whether the route of this request takes files."""
+    """Return whether the request's route accepts uploads."""
     acts = _with_files.get(scope.get("endpoint"), ())
     return acts is None or scope["path_params"].get("name") in acts
 
 
 class BodyRefused(HTTPException):
-    """A body is not read to its end; ``code`` is the problem it is answered with."""
+    """The request body was rejected before it was fully read; ``code`` is the problem code."""
 
     def __init__(self, status: int, code: str, **facts: str) -> None:
         super().__init__(status)
@@ -87,7 +91,7 @@ class BodyRefused(HTTPException):
 
 @dataclass(frozen=True)
 class Allowance:
-    """How much one request may send, and with which problem it is told so."""
+    """A request's size limit, and the problem code for exceeding it."""
 
     limit_mb: int
     code: str
@@ -99,7 +103,7 @@ class Allowance:
 
 
 def allowance(path: str, with_files: bool, upload_limit_mb: int) -> Allowance:
-    """What a request to ``path`` may send: programs send one file at a time, pages several."""
+    """Return the size limit for ``path``: one file for the API, several for a page."""
     if not with_files:
         return Allowance(WITHOUT_FILES_MB, "request_too_large")
     if path.rstrip("/").endswith("/verify"):
@@ -110,9 +114,9 @@ def allowance(path: str, with_files: bool, upload_limit_mb: int) -> Allowance:
 
 
 def check_charset(content_type: str) -> None:
-    """Refuse a form in anything but UTF-8: some encodings take minutes to read, or cannot be read.
+    """Raise BodyRefused for a form that is not UTF-8.
 
-    The header is read as the form's own parser reads it. Raises BodyRefused.
+    Some encodings take minutes to decode, or fail. The header is parsed as the form parser does it.
     """
     kind, options = parse_options_header(content_type)
     given = options.get(b"charset", b"utf-8").decode("latin-1")
@@ -122,8 +126,7 @@ def check_charset(content_type: str) -> None:
 
 
 class BodyLimit:
-    """ASGI middleware: a body that is too long is cut off while it arrives, and answered with 413;
-    one that does not come on, with 408."""
+    """ASGI middleware that answers 413 to an oversized body and 408 to a stalled one."""
 
     def __init__(
         self,
@@ -138,11 +141,10 @@ class BodyLimit:
         self._grace = grace
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """Let nothing past the limit reach the application.
+        """Enforce the limits while the application reads the body.
 
-        A browser sends its whole form before it reads the answer, and shows a broken connection if
-        it is cut off in the middle. So a body that was cut off, or refused unread, is heard out a
-        little and thrown away; whoever still sends then is cut off.
+        A browser sends its whole form before reading the response, and shows a connection error if
+        interrupted. So a rejected or unread body is drained for a while before closing.
         """
         if scope["type"] != "http":
             await self._app(scope, receive, send)
@@ -158,7 +160,7 @@ class BodyLimit:
 
 
 class _Body:
-    """A body as far as it may go."""
+    """An ASGI ``receive`` wrapper that enforces the size and speed limits."""
 
     def __init__(self, scope: Scope, receive: Receive, upload_limit_mb: int, grace: float) -> None:
         self._scope = scope
@@ -166,14 +168,14 @@ class _Body:
         self._receive = receive
         self._upload_limit_mb = upload_limit_mb
         self._grace = self._patience = grace
-        """How many seconds the sender may keep us waiting, at most and still."""
+        """The maximum and the remaining seconds to wait for the sender."""
         self._taken = 0
         self._is_too_long = False
         self._has_more = "content-length" in self._headers or "transfer-encoding" in self._headers
 
     @cached_property
     def _allowed(self) -> Allowance:
-        # Asked only once the route is found, which is before anyone reads the body.
+        # Lazy, because the route is matched only just before the body is read.
         return allowance(self._scope["path"], may_carry_files(self._scope), self._upload_limit_mb)
 
     async def __call__(self) -> Message:
@@ -190,7 +192,7 @@ class _Body:
             raise BodyRefused(413, self._allowed.code, limit=str(self._allowed.limit_mb))
 
     async def ends(self, seconds: float) -> bool:
-        """Whether nothing more comes, or little enough to be waited for; it is thrown away."""
+        """Drain the body within the limits, and return whether it ended."""
         longest = self._taken + (self._allowed.limit_bytes if self._is_too_long else UNREAD_BYTES)
         with suppress(TimeoutError, BodyRefused):
             async with asyncio.timeout(seconds):
@@ -200,7 +202,7 @@ class _Body:
 
     async def _take(self) -> Message:
         if not self._has_more:
-            # What comes now is word that the caller has gone, which may take as long as it likes.
+            # Only the disconnect message can follow, so no timeout applies.
             return await self._receive()
         began = time.monotonic()
         try:
@@ -210,10 +212,10 @@ class _Body:
             self._patience = 0
             raise BodyRefused(408, "request_too_slow") from None
         if message["type"] == "http.disconnect":
-            # Nobody reads this answer; it keeps a sender who gave up from looking like our fault.
+            # Nobody reads this response, but it keeps a disconnect from counting as a server error.
             raise BodyRefused(400, "request_refused")
         size = len(message.get("body", b""))
-        # Only waiting counts: how long we work on a piece is not the sender's fault.
+        # Count only the time spent waiting, not our own processing time.
         regained = size / LEAST_BYTES_A_SECOND - (time.monotonic() - began)
         self._patience = min(self._grace, self._patience + regained)
         self._taken += size
@@ -222,8 +224,10 @@ class _Body:
 
 
 class SafeHeaders:
-    """ASGI middleware: nothing of this site is framed, sniffed or fed by another site, nor kept by
-    a browser or a proxy unless the answer itself allows it."""
+    """ASGI middleware that adds security headers, unless the response sets its own.
+
+    They forbid framing, MIME sniffing, third-party content and caching.
+    """
 
     HEADERS = (
         (b"cache-control", b"no-store"),
@@ -237,7 +241,7 @@ class SafeHeaders:
         ),
     )
     OVER_HTTPS = (b"strict-transport-security", b"max-age=31536000; includeSubDomains")
-    """For a year browsers come to this host by HTTPS alone (RFC 6797)."""
+    """HSTS for one year (RFC 6797)."""
 
     def __init__(self, app: ASGIApp, over_https: bool) -> None:
         self._app = app
@@ -257,10 +261,10 @@ class SafeHeaders:
 
 
 REMEMBERED = 10_000
-"""How many callers are kept in mind; the longest unseen is forgotten first."""
+"""Callers tracked per rate limit; the least recently seen is evicted first."""
 
 _OF_ONE_HOUSEHOLD = 64
-"""An IPv6 line is given 64 bits of addresses, all of which are one caller (RFC 6177)."""
+"""One IPv6 subscriber gets a /64 network, which counts as one caller (RFC 6177)."""
 
 
 @dataclass
@@ -270,10 +274,9 @@ class _Bucket:
 
 
 class RateLimit:
-    """``burst`` questions at once, and one more every ``seconds_each`` seconds, by address or name.
+    """A token bucket per IP address or name: ``burst`` tokens, one more every ``seconds_each``.
 
-    It lives in this process: several API processes each count for themselves, so n of them
-    together let through up to n times as much.
+    The state is per process, so n API processes allow up to n times the rate.
     """
 
     def __init__(
@@ -292,15 +295,17 @@ class RateLimit:
         self._turns: WeakValueDictionary[str, asyncio.Lock] = WeakValueDictionary()
 
     def take(self, caller: str) -> None:
-        """Count one question; raises the refusal with the whole seconds until the next is heard."""
+        """Take a token, or raise the refusal with the seconds until the next one."""
         seconds = self._wait(caller_at(caller))
         if seconds:
             raise self._refusal(seconds=str(seconds))
 
     @contextmanager
     def guess(self, caller: str, wrong: type[Exception]) -> Iterator[None]:
-        """Count a guess before it is looked at, so that many at once are no more than their number.
-        Unless it ends as ``wrong`` it is given back."""
+        """Take a token for an attempt, and refund it unless the block raises ``wrong``.
+
+        Charging first keeps concurrent attempts within the limit.
+        """
         self.take(caller)
         is_wrong = False
         try:
@@ -315,8 +320,10 @@ class RateLimit:
                     bucket.tokens += 1
 
     def turn(self, caller: str) -> asyncio.Lock:
-        """Held while a guess is looked at. Many right ones at once are then heard one after another;
-        else they would be more than may be wrong."""
+        """Return the lock that serialises a caller's attempts.
+
+        Without it, many concurrent correct attempts would exhaust the limit for wrong ones.
+        """
         return self._turns.setdefault(caller, asyncio.Lock())
 
     def _wait(self, caller: str) -> int:
@@ -329,14 +336,14 @@ class RateLimit:
             while len(self._buckets) > REMEMBERED:
                 self._buckets.popitem(last=False)
             if bucket.tokens < 1:
-                # A refused question takes nothing: whoever waits as told is heard.
+                # A refused request costs no token, so a retry after the stated delay succeeds.
                 return max(1, math.ceil((1 - bucket.tokens) * self._seconds_each))
             bucket.tokens -= 1
             return 0
 
 
 def caller_at(address: str) -> str:
-    """Tell whose bucket an address counts in: its own, or that of the network of one IPv6 line."""
+    """Return the rate-limit key of an IP address: itself, or its /64 network for IPv6."""
     try:
         found = ipaddress.ip_address(address.partition("%")[0])
     except ValueError:
@@ -349,20 +356,20 @@ def caller_at(address: str) -> str:
 
 
 EXPORTS_AT_ONCE = 2
-"""Each takes a processor from those who wait for a page."""
+"""Each export takes a CPU away from page requests."""
 EXPORT_SECONDS = 15
-"""After so long a place is mostly free again."""
+"""The Retry-After when all export slots are taken."""
 
 
 class ExportPlaces:
-    """Where long lists and packages are made, a few at once."""
+    """Limits how many long lists and packages are exported concurrently."""
 
     def __init__(self) -> None:
         self._free = threading.BoundedSemaphore(EXPORTS_AT_ONCE)
 
     @contextmanager
     def take(self) -> Iterator[None]:
-        """Hold a place; raises ApiFault exports_busy where none is free."""
+        """Hold a slot; raise ApiFault exports_busy if none is free."""
         if not self._free.acquire(blocking=False):
             raise ApiFault("exports_busy", seconds=str(EXPORT_SECONDS))
         try:
@@ -373,46 +380,48 @@ class ExportPlaces:
 
 @dataclass(frozen=True)
 class PublicLimits:
-    """What one caller may ask of the public pages."""
+    """Rate limits per IP address for the public endpoints."""
 
     questions: RateLimit = field(default_factory=lambda: RateLimit(60, 2.0))
-    """By code, and the list of what is published: 60 at once, then 30 a minute."""
+    """Lookups by code and published lists: a burst of 60, then 30 a minute."""
     checks: RateLimit = field(default_factory=lambda: RateLimit(10, 15.0))
-    """Files to examine, each some processor time: 10 at once, then 4 a minute."""
+    """File verifications, which are CPU-heavy: a burst of 10, then 4 a minute."""
     tiles: RateLimit = field(default_factory=lambda: RateLimit(600, 0.2))
-    """Of the transparency log: 600 at once, then 5 a second, each with 256 entries."""
+    """Transparency log tiles of 256 entries: a burst of 600, then 5 a second."""
 
 
 LETTERS_OF_A_LOGIN = 200
-"""No account has a longer one; what is typed beyond is not kept in mind."""
+"""No login is longer; the rate-limit key is truncated to this length."""
 
 _guesses = partial(RateLimit, refusal=partial(ApiFault, "too_many_attempts"))
 
 
 @dataclass(frozen=True)
 class SignInLimits:
-    """How many wrong passwords are heard; docs/security.md says why these."""
+    """Rate limits for wrong passwords. See docs/security.md for the reasons."""
 
     places: CapacityLimiter = field(default_factory=lambda: CapacityLimiter(2))
-    """Checking a password takes a processor and 64 MB for a while. Whoever waits for a place holds
-    up none of the threads that serve everybody."""
+    """Limits concurrent password checks, which take a CPU and 64 MB each.
+
+    Waiting for a slot does not block the shared thread pool.
+    """
 
     here: RateLimit = field(default_factory=lambda: _guesses(8, 60.0))
-    """For one account from one place: 8 at once, then one a minute."""
+    """Per account and device or IP address: a burst of 8, then one a minute."""
     place: RateLimit = field(default_factory=lambda: _guesses(40, 15.0))
-    """From one address, for whatever account; an office may share it."""
+    """Per IP address, for all accounts; a whole office may share one."""
     account: RateLimit = field(default_factory=lambda: _guesses(40, 60.0))
-    """For one account, from wherever it never signed in."""
+    """Per account, from unknown devices."""
 
     @asynccontextmanager
     async def guess(self, login: str, address: str, device: str) -> AsyncIterator[None]:
-        """Count a password before it is looked at; it is wrong if SignInRefused is raised.
+        """Count a password attempt, which is wrong if the block raises SignInRefused.
 
-        ``device`` is the browser if this account has signed in there before. It is counted by
-        itself, so that nobody elsewhere can use up its guesses.
+        ``device`` identifies a browser where the account has signed in before. It has its own
+        limit, so that an attacker elsewhere cannot lock the user out.
 
         Raises:
-            ApiFault: too_many_attempts, with the seconds until the next is heard.
+            ApiFault: too_many_attempts, with the seconds to wait.
         """
         login = login[:LETTERS_OF_A_LOGIN]
         here = f"{login} {device or caller_at(address)}"
@@ -426,5 +435,5 @@ class SignInLimits:
 
 
 def address_of(request: Request) -> str:
-    """Where the call comes from, as the server in front of us tells it."""
+    """Return the client's IP address as the ASGI server reports it."""
     return request.client.host if request.client else ""

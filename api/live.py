@@ -1,7 +1,7 @@
-"""Word of what changes while somebody looks at a page.
+"""Live updates for open pages and event feeds.
 
-However many look, the register is asked once a second by each process, and not at all while nobody
-listens. Whoever is told knows only that something changed, and which pages to read anew.
+Each process polls the database once a second however many clients listen, and not at all if none
+does. An update says only that something changed, and so which pages to reload.
 """
 
 import asyncio
@@ -21,17 +21,17 @@ from suyton.persistence.change_queries import ChangeQueries
 
 PAUSE_SECONDS = 1.0
 PATIENCE_SECONDS = 300.0
-"""How long one may listen before one comes back; then the session and its rights are asked anew."""
+"""Maximum stream duration. Reconnecting checks the session and permissions again."""
 
 MOST_PAGES = 20
-"""Of one person; who opens more is told on the newest ones."""
+"""Maximum open streams per user."""
 
 log = logging.getLogger("suyton.live")
 
 
 @dataclass(frozen=True)
 class LiveUpdate:
-    """What one listener is told: which of their cases grew, from how many lines to how many, or new work."""
+    """New tasks, and the old and new audit entry counts of each changed case."""
 
     grown: Mapping[str, tuple[int, int]] = field(default_factory=dict)
     work: tuple[Task, ...] = ()
@@ -39,14 +39,14 @@ class LiveUpdate:
 
 @dataclass(eq=False)
 class Listener:
-    """One open page: how long each case was that it shows, and whose work it would tell of."""
+    """One open page: its user, and the audit entry count of each case that it shows."""
 
     actor: Actor
     lengths: dict[str, int]
     words: asyncio.Queue[LiveUpdate | None] = field(default_factory=asyncio.Queue)
 
     def tell(self, lengths: Mapping[str, int], tasks: Iterable[Task]) -> None:
-        """Say what of this concerns them, if anything does."""
+        """Queue an update if any of these changes concern this listener."""
         now = datetime.now(UTC)
         grown = {
             chain: (length, lengths[chain])
@@ -59,7 +59,7 @@ class Listener:
             self.words.put_nowait(LiveUpdate(grown, work))
 
     async def next_word(self, until: float) -> LiveUpdate | None:
-        """The next word by that time of the loop; None where none came, or none will."""
+        """Wait for the next update until loop time `until`; None on timeout or close."""
         try:
             async with asyncio.timeout_at(until):
                 return await self.words.get()
@@ -68,14 +68,14 @@ class Listener:
 
 
 def is_for(actor: Actor, task: Task, at: datetime) -> bool:
-    """Whether a task waits for this person, by name or by a capacity they hold."""
+    """Return whether the task is assigned to the user, personally or by role."""
     if task.account_id:
         return task.account_id == actor.account_id
     return actor.holds(task.role, task.scope_id, at)
 
 
 class ChangeWatcher:
-    """Runs beside the requests for as long as the service does."""
+    """Background task that polls for changed cases and new tasks, and notifies listeners."""
 
     def __init__(self, watching: ChangeQueries) -> None:
         self._watching = watching
@@ -85,7 +85,7 @@ class ChangeWatcher:
         self._told: frozenset[int] = frozenset()
 
     async def run(self) -> None:
-        """Look until cancelled; while the register is away, look again later."""
+        """Poll while anyone listens, until cancelled. Errors are logged and retried."""
         while True:
             await self._wanted.wait()
             try:
@@ -95,7 +95,7 @@ class ChangeWatcher:
             await asyncio.sleep(PAUSE_SECONDS)
 
     async def heard(self, actor: Actor, lengths: Mapping[str, int]) -> AsyncIterator[LiveUpdate]:
-        """Yield what changes for this person, until they go or have listened long enough."""
+        """Yield this user's updates until they disconnect or the stream times out."""
         listener = Listener(actor, dict(lengths))
         if not self._listeners:
             self._told_until = await run_in_threadpool(self._watching.latest_task)
@@ -106,15 +106,15 @@ class ChangeWatcher:
         self._wanted.set()
         until = asyncio.get_running_loop().time() + PATIENCE_SECONDS
         try:
-            while (word := await listener.next_word(until)) is not None:
-                yield word
+            while (update := await listener.next_word(until)) is not None:
+                yield update
         finally:
             self._listeners.remove(listener)
             if not self._listeners:
                 self._wanted.clear()
 
     def close(self) -> None:
-        """Let everyone go who only listens, so that the service can end."""
+        """End all streams, so that the server can shut down."""
         for listener in self._listeners:
             listener.words.put_nowait(None)
 
@@ -123,7 +123,7 @@ class ChangeWatcher:
         lengths = await run_in_threadpool(self._watching.lengths, chains) if chains else {}
         tasks = await run_in_threadpool(self._watching.tasks_after, self._told_until)
         fresh = [task for number, task in tasks.items() if number not in self._told]
-        # A number is given before its transaction ends, so what was asked last is asked once more.
+        # Task numbers are assigned before commit, so query the last range again for late commits.
         self._told_until = max(self._told, default=self._told_until)
         self._told = frozenset(tasks)
         for listener in tuple(self._listeners):
@@ -131,7 +131,7 @@ class ChangeWatcher:
 
 
 class BookWatcher:
-    """How far the one order over the book has come, for all who follow it. Runs like :class:`ChangeWatcher`."""
+    """Background task that polls the audit log's last position and wakes long polls."""
 
     def __init__(self, order: BookOrder) -> None:
         self._order = order
@@ -142,7 +142,7 @@ class BookWatcher:
         self._is_closed = False
 
     async def run(self) -> None:
-        """Look until cancelled, while anyone follows."""
+        """Poll while anyone waits, until cancelled."""
         while True:
             await self._wanted.wait()
             try:
@@ -152,11 +152,12 @@ class BookWatcher:
             await asyncio.sleep(PAUSE_SECONDS)
 
     async def past(self, place: int, until: float, account_id: str) -> bool:
-        """Whether the order goes on past this place by that time of the loop. Whoever waits here holds
-        neither a thread nor a connection.
+        """Return whether the audit log grows past `place` before loop time `until`.
+
+        Waiting holds neither a thread nor a database connection.
 
         Raises:
-            ApiFault: too_many_requests, where one account waits too often at once.
+            ApiFault: too_many_requests, if the account has too many concurrent waits.
         """
         if self._followers[account_id] >= MOST_PAGES:
             raise ApiFault("too_many_requests", seconds=f"{PATIENCE_SECONDS:.0f}")
@@ -172,12 +173,12 @@ class BookWatcher:
             return not self._is_closed and asyncio.get_running_loop().time() < until
         finally:
             self._followers[account_id] -= 1
-            self._followers += Counter()  # it forgets who has gone
+            self._followers += Counter()  # drops zero counts
             if not self._followers:
                 self._wanted.clear()
 
     def close(self) -> None:
-        """Let everyone go who waits, so that the service can end."""
+        """Release all waiters, so that the server can shut down."""
         self._is_closed = True
         self._wake()
 

@@ -1,7 +1,4 @@
-"""The API as people read it: what can be done, in groups, each operation with what it takes and gives.
-
-All of it is read from the description that programs get, so that the two never differ.
-"""
+"""The human-readable API reference, derived from the OpenAPI document so that they agree."""
 
 import json
 import re
@@ -49,7 +46,7 @@ GROUPS: Mapping[str, Sequence[str]] = {
     "connect": ("inbox", "events", "health"),
     "set_up": ("people", "organisation", "units", "movements", "rules", "documents"),
 }
-"""What people do, with the operations for it: by name, or all of a noun that are not named elsewhere."""
+"""The reference's sections. An item is an operation id, or a tag for its remaining operations."""
 
 _GROUP_OF = {name: group for group, names in GROUPS.items() for name in names}
 
@@ -57,19 +54,19 @@ CHOICES_SHOWN = 12
 
 
 def group_of(operation_id: str) -> str:
-    """What people do with an operation; raises KeyError for one of a noun that has no group yet."""
+    """Return an operation's section; raise KeyError if it has none."""
     return _GROUP_OF.get(operation_id) or _GROUP_OF[operation_id.partition("-")[0]]
 
 
 def place_of(one: "DescribedOperation") -> int:
-    """Where an operation stands in its group: as the group names it, or its noun."""
+    """Return an operation's sort position within its section."""
     names = GROUPS[group_of(one.id)]
     return names.index(one.id if one.id in names else one.id.partition("-")[0])
 
 
 @dataclass(frozen=True)
 class DescribedField:
-    """One thing that an operation takes."""
+    """A parameter or body field of an operation."""
 
     name: str
     kind: str
@@ -80,7 +77,7 @@ class DescribedField:
 
 @dataclass(frozen=True)
 class DescribedOperation:
-    """One operation, ready to be read and tried."""
+    """An operation as the reference shows it."""
 
     id: str
     method: str
@@ -89,37 +86,37 @@ class DescribedOperation:
     told: str
     fields: tuple[DescribedField, ...]
     call: str
-    """How a shell calls it."""
+    """An example curl command."""
     answer: str
-    """An example of what it gives; empty for a file or nothing."""
+    """An example response; empty for a file or no content."""
     refusals: tuple[str, ...]
-    """The codes of what it may be refused for."""
+    """The possible problem codes."""
 
     @property
     def name(self) -> str:
-        """What a client calls it within its noun."""
+        """The operation id without its tag."""
         return self.id.partition("-")[2]
 
     def says(self, words: Sequence[str], title: str) -> bool:
-        """Whether each of these words stands in its title, its name, its address or its sentences."""
+        """Return whether every word occurs in the title, id, path, summary or description."""
         text = f"{title} {self.id} {self.path} {self.summary} {self.told}".casefold()
         return all(word.casefold() in text for word in words)
 
 
 def operations(document: Json, group: str = "") -> Iterator[DescribedOperation]:
-    """The operations of the description, of one group or of all."""
+    """Yield the operations of the OpenAPI document, optionally of one section."""
     for path, methods in document["paths"].items():
-        for method, told in methods.items():
-            if group in {"", group_of(told["operationId"])}:
-                yield _read_operation(method.upper(), path, told, document["components"]["schemas"])
+        for method, spec in methods.items():
+            if group in {"", group_of(spec["operationId"])}:
+                yield _read_operation(method.upper(), path, spec, document["components"]["schemas"])
 
 
-def _read_operation(method: str, path: str, told: Json, schemas: Json) -> DescribedOperation:
-    kind, body = _body(told, schemas)
-    asked = [one for one in told.get("parameters", ()) if one["in"] in {"path", "query"}]
+def _read_operation(method: str, path: str, spec: Json, schemas: Json) -> DescribedOperation:
+    kind, body = _body(spec, schemas)
+    parameters = [one for one in spec.get("parameters", ()) if one["in"] in {"path", "query"}]
     fields = [
         _field(one["name"], one["schema"], one["required"], one.get("description", ""), schemas)
-        for one in asked
+        for one in parameters
     ]
     needed = body.get("required", ())
     fields += [
@@ -128,54 +125,62 @@ def _read_operation(method: str, path: str, told: Json, schemas: Json) -> Descri
     ]
     example = next(iter(body.get("examples", ())), None)
     return DescribedOperation(
-        told["operationId"],
+        spec["operationId"],
         method,
         path,
-        told["summary"],
-        " ".join(told.get("description", "").split()),
+        spec["summary"],
+        " ".join(spec.get("description", "").split()),
         tuple(fields),
-        _call(method, path, told, kind, example),
-        _answer(told),
-        tuple(sorted(_refusals(told))),
+        _call(method, path, spec, kind, example),
+        _answer(spec),
+        tuple(sorted(_refusals(spec))),
     )
 
 
-def _body(told: Json, schemas: Json) -> tuple[str, Json]:
-    """The media type of what is sent, and its schema; of several the first."""
-    for kind, one in told.get("requestBody", {}).get("content", {}).items():
+def _body(spec: Json, schemas: Json) -> tuple[str, Json]:
+    """Return the media type and schema of the first request body."""
+    for kind, one in spec.get("requestBody", {}).get("content", {}).items():
         return kind, _resolve_schema(one["schema"].get("oneOf", [one["schema"]])[0], schemas)
     return "", {}
 
 
 def _resolve_schema(schema: Json, schemas: Json) -> Json:
-    """The schema itself where it is named elsewhere, or may be null."""
+    """Unwrap a nullable schema and resolve its ``$ref``."""
     (one, *_) = [kind for kind in schema.get("anyOf", [schema]) if kind.get("type") != "null"]
     found: Json = schemas[one["$ref"].rpartition("/")[2]] if "$ref" in one else one
     return found
 
 
-def _field(name: str, schema: Json, is_required: bool, told: str, schemas: Json) -> DescribedField:
+def _field(
+    name: str, schema: Json, is_required: bool, description: str, schemas: Json
+) -> DescribedField:
     found = _resolve_schema(schema, schemas)
     inner = _resolve_schema(found.get("items", found), schemas)
     kind = found.get("format") or found.get("type", "string")
     choices = tuple(map(str, inner.get("enum", ())))
-    told = told or schema.get("description", "") or found.get("description", "") * (not choices)
-    return DescribedField(name, kind, is_required, " ".join(told.split()), choices[:CHOICES_SHOWN])
-
-
-def _call(method: str, path: str, told: Json, kind: str, example: object) -> str:
-    """``$api`` is the address of the API, and ``$me`` the header with the caller's token."""
-    asked = told.get("parameters", ())
-    words = ["curl"]
-    if "security" in told:
-        words.append('-H "$me"')
-    if any(one["in"] == "header" and one["required"] for one in asked):
-        words.append("-H 'Idempotency-Key: 1'")
-    place = re.sub(r"{(\w+)}", r"$\1", path).replace("/api/v1", "$api", 1)
-    query = "&".join(
-        f"{one['name']}=${one['name']}" for one in asked if one["in"] == "query" and one["required"]
+    description = (
+        description or schema.get("description", "") or found.get("description", "") * (not choices)
     )
-    words.append(f'"{place}?{query}"' if query else place)
+    return DescribedField(
+        name, kind, is_required, " ".join(description.split()), choices[:CHOICES_SHOWN]
+    )
+
+
+def _call(method: str, path: str, spec: Json, kind: str, example: object) -> str:
+    """Build a curl command. ``$api`` is the base URL and ``$me`` the Authorization header."""
+    parameters = spec.get("parameters", ())
+    words = ["curl"]
+    if "security" in spec:
+        words.append('-H "$me"')
+    if any(one["in"] == "header" and one["required"] for one in parameters):
+        words.append("-H 'Idempotency-Key: 1'")
+    url = re.sub(r"{(\w+)}", r"$\1", path).replace("/api/v1", "$api", 1)
+    query = "&".join(
+        f"{one['name']}=${one['name']}"
+        for one in parameters
+        if one["in"] == "query" and one["required"]
+    )
+    words.append(f'"{url}?{query}"' if query else url)
     if kind == "multipart/form-data":
         words.append("-F file=@paper.pdf")
     elif example is not None:
@@ -186,14 +191,14 @@ def _call(method: str, path: str, told: Json, kind: str, example: object) -> str
     return " ".join(words)
 
 
-def _answer(told: Json) -> str:
-    for status, answer in told["responses"].items():
+def _answer(spec: Json) -> str:
+    for status, answer in spec["responses"].items():
         example = answer.get("content", {}).get("application/json", {}).get("example")
         if status.startswith("2") and example is not None:
             return json.dumps(example, ensure_ascii=False, indent=2)
     return ""
 
 
-def _refusals(told: Json) -> Iterator[str]:
-    for answer in told["responses"].values():
+def _refusals(spec: Json) -> Iterator[str]:
+    for answer in spec["responses"].values():
         yield from answer.get("content", {}).get("application/problem+json", {}).get("examples", ())

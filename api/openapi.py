@@ -1,4 +1,4 @@
-"""How operations describe themselves: an example of the answer, and every problem they may give."""
+"""OpenAPI helpers: each operation documents an example response and its problems."""
 
 import re
 from collections import Counter
@@ -42,9 +42,9 @@ KEY, KEY_LENGTH = "Idempotency-Key", 200
 KEY_SCHEMA = {"type": "string", "minLength": 1, "maxLength": KEY_LENGTH}
 
 WITH_A_KEY = ("idempotency_key_missing", "idempotency_key_reused", "csrf_missing")
-"""What may be wrong with whatever is sent under an idempotency key."""
+"""Problems of any request with an idempotency key."""
 IN_THE_REGISTER = (*WITH_A_KEY, "not_authorised", "unknown")
-"""What any act may be answered with, also where no workflow stands between."""
+"""Problems of any act, with or without a workflow."""
 EVERY_ACT = (
     *IN_THE_REGISTER,
     "token_reads_only",
@@ -57,10 +57,10 @@ EVERY_ACT = (
     "engine_away",
     "entered_untold",
 )
-"""What any act on a case may be answered with."""
+"""Problems of any act that goes through a workflow."""
 
 WITH_A_FILE = ("request_refused", "request_too_large", "request_too_slow", "charset_refused")
-"""What may be wrong with any form that brings a file."""
+"""Problems of any file upload."""
 
 _wording = Wording.load()
 _ANYTHING: TypeAdapter[Any] = TypeAdapter(Any)
@@ -69,22 +69,22 @@ _ANYTHING: TypeAdapter[Any] = TypeAdapter(Any)
 def operation(
     summary: str, example: Any, *codes: str, status: int = 200, public: bool = False
 ) -> dict[str, Any]:
-    """Describe an operation for its route's decorator: a summary, an example, problems by code.
+    """Return route decorator arguments: a summary, an example and problems by code.
 
-    The example is a record of the domain, or what else the route returns. ``public`` operations need no sign-in.
+    The example is a value that the route could return. ``public`` operations need no sign-in.
     """
     signed_in = () if public else ("not_signed_in", "token_narrow")
-    told = problems(*codes, *signed_in, "request_invalid", "unrecordable", "register_away")
-    told[status] = {"description": summary}
+    responses = problems(*codes, *signed_in, "request_invalid", "unrecordable", "register_away")
+    responses[status] = {"description": summary}
     if example is not None:
         example = _ANYTHING.dump_python(example, mode="json")
-        told[status]["content"] = {"application/json": {"example": example}}
+        responses[status]["content"] = {"application/json": {"example": example}}
         _examples[summary, str(status)] = example
     if status == 201:
-        told[status]["headers"] = {
+        responses[status]["headers"] = {
             "Location": {"description": "Where it is now.", "schema": {"type": "string"}}
         }
-    return {"summary": summary, "status_code": status, "responses": told}
+    return {"summary": summary, "status_code": status, "responses": responses}
 
 
 def listing(summary: str, item: Any, *codes: str, public: bool = False) -> dict[str, Any]:
@@ -98,7 +98,7 @@ def fetching(summary: str, *codes: str, public: bool = False) -> dict[str, Any]:
 
 
 def entering(summary: str, example: Any, *codes: str, status: int = 200) -> dict[str, Any]:
-    """Describe an act that goes straight into the register."""
+    """Describe an act that is written to the database without a workflow."""
     return operation(summary, example, *IN_THE_REGISTER, *codes, status=status)
 
 
@@ -108,29 +108,29 @@ def act(summary: str, example: Any, *codes: str, status: int = 200) -> dict[str,
 
 
 def operation_id(route: APIRoute) -> str:
-    """Name an operation for clients by its group and its name, such as ``nominations-withdraw``.
+    """Build an operation id from tag and route name, such as ``nominations-withdraw``.
 
-    What a group is about is its ``list``, and one of them is what ``get`` gives.
+    A GET of the tag's collection is named ``list``, and of one item ``get``.
     """
     group, name = re.sub(r"\W", "_", str(next(iter(route.tags), ""))), route.name
     if route.methods == {"GET"}:
-        asked = re.fullmatch(rf"\S*/{group}(/{{\w+}})?", route.path)
-        name = name if asked is None else "get" if asked[1] else "list"
+        matched = re.fullmatch(rf"\S*/{group}(/{{\w+}})?", route.path)
+        name = name if matched is None else "get" if matched[1] else "list"
     return f"{group}-{name}"
 
 
 def problems(*codes: str) -> dict[int | str, dict[str, Any]]:
-    """The documented answers for these codes, grouped by status, each with an example."""
-    told: dict[int | str, dict[str, Any]] = {}
+    """Return the OpenAPI responses for these codes by status, each with an example."""
+    responses: dict[int | str, dict[str, Any]] = {}
     for code in sorted(codes):
         status = REFUSALS.get(code) or FAULTS[code]
         title = _wording.say("en", f"problem_title.{status}")
         sentence = _wording.say("en", f"{'error' if code in REFUSALS else 'problem'}.{code}")
         concerns = ALL_ERRORS[code].concerns if code in ALL_ERRORS else ()
         example = problem_document(code, status, title, sentence, {}, concerns)
-        found = told.setdefault(status, {"description": title, "content": _content()})
+        found = responses.setdefault(status, {"description": title, "content": _content()})
         found["content"][PROBLEM_TYPE]["examples"][code] = {"value": example}
-    return told
+    return responses
 
 
 def _content() -> dict[str, Any]:
@@ -141,7 +141,7 @@ def _content() -> dict[str, Any]:
 def problem_document(
     code: str, status: int, title: str, detail: str, facts: dict[str, str], concerns: Iterable[str]
 ) -> dict[str, Any]:
-    """Write a problem as programs are told it, and as its example shows it."""
+    """Build an RFC 9457 problem document."""
     return {
         "type": f"urn:suyton:problem:{code}",
         "title": title,
@@ -162,15 +162,15 @@ PUBLISHED_AS = {
     "StationStanding": ("suyton__domain__nomination__explanation__Standing", "Standing"),
     "Substitute": ("suyton__domain__person__StandIn", "StandIn"),
 }
-"""The schema name and title under which clients were generated, by what the class is called now."""
+"""The published schema name and title, by current class name. Generated clients rely on them."""
 
 
 def keep_published_names(document: dict[str, Any]) -> None:
-    """Give each renamed schema its published name back, where it stands and where it is referred to."""
+    """Restore the published names of renamed schemas, including references to them."""
     schemas = document["components"]["schemas"]
     moved = {}
     for ours, (published, title) in PUBLISHED_AS.items():
-        if ours in schemas:  # FastAPI gives the same document again when it is asked again
+        if ours in schemas:  # FastAPI caches the document, so it may be renamed already
             schemas[published] = schemas.pop(ours) | {"title": title}
             moved[f"#/components/schemas/{ours}"] = f"#/components/schemas/{published}"
     parts: list[Any] = [document] if moved else []
@@ -184,19 +184,19 @@ def keep_published_names(document: dict[str, Any]) -> None:
 
 
 def tell_schemas_apart(schemas: dict[str, Any]) -> None:
-    """Title by its own name each schema that shares its title: clients are generated by titles."""
-    borne = Counter(one.get("title") for one in schemas.values())
+    """Make duplicate schema titles unique, because client generators use the titles."""
+    title_counts = Counter(one.get("title") for one in schemas.values())
     for name, schema in schemas.items():
-        if borne[schema.get("title")] > 1:
+        if title_counts[schema.get("title")] > 1:
             schema["title"] = name
 
 
 def describe(app: FastAPI) -> None:
-    """Complete the description: the problem document's schema, and examples as they were given."""
-    written: Callable[[], dict[str, Any]] = app.openapi
+    """Install post-processing of the OpenAPI document: problems, examples, webhooks, tags."""
+    generate: Callable[[], dict[str, Any]] = app.openapi
 
     def openapi() -> dict[str, Any]:
-        document = written()
+        document = generate()
         keep_published_names(document)
         schemas = document.setdefault("components", {}).setdefault("schemas", {})
         schemas["Problem"] = PROBLEM
@@ -205,59 +205,60 @@ def describe(app: FastAPI) -> None:
         document["tags"] = [{"name": _wording.say("en", f"manual.{one}")} for one in GROUPS]
         document["externalDocs"] = {"description": "For people", "url": "/api/v1/docs"}
         for path in document["paths"].values():
-            for told in path.values():
-                _restore(told)
-                _write_as_3_1(told)
-                _demand_key(told)
-                _add_what_follows(told)
-                told["tags"] = [_wording.say("en", f"manual.{group_of(told['operationId'])}")]
+            for spec in path.values():
+                _restore(spec)
+                _write_as_3_1(spec)
+                _demand_key(spec)
+                _add_what_follows(spec)
+                spec["tags"] = [_wording.say("en", f"manual.{group_of(spec['operationId'])}")]
         return document
 
     app.openapi = openapi  # type: ignore[method-assign]
 
 
 def _webhook(kind: str) -> dict[str, Any]:
-    """An event as subscriptions are sent it; the feed tells the same."""
+    """Return the OpenAPI webhook description of an event type."""
     body = {"required": True, "content": {"application/json": {"schema": schema_of(kind)}}}
     taken = {"2XX": {"description": "It was taken."}, "410": {"description": "Send no more."}}
     summary = _wording.term("en", "tag", kind)
     return {"post": {"summary": summary, "requestBody": body, "responses": taken}}
 
 
-def _restore(told: dict[str, Any]) -> None:
-    """FastAPI drops every null on its way, also those that stand in an example."""
-    for status, answer in told["responses"].items():
+def _restore(spec: dict[str, Any]) -> None:
+    """Restore the examples, from which FastAPI drops null values."""
+    for status, answer in spec["responses"].items():
         content = answer.get("content", {}).get("application/json", {})
         if "example" in content:
-            content["example"] = _examples[told["summary"], status]
+            content["example"] = _examples[spec["summary"], status]
 
 
-def _write_as_3_1(told: dict[str, Any]) -> None:
-    """FastAPI describes a stream's items in a word that OpenAPI has only since 3.2."""
-    for answer in told["responses"].values():
+def _write_as_3_1(spec: dict[str, Any]) -> None:
+    """Replace a stream's ``itemSchema``, which OpenAPI has only since 3.2."""
+    for answer in spec["responses"].values():
         for content in answer.get("content", {}).values():
             if "itemSchema" in content:
                 del content["itemSchema"]
                 content["schema"] = {"type": "string"}
 
 
-def _demand_key(told: dict[str, Any]) -> None:
-    """FastAPI takes the key of an act for optional: it is :func:`api.identity.idempotency_key` that
-    refuses an act without one, in the product's own words."""
-    for one in told.get("parameters", ()):
+def _demand_key(spec: dict[str, Any]) -> None:
+    """Mark the Idempotency-Key header as required.
+
+    It is optional to FastAPI, so that :func:`api.identity.idempotency_key` can raise our error.
+    """
+    for one in spec.get("parameters", ()):
         if one["name"] == KEY:
             one |= {"required": True, "schema": KEY_SCHEMA}
 
 
-def _add_what_follows(told: dict[str, Any]) -> None:
-    """Add the problems that follow from what an operation takes: a body may be too long, and a place in
-    a list unknown."""
-    codes = ["request_too_large"] if "requestBody" in told else []
-    codes += ["unknown" for one in told.get("parameters", ()) if one["name"] == "cursor"]
+def _add_what_follows(spec: dict[str, Any]) -> None:
+    """Add the problems implied by the inputs: an oversized body, an unknown cursor."""
+    codes = ["request_too_large"] if "requestBody" in spec else []
+    codes += ["unknown" for one in spec.get("parameters", ()) if one["name"] == "cursor"]
     for status, answer in problems(*codes).items():
-        known = told["responses"].setdefault(str(status), answer)["content"]
+        known = spec["responses"].setdefault(str(status), answer)["content"]
         known[PROBLEM_TYPE]["examples"] |= answer["content"][PROBLEM_TYPE]["examples"]
 
 
 _examples: dict[tuple[str, str], Any] = {}
-"""By an operation's summary, which is its own, and the status."""
+"""Example responses, by the operation's unique summary and the status."""

@@ -1,5 +1,4 @@
-"""The authorization-code flow of OpenID Connect. Imported where somebody signs in by it: its
-libraries take a third of a second."""
+"""The OpenID Connect authorization-code flow. Imported lazily: its libraries take 0.3 s."""
 
 import logging
 import secrets
@@ -20,41 +19,44 @@ log = logging.getLogger("suyton.sign_in")
 
 PATIENCE_SECONDS = 10
 LEEWAY_SECONDS = 60
-"""So far two clocks may differ."""
+"""Allowed clock skew."""
 SIGNED_BY = ["RS256", "PS256", "ES256"]
 
 
 class ProviderRefused(Exception):
-    """The provider did not say who it is, or what it said does not hold. The log tells why."""
+    """The provider failed to identify the user, or its response is invalid. Logs the cause."""
 
     def __init__(self, provider: str, fault: Exception) -> None:
-        # Its kind alone: what it says may repeat the secret that was sent.
+        # Log only the type: the message may contain the client secret.
         kind = getattr(fault, "error", "") or type(fault).__name__
         log.warning("sign_in.provider", extra={"provider": provider, "fault": kind})
         super().__init__()
 
 
-def begin(provider: Provider, back: str, where: str, *, ties: bool) -> tuple[str, Attempt]:
-    """The address at which the person signs in there; raises ProviderRefused."""
+def begin(provider: Provider, back: str, next_path: str, *, ties: bool) -> tuple[str, Attempt]:
+    """Return the authorization URL and the attempt's state; or raise ProviderRefused."""
     attempt = Attempt(
-        provider.id, "", secrets.token_urlsafe(32), secrets.token_urlsafe(48), where, ties
+        provider.id, "", secrets.token_urlsafe(32), secrets.token_urlsafe(48), next_path, ties
     )
     try:
-        address, state = _session(provider, back).create_authorization_url(
+        url, state = _session(provider, back).create_authorization_url(
             _endpoints(provider.issuer)["authorization_endpoint"],
             nonce=attempt.nonce,
             code_verifier=attempt.verifier,
         )
     except (requests.RequestException, KeyError, ValueError) as fault:
         raise ProviderRefused(provider.id, fault) from fault
-    return address, replace(attempt, state=state)
+    return url, replace(attempt, state=state)
 
 
-def claims_of(provider: Provider, back: str, sent: str, attempt: Attempt) -> Mapping[str, Any]:
-    """Return what the provider says of whoever came back with the address ``sent``.
+def claims_of(
+    provider: Provider, redirect_uri: str, sent: str, attempt: Attempt
+) -> Mapping[str, Any]:
+    """Exchange the code in the callback URL ``sent`` for the user's validated claims.
 
     Raises:
-        ProviderRefused: the answer is for another sign-in, another service, or too old.
+        ProviderRefused: the request failed, or the token is expired or for another sign-in or
+            client.
     """
     rules = jwt.JWTClaimsRegistry(
         leeway=LEEWAY_SECONDS,
@@ -66,21 +68,21 @@ def claims_of(provider: Provider, back: str, sent: str, attempt: Attempt) -> Map
         sub={"essential": True},
     )
     try:
-        there = _endpoints(provider.issuer)
-        token = _session(provider, back, state=attempt.state).fetch_token(
-            there["token_endpoint"],
+        endpoints = _endpoints(provider.issuer)
+        token = _session(provider, redirect_uri, state=attempt.state).fetch_token(
+            endpoints["token_endpoint"],
             authorization_response=sent,
             code_verifier=attempt.verifier,
             timeout=PATIENCE_SECONDS,
         )
-        keys = [one for one in _ask_address(there["jwks_uri"])["keys"] if _is_ours(one)]
+        keys = [one for one in _ask_address(endpoints["jwks_uri"])["keys"] if _is_ours(one)]
         claims = jwt.decode(
             token["id_token"], KeySet.import_key_set({"keys": keys}), algorithms=SIGNED_BY
         ).claims
         rules.validate(claims)
         more: Mapping[str, Any] | None = {}
-        if provider.lacking(claims) and "userinfo_endpoint" in there:
-            more = _of_person(provider, there["userinfo_endpoint"], token, claims)
+        if provider.lacking(claims) and "userinfo_endpoint" in endpoints:
+            more = _of_person(provider, endpoints["userinfo_endpoint"], token, claims)
     except (requests.RequestException, AuthlibBaseError, JoseError, KeyError, ValueError) as fault:
         raise ProviderRefused(provider.id, fault) from fault
     claims = {**(more or {}), **claims}
@@ -92,25 +94,27 @@ def claims_of(provider: Provider, back: str, sent: str, attempt: Attempt) -> Map
 
 
 def _is_ours(key: Mapping[str, Any]) -> bool:
-    """Whether ``SIGNED_BY`` may name this key; others need not be understood (RFC 7517, 5)."""
+    """Return whether ``SIGNED_BY`` can use this key; others may be ignored (RFC 7517, 5)."""
     return key.get("kty") == "RSA" or key.get("crv") == "P-256"
 
 
 def _of_person(
-    provider: Provider, address: str, token: Mapping[str, Any], claims: Mapping[str, Any]
+    provider: Provider, url: str, token: Mapping[str, Any], claims: Mapping[str, Any]
 ) -> Mapping[str, Any] | None:
-    """Ask for what the token leaves out (OpenID Connect Core, 5.4). None without an answer;
-    raises ValueError where it is of somebody else."""
+    """Fetch the UserInfo claims (OpenID Connect Core, 5.4); None if the request fails.
+
+    Raises ValueError if they are about another user.
+    """
     try:
-        said = _ask_address(address, {"Authorization": f"Bearer {token['access_token']}"})
+        userinfo = _ask_address(url, {"Authorization": f"Bearer {token['access_token']}"})
     except (requests.RequestException, KeyError) as fault:
         log.warning(
             "sign_in.userinfo", extra={"provider": provider.id, "fault": type(fault).__name__}
         )
         return None
-    if said.get("sub") != claims["sub"]:
+    if userinfo.get("sub") != claims["sub"]:
         raise ValueError("sub")
-    return said
+    return userinfo
 
 
 def _endpoints(issuer: str) -> Mapping[str, Any]:
@@ -120,19 +124,19 @@ def _endpoints(issuer: str) -> Mapping[str, Any]:
     return found
 
 
-def _ask_address(address: str, headers: Mapping[str, str] | None = None) -> Mapping[str, Any]:
-    answer = requests.get(address, headers=headers, timeout=PATIENCE_SECONDS)
-    answer.raise_for_status()
-    found: Mapping[str, Any] = answer.json()
+def _ask_address(url: str, headers: Mapping[str, str] | None = None) -> Mapping[str, Any]:
+    response = requests.get(url, headers=headers, timeout=PATIENCE_SECONDS)
+    response.raise_for_status()
+    found: Mapping[str, Any] = response.json()
     return found
 
 
-def _session(provider: Provider, back: str, state: str | None = None) -> OAuth2Session:
+def _session(provider: Provider, redirect_uri: str, state: str | None = None) -> OAuth2Session:
     return OAuth2Session(
         provider.client_id,
         provider.client_secret,
         scope=provider.scope,
-        redirect_uri=back,
+        redirect_uri=redirect_uri,
         state=state,
         code_challenge_method="S256",
     )

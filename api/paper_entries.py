@@ -1,4 +1,4 @@
-"""What the API adds to the entry of a decision signed on paper before it goes to the workflow."""
+"""Completes the entry of a decision signed on paper before it is sent to the workflow."""
 
 from collections.abc import Sequence
 from dataclasses import replace

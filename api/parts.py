@@ -1,4 +1,4 @@
-"""The parts of the running application, built once; the JSON routes and the pages take them here."""
+"""The dependency container, and the read transaction that each GET request shares."""
 
 from collections.abc import AsyncIterator, Callable, Mapping
 from contextvars import ContextVar
@@ -62,7 +62,7 @@ class Parts:
     database: Database
     rulebooks: Rulebooks
     client: Client
-    """May be lazy: questions need no Temporal."""
+    """May connect lazily: reads do not need Temporal."""
     store: DocumentStore
     has_key: Callable[[str], bool]
     """Whether the service holds the signing key of an account or a seal."""
@@ -79,17 +79,17 @@ class Parts:
     growth: BookWatcher
     condition: ServiceHealth
     beside: tuple[Chore | ServiceHealth | ChangeWatcher | BookWatcher, ...]
-    """What runs for as long as the application serves."""
+    """Background tasks that run for the application's lifespan."""
     closing: Secrets
-    """Opens what the register keeps closed."""
+    """Encrypts and decrypts the secrets stored in the database."""
     wording: Wording
-    """The names of awards and of their grounds join it from the rule packs."""
+    """Translations, including the names of awards and grounds from the rule packs."""
     environment: Environment = field(default_factory=build_environment)
     sign_in_limits: SignInLimits = field(default_factory=SignInLimits)
     public_limits: PublicLimits = field(default_factory=PublicLimits)
     exports: ExportPlaces = field(default_factory=ExportPlaces)
     providers: Mapping[str, Provider] = field(default_factory=dict)
-    """Through whom people may sign in."""
+    """OpenID Connect providers by id."""
 
     @classmethod
     def build(
@@ -100,7 +100,7 @@ class Parts:
         rulebooks: Rulebooks,
         client: Client,
     ) -> Self:
-        """All parts over these."""
+        """Build and wire all services."""
         repairs = Repairs(client, database, rulebooks)
         relay = TurnoutRelay(database.outbox, client, repairs.bring_back)
         sight = FileSight(paperwork.store, database)
@@ -124,12 +124,12 @@ class Parts:
         )
         subscribed = SubscriptionStarter(database.subscriptions, client)
         nudges = relay.nudge, subscribed.nudge
-        closing = Secrets(keys_of(settings))
-        laid = LaidFiles(paperwork.store, database.centres.laid_files).folder
-        trust = TrustFolder(settings.trust_dir, laid, database.revocations)
+        secrets = Secrets(keys_of(settings))
+        uploaded_folder = LaidFiles(paperwork.store, database.centres.laid_files).folder
+        trust = TrustFolder(settings.trust_dir, uploaded_folder, database.revocations)
         binder = CertificateBinder(trust, database.certificates, database.revocations)
         refresher = RevocationRefresher(trust, database)
-        examiner = ConfinedExaminer(settings.trust_dir, laid, database.revocations)
+        examiner = ConfinedExaminer(settings.trust_dir, uploaded_folder, database.revocations)
         acts = Acts(
             client,
             database,
@@ -139,7 +139,7 @@ class Parts:
             repairs,
             papers,
             *nudges,
-            closing,
+            secrets,
             binder,
             refresher.nudge,
         )
@@ -148,8 +148,10 @@ class Parts:
         departures = DepartureWatch(database.records, client)
         changes = ChangeWatcher(database.watching)
         growth = BookWatcher(database.order)
-        filed = PortalIntake(Access.of(settings), acts, database, uploads, wording)
-        condition = ServiceHealth(settings, database, client, lambda: filed.waiting, laid)
+        portal_intake = PortalIntake(Access.of(settings), acts, database, uploads, wording)
+        condition = ServiceHealth(
+            settings, database, client, lambda: portal_intake.waiting, uploaded_folder
+        )
         return cls(
             settings=settings,
             database=database,
@@ -170,11 +172,20 @@ class Parts:
             growth=growth,
             condition=condition,
             beside=(
-                *(relay, subscribed, forgotten, returner, departures, changes, growth, filed),
+                *(
+                    relay,
+                    subscribed,
+                    forgotten,
+                    returner,
+                    departures,
+                    changes,
+                    growth,
+                    portal_intake,
+                ),
                 refresher,
                 condition,
             ),
-            closing=closing,
+            closing=secrets,
             wording=wording,
             providers=read_providers(settings.sign_in_providers),
         )
@@ -186,12 +197,14 @@ class Parts:
     async def take_in(
         self, file: UploadFile, kind: str, account_id: str, at: datetime
     ) -> DocumentReference:
-        """Store a file that somebody hands in; raises as :func:`api.files.take_in`."""
-        register = self.database.handed_in
-        return await run_in_threadpool(take_in, self.uploads, register, file, kind, account_id, at)
+        """Store an upload; raise as :func:`api.files.take_in` does."""
+        upload_log = self.database.handed_in
+        return await run_in_threadpool(
+            take_in, self.uploads, upload_log, file, kind, account_id, at
+        )
 
     def let_go(self) -> None:
-        """Let go of everyone who only listens, so that the service can end."""
+        """End event streams and long polls, so that the server can shut down."""
         self.changes.close()
         self.growth.close()
 
@@ -208,12 +221,12 @@ def _rule_names(rulebooks: Rulebooks) -> dict[Language, dict[str, str]]:
 
 
 def parts_of(request: Request) -> Parts:
-    """The parts of the application that takes this request."""
+    """Return the container of the request's application."""
     return cast(Parts, request.app.state.parts)
 
 
 async def _find_parts(request: Request) -> Parts:
-    """What waits for nothing is a coroutine: a plain function would cost a way to a thread and back."""
+    """Return the container. Async, so that FastAPI does not use its thread pool."""
     return parts_of(request)
 
 
@@ -223,7 +236,7 @@ READING = frozenset({"GET", "HEAD"})
 
 
 _end_moment: ContextVar[list[Callable[[], None]]] = ContextVar("end_moment")
-"""What ends the moment of the request at hand, until that was done."""
+"""Holds the callback that ends the request's read transaction, until it is called."""
 
 
 async def _in_one_moment(request: Request) -> AsyncIterator[None]:
@@ -233,15 +246,15 @@ async def _in_one_moment(request: Request) -> AsyncIterator[None]:
     with parts_of(request).database.one_moment() as end:
         _end_moment.set(pending := [end])
         yield
-        if pending:  # whoever waits for the database waits in a thread
+        if pending:  # ending the transaction blocks, so use a thread
             await run_in_threadpool(end)
 
 
 def end_moment() -> None:
-    """End the moment of the request at hand, if it has one. Call it in a thread."""
+    """End the request's read transaction, if any. Blocks, so call it in a thread."""
     if pending := _end_moment.get(None):
         pending.pop()()
 
 
 IN_ONE_MOMENT = Depends(_in_one_moment, scope="function")
-"""Whoever only reads is answered from one moment of the database, by one transaction."""
+"""Serves each GET or HEAD request from one read transaction."""

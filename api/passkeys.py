@@ -1,5 +1,7 @@
-"""Passkeys by WebAuthn: a key on a person's device proves who they are, at sign-in and before acts
-that bind the province. Its library is imported where a key is used."""
+"""WebAuthn passkeys, required at sign-in and before acts that bind the province.
+
+The ``webauthn`` library is imported lazily.
+"""
 
 import json
 import logging
@@ -21,8 +23,10 @@ log = logging.getLogger("suyton.sign_in")
 
 
 def needs_proof(caller: Identity, now: datetime) -> bool:
-    """Whether the person is to show their key before an act that binds, or to make one where their
-    office asks for it. A program with a token has no session, and nothing to show."""
+    """Return whether the user must use, or first register, a passkey before a binding act.
+
+    An API token has no session, so it never counts as confirmed.
+    """
     if not caller.has_key:
         return is_keyed(caller.actor, caller.provinces.values(), now)
     proved_at = caller.session.proved_at if caller.session else None
@@ -30,27 +34,29 @@ def needs_proof(caller: Identity, now: datetime) -> bool:
 
 
 def lacks_key(parts: Parts, actor: Actor, now: datetime) -> bool:
-    """Whether an office that the person holds now asks for a key, and they have none yet."""
+    """Return whether one of the user's roles requires a passkey and they have none."""
     asks = is_keyed(actor, parts.records.provinces(), now)
     return asks and not parts.database.passkeys.has(actor.account_id)
 
 
 def _ours(parts: Parts) -> tuple[str, str]:
-    """The name to which a key is bound, and the address at which it is shown. Browsers bind none to
-    an address of figures: for one's own machine ``localhost`` stands in."""
-    there = urlsplit(parts.settings.public_url)
-    host = "localhost" if there.hostname in LOOPBACK else there.hostname or ""
-    return host, f"{there.scheme}://{host}" + (f":{there.port}" if there.port else "")
+    """Return the WebAuthn relying party id and origin.
+
+    Browsers reject IP addresses, so a loopback address becomes ``localhost``.
+    """
+    url = urlsplit(parts.settings.public_url)
+    host = "localhost" if url.hostname in LOOPBACK else url.hostname or ""
+    return host, f"{url.scheme}://{host}" + (f":{url.port}" if url.port else "")
 
 
 def address(parts: Parts) -> str:
-    """Where keys work; empty where they work nowhere, as the service has no name."""
-    host, there = _ours(parts)
-    return "" if host.replace(".", "").isdigit() or ":" in host else there
+    """Return the origin at which passkeys work, or "" if the host is an IP address."""
+    host, origin = _ours(parts)
+    return "" if host.replace(".", "").isdigit() or ":" in host else origin
 
 
 def registration_options(parts: Parts, secret: str, account: Account) -> str:
-    """What the browser needs to make a new key."""
+    """Return the JSON options with which the browser creates a passkey."""
     import webauthn
     from webauthn.helpers import structs
 
@@ -66,7 +72,7 @@ def registration_options(parts: Parts, secret: str, account: Account) -> str:
 
 
 def authentication_options(parts: Parts, secret: str, account: Account) -> str:
-    """What the browser needs to show one of the person's keys."""
+    """Return the JSON options with which the browser authenticates by passkey."""
     import webauthn
     from webauthn.helpers import structs
 
@@ -80,7 +86,7 @@ def authentication_options(parts: Parts, secret: str, account: Account) -> str:
 def add(
     parts: Parts, secret: str, account: Account, name: str, credential: str, now: datetime
 ) -> None:
-    """The person has this key from now on; raises ApiFault key_refused."""
+    """Verify and store a new passkey; raise ApiFault key_refused if it is invalid."""
     import webauthn
     from webauthn.helpers import bytes_to_base64url
     from webauthn.helpers.exceptions import WebAuthnException
@@ -102,15 +108,18 @@ def add(
 
 
 def prove(parts: Parts, secret: str, account: Account, credential: str, now: datetime) -> None:
-    """The person has shown one of their keys; raises ApiFault key_refused, also for a copied one
-    if the device counts, as those that sync their keys do not."""
+    """Verify a passkey assertion and mark the session as confirmed.
+
+    Raises ApiFault key_refused, also for a cloned key if the device has a signature counter.
+    Devices that sync their keys have none.
+    """
     import webauthn
     from webauthn.helpers.exceptions import WebAuthnException
 
     host, origin = _ours(parts)
     try:
-        shown = json.loads(credential)["id"]
-        key = next(one for one in _keys(parts, account) if one.id == shown)
+        credential_id = json.loads(credential)["id"]
+        key = next(one for one in _keys(parts, account) if one.id == credential_id)
         found = webauthn.verify_authentication_response(
             credential=credential,
             expected_challenge=_challenge(parts, secret),
@@ -135,7 +144,7 @@ def _id(key: Passkey) -> bytes:
 
 
 def _write_options(parts: Parts, secret: str, options: "object") -> str:
-    """The options as the script takes them; their challenge is good for one answer."""
+    """Serialise the options to JSON, and store their single-use challenge."""
     from webauthn import options_to_json
 
     text = options_to_json(options)  # type: ignore[arg-type]
@@ -146,10 +155,10 @@ def _write_options(parts: Parts, secret: str, options: "object") -> str:
 def _challenge(parts: Parts, secret: str) -> bytes:
     from webauthn import base64url_to_bytes
 
-    asked = parts.database.passkeys.asked(sha256(secret))
-    if not asked:
+    challenge = parts.database.passkeys.asked(sha256(secret))
+    if not challenge:
         raise ValueError("nothing was asked")
-    return base64url_to_bytes(asked)
+    return base64url_to_bytes(challenge)
 
 
 def _refuse_key(account: Account, fault: Exception) -> ApiFault:

@@ -1,7 +1,7 @@
-"""Days, weeks, months, quarters and years as people name them in a question: “tháng 11”, “tuần này”.
+"""Parses periods in a search query, such as “tháng 11” or “tuần này”.
 
-Words are read without marks and case, in Vietnamese and in English. What names no year is the latest
-that has begun.
+Vietnamese and English are matched without case and diacritics. A period without a year means the
+latest one that has begun.
 """
 
 import re
@@ -15,19 +15,19 @@ Span = tuple[date, date]
 
 @dataclass(frozen=True)
 class Period:
-    """A span of days that is named, and where: from which letter to before which."""
+    """A date range found in the text, with its character offsets (``end`` is exclusive)."""
 
     span: Span
     start: int
     end: int
 
 
-def find_periods(said: str, today: date, year: int = 0) -> Iterator[Period]:
-    """Find what names days in ``said``, which is folded words with one blank between.
+def find_periods(text: str, today: date, year: int = 0) -> Iterator[Period]:
+    """Find the periods in a text of lower-case, unaccented words separated by single spaces.
 
-    ``year`` is one that the question names elsewhere.
+    ``year`` is a year given elsewhere in the query.
     """
-    for found in _ANY.finditer(said):
+    for found in _ANY.finditer(text):
         kind = str(found.lastgroup)
         named = next(re.finditer(r"(?:19|20)\d\d$", found[0]), None)
         in_year = int(named[0]) if named and kind in _OF_A_YEAR else year
@@ -35,7 +35,7 @@ def find_periods(said: str, today: date, year: int = 0) -> Iterator[Period]:
 
 
 def mark_day(first: date, last: date) -> str:
-    """Write a span as the one word that stands for it in what :func:`find_periods` reads."""
+    """Encode a date range as one token that :func:`find_periods` recognises."""
     return f"d{first:%Y%m%d}d{last:%Y%m%d}"
 
 
@@ -65,62 +65,62 @@ _ANY = re.compile("|".join(rf"(?P<{kind}>\b(?:{said})\b)" for kind, said in _SAI
 _OF_A_YEAR = {"half", "month", "quarter"}
 
 
-def _read_mark(said: str, today: date, year: int) -> Span:
-    first, last = (date.fromisoformat(one) for one in said[1:].split("d"))
+def _read_mark(text: str, today: date, year: int) -> Span:
+    first, last = (date.fromisoformat(one) for one in text[1:].split("d"))
     return first, last
 
 
-def _day(said: str, today: date, year: int) -> Span:
-    back = {"qua": 1, "yesterday": 1, "kia": 2}.get(said.split()[-1], 0)
+def _day(text: str, today: date, year: int) -> Span:
+    back = {"qua": 1, "yesterday": 1, "kia": 2}.get(text.split()[-1], 0)
     day = today - timedelta(days=back)
     return day, day
 
 
-def _week(said: str, today: date, year: int) -> Span:
-    first = today - timedelta(days=today.weekday() + (7 if _is_last(said) else 0))
+def _week(text: str, today: date, year: int) -> Span:
+    first = today - timedelta(days=today.weekday() + (7 if _is_last(text) else 0))
     return first, first + timedelta(days=6)
 
 
-def _this_month(said: str, today: date, year: int) -> Span:
-    back = today.replace(day=1) - timedelta(days=1) if _is_last(said) else today
+def _this_month(text: str, today: date, year: int) -> Span:
+    back = today.replace(day=1) - timedelta(days=1) if _is_last(text) else today
     return month_of(back.year, back.month)
 
 
-def _this_quarter(said: str, today: date, year: int) -> Span:
+def _this_quarter(text: str, today: date, year: int) -> Span:
     first = date(today.year, _first_of_quarter(today), 1)
-    back = first - timedelta(days=1) if _is_last(said) else today
+    back = first - timedelta(days=1) if _is_last(text) else today
     return month_of(back.year, _first_of_quarter(back), 3)
 
 
-def _half(said: str, today: date, year: int) -> Span:
-    first = 7 if "cuoi" in said else 1
+def _half(text: str, today: date, year: int) -> Span:
+    first = 7 if "cuoi" in text else 1
     return month_of(year or today.year - (first > today.month), first, 6)
 
 
-def _span_begun(said: str, today: date, year: int) -> Span:
+def _span_begun(text: str, today: date, year: int) -> Span:
     firsts = {
         **dict.fromkeys(("nam", "year"), date(today.year, 1, 1)),
         **dict.fromkeys(("quy", "quarter"), date(today.year, _first_of_quarter(today), 1)),
         **dict.fromkeys(("thang", "month"), today.replace(day=1)),
         **dict.fromkeys(("tuan", "week"), today - timedelta(days=today.weekday())),
     }
-    return next(first for word, first in firsts.items() if word in said.split()), today
+    return next(first for word, first in firsts.items() if word in text.split()), today
 
 
-def _month(said: str, today: date, year: int) -> Span:
-    words = said.split()
+def _month(text: str, today: date, year: int) -> Span:
+    words = text.split()
     month = int(words[1]) if words[0] == "thang" else _MONTHS.split().index(words[1]) + 1
     return month_of(year or today.year - (month > today.month), month)
 
 
-def _quarter(said: str, today: date, year: int) -> Span:
-    words = said.removeprefix("q").split() if re.match(r"q\d", said) else said.split()[1:]
+def _quarter(text: str, today: date, year: int) -> Span:
+    words = text.removeprefix("q").split() if re.match(r"q\d", text) else text.split()[1:]
     first = 3 * (_ROMAN.get(words[0]) or int(words[0])) - 2
     return month_of(year or today.year - (first > today.month), first, 3)
 
 
-def _is_last(said: str) -> bool:
-    return bool({"truoc", "qua", "last"}.intersection(said.split()))
+def _is_last(text: str) -> bool:
+    return bool({"truoc", "qua", "last"}.intersection(text.split()))
 
 
 def _first_of_quarter(day: date) -> int:

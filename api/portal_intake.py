@@ -1,9 +1,8 @@
-"""Dossiers that begin at the public-service portal: each is proposed for its unit, as people do it.
+"""Imports dossiers filed at the public-service portal as nominations.
 
-Whoever files there has signed in as the unit, and the province's portal file says which of ours that
-is. What the rules refuse is told to the portal with its reason; whatever else stands in the way
-waits, and those who keep the service see it. The portal's list is the queue: what was received or
-refused leaves it.
+The filer signs in there as a unit, which the province's portal file maps to one of ours. Refusals
+are sent back to the portal with their reason. Other failures are retried and shown in the service
+health. The portal's list is the queue: received and refused dossiers leave it.
 """
 
 from collections.abc import Mapping
@@ -36,14 +35,14 @@ from suyton.ports import PortalAway
 from suyton.wording import Wording
 
 MOST_PROPOSALS = 1_000
-"""Of one unit, the latest first: among them a dossier is looked for that the portal still shows as new."""
+"""How many of a unit's latest proposals are searched for an already imported dossier."""
 THIS_YEAR = 0
-"""What a proposal means that leaves its year out."""
+"""The year of a proposal that omits it."""
 NAME = "Cổng Dịch vụ công quốc gia"
 
 
 class PortalIntake(Chore):
-    """Proposes what waits at the portal; by its number a dossier is proposed once."""
+    """Proposes the dossiers waiting at the portal, once per dossier number."""
 
     name = "portal"
     pause_seconds = 60.0
@@ -64,77 +63,83 @@ class PortalIntake(Chore):
         self._uploads = uploads
         self._wording = wording
         self.waiting: Mapping[str, str] = {}
-        """What could not be received yet and why, by the dossier's number."""
+        """Why each pending dossier could not be imported, by dossier number."""
 
     async def take_turn(self) -> None:
         if not (self._access and self._access.units):
             return
         waiting: dict[str, str] = {}
-        # Of awards that go by one procedure the first is meant.
+        # If several awards share a procedure, the first wins.
         awards = {code: award for award, code in reversed([*self._access.procedures.items()])}
         for procedure, award_id in awards.items():
             try:
-                with closing(await run_in_threadpool(PortalLine, self._access)) as line:
-                    listed = await run_in_threadpool(line.list_filed, procedure)
+                with closing(await run_in_threadpool(PortalLine, self._access)) as portal:
+                    listed = await run_in_threadpool(portal.list_filed, procedure)
                     for number, given in listed.items():
                         try:
-                            await self._receive(line, Filed.model_validate(given), award_id)
-                        except Exception as fault:  # whatever it is, the others go on
-                            is_said = isinstance(fault, PortalAway | DomainError)
-                            waiting[number] = str(fault) if is_said else type(fault).__name__
+                            await self._receive(portal, Filed.model_validate(given), award_id)
+                        except Exception as fault:  # one failure must not block the other dossiers
+                            is_expected = isinstance(fault, PortalAway | DomainError)
+                            waiting[number] = str(fault) if is_expected else type(fault).__name__
             except PortalAway as fault:
                 waiting[procedure] = str(fault)
         self.waiting = waiting
 
-    async def _receive(self, line: PortalLine, filed: Filed, award_id: str) -> None:
-        """Raises what is not for the filer to mend; Unknown for one whom the province's file does not
-        name."""
-        if filed.filer not in line.access.units:
+    async def _receive(self, portal: PortalLine, filed: Filed, award_id: str) -> None:
+        """Propose or resubmit one dossier, or report its refusal to the portal.
+
+        Raises errors that the filer cannot fix, such as Unknown for an unmapped filer.
+        """
+        if filed.filer not in portal.access.units:
             raise Unknown(noun="unit", id=filed.filer)
-        unit = await run_in_threadpool(self._records.unit, line.access.units[filed.filer])
-        office = Appointment(Role.UNIT_OFFICER, unit.id, line.access.since)
+        unit = await run_in_threadpool(self._records.unit, portal.access.units[filed.filer])
+        office = Appointment(Role.UNIT_OFFICER, unit.id, portal.access.since)
         filer, key = Actor(f"{SOURCE}/{unit.id}", NAME, (office,)), f"{SOURCE} {filed.number}"
         known = await run_in_threadpool(self._known, unit, filed)
         if known and known.stage is not NominationStage.RETURNED:
-            return  # the portal hears of it with whatever else was entered
-        wanted = Candidature(unit.id, award_id, THIS_YEAR)
+            return  # the regular status updates will inform the portal
+        candidature = Candidature(unit.id, award_id, THIS_YEAR)
         if filed.person is not None:
-            wanted = replace(wanted, subject_kind=SubjectKind.INDIVIDUAL, subject_name=filed.person)
+            candidature = replace(
+                candidature, subject_kind=SubjectKind.INDIVIDUAL, subject_name=filed.person
+            )
         try:
-            papers = await run_in_threadpool(self._take_papers, line, filed, filer)
+            papers = await run_in_threadpool(self._take_papers, portal, filed, filer)
             if known:
                 supplement = Resubmit(filer, filed.summary, papers)
-                with suppress(NothingChanged):  # the portal has not heard yet that it was returned
+                with suppress(NothingChanged):  # the portal does not know yet that it was returned
                     await self._acts.do(known.id, f"{key} {known.revision}", supplement)
                 return
             propose = self._acts.openings.propose
-            await propose(filer, key, wanted, filed.summary, papers, unsaid=["year", "round_id"])
+            await propose(
+                filer, key, candidature, filed.summary, papers, unsaid=["year", "round_id"]
+            )
         except (Unavailable, NotFound):
             raise
         except DomainError as refusal:
             reason = await run_in_threadpool(self._say, refusal, filer)
-            await run_in_threadpool(line.refuse, filed, reason)
+            await run_in_threadpool(portal.refuse, filed, reason)
 
     def _say(self, refusal: DomainError, filer: Actor) -> str:
-        """What stands in the way, for a portal that speaks Vietnamese."""
+        """Format a refusal in Vietnamese for the portal."""
         wording, now = self._wording, datetime.now(UTC)
         named = name_cases(self._database, wording, "vi", refusal.facts, filer, now)
         return wording.say("vi", f"error.{refusal.code}", **word_facts(wording, "vi", named))
 
     def _known(self, unit: Unit, filed: Filed) -> Nomination | None:
-        """The case that was proposed by this number, here or by a system that passed it on."""
-        wanted = HistoryFilter(unit_id=unit.id, tags=tuple(PROPOSED))
-        for one in self._records.history(wanted, limit=MOST_PROPOSALS).items:
+        """Find the nomination already proposed under this dossier number, by any route."""
+        query = HistoryFilter(unit_id=unit.id, tags=tuple(PROPOSED))
+        for one in self._records.history(query, limit=MOST_PROPOSALS).items:
             if number_in(one.entry) == filed.number:
                 return self._records.nomination(one.entry.chain.partition(":")[2])
         return None
 
     def _take_papers(
-        self, line: PortalLine, filed: Filed, filer: Actor
+        self, portal: PortalLine, filed: Filed, filer: Actor
     ) -> tuple[DocumentReference, ...]:
-        """Take in the papers that were filed, looked at and stored like all that people hand in."""
-        papers, register, now = [], self._database.handed_in, datetime.now(UTC)
-        for name, kind, content in line.fetch_papers(filed):
+        """Download the dossier's papers, and check and store them like any upload."""
+        papers, upload_log, now = [], self._database.handed_in, datetime.now(UTC)
+        for name, kind, content in portal.fetch_papers(filed):
             file = UploadFile(BytesIO(content), size=len(content), filename=name)
-            papers.append(take_in(self._uploads, register, file, kind, filer.account_id, now))
+            papers.append(take_in(self._uploads, upload_log, file, kind, filer.account_id, now))
         return tuple(papers)

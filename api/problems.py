@@ -1,4 +1,4 @@
-"""Whatever goes wrong, said once: a problem document (RFC 9457) for programs, a page for people."""
+"""Error handlers: an RFC 9457 problem document for API clients, an HTML page for users."""
 
 import logging
 from collections.abc import Collection, Iterator
@@ -34,7 +34,7 @@ from suyton.monitoring.logs import request_id
 FOR_PROGRAMS = ("/api/", "/health/", "/codec/")
 
 UNREAD = ("JSON decode error", "Input should be a valid dictionary")
-"""How FastAPI says that a body is no JSON, or does not say that it is."""
+"""FastAPI's messages for a body that is not JSON or lacks the JSON content type."""
 
 log = logging.getLogger("suyton.api")
 
@@ -42,7 +42,7 @@ Facts = dict[str, str]
 
 
 def install(app: FastAPI) -> None:
-    """Let the application answer every fault in this one way."""
+    """Register the exception handlers."""
 
     @app.exception_handler(DomainError)
     async def refusal(request: Request, error: DomainError) -> Response:
@@ -62,39 +62,39 @@ def install(app: FastAPI) -> None:
     @app.exception_handler(DBAPIError)
     @app.exception_handler(PoolExhausted)
     async def register_away(request: Request, error: Exception) -> Response:
-        # The statement may hold a secret paper's choices, so only the kind of fault is logged.
+        # Log only the type: the SQL statement may contain a secret vote.
         log.warning("register.away %s", type(error).__name__)
         return await answer(request, "register_away", {})
 
     @app.exception_handler(Exception)
     async def defect(request: Request, error: Exception) -> ASGIApp:
-        # The server logs it, with its place, when the application is left. This answer is given
-        # outside of all else, so it gets the request's number and the safe headers here.
-        told = await answer(request, "internal_error", {})
-        told.headers["X-Request-ID"] = request_id.get()
-        return SafeHeaders(told, over_https=parts_of(request).settings.cookie_secure)
+        # The server logs the traceback afterwards. This handler runs outside all middleware, so add
+        # the request id and security headers here.
+        response = await answer(request, "internal_error", {})
+        response.headers["X-Request-ID"] = request_id.get()
+        return SafeHeaders(response, over_https=parts_of(request).settings.cookie_secure)
 
 
 async def _answer_http(request: Request, error: HTTPException) -> Response:
-    """What HTTP itself has to say of a request, or the page that was meant."""
+    """Answer an HTTPException with an error, or redirect to the page probably meant."""
     if error.status_code < HTTPStatus.BAD_REQUEST:
         return Response(status_code=error.status_code, headers=error.headers)
     path, query = request.url.path, request.url.query
     if error.status_code == HTTPStatus.NOT_FOUND and path.endswith("/") and path.strip("/"):
-        there = local_path(path.rstrip("/")) + (f"?{query}" if query else "")
-        return RedirectResponse(there, HTTPStatus.TEMPORARY_REDIRECT)
+        target = local_path(path.rstrip("/")) + (f"?{query}" if query else "")
+        return RedirectResponse(target, HTTPStatus.TEMPORARY_REDIRECT)
     is_form = error.status_code == HTTPStatus.METHOD_NOT_ALLOWED
     if is_form and request.method == "GET" and not path.startswith(FOR_PROGRAMS):
         return RedirectResponse(_page_above(request), HTTPStatus.SEE_OTHER)
     code, facts = _code_of(request, error)
-    told = await answer(request, code, facts)
+    response = await answer(request, code, facts)
     if is_form:
-        told.headers["Allow"] = ", ".join(_methods_of(request.scope, request.app))
-    return told
+        response.headers["Allow"] = ", ".join(_methods_of(request.scope, request.app))
+    return response
 
 
 async def _as_told(request: Request, error: DomainError) -> DomainError:
-    """The refusal as it may be told to whoever named these cases, in the address or in the body."""
+    """Return the refusal, or Unknown if the request names a case hidden from the user."""
     actor = getattr(request.state, "actor", None)
     if actor is None:
         return error
@@ -106,13 +106,12 @@ async def _as_told(request: Request, error: DomainError) -> DomainError:
 
 
 async def _sent_ids(request: Request) -> list[tuple[str, str]]:
-    """What a body of JSON, or a form, names by its fields, however deep; nothing where the act was
-    refused without reading it."""
+    """List the string fields of a JSON or form body; none if it cannot be read."""
     try:
         if request.headers.get("content-type", "").startswith("application/json"):
             return [*_ids_in(await request.json())]
-        async with request.form() as form:  # which closes the files that came with it
-            return [(name, said) for name, said in form.multi_items() if isinstance(said, str)]
+        async with request.form() as form:  # closes the uploaded files
+            return [(name, value) for name, value in form.multi_items() if isinstance(value, str)]
     except (ValueError, RuntimeError, HTTPException):
         return []
 
@@ -131,16 +130,19 @@ def _ids_in(sent: Any, name: str = "") -> Iterator[tuple[str, str]]:
 async def answer(
     request: Request, code: str, facts: Facts, concerns: Collection[str] = ()
 ) -> Response:
-    """The fault in the caller's language and form; ``concerns`` are the fields it may be about."""
+    """Build the error response in the caller's language, as JSON or as a page.
+
+    ``concerns`` names the fields that may have caused it.
+    """
     note_refusal(request, code)
     status = REFUSALS.get(code) or FAULTS[code]
-    key, said = f"error.{code}" if code in REFUSALS else f"problem.{code}", facts
+    key, values = f"error.{code}" if code in REFUSALS else f"problem.{code}", facts
     if code == "request_invalid":
-        key, said = _said_of_fields(facts)
+        key, values = _said_of_fields(facts)
     wait = str(RETRY_AFTER_SECONDS) if status == HTTPStatus.SERVICE_UNAVAILABLE else ""
     wait = facts.get("seconds", wait)
     language = language_of(request)
-    sentence = await run_in_threadpool(_say, request, key, said)
+    sentence = await run_in_threadpool(_say, request, key, values)
     title = parts_of(request).wording.say(language, f"problem_title.{status}")
     if not request.url.path.startswith(FOR_PROGRAMS):
         seconds = facts.get("seconds", "")
@@ -149,7 +151,7 @@ async def answer(
             page.headers["Retry-After"] = wait
         return page
     if code in {WordTemplateFaulty.code, WordTemplateUnfit.code}:
-        code = TemplateFailed.code  # programs know one code for it; only the sentences differ
+        code = TemplateFailed.code  # API clients know one code; only the messages differ
     document = problem_document(code, status, title, sentence, facts, concerns)
     headers: Facts = {"Content-Language": language}
     if wait:
@@ -160,7 +162,7 @@ async def answer(
 
 
 def _say(request: Request, key: str, facts: Facts) -> str:
-    """The sentence, with the names of what this person may read in the place of codes."""
+    """Format the error message, with names in place of the ids that the user may read."""
     parts, language = parts_of(request), language_of(request)
     if actor := getattr(request.state, "actor", None):
         now = datetime.now(UTC)
@@ -169,7 +171,7 @@ def _say(request: Request, key: str, facts: Facts) -> str:
 
 
 def _fields(error: RequestValidationError) -> Facts:
-    """What is wrong with which field. What was sent is left out: it may be a password or a vote."""
+    """Map each invalid field to its error. Omit the input: it may be a password or a vote."""
     found = {}
     for one in error.errors():
         place, why = [*one["loc"]], one["msg"]
@@ -180,7 +182,7 @@ def _fields(error: RequestValidationError) -> Facts:
 
 
 def _said_of_fields(facts: Facts) -> tuple[str, Facts]:
-    """The sentence that names what lacks, or else what is wrong; ``facts`` say it of each field."""
+    """Return the message key and values for missing fields, or else for invalid ones."""
     wrong = {place.partition(".")[2]: why for place, why in facts.items()}
     if wrong.get("") == REQUIRED or any(why.startswith(UNREAD) for why in wrong.values()):
         return "request.unread", {}
@@ -190,7 +192,7 @@ def _said_of_fields(facts: Facts) -> tuple[str, Facts]:
 
 
 def _page_above(request: Request) -> str:
-    """The nearest page above the address to which a form is sent: who opens that is led there."""
+    """Return the nearest parent path that answers GET, for a user who opens a form's URL."""
     above = request.url.path
     while above := above.rpartition("/")[0]:
         if "GET" in _methods_of({**request.scope, "path": above}, request.app):
@@ -199,10 +201,10 @@ def _page_above(request: Request) -> str:
 
 
 def _methods_of(scope: Scope, app: FastAPI) -> Iterator[str]:
-    """Each method that the address takes, by whichever route."""
+    """Yield the HTTP methods that any route accepts for this path."""
     for method in ("GET", "POST", "PUT", "PATCH", "DELETE"):
-        asked = {**scope, "method": method}
-        if any(route.matches(asked)[0] is Match.FULL for route in app.routes):
+        probe = {**scope, "method": method}
+        if any(route.matches(probe)[0] is Match.FULL for route in app.routes):
             yield from ("GET", "HEAD") if method == "GET" else (method,)
 
 

@@ -1,8 +1,8 @@
-"""Signing in through others: providers of OpenID Connect, by the authorization-code flow.
+"""Configuration of OpenID Connect providers for single sign-on.
 
-VNeID, the National Public Service Portal and the staff directories of provinces all speak it.
-``SUYTON_SIGN_IN_PROVIDERS`` names a file with those in use; a provider proves who somebody is, and
-the province's administrator says what they may do.
+VNeID, the National Public Service Portal and provincial staff directories all support it.
+``SUYTON_SIGN_IN_PROVIDERS`` names the configuration file. A provider authenticates the user; the
+province's administrator grants permissions.
 """
 
 import json
@@ -16,22 +16,21 @@ from suyton.data_file import Section
 
 @dataclass(frozen=True)
 class ClaimedOffice:
-    """Whoever has ``value`` among the claim's values holds the office, and loses it with that. A claim
-    that the provider withheld says nothing."""
+    """Grants an office while a claim contains ``value``. A withheld claim changes nothing."""
 
     claim: str
     value: str
     office: str
 
     def is_in(self, claims: Mapping[str, Any]) -> bool:
-        """Whether the provider says so of somebody."""
-        said = claims.get(self.claim) or ()
-        return self.value in ([said] if isinstance(said, str) else said)
+        """Return whether the claim contains the value."""
+        values = claims.get(self.claim) or ()
+        return self.value in ([values] if isinstance(values, str) else values)
 
 
 @dataclass(frozen=True)
 class Attempt:
-    """One sign-in under way; the browser keeps it until the provider sends the person back."""
+    """A sign-in in progress, stored in the browser until the provider redirects back."""
 
     provider: str
     state: str
@@ -39,15 +38,14 @@ class Attempt:
     verifier: str
     next: str
     ties: bool = False
-    """Whether somebody who is signed in ties this provider to their account."""
+    """Whether a signed-in user is linking this provider to their account."""
 
     def __str__(self) -> str:
         return json.dumps(asdict(self))
 
     @classmethod
     def read(cls, text: str) -> "Attempt | None":
-        """Read the attempt that a browser brought back. None for nothing, or for what this class
-        did not write."""
+        """Parse a serialised attempt; return None if it is empty or malformed."""
         try:
             return cls(**json.loads(text))
         except (ValueError, TypeError):
@@ -56,7 +54,7 @@ class Attempt:
 
 @dataclass(frozen=True)
 class Provider:
-    """One provider as its file describes it."""
+    """One provider's configuration."""
 
     id: str
     name: str
@@ -65,13 +63,13 @@ class Provider:
     client_secret: str
     scope: str
     login_claim: str
-    """The claim that is our login, where the provider may say so; empty: people tie it themselves."""
+    """The claim that holds our login. If empty, users link their accounts themselves."""
     offices: tuple[ClaimedOffice, ...]
 
     def lacking(self, claims: Mapping[str, Any]) -> frozenset[str]:
-        """List the claims that are asked of it and that it left out."""
-        asked = {self.login_claim, *(one.claim for one in self.offices)} - {""}
-        return frozenset(one for one in asked if claims.get(one) is None)
+        """Return the configured claims that the provider omitted."""
+        expected = {self.login_claim, *(one.claim for one in self.offices)} - {""}
+        return frozenset(one for one in expected if claims.get(one) is None)
 
     def fill_empty(self, claims: Mapping[str, Any]) -> Mapping[str, Any]:
         """Return the claims with an empty list for each role claim that is absent and not withheld.

@@ -1,7 +1,7 @@
-"""What a question in plain words asks of the book: “Ai đã ký cho Sở Văn hóa năm 2023?”.
+"""Parses a plain-language search of the audit log: “Ai đã ký cho Sở Văn hóa năm 2023?”.
 
-No grammar is understood, only names of things, numbers of decisions, years and days. That is enough
-for people who look something up. What was understood is shown to be changed, and so is what was not.
+It recognises no grammar, only names, decision numbers, years and dates. The page shows what was and
+was not recognised, so that the user can correct it.
 """
 
 import re
@@ -15,32 +15,32 @@ from typing import NamedTuple
 from api.periods import Period, find_periods, mark_day, month_of
 
 Names = Iterable[tuple[str, str]]
-"""What may be meant, each with one of its names; what has several names comes several times."""
+"""Pairs of id and name. An id with several names occurs several times."""
 
 
 @dataclass(frozen=True)
 class ParsedQuestion:
-    """What was found: by field the thing that is meant, the year of a case, days and a decision."""
+    """A parsed query: matched ids by field, a year, a date range and a decision number."""
 
     meant: Mapping[str, str]
     year: int = 0
     since: date | None = None
     until: date | None = None
-    """The last day that is asked for."""
+    """Inclusive."""
     number: str = ""
     """The number of a decision, such as ``03/QĐ-UBND``."""
     unknown: tuple[str, ...] = ()
-    """What means nothing here, as it was typed."""
+    """Unrecognised phrases, as typed."""
 
 
 class QuestionWord(NamedTuple):
-    """A word by its letters and its marks, wherever in it they were typed: hoá is hóa."""
+    """A word as base letters and diacritics, whose position is ignored: hoá equals hóa."""
 
     letters: str
     marks: tuple[str, ...]
 
     def says(self, known: "QuestionWord") -> bool:
-        """Whether this is the known word; one typed without marks stands for any with them."""
+        """Return whether this matches `known`; a word without diacritics matches any."""
         return self.letters == known.letters and self.marks in ((), known.marks)
 
 
@@ -61,11 +61,11 @@ def understood(
     passed_over: Iterable[str] = (),
     today: date = date.max,
 ) -> ParsedQuestion:
-    """Read a question by the names of things, by field.
+    """Parse a query against the known names of each field.
 
-    The longest names are found first, and no word counts twice: “Bằng khen Thủ tướng” is not a
-    “Bằng khen”. Names of the fields ``shortened`` may be broken off (“Sở Văn hóa”) where only one
-    thing is called so. Words of ``passed_over`` ask for nothing by themselves.
+    Longer names match first and no word matches twice: “Bằng khen Thủ tướng” is not a “Bằng khen”.
+    Names of the ``shortened`` fields may be partial (“Sở Văn hóa”) if unambiguous. ``passed_over``
+    lists stop words.
     """
     number, rest = cut_number(question)
     rest, wrong_days = _mark_days(rest)
@@ -90,7 +90,7 @@ def understood(
             clear.update(place)
     idle = {one.letters for word in passed_over for one in words_of(word)}
     left = [at for at, one in enumerate(words) if at not in clear and one.letters not in idle]
-    # Words that stand together are shown together.
+    # Join adjacent unrecognised words into phrases.
     runs = groupby(enumerate(left), key=lambda one: one[1] - one[0])
     unknown = (" ".join(typed[at] for _, at in run) for _, run in runs)
     return ParsedQuestion(meant, in_year, since, until, number, (*wrong_days, *unknown))
@@ -100,23 +100,23 @@ _WORD = re.compile(r"[^\W_]+")
 
 
 def words_of(text: str) -> tuple[QuestionWord, ...]:
-    """The words of a text, without punctuation and case."""
+    """Split a text into words, ignoring punctuation and case."""
     return tuple(map(_word, _WORD.findall(unicodedata.normalize("NFC", text))))
 
 
 def says(text: str, asked: str) -> bool:
-    """Whether each asked word begins a word of the text; nothing asked is said by every text."""
-    called = words_of(text)
+    """Return whether each query word is a prefix of a word of the text; True if none."""
+    text_words = words_of(text)
     return all(
-        any(one.letters == known.letters[: len(one.letters)] for known in called)
+        any(one.letters == known.letters[: len(one.letters)] for known in text_words)
         for one in words_of(asked)
     )
 
 
 def _word(text: str) -> QuestionWord:
-    signs = unicodedata.normalize("NFD", text.casefold().replace("đ", "d\u0335"))
-    marks = sorted(sign for sign in signs if unicodedata.combining(sign))
-    letters = "".join(sign for sign in signs if not unicodedata.combining(sign))
+    chars = unicodedata.normalize("NFD", text.casefold().replace("đ", "d\u0335"))
+    marks = sorted(char for char in chars if unicodedata.combining(char))
+    letters = "".join(char for char in chars if not unicodedata.combining(char))
     return QuestionWord(letters, tuple(marks))
 
 
@@ -126,7 +126,7 @@ def _finds(
     for field, names in known.items():
         for value, name in names:
             called = words_of(name)
-            # What stands before is often left out: “Giáo dục” is the Sở Giáo dục và Đào tạo.
+            # Users often omit the first word: “Giáo dục” means the Sở Giáo dục và Đào tạo.
             for left_out in (0, 1) if field in shortened else (0,):
                 for start in range(len(words)):
                     length = _common(words[start:], called[left_out:])
@@ -136,11 +136,11 @@ def _finds(
 
 
 SHORTEST = 2
-"""Words of a name broken off: “Sở” alone says nothing."""
+"""Minimum words in a partial name: “Sở” alone is meaningless."""
 
 
 def _common(words: tuple[QuestionWord, ...], called: tuple[QuestionWord, ...]) -> int:
-    """How many words at the beginning are the same."""
+    """Count the leading words that match."""
     pairs = zip(words, called, strict=False)
     return next(
         (at for at, (one, other) in enumerate(pairs) if not one.says(other)),
@@ -154,8 +154,7 @@ _FROM, _TO = frozenset({"tu", "since", "from"}), frozenset({"den", "until", "to"
 
 
 def _mark_days(question: str) -> tuple[str, list[str]]:
-    """Turn 17/12/2026, or a whole month 12/2026, into the word that stands for its days; beside it
-    what looks so and is no day."""
+    """Replace dates (17/12/2026) and months (12/2026) with tokens; also list invalid ones."""
     wrong: list[str] = []
 
     def mark(found: re.Match[str]) -> str:
@@ -174,29 +173,29 @@ def _mark_days(question: str) -> tuple[str, list[str]]:
 def _days(
     words: tuple[QuestionWord, ...], today: date, year: int
 ) -> tuple[date | None, date | None, set[int]]:
-    """The first and the last day that are asked for, and the places of the words that say so.
+    """Return the query's first and last date, and the indexes of the words that give them.
 
-    “Từ tháng 9” has no last day, “đến tháng 9” no first.
+    “Từ tháng 9” has no last date, and “đến tháng 9” no first.
     """
-    said = " ".join(one.letters for one in words)
-    periods: list[Period] = list(find_periods(said, today, year))
+    text = " ".join(one.letters for one in words)
+    periods: list[Period] = list(find_periods(text, today, year))
     if not periods:
         return None, None, set()
-    places = [said[: one.start].count(" ") for one in periods]
+    indexes = [text[: one.start].count(" ") for one in periods]
     taken = {
-        place + more
-        for place, one in zip(places, periods, strict=True)
-        for more in range(said[one.start : one.end].count(" ") + 1)
+        index + more
+        for index, one in zip(indexes, periods, strict=True)
+        for more in range(text[one.start : one.end].count(" ") + 1)
     }
     since, until = min(one.span[0] for one in periods), max(one.span[1] for one in periods)
-    before = words[places[0] - 1].letters if places[0] else ""
+    before = words[indexes[0] - 1].letters if indexes[0] else ""
     if len(periods) == 1 and before in _FROM:
         return since, None, taken
     return (None if len(periods) == 1 and before in _TO else since), until, taken
 
 
 def year_in(text: str) -> int:
-    """The first year that is named; 0 where none is."""
+    """Return the first year in the text, or 0."""
     found = _YEAR.search(text)
     return int(found[0]) if found else 0
 
@@ -212,7 +211,7 @@ _DASHES = re.compile("[\u2010-\u2015]")
 
 
 def cut_number(question: str) -> tuple[str, str]:
-    """The number of a decision as it is printed (``03/QĐ-UBND``), wherever it stands, and the rest."""
+    """Split a query into a decision number (``03/QĐ-UBND``) and the remaining text."""
     question = _DASHES.sub("-", question)
     found = _NUMBER.search(question) or _BARE_NUMBER.search(question)
     if found is None:

@@ -1,4 +1,4 @@
-"""What one person did last: what they can still undo, and what has been built on the rest."""
+"""A user's recent acts, and whether each can still be undone."""
 
 import re
 from collections.abc import Iterator
@@ -13,12 +13,12 @@ from suyton.persistence.register_queries import HistoryFilter
 
 AS_FAR_BACK = timedelta(days=7)
 AT_MOST = 200
-"""Acts that are looked at; whoever did more at once sees them as one line."""
+"""Maximum audit entries read. A bulk act among them is shown as one row."""
 
 
 @dataclass(frozen=True)
 class NextAct:
-    """What was done on a case next: no more than its kind and its time, whoever may read the rest."""
+    """The next act on a case. Only its tag and time are given, whatever the reader may see."""
 
     tag: str
     at: datetime
@@ -26,11 +26,11 @@ class NextAct:
 
 @dataclass(frozen=True)
 class RecentAct:
-    """One act, and what became of it."""
+    """An act, and what followed it."""
 
     line: SealedEntry
     undone_by: str = ""
-    """The act that would undo it now; empty where that is over, or never was."""
+    """The act that would undo it now; empty if it cannot be undone."""
     followed_by: NextAct | None = None
     """What was done on the case next."""
 
@@ -41,7 +41,7 @@ class RecentAct:
 
     @property
     def done_with(self) -> str:
-        """What the act was done together with on many cases at once; empty for one alone."""
+        """The id of the bulk act that this belongs to, or ""."""
         found = _AT_ONCE.search(self.line.entry.key)
         return found[1] if found else ""
 
@@ -50,13 +50,15 @@ _AT_ONCE = re.compile(r":([0-9a-f]{32}):")
 
 
 def find_recent_acts(database: Database, account_id: str, at: datetime) -> Iterator[RecentAct]:
-    """Find what this account did in the last days, the latest first."""
-    wanted = HistoryFilter(account_id=account_id, since=at - AS_FAR_BACK)
-    lines = database.records.history(wanted, limit=AT_MOST).items
-    # One voter's paper is not built on another's.
-    places = {(one.entry.chain, one.sequence + 1) for one in lines if one.entry.tag != CAST_TAG}
-    next_acts = database.watching.written_at(places)
-    for one in lines:
+    """Yield the account's acts of the last week, newest first."""
+    query = HistoryFilter(account_id=account_id, since=at - AS_FAR_BACK)
+    entries = database.records.history(query, limit=AT_MOST).items
+    # Votes are independent: a later vote does not follow from an earlier one.
+    positions = {
+        (one.entry.chain, one.sequence + 1) for one in entries if one.entry.tag != CAST_TAG
+    }
+    next_acts = database.watching.written_at(positions)
+    for one in entries:
         found = next_acts.get((one.entry.chain, one.sequence + 1))
         if found is None:
             yield RecentAct(one, undone_by=TO_UNDO.get(one.entry.tag, ""))

@@ -1,4 +1,4 @@
-"""How a page is made: its template, and how names, addresses and what is awaited are said."""
+"""The Jinja environment, and template helpers for names, URLs and pending tasks."""
 
 import json
 from collections.abc import Iterable
@@ -29,8 +29,10 @@ STATIC = Path(__file__).parent / "static"
 
 
 class CompiledTemplates(FileSystemBytecodeCache):
-    """Kept beside Python's own compiled files, where those can be written: compiling them all
-    takes seconds. They hold for one version of Jinja and of this file."""
+    """Caches compiled templates in ``__pycache__`` if writable, as compiling takes seconds.
+
+    The cache key includes Jinja's version and this file's hash.
+    """
 
     def __init__(self) -> None:
         here = Path(__file__)
@@ -44,7 +46,7 @@ class CompiledTemplates(FileSystemBytecodeCache):
 
 @cache
 def build_environment() -> Environment:
-    """One environment for the process; templates are compiled once."""
+    """Return the process's Jinja environment, so that templates are compiled once."""
     environment = Environment(
         loader=FileSystemLoader(TEMPLATES),
         autoescape=True,
@@ -66,13 +68,13 @@ def build_environment() -> Environment:
 
 
 def static_version() -> str:
-    """Changes with whatever lies in the folder, so that a browser may keep each file for long."""
+    """Hash the static files, for cache busting in their URLs."""
     every = (file.read_bytes() for file in sorted(STATIC.iterdir()))
     return sha256(b"".join(every)).hexdigest()[:12]
 
 
 def field_time(at: datetime | None) -> str:
-    """A moment as a ``datetime-local`` field holds it, in Vietnam time; empty for none."""
+    """Format a time for a ``datetime-local`` input, in Vietnam time; "" for None."""
     return "" if at is None else at.astimezone(HANOI).strftime("%Y-%m-%dT%H:%M")
 
 
@@ -110,11 +112,11 @@ _WHERE_DONE = {
     "sign_on_paper": "/decisions/{id}",
     "issue": "/signing?act=issue&decision_id={id}",
 }
-"""Acts done on another page than the case's own."""
+"""URL patterns of acts that are not done on the case's own page."""
 
 
 def case_address(chain: str) -> str:
-    """The page of ``noun:id``; empty for a subject without a page of its own."""
+    """Return the page URL of ``noun:id``, or "" if it has no page."""
     noun, _, subject = chain.partition(":")
     if noun == "assignment":
         return f"/assignments#{quote(subject)}"
@@ -122,29 +124,31 @@ def case_address(chain: str) -> str:
 
 
 def case_at(path: str) -> str:
-    """The case ``noun:id`` that a page lies under; empty for none. Undoes :func:`case_address`."""
+    """Return the ``noun:id`` that a path belongs to, or "". Inverse of `case_address`."""
     _, folder, case, *_ = f"{unquote(path)}//".split("/")
     nouns = {folder: noun for noun, folder in _FOLDERS.items()}
     return f"{nouns[f'/{folder}']}:{case}" if case and f"/{folder}" in nouns else ""
 
 
 def task_address(task: Task) -> str:
-    """Where a person does this task; the form is opened by its act's name."""
+    """Return the URL at which a task is done. The fragment opens the act's form."""
     if task.act in _WHERE_DONE:
         scope, _, year = task.scope_id.partition("/")
-        place = {"id": task.subject.partition(":")[2], "scope": scope, "year": year}
-        return _WHERE_DONE[task.act].format_map({name: quote(said) for name, said in place.items()})
+        params = {"id": task.subject.partition(":")[2], "scope": scope, "year": year}
+        return _WHERE_DONE[task.act].format_map(
+            {name: quote(value) for name, value in params.items()}
+        )
     return f"{case_address(task.subject)}#{task.act}"
 
 
 def paper_address(paper: DocumentReference) -> str:
-    """Where a stored paper can be fetched, under the name it was sent with."""
-    asked = urlencode({"name": paper.name}) if paper.name else ""
-    return f"/papers/{paper.sha256}" + (f"?{asked}" if asked else "")
+    """Return a stored paper's download URL, with its original file name."""
+    query = urlencode({"name": paper.name}) if paper.name else ""
+    return f"/papers/{paper.sha256}" + (f"?{query}" if query else "")
 
 
 class Names:
-    """Names of units, blocs, bodies and people; an id that is not known is shown as it stands."""
+    """Cached display names of units, blocs, bodies and people. Unknown ids are shown as is."""
 
     def __init__(self, records: RegisterQueries, accounts: Accounts, today: date) -> None:
         self._records = records
@@ -157,7 +161,7 @@ class Names:
 
     @cached_property
     def units(self) -> dict[str, str]:
-        """Each unit's own name of today, by id. One that has ended has its last."""
+        """Each unit's current name by id; the last name for a unit that has ended."""
         every = self.histories.by_id.values()
         return {unit.unit_id: unit.name_on(self._today) for unit in every}
 
@@ -173,24 +177,24 @@ class Names:
         return self.units.get(unit_id, unit_id)
 
     def unit_short(self, unit_id: str) -> str:
-        """What fits over a column; the whole name where it has no short one."""
+        """Return the unit's short name, or its full name if it has none."""
         unit = self.histories.by_id.get(unit_id)
         return (unit.short_name_on(self._today) if unit else "") or self.unit(unit_id)
 
     def to_choose(self, unit_ids: Iterable[str]) -> list[tuple[str, str]]:
-        """Units to choose from, each with its name."""
+        """Return (id, name) options for a select field."""
         return [(unit_id, self.unit(unit_id)) for unit_id in unit_ids]
 
     def units_listed(self, unit_ids: Iterable[str]) -> str:
         return ", ".join(map(self.unit, unit_ids))
 
     def is_active(self, unit_id: str) -> bool:
-        """Whether the unit has not ended; one that is not known is taken to go on."""
+        """Return whether the unit has not ended; True for an unknown id."""
         unit = self.histories.by_id.get(unit_id)
         return unit is None or unit.is_active_on(self._today)
 
     def unit_printed(self, unit_id: str) -> str:
-        """What a unit is called today: as itself, or as the unit that carries it on."""
+        """Return the current name of the unit, or of its successor."""
         if unit_id not in self.units:
             return unit_id
         return self.histories.printed_on(unit_id, self._today)
@@ -199,7 +203,7 @@ class Names:
         return self.blocs[bloc_id].name if bloc_id in self.blocs else bloc_id
 
     def scope(self, role: str, scope_id: str) -> str:
-        """The unit, bloc or body at which a role is held, or on whose behalf someone acted."""
+        """Return the name of the unit, bloc, body or person that a role's scope refers to."""
         if role in {Role.UNIT_OFFICER, Role.AGENCY_OFFICER}:
             return self.unit(scope_id)
         if role in BLOC_ROLES:
@@ -227,7 +231,7 @@ class Names:
 
 @dataclass(frozen=True)
 class Awaited:
-    """One act that is awaited, from whom, since when, until when."""
+    """A pending act, with who must do it and by when."""
 
     act: str
     role: str
@@ -236,11 +240,11 @@ class Awaited:
     people: tuple[str, ...]
     """Units, bodies, or persons by name."""
     source: Citation | None = None
-    """The clause that the time rests on; None where whoever opened the matter set it."""
+    """The clause behind the deadline; None if the deadline was set by hand."""
 
 
 def gather_tasks(tasks: Iterable[Task], names: Names, dues: DeadlineSources) -> list[Awaited]:
-    """Tasks for the same act with the same times, as one line each, in the order given."""
+    """Group tasks with the same act, role and times into one row each, keeping the order."""
     groups: dict[tuple[str, str, datetime, datetime | None], list[str]] = {}
     sources: dict[tuple[str, str, datetime, datetime | None], Citation | None] = {}
     for task, source in dues.behind(tasks).items():
@@ -255,5 +259,5 @@ def gather_tasks(tasks: Iterable[Task], names: Names, dues: DeadlineSources) -> 
 
 
 def kept_value(paper: DocumentReference) -> str:
-    """A stored paper as the hidden field ``kept`` carries it."""
+    """Serialise a stored paper's reference for the hidden form field ``kept``."""
     return json.dumps(asdict(paper), ensure_ascii=False)

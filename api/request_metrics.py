@@ -1,4 +1,4 @@
-"""Each request has a number, is timed, and leaves one line in the log."""
+"""Gives each request an id, records its duration, and logs it."""
 
 import logging
 import time
@@ -17,14 +17,14 @@ log = logging.getLogger("suyton.requests")
 
 
 def note_refusal(request: Request, code: str) -> None:
-    """Remember with which code a request is refused, however that is shown."""
+    """Record the request's error code for the metrics and the log."""
     request.state.refused = code
 
 
 class RequestMetrics:
-    """ASGI middleware. The number is told in ``X-Request-ID``, for whoever asks about a fault.
+    """ASGI middleware for metrics and request logging. Returns the id in ``X-Request-ID``.
 
-    Neither line nor figures hold the address as it was typed: it may contain names searched for.
+    It records the route pattern, never the URL, which may contain searched names.
     """
 
     def __init__(self, app: ASGIApp, prefix: str) -> None:
@@ -36,7 +36,7 @@ class RequestMetrics:
             await self._app(scope, receive, send)
             return
         number = uuid4().hex
-        # Never set back: the server logs a defect once the application is left.
+        # Never reset: the server logs an unhandled error after the application returns.
         request_id.set(number)
         scope.setdefault("state", {})
         begun = time.perf_counter()
@@ -57,18 +57,18 @@ class RequestMetrics:
 
     def _note(self, scope: Scope, status: int, seconds: float) -> None:
         """Count a request, and log it."""
-        # The few routes that are included do not know the prefix under which they are.
+        # Routes added by include_router do not know their prefix.
         found = getattr(scope.get("route"), "path", "").removeprefix(self._prefix)
         route = found and self._prefix * scope["path"].startswith(f"{self._prefix}/") + found
         method = scope["method"] if scope["method"] in METHODS else "other"
         REQUESTS.labels(method, route or "other", status).observe(seconds)
-        told = {"method": method, "route": route, "status": status, "ms": round(seconds * 1000)}
+        extra = {"method": method, "route": route, "status": status, "ms": round(seconds * 1000)}
         for name in CASES:
             if case_id := scope.get("path_params", {}).get(f"{name}_id"):
-                told["case"] = f"{name}:{case_id}"[:200]
+                extra["case"] = f"{name}:{case_id}"[:200]
         if code := scope["state"].get("refused"):
             REFUSALS.labels(code).inc()
-            told["code"] = code
-        # Files of the pages, and questions that programs ask every few seconds.
+            extra["code"] = code
+        # Static files and health checks are logged at DEBUG level.
         is_routine = status < 400 and (not route or "/health/" in route)
-        log.log(logging.DEBUG if is_routine else logging.INFO, "request.answered", extra=told)
+        log.log(logging.DEBUG if is_routine else logging.INFO, "request.answered", extra=extra)

@@ -11,7 +11,7 @@ from suyton.persistence.database import Database
 
 
 class RevocationRefresher(Chore):
-    """Asks the sources that are due; after a nudge, all of them."""
+    """Fetches from the sources that are due, or from all of them after a nudge."""
 
     name = "revocations"
     pause_seconds = 60.0
@@ -33,7 +33,10 @@ class RevocationRefresher(Chore):
             await self._fetcher.refresh(files, everything=everything)
 
     def _read_files(self, provinces: tuple[str, ...]) -> list[bytes]:
-        """Include ended bindings: a lost token's revocation may date from before its signatures."""
+        """Load the bound certificates that have not expired.
+
+        Ended bindings count too: a lost token's revocation may predate its signatures.
+        """
         certificates, now = self._database.certificates, datetime.now(UTC)
         files = (
             certificates.file(bound.certificate.fingerprint)

@@ -1,7 +1,7 @@
-"""Routers whose routes are whole as they are declared.
+"""Router factories whose routes carry their full path and dependencies.
 
-FastAPI builds a route a second time when its router is included, at its first request. These bear
-their whole address and what they depend on, so the application takes them as they are.
+FastAPI rebuilds an included router's routes at the first request. These routes are complete, so the
+application adds them directly.
 """
 
 from collections.abc import Callable
@@ -22,7 +22,7 @@ PREFIX = "/api/v1"
 
 
 class QuickRoute(APIRoute):
-    """Hundreds are tried for each request: it looks for the fixed beginning of its address first."""
+    """Checks the path's fixed prefix before its regex, as each request tries hundreds of routes."""
 
     def __init__(self, path: str, endpoint: Callable[..., Any], **options: Any) -> None:
         others = iscoroutinefunction, isasyncgenfunction, isgeneratorfunction
@@ -57,12 +57,12 @@ def _in_one_trip(endpoint: Callable[..., Any]) -> Callable[..., Any]:
 
 
 def page_router(prefix: str = "") -> APIRouter:
-    """A router of pages."""
+    """Create a router for HTML pages."""
     return _make_router(prefix, include_in_schema=False)
 
 
 def json_router(prefix: str = "", **options: Any) -> APIRouter:
-    """A router of operations for programs; ``options`` are those of an ``APIRouter``."""
+    """Create a router for the JSON API; ``options`` go to ``APIRouter``."""
     return _make_router(PREFIX + prefix, generate_unique_id_function=operation_id, **options)
 
 

@@ -1,6 +1,6 @@
-"""What keeps the service from serving everyone: who is hit by it, and what is to be done.
+"""Health checks of the database, Temporal, audit log, certificates, portal and disk.
 
-The answer is looked up anew every few seconds at most, however often it is asked for.
+Results are cached for a few seconds.
 """
 
 import asyncio
@@ -32,32 +32,32 @@ from workflows.connection import AWAY, workers
 KEPT_SECONDS = 5
 COUNTED_SECONDS = 30
 LOOK_FOR = timedelta(seconds=2)
-"""So long Temporal may take to answer."""
+"""Timeout for Temporal's response."""
 
 ROOM_MB = 1024
-"""With less on a disk, someone should make room before people are turned away."""
+"""Warn below this much free disk space, before uploads start to fail."""
 ENDS_SOON = timedelta(days=30)
-"""A new certificate takes an office some weeks."""
+"""An office needs some weeks to get a new certificate."""
 VERIFIED_WITHIN = timedelta(days=2)
-"""The book is looked through every night; one night may fail."""
+"""The audit log is verified nightly; one missed night is tolerated."""
 
 
 @dataclass(frozen=True)
 class Trouble:
-    """One thing that is amiss; the wording says under ``condition.CODE`` what it means for whom."""
+    """A failed health check. Its message has the wording key ``condition.CODE``."""
 
     code: str
     facts: Mapping[str, object] = field(default_factory=dict)
     named: tuple[str, ...] = ()
-    """Whom or what it is about, for those who keep the service alone."""
+    """What is affected. Shown only to those who operate the service."""
 
 
 REGISTER_AWAY = "register_away"
-"""The one trouble with which this process can serve nobody."""
+"""The database is unavailable: the only trouble that stops this process serving anyone."""
 
 
 class ServiceHealth:
-    """How the service is, as this process sees it."""
+    """Runs the health checks for this process and caches the result."""
 
     def __init__(
         self,
@@ -67,8 +67,11 @@ class ServiceHealth:
         unreceived: Callable[[], Mapping[str, str]] = dict,
         laid: Callable[[], Path | None] = nothing_laid,
     ) -> None:
-        """``unreceived`` says which dossiers wait at the public-service portal, and why; ``laid`` as
-        :class:`TrustFolder` takes it."""
+        """Set up the checks.
+
+        ``unreceived`` returns the dossiers stuck at the public-service portal, with reasons.
+        ``laid`` is passed to :class:`TrustFolder`.
+        """
         self._database = database
         self._unreceived = unreceived
         self._client = client
@@ -81,22 +84,22 @@ class ServiceHealth:
         self._counted: set[str] = set()
 
     async def troubles(self) -> tuple[Trouble, ...]:
-        """Everything that is amiss, what hits most people first."""
+        """Return all current troubles, those affecting the most users first."""
         async with self._one_at_a_time:
             if time.monotonic() - self._looked_at >= KEPT_SECONDS:
-                register, engine, rest = await asyncio.gather(
+                database, temporal, disk = await asyncio.gather(
                     run_in_threadpool(self._register), self._engine(), run_in_threadpool(self._disk)
                 )
-                self._found = (*register, *engine, *rest)
+                self._found = (*database, *temporal, *disk)
                 self._looked_at = time.monotonic()
                 self._count_troubles()
             return self._found
 
     async def run(self) -> None:
-        """Look until cancelled, so that the figures tell of it though nobody asks."""
+        """Run the checks until cancelled, to keep the metrics current without requests."""
         while True:
             await asyncio.sleep(COUNTED_SECONDS)
-            with suppress(Exception):  # it is told to whoever asks
+            with suppress(Exception):  # callers of troubles() get the error
                 await self.troubles()
 
     def _count_troubles(self) -> None:
@@ -119,7 +122,7 @@ class ServiceHealth:
             if self._database.records.is_ready():
                 return (*self._book(), *self._certificates(), *self._portal())
         except SQLAlchemyError:
-            pass  # it went away between two questions
+            pass  # the database went down between two queries
         return (Trouble(REGISTER_AWAY),)
 
     def _book(self) -> Iterator[Trouble]:
@@ -137,7 +140,7 @@ class ServiceHealth:
             yield Trouble("book_unverified", {"since": since})
 
     def _certificates(self) -> Iterator[Trouble]:
-        """Lists of revocations that have ended, and certificates that soon will."""
+        """Report expiring or expired revocation lists and certificates, and unknown issuers."""
         now = datetime.now(UTC)
         try:
             trusted = self._trust.now()
@@ -177,14 +180,14 @@ class ServiceHealth:
             yield Trouble("certificates_end", facts, tuple(soon))
 
     def authorities(self) -> tuple[Authority, ...]:
-        """Whose certificates are trusted; none where the files cannot be read."""
+        """Return the trusted certificate authorities; none if their files are unreadable."""
         try:
             return self._trust.list_authorities()
         except (ValueError, OSError):
             return ()
 
     def is_accepted(self, certificate: Certificate) -> bool:
-        """Whether the service accepts signatures with this bound certificate now."""
+        """Return whether signatures with this bound certificate are accepted now."""
         return self.find_problem(certificate) is None
 
     def find_problem(self, certificate: Certificate) -> DomainError | None:
@@ -200,7 +203,7 @@ class ServiceHealth:
         )
 
     def _portal(self) -> Iterator[Trouble]:
-        """Dossiers that wait between here and the public-service portal."""
+        """Report dossiers stuck on the way to or from the public-service portal."""
         untold = {one.chain: one.reason for one in self._database.untold.all().values()}
         if waiting := {**untold, **self._unreceived()}:
             named = tuple(f"{dossier}: {reason}" for dossier, reason in waiting.items())
@@ -211,17 +214,17 @@ class ServiceHealth:
 
 
 def _folders(settings: Settings) -> Iterator[Path]:
-    """Where this process writes: documents, and an embedded register with the engine beside it."""
+    """Yield the folders written to: the document store and the SQLite database's."""
     if settings.store_dir is not None:
         yield settings.store_dir
-    register = make_url(settings.database_url)
-    if register.get_backend_name() == "sqlite" and register.database:
-        yield Path(register.database).parent
+    url = make_url(settings.database_url)
+    if url.get_backend_name() == "sqlite" and url.database:
+        yield Path(url.database).parent
 
 
 def _room_in(folder: Path) -> Iterator[Trouble]:
-    # A folder is made with the first file in it.
-    there = next(one for one in (folder, *folder.absolute().parents) if one.exists())
-    free_mb = shutil.disk_usage(there).free // 2**20
+    # The folder is created with its first file, so it may not exist yet.
+    existing = next(one for one in (folder, *folder.absolute().parents) if one.exists())
+    free_mb = shutil.disk_usage(existing).free // 2**20
     if free_mb < ROOM_MB:
         yield Trouble("disk_full", {"free": free_mb}, (str(folder),))

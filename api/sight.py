@@ -1,8 +1,8 @@
-"""What a person may read. Asked by the JSON routes and by the pages alike.
+"""Read permissions, shared by the JSON routes and the pages.
 
-The bodies at a province's centre read everything of that province; a unit reads its own cases and
-those of its bloc in each year in which it belongs to it, since it votes on them there; whoever leads
-a bloc reads the years that they lead; an agency reads the cases on which it was asked for its opinion.
+The bodies at a province's centre read everything in that province. A unit reads its own cases, and
+its bloc's in each year of membership, since it votes on them. A bloc's leader reads the years that
+it leads. An agency reads the cases on which it was consulted.
 """
 
 from collections.abc import Callable, Collection, Iterable
@@ -54,17 +54,18 @@ AT_THE_CENTRE = (
 )
 
 KEEPERS = frozenset({Role.ADMINISTRATOR, Role.AUDITOR})
-"""Who sees to it that the service works, and that its book holds."""
+"""The roles that operate the service and watch the audit log's integrity."""
 
 
 def may_see_service_state(actor: Actor, at: datetime) -> bool:
-    """Whether this person may see the state of the service, which says nothing of any case."""
+    """Return whether the user may see the service's health, which reveals no case."""
     return any(actor.scopes(role, at) for role in KEEPERS)
 
 
 def staffed_province(provinces: Iterable[Province], actor: Actor, at: datetime) -> str:
-    """The province of which this person may read who works for it, and in which offices: whoever
-    works at its centre reads that in its history anyway. Raises Unknown.
+    """Return the id of the province whose staff list the user may read; or raise Unknown.
+
+    Anyone at the province's centre qualifies, as its audit log shows them the same.
     """
     roles = (Role.ADMINISTRATOR, *AT_THE_CENTRE)
     held = {scope for role in roles for scope in actor.scopes(role, at)}
@@ -75,9 +76,9 @@ def staffed_province(provinces: Iterable[Province], actor: Actor, at: datetime) 
 def province_for(
     records: RegisterQueries, actor: Actor, at: datetime, known: Iterable[Province] = ()
 ) -> str:
-    """The province by whose rules this person goes: where they work. There is mostly but one.
+    """Return the id of the province where the user works, whose rules apply to them.
 
-    ``known`` are the provinces, where they have been read.
+    Pass ``known`` if the provinces are already loaded.
     """
     standing = [one for one in known or records.provinces() if not one.merged_into]
     if len(standing) > 1:
@@ -91,14 +92,14 @@ def province_for(
 def check_centre(
     provinces: Iterable[Province], actor: Actor, province_id: str, at: datetime
 ) -> None:
-    """Whether this person works at the centre of this province; raises Unknown."""
+    """Raise Unknown unless the user works at this province's centre."""
     check_sight(staffed_province(provinces, actor, at) == province_id, "province", province_id)
 
 
 def check_staffed(
     provinces: Iterable[Province], actor: Actor, person: Person, at: datetime
 ) -> None:
-    """Whether this person may read of somebody's offices; raises Unknown, as for nobody."""
+    """Raise Unknown unless the user may read this person's offices."""
     with suppress(Unknown):
         if staffed_province(provinces, actor, at) == person.province_id:
             return
@@ -106,20 +107,22 @@ def check_staffed(
 
 
 def colleague(database: Database, actor: Actor, account_id: str, at: datetime) -> Actor:
-    """Somebody who works for the same province as whoever names them. Raises Unknown for all others
-    alike: nobody learns who has an account elsewhere."""
+    """Load another account of the user's province as an actor.
+
+    Raises Unknown for all others, so that nobody learns who has an account elsewhere.
+    """
     person = database.people.person(account_id)
     check_staffed(database.records.provinces(), actor, person, at)
     return database.accounts.actor(account_id)
 
 
 def check_keeps(actor: Actor, person: Person, at: datetime) -> None:
-    """Whether this person keeps the account, and may see its link; raises Unknown."""
+    """Raise Unknown unless the user administers this person's account."""
     check_sight(actor.holds(Role.ADMINISTRATOR, person.province_id, at), "account", person.id)
 
 
 def may_read_histories(records: RegisterQueries, actor: Actor, at: datetime) -> bool:
-    """Whether this person may read Temporal's histories: they are those of all provinces here."""
+    """Return whether the user may read Temporal histories, as auditor of every province."""
     return {one.id for one in records.provinces()} <= set(actor.scopes(Role.AUDITOR, at))
 
 
@@ -129,7 +132,7 @@ def sight_of(
     at: datetime,
     provinces_read: Callable[[], Collection[Province]] | None = None,
 ) -> Sight:
-    """What this person may read now. A page has read the provinces for their names, and gives them."""
+    """Compute what the user may read at `at`. `provinces_read` supplies cached provinces."""
     central = {scope for role in AT_THE_CENTRE for scope in actor.scopes(role, at)}
     every = (provinces_read or records.provinces)() if central else ()
     provinces = [one.id for one in every if central.intersection(one.centre)]
@@ -148,26 +151,28 @@ def sight_of(
 
 
 def may_read(sight: Sight, unit_id: str) -> bool:
-    """Whether what is a unit's own, such as its record, is within sight."""
+    """Return whether the user may read a unit's own data, such as its record."""
     return sight.everything or unit_id in sight.unit_ids
 
 
 def may_read_round(sight: Sight, round_: BlocRound) -> bool:
-    """The units that belong to the bloc in that year, whoever leads it then, and the centre."""
+    """Return whether the user is in or leads the round's bloc, or works at the centre."""
     return round_.id in sight.round_ids or sight.has_all_of(round_.province_id)
 
 
 def may_read_nomination(sight: Sight, nomination: Nomination) -> bool:
-    """Whether somebody may read a nomination: its unit, its bloc of that year, the centre, and
-    whichever agency was asked for its opinion."""
-    asked = {one.agency_id for one in nomination.consultations}
+    """Return whether the user is of its unit, its round, the centre or a consulted agency."""
+    consulted = {one.agency_id for one in nomination.consultations}
     in_bloc = nomination.round_id in sight.round_ids
-    return in_bloc or bool(asked & {*sight.agency_ids}) or may_read(sight, nomination.unit_id)
+    return in_bloc or bool(consulted & {*sight.agency_ids}) or may_read(sight, nomination.unit_id)
 
 
 def as_seen(sight: Sight, nomination: Nomination) -> Nomination:
-    """All of it for the centre, and for its unit but for the centre's own notes; for others without
-    what may speak of the unit's record."""
+    """Redact a nomination for the reader.
+
+    The centre sees everything, and the unit all but the centre's notes. Others see nothing that
+    could reveal the unit's record.
+    """
     if sight.has_all_of(nomination.province_id):
         return nomination
     if may_read(sight, nomination.unit_id):
@@ -178,53 +183,55 @@ def as_seen(sight: Sight, nomination: Nomination) -> Nomination:
 def seen_nomination(
     records: RegisterQueries, sight: Sight, nomination_id: str, on: date | None = None
 ) -> Nomination:
-    """The case as this person may read it, now or as it stood at the end of a day; raises Unknown
-    where it is not within sight today, whatever was then."""
+    """Load a redacted nomination, now or as of the end of day `on`.
+
+    Raises Unknown if the user may not read it today, whatever applied then.
+    """
     found = records.nomination(nomination_id)
     check_sight(may_read_nomination(sight, found), "nomination", nomination_id)
     return as_seen(sight, records.nomination_on(nomination_id, on) if on else found)
 
 
 def own_nomination(records: RegisterQueries, sight: Sight, nomination_id: str) -> Nomination:
-    """The case as it is kept, for those who may read its unit's record; raises Unknown."""
+    """Load an unredacted nomination; raise Unknown unless the user may read its unit."""
     found = records.nomination(nomination_id)
     check_sight(may_read(sight, found.unit_id), "nomination", nomination_id)
     return found
 
 
 def may_read_decision(sight: Sight, decision: Decision) -> bool:
-    """An issued decision is public among the accounts; a draft is the centre's own paper."""
+    """Return whether the decision is issued, or the user works at its province's centre."""
     return decision.stage is DecisionStage.ISSUED or sight.has_all_of(decision.province_id)
 
 
 def may_read_sitting(sight: Sight, sitting: Sitting) -> bool:
-    """The council's sittings are the centre's."""
+    """Return whether the user works at the centre of the sitting's province."""
     return sight.has_all_of(sitting.province_id)
 
 
 def find_round(records: RegisterQueries, sight: Sight, round_id: str) -> BlocRound:
-    """Raises Unknown where it is not there or not within sight; so do the next two."""
+    """Load a round; raise Unknown if it is missing or hidden from the user."""
     found = records.round(round_id)
     check_sight(may_read_round(sight, found), "round", round_id)
     return found
 
 
 def find_sitting(records: RegisterQueries, sight: Sight, sitting_id: str) -> Sitting:
-    """The sitting, for whoever may read it."""
+    """Load a sitting; raise Unknown if it is missing or hidden from the user."""
     found = records.sitting(sitting_id)
     check_sight(may_read_sitting(sight, found), "sitting", sitting_id)
     return found
 
 
 def find_decision(records: RegisterQueries, sight: Sight, decision_id: str) -> Decision:
-    """Find a decision as this reader may know it; raises Unknown."""
+    """Load a redacted decision; raise Unknown if it is missing or hidden from the user."""
     found = records.decision(decision_id, sight)
     check_sight(may_read_decision(sight, found), "decision", decision_id)
     return found
 
 
 def may_read_ballot(records: RegisterQueries, sight: Sight, owner: str) -> bool:
-    """A bloc's ballot is its bloc's to read; the council's, the centre's. ``owner`` owns the ballot."""
+    """Return whether the user may read `owner`, the ballot's round or sitting."""
     noun, _, subject = owner.partition(":")
     if noun == "round":
         return may_read_round(sight, records.round(subject))
@@ -232,7 +239,7 @@ def may_read_ballot(records: RegisterQueries, sight: Sight, owner: str) -> bool:
 
 
 def find_ballot_in_sight(records: RegisterQueries, sight: Sight, ballot_id: str) -> BallotView:
-    """Raises Unknown, or Unsettled while the box of an opened ballot is still being set up."""
+    """Load a visible ballot or raise Unknown; raise Unsettled while it is being created."""
     try:
         view = records.ballot(ballot_id)
     except Unknown:
@@ -243,7 +250,7 @@ def find_ballot_in_sight(records: RegisterQueries, sight: Sight, ballot_id: str)
 
 
 def _check_no_box_awaited(records: RegisterQueries, sight: Sight, ballot_id: str) -> None:
-    """A round or sitting names its ballot a moment before there is a box: ask again then."""
+    """Raise Unsettled if a round or sitting names this ballot but its box is not ready."""
     owner_id = ballot_id.rpartition(".")[0]
     with suppress(Unknown):
         round_ = records.round(owner_id)
@@ -259,7 +266,7 @@ def _check_no_box_awaited(records: RegisterQueries, sight: Sight, ballot_id: str
 
 
 def may_read_case(database: Database, sight: Sight, chain: str) -> bool:
-    """Whether what is done under ``noun:id`` is within sight; raises Unknown where it is not there."""
+    """Return whether the user may read ``noun:id``; raise Unknown if it does not exist."""
     noun, _, subject = chain.partition(":")
     records = database.records
     match noun:
@@ -277,26 +284,28 @@ def may_read_case(database: Database, sight: Sight, chain: str) -> bool:
             return may_read(sight, database.subject_records.subject(subject).unit_id)
         case "exemplar":
             return may_read(sight, records.exemplar(subject).unit_id)
-    # Units, blocs and movements are known to everyone who is signed in; the rest is the centre's.
+    # Every signed-in user may read units, blocs and movements; only the centre reads the rest.
     return noun in {"unit", "bloc", "movement"} or records.is_of_centre(sight, chain)
 
 
 HIDING = frozenset({"nomination", "round", "ballot", "sitting", "decision", "subject"})
-"""What not everyone may read, as addresses and fields name it."""
+"""The case types with restricted visibility, as URL parameters and fields name them."""
 
 
 def refusal_as_told(
     database: Database, actor: Actor, named: Iterable[tuple[str, str]], error: DomainError
 ) -> DomainError:
-    """The refusal, or that there is no such case: to say why an act is not possible on one that is out
-    of sight would tell that it is there. ``named`` are fields, such as ``round_id``, with their ids."""
+    """Return the refusal, or Unknown if it would reveal that a hidden case exists.
+
+    ``named`` holds the request's fields, such as ``round_id``, with their ids.
+    """
     cases = [(name.removesuffix("s").removesuffix("_id"), subject) for name, subject in named]
     cases = [(noun, subject) for noun, subject in cases if noun in HIDING and subject]
     if not cases:
         return error
     sight = sight_of(database.records, actor, datetime.now(UTC))
     if sight.everything:
-        cases = cases[:1]  # of a long list the refusal itself says which is not there
+        cases = cases[:1]  # for a long list, the refusal itself names the missing case
     try:
         for noun, subject in cases:
             if noun == "ballot":
@@ -311,9 +320,11 @@ def refusal_as_told(
 def looked_through(
     sight: Sight, actor: Actor, units: UnitHistories, unit_id: str, at: datetime
 ) -> tuple[list[str], bool]:
-    """Choose whose records are looked through for prospects, and whether with their people: of the
-    unit that is named, or one's own, all of them; else every unit in sight by itself. Units that
-    have ended are among them, and a unit brings those merged into it."""
+    """Return the units whose records to search, and whether to include their people.
+
+    These are the given unit or the user's own, with people; otherwise every visible unit, without.
+    Ended units count, and a unit includes those merged into it.
+    """
     named = [unit_id] if unit_id else actor.scopes(Role.UNIT_OFFICER, at)
     day = at.astimezone(HANOI).date()
     found = [
@@ -326,7 +337,7 @@ def looked_through(
 
 
 def note_reader(database: Database, file: SubjectFile, actor: Actor, at: datetime) -> None:
-    """Note who reads of a disciplinary measure, but for the unit's own people."""
+    """Record the reader if the file has a disciplinary measure and they are outside its unit."""
     if any(one.kind is FactKind.DISCIPLINE for one in file.facts):
         note_discipline_read(database.personal, file.subject.id, file.subject.unit_id, actor, at)
 
@@ -340,11 +351,7 @@ def note_discipline_read(
 
 
 def check_sight(allowed: bool, noun: str, subject: str) -> None:
-    """Answer as if a case out of sight did not exist, so that a stranger learns nothing.
-
-    Raises:
-        Unknown: it is not within sight.
-    """
+    """Raise Unknown unless allowed, so that a hidden case looks like a missing one."""
     if not allowed:
         raise Unknown(noun=noun, id=subject)
 
@@ -352,22 +359,22 @@ def check_sight(allowed: bool, noun: str, subject: str) -> None:
 def own_subscription(
     database: Database, actor: Actor, subscription_id: str, at: datetime
 ) -> Subscription:
-    """A subscription, for the administrators who keep it alone; raises Unknown."""
+    """Load a subscription; raise Unknown unless the user administers its province."""
     found = database.subscriptions.subscription(subscription_id)
-    is_kept = actor.holds(Role.ADMINISTRATOR, found.province_id, at)
-    check_sight(is_kept, "subscription", subscription_id)
+    is_administrator = actor.holds(Role.ADMINISTRATOR, found.province_id, at)
+    check_sight(is_administrator, "subscription", subscription_id)
     return found
 
 
 def own_batch(batches: SigningBatches, actor: Actor, batch_id: str) -> SigningBatch:
-    """A batch of signatures, for whoever began it alone; raises Unknown."""
+    """Load a signing batch; raise Unknown unless the user started it."""
     batch = batches.batch(batch_id)
     check_sight(batch.account_id == actor.account_id, "signing_batch", batch_id)
     return batch
 
 
 def stored_record(records: SubjectRecords, subject_id: str, sight: Sight) -> SubjectRecord:
-    """Read what counts on a subject's record, for its unit and the centre alone. Raises Unknown."""
+    """Load the facts that count for a subject, for its unit or the centre; else raise Unknown."""
     check_sight(may_read(sight, records.subject(subject_id).unit_id), "subject", subject_id)
     return record_as_told(records.record(subject_id), sight)
 
@@ -385,7 +392,7 @@ def read_record_to_judge(
 def read_nominee_record(
     records: SubjectRecords, nomination: Nomination, sight: Sight, until: datetime | None
 ) -> SubjectRecord:
-    """Read the record of whom a nomination names; an empty one before their first nomination.
+    """Load the nominee's record, which is empty before their first nomination.
 
     Raises:
         Unknown: the reader may not read the records of the nominating unit.
@@ -403,14 +410,14 @@ def read_nominee_record(
 
 
 def record_as_told(record: SubjectRecord, sight: Sight) -> SubjectRecord:
-    """What counts on a record, as this reader is told of it."""
+    """Redact the record's holds, unless the reader works at the centre."""
     if sight.is_central:
         return record
     return replace(record, holds=tuple(map(matter_as_told, record.holds)))
 
 
 def stored_file(records: SubjectRecords, subject_id: str, sight: Sight) -> SubjectFile:
-    """Read all that is kept of a subject, for its unit and the centre alone. Raises Unknown."""
+    """Load all of a subject's facts, for its unit or the centre; else raise Unknown."""
     file = records.file(subject_id)
     check_sight(may_read(sight, file.subject.unit_id), "subject", subject_id)
     if sight.is_central:
@@ -426,15 +433,15 @@ def _fact_as_told(fact: RecordedFact) -> RecordedFact:
 
 
 def receipts_for(records: RegisterQueries, actor: Actor, at: datetime) -> tuple[BallotReceipt, ...]:
-    """Newest first."""
-    wanted = [
+    """List the vote receipts of the user and their units, newest first."""
+    queries = [
         HistoryFilter(tag=CAST_TAG, account_id=actor.account_id),
         *(
             HistoryFilter(tag=CAST_TAG, unit_id=unit_id)
             for unit_id in actor.scopes(Role.UNIT_OFFICER, at)
         ),
     ]
-    found = {cast.hash: cast for one in wanted for cast in read_all(partial(records.history, one))}
+    found = {cast.hash: cast for one in queries for cast in read_all(partial(records.history, one))}
     newest_first = sorted(found.values(), key=lambda cast: cast.entry.at, reverse=True)
     return own_receipts(newest_first, actor, at)
 
@@ -442,7 +449,7 @@ def receipts_for(records: RegisterQueries, actor: Actor, at: datetime) -> tuple[
 def own_certificates(
     certificates: Certificates, actor: Actor, at: datetime
 ) -> tuple[BoundCertificate, ...]:
-    """What this person signs with now: their own certificates, and the seal as records clerk."""
+    """List the user's current certificates, including the seal's for a records clerk."""
     seals = map(seal_of, actor.scopes(Role.RECORDS_CLERK, at))
     return tuple(one for of in (actor.account_id, *seals) for one in certificates.bound_to(of, at))
 
@@ -450,7 +457,7 @@ def own_certificates(
 def own_certificate(
     certificates: Certificates, actor: Actor, fingerprint: str, at: datetime
 ) -> BoundCertificate:
-    """One of these; raises Unknown."""
+    """Return the user's certificate with this fingerprint, or raise Unknown."""
     every = own_certificates(certificates, actor, at)
     found = next((one for one in every if one.certificate.fingerprint == fingerprint), None)
     return require_found(found, "certificate", fingerprint)

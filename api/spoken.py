@@ -1,4 +1,4 @@
-"""Findings of the rules in the reader's language: in a refusal, in the book, on a page."""
+"""Formats findings, refusals and the authors of audit entries in the reader's language."""
 
 import json
 import re
@@ -9,35 +9,36 @@ from suyton.domain.record.eligibility import change_named
 from suyton.wording import Language, Wording
 
 _LISTED = {"scope": "initiative_scope", "level": "discipline_level", "cause": "hold_cause"}
-"""Fields of a fact that take the codes of a list, with its vocabulary."""
+"""The translation vocabulary of each fact field that takes a code."""
 
 
 def word_facts(wording: Wording, language: Language, facts: Mapping[str, str]) -> dict[str, str]:
-    """The facts of a refusal, ready for its sentence: the first finding and faults are said, the
-    rest stays."""
-    said = dict(facts)
+    """Translate a refusal's structured facts for its message; of findings, only the first."""
+    formatted = dict(facts)
     if vocabulary := _LISTED.get(facts.get("field", "")):
         codes = facts["allowed"].split(", ")
-        said["allowed"] = ", ".join(wording.term(language, vocabulary, one) for one in codes)
+        formatted["allowed"] = ", ".join(wording.term(language, vocabulary, one) for one in codes)
     if "issuer" in facts and "cause" not in facts:
         # An earlier version's certificate_untrusted names no cause.
-        said |= {"cause": "unspecified", "authority": facts["issuer"]}
+        formatted |= {"cause": "unspecified", "authority": facts["issuer"]}
     if "findings" in facts:
         found = json.loads(facts["findings"])
         first = (finding_said(wording, language, one["code"], one["facts"]) for one in found[:1])
-        said["findings"] = "".join(first)
+        formatted["findings"] = "".join(first)
     if "cells" in facts:
-        said["cells"] = "; ".join(cells_said(wording, language, facts["cells"]))
+        formatted["cells"] = "; ".join(cells_said(wording, language, facts["cells"]))
     if "changes" in facts:
-        said["changes"] = _format_changes(wording, language, facts["changes"], int(facts["count"]))
+        formatted["changes"] = _format_changes(
+            wording, language, facts["changes"], int(facts["count"])
+        )
     if "provision" in facts:
         one = json.loads(facts["provision"])
-        said["provision"] = wording.say(language, f"provision.{one['code']}", **one["facts"])
-    return said
+        formatted["provision"] = wording.say(language, f"provision.{one['code']}", **one["facts"])
+    return formatted
 
 
 def _format_changes(wording: Wording, language: Language, listed: str, count: int) -> str:
-    """Say what has changed in a draft since it was printed."""
+    """Format what has changed in a draft since it was printed."""
     changes = [
         wording.say(language, f"draft_change.{change['what']}", **change)
         for change in json.loads(listed)
@@ -48,7 +49,7 @@ def _format_changes(wording: Wording, language: Language, listed: str, count: in
 
 
 def cells_said(wording: Wording, language: Language, written: str) -> list[str]:
-    """Each fault of a spreadsheet with the cell in which it stands."""
+    """Format each spreadsheet error with its cell."""
     return [
         ": ".join(
             part
@@ -60,19 +61,19 @@ def cells_said(wording: Wording, language: Language, written: str) -> list[str]:
 
 
 def finding_said(wording: Wording, language: Language, code: str, facts: Mapping[str, str]) -> str:
-    """One finding's sentence."""
+    """Format a finding."""
     return wording.say(language, f"finding.{code}", **facts)
 
 
-def change_said(wording: Wording, language: Language, wanted: str) -> str:
-    """One paper or fact that would change a finding."""
-    head, facts = change_named(wanted)
+def change_said(wording: Wording, language: Language, change: str) -> str:
+    """Format the paper or fact that would change a finding."""
+    head, facts = change_named(change)
     key = f"change.{head}"
-    return wording.say(language, key, **facts) if wording.has(language, key) else wanted
+    return wording.say(language, key, **facts) if wording.has(language, key) else change
 
 
 def actor_said(wording: Wording, language: Language, sealed: SealedEntry, *besides: str) -> str:
-    """Say who stands behind an entry if that is not simply its actor; otherwise return ""."""
+    """Format who is responsible for an audit entry, or "" if that is simply its actor."""
     signature, cause = sealed.signature, sealed.caused_by
     if signature and signature.entered_by:
         return signature_said(wording, language, signature, cause.number if cause else "", *besides)
@@ -82,7 +83,7 @@ def actor_said(wording: Wording, language: Language, sealed: SealedEntry, *besid
 def signature_said(
     wording: Wording, language: Language, signature: RecordedSignature, number: str, *besides: str
 ) -> str:
-    """Name the signer and whoever entered the signature. ``besides`` says more of the latter."""
+    """Format the signer and who entered the signature. ``besides`` describes the latter."""
     entered_by = ", ".join((signature.entered_by, *besides))
     if signature.status is not SignatureStatus.CURRENT:
         key = f"signature.{signature.status}"
@@ -93,9 +94,9 @@ def signature_said(
 
 
 def cause_said(wording: Wording, language: Language, cause: Cause, *besides: str) -> str:
-    """Who stands behind a line that the process entered, with the count and the decision's number.
+    """Format who caused a system-made audit entry, with the votes and decision number.
 
-    ``besides`` says more of those whose act has no sentence of its own, such as on whose behalf.
+    ``besides`` adds details, such as on whose behalf, if the act has no message of its own.
     """
     signed_for = cause.capacity == "for_the_chairman"
     key = f"cause.{'signed_for' if signed_for else cause.tag.rpartition(':')[2]}"
@@ -116,7 +117,7 @@ _PHRASES = {
     "scores": "used.scores",
     "movement": "used.movement",
 }
-"""What the engine says of a fact besides codes, the longer phrases first."""
+"""Wording keys of the rules engine's fixed phrases, longer phrases first."""
 
 _CODES = (
     "fact_kind",
@@ -129,7 +130,7 @@ _CODES = (
     "counted_share",
     "award",
 )
-"""Vocabularies in which a word of a fact may be a code; the first word names the kind."""
+"""Vocabularies for the codes in a fact. Only its first word can be a ``fact_kind``."""
 
 _WORD = re.compile(
     "|".join(rf"\b{phrase}\b" for phrase in _PHRASES) + r"|(?<![\w-])[a-z_]+(?![\w-])"
@@ -137,7 +138,7 @@ _WORD = re.compile(
 
 
 def used_said(wording: Wording, language: Language, used: str) -> str:
-    """A fact that a rule looked at, such as ``rating 2023: excellent``, in the reader's words."""
+    """Translate a fact that a rule used, such as ``rating 2023: excellent``."""
 
     def worded(found: re.Match[str]) -> str:
         word = found[0]

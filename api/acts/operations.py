@@ -1,7 +1,7 @@
-"""How an act becomes a JSON operation: its body, its description and its way to the case.
+"""Generates the JSON route, body model and OpenAPI description of each act.
 
-The body has the fields of the request class that people are asked for, each as strict as its
-kind allows; what stands in the address is not asked again.
+The body has the request class's user-supplied fields, validated by kind, except those in the URL
+path.
 """
 
 import inspect
@@ -60,21 +60,21 @@ ExpectedRevision = Annotated[
 
 @dataclass(frozen=True)
 class Operation:
-    """Where a request is sent, and what its documentation adds to what the request says."""
+    """An act's route: its request class, its path and its OpenAPI documentation."""
 
     request: AnyRequest | type[Opening]
     path: str
-    """Below the case's address; a field in braces is read from there."""
+    """Relative to the case's URL. A field in braces is a path parameter."""
     summary: str
     stage: str
-    """Where the receipt of the example leaves the case."""
+    """The case's stage in the example receipt."""
     refusals: Sequence[str] = ()
-    """Problems of its own, by code."""
+    """Problem codes specific to this operation."""
     example: Mapping[str, object] = field(default_factory=dict)
     left_out: Mapping[str, object] = field(default_factory=dict)
-    """What it means where a field is not sent that the request itself always has."""
+    """Defaults in the JSON body for fields that the request class requires."""
     published_as: Mapping[type, str] = field(default_factory=dict)
-    """What clients call its body or a part of it, where the class does not say."""
+    """Published schema names of the body and its nested types, where they differ."""
 
     @property
     def first_act(self) -> AnyRequest:
@@ -82,7 +82,7 @@ class Operation:
 
     @property
     def takes_revision(self) -> bool:
-        """Tell whether it acts on an existing case, which can be asked for ``expected_revision``."""
+        """Whether it acts on an existing case, and so accepts ``expected_revision``."""
         return not isinstance(self, OpeningOperation)
 
 
@@ -92,17 +92,17 @@ def _open_case(acts: Acts, actor: Actor, key: str, wanted: Opening) -> Awaitable
 
 @dataclass(frozen=True, kw_only=True)
 class OpeningOperation(Operation):
-    """One that opens a case: its path is below the address of the noun."""
+    """An operation that opens a case. Its path is relative to the collection's URL."""
 
     by: Callable[[Acts, Actor, str, Any], Awaitable[Receipt]] = _open_case
     location: str = "/{}"
-    """Where the case is then, below the same address."""
+    """The Location of the new case, relative to the collection's URL."""
     name: str = ""
-    """Where it is not that of its first act."""
+    """The route's name, if not that of its first act."""
 
 
 def add_operations(router: APIRouter, noun: str, operations: Sequence[Operation]) -> None:
-    """Give a noun's router one operation for each."""
+    """Add a POST route to the router for each operation."""
     for one in operations:
         name, path, status = name_of(one.first_act), f"/{{{noun}_id}}{one.path}", 200
         if isinstance(one, OpeningOperation):
@@ -154,8 +154,7 @@ def _receipt(operation: Operation, noun: str) -> object:
 
 
 def _refusals(operation: Operation) -> tuple[str, ...]:
-    """List the errors that an operation may meet: its own, and those that its fields bring
-    along."""
+    """List an operation's problem codes: its own, and those implied by its fields."""
     request, found = operation.first_act, {*operation.refusals}
     rows = request.procedure.transitions
     if any(row.needs_reason for row in rows if row.act is request.act):
@@ -171,27 +170,30 @@ def _refusals(operation: Operation) -> tuple[str, ...]:
 
 
 def body_of(operation: Operation, in_path: Sequence[str]) -> type[BaseModel] | None:
-    """Build the model of the JSON sent with the request. None where its address says it all."""
+    """Build the request body's model, or None if all fields are in the path."""
     request: type = operation.request
-    asked = {name: one for name, one in asked_of(request).items() if name not in in_path}
-    if not asked:
+    hints = {name: one for name, one in asked_of(request).items() if name not in in_path}
+    if not hints:
         return None
     name = f"{operation.first_act.procedure.noun.capitalize()}{request.__name__}"
-    made = _fields(request, asked, operation.published_as, operation.left_out)
+    definitions = _fields(request, hints, operation.published_as, operation.left_out)
     name, config = operation.published_as.get(request, name), example(**operation.example)
-    return create_model(name, __config__=config, __doc__=request.__doc__, **made)
+    return create_model(name, __config__=config, __doc__=request.__doc__, **definitions)
 
 
 def _fields(
-    kind: type, asked: Mapping[str, Any], names: Mapping[type, str], left_out: Mapping[str, object]
+    kind: type, hints: Mapping[str, Any], names: Mapping[type, str], left_out: Mapping[str, object]
 ) -> dict[str, Any]:
-    """The fields of a model, each with its type and default."""
-    made = {}
-    for one in (one for one in fields(kind) if one.name in asked):
+    """Return the type and default of each field, for ``create_model``."""
+    definitions = {}
+    for one in (one for one in fields(kind) if one.name in hints):
         usual = one.default if one.default_factory is MISSING else one.default_factory()
         default = left_out.get(one.name, ... if usual is MISSING else usual)
-        made[one.name] = _type_in_json(asked[one.name], names, is_required=default is ...), default
-    return made
+        definitions[one.name] = (
+            _type_in_json(hints[one.name], names, is_required=default is ...),
+            default,
+        )
+    return definitions
 
 
 _KINDS: Mapping[str, Any] = {
@@ -207,7 +209,7 @@ _KINDS: Mapping[str, Any] = {
 
 
 def _type_in_json(hint: Any, names: Mapping[type, str], *, is_required: bool = False) -> Any:
-    """The type of a field as JSON brings it: bounded, and times with their zone."""
+    """Map a domain type to its validated JSON type, with bounds and time zones."""
     if get_origin(hint) is Annotated:
         return _KINDS[hint.__metadata__[0]]
     if hint is str:
@@ -237,7 +239,7 @@ _PLAIN: dict[Any, Any] = {
 
 @cache
 def _part(kind: type, name: str | None) -> type[BaseModel]:
-    """A part of a body, such as one line of a sheet, as strict as the whole."""
+    """Build the model of a nested dataclass, such as a line of a score sheet."""
     made = _fields(kind, get_type_hints(kind, include_extras=True), {}, {})
     model = create_model(
         name or f"{kind.__name__}Sent", __base__=RequestBody, __doc__=kind.__doc__, **made
@@ -247,11 +249,11 @@ def _part(kind: type, name: str | None) -> type[BaseModel]:
 
 
 _DOMAIN: dict[type[BaseModel], type] = {}
-"""For each part of a body, what the domain knows it as."""
+"""The domain class of each nested body model."""
 
 
 def as_domain(value: Any) -> Any:
-    """Turn what was sent into what the domain takes."""
+    """Convert a validated body value to domain objects, recursively."""
     if isinstance(value, BaseModel):
         parts = {name: as_domain(getattr(value, name)) for name in type(value).model_fields}
         return _DOMAIN[type(value)](**parts)

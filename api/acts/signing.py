@@ -1,7 +1,7 @@
-"""Acts on a decision's paper: prepared, signed, numbered, sealed and issued.
+"""Acts that prepare, sign, number, seal and issue a decision's PDF.
 
-A password or PIN opens a key here, in this process, and goes no further: the workflow gets the
-signed file, and looks at that. A file that was signed elsewhere comes the same way.
+A password or PIN unlocks the key in this process and never leaves it. The workflow receives only
+the signed file and verifies it, as it does a file signed elsewhere.
 """
 
 import io
@@ -40,7 +40,7 @@ PDF = "application/pdf"
 
 WRONG_SECRETS = 3
 REST_SECONDS = 300.0
-"""So many wrong ones by one person, then one each rest: a token locks itself after a few."""
+"""After `WRONG_SECRETS` failures, one attempt per interval: hardware tokens lock themselves."""
 
 log = logging.getLogger("suyton.signing")
 
@@ -50,7 +50,7 @@ def _field_of(bound: BoundCertificate) -> str:
 
 
 class SigningActs:
-    """The signer's and the records clerk's acts, with the key that this service reaches or not."""
+    """The signer's and records clerk's acts, with a server-side key or a file signed elsewhere."""
 
     def __init__(
         self,
@@ -61,8 +61,11 @@ class SigningActs:
         wages_of: Callable[[Decision], tuple[BaseWage, ...]],
         ways_of: Callable[[Decision, datetime], SigningWays],
     ) -> None:
-        """``wages_of`` finds the base wages that are known now where a decision is made, and
-        ``ways_of`` how its province lets a draft be signed."""
+        """Wire up the services.
+
+        ``wages_of`` returns the base wages of a decision's province, and ``ways_of`` how that
+        province lets a draft be signed.
+        """
         self._engine = engine
         self._paperwork = paperwork
         self._certificates = certificates
@@ -95,12 +98,12 @@ class SigningActs:
             ways.check_digital()
 
     async def check_ready(self, person: str, holder: str, secret: str, at: datetime) -> None:
-        """The key opens, and its certificate is good and bound to the holder: asked before anything
-        is done, so that nothing is signed and no number spent in vain.
+        """Check that the key unlocks and its certificate is valid and bound to the holder.
 
-        Wrong secrets are counted by ``person``, who may use the key: nobody rests for another.
+        Call this first, so that no signature or number is wasted. Wrong secrets are rate limited
+        per ``person``, so that one user cannot lock out another.
 
-        Raises as the Signer port does; KeyResting after some wrong secrets; WrongCertificate.
+        Raises KeyResting, WrongCertificate, and as the Signer port does.
         """
         async with self._guesses.turn(person):
             try:
@@ -115,16 +118,16 @@ class SigningActs:
             raise WrongCertificate(subject=own.subject)
 
     async def sign(self, actor: Actor, key: str, decision_id: str, secret: str) -> Receipt:
-        """Prepare the paper and sign it with the signer's key that this service reaches.
+        """Prepare the PDF and sign it with the signer's server-side key.
 
-        Raises as the Signer port does, and ReadOtherwise where the signer has read another file;
-        nothing is signed then.
+        Raises as the Signer port does, or ReadOtherwise if the signer read a different file.
+        Nothing is signed then.
         """
         sending = SentAct(decision_id, Sign(actor), key)
-        # The case first: written between the two questions, the act would stand in its own way.
+        # Load the case before the receipt, or a concurrent retry could cause a false refusal.
         state: Decision = await run_in_threadpool(self._engine.case, sending)
         if await self._engine.receipt(sending):
-            # In the book already, perhaps there alone: the workflow hears of it with the same file.
+            # Already in the audit log, but the workflow may not know: resend the same file.
             state = await run_in_threadpool(self._engine.case, sending)
             again = Sign(actor, state.signed_paper)
             return await self._engine.act(replace(sending, request=again))
@@ -149,7 +152,7 @@ class SigningActs:
     async def signed_outside(
         self, actor: Actor, key: str, decision_id: str, document: DocumentReference
     ) -> Receipt:
-        """The signer has signed the prepared file; whatever signed it, it is examined alike."""
+        """Submit a signed PDF to the workflow, which verifies it wherever it was signed."""
         await run_in_threadpool(self._check_there, document)
         sending = SentAct(decision_id, Sign(actor, document), key)
         await run_in_threadpool(self.check_mode, sending)
@@ -161,9 +164,9 @@ class SigningActs:
     async def issue(
         self, actor: Actor, key: str, decision_id: str, secret: str, publish: bool
     ) -> Receipt:
-        """Number it, seal it with the office's key that this service reaches, and issue it.
+        """Assign a number, then seal and issue a decision with the office's server-side key.
 
-        The key is opened first: a wrong password or an expired certificate spends no number.
+        The key is checked first, so a wrong password or expired certificate wastes no number.
         """
         sending = SentAct(decision_id, Issue(actor, None, publish), key)
         state: Decision = await run_in_threadpool(self._engine.case, sending)
@@ -193,21 +196,20 @@ class SigningActs:
             self._paperwork.checker.examine(content.read()).check_signatures()
 
     async def _with_number(self, actor: Actor, key: str, state: Decision) -> Decision:
-        """Numbered, and the number on its paper, also where that was cut off in between.
+        """Assign a number and fill it into the PDF, resuming an interrupted attempt.
 
-        Raises:
-            Unsettled: there is still no such paper, as while the store is full.
+        Raises Unsettled if the numbered PDF is still missing, as when the store is full.
         """
         sending = SentAct(state.id, Number(actor), f"{key}:number")
         try:
             await self._engine.act(sending)
         except WrongStage:
-            # Numbered under another key: asking has made its workflow fill in what was missing.
+            # Numbered under another key; this request has made the workflow finish the PDF.
             if state.stage is DecisionStage.SIGNED:
                 raise
         numbered: Decision = await run_in_threadpool(self._engine.case, sending)
         if numbered.numbered_paper is None:
-            # The engine repeats its answer to the same update; asked anew, the workflow fills it in.
+            # Temporal repeats its result for the same update id, so retry under a new one.
             await self._engine.act(sending.anew())
             numbered = await run_in_threadpool(self._engine.case, sending)
         if numbered.numbered_paper is None:
@@ -222,7 +224,7 @@ class SigningActs:
         document: DocumentReference,
         publish: bool,
     ) -> Receipt:
-        """The clerk has sealed the numbered file; it is examined and issued."""
+        """Submit a sealed PDF to the workflow, which verifies and issues it."""
         await run_in_threadpool(self._check_there, document)
         return await self._engine.act(SentAct(decision_id, Issue(actor, document, publish), key))
 
@@ -231,7 +233,7 @@ class SigningActs:
     async def try_signing(
         self, actor: Actor, key: str, bound: BoundCertificate, secret: str
     ) -> Receipt:
-        """Sign the test page with the key that this service reaches; raises as :meth:`sign`."""
+        """Sign the test page with a server-side key; raise as :meth:`sign` does."""
         await self.check_ready(actor.account_id, bound.holder, secret, datetime.now(UTC))
         wish = SigningWish(bound.holder, _field_of(bound), datetime.now(UTC))
         page = await run_in_threadpool(self._paperwork.papers.lay_test, bound)
@@ -241,7 +243,7 @@ class SigningActs:
     async def tried_outside(
         self, actor: Actor, key: str, bound: BoundCertificate, signed: bytes
     ) -> Receipt:
-        """The test page was signed, wherever; it is examined as a decision would be, and not kept."""
+        """Verify a signed test page like a decision, and record the test but not the page."""
         page = await run_in_threadpool(self._paperwork.papers.lay_test, bound)
         own = bound.certificate.fingerprint
         check = self._paperwork.checker.check_added

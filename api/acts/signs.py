@@ -1,5 +1,7 @@
-"""What is typed on a case ends up on papers, if only on its history: a sign that no face has is
-refused where it is typed, while it can still be taken out."""
+"""Rejects characters that no font can print, at input, while the user can still fix them.
+
+Any text typed on a case may end up on a paper, if only on its history.
+"""
 
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import fields, is_dataclass
@@ -9,18 +11,18 @@ from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import NameHasLineBreak, SignUnprintable
 
 FORM_FIELD = {"achievement_name": "achievement"}
-"""What a form calls a field otherwise."""
+"""Form field names that differ from the request's."""
 
 
 def check_signs(check: Callable[[str], None], *given: object) -> None:
-    """Check each text in what somebody ``given`` typed; raises SignUnprintable, which names the field."""
+    """Check every string in the given objects; raise SignUnprintable naming the field."""
     for one in given:
         for name, text in _typed_in(one):
             _check_field(check, name, text)
 
 
 def check_names(check: Callable[[str], None], **names: str) -> None:
-    """Check each name; a refusal names the field that it is given under."""
+    """Check each name; a refusal names its keyword as the field."""
     for field, name in names.items():
         _check_field(check, field, name)
 
@@ -34,7 +36,7 @@ def _check_field(check: Callable[[str], None], field: str, text: str) -> None:
 
 
 def _typed_in(given: object, name: str = "") -> Iterator[tuple[str, str]]:
-    """Every text, with the field that it stands in."""
+    """Yield every nested string with its field name."""
     if isinstance(given, str):
         yield name, given
     elif isinstance(given, Mapping):

@@ -1,6 +1,6 @@
-"""Every act on a case, as programs send it: one row an act.
+"""The table of JSON operations, one row per act.
 
-Who may do it, when, and what it changes stands with its request in the domain.
+Each act's permissions, stages and effects are defined with its request class in the domain.
 """
 
 from api.acts import Acts
@@ -283,7 +283,7 @@ _LINE = {"code": "I.1", "points": "48.5", "reason": "", "evidence": [{**PAPER, "
 _CHANGED = {"code": "I.1", "points": "47.5", "reason": "Một báo cáo chậm", "evidence": []}
 _SHEET = ("no_score_table", "other_table", "criterion_unknown", "criterion_missing",
           "points_out_of_range", "not_a_member")
-"""What may be wrong with any filled sheet."""
+"""Problems of any score sheet."""
 
 SHEETS = (
     Operation(of_sheets.AdoptScoreTable, "/score-table", "Adopt the bloc's score table", "scoring",
@@ -308,7 +308,7 @@ SHEETS = (
 )
 
 _LISTED = ("no_candidates", "nomination_not_ready", "case_held", "mixed_rules", "rules_missing")
-"""What may be wrong with any list of nominations."""
+"""Problems of any list of nominations."""
 
 SITTINGS = (
     OpeningOperation(openings.Convening, "", "Convene a sitting of the council", "convened",
@@ -369,7 +369,7 @@ _BY_HAND = ("day_ahead", "day_before_draft", "no_live_assignment", "chairman_alo
             "number_invalid", "document_missing", "not_a_scan", "scan_in_parts", "scan_is_draft", "scan_taken",
             "scan_of_other_decision", "scan_of_other_print", "file_too_hard", "checker_busy", "prize_uncertain",
             "drafter_cannot_sign")
-"""What may be wrong with whatever is entered of a paper signed by hand."""
+"""Problems of any entry of a hand-signed decision."""
 _CHANGING = ("not_a_grant", "not_a_recipient", "already_cancelled", "nomination_not_ready", "no_candidates",
              "dossier_destroyed", "reason_missing", "no_live_assignment", "chairman_alone", "drafter_cannot_sign")
 _ANNULLING = ("not_on_paper", "changed_since_entry", "nomination_not_ready", "nomination_built_on_entry")

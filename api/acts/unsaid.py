@@ -1,4 +1,4 @@
-"""What a proposal leaves unsaid, and what it then means."""
+"""Defaults for the fields that a proposal omits."""
 
 from collections.abc import Collection
 from dataclasses import replace
@@ -22,11 +22,12 @@ def as_meant(
     wanted: Candidature,
     unsaid: Collection[str],
 ) -> Candidature:
-    """Fill in what a proposal leaves unsaid: the one unit that the actor speaks for, this year or
-    the round that its bloc holds now, what the award leaves no choice of, and whom a name alone
-    means by the unit's record.
+    """Fill in the fields that a proposal omits.
 
-    Raises UnitNeeded, BlocTakesNone, AwardUnknown, RouteUnknown, UnitsAlone.
+    The defaults are the actor's only unit, the current year or the bloc's open round, the award's
+    only options, and the subject with the given name in the unit's records.
+
+    Raises UnitNeeded, BlocTakesNone, AwardUnknown, RouteUnknown or UnitsAlone.
     """
     now = datetime.now(UTC)
     today = now.astimezone(HANOI).date()
@@ -37,7 +38,7 @@ def as_meant(
         wanted = replace(wanted, unit_id=units[0])
     year = wanted.year or today.year
     if wanted.unit_id not in units or wanted.round_id:
-        return replace(wanted, year=year)  # a stranger is refused, and learns nothing before
+        return replace(wanted, year=year)  # reveal nothing to an unauthorised user
     records = database.records
     rules = rulebooks.in_force(records.province_of(wanted.unit_id).id)
     rule = rules.for_case(wanted.kind, year, today).award(wanted.award_id)
@@ -51,21 +52,25 @@ def as_meant(
     raise BlocTakesNone(unit=unit_name, award=wanted.award_id)
 
 
-def _name_subject(database: Database, wanted: Candidature, unit_name: str) -> Candidature:
-    """Fill in the record or the name of the subject, where only one of both is said."""
-    unit_id, subject_id, name = wanted.unit_id, wanted.subject_id, wanted.subject_name
+def _name_subject(database: Database, candidature: Candidature, unit_name: str) -> Candidature:
+    """Fill in the subject's id or name, if only one is given."""
+    unit_id, subject_id, name = (
+        candidature.unit_id,
+        candidature.subject_id,
+        candidature.subject_name,
+    )
     if name and not subject_id:
         subject_id, name = whom(database, unit_id, unit_name, name)
     elif subject_id and not name:
         of_unit = database.subject_records.subjects_of(unit_id)
         name = next((one.name for one in of_unit if one.id == subject_id), "")
-    return replace(wanted, subject_id=subject_id, subject_name=name)
+    return replace(candidature, subject_id=subject_id, subject_name=name)
 
 
 def whom(database: Database, unit_id: str, unit_name: str, typed: str) -> tuple[str, str]:
-    """Id and name of whoever is meant by a name: the unit itself, one of its people, somebody new.
+    """Resolve a typed name to a subject's id and name; both are empty for the unit itself.
 
-    Within a unit one name is one record; nobody has to know its code.
+    Within a unit a name identifies one record. An unknown name gets a new id.
     """
     name = " ".join(typed.split())
     if not name or is_same(name, unit_name):

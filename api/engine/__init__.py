@@ -1,6 +1,6 @@
-"""The API's side of Temporal, and all that brings workflows and register together again.
+"""The API's Temporal client code, and reconciliation of workflows with the database.
 
-``sender`` takes an act to its workflow, ``starts`` begins workflows, and ``absences`` tells Temporal's
-faults apart. ``repairs`` finds and mends what the engine has lost, also for an act that was not done;
-``forgotten`` looks for acts that stand in the book alone (docs/architecture.md, “Why two truths”).
+``sender`` sends acts to workflows, ``starts`` starts workflows, and ``absences`` classifies
+Temporal's errors. ``repairs`` restarts lost or stale workflows. ``forgotten`` finds acts that are
+only in the audit log (docs/architecture.md, “Why two truths”).
 """

@@ -1,4 +1,4 @@
-"""Temporal's faults as the API tells them apart: it is away, or there is no such workflow."""
+"""Classifies Temporal errors: the server is unavailable, or the workflow does not exist."""
 
 import asyncio
 from collections.abc import Iterator
@@ -20,17 +20,20 @@ ASKED_WRONGLY = frozenset(
         RPCStatusCode.PERMISSION_DENIED,
     }
 )
-"""No waiting mends these. After any other status nothing can be said of an act: the server died in
-the middle of a call, or lost the workflow's task with a worker."""
+"""Statuses that no retry fixes.
+
+After any other status the act's outcome is unknown: the server may have died during the call, or
+lost the workflow task with a worker.
+"""
 
 
 class NotRunning(Exception):
-    """No workflow heard it: there is none of this id, or it has ended."""
+    """The workflow does not exist or has ended."""
 
 
 @contextmanager
 def absences() -> Iterator[None]:
-    """Turn every way in which Temporal can be away into EngineAway; raises NotRunning too."""
+    """Translate Temporal outages into EngineAway, and a missing workflow into NotRunning."""
     try:
         with missing_workflow(), cancellable():
             yield
@@ -41,7 +44,7 @@ def absences() -> Iterator[None]:
             raise
         raise EngineAway() from fault
     except RuntimeError as fault:
-        # A lazy client that cannot connect says so in no other way.
+        # A lazy client reports a failed connection only by this message.
         if "client connect" not in str(fault):
             raise
         raise EngineAway() from fault
@@ -49,7 +52,7 @@ def absences() -> Iterator[None]:
 
 @contextmanager
 def missing_workflow() -> Iterator[None]:
-    """Raise NotRunning where Temporal does not find the workflow, or the update, that is asked."""
+    """Raise NotRunning if Temporal does not find the workflow or update."""
     try:
         yield
     except RPCError as fault:
@@ -60,9 +63,9 @@ def missing_workflow() -> Iterator[None]:
 
 @contextmanager
 def cancellable() -> Iterator[None]:
-    """Let a task end that is cancelled while it waits for an update.
+    """Propagate the cancellation of a task that is waiting for an update.
 
-    Temporal's client says the same of that as of a time-out, after which the task would go on.
+    Temporal's client raises the same error as for a timeout, after which the task would continue.
     """
     try:
         yield
@@ -72,9 +75,9 @@ def cancellable() -> Iterator[None]:
         raise
 
 
-async def send_signal(client: Client, chain: str, name: str, word: object) -> bool:
-    """Signal the workflow of a case; whether there is one."""
+async def send_signal(client: Client, chain: str, name: str, payload: object) -> bool:
+    """Signal a case's workflow, and return whether it is running."""
     with suppress(NotRunning), missing_workflow():
-        await client.get_workflow_handle(chain).signal(name, word, rpc_timeout=RPC_LIMIT)
+        await client.get_workflow_handle(chain).signal(name, payload, rpc_timeout=RPC_LIMIT)
         return True
     return False

@@ -1,4 +1,4 @@
-"""An act is written before Temporal knows that it was accepted: a crash between leaves it forgotten."""
+"""Recovers acts written to the audit log just before a crash, which Temporal never recorded."""
 
 import logging
 from collections.abc import Iterator
@@ -24,15 +24,15 @@ from workflows.connection import RPC_LIMIT
 from workflows.messages import UnknownAct
 
 SETTLED_AFTER = timedelta(minutes=1)
-"""By then an act has been confirmed or lost: a local activity may take 15 seconds."""
+"""By then an act is confirmed or lost: a local activity may take 15 seconds."""
 LOOKS_BACK = timedelta(days=1)
-"""How far the first look after a start goes back: the service may have been down for a night."""
+"""How far back the first check after startup goes: the service may have been down overnight."""
 
 log = logging.getLogger("suyton.forgotten")
 
 
 class ForgottenActs(Chore):
-    """Tells a workflow of an act that stands in the book and that Temporal does not know."""
+    """Signals workflows about acts that are in the audit log but unknown to Temporal."""
 
     name = "forgotten"
     pause_seconds = 60.0
@@ -48,19 +48,19 @@ class ForgottenActs(Chore):
         await self.look(datetime.now(UTC))
 
     async def look(self, now: datetime) -> int:
-        """Look for every act since the last look that came through; how many cases were told."""
+        """Check the acts since the last successful check; return how many cases were notified."""
         until = now - SETTLED_AFTER
         since = self._seen_until or until - LOOKS_BACK
         latest = await run_in_threadpool(lambda: list(self._latest(since, until)))
-        told = [await self._tell(one) for one in latest if not await self._is_known(one)]
+        notified = [await self._tell(one) for one in latest if not await self._is_known(one)]
         self._seen_until = until
-        return sum(told)
+        return sum(notified)
 
     def _latest(self, since: datetime, until: datetime) -> Iterator[SealedEntry]:
-        """The last act of each case, where a person did it: whatever it follows is known."""
-        wanted = HistoryFilter(since=since, before=until)
+        """Yield each case's last audit entry if a user made it; earlier ones are known."""
+        query = HistoryFilter(since=since, before=until)
         seen: set[str] = set()
-        for sealed in read_all(partial(self._records.history, wanted)):
+        for sealed in read_all(partial(self._records.history, query)):
             chain = sealed.entry.chain
             if chain not in seen and is_workflow(chain):
                 seen.add(chain)
@@ -73,7 +73,7 @@ class ForgottenActs(Chore):
             with missing_workflow(), cancellable():
                 await handle.get_update_handle(sealed.entry.key).result(rpc_timeout=RPC_LIMIT)
         except (WorkflowUpdateFailedError, WorkflowUpdateRPCTimeoutOrCancelledError):
-            return True  # refused when it was sent again, or on its way still
+            return True  # refused on a retry, or still in progress
         except NotRunning:
             return False
         return True
@@ -81,10 +81,10 @@ class ForgottenActs(Chore):
     async def _tell(self, sealed: SealedEntry) -> bool:
         chain, unknown = sealed.entry.chain, UnknownAct(sealed.entry.key)
         if not await send_signal(self._client, chain, "look_up", unknown):
-            # A case that is over did all that followed before it ended.
+            # Restart a lost workflow. A closed case finished its follow-up work before it ended.
             return await self._bring_back(chain)
-        # Perhaps for nothing: Temporal knows the updates of a case's last run only.
+        # Possibly needless: Temporal knows only the updates of a workflow's latest run.
         log.info("case.told_to_look_up", extra={"chain": chain})
-        # Where the engine was put back, a worker may remember too much to hear it.
+        # After a Temporal restore, a worker with newer cached state may miss the signal.
         await self._bring_back(chain)
         return True

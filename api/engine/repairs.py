@@ -1,9 +1,8 @@
-"""Cases whose workflow is gone, or knows less than the register, begin anew from the register.
+"""Restarts lost or stale workflows from the state in the database.
 
-An engine that was restored from its backup has lost what came after it, and somebody may have
-ended a workflow by mistake. The register knows how each case stands, so its workflow starts there
-as one that is carried on as new, and says again what follows. All that it says has its key:
-whoever has heard it does not heed it twice.
+Restoring Temporal from a backup loses later events, and a workflow may be terminated by mistake.
+The new workflow starts from the stored case, as after continue-as-new, and resends its signals.
+Each signal has an idempotency key, so none is applied twice.
 """
 
 import asyncio
@@ -43,51 +42,53 @@ from workflows.messages import (
 from workflows.options import RECEIPTS_KEPT
 
 AT_ONCE = 16
-"""Cases that are compared side by side: a worker may have to read the history of each."""
+"""Cases compared concurrently; a worker may have to replay each one's history."""
 SETTLED_SECONDS = 2.0
-"""By then a running case knows of an act that it was writing when it was looked at."""
+"""Time for a running workflow to catch up with an act that it was writing."""
 
 log = logging.getLogger("suyton.repairs")
 
 
 class Gap(StrEnum):
-    """How register and engine differ on a case."""
+    """How the database and Temporal differ on a case."""
 
     GONE = "gone"
-    """The case is not over, and no workflow runs."""
+    """The case is open, but no workflow is running."""
     BEHIND = "behind"
-    """Its workflow knows of fewer acts than the register."""
+    """The workflow knows fewer acts than the database."""
     REMEMBERED = "remembered"
-    """The engine was put back, and a worker goes on as if it had not been: it hears nothing new
-    until there is as much of it as was lost."""
+    """Temporal was restored, but a worker has newer cached state.
+
+    The worker ignores new events until the history is as long as before.
+    """
     AHEAD = "ahead"
-    """It knows of acts that the register has lost, and they stand there alone."""
+    """The workflow knows acts that the database has lost."""
     SILENT = "silent"
-    """Its workflow runs and does not answer: no worker is there, or none can go on with it."""
+    """The workflow runs but does not answer: there is no worker, or none can run it."""
     UNHEARD = "unheard"
-    """A list that is over, of which a nomination has not heard what became of it."""
+    """A closed round, sitting or decision has not delivered its result to a nomination."""
 
 
 TO_MEND = frozenset({Gap.GONE, Gap.BEHIND, Gap.REMEMBERED, Gap.UNHEARD})
-"""Where the register has all that there is, so that nothing is lost by beginning anew."""
+"""The gaps where the database is complete, so that a restart loses nothing."""
 
 
 @dataclass(frozen=True)
 class CaseGap:
-    """A case on which register and engine differ."""
+    """A case on which the database and Temporal differ."""
 
     chain: str
     gap: Gap
     registered: int
-    """How many acts the register has."""
+    """The number of acts in the database."""
     known: int = 0
-    """How many the engine knows of."""
+    """The number of acts that the workflow knows."""
     run_id: str = ""
-    """The run that was looked at; empty where none is left."""
+    """The inspected run; empty if none is running."""
 
 
 class Obstacle(Enum):
-    """What became of what kept an act from being done."""
+    """Whether the cause of a failed act is gone, about to go, or lasting."""
 
     GONE = auto()
     """The act may be sent again at once."""
@@ -97,11 +98,11 @@ class Obstacle(Enum):
 
 
 BringBack = Callable[[str], Awaitable[bool]]
-"""Begins a case anew whose workflow was not found though it is not over; whether it was so."""
+"""Restarts an open case's missing workflow; returns whether the case should now be running."""
 
 
 class Repairs:
-    """Compares cases, and begins them anew. Several may do so at once: one workflow starts."""
+    """Compares cases with their workflows and restarts them. Safe to run concurrently."""
 
     def __init__(
         self, client: Client, database: Database, rulebooks: Rulebooks, task_queue: str = TASK_QUEUE
@@ -115,21 +116,21 @@ class Repairs:
     # --- what differs --------------------------------------------------------------------------
 
     async def compare(self) -> tuple[CaseGap, ...]:
-        """Every case on which they differ: nominations first, then the lists that tell them."""
+        """List all cases that differ: nominations first, then the lists that signal them."""
         chains = dict.fromkeys(await run_in_threadpool(self._registered.open_cases))
         async for run in self._client.list_workflows('ExecutionStatus = "Running"'):
             if is_workflow(run.id):
                 chains.setdefault(run.id)
-        places = asyncio.Semaphore(AT_ONCE)
+        slots = asyncio.Semaphore(AT_ONCE)
 
         async def looked_at(chain: str) -> CaseGap | None:
-            async with places:
+            async with slots:
                 return await self.look(chain)
 
         looked = await asyncio.gather(*map(looked_at, chains))
         found = {one.chain: one for one in looked if one is not None}
         for chain in await run_in_threadpool(self._registered.unheard_lists):
-            # A list that is over runs on until it has signalled all its nominations.
+            # A closed list keeps running until it has signalled all its nominations.
             if chain not in found and not await self._is_running(chain):
                 standing = await run_in_threadpool(self._registered.standing, chain)
                 found[chain] = CaseGap(chain, Gap.UNHEARD, standing.revision, standing.revision)
@@ -142,7 +143,7 @@ class Repairs:
         return False
 
     async def look(self, chain: str) -> CaseGap | None:
-        """How they differ on one case; None where they agree."""
+        """Return how the database and Temporal differ on a case, or None if they agree."""
         before = await self._difference(chain)
         if before is None or before.gap is not Gap.BEHIND:
             return before
@@ -152,7 +153,8 @@ class Repairs:
         return None if has_moved else now
 
     async def _difference(self, chain: str) -> CaseGap | None:
-        # In this order each has what the one before it has: the worker, the engine, the register.
+        # Read the worker, then Temporal, then the database: each should know at least as much as
+        # the one before.
         handle = self._client.get_workflow_handle(chain)
         try:
             with missing_workflow():
@@ -178,12 +180,12 @@ class Repairs:
         revision = known.revision if known else 0
         return CaseGap(chain, gap, standing.revision, revision, run_id if is_running else "")
 
-    # --- what was in the way of an act ---------------------------------------------------------
+    # --- why an act failed ---
 
     async def look_into(self, chain: str, fault: NotRunning | DomainError) -> Obstacle:
-        """Find why an act on this case was not done, and mend what the engine has lost there.
+        """Diagnose why an act failed, and restart the case's workflow if it is lost or stale.
 
-        Raises EngineAway.
+        Raises EngineAway if Temporal is unavailable.
         """
         with suppress(NotRunning), absences():
             if isinstance(fault, NotRunning):
@@ -195,9 +197,9 @@ class Repairs:
         return Obstacle.LASTING
 
     async def _look_into_refusal(self, chain: str, refusal: DomainError) -> Obstacle:
-        """Of whatever kind: a case that the engine has put back refuses by what it remembers."""
+        """Diagnose any kind of refusal: after a restore, a workflow may refuse on stale state."""
         if isinstance(refusal, Unavailable):
-            # For all that is known: the engine may have repeated an old answer.
+            # Temporal may have repeated an old result, so a retry may succeed.
             return Obstacle.GONE
         if named := refusal.facts.get("nomination"):
             chain = f"nomination:{named}"
@@ -207,18 +209,20 @@ class Repairs:
         return Obstacle.GOING if is_unsettled else Obstacle.LASTING
 
     def _has_gone_on(self, chain: str, refusal: DomainError) -> bool:
-        """Whether the case in the way is no longer where the refusal says."""
+        """Return whether the case has changed since the refusal."""
         try:
             found = self._records.case(chain)
-        except Unknown:  # the act would have begun it
+        except Unknown:  # the act would have created it
             return False
         if refusal.revision is None or "nomination" in refusal.facts:
             return refusal.facts.get("stage") not in {None, found.stage}
         return found.revision > refusal.revision
 
     async def _is_unsettled(self, chain: str) -> bool:
-        """Whether a case is to move by itself: its ballot is being counted, it has not heard yet
-        what a list decided, or the engine had lost it and it begins anew."""
+        """Return whether the case is about to change by itself.
+
+        Its ballot is being counted, a list's result is on its way, or it was just restarted.
+        """
         if await self._is_over(chain):
             return False
         found = await self._look_and_mend(chain)
@@ -226,17 +230,17 @@ class Repairs:
             return found.gap in TO_MEND
         return await run_in_threadpool(self._registered.is_moving, chain)
 
-    # --- what is done about it -----------------------------------------------------------------
+    # --- repairs ---
 
     async def bring_back(self, chain: str) -> bool:
-        """Begin a case anew whose workflow was not found; False where that is as it should be."""
+        """Restart a case's missing workflow; return False if it is closed or not repairable."""
         if await self._is_over(chain):
             return False
         found = await self._look_and_mend(chain)
         return found is None or found.gap in TO_MEND
 
     async def bring_back_lists(self, chain: str) -> None:
-        """A nomination that does not answer may wait for a list that the engine has lost."""
+        """Restart the lost lists that an unresponsive nomination may be waiting for."""
         for one in await run_in_threadpool(self._registered.lists_of, chain):
             await self.bring_back(one)
 
@@ -251,15 +255,14 @@ class Repairs:
         return found
 
     async def mend(self, found: Iterable[CaseGap]) -> None:
-        """Begin these cases anew, and have the lists that they are on say again what they may
-        not have heard."""
+        """Restart these cases, and make the lists that they are on resend their signals."""
         begun: set[str] = set()
         lists: dict[str, str] = {}
         for one in found:
             log.warning("case.begins_anew", extra={"chain": one.chain, "gap": one.gap.value})
             if one.run_id:
                 await self._end(one)
-            if not one.registered:  # a register that was put back has lost the whole case
+            if not one.registered:  # a database restore lost the whole case
                 continue
             await self._begin(one.chain, one.chain)
             begun.add(one.chain)
@@ -270,13 +273,13 @@ class Repairs:
                 await self._begin(chain, by)
 
     async def _end(self, one: CaseGap) -> None:
-        """End the run that was looked at, and none that somebody has started since."""
+        """Terminate the inspected run, but not one started since."""
         handle = self._client.get_workflow_handle(one.chain, run_id=one.run_id)
         with suppress(NotRunning), missing_workflow():
             await handle.terminate("begins anew from the register", rpc_timeout=RPC_LIMIT)
 
     async def _begin(self, chain: str, by: str) -> None:
-        """Start a case from the register unless it runs; either way it says all again."""
+        """Start the workflow from the database unless it runs, and make it resend its signals."""
         start = await run_in_threadpool(self._carried, chain)
         await self._client.start_workflow(
             start.workflow,
@@ -288,7 +291,7 @@ class Repairs:
         )
 
     def _carried(self, chain: str) -> WorkflowStart:
-        """The case as its workflow would have carried it on."""
+        """Rebuild the input that the workflow would have passed to continue-as-new."""
         start = start_from(self._records.case(chain), self._records, self._rulebooks)
         latest = self._records.chain(chain)[-RECEIPTS_KEPT:]
         case = replace(start.case, receipts={one.entry.key: receipt_of(one) for one in latest})
@@ -301,13 +304,13 @@ class Repairs:
         return replace(start, case=case)
 
     def _withdrawn(self, candidates: Iterable[Candidate]) -> tuple[str, ...]:
-        """List who has left a list since it was made."""
+        """List the ids of the candidates that have been withdrawn."""
         listed = self._records.nominations_by_id(one.nomination_id for one in candidates)
         return tuple(one.id for one in listed.values() if one.stage is NominationStage.WITHDRAWN)
 
 
 async def _ask_progress(handle: WorkflowHandle[object, object]) -> WorkerProgress | None:
-    """Ask a workflow what it knows. None where it does not say."""
+    """Query a workflow's progress; return None if it does not answer."""
     try:
         known: WorkerProgress = await handle.query(
             "known", result_type=WorkerProgress, rpc_timeout=RPC_LIMIT

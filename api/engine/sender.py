@@ -1,4 +1,4 @@
-"""How an act reaches its workflow: once, whatever is sent twice, closed or away."""
+"""Sends acts to workflows as Temporal updates, so that each takes effect only once."""
 
 from collections.abc import AsyncIterator, Awaitable, Collection
 from contextlib import asynccontextmanager
@@ -33,23 +33,25 @@ from workflows.addresses import asked_again, update_id
 from workflows.connection import RPC_LIMIT
 
 UNHEARD = frozenset({"AcceptedUpdateCompletedWorkflow", "UnprocessedUpdate"})
-"""Types of failure: the workflow ended between taking the update in and doing it; or its worker
-remembers more than an engine that was put back, and takes nothing new in."""
+"""Failure types of an update that was never handled.
+
+Either the workflow ended after accepting it, or its worker's cache is ahead of a restored Temporal.
+"""
 
 
 @dataclass(frozen=True)
 class SentAct:
-    """One act on its way to one case."""
+    """An act addressed to a case, with its idempotency key."""
 
     case_id: str
     request: Request[Any]
     key: str
     attempt: str = ""
-    """Set where the engine would otherwise repeat an answer that holds no more."""
+    """Makes the update id unique, where Temporal would otherwise repeat a stale result."""
 
     @property
     def chain(self) -> str:
-        """The case's chain in the book, which is its workflow's id too."""
+        """The case's audit chain id, which is also its workflow id."""
         return f"{self.request.procedure.noun}:{self.case_id}"
 
     @property
@@ -58,7 +60,7 @@ class SentAct:
 
     @property
     def id(self) -> str:
-        """The act's key in the book."""
+        """The act's key in the audit log."""
         return update_id(self.request.actor.account_id, self.key)
 
     @property
@@ -66,12 +68,12 @@ class SentAct:
         return asked_again(self.id, self.attempt) if self.attempt else self.id
 
     def anew(self) -> "SentAct":
-        """The same act under an update id that the engine has not answered."""
+        """Return the same act with a fresh update id."""
         return replace(self, attempt=uuid4().hex)
 
 
 class ActSender:
-    """Sends acts to workflows. Wherever the act was done before, its receipt is given again."""
+    """Sends acts to workflows. A repeated act returns its original receipt."""
 
     def __init__(self, client: Client, records: RegisterQueries, repairs: Repairs) -> None:
         self._client = client
@@ -80,7 +82,7 @@ class ActSender:
         self._starts = Starts(client)
 
     async def receipt(self, sending: SentAct) -> Receipt | None:
-        """The receipt of this act if the book has it; raises IdempotencyKeyReused."""
+        """Return the act's receipt if it is in the audit log; may raise IdempotencyKeyReused."""
         return await run_in_threadpool(self.find_receipt, sending)
 
     def find_receipt(self, sending: SentAct) -> Receipt | None:
@@ -89,7 +91,7 @@ class ActSender:
         return None if found is None else _check_receipt(found, sending)
 
     def case(self, sending: SentAct) -> Any:
-        """The case as recorded; raises Unknown."""
+        """Load the act's case from the database, or raise Unknown."""
         return self._records.case(sending.chain)
 
     async def wait_for_placing(
@@ -105,27 +107,26 @@ class ActSender:
         return await wait_until_placed(count)
 
     async def act(self, sending: SentAct, *, is_new: bool = False) -> Receipt:
-        """Do an act on a case that exists; ``is_new`` if the book was just found without it.
+        """Perform an act on an existing case. ``is_new``: it is known not to be in the audit log.
 
-        The book answers for an act that others have followed. The latest one is sent on even if
-        it is there already: a task lost with its server may have left it in the book alone, and
-        asking the workflow makes that good. Until it has answered, nothing has followed from the
-        act for all that is known here, and EnteredUntold is raised.
+        An act that others have followed is answered from the audit log. The latest act is sent even
+        if logged: a lost workflow task may have left it only there, and resending repairs that. If
+        it is logged but the workflow does not answer, EnteredUntold is raised.
         """
         if may_follow_placing(sending.request):
             await self.wait_for_placing(sending)
         try:
             followed = None if is_new else await self._followed(sending)
             return followed or await self._update(sending, may_repeat=True)
-        except EngineAway as away:
+        except EngineAway as unavailable:
             if done := await self._followed(sending):
                 return done
             if await self.receipt(sending):
-                raise EnteredUntold() from away
+                raise EnteredUntold() from unavailable
             raise
 
     async def _update(self, sending: SentAct, *, may_repeat: bool) -> Receipt:
-        """Send the act. Where it is not done, ask what was in the way, and go by the answer."""
+        """Send the update. On failure, diagnose the cause and retry once if it is gone."""
         handle = self._client.get_workflow_handle(sending.chain)
         try:
             answer = handle.execute_update(sending.update, sending.request, **_options(sending))
@@ -140,14 +141,14 @@ class ActSender:
                 return await self._update(sending.anew(), may_repeat=False)
             if isinstance(fault, DomainError):
                 _refuse(fault, obstacle)
-        # No workflow runs: the case is over, perhaps by this very act, or the domain says why not.
+        # No workflow is running: the case is closed, perhaps by this act, or the domain refuses it.
         if done := await self.receipt(sending):
             return done
         sending.request.permit(await run_in_threadpool(self.case, sending), datetime.now(UTC))
         raise EngineAway()
 
     async def _followed(self, sending: SentAct) -> Receipt | None:
-        """The receipt of this act if others have followed it, which only its workflow lets them."""
+        """Return the act's receipt if later entries exist, which proves its workflow knows it."""
         done = await self.receipt(sending)
         if done is None:
             return None
@@ -155,7 +156,7 @@ class ActSender:
         return done if chain[-1].sequence > done.sequence else None
 
     async def start(self, sending: SentAct, opening: WorkflowStart) -> Receipt:
-        """Do the act that opens a case: its workflow starts with it, unless it runs already."""
+        """Perform a case's opening act with Temporal's update-with-start."""
 
         async def send() -> Any:
             options = await self._starts.options(sending.chain, opening.case)
@@ -169,14 +170,14 @@ class ActSender:
         try:
             return await self._answered(sending, send())
         except (NotRunning, EngineAway) as fault:
-            # A workflow that has just started looks in the register before it gives up.
+            # A workflow that has just started checks the database before it gives up.
             if done := await self.receipt(sending):
                 return done
             raise EngineAway() from fault
 
     @asynccontextmanager
     async def settled(self, sending: SentAct) -> AsyncIterator[None]:
-        """Around an opening act: Unsettled is raised in place of a refusal that will not last."""
+        """Wrap an opening act, replacing a temporary refusal with Unsettled."""
         try:
             yield
         except Unavailable:
@@ -185,7 +186,7 @@ class ActSender:
             _refuse(refusal, await self._repairs.look_into(sending.chain, refusal))
 
     async def _answered(self, sending: SentAct, answer: Awaitable[Any]) -> Receipt:
-        """The workflow's receipt; raises its refusal, NotRunning or EngineAway."""
+        """Await the update's receipt; raise its refusal, NotRunning or EngineAway."""
         try:
             with absences(), ACTS_WAITING.track_inprogress():
                 return _check_receipt(await answer, sending)
@@ -194,7 +195,7 @@ class ActSender:
                 raise NotRunning from failure
             if (refusal := refusal_in(failure)) is None:
                 raise
-        # Refused, perhaps because this very act was done before.
+        # The refusal may be because this same act was already done.
         if done := await self.receipt(sending):
             return done
         raise refusal

@@ -1,4 +1,4 @@
-"""How the workflow of a case is started, by its first act or anew from the register."""
+"""Builds the input and options for starting or restarting a case's workflow."""
 
 import asyncio
 import logging
@@ -35,16 +35,16 @@ from workflows.search_attributes import ALL as SEARCH_ATTRIBUTES
 from workflows.search_attributes import search_attributes_of
 
 UNKNOWN = {RPCStatusCode.INVALID_ARGUMENT, RPCStatusCode.UNIMPLEMENTED}
-"""The namespace has no such attribute, or the server (one for tests) no search at all."""
+"""The namespace lacks the search attribute, or a test server has no search at all."""
 RECHECK_SECONDS = 60
-"""How long a missing attribute is not asked for again: a server limits such queries."""
+"""How long a missing attribute is cached: the server rate-limits these queries."""
 
 log = logging.getLogger("suyton.starts")
 
 
 @dataclass(frozen=True)
 class WorkflowStart:
-    """A workflow by its name, and the case that it begins with."""
+    """A workflow type and its input."""
 
     workflow: str
     case: AnyCase
@@ -53,7 +53,7 @@ class WorkflowStart:
 def start_from(
     stored: StoredCase, records: RegisterQueries, rulebooks: Rulebooks, *, woken: bool = False
 ) -> WorkflowStart:
-    """The workflow of a case as the register has it, with the rules that it goes by."""
+    """Build the workflow input for a stored case, with its rulebook."""
     match stored:
         case Nomination():
             rulebook = rulebooks.of(stored).only([stored.award_id])
@@ -77,7 +77,7 @@ def start_from(
 
 
 class StartOptions(TypedDict):
-    """What Temporal is told beside the case itself."""
+    """Keyword arguments for Temporal's ``start_workflow``."""
 
     id: str
     task_queue: str
@@ -88,19 +88,18 @@ class StartOptions(TypedDict):
 
 
 class Starts:
-    """Starts of workflows in one namespace."""
+    """Builds workflow start options for one Temporal namespace."""
 
     def __init__(self, client: Client, task_queue: str = TASK_QUEUE) -> None:
         self._client = client
         self._task_queue = task_queue
         self._known: set[str] = set()
-        """The search attributes that the namespace has, as far as that was asked."""
+        """The search attributes known to exist in the namespace."""
         self._recheck_at = 0.0
         self._check: asyncio.Task[None] | None = None
 
     async def options(self, chain: str, case: AnyCase) -> StartOptions:
-        """Build what Temporal is told to start the case of this chain. One that runs already is
-        used as it is."""
+        """Build the start options for a case. A running workflow is reused."""
         return StartOptions(
             id=chain,
             task_queue=self._task_queue,
@@ -111,17 +110,16 @@ class Starts:
         )
 
     async def _search_attributes(self, chain: str, case: AnyCase) -> TypedSearchAttributes:
-        """Return the search attributes that the namespace knows. It refuses a case with any
-        other."""
+        """Return the case's search attributes that the namespace has; it rejects any others."""
         if len(self._known) < len(SEARCH_ATTRIBUTES) and monotonic() >= self._recheck_at:
             if self._check is None or self._check.done():
                 self._check = asyncio.create_task(self._check_attributes())
-            await asyncio.shield(self._check)  # starts at the same time share one check
+            await asyncio.shield(self._check)  # concurrent starts share one check
         pairs = search_attributes_of(chain, case)
         return TypedSearchAttributes([pair for pair in pairs if pair.key.name in self._known])
 
     async def _check_attributes(self) -> None:
-        """Ask for the missing attributes. If that fails, the case starts without them."""
+        """Probe for the missing attributes. If that fails, the case starts without them."""
         try:
             for key in SEARCH_ATTRIBUTES:
                 if key.name not in self._known and await self._is_known(key.name):

@@ -1,4 +1,4 @@
-"""Who works for a province, and in which offices, over the JSON API; and one's own password."""
+"""Routes for a province's staff and their roles, and for changing one's password."""
 
 from fastapi import Request
 
@@ -21,7 +21,7 @@ router = json_router("/people", tags=["people"])
 
 @router.get("", **listing("Who works for the province", examples.PERSON, "unknown"))
 def people(caller: SignedIn, parts: TheParts) -> Listed[Person]:
-    """All at once, by name, those who have left too. For those who work at the centre."""
+    """List all staff by name, including those who have left. For the province's centre."""
     province_id = staffed_province(parts.records.provinces(), caller.actor, caller.at)
     return Listed(items=list(parts.database.people.every(province_id)))
 
@@ -40,10 +40,13 @@ def people(caller: SignedIn, parts: TheParts) -> Listed[Person]:
     ),
 )
 def link(account_id: str, caller: SignedIn, parts: TheParts) -> LinkShown:
-    """It works once. For administrators who may act, until the person has chosen."""
+    """Get the single-use link for choosing a password, until it is used.
+
+    For administrators; a read-only token is refused.
+    """
     person = parts.database.people.person(account_id)
     check_keeps(caller.actor, person, caller.at)
-    if caller.reads_only:  # whoever has the link becomes the person
+    if caller.reads_only:  # the link gives full access to the account
         raise ApiFault("token_reads_only")
     PROCEDURE.check_proved(caller.actor)
     found = require_found(parts.database.accounts.link(person.id), "link", person.id)
@@ -69,5 +72,5 @@ own_router = json_router(tags=["sign-in"])
     ),
 )
 async def choose(wanted: PasswordChange, request: Request, caller: SignedIn) -> None:
-    """Every other session and token of the caller ends."""
+    """Change the caller's password, and end their other sessions and tokens."""
     await change_password(request, caller.account, wanted.password, wanted.new_password, caller.at)

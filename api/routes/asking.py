@@ -1,4 +1,4 @@
-"""What questions share: pages of a list, and what the caller may read."""
+"""Dependencies shared by read routes: pagination, visibility, past dates and rate limits."""
 
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -22,14 +22,14 @@ MOST = 200
 
 @dataclass(frozen=True)
 class Wanted:
-    """Which page of a list."""
+    """Pagination parameters."""
 
     cursor: Annotated[str, Query(description="`next_cursor` of the page before.")] = ""
     limit: Annotated[int, Query(ge=1, le=MOST)] = LIMIT
 
 
 async def caller_sight(caller: SignedIn, parts: TheParts) -> Sight:
-    """What the caller may read now."""
+    """Return what the caller may read now."""
     if caller.sight is not None:
         return caller.sight
     return await run_in_threadpool(sight_of, parts.records, caller.actor, caller.at)
@@ -45,7 +45,7 @@ async def day_over(
         ),
     ] = None,
 ) -> date | None:
-    """The day that is past and as of which the caller asks."""
+    """Return the ``on`` query parameter if that day has ended, else None."""
     return on if on is not None and is_over(on, caller.at) else None
 
 
@@ -53,24 +53,24 @@ AsOf = Annotated[date | None, Depends(day_over)]
 
 
 async def records_then(parts: TheParts, on: AsOf) -> RegisterQueries:
-    """What is read, as it stands or as it stood."""
+    """Return the database queries, as of the requested day if any."""
     return parts.records.as_of(on)
 
 
 def caller_province(caller: SignedIn, parts: TheParts) -> str:
-    """The province by whose rules the caller goes."""
+    """Return the id of the province whose rules apply to the caller."""
     return province_for(parts.records, caller.actor, caller.at)
 
 
 def count_question(request: Request, parts: TheParts) -> None:
-    """Count it against what one address may ask without signing in; raises ApiFault."""
+    """Apply the per-IP rate limit for anonymous reads; raise ApiFault if exceeded."""
     parts.public_limits.questions.take(address_of(request))
 
 
 def for_anyone(
     describe: Callable[..., dict[str, Any]], summary: str, example: Any, *codes: str
 ) -> dict[str, Any]:
-    """Describe a question that needs no sign-in, and have it counted."""
+    """Describe a public operation, and add its rate limit."""
     described = describe(summary, example, *codes, "too_many_requests", public=True)
     return described | {"dependencies": [Depends(count_question)]}
 

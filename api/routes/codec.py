@@ -1,6 +1,6 @@
-"""Opens what Temporal keeps encrypted, for its own page and whoever may read every case there.
+"""A Temporal codec server: decrypts payloads for auditors who use the Temporal UI.
 
-The protocol is Temporal's: JSON of its protobuf ``Payloads``, in and out.
+Requests and responses are the JSON form of Temporal's protobuf ``Payloads``.
 """
 
 import json
@@ -42,14 +42,13 @@ def _find_vote_fields(*kinds: type) -> dict[str, set[str]]:
 
 
 VOTES = _find_vote_fields(*REQUESTS, Opinion, BallotCount)
-"""What says how a council's member voted in writing. Secret papers never reach Temporal."""
+"""The fields that reveal a council member's written vote. Secret votes never reach Temporal."""
 
 router = APIRouter(prefix=PREFIX)
 
 
 class OpenToTemporal:
-    """ASGI middleware: a browser lets Temporal's page ask here, with its reader's session, and
-    lets it ask nothing else of this site."""
+    """ASGI middleware: CORS with credentials for the Temporal UI, on the codec's paths only."""
 
     def __init__(self, app: ASGIApp, page: str) -> None:
         self._app = app
@@ -68,38 +67,41 @@ class OpenToTemporal:
 
 @router.post("/decode")
 async def decode(request: Request, caller: Asking, parts: TheParts) -> Response:
-    """The payloads opened, without votes. One whose key is gone, or that is not valid JSON, comes back
-    as it was, so that the rest is read.
+    """Decrypt the payloads and mask votes.
+
+    A payload with a missing key or invalid JSON is returned unchanged, so that the rest can be
+    read.
 
     Raises:
-        ApiFault: not_signed_in; not_found for whoever may not read every history; request_invalid.
+        ApiFault: not_signed_in, request_invalid, or not_found unless the caller may read every
+            history.
     """
     if not await run_in_threadpool(may_read_histories, parts.records, caller.actor, caller.at):
         raise ApiFault("not_found")
     try:
-        asked = Parse(await request.body(), Payloads())
+        encrypted = Parse(await request.body(), Payloads())
     except (ParseError, ValueError) as fault:
         raise ApiFault("request_invalid", payloads=str(fault)) from fault
     codec = parts.client.data_converter.payload_codec
-    opened = Payloads(payloads=[await _open_payload(codec, one) for one in asked.payloads])
-    return Response(MessageToJson(opened), media_type="application/json")
+    decrypted = Payloads(payloads=[await _open_payload(codec, one) for one in encrypted.payloads])
+    return Response(MessageToJson(decrypted), media_type="application/json")
 
 
-async def _open_payload(codec: PayloadCodec | None, closed: Payload) -> Payload:
+async def _open_payload(codec: PayloadCodec | None, encrypted: Payload) -> Payload:
     try:
-        (opened,) = await codec.decode([closed]) if codec else [closed]
+        (decrypted,) = await codec.decode([encrypted]) if codec else [encrypted]
     except PayloadUnreadable:
-        return closed
-    if opened.metadata.get("encoding") == b"json/plain":
+        return encrypted
+    if decrypted.metadata.get("encoding") == b"json/plain":
         try:
-            said = json.loads(opened.data, object_hook=_hide_votes)
-            opened.data = json.dumps(said, ensure_ascii=False).encode()
+            masked = json.loads(decrypted.data, object_hook=_hide_votes)
+            decrypted.data = json.dumps(masked, ensure_ascii=False).encode()
         except (ValueError, RecursionError):
-            return closed
-    return opened
+            return encrypted
+    return decrypted
 
 
 def _hide_votes(part: dict[str, Any]) -> dict[str, Any]:
-    """Hide the fields of one JSON object that tell a vote, which nobody reads before the count."""
+    """Mask the fields of a JSON object that reveal a vote, which is secret until the count."""
     hidden = {name for key in VOTES.keys() & part.keys() for name in VOTES[key]}
     return {name: "…" if name in hidden else held for name, held in part.items()}

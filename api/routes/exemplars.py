@@ -34,7 +34,7 @@ _UPTAKE = Uptake(AT.date(), AT.date(), Decimal(12), Decimal(5), AT)
 def list_published(
     parts: TheParts, wanted: Annotated[ExemplarFilter, Depends()]
 ) -> Listed[ShownExemplar]:
-    """All at once, those that most units apply first. `q` is found without diacritics too."""
+    """List all published models, the most widely applied first. `q` ignores diacritics."""
     return Listed(items=wanted.choose(reading.list_shown_exemplars(parts)))
 
 
@@ -42,7 +42,7 @@ def list_published(
     "/published/{exemplar_id}", **for_anyone(operation, "A published model", _SHOWN, "unknown")
 )
 def get_published(exemplar_id: str, parts: TheParts) -> ShownExemplar:
-    """Whoever keeps a copy reads it again at each event on the model, and drops it on a 404."""
+    """Get a published model. Refresh any copy at each of its events, and delete it on a 404."""
     return show_exemplar(reading.find_exemplar(parts, exemplar_id), reading.name_units(parts))
 
 
@@ -51,26 +51,26 @@ def get_published(exemplar_id: str, parts: TheParts) -> ShownExemplar:
     **fetching("A file of a published model", "unknown", "too_many_requests", public=True),
 )
 def download(exemplar_id: str, sha256: str, request: Request, parts: TheParts) -> Response:
-    """A picture comes as a small JPEG, without what its camera noted."""
+    """Download a file. A picture is returned as a small JPEG without camera metadata."""
     parts.public_limits.tiles.take(address_of(request))
     return reading.send_method_file(parts, reading.find_exemplar(parts, exemplar_id), sha256)
 
 
 @router.get("/suggestions", **listing("Cases that could be models", _SUGGESTED))
 def suggestions(year: Year, sight: CallerSight, parts: TheParts) -> Listed[ExemplarSuggestion]:
-    """For the province's centre: who leads a bloc by score, or was praised by several bodies."""
+    """List those who lead a bloc by score or were praised by several bodies. For the centre."""
     return Listed(items=parts.database.exemplars.suggestions(year, sight))
 
 
 @router.get("", **listing("The models of the units that I may read", EXEMPLAR))
 def exemplars(sight: CallerSight, parts: TheParts) -> Listed[Exemplar]:
-    """All at once and at whatever stage, the last moved first."""
+    """List all readable models at any stage, most recent stage change first."""
     return Listed(items=reading.list_own_exemplars(parts, sight))
 
 
 @router.get("/{exemplar_id}", **operation("A model", EXEMPLAR, "unknown"))
 def exemplar(exemplar_id: str, sight: CallerSight, parts: TheParts) -> Exemplar:
-    """For its unit and the centre, with who has consented."""
+    """Get a model with its consents. For its unit and the province's centre."""
     model = parts.records.exemplar(exemplar_id)
     check_sight(may_read(sight, model.unit_id), "exemplar", exemplar_id)
     return reading.with_own_uptakes(model, sight)
@@ -81,7 +81,10 @@ def exemplar(exemplar_id: str, sight: CallerSight, parts: TheParts) -> Exemplar:
     **operation("How a unit applies a model", _UPTAKE, "unknown"),
 )
 def uptake(exemplar_id: str, unit_id: str, sight: CallerSight, parts: TheParts) -> Uptake:
-    """For that unit and the centre. Once confirmed, its `proof` serves as evidence on a score sheet."""
+    """Get a unit's uptake of a model. For that unit and the province's centre.
+
+    Once confirmed, its `proof` serves as evidence on a score sheet.
+    """
     model = reading.find_exemplar(parts, exemplar_id, sight)
     return reading.with_own_uptakes(model, sight).uptake(unit_id)
 

@@ -1,4 +1,4 @@
-"""Operations that take a form besides JSON, so that a shell needs one line for each."""
+"""Form-encoded variants of JSON operations, so that each takes one curl command."""
 
 from typing import TypeVar
 
@@ -29,7 +29,7 @@ ModelT = TypeVar("ModelT", bound=BaseModel)
 
 
 class FormRoute(QuickRoute):
-    """Takes a form alone, and leaves all else to the route of JSON at the same address."""
+    """Matches only form requests, leaving others to the JSON route at the same path."""
 
     def matches(self, scope: Scope) -> tuple[Match, Scope]:
         found, named = super().matches(scope)
@@ -41,7 +41,7 @@ router = json_router(route_class=FormRoute, include_in_schema=False)
 
 
 def read_form(model: type[ModelT], sent: FormData) -> ModelT:
-    """The texts of a form as the fields of ``model``; raises RequestValidationError as JSON does."""
+    """Validate a form's text fields as ``model``; raise RequestValidationError like JSON."""
     fields: dict[str, object] = {
         name: given for name, given in sent.items() if isinstance(given, str)
     }
@@ -50,16 +50,16 @@ def read_form(model: type[ModelT], sent: FormData) -> ModelT:
     try:
         return model.model_validate(fields)
     except ValidationError as fault:
-        faults = [one | {"loc": ("body", *one["loc"])} for one in fault.errors()]
-        raise RequestValidationError(faults) from None
+        errors = [one | {"loc": ("body", *one["loc"])} for one in fault.errors()]
+        raise RequestValidationError(errors) from None
 
 
 @router.post("/tokens")
 async def token_alone(request: Request, response: Response, parts: TheParts) -> PlainTextResponse:
-    """The token as text, for a variable of the shell."""
+    """Issue a token as plain text, for a shell variable."""
     async with request.form(max_files=0) as sent:
-        wanted = read_form(ProgramSignIn, sent)
-    issued = await issue_token(wanted, request, response, parts)
+        body = read_form(ProgramSignIn, sent)
+    issued = await issue_token(body, request, response, parts)
     return PlainTextResponse(issued.token, 201, {"Location": response.headers["location"]})
 
 
@@ -68,9 +68,9 @@ async def token_alone(request: Request, response: Response, parts: TheParts) -> 
 async def propose_with_papers(
     request: Request, caller: SignedIn, key: Key, response: Response, parts: TheParts
 ) -> Receipt:
-    """Each file is the kind of paper that its field is called."""
+    """Propose a nomination with uploads. Each file's field name is its kind of paper."""
     async with request.form(max_files=MOST_FILES) as sent:
-        wanted = read_form(Proposal, sent)
+        proposal = read_form(Proposal, sent)
         files = [(kind, one) for kind, one in sent.multi_items() if isinstance(one, UploadFile)]
         try:
             for kind, _ in files:
@@ -80,5 +80,5 @@ async def propose_with_papers(
         papers = [
             await parts.take_in(one, kind, caller.account.id, caller.at) for kind, one in files
         ]
-    wanted = wanted.model_copy(update={"dossier": tuple(papers)})
-    return await propose(wanted, caller, key, response, parts)
+    proposal = proposal.model_copy(update={"dossier": tuple(papers)})
+    return await propose(proposal, caller, key, response, parts)

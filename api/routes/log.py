@@ -1,7 +1,6 @@
-"""The transparency log, for anyone: a few files that never change, and one that does.
+"""The public transparency log: immutable tiles and a changing checkpoint.
 
-It is served as C2SP's tlog-tiles has it, at an address of its own and in no JSON, so that whoever
-follows other logs can follow this one.
+It follows C2SP's tlog-tiles format, outside the JSON API, so that standard log clients work.
 """
 
 from fastapi import APIRouter, Request, Response
@@ -22,7 +21,7 @@ router = APIRouter(prefix="/log")
 
 @router.get("/checkpoint")
 def checkpoint(request: Request, parts: TheParts) -> Response:
-    """How many entries the book has and what they come to, signed within the last minute."""
+    """Return the newest signed checkpoint: the log's size and root hash."""
     parts.public_limits.questions.take(address_of(request))
     found = require_found(parts.database.log.newest(), "log", "checkpoint")
     return PlainTextResponse(str(found), headers={"Cache-Control": FOR_SECONDS})
@@ -30,8 +29,7 @@ def checkpoint(request: Request, parts: TheParts) -> Response:
 
 @router.get("/tile/{path:path}")
 def tile(path: str, request: Request, parts: TheParts) -> Response:
-    """256 hashes of one level of the tree; under ``entries`` the seals that the leaves are made of,
-    each after its length."""
+    """Return a tile of up to 256 hashes, or under ``entries`` the length-prefixed leaves."""
     parts.public_limits.tiles.take(address_of(request))
     log, is_entries = parts.database.log, path.startswith("entries/")
     try:

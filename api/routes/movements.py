@@ -16,7 +16,7 @@ router = json_router("/movements", tags=["movements"])
 
 @router.get("", **listing("The movements", examples.MOVEMENT))
 def movements(caller: SignedIn, parts: TheParts, on: AsOf = None) -> Listed[Movement]:
-    """All at once, the latest to end first."""
+    """List all movements, latest end date first."""
     return Listed(items=list(parts.database.movements.every(on)))
 
 

@@ -1,4 +1,4 @@
-"""Signing in and out, and what waits for whom."""
+"""Routes for sessions and tokens, and for the caller's tasks, notices and audit log search."""
 
 from datetime import UTC, datetime, timedelta
 from typing import Annotated
@@ -38,13 +38,17 @@ _SESSION = {"account": examples.ACCOUNT, "csrf": "b7c1…", "expires_at": "2023-
 _ME = {"account": examples.ACCOUNT, "appointments": [examples.APPOINTMENT]}
 
 BY_PASSWORD = ("sign_in_refused", "key_needed", "too_many_attempts")
-"""Why a password may not let somebody in."""
+"""Problems of signing in by password."""
 
 
-async def _by_password(request: Request, wanted: SignIn | ProgramSignIn, now: datetime) -> Account:
-    """Whose password it is; raises as :func:`admit_person`, and KeyNeeded: whoever has a key shows
-    it on the pages."""
-    account = await admit_person(request, wanted.login, wanted.password, now)
+async def _by_password(
+    request: Request, credentials: SignIn | ProgramSignIn, now: datetime
+) -> Account:
+    """Authenticate by password; raise as :func:`admit_person` does.
+
+    Raises KeyNeeded for an account with a passkey, which must sign in on the pages.
+    """
+    account = await admit_person(request, credentials.login, credentials.password, now)
     if await run_in_threadpool(parts_of(request).database.passkeys.has, account.id):
         raise KeyNeeded()
     return account
@@ -59,7 +63,7 @@ async def _by_password(request: Request, wanted: SignIn | ProgramSignIn, now: da
 async def open_session(
     wanted: SignIn, request: Request, response: Response, parts: TheParts
 ) -> SessionOpened:
-    """Sets the cookie, and gives the CSRF token that acts must send in X-CSRF-Token."""
+    """Set the session cookie, and return the token that acts must send in X-CSRF-Token."""
     now = datetime.now(UTC)
     account = await _by_password(request, wanted, now)
     _, session = await run_in_threadpool(start_session, parts, response, account, now)
@@ -71,13 +75,13 @@ async def open_session(
     "/session", **operation("Sign out of the browser's session", None, "csrf_missing", status=204)
 )
 def end_session(caller: SignedIn, request: Request, response: Response) -> None:
-    """The session ends here and in the records."""
+    """End the session and delete its cookie."""
     finish_session(request, response)
 
 
 @router.get("/me", **operation("Who I am, and the appointments I hold now", _ME))
 def me(caller: SignedIn) -> Me:
-    """Past and future appointments are left out."""
+    """Get the caller's account and current appointments."""
     held = [one for one in caller.actor.appointments if one.is_live(caller.at)]
     return Me(account=caller.account, appointments=held)
 
@@ -89,19 +93,21 @@ def me(caller: SignedIn) -> Me:
 async def issue_token(
     wanted: ProgramSignIn, request: Request, response: Response, parts: TheParts
 ) -> TokenIssued:
-    """The token is shown this once; send it as `Authorization: Bearer …`. A form with the same fields
-    is answered with the token alone, for a shell."""
+    """Issue a token, which is shown only once. Send it as `Authorization: Bearer …`.
+
+    A form with the same fields returns the token as plain text, for a shell.
+    """
     now = datetime.now(UTC)
     account = await _by_password(request, wanted, now)
     return await run_in_threadpool(_issue_token, parts, response, account, wanted, now)
 
 
 def _issue_token(
-    parts: Parts, response: Response, account: Account, wanted: TokenWanted, now: datetime
+    parts: Parts, response: Response, account: Account, options: TokenWanted, now: datetime
 ) -> TokenIssued:
-    expires_at = None if wanted.days is None else now + timedelta(days=wanted.days)
+    expires_at = None if options.days is None else now + timedelta(days=options.days)
     secret, known = parts.database.accounts.issue_token(
-        account.id, wanted.name, now, expires_at, reads_only=wanted.reads_only, only=wanted.only
+        account.id, options.name, now, expires_at, reads_only=options.reads_only, only=options.only
     )
     response.headers["Location"] = f"/api/v1/tokens/{known.id}"
     return TokenIssued.of(secret, known)
@@ -118,8 +124,10 @@ def _issue_token(
     ),
 )
 def join_program(wanted: ProgramJoining, response: Response, parts: TheParts) -> TokenIssued:
-    """By the link that the administrator gets with the account. It works once, and nobody can sign in
-    there with a password from then on; a new link ends the token."""
+    """Redeem an account's single-use invitation link for an API token.
+
+    The account can then no longer sign in with a password. A new link revokes the token.
+    """
     now, code = datetime.now(UTC), wanted.link.rpartition("/")[2]
     account = parts.database.accounts.give_to_program(code, now)
     return _issue_token(parts, response, account, wanted, now)
@@ -127,7 +135,7 @@ def join_program(wanted: ProgramJoining, response: Response, parts: TheParts) ->
 
 @router.get("/tokens", **listing("My tokens", examples.TOKEN))
 def tokens(caller: SignedIn, parts: TheParts) -> Listed[TokenInfo]:
-    """Every token of the caller, never the secret itself."""
+    """List the caller's tokens, without their secrets."""
     return Listed(items=list(parts.database.accounts.tokens(caller.account.id)))
 
 
@@ -135,7 +143,7 @@ def tokens(caller: SignedIn, parts: TheParts) -> Listed[TokenInfo]:
     "/tokens/{token_id}", **operation("End a token", None, "unknown", "csrf_missing", status=204)
 )
 def revoke_token(token_id: str, caller: SignedIn, parts: TheParts) -> None:
-    """It admits nobody from now on."""
+    """Revoke one of the caller's tokens immediately."""
     parts.database.accounts.revoke_token(caller.account.id, token_id)
 
 
@@ -144,8 +152,10 @@ work_router = json_router(tags=["work"])
 
 @work_router.get("/tasks", **listing("My tasks", examples.TASK))
 def tasks(caller: SignedIn, parts: TheParts) -> Listed[TaskShown]:
-    """In every capacity that the caller holds now, soonest due first, each with its clause; last those
-    that wait for an opinion themselves."""
+    """List the tasks of the caller's current roles, soonest due first, with their clauses.
+
+    Tasks that are waiting for an opinion come last.
+    """
     found = {one.task: one.agencies for one in parts.records.todos(caller.actor, caller.at)}
     dues = DeadlineSources(parts.records, parts.rulebooks)
     return Listed(items=TaskShown.every(found, dues, caller.at))
@@ -155,13 +165,13 @@ def tasks(caller: SignedIn, parts: TheParts) -> Listed[TaskShown]:
     "/recent-acts", **operation("My recent acts", [RecentAct(examples.ENTRY, "take_back")])
 )
 def recent_acts(caller: SignedIn, parts: TheParts) -> tuple[RecentAct, ...]:
-    """Of the last seven days, newest first. `undone_by` names the act that would undo it now."""
+    """List the last seven days' acts, newest first. `undone_by` names the act that undoes one."""
     return tuple(find_recent_acts(parts.database, caller.account.id, caller.at))
 
 
 @work_router.get("/notices", **listing("My notices", examples.NOTICE))
 def notices(caller: SignedIn, parts: TheParts, page: WantedPage) -> Listed[Notice]:
-    """Newest first. `code` names a sentence, `facts` fill it."""
+    """List notices, newest first. `code` names a message, and `facts` are its values."""
     found = parts.records.notices(caller.actor, caller.at, page.cursor, page.limit)
     return Listed.of(found)
 
@@ -180,7 +190,7 @@ def read_filter(
     before: AwareDatetime | None = None,
     signer_id: str = "",
 ) -> HistoryFilter:
-    """What is looked for in the book, within the caller's sight."""
+    """Build the audit log filter from the query parameters and the caller's visibility."""
     return HistoryFilter(
         chain=chain,
         noun=noun,
@@ -201,7 +211,10 @@ def read_filter(
 def history(
     wanted: Annotated[HistoryFilter, Depends(read_filter)], parts: TheParts, page: WantedPage
 ) -> Listed[SealedEntry]:
-    """Newest first across chains; a single chain in its own order. `account_id` finds the entries
-    that a person made. `signer_id` finds the decisions that they signed, whoever entered them: one
-    entry each, none that was corrected or annulled. `signature` names the signer of such an entry."""
+    """Search the audit log: newest first, or in order for a single chain.
+
+    `account_id` finds the entries that a person made. `signer_id` finds the decisions that they
+    signed, whoever entered them: one entry each, none that was corrected or annulled. `signature`
+    names the signer of such an entry.
+    """
     return Listed.of(parts.records.history(wanted, page.cursor, page.limit))

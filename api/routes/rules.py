@@ -14,21 +14,21 @@ router = json_router("/rules", tags=["rules"])
 
 @router.get("", **listing("The rule packs", examples.SHORT))
 def editions(province_id: CallerProvince, parts: TheParts) -> Listed[EditionShown]:
-    """Oldest first, each with its dates, why it holds, and its fingerprint."""
+    """List the rule packs, oldest first, with their dates, legal basis and hash."""
     rules = parts.rulebooks.in_force(province_id)
     return Listed(items=[EditionShown.of(one) for one in rules.editions()])
 
 
 @router.get("/diff", **listing("How two rule packs differ", examples.DIFFERENCE, "unknown"))
 def diff(a: str, b: str, province_id: CallerProvince, parts: TheParts) -> Listed[Difference]:
-    """Each provision that `b` has otherwise than `a`, or only one of them has."""
+    """List the provisions that differ between packs `a` and `b`, or that only one has."""
     (before, _), (after, _) = (parts.rulebooks.read(province_id, one) for one in (a, b))
     return Listed(items=list(differences(before, after)))
 
 
 @router.get("/{edition}", **operation("A rule pack", examples.EDITION, "unknown"))
 def edition(edition: str, province_id: CallerProvince, parts: TheParts) -> Edition:
-    """All its provisions. `code` names a sentence, `facts` fill it."""
+    """Get a pack with all its provisions. `code` names a message, and `facts` are its values."""
     return parts.rulebooks.read(province_id, edition)[0]
 
 
@@ -39,5 +39,5 @@ def edition(edition: str, province_id: CallerProvince, parts: TheParts) -> Editi
 def award(
     edition: str, award_id: str, caller: SignedIn, province_id: CallerProvince, parts: TheParts
 ) -> AwardShown:
-    """The rule that judges it, each provision with its source, and its prizes at today's wage."""
+    """Get an award's rule, its provisions with sources, and its prizes at today's base wage."""
     return AwardShown.of(*parts.rulebooks.read(province_id, edition), award_id, caller.today)

@@ -1,4 +1,4 @@
-"""The figures behind the charts."""
+"""Routes for the statistics behind the charts."""
 
 from datetime import UTC, datetime
 
@@ -30,14 +30,14 @@ def statistics(
     award_id: str = "",
     on: AsOf = None,
 ) -> Figures:
-    """Awards by sort, open cases by age, late ones by month, and days at each stage.
+    """Get awards by type, open cases by age, late cases by month, and days at each stage.
 
     Without a year, awards are those of the latest year that has any.
     """
-    wanted = NominationFilter(
+    query = NominationFilter(
         bloc_id=bloc_id, unit_id=unit_id, award_id=award_id, year=year, visible_to=sight, on=on
     )
-    return parts.records.figures(wanted, end_of(on) if on else datetime.now(UTC))
+    return parts.records.figures(query, end_of(on) if on else datetime.now(UTC))
 
 
 _APPRAISED = StageTime(NominationStage.IN_APPRAISAL, 4, (20,), 12, 1)
@@ -46,8 +46,10 @@ _TIMED = Timeliness(2026, (KindTime(CommendationKind.SUDDEN, 12, 9, 41, (_APPRAI
 
 @router.get("/timeliness", **operation("From deed to award", _TIMED))
 def timeliness(year: Year, sight: CallerSight, parts: TheParts) -> Timeliness:
-    """The year's latest 100 awards of each type against the limits of their rules, and the open
-    cases that lie longest."""
+    """Compare the year's latest 100 awards of each type with their time limits.
+
+    Also lists the open cases that have waited longest.
+    """
     return parts.records.timeliness(year, sight, parts.rulebooks.of)
 
 
@@ -60,5 +62,5 @@ _COUNTED = ExemplarCounts(2026, 6, 19, 11)
 def count_models(
     year: Year, province_id: CallerProvince, parts: TheParts, on: AsOf = None
 ) -> ExemplarCounts:
-    """How many the caller's province published, and how often units took one up and carried it through."""
+    """Count the models that the caller's province published, and uptakes begun and completed."""
     return count_exemplars(parts, province_id, year, on)

@@ -1,4 +1,4 @@
-"""Who is told what happens, over the JSON API: for a province's administrators."""
+"""Routes for webhook subscriptions, for a province's administrators."""
 
 from api.acts.operations import add_operations
 from api.acts.table import SUBSCRIPTIONS
@@ -21,9 +21,9 @@ router = json_router("/subscriptions", tags=["events"])
 
 @router.get("", **listing("The subscriptions", examples.SUBSCRIPTION_SHOWN))
 def subscriptions(caller: SignedIn, parts: TheParts) -> Listed[SubscriptionShown]:
-    """Of the provinces that the caller administers, ended ones included."""
-    kept = caller.actor.scopes(Role.ADMINISTRATOR, caller.at)
-    every = parts.database.subscriptions.of_provinces(kept)
+    """List the subscriptions of the caller's provinces, including ended ones."""
+    province_ids = caller.actor.scopes(Role.ADMINISTRATOR, caller.at)
+    every = parts.database.subscriptions.of_provinces(province_ids)
     return Listed(items=[SubscriptionShown.of(one, caller.at) for one in every])
 
 
@@ -32,7 +32,7 @@ def subscriptions(caller: SignedIn, parts: TheParts) -> Listed[SubscriptionShown
     **operation("A subscription with its keys", examples.SUBSCRIPTION_SHOWN, "unknown"),
 )
 def subscription(subscription_id: str, caller: SignedIn, parts: TheParts) -> SubscriptionShown:
-    """The receiver needs its id and the keys to know that a message is ours; neither is secret."""
+    """Get a subscription. Receivers verify messages with its id and keys, which are public."""
     found = own_subscription(parts.database, caller.actor, subscription_id, caller.at)
     return SubscriptionShown.of(found, caller.at)
 
@@ -48,8 +48,10 @@ def subscription(subscription_id: str, caller: SignedIn, parts: TheParts) -> Sub
     ),
 )
 def secrets(subscription_id: str, caller: SignedIn, parts: TheParts) -> Listed[str]:
-    """For libraries of Standard Webhooks that know `v1` alone, the newest first. For administrators who
-    may act: whoever has one can sign for this receiver."""
+    """List the shared secrets, newest first, for Standard Webhooks libraries with only `v1`.
+
+    A secret can sign messages to this receiver, so a read-only token is refused.
+    """
     found = own_subscription(parts.database, caller.actor, subscription_id, caller.at)
     if caller.reads_only:
         raise ApiFault("token_reads_only")
@@ -69,10 +71,10 @@ def unsent(
     case: str = "",
     tag: str = "",
 ) -> Listed[Unsent]:
-    """In its order. Without `due_at` every try has failed; it can be sent again."""
+    """List undelivered events in order. Without `due_at` all retries failed; it can be resent."""
     found = own_subscription(parts.database, caller.actor, subscription_id, caller.at)
-    asked = parts.database.subscriptions.unsent
-    return Listed.of(asked(found.id, case, tag, page.cursor, page.limit))
+    list_unsent = parts.database.subscriptions.unsent
+    return Listed.of(list_unsent(found.id, case, tag, page.cursor, page.limit))
 
 
 add_operations(router, "subscription", SUBSCRIPTIONS)

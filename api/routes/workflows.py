@@ -1,4 +1,4 @@
-"""How the workflow of a case runs on Temporal, and where it says that the case stands."""
+"""Routes that show the status of a case's Temporal workflow."""
 
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -29,19 +29,19 @@ router = json_router()
 
 @dataclass(frozen=True)
 class WorkflowShown:
-    """Under ``workflow_id`` Temporal's own page and command line show the same workflow."""
+    """A case's workflow. ``workflow_id`` finds it in the Temporal UI and CLI."""
 
     workflow_id: str
     run_id: str = ""
-    """Empty where Temporal keeps it no longer; the case itself stays on record."""
+    """Empty if Temporal no longer retains the workflow; the case stays in the database."""
     is_running: bool = False
     started_at: datetime | None = None
     status: CaseStatus | None = None
-    """What the workflow answers to the query ``status``."""
+    """The result of the workflow's ``status`` query."""
 
 
 async def show_workflow(client: Client, chain: str) -> WorkflowShown:
-    """Ask Temporal for the workflow of a case, and the workflow for its status; raises EngineAway."""
+    """Describe a case's workflow and query its status; may raise EngineAway."""
     handle = client.get_workflow_handle(chain)
     try:
         with absences():
@@ -75,19 +75,18 @@ _EXAMPLE = WorkflowShown(
 
 
 def _add(noun: str, find: Callable[[RegisterQueries, Sight, str], StoredCase]) -> None:
-    """Give the cases of a noun their operation."""
+    """Add the workflow status route for one type of case."""
 
     async def workflow(
         case_id: Annotated[str, Path(alias=f"{noun}_id")], sight: CallerSight, parts: TheParts
     ) -> WorkflowShown:
-        """Its stage as the workflow itself tells it, since when and until when, who is awaited for
-        what, and the last act."""
+        """Get the workflow's own view: its stage, deadline, pending tasks and last act."""
         case = await run_in_threadpool(find, parts.records, sight, case_id)
         return await show_workflow(parts.client, case.chain)
 
     documented = operation(f"How the workflow of a {noun} runs", _EXAMPLE, "unknown", "engine_away")
-    address = f"/{noun}s/{{{noun}_id}}/workflow"
-    router.get(address, tags=[f"{noun}s"], **documented)(workflow)
+    path = f"/{noun}s/{{{noun}_id}}/workflow"
+    router.get(path, tags=[f"{noun}s"], **documented)(workflow)
 
 
 _add("nomination", own_nomination)

@@ -1,1 +1,1 @@
-"""What callers send. What they get back are the domain's own records."""
+"""Request and response models. Many routes return the domain's own dataclasses instead."""

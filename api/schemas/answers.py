@@ -1,4 +1,4 @@
-"""Answers that join several of the domain's records."""
+"""Response models that combine domain records, and bodies for units and signing batches."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -38,13 +38,12 @@ class Listed(BaseModel, Generic[T]):
 
     @classmethod
     def of(cls, page: Page[T]) -> "Listed[T]":
-        """A page of the records."""
         return cls(items=list(page.items), next_cursor=page.next_cursor)
 
 
 @dataclass(frozen=True)
 class OfficeShown:
-    """What stands on a province's papers today, and what of it the province says itself."""
+    """The office details printed on papers ``today``, and the province's ``own`` settings."""
 
     today: OwnOffice
     own: OwnOffice
@@ -63,14 +62,14 @@ class SigningShown:
 
 @dataclass(frozen=True)
 class DossierShown:
-    """A dossier that the historical archive has yet to take."""
+    """A dossier that has not yet been handed over to the historical archive."""
 
     chain: str
     title: str
     since: date
     until: date
     lacks: list[str]
-    """Kinds of paper that the rules ask for and it has not."""
+    """The required kinds of paper that it lacks."""
 
 
 @dataclass(frozen=True)
@@ -90,7 +89,7 @@ class BlocShown:
 
 @dataclass(frozen=True)
 class AwardsShown:
-    """The awards of a year, the pack they are judged by, and why that one."""
+    """The awards of a year, with the rule pack that applies and why."""
 
     year: int
     pack_id: str
@@ -101,7 +100,7 @@ class AwardsShown:
 
 @dataclass(frozen=True)
 class BallotShown:
-    """A ballot: who is awaited while it is open, the arithmetic once counted; never a choice."""
+    """A ballot: its turnout, and its result once counted. It never shows a voter's choice."""
 
     id: str
     owner: str
@@ -118,7 +117,7 @@ class BallotShown:
     tally: Tally | None
     arithmetic: Arithmetic | None
     revealing: Revealing
-    """What a count of so few can give away, and whether secrecy is promised at all."""
+    """What the count can reveal with so few voters, and whether secrecy is promised."""
 
     @classmethod
     def of(cls, view: BallotView) -> "BallotShown":
@@ -136,19 +135,19 @@ class BallotShown:
 
 @dataclass(frozen=True)
 class TaskShown(Task):
-    """A task with the clause that its time rests on; ``because`` is empty where somebody set it."""
+    """A task. ``because`` is the clause behind its deadline, or empty if that was set by hand."""
 
     because: str = ""
     confirmed: bool = False
     late: bool = False
     awaits: tuple[str, ...] = ()
-    """Units whose opinion comes first; until then it cannot be done."""
+    """Units whose opinion is needed before the task can be done."""
 
     @classmethod
     def every(
         cls, tasks: Mapping[Task, tuple[str, ...]], dues: DeadlineSources, now: datetime
     ) -> list["TaskShown"]:
-        """Tasks in their order, each with the units awaited first; with their clauses."""
+        """Build the responses from tasks mapped to the units that they wait for."""
         return [
             cls(
                 **vars(task),
@@ -163,7 +162,7 @@ class TaskShown(Task):
 
 @dataclass(frozen=True)
 class TroubleShown:
-    """One thing that is amiss, and what it means for whom."""
+    """A failed health check, with a message that says whom it affects."""
 
     code: str
     said: str
@@ -171,7 +170,7 @@ class TroubleShown:
 
 @dataclass(frozen=True)
 class Health:
-    """``ok``; or ``degraded``, with everything that is amiss."""
+    """The service's status: ``ok``, or ``degraded`` with a list of troubles."""
 
     status: str
     register: str = "ok"
@@ -181,7 +180,7 @@ class Health:
 
 @dataclass(frozen=True)
 class EditionShown:
-    """A pack in short. ``unconfirmed`` of its ``provisions`` nobody has checked."""
+    """A rule pack's summary. ``unconfirmed`` counts the ``provisions`` nobody has checked."""
 
     id: str
     title: str
@@ -201,8 +200,7 @@ class EditionShown:
 
 @dataclass(frozen=True)
 class Money:
-    """A prize at the base wage of a day, in VND; None where the pack has no wage for it, or several
-    multiples."""
+    """A prize in VND at a day's base wage; null without a wage, or with several multiples."""
 
     subject: SubjectKind
     multiple: str
@@ -212,7 +210,7 @@ class Money:
 
 @dataclass(frozen=True)
 class AwardShown:
-    """One award as an edition sees it: the rule that judges, and each provision with its source."""
+    """An award in one rule pack: its rule, and each provision with its source."""
 
     edition: str
     award: AwardRule
@@ -221,7 +219,7 @@ class AwardShown:
 
     @classmethod
     def of(cls, edition: Edition, book: Rulebook, award_id: str, on: date) -> "AwardShown":
-        """Raises Unknown where there is no such award in it."""
+        """Build the response; raise Unknown if the edition has no such award."""
         provisions = edition.of_award(award_id)
         rule = book.award(award_id)
         prizes = tuple(
@@ -231,15 +229,15 @@ class AwardShown:
         return cls(edition.id, rule, provisions, prizes)
 
 
-def _amount(rule: AwardRule, subject: SubjectKind, book: Rulebook, on: date) -> int | None:
+def _amount(rule: AwardRule, subject: SubjectKind, rulebook: Rulebook, on: date) -> int | None:
     try:
-        return prize_of(rule, subject, book, on) or None
+        return prize_of(rule, subject, rulebook, on) or None
     except PrizeUncertain:
         return None
 
 
 class BatchWanted(RequestBody):
-    """The decisions in the order in which they are done, and what opens the key for all of them."""
+    """The decisions in processing order, and the password or PIN of the signing key."""
 
     act: BatchAct
     decision_ids: Annotated[list[Id], Field(min_length=1, max_length=1000)]
@@ -253,8 +251,7 @@ class BatchWanted(RequestBody):
 
 @dataclass(frozen=True)
 class ItemShown:
-    """One decision of the list; ``error`` is the code of what refused it, ``facts`` fill its
-    sentence."""
+    """A decision in a batch. ``error`` is its refusal code, and ``facts`` the message's values."""
 
     decision_id: str
     standing: ItemStanding
@@ -264,7 +261,7 @@ class ItemShown:
 
 @dataclass(frozen=True)
 class BatchShown:
-    """A batch and how far it has come."""
+    """A signing batch and its progress."""
 
     id: str
     act: BatchAct
@@ -281,7 +278,7 @@ class BatchShown:
 
 
 class NewName(RequestBody):
-    """A name from a day on, with the number of the decision that gives it."""
+    """A unit's new name, its first day, and the number of the decision that gives it."""
 
     name: Text
     short_name: Text = ""
@@ -306,7 +303,7 @@ class Spelling(RequestBody):
 
 
 class Merger(RequestBody):
-    """``ended_on`` is the first day on which the unit is no more."""
+    """A unit's merger. ``ended_on`` is the first day on which it no longer exists."""
 
     successor_id: Id
     ended_on: Day
@@ -318,7 +315,7 @@ class Merger(RequestBody):
 
 
 class Dissolution(RequestBody):
-    """``ended_on`` is the first day on which the unit is no more."""
+    """A unit's dissolution. ``ended_on`` is the first day on which it no longer exists."""
 
     ended_on: Day
     decision_number: Text
@@ -327,7 +324,7 @@ class Dissolution(RequestBody):
 
 
 class NewUnit(RequestBody):
-    """A unit that was founded, with the number of the decision that did."""
+    """A new unit, with the number of the decision that founded it."""
 
     name: Name
     short_name: Text = ""
@@ -340,7 +337,7 @@ class NewUnit(RequestBody):
 
 
 class KindOfUnit(RequestBody):
-    """What a unit is."""
+    """A unit's kind."""
 
     kind: UnitKind
 
@@ -348,7 +345,7 @@ class KindOfUnit(RequestBody):
 
 
 class NewBloc(RequestBody):
-    """A bloc that was formed."""
+    """A new bloc."""
 
     name: Name
 
@@ -368,14 +365,14 @@ class Leaders(RequestBody):
 
 @dataclass(frozen=True)
 class UnitNow:
-    """A unit under its name of today."""
+    """A unit under its current name."""
 
     id: str
     name: str
     short_name: str
     active: bool
     kind: UnitKind | None
-    """Null while nobody has said it."""
+    """Null until it is set."""
 
     @classmethod
     def of(cls, units: UnitHistories, unit_id: str, today: date) -> "UnitNow":
@@ -396,9 +393,9 @@ class UnitShown:
     names: tuple[UnitName, ...]
     ending: UnitEnding | None
     carried_on_by: str
-    """The unit that carries on today; itself while active, empty where nobody does."""
+    """The unit's current successor: itself while active, empty if there is none."""
     kind: UnitKind | None
-    """Null while nobody has said it."""
+    """Null until it is set."""
 
     @classmethod
     def of(cls, units: UnitHistories, unit_id: str, today: date) -> "UnitShown":
@@ -410,20 +407,19 @@ class UnitShown:
 
 @dataclass(frozen=True)
 class SubscriptionShown:
-    """A subscription without what signs for it."""
+    """A webhook subscription, without its private keys."""
 
     id: str
-    """Which endpoint the receiver is, for Standard Webhooks."""
+    """The receiver's endpoint id, for Standard Webhooks."""
     name: str
     address: str
     stage: SubscriptionStage
     stage_since: datetime
     keys: tuple[str, ...]
-    """By which messages are known now, the newest first."""
+    """The public keys that verify messages now, newest first."""
     types: tuple[str, ...]
-    """The kinds of events that it is told of; none: all of them."""
+    """The subscribed event types; empty means all."""
 
     @classmethod
     def of(cls, one: Subscription, at: datetime) -> "SubscriptionShown":
-        """As it is now."""
         return copy_fields(cls, one, keys=public_keys(one, at))

@@ -1,4 +1,4 @@
-"""What the API answers about certificates and their revocation."""
+"""Response models for certificates and their revocation."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -37,7 +37,7 @@ class BindingReceipt(Receipt):
 
 @dataclass(frozen=True)
 class RevocationFetching:
-    """Whether the caller's province fetches revocation data, and every address that was asked."""
+    """Whether the caller's province fetches revocation data, and each source's status."""
 
     is_fetching: bool
     sources: tuple[RevocationSource, ...]

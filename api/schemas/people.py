@@ -1,4 +1,4 @@
-"""Signing in, and what a signed-in person is told of themselves."""
+"""Request and response models for sign-in, tokens and passwords."""
 
 from datetime import datetime
 from typing import Annotated
@@ -20,7 +20,7 @@ class SignIn(RequestBody):
 
 
 class TokenWanted(RequestBody):
-    """What a token is called and what it is good for; without ``days`` it does not run out."""
+    """A token's name and restrictions. Without ``days`` it never expires."""
 
     name: Name = "API"
     days: Annotated[int, Field(ge=1, le=3650)] | None = None
@@ -32,7 +32,7 @@ class TokenWanted(RequestBody):
 
 
 class ProgramSignIn(TokenWanted):
-    """A token for a program that acts for this person."""
+    """A request for a token with which an API client acts for this person."""
 
     login: Line
     password: Password
@@ -41,7 +41,7 @@ class ProgramSignIn(TokenWanted):
 
 
 class ProgramJoining(TokenWanted):
-    """The first token of a program that has an account of its own, by that account's link."""
+    """A request for a service account's first token, by its invitation link."""
 
     link: Line
 
@@ -54,7 +54,7 @@ class ProgramJoining(TokenWanted):
 
 
 class SessionOpened(BaseModel):
-    """``csrf`` goes into the header X-CSRF-Token of every act."""
+    """A new session. Send ``csrf`` in the X-CSRF-Token header of every act."""
 
     account: Account
     csrf: str
@@ -62,7 +62,7 @@ class SessionOpened(BaseModel):
 
 
 class TokenIssued(BaseModel):
-    """``token`` is shown this once."""
+    """A new API token. ``token`` is shown only once."""
 
     token: str
     id: str
@@ -74,19 +74,18 @@ class TokenIssued(BaseModel):
 
     @classmethod
     def of(cls, secret: str, known: TokenInfo) -> "TokenIssued":
-        """The token with what is known of it."""
         return copy_fields(cls, known, token=secret)
 
 
 class Me(BaseModel):
-    """The account, and every appointment that holds now."""
+    """The caller's account and current appointments."""
 
     account: Account
     appointments: list[Appointment]
 
 
 class PasswordChange(RequestBody):
-    """``password`` is the present one."""
+    """A password change. ``password`` is the current one."""
 
     password: Password
     new_password: Password
@@ -95,12 +94,11 @@ class PasswordChange(RequestBody):
 
 
 class LinkShown(BaseModel):
-    """The person who opens the address chooses the account's password."""
+    """An invitation link. Whoever opens ``address`` chooses the account's password."""
 
     address: str
     works_until: datetime
 
     @classmethod
     def of(cls, link: Link, public_url: str) -> "LinkShown":
-        """The link at the address where people reach the service."""
         return cls(address=f"{public_url}/join/{link.code}", works_until=link.works_until)

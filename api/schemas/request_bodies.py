@@ -1,4 +1,4 @@
-"""What is sent to propose, to vote and to sign. Every other act is its own body: see ``api/acts``."""
+"""Request bodies for proposing, voting and signing. ``api/acts`` generates most others."""
 
 from dataclasses import fields
 from typing import Annotated, Self
@@ -27,7 +27,7 @@ from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
 
 
 class Proposal(RequestBody):
-    """Where nothing is said of the subject, the unit puts itself forward for its year's merit."""
+    """A nomination. By default the unit nominates itself for its year's merit."""
 
     award_id: Annotated[Id, Field(description="One of `GET /awards`.")]
     unit_id: Annotated[
@@ -74,7 +74,7 @@ class Proposal(RequestBody):
         Line, Field(description="Which order or medal of the State, with its class.")
     ] = ""
     occupation: Occupation | None = None
-    """Of a person, for the yearly figures."""
+    """A person's occupation, for the yearly statistics."""
     ground_id: Slug = ""
     achievement_id: Annotated[
         Slug, Field(description="An achievement that the unit has put forward before.")
@@ -95,13 +95,13 @@ class Proposal(RequestBody):
     )
 
     def candidature(self) -> Candidature:
-        """Whom and what for, as the domain takes it."""
+        """Convert the body to the domain's `Candidature`."""
         given = self.model_dump(exclude={"summary", "dossier", "achievement"})
         particulars = Particulars(**{one.name: given.pop(one.name) for one in fields(Particulars)})
         return Candidature(**given, achievement_name=self.achievement, particulars=particulars)
 
     def unsaid(self) -> frozenset[str]:
-        """The fields that are left out."""
+        """Return the names of the omitted fields."""
         return frozenset(type(self).model_fields.keys() - self.model_fields_set)
 
 
@@ -123,7 +123,7 @@ WITH_PAPERS = {
         }
     }
 }
-"""How a proposal is described that comes as a form: the same fields, and files by their kind of paper."""
+"""The OpenAPI description of a proposal sent as a form, with files by kind of paper."""
 
 
 class PaperDecision(RequestBody):
@@ -169,7 +169,7 @@ class NewCertificate(RequestBody):
 
 
 class Explained(RequestBody):
-    """An act that takes nothing but a reason."""
+    """The body of an act that takes only a reason."""
 
     reason: Reason
 
@@ -195,8 +195,11 @@ class Vote(RequestBody):
 
 
 class Signature(RequestBody):
-    """How it is signed: with the caller's key that this service reaches, opened by ``secret``; or
-    elsewhere, and ``document`` is the signed file, handed in before."""
+    """How to sign: give exactly one of the two fields.
+
+    ``secret`` unlocks the caller's server-side key. ``document`` is an uploaded file that was
+    signed elsewhere.
+    """
 
     secret: SecretStr | None = None
     document: Attachment | None = None
