@@ -1,1 +1,1 @@
-"""The database, behind the ports: SQLAlchemy on SQLite and PostgreSQL, the same code on both."""
+"""Database adapters for the ports: SQLAlchemy, with the same code for SQLite and PostgreSQL."""

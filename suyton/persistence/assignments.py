@@ -44,7 +44,7 @@ def find_revocations(session: Session, signer_id: str, province_id: str) -> list
 
 
 def list_notices(step: Step[Assignment], signer_name: str) -> Iterator[Notice]:
-    """Notify the Chairman and the signer of what the office did in the Chairman's name."""
+    """Yield notices to the Chairman and the signer of what the office did in his name."""
     assignment, entry = step.state, step.entry
     if entry.tag not in _NOTICES:
         return

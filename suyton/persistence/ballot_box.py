@@ -1,4 +1,7 @@
-"""The ballot box. Casting and closing take the same row lock, so a paper is in before the close or not."""
+"""The ballot box in the database.
+
+Casting and closing take the same row lock, so no paper can arrive after the close.
+"""
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
@@ -65,7 +68,7 @@ from suyton.sealing.sealed_box import seal, sum_of
 
 @dataclass(frozen=True)
 class TurnoutWord:
-    """One line of the outbox: tell this workflow how many papers are in."""
+    """One outbox row: the turnout that is to be signalled to a workflow."""
 
     id: int
     workflow_id: str
@@ -85,7 +88,7 @@ class SqlBallotBox:
 
     def open(self, ballot: Ballot, act_key: str, at: datetime) -> None:
         with self._transactions.write() as session:
-            # The chain's head is the lock here: the ballot's row is not there yet.
+            # Lock the chain's head, since the ballot's row does not exist yet.
             head = lock_chain(session, ballot_chain(ballot.id))
             if session.get(BallotRow, ballot.id) is not None:
                 return
@@ -125,16 +128,16 @@ class SqlBallotBox:
     def change_roll(self, ballot: Ballot, act_key: str, at: datetime) -> None:
         with self._transactions.write() as session:
             row = _lock_ballot(session, ballot.id)
-            wanted = {one.id: one for one in ballot.roll}
-            there = {one.voter_id for one in row.roll}
-            left = [one for one in row.roll if one.voter_id not in wanted]
-            came = [one for one in ballot.roll if one.id not in there]
+            new_roll = {one.id: one for one in ballot.roll}
+            old_ids = {one.voter_id for one in row.roll}
+            left = [one for one in row.roll if one.voter_id not in new_roll]
+            joined = [one for one in ballot.roll if one.id not in old_ids]
             facts = {
-                "came": ", ".join(one.name for one in came),
+                "came": ", ".join(one.name for one in joined),
                 "left": ", ".join(one.name for one in left),
             }
             entry = _entry(ballot.id, "roll_changed", act_key, at, (_OPEN, _OPEN), facts)
-            if (not came and not left) or find_entry(session, entry.chain, entry.key) is not None:
+            if (not joined and not left) or find_entry(session, entry.chain, entry.key) is not None:
                 return
             if row.stage is not BallotStage.OPEN:
                 raise BallotClosed(ballot=ballot.id)
@@ -145,11 +148,11 @@ class SqlBallotBox:
             last = max((one.position for one in row.roll), default=0)
             row.roll += [
                 RollRow(voter_id=one.id, position=place, name=one.name, has_voted=False)
-                for place, one in enumerate(came, last + 1)
+                for place, one in enumerate(joined, last + 1)
             ]
-            # In an open ballot a paper bears a name, and the newcomer's may be the longest.
+            # In a non-secret ballot a paper holds its voter's name, and a new one may be longer.
             row.paper_bytes = max(row.paper_bytes, paper.size_for(ballot))
-            awaited = tuple(wanted[one.voter_id] for one in row.roll if not one.has_voted)
+            awaited = tuple(new_roll[one.voter_id] for one in row.roll if not one.has_voted)
             replace_tasks(session, entry.chain, voting_tasks(replace(ballot, roll=awaited)))
             _append(session, row, entry)
 
@@ -183,11 +186,11 @@ class SqlBallotBox:
             check_open(box, at)
             mark_voter(session, ballot_id, voter)
             own = own_lines(ballot.slate, ballot.rules, voter)
-            said = complete_paper(ballot.slate, ballot.rules, choices, own, rest)
-            sealed_sum = put_paper_in(session, box, voter, said)
+            completed = complete_paper(ballot.slate, ballot.rules, choices, own, rest)
+            paper_hash = put_paper_in(session, box, voter, completed)
             drop_voter_task(session, ballot, voter)
             tell_turnout(session, ballot)
-            entry = cast_entry(box, voter, actor, key, at, paper=sealed_sum)
+            entry = cast_entry(box, voter, actor, key, at, paper=paper_hash)
             cast = append_entry_at(session, box.head, entry, voters_concern(box, voter))
             return receipt_of(cast)
 
@@ -209,13 +212,13 @@ class SqlBallotBox:
         with self._transactions.read() as session:
             row = _require_ballot(session.get(BallotRow, ballot_id), ballot_id)
             _check_closed(row)
-            sealed = papers_in(session, ballot_id)
-        opened = [
+            encrypted = papers_in(session, ballot_id)
+        decrypted = [
             _published_paper(ballot_id, text)
-            for text in self._keys.unseal(ballot_id, [*sealed.values()])
+            for text in self._keys.unseal(ballot_id, [*encrypted.values()])
         ]
-        SystemRandom().shuffle(opened)
-        return OpenedBox(tuple(sealed), tuple(opened))
+        SystemRandom().shuffle(decrypted)
+        return OpenedBox(tuple(encrypted), tuple(decrypted))
 
     def record_count(self, published: PublishedCount, act_key: str, at: datetime) -> None:
         tally = published.tally
@@ -277,7 +280,7 @@ class SqlBallotBox:
             if row.stage is not BallotStage.COUNTED:
                 raise WrongStage(stage=row.stage, act="read_count", allowed=BallotStage.COUNTED)
             kept = session.get(CountRow, ballot_id)
-            if kept is None:  # counted before papers were sealed
+            if kept is None:  # counted before papers were encrypted
                 raise Unknown(noun="published_count", id=ballot_id)
             return count_file.from_text(kept.published)
 
@@ -309,7 +312,7 @@ def _require_ballot(row: BallotRow | None, ballot_id: str) -> BallotRow:
 
 
 def _append(session: Session, row: BallotRow, entry: Entry) -> None:
-    """Seal an entry of the process onto the chain of a ballot whose row is held."""
+    """Append an audit entry to the chain of a ballot whose row is already locked."""
     head = lock_chain(session, entry.chain)
     append_entry(session, head, entry, owners_concern(session, row.owner))
 
@@ -322,7 +325,7 @@ def _entry(
     stages: tuple[str, str],
     facts: dict[str, str],
 ) -> Entry:
-    """An entry of the process. Who asked for it, and why, stands in the owner's chain."""
+    """Build an audit entry by the process. The owner's chain says who asked for it, and why."""
     stage_from, stage_to = stages
     return Entry(
         chain=ballot_chain(ballot_id),
@@ -340,7 +343,7 @@ def _entry(
 
 
 MOST_KEPT = 256
-"""Ballots whose slate and rules one process keeps; more are hardly ever open at a time."""
+"""How many ballots one process caches; more are hardly ever open at a time."""
 
 _LOCK = (
     select(
@@ -359,7 +362,7 @@ _LOCK = (
 
 @dataclass(frozen=True)
 class OpenBox:
-    """A ballot, with its row and the head of its chain locked; ``ballot`` is without its roll."""
+    """A ballot whose row and chain head are locked. ``ballot`` has an empty roll."""
 
     ballot: Ballot
     stage: BallotStage
@@ -370,13 +373,13 @@ class OpenBox:
 
 
 class OpenBoxes:
-    """Locks boxes, and keeps what never changes of those it has seen."""
+    """Locks ballot boxes, and caches their immutable parts."""
 
     def __init__(self) -> None:
         self._kept: dict[str, tuple[Ballot, str | None]] = {}
 
     def locked(self, session: Session, ballot_id: str) -> OpenBox:
-        """The box, locked until the transaction ends; raises Unknown."""
+        """Lock the box until the transaction ends, and return it. Raises Unknown."""
         chain = ballot_chain(ballot_id)
         found = session.connection().execute(_LOCK, {"ballot": ballot_id, "chain": chain}).first()
         if found is None:
@@ -397,7 +400,7 @@ class OpenBoxes:
 
 
 def bloc_of(session: Session, owner: str) -> str | None:
-    """The bloc whose round owns a ballot; None for a sitting's."""
+    """Return the id of the bloc whose round owns a ballot, or None for a sitting's ballot."""
     noun, _, owner_id = owner.partition(":")
     if noun != "round":
         return None
@@ -413,7 +416,7 @@ CAST = "cast"
 """The act that a voter's task names."""
 
 
-# Statements are made once: making one anew costs more than having it done.
+# Built once: building a statement costs more than running it.
 _MARK = (
     update(RollRow)
     .where(
@@ -443,12 +446,12 @@ _TELL_TURNOUT = insert(TurnoutRow).from_select(
 
 
 def ballot_chain(ballot_id: str) -> str:
-    """A ballot's audit chain, and the subject of its voters' tasks."""
+    """Return the name of a ballot's audit chain, which is also the subject of its tasks."""
     return f"ballot:{ballot_id}"
 
 
 def voting_tasks(ballot: Ballot) -> tuple[Task, ...]:
-    """One task for each name on the roll."""
+    """Build one task for each voter on the roll."""
     return tuple(
         Task(
             subject=ballot_chain(ballot.id),
@@ -465,20 +468,23 @@ def voting_tasks(ballot: Ballot) -> tuple[Task, ...]:
 
 
 def _scope(role: Role, voter_id: str, owner: str) -> str:
-    """Where the voter's role counts. A ballot does not know its council, only who owns it."""
+    """Return the scope of a voter's role: their unit, or else the ballot's owner.
+
+    A ballot does not know its council.
+    """
     return voter_id if role is Role.UNIT_OFFICER else owner
 
 
 def _account(role: Role, voter_id: str) -> str:
-    """A unit votes through any of its officers; on the council the member does in person."""
+    """Return the account of a voter's task; empty for a unit, for which any officer may vote."""
     return "" if role is Role.UNIT_OFFICER else voter_id
 
 
 def voter_for(session: Session, ballot: Ballot, actor: Actor, at: datetime) -> Voter:
-    """The name on the roll for which the actor may cast now; raises NotOnRoll.
+    """Find the voter on the roll for whom the actor may cast now. Raises NotOnRoll.
 
-    Only the lines that could be the actor's are read. An officer of two units on the roll
-    votes for the one that has not voted yet.
+    Only rows that could be the actor's are read. An officer of two units on the roll votes for the
+    one that has not voted yet.
     """
     names = {actor.account_id, *actor.scopes(Role.UNIT_OFFICER, at)}
     lines = session.connection().execute(_LINES, {"ballot": ballot.id, "names": tuple(names)})
@@ -487,10 +493,9 @@ def voter_for(session: Session, ballot: Ballot, actor: Actor, at: datetime) -> V
 
 
 def check_open(box: OpenBox, at: datetime) -> None:
-    """The box takes papers from its opening until its closing time; the process may close it earlier.
+    """Raise BallotNotOpen or BallotClosed unless the box accepts papers at ``at``.
 
-    Raises:
-        BallotNotOpen, BallotClosed.
+    The process may close it before its closing time.
     """
     if at < box.ballot.opens_at:
         raise BallotNotOpen(ballot=box.ballot.id)
@@ -506,21 +511,20 @@ def mark_voter(session: Session, ballot_id: str, voter: Voter) -> None:
 
 
 def drop_voter_task(session: Session, ballot: Ballot, voter: Voter) -> None:
-    """The voter is no longer awaited."""
     scope_id = _scope(ballot.voter_role, voter.id, ballot.owner)
     drop_task(session, ballot_chain(ballot.id), scope_id, _account(ballot.voter_role, voter.id))
 
 
 def tell_turnout(session: Session, ballot: Ballot) -> None:
-    """A line in the outbox for the workflow that watches this ballot."""
-    known = {"ballot": ballot.id, "workflow": ballot.workflow_id}
-    session.connection().execute(_TELL_TURNOUT, known)
+    """Queue the current turnout in the outbox for the ballot's workflow."""
+    params = {"ballot": ballot.id, "workflow": ballot.workflow_id}
+    session.connection().execute(_TELL_TURNOUT, params)
 
 
 def cast_entry(
     box: OpenBox, voter: Voter, actor: Actor, key: str, at: datetime, *, paper: str
 ) -> Entry:
-    """Build the entry that a paper is in: for whom, and the sum of it sealed. Not what it says."""
+    """Build the audit entry of a cast: the voter and the encrypted paper's hash, no choices."""
     held = actor.held(box.ballot.voter_role, voter.id, at)
     stood_in = {IN_PLACE_OF: held.in_place_of} if held and held.in_place_of else {}
     return Entry(
@@ -540,19 +544,22 @@ def cast_entry(
 
 
 def receipt_again(before: SealedEntry, actor: Actor) -> BallotReceipt:
-    """The receipt of a paper that is in already; raises IdempotencyKeyReused for somebody else's key."""
+    """Return the receipt of an earlier cast.
+
+    Raises IdempotencyKeyReused if the key belongs to another actor or act.
+    """
     if before.entry.tag != CAST_TAG or before.entry.account_id != actor.account_id:
         raise IdempotencyKeyReused(key=before.entry.key)
     return receipt_of(before)
 
 
 def owners_concern(session: Session, owner: str) -> Concern:
-    """Whom an entry of the process concerns: the round's bloc."""
+    """Return the filter columns for an audit entry by the process: the round's bloc."""
     return Concern(bloc_id=bloc_of(session, owner))
 
 
 def voters_concern(box: OpenBox, voter: Voter) -> Concern:
-    """Whom a voter's entry concerns: the round's bloc, and the unit that votes."""
+    """Return the filter columns for a voter's audit entry: the bloc and the voting unit."""
     unit_id = voter.id if box.ballot.voter_role is Role.UNIT_OFFICER else None
     return Concern(unit_id=unit_id, bloc_id=box.bloc_id)
 
@@ -561,7 +568,7 @@ _PENDING = select(TurnoutRow.__table__).order_by(TurnoutRow.id).limit(bindparam(
 
 
 class TurnoutOutbox(Queries):
-    """Turnout that workflows have not heard of yet: counts, not names. Emptied by the relay."""
+    """Turnout counts, without names, that the relay has yet to signal to workflows."""
 
     def pending(self, limit: int) -> tuple[TurnoutWord, ...]:
         rows = self._fetch(_PENDING, limit=limit)
@@ -575,30 +582,30 @@ class TurnoutOutbox(Queries):
             session.execute(delete(TurnoutRow).where(TurnoutRow.id.in_(ids)))
 
 
-# Made once: making a statement anew costs more than having it done.
+# Built once: building a statement costs more than running it.
 _PUT_IN = insert(PaperRow)
 
 
 def put_paper_in(session: Session, box: OpenBox, voter: Voter, choices: Choices) -> str:
-    """Seal a paper and put it in; its sum, under which it lies.
+    """Encrypt and store a ballot paper, and return its hash, which is its id.
 
-    In an open ballot the paper bears its voter's name, which comes out at the count and not
-    before: nobody learns a partial result there either.
+    In a non-secret ballot the paper holds its voter's name. It too is decrypted only at the count,
+    so nobody learns a partial result.
     """
     secret = box.ballot.secret
     named = PublishedPaper(choices) if secret else PublishedPaper(choices, voter.id, voter.name)
-    sealed = seal(box.public_key, paper.write_paper(named, box.paper_bytes))
-    key = sum_of(sealed)
-    laid = {"id": key, "ballot_id": box.ballot.id, "sealed": sealed}
-    session.connection().execute(_PUT_IN, laid)
+    encrypted = seal(box.public_key, paper.write_paper(named, box.paper_bytes))
+    key = sum_of(encrypted)
+    values = {"id": key, "ballot_id": box.ballot.id, "sealed": encrypted}
+    session.connection().execute(_PUT_IN, values)
     return key
 
 
 def lay_papers_anew(session: Session, ballot_id: str) -> None:
-    """Lay the papers in the order of their sums, which nobody can choose.
+    """Reinsert the papers in the order of their hashes, which nobody can choose.
 
-    A database keeps rows in the order they came, and that order is the order of the entries
-    that name the voters.
+    A database stores rows in insertion order, which would match the audit entries that name the
+    voters.
     """
     papers = list(papers_in(session, ballot_id).items())
     take_papers_out(session, ballot_id)
@@ -610,11 +617,11 @@ def lay_papers_anew(session: Session, ballot_id: str) -> None:
 
 
 def papers_in(session: Session, ballot_id: str) -> dict[str, bytes]:
-    """The sealed papers by their sums, in the order of the sums."""
-    wanted = select(PaperRow).where(PaperRow.ballot_id == ballot_id).order_by(PaperRow.id)
-    return {row.id: row.sealed for row in session.scalars(wanted)}
+    """Return the encrypted papers by hash, in the order of the hashes."""
+    query = select(PaperRow).where(PaperRow.ballot_id == ballot_id).order_by(PaperRow.id)
+    return {row.id: row.sealed for row in session.scalars(query)}
 
 
 def take_papers_out(session: Session, ballot_id: str) -> None:
-    """Empty the box."""
+    """Delete all papers of a ballot."""
     session.execute(delete(PaperRow).where(PaperRow.ballot_id == ballot_id))

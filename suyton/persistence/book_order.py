@@ -1,11 +1,11 @@
-"""One order over the whole book: the place of each entry among all, without a gap.
+"""The global order of the audit log: every entry has a position, without gaps.
 
-An entry gets its place after its act, so that no act waits for another
-(docs/why/audit-log-and-archive.md). A trigger notes each new entry as awaited in the act's own
-transaction, so that none is ever left out.
+An entry gets its position after its act has committed, so that acts do not wait for each other
+(docs/why/audit-log-and-archive.md). A trigger queues each new entry in the act's own transaction,
+so none is missed.
 
-Others are told the same places until the register is put back from a backup. What is new then is told
-past all that was told before: see :class:`ToldPlaces`.
+External systems see the same positions until the database is restored from a backup. Later entries
+are then published above every position published before: see :class:`ToldPlaces`.
 """
 
 from collections.abc import Iterable
@@ -31,12 +31,12 @@ from suyton.persistence.tables.book import EntryRow, PlaceRow, RestoreRow
 from suyton.persistence.transactions import Queries, take_turns
 
 _LOCK = 0x5375594F72646572
-"""Who gives places does so alone; any fixed number will do."""
+"""The advisory lock for assigning positions; any fixed number will do."""
 
 AT_ONCE = 5_000
 
 _PLACE = cast("InstrumentedAttribute[int]", PlaceRow.place)
-"""Where only entries are asked for that have their place."""
+"""The position column typed as non-null, for queries on entries that have one."""
 
 LAST_PLACE = select(func.max(PlaceRow.place))
 _GIVE = (
@@ -53,15 +53,15 @@ _AWAITED = (
 
 
 PER_SECOND = 100
-"""No register enters more for long; so many places may have been told after a backup was taken."""
+"""An upper bound on entries per second, to estimate the positions published since a backup."""
 
 
 @dataclass(frozen=True)
 class ToldPlaces:
-    """How others count the places, by the last place before each restore and what is skipped since."""
+    """Maps internal positions to public ones, which skip ahead after each restore."""
 
     restores: tuple[tuple[int, int], ...]
-    """The latest first."""
+    """For each restore, latest first: the last position before it, and the offset after it."""
 
     @classmethod
     def read(cls, session: Session) -> Self:
@@ -69,14 +69,14 @@ class ToldPlaces:
         return cls(tuple((place, skipped) for place, skipped in session.execute(rows)))
 
     def told(self, place: int) -> int:
-        """The place as others know it."""
+        """Convert an internal position to the public one."""
         return place + next((skipped for last, skipped in self.restores if place > last), 0)
 
     def own(self, told: int) -> int:
-        """The place that others know as ``told``.
+        """Convert a public position to the internal one.
 
         Raises:
-            Unknown: it was lost with a restore; ``reached`` is the last one told that still holds.
+            Unknown: it was lost in a restore; ``reached`` is the last public position still valid.
         """
         for last, skipped in self.restores:
             if told - skipped > last:
@@ -88,52 +88,54 @@ class ToldPlaces:
 
 @dataclass(frozen=True)
 class OrderedLine:
-    """What is told of an entry to whoever follows the order."""
+    """The summary of an audit entry that event consumers receive."""
 
     place: int
-    """As others know it."""
+    """The public position."""
     tag: str
     at: datetime
     chain: str
 
     def event(self, public_url: str) -> Event:
-        """Return the event by which other systems hear of the entry."""
+        """Return the event that announces the entry to other systems."""
         link = f"{public_url}/api/v1/events/{self.place}"
         return Event(self.place, self.tag, self.at, self.chain, link)
 
 
 @dataclass(frozen=True)
 class OrderedLines:
-    """A stretch of the order: what a reader may know of it, and the place up to which it goes."""
+    """The entries that a reader may see in a range, and the position at which it ends."""
 
     lines: tuple[OrderedLine, ...]
     reached: int
 
 
 class BookOrder(Queries):
-    """The one order of all entries. Whoever asks for it gives places first, so nothing has to run
-    beside the service."""
+    """Reads audit entries in their global order.
+
+    Readers assign the missing positions first, so no background task is needed.
+    """
 
     def last(self) -> int:
-        """The last place, once every entry that was written has its own; 0 for an empty book.
+        """Assign all missing positions and return the last one; 0 for an empty log.
 
-        Entries of one case keep their order: the later one is written once the earlier is there.
+        Entries of one case keep their order, since each is written after the previous one commits.
         """
         while self._is_awaited():
             self._give_places()
         return self._find(LAST_PLACE) or 0
 
     def last_told(self) -> int:
-        """The same as others know it."""
+        """Return the last position as a public one."""
         last = self.last()
         with self._transactions.read() as session:
             return ToldPlaces.read(session).told(last)
 
     def go_on_after_restore(self, told: int | None = None) -> None:
-        """Tell no place again that was told before the register was put back.
+        """Skip the public positions that were used before the database was restored.
 
-        ``told`` is the last of those; where nobody knows it, as many are skipped as there can have been
-        since the last entry.
+        ``told`` is the last of them. If it is unknown, skip as many as can have been used since the
+        last entry.
         """
         with self._transactions.write() as session:
             last = session.scalar(LAST_PLACE) or 0
@@ -161,9 +163,11 @@ class BookOrder(Queries):
                 session.connection().execute(_GIVE, given)
 
     def after(self, place: int, limit: int, chain: str = "") -> tuple[PlacedEntry, ...]:
-        """Entries past this place, in their order; :meth:`last` says how far there are any. Of one
-        chain, where that is named."""
-        asked = (
+        """List the entries after an internal position, in order, optionally of one chain.
+
+        Only entries that have a position are found: call :meth:`last` first.
+        """
+        query = (
             select(_PLACE, EntryRow)
             .join(EntryRow, EntryRow.id == PlaceRow.entry_id)
             .where(PlaceRow.place > place, *([EntryRow.chain == chain] if chain else ()))
@@ -171,24 +175,23 @@ class BookOrder(Queries):
             .limit(limit)
         )
         return tuple(
-            PlacedEntry(number, sealed_from(row)) for number, row in self._list_rows(asked)
+            PlacedEntry(number, sealed_from(row)) for number, row in self._list_rows(query)
         )
 
     def seen(self, place: int, wanted: HistoryFilter, limit: int) -> OrderedLines:
-        """The next entries past this place that this reader may see and asks for, and how far they
-        have come by them; places are as others know them.
+        """List the next visible, matching entries after a public position.
 
-        However few those are, no more than :data:`AT_ONCE` places are looked at. Raises Unknown for a
-        place that the order has not come to, or has lost: whoever was there followed another register.
+        At most :data:`AT_ONCE` positions are scanned, however few match. Raises Unknown for a
+        position that was not reached yet or was lost in a restore.
         """
         last = self.last()
         with self._transactions.read() as session:
             places = ToldPlaces.read(session)
-        told, place = place, places.own(place)
+        public_place, place = place, places.own(place)
         if place > last:
-            raise Unknown(noun="event", id=str(told))
+            raise Unknown(noun="event", id=str(public_place))
         line = select(_PLACE, EntryRow.tag, EntryRow.at, EntryRow.chain)
-        asked = (
+        query = (
             line.join(EntryRow, EntryRow.id == PlaceRow.entry_id)
             .where(PlaceRow.place > place, PlaceRow.place <= place + AT_ONCE)
             .where(*entries_wanted(wanted))
@@ -197,20 +200,20 @@ class BookOrder(Queries):
         )
         lines = tuple(
             OrderedLine(places.told(own), tag, at, chain)
-            for own, tag, at, chain in self._list_rows(asked)
+            for own, tag, at, chain in self._list_rows(query)
         )
         if len(lines) == limit:
             return OrderedLines(lines, lines[-1].place)
         return OrderedLines(lines, places.told(min(place + AT_ONCE, last)))
 
     def entry(self, place: int, sight: Sight) -> SealedEntry:
-        """Return the entry at a place that others know, as this reader may know it. Raises Unknown."""
+        """Return the entry at a public position, redacted for this reader. Raises Unknown."""
         with self._transactions.read() as session:
             own = ToldPlaces.read(session).own(place)
-            asked = (
+            query = (
                 select(EntryRow)
                 .join(PlaceRow, EntryRow.id == PlaceRow.entry_id)
                 .where(PlaceRow.place == own, *entries_wanted(HistoryFilter(visible_to=sight)))
             )
-            row = require_found(session.scalar(asked), "event", str(place))
+            row = require_found(session.scalar(query), "event", str(place))
             return lines_for(session, sight, [row])[0]

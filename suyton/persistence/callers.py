@@ -1,6 +1,6 @@
-"""Who calls: one query from a token or session to all that the caller may do.
+"""Authenticates a caller: one query from a token or session to all their permissions.
 
-Nothing here is cached, so a right that is withdrawn ends with the next request.
+Nothing here is cached, so a permission that is withdrawn ends with the next request.
 """
 
 from collections.abc import Mapping, Sequence
@@ -42,7 +42,7 @@ PartT = TypeVar("PartT")
 
 @dataclass(frozen=True)
 class Identity:
-    """An open account with its appointments, and the token or the session by which it calls."""
+    """An open account with its appointments, and the token or session that it authenticated with."""
 
     account: Account
     actor: Actor
@@ -66,7 +66,7 @@ _PLACES: dict[type, slice] = {
     kind: slice(*ends) for (kind, _), ends in zip(_PARTS, pairwise(_ENDS), strict=True)
 }
 _CREDENTIAL = slice(len(_COLUMNS), -2)
-"""Where a row has the columns of its token or session."""
+"""The slice of a result row that holds the columns of its token or session."""
 
 
 def _select_caller(
@@ -117,14 +117,14 @@ class Callers(Queries):
     """Identifies whoever sends a request."""
 
     def by_token(self, secret: str, at: datetime) -> Identity | None:
-        """Find the holder of an API token; None where it admits nobody."""
+        """Find the owner of an API token, or None if it is not valid."""
         rows = self._fetch(_BY_TOKEN, sum=sha256(secret), at=at)
         if not rows:
             return None
         return replace(self._identify(rows), token=TokenInfo(*rows[0][_CREDENTIAL]))
 
     def by_session(self, secret: str, at: datetime, idle: timedelta = IDLE) -> Identity | None:
-        """Find the holder of a session while it is open and not left idle."""
+        """Find the user of a session, or None if it has expired or was left idle."""
         rows = self._fetch(_BY_SESSION, sum=sha256(secret), at=at, used_since=at - idle)
         if not rows:
             return None
@@ -137,7 +137,7 @@ class Callers(Queries):
         appointed = _collect(rows, Appointment)
         provinces = {one.id: one for one in _collect(rows, Province)}
         if any(row.is_successor for row in rows):
-            # Units were merged into theirs, perhaps through others: that takes further queries.
+            # Other units were merged into theirs, perhaps indirectly, which takes more queries.
             with self._transactions.read() as session:
                 held = with_what_follows(session, appointed, lambda: provinces)
         else:

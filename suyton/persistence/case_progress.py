@@ -1,4 +1,4 @@
-"""What the register says of its cases to whoever compares them with the engine's."""
+"""Queries on the progress of cases in the database, for comparison with Temporal."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -28,14 +28,14 @@ _ROWS: Mapping[str, type[CaseRow]] = {
     "sitting": SittingRow,
     "decision": DecisionRow,
 }
-"""In the order in which cases begin anew: nominations are there before their lists tell them."""
+"""In the order in which workflows are restarted: nominations first, since lists signal them."""
 
 _LISTS = ("sitting", "decision")
 
 
 @dataclass(frozen=True)
 class RegisterProgress:
-    """How far a case has come, by the register."""
+    """How far a case has come according to the database."""
 
     revision: int
     is_closed: bool
@@ -45,10 +45,10 @@ UNREGISTERED = RegisterProgress(0, is_closed=True)
 
 
 class ProgressQueries(Queries):
-    """Cases by their chain, which is their workflow's id."""
+    """Looks up cases by chain name, which is also the workflow id."""
 
     def standing(self, chain: str) -> RegisterProgress:
-        """One case; UNREGISTERED where there is none, or the chain is no case's."""
+        """Return the progress of a case, or UNREGISTERED if the chain names no stored case."""
         noun, _, case_id = chain.partition(":")
         row = _ROWS.get(noun)
         if row is None:
@@ -60,7 +60,7 @@ class ProgressQueries(Queries):
         return UNREGISTERED if found is None else RegisterProgress(*found)
 
     def open_cases(self) -> tuple[str, ...]:
-        """Every case that is not over: nominations first, then the lists they may be on."""
+        """List the chains of all open cases: nominations first, then the lists they may be on."""
         with self._transactions.read() as session:
             return tuple(
                 f"{noun}:{case_id}"
@@ -71,7 +71,7 @@ class ProgressQueries(Queries):
             )
 
     def lists_of(self, chain: str) -> tuple[str, ...]:
-        """The lists that a nomination is on, or is to be told that it is on."""
+        """Return the chains of a nomination's round and of the lists that have reserved it."""
         noun, _, case_id = chain.partition(":")
         if noun != "nomination":
             return ()
@@ -87,7 +87,7 @@ class ProgressQueries(Queries):
             return (*([f"round:{round_id}"] if round_id else []), *holders)
 
     def is_moving(self, chain: str) -> bool:
-        """Whether the process is about to move a case by itself, and waits for nobody."""
+        """Return whether the process is about to advance a case without waiting for a person."""
         noun, _, case_id = chain.partition(":")
         match noun:
             case "nomination":
@@ -99,7 +99,7 @@ class ProgressQueries(Queries):
         return False
 
     def _is_called(self, nomination_id: str) -> bool:
-        """Whether a list has taken a nomination, which has not heard of it yet."""
+        """Return whether a list has reserved a nomination that has not yet received its signal."""
         taken = (
             select(ReservationRow.noun, NominationRow.stage)
             .join(NominationRow, NominationRow.id == ReservationRow.nomination_id)
@@ -123,7 +123,7 @@ class ProgressQueries(Queries):
             return isinstance(case, BlocRound) and not session.scalar(select(awaited))
 
     def unheard_lists(self, nomination_id: str = "") -> tuple[str, ...]:
-        """Lists that are over while a nomination on them, or this one, still waits for their word."""
+        """Find closed lists whose signal a nomination, or the given one, is still waiting for."""
         rounds = (
             select(RoundRow.id)
             .join(NominationRow, NominationRow.round_id == RoundRow.id)

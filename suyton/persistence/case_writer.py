@@ -44,7 +44,7 @@ from suyton.persistence.tables.cases import CaseRow, StateBeforeRow
 
 
 def check_follows(after: Case, stored_revision: int) -> None:
-    """Compare and set: raise StaleRevision unless the state follows the stored one."""
+    """Raise StaleRevision unless the new revision directly follows the stored one."""
     if after.revision != stored_revision + 1:
         raise StaleRevision(subject=after.chain)
 
@@ -60,8 +60,8 @@ class CaseWriter(Generic[CaseT]):
         self._state_sum = ""
         self._head = lock_head(session, step.state.chain)
         # A statement of its own: on PostgreSQL one that waited for the lock would read old rows.
-        wanted = {"case": case_id, "of_chain": step.state.chain, "key": step.entry.key}
-        found = session.connection().execute(self._statements.find, wanted)
+        params = {"case": case_id, "of_chain": step.state.chain, "key": step.entry.key}
+        found = session.connection().execute(self._statements.find, params)
         self._stored: RowMapping | None = found.mappings().first()
 
     @property
@@ -78,21 +78,21 @@ class CaseWriter(Generic[CaseT]):
         check_follows(self._step.state, self._stored["revision"] if self._stored else 0)
 
     def keep_state_before(self) -> None:
-        """Copy the stored state, to the letter, so that the act can be undone."""
+        """Copy the stored state verbatim, so that the act can be undone."""
         copy = _build_copy(self._session.get_bind().dialect.name, self._kind)
         self._session.connection().execute(copy, {"case": self._id, "of_chain": self._head.chain})
 
     def write_state(self, **if_new: object) -> None:
         """Write the state and the columns that change with it; ``if_new`` are set only once."""
-        drawn = vars(self._kind(state=self._step.state))
-        values = {name: drawn[name] for name in self._statements.columns if name in drawn}
+        derived = vars(self._kind(state=self._step.state))
+        values = {name: derived[name] for name in self._statements.columns if name in derived}
         if (stored := self._stored) is None:
             statement, values = self._statements.insert, values | if_new
         else:
             changed = {name: value for name, value in values.items() if value != stored[name]}
             statement, values = self._statements.update, changed | {"case": self._id}
-        kept = self._session.connection().execute(statement, values | {"state": self._step.state})
-        self._state_sum = sum_of_state(kept.scalar_one())
+        result = self._session.connection().execute(statement, values | {"state": self._step.state})
+        self._state_sum = sum_of_state(result.scalar_one())
 
     def replace_tasks(self, tasks: Iterable[Task]) -> None:
         if self._may_have("tasks"):
@@ -101,7 +101,7 @@ class CaseWriter(Generic[CaseT]):
             insert_tasks(self._session, tasks)
 
     def append_entry(self, concern: Concern) -> Receipt:
-        """Seal the step's entry, with the hash of the state that was written."""
+        """Append the step's audit entry, with the hash of the state that was written."""
         entry = replace(self._step.entry, state_sum=self._state_sum)
         return receipt_of(append_entry_at(self._session, self._head, entry, concern))
 
@@ -112,7 +112,7 @@ class CaseWriter(Generic[CaseT]):
 @dataclass(frozen=True)
 class _Statements:
     columns: tuple[str, ...]
-    """All but the state."""
+    """The names of all columns except ``state``."""
     find: Executable
     insert: Executable
     update: Executable
@@ -128,12 +128,12 @@ def _build_statements(kind: Hashable) -> _Statements:
     own, chain = table.c.id == bindparam("case"), bindparam("of_chain", type_=Text)
     has_key = exists().where(entries.c.chain == chain, entries.c["key"] == bindparam("key"))
     has_tasks = exists().where(tasks.c.subject == chain)
-    kept = type_coerce(table.c.state, JSON)
+    state_json = type_coerce(table.c.state, JSON)
     return _Statements(
         tuple(column.key for column in table.c if column.key != "state"),
         select(table, has_key.label("has_key"), has_tasks.label("has_tasks")).where(own),
-        insert(table).returning(kept),
-        update(table).where(own).returning(kept),
+        insert(table).returning(state_json),
+        update(table).where(own).returning(state_json),
     )
 
 

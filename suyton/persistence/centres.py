@@ -1,4 +1,4 @@
-"""A province's centre as its administrators keep it: each act with its line, in one transaction."""
+"""A province's own settings and bodies. Each act and its audit entry are one transaction."""
 
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
@@ -45,20 +45,20 @@ from suyton.persistence.transactions import Queries
 
 
 class Centres(Queries):
-    """Keeps what provinces set for themselves. The same key again gives the same receipt."""
+    """Stores provinces' settings. Repeating an idempotency key returns the same receipt."""
 
     def heading(self, province_id: str) -> tuple[Province | None, OwnPapers | None]:
-        """Read what heads a province's papers: its names, and what it says of them itself."""
-        said = OwnPapersRow.province_id == ProvinceRow.id
-        wanted = select(ProvinceRow, OwnPapersRow.said).outerjoin(OwnPapersRow, said)
+        """Read the province and its document settings, for the letterhead."""
+        same_province = OwnPapersRow.province_id == ProvinceRow.id
+        query = select(ProvinceRow, OwnPapersRow.said).outerjoin(OwnPapersRow, same_province)
         with self._transactions.read() as session:
-            found = session.execute(wanted.where(ProvinceRow.id == province_id)).one_or_none()
+            found = session.execute(query.where(ProvinceRow.id == province_id)).one_or_none()
             return (from_row(found[0], Province), found[1]) if found else (None, None)
 
     def laid_files(self) -> Mapping[str, DocumentReference]:
-        """Find the files that every machine of the service needs, each by its place."""
+        """Return the files that provinces uploaded and that every host needs, by their slot."""
         every = self._list(select(OwnPapersRow.said).order_by(OwnPapersRow.province_id))
-        return {place: file for said in every for place, file in said.files.items()}
+        return {place: file for settings in every for place, file in settings.files.items()}
 
     def next_numbers(
         self, province_id: str, year: int, symbols: Iterable[str]
@@ -72,13 +72,12 @@ class Centres(Queries):
             }
 
     def has_numbers(self, province_id: str) -> bool:
-        """Whether a series of numbers was ever begun."""
+        """Return whether the province has begun any series of numbers."""
         begun = select(DecisionNumberRow.year).filter_by(province_id=province_id).limit(1)
         return self._find(begun) is not None
 
     def handovers(self, province_id: str = "") -> tuple[Handover, ...]:
-        """List what the historical archive has taken, the latest first; of one province, if
-        named."""
+        """List the handovers to the historical archive, latest first, optionally of one province."""
         taken = select(HandoverRow)
         if province_id:
             taken = taken.where(HandoverRow.province_id == province_id)
@@ -91,12 +90,12 @@ class Centres(Queries):
     def do(
         self, case: Centre, request: OnCentre, key: str, at: datetime, rulebook: Rulebook
     ) -> Receipt:
-        """Do an act on a centre as it stands in ``case``; raises as the request does."""
+        """Apply an act to a province's settings as given in ``case``. Raises as the request does."""
         request = request.with_content_sum()
         (tag,) = request.tags
         act = request.to_act(key, at)
         with self._transactions.write() as session:
-            # Whoever founds does so once, from however many windows.
+            # Lock the account, so that concurrent requests cannot found a province twice.
             account = session.get_one(AccountRow, request.actor.account_id, with_for_update=True)
             head = lock_chain(session, case.chain)
             if receipt := find_receipt_by_key(session, case.chain, tag, act):
@@ -107,7 +106,7 @@ class Centres(Queries):
                 account.name = founder.name
                 (held,) = founder.appointments
                 session.add(to_row(held, AppointmentRow, account_id=account.id))
-            # As they are now that nobody else writes them.
+            # Read the settings again now that the chain is locked.
             own = session.get(OwnPapersRow, case.province.id)
             case = replace(case, papers=own.said if own else None)
             step = request.step(case, act, rulebook)
@@ -130,9 +129,11 @@ class Centres(Queries):
 
 
 def _keep_rules(session: Session, province_id: str, before: OwnRules, after: OwnRules) -> None:
-    """Keep a province's own rules as the next edition. Raises StaleRevision where somebody else has
-    made that one."""
+    """Store a province's own rules as the next edition.
+
+    Raises StaleRevision if somebody else has changed them meanwhile.
+    """
     if own_rules(session, province_id) != before:
         raise StaleRevision(subject=f"province:{province_id}")
     session.add(OwnRulesRow(province_id=province_id, edition=after.edition, content=after))
-    session.flush()  # what the line in the book seals is read back
+    session.flush()  # the audit entry's state hash is read back from the database

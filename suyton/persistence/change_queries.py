@@ -1,4 +1,4 @@
-"""What has changed since somebody last looked, asked in few questions for many who look."""
+"""Queries that poll for changes on behalf of many open pages at once."""
 
 from collections.abc import Collection, Mapping
 
@@ -11,37 +11,37 @@ from suyton.persistence.tables.book import ChainRow, EntryRow, TaskRow
 from suyton.persistence.transactions import Queries
 
 MOST = 200
-"""More than one look at a page has to catch up with; who is told of so many reads the page anew."""
+"""The most changes returned at once. A page that is this far behind reloads instead."""
 
 
 class ChangeQueries(Queries):
-    """Questions that are asked every second; each is one look into an index."""
+    """Queries that run every second; each is one index lookup."""
 
     def lengths(self, chains: Collection[str]) -> Mapping[str, int]:
-        """How many lines the book has on each of these cases; one that is not there is left out."""
-        asked = select(ChainRow.chain, ChainRow.length).where(ChainRow.chain.in_(chains))
-        return dict(self._list_rows(asked))
+        """Return the number of audit entries in each of these chains that exists."""
+        query = select(ChainRow.chain, ChainRow.length).where(ChainRow.chain.in_(chains))
+        return dict(self._list_rows(query))
 
     def since(self, chain: str, length: int) -> tuple[Entry, ...]:
-        """List what was written about a case after its first ``length`` lines, in its order."""
-        asked = (
+        """List a chain's audit entries after its first ``length``, in order."""
+        query = (
             select(EntryRow)
             .where(EntryRow.chain == chain, EntryRow.sequence > length)
             .order_by(EntryRow.sequence)
             .limit(MOST)
         )
-        return self._list_as(Entry, asked)
+        return self._list_as(Entry, query)
 
     def written_at(self, places: Collection[tuple[str, int]]) -> Mapping[tuple[str, int], Entry]:
-        """Find the lines at these places of their cases; one that is not written yet is left out."""
-        asked = select(EntryRow).where(tuple_(EntryRow.chain, EntryRow.sequence).in_(places))
-        return {(row.chain, row.sequence): from_row(row, Entry) for row in self._list(asked)}
+        """Find audit entries by chain and sequence number. Those not yet written are left out."""
+        query = select(EntryRow).where(tuple_(EntryRow.chain, EntryRow.sequence).in_(places))
+        return {(row.chain, row.sequence): from_row(row, Entry) for row in self._list(query)}
 
     def latest_task(self) -> int:
-        """The number of the task that was given last; 0 where none waits."""
+        """Return the highest task id, or 0 if there are no tasks."""
         return self._find(select(func.max(TaskRow.id))) or 0
 
     def tasks_after(self, number: int) -> Mapping[int, Task]:
-        """Tasks given after that one, by their numbers."""
-        asked = select(TaskRow).where(TaskRow.id > number).order_by(TaskRow.id).limit(MOST)
-        return {row.id: from_row(row, Task) for row in self._list(asked)}
+        """Return the tasks whose id is above ``number``, by id."""
+        query = select(TaskRow).where(TaskRow.id > number).order_by(TaskRow.id).limit(MOST)
+        return {row.id: from_row(row, Task) for row in self._list(query)}

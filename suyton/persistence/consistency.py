@@ -64,9 +64,9 @@ T = TypeVar("T")
 SETTLING = timedelta(minutes=10)
 """Signals and notices may still be on their way for this long after an act."""
 PAGE = 500
-"""Nominations or subjects that are read at once."""
+"""How many nominations or subjects are read at once."""
 LISTS_PAGE = 20
-"""Rounds, sittings or decisions that are read at once; each may name a thousand nominations."""
+"""How many rounds, sittings or decisions are read at once; each may name 1,000 nominations."""
 
 _ROWS: Mapping[type, type[CaseRow]] = {
     Nomination: NominationRow,
@@ -210,7 +210,7 @@ def _check_sittings(snapshot: Snapshot, ids: Sequence[str]) -> Iterator[Violatio
 
 @dataclass(frozen=True)
 class WageTable:
-    """The base wages and their rounding, as they were known from a moment on."""
+    """The base wages and their rounding, as known from ``known_since`` on."""
 
     known_since: datetime
     wages: tuple[BaseWage, ...]
@@ -223,11 +223,11 @@ def read_wage_tables(session: Session) -> list[WageTable]:
     Rule packs are stored together, and the newest of them has the longest table.
     """
     content = type_coerce(RulebookRow.content, JSON)
-    kept = select(RulebookRow.kept_at, content["base_wages"], content["prize_rounding"])
+    query = select(RulebookRow.kept_at, content["base_wages"], content["prize_rounding"])
     adapter = type_adapter_for(tuple[BaseWage, ...])
     tables = [
         WageTable(at, adapter.validate_python(wages), rounding)
-        for at, wages, rounding in session.execute(kept)
+        for at, wages, rounding in session.execute(query)
         if wages
     ]
     tables.sort(key=lambda table: (table.known_since, len(table.wages)))
@@ -340,7 +340,7 @@ def find_cancelled(session: Session, cases: Iterable[Nomination]) -> set[str]:
 
 
 def _read_lists(session: Session, chains: Collection[str]) -> Callable[[Nomination], bool]:
-    """Return a function that tells whether the list that a case waits for is open and has it."""
+    """Return a predicate: is the list that a case waits for open, and does it name the case?"""
     ids = _group(chain.partition(":")[::2] for chain in chains)
     open_rounds = select(RoundRow.id).where(RoundRow.id.in_(ids["round"]), ~RoundRow.is_closed)
     rounds = {f"round:{one}" for one in session.scalars(open_rounds)}
@@ -419,7 +419,7 @@ def read_cases(session: Session, kind: type[T], ids: Collection[str]) -> dict[st
 
 
 def _read_states(session: Session, kind: type[T], *where: ColumnElement[bool]) -> list[T]:
-    """Skip a state that cannot be read: the check of the audit log reports it."""
+    """Read the matching states, skipping invalid ones: audit log verification reports those."""
     row, adapter, states = _ROWS[kind], type_adapter_for(cast(type, kind)), []
     for state in session.scalars(
         select(type_coerce(row.state, JSON)).where(*where).order_by(row.id)

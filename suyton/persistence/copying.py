@@ -1,4 +1,4 @@
-"""A whole database into one file, as it stood at one moment while people worked on it; and back."""
+"""Back up a running database to one file as a consistent snapshot, and restore it."""
 
 import os
 import sqlite3
@@ -18,11 +18,11 @@ from suyton.persistence.transactions import make_engine
 from suyton.process import CannotStart
 
 AS_WHOEVER_RESTORES = ("--no-owner", "--no-privileges")
-"""Who may do what there is not copied: another server need not know the same roles."""
+"""Owners and privileges are not restored, since another server may have other roles."""
 
 
 def is_there(address: str) -> bool:
-    """Whether there is a database; one on a server is, or nothing can be put back there."""
+    """Return whether the database exists. One on a PostgreSQL server is assumed to."""
     url = make_url(address)
     return url.get_backend_name() != "sqlite" or Path(url.database or "").exists()
 
@@ -37,10 +37,10 @@ def copy(address: str, file: Path) -> None:
 
 
 def check(file: Path, address: str) -> None:
-    """Check that ``file`` can be put back whole, and that nobody works on the database.
+    """Check that a backup is intact and, on PostgreSQL, that nobody uses the database.
 
     Raises:
-        CannotStart: it cannot be done; says why, and what to do.
+        CannotStart: it cannot be restored; the message says why, and what to do.
     """
     url = make_url(address)
     if url.get_backend_name() == "sqlite":
@@ -48,24 +48,24 @@ def check(file: Path, address: str) -> None:
             _check_sqlite(copied, file)
         return
     _run(url, "psql", "--no-psqlrc", "--command=SELECT 1")
-    # Reads all of it: the table of contents is whole even where the end is cut off.
+    # Read the whole dump: its table of contents is intact even if the file is truncated.
     _run(None, "pg_restore", f"--file={os.devnull}", str(file))
     _check_nobody_works(address)
 
 
 def put_back(file: Path, address: str) -> None:
-    """Make the database at ``address`` what it was when ``file`` was copied from it, or leave it.
+    """Restore the database at this URL from a backup file, all or nothing.
 
     Raises:
-        CannotStart: it cannot be done; the database is as it was.
+        CannotStart: the restore failed, and the database is unchanged.
     """
     url = make_url(address)
     if url.get_backend_name() == "sqlite":
         _copy_sqlite(file, Path(url.database or ""))
         return
     _check_nobody_works(address)
-    with TemporaryFile() as said:
-        filling = subprocess.Popen(  # noqa: S603 (our own words; the address is the operator's)
+    with TemporaryFile() as stderr:
+        psql = subprocess.Popen(  # noqa: S603 (our own words; the address is the operator's)
             [
                 _find_program("psql"),
                 *_connection(url),
@@ -76,22 +76,22 @@ def put_back(file: Path, address: str) -> None:
             env=_environ(url),
             stdin=subprocess.PIPE,
             stdout=subprocess.DEVNULL,
-            stderr=said,
+            stderr=stderr,
         )
-        with cast(BinaryIO, filling.stdin) as script:
+        with cast(BinaryIO, psql.stdin) as script:
             script.write(EMPTIED)
             script.flush()
             read = subprocess.run(  # noqa: S603
                 [_find_program("pg_restore"), *AS_WHOEVER_RESTORES, "--file=-", str(file)],
                 stdout=script,
-                stderr=said,
+                stderr=stderr,
                 check=False,
             )
-            if read.returncode == 0:  # else all that was done is undone
+            if read.returncode == 0:  # otherwise the transaction is rolled back
                 script.write(b"COMMIT;\n")
-        if filling.wait() or read.returncode:
-            said.seek(0)
-            why = said.read().decode(errors="replace").strip()
+        if psql.wait() or read.returncode:
+            stderr.seek(0)
+            why = stderr.read().decode(errors="replace").strip()
             raise CannotStart(f"The database {url.database} stays as it was: {why}")
 
 
@@ -101,14 +101,14 @@ BEGIN;
 DROP SCHEMA public CASCADE;
 CREATE SCHEMA public;
 """
-"""Everything is taken out, also what a newer version has added since."""
+"""Drops the whole schema, including what a newer version has added since the backup."""
 
 
 @contextmanager
 def open_copy(file: Path, beside: str) -> Iterator[str]:
-    """The address of a passing database that has all that ``file`` has, for as long as it is looked at.
+    """Restore a backup into a temporary database, and yield its URL.
 
-    On PostgreSQL it is made on the server of ``beside``. Raises CannotStart.
+    On PostgreSQL it is created on the server of the given URL. Raises CannotStart.
     """
     url = make_url(beside)
     if url.get_backend_name() == "sqlite":
@@ -116,19 +116,21 @@ def open_copy(file: Path, beside: str) -> Iterator[str]:
             _copy_sqlite(file, Path(folder) / file.name)
             yield f"sqlite:///{folder}/{file.name}"
         return
-    passing = url.set(database=f"{url.database}_check_{os.getpid()}")
-    _run(url, "psql", "--no-psqlrc", f'--command=CREATE DATABASE "{passing.database}"')
+    temporary = url.set(database=f"{url.database}_check_{os.getpid()}")
+    _run(url, "psql", "--no-psqlrc", f'--command=CREATE DATABASE "{temporary.database}"')
     try:
-        address = passing.render_as_string(hide_password=False)
+        address = temporary.render_as_string(hide_password=False)
         put_back(file, address)
         yield address
     finally:
-        _run(url, "psql", "--no-psqlrc", f'--command=DROP DATABASE "{passing.database}"')
+        _run(url, "psql", "--no-psqlrc", f'--command=DROP DATABASE "{temporary.database}"')
 
 
 def describe(address: str) -> str:
-    """Say how much a register holds, and until when; raises nothing, so that a ruined one can be
-    replaced too."""
+    """Describe how many acts a database holds, and when the latest was.
+
+    Database errors are not raised, so that a corrupt database can be replaced too.
+    """
     engine = make_engine(address)
     try:
         with engine.connect() as connection:
@@ -149,15 +151,15 @@ def _copy_sqlite(source: Path, target: Path) -> None:
 
 def _check_sqlite(copied: sqlite3.Connection, file: Path) -> None:
     try:
-        [(told,)] = copied.execute("PRAGMA quick_check(1)")
+        [(result,)] = copied.execute("PRAGMA quick_check(1)")
     except sqlite3.DatabaseError as fault:
-        told = str(fault)
-    if told != "ok":
-        raise CannotStart(f"{file} is damaged: {told}. Take another backup.")
+        result = str(fault)
+    if result != "ok":
+        raise CannotStart(f"{file} is damaged: {result}. Take another backup.")
 
 
 OTHERS = text(
-    # Only a superuser is told what kind of process another role's is; background ones have no user.
+    # Only a superuser sees the backend type of other roles; background processes have no user.
     "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database()"
     " AND usename IS NOT NULL AND pid <> pg_backend_pid()"
 )
@@ -178,7 +180,7 @@ def _check_nobody_works(address: str) -> None:
 
 
 def _connection(url: URL) -> tuple[str, ...]:
-    """The address, without the password, which a list of processes would show."""
+    """Build the ``--dbname`` argument without the password, which a process list would show."""
     bare = URL.create("postgresql", url.username, None, url.host, url.port, url.database, url.query)
     return (f"--dbname={bare.render_as_string()}",)
 
@@ -198,7 +200,7 @@ def _find_program(program: str) -> str:
 
 
 def _run(url: URL | None, program: str, *arguments: str) -> None:
-    """Run one of PostgreSQL's programs, on the database at ``url`` if there is one."""
+    """Run a PostgreSQL client program, on the database at ``url`` if one is given."""
     try:
         subprocess.run(  # noqa: S603 (our own words; the address is the operator's)
             [_find_program(program), *(_connection(url) if url else ()), *arguments],

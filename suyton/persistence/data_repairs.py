@@ -1,7 +1,7 @@
 """Repair stored copies whose right value can be derived, and accept violations that cannot be.
 
 Every repair derives its value again under the lock of the chain that it writes to, so it is safe to
-repeat and to run while people work. What the audit log seals is changed together with a new entry.
+repeat and to run while people work. State that the audit log hashes changes only with a new entry.
 """
 
 from collections.abc import Iterator
@@ -66,7 +66,7 @@ from suyton.ports import CaseRegister, Notice
 
 
 class BrokenChain(Exception):
-    """The stored state is not what its last audit entry sealed. A new entry would hide that."""
+    """The stored state does not match the hash in its last audit entry. A new one would hide that."""
 
 
 class DataRepairs(Queries):
@@ -77,8 +77,10 @@ class DataRepairs(Queries):
         self._register = register
 
     def repair(self, violation: Violation, at: datetime) -> None:
-        """Rewrite what the violation is about. Raises BrokenChain, and DomainError if a case
-        changed meanwhile."""
+        """Rewrite the data that a violation is about.
+
+        Raises BrokenChain, and DomainError if a case changed meanwhile.
+        """
         noun, _, id_ = violation.subject.partition(":")
         if (violation.invariant, noun) == (Invariant.ONE_SOURCE, "nomination"):
             self._renumber(id_, at)
@@ -108,8 +110,11 @@ class DataRepairs(Queries):
             append_entry(session, head, replace(entry, reason=reason), NOBODY)
 
     def _renumber(self, nomination_id: str, at: datetime) -> None:
-        """Give a case the numbers and the day of its grant and cancellation, by the act that a
-        corrected entry does. A running workflow reads the new state before its next write."""
+        """Copy the numbers and date of its grant and cancellation to a nomination.
+
+        This uses the same act as a corrected entry. A running workflow reads the new state before
+        its next write.
+        """
         with self._transactions.write() as session:
             _lock_intact(session, f"nomination:{nomination_id}")
             case = session.get_one(NominationRow, nomination_id).state
@@ -131,8 +136,8 @@ class DataRepairs(Queries):
 def _lock_intact(session: Session, chain: str) -> ChainRow:
     head = lock_chain(session, chain)
     last = select(EntryRow.state_sum).filter_by(chain=chain, sequence=head.length)
-    sealed = session.scalar(last)
-    if sealed and sealed != state_sums(session, [chain]).get(chain):
+    logged_hash = session.scalar(last)
+    if logged_hash and logged_hash != state_sums(session, [chain]).get(chain):
         raise BrokenChain(chain)
     return head
 

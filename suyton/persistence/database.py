@@ -1,4 +1,4 @@
-"""The database as one thing: built once by whoever starts the service, handed on in parts."""
+"""The Database object: built once at startup, it holds every database adapter."""
 
 from datetime import datetime
 from types import TracebackType
@@ -125,19 +125,20 @@ class Database:
         connections: int = CONNECTIONS,
         wait_seconds: int = WAIT_SECONDS,
     ) -> Self:
-        """A database at a SQLAlchemy URL (``sqlite:///...`` or ``postgresql://...``).
+        """Create a Database for a SQLAlchemy URL (``sqlite:///...`` or ``postgresql://...``).
 
-        Nothing is opened until the first question. ``hasher`` sets the cost of passwords;
-        None means argon2's recommended one. Without ``ballot_keys`` papers are sealed and none
-        is opened: only a worker keeps keys. Without ``log_keys`` the log signs nothing. No more than ``connections`` are open at once, and
-        whoever needs one waits for ``wait_seconds`` at most.
+        No connection is opened until the first query. ``hasher`` sets the cost of password hashing;
+        None means argon2's recommended one. Without ``ballot_keys``, ballot papers can be encrypted
+        but not decrypted: only a worker has the keys. Without ``log_keys``, the transparency log
+        signs nothing. The pool holds at most ``connections``, and a caller waits up to
+        ``wait_seconds`` for one.
         """
         engine = make_engine(url, connections, wait_seconds)
         return cls(engine, hasher, ballot_keys, connections, log_keys)
 
     def migrate(self) -> None:
-        """Bring the schema to the one this code expects; harmless when it is there already."""
-        # Alembic is large, and no worker needs it.
+        """Migrate the schema and backfill derived data. Idempotent."""
+        # Imported late: Alembic is large, and no worker needs it.
         from suyton.persistence.migrating import draw_what_lags, migrate
 
         migrate(self.engine)
@@ -145,18 +146,18 @@ class Database:
         read_what_lacks(self._transactions)
 
     def note_backup(self, at: datetime) -> None:
-        """All that a service must not lose has just been copied."""
+        """Record that a full backup was taken."""
         with self._transactions.write() as session:
             session.add(BackupRow(taken_at=at))
 
     @property
     def connections_in_use(self) -> int:
-        """How many of its connections are at work."""
+        """The number of connections checked out of the pool."""
         pool = self.engine.pool
         return pool.checkedout() if isinstance(pool, QueuePool) else 0
 
     def close(self) -> None:
-        """Give back all connections."""
+        """Close all pooled connections."""
         self.engine.dispose()
 
     def __enter__(self) -> Self:

@@ -1,4 +1,4 @@
-"""Who handed a file in, and which cases name it."""
+"""Who uploaded each file, and which cases refer to it."""
 
 from collections.abc import Collection
 from datetime import datetime
@@ -22,16 +22,16 @@ _OWN = select(HandedInRow.sha256).where(
 
 
 class HandedIn(Queries):
-    """Who handed which file in, and where files are named: what decides who may fetch one."""
+    """Records uploads and finds a file's uses, which together decide who may download it."""
 
     def note(self, file: DocumentReference, account_id: str, name: str, at: datetime) -> None:
-        """``account_id`` handed it in, as ``name``. Noting the same again keeps the first."""
+        """Record that an account uploaded a file under ``name``. A repeat keeps the first record."""
         noted = {"account_id": account_id, "name": name, "at": at, "size": file.size}
         with self._transactions.write() as session:
             insert_unless_there(session, HandedInRow, sha256=file.sha256, **noted)
 
     def unused(self, account_id: str, since: datetime) -> int:
-        """How many bytes this account has handed in since then that no case names yet."""
+        """Return how many bytes the account has uploaded since then that no case refers to."""
         ((size,),) = self._fetch(_UNUSED, account=account_id, since=since)
         return int(size or 0)
 
@@ -39,11 +39,11 @@ class HandedIn(Queries):
         return bool(self.find_own([sha256], account_id))
 
     def find_own(self, hashes: Collection[str], account_id: str) -> set[str]:
-        """Find which of these files the account has handed in."""
+        """Return those of these hashes whose files the account has uploaded."""
         return {one for (one,) in self._fetch(_OWN, hashes=[*hashes], account=account_id)}
 
     def names_of(self, sha256: str) -> tuple[str, ...]:
-        """List what a file was called by those who handed it in, the first of them first."""
+        """List the names under which a file was uploaded, earliest first."""
         names = (
             select(HandedInRow.name)
             .where(HandedInRow.sha256 == sha256)
@@ -52,7 +52,7 @@ class HandedIn(Queries):
         return tuple(dict.fromkeys(self._list(names)))
 
     def chains_naming(self, sha256: str) -> tuple[str, ...]:
-        """The chains of whatever names it, such as ``nomination:2023.vhxh.ban-dan-toc``."""
+        """List the chains that refer to a file, such as ``nomination:2023.vhxh.ban-dan-toc``."""
         chains = (
             select(DocumentUseRow.chain)
             .where(DocumentUseRow.sha256 == sha256)

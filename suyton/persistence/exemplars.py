@@ -1,4 +1,4 @@
-"""Exemplary models: read, and written with each act's entry, tasks and notices in one transaction."""
+"""Exemplary models. Each act is written with its audit entry, tasks and notices at once."""
 
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
@@ -60,21 +60,24 @@ from suyton.persistence.transactions import Queries
 from suyton.ports import Notice
 
 LOOKED_THROUGH = 2000
-"""Of a year's provincial awards, for suggestions: those from blocs, then the latest."""
+"""How many of a year's awards are scanned for suggestions: those from blocs, then the latest."""
 
 
 class Exemplars(Queries):
-    """Keeps models; a province finds some dozens a year. The same key again does nothing and gives
-    the same receipt."""
+    """Stores exemplary models, of which a province has a few dozen a year.
+
+    Repeating an idempotency key changes nothing and returns the same receipt.
+    """
 
     def every(self, stage: ExemplarStage | None = None) -> tuple[Exemplar, ...]:
-        wanted = select(ExemplarRow.state).where(*([ExemplarRow.stage == stage] if stage else []))
-        return self._list(wanted.order_by(ExemplarRow.id))
+        query = select(ExemplarRow.state).where(*([ExemplarRow.stage == stage] if stage else []))
+        return self._list(query.order_by(ExemplarRow.id))
 
     def suggestions(self, year: int, sight: Sight) -> list[ExemplarSuggestion]:
-        """The year's honoured cases that stand out and have no model, those with most reasons first.
+        """Suggest the year's outstanding awards that have no model yet, most reasons first.
 
-        How councils voted and agencies answered is for the centre alone.
+        Only provincial staff get suggestions, since these reveal how councils voted and agencies
+        answered.
         """
         if not sight.is_central:
             return []
@@ -89,9 +92,9 @@ class Exemplars(Queries):
         found = []
         with self._transactions.read() as session:
             read = cache(partial(_read_state, session))
-            there = set(session.scalars(select(ExemplarRow.id)))
+            existing = set(session.scalars(select(ExemplarRow.id)))
             for case in session.scalars(honoured).all():
-                if exemplar_id(case.id) not in there and not case.destroyed_at:
+                if exemplar_id(case.id) not in existing and not case.destroyed_at:
                     round_ = read(RoundRow, case.round_id)
                     sitting = read(SittingRow, case.sitting_id)
                     found.append(suggest_exemplar(case, round_, sitting and sitting.tally))
@@ -100,7 +103,7 @@ class Exemplars(Queries):
     def do(
         self, id_: str, request: OnExemplar, key: str, at: datetime, rulebook: Rulebook
     ) -> Receipt:
-        """Do an act on a model as it is now, or begin one."""
+        """Apply an act to the current state of a model, or create the model."""
         request = request.with_content_sum()
         act, chain = request.to_act(key, at), f"exemplar:{id_}"
         (tag,) = request.tags
@@ -129,7 +132,7 @@ class Exemplars(Queries):
             return _record(session, step, request.concerns(model))
 
     def remind(self, at: datetime) -> None:
-        """Remind each unit whose result is soon due; once, however often this is done."""
+        """Notify each unit whose result is due soon. Idempotent."""
         due = [
             one for model in self.every(ExemplarStage.ON_SHOW) for one in list_reminders(model, at)
         ]
@@ -148,7 +151,10 @@ def _check_no_consent_paper(session: Session, model: Exemplar) -> None:
 
 
 def update_exemplar(session: Session, step: Step[Nomination]) -> None:
-    """Let a model follow an act on its case, or begin where a movement's review has named the unit."""
+    """Update a model after an act on its case, or create one for an exemplary unit.
+
+    A unit is exemplary if a movement's review has named it.
+    """
     case, id_ = step.state, exemplar_id(step.state.id)
     act = Act(f"process:case:{case.revision}", PROCESS, step.entry.at)
     if session.scalar(select(ExemplarRow.id).where(ExemplarRow.id == id_)):
@@ -200,10 +206,10 @@ def _record(session: Session, step: Step[Exemplar], unit_id: str) -> Receipt:
 
 
 def list_notices(step: Step[Exemplar]) -> Iterator[Notice]:
-    """Tell those who get no task of it: that a model is shown or hidden, applied, or confirmed."""
+    """Yield the notices that a model was published, hidden, taken up or confirmed."""
     model, entry = step.state, step.entry
 
-    def tell(code: str, scope_id: str, role: Role = Role.UNIT_OFFICER) -> Notice:
+    def make_notice(code: str, scope_id: str, role: Role = Role.UNIT_OFFICER) -> Notice:
         key = f"{model.chain}:{model.revision}:{role}:{scope_id}"
         return Notice(
             key, role, scope_id, model.chain, code, entry.at, facts={"title": model.title}
@@ -211,17 +217,17 @@ def list_notices(step: Step[Exemplar]) -> Iterator[Notice]:
 
     if model.is_public != (entry.stage_from == ExemplarStage.ON_SHOW):
         code = "exemplar_shown" if model.is_public else "exemplar_hidden"
-        yield tell(code, model.unit_id)
+        yield make_notice(code, model.unit_id)
         if entry.role != Role.STANDING_OFFICER:
-            yield tell(code, model.standing_body_id, Role.STANDING_OFFICER)
+            yield make_notice(code, model.standing_body_id, Role.STANDING_OFFICER)
     elif entry.tag == "unit:uptake:begun":
-        yield tell("exemplar_taken_up", model.unit_id)
+        yield make_notice("exemplar_taken_up", model.unit_id)
     elif entry.facts.get("unit") in model.units_that(UptakeStanding.CONFIRMED):
-        yield tell("uptake_confirmed", entry.facts["unit"])
+        yield make_notice("uptake_confirmed", entry.facts["unit"])
 
 
 def list_reminders(model: Exemplar, at: datetime) -> Iterator[Notice]:
-    """A notice for each unit that has not reported and soon must, under a key that stays the same."""
+    """Yield a reminder, with a stable key, for each unit whose report is due soon."""
     for unit_id in model.units_that(UptakeStanding.APPLYING):
         uptake = model.uptakes[unit_id]
         if uptake.remind_at <= at:

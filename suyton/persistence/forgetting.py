@@ -1,4 +1,4 @@
-"""Destroying what a dossier told of people, wherever that stands outside a permanent record.
+"""Erase the personal data of a destroyed dossier, wherever it is outside a permanent record.
 
 ``docs/why/audit-log-and-archive.md`` says what stays, and why.
 """
@@ -35,8 +35,11 @@ _EMPTY = (
 
 
 def forget(session: Session, step: Step[Nomination]) -> None:
-    """The names go from the book, from notices and from the files that the dossier alone had; so does
-    the record of its person, unless something else stands on it. Every seal holds."""
+    """Erase a dossier's personal data from the audit log, notices and upload records.
+
+    Its subject's record is deleted too, unless something else depends on it. All hashes in the
+    audit log stay valid.
+    """
     case = step.state
     if case.subject_id and not _is_needed(session, case):
         _forget_record(session, step)
@@ -44,13 +47,13 @@ def forget(session: Session, step: Step[Nomination]) -> None:
 
 
 def forget_chain(session: Session, chain: str) -> None:
-    """Empty its lines in the book, and let go of the files that it alone had."""
+    """Redact a chain's audit entries, and delete the upload records of files that only it used."""
     _empty(session, chain)
     session.execute(delete(HandedInRow).where(HandedInRow.sha256.in_(own_files(chain))))
 
 
 def own_files(chain: str) -> Select[str]:
-    """The files that nothing else names but dossiers that are destroyed."""
+    """Select a chain's files that nothing else refers to, except destroyed dossiers."""
     return select(DocumentUseRow.sha256).where(DocumentUseRow.chain == chain, ~_IS_ELSEWHERE)
 
 
@@ -71,18 +74,21 @@ FILES_TO_DESTROY = select(DocumentUseRow.chain, DocumentUseRow.sha256).where(
     ~_IS_ELSEWHERE,
     ~exists().where(HandedInRow.sha256 == DocumentUseRow.sha256),
 )
-"""The files of destroyed dossiers that nobody else has, and nobody has handed in since."""
+"""Selects the files that only destroyed dossiers refer to and that nobody has uploaded since."""
 
 
 def _empty(session: Session, chain: str) -> None:
-    """Entries that were sealed as a whole, before version 1.1, stay as they are."""
+    """Redact a chain's audit entries, and delete its notices and its undo state.
+
+    Entries from before version 1.1 were hashed as a whole, and stay as they are.
+    """
     session.connection().execute(_EMPTY, {"of_chain": chain})
     session.execute(delete(NoticeRow).where(NoticeRow.subject == chain))
     session.execute(delete(StateBeforeRow).where(StateBeforeRow.chain == chain))
 
 
 def _is_needed(session: Session, case: Nomination) -> bool:
-    """Whether another dossier, an honour or a later year stands on the record of its person."""
+    """Return whether another dossier, honour, later year or record needs the subject's record."""
     state = NominationRow.state
     dossier = select(NominationRow.id).where(
         NominationRow.unit_id == case.unit_id,
@@ -99,7 +105,7 @@ def _is_needed(session: Session, case: Nomination) -> bool:
 
 
 def _forget_record(session: Session, step: Step[Nomination]) -> None:
-    """Delete the record of a dossier's subject. Its files go with the dossier's."""
+    """Delete the record of a dossier's subject. Its files are destroyed with the dossier's."""
     id_, chain = step.state.subject_id, f"subject:{step.state.subject_id}"
     for row in (FactRow, ClosedYearRow, RecordReaderRow):
         session.execute(delete(row).where(row.subject_id == id_))

@@ -1,4 +1,4 @@
-"""Forms that people have begun and not sent: kept as they are typed, forgotten when they are old."""
+"""Autosaved drafts of forms that were not yet submitted. Old ones expire."""
 
 from dataclasses import dataclass
 from datetime import datetime, timedelta
@@ -13,7 +13,7 @@ from suyton.persistence.transactions import Queries
 
 KEPT = timedelta(days=60)
 MOST = 50
-"""Of one account; of more the oldest go."""
+"""The most drafts per account; beyond it the oldest are deleted."""
 
 
 @dataclass(frozen=True)
@@ -22,7 +22,7 @@ class FormDraft:
 
     account_id: str
     place: str
-    """The page's address."""
+    """The page's URL."""
     act: str
     title: str
     """What it is about, in a few words."""
@@ -32,11 +32,10 @@ class FormDraft:
 
 
 class FormDrafts(Queries):
-    """Keeps forms that are half typed. Each person's are their own; nobody else reads them."""
+    """Stores form drafts. Only their author can read them."""
 
     def keep(self, draft: FormDraft) -> None:
-        """Keep a draft in the place of what was typed there before. What has grown old goes,
-        whosever it is."""
+        """Save a draft over the previous one, and delete expired drafts of all accounts."""
         with self._transactions.write() as session:
             session.execute(
                 delete(FormDraftRow).where(FormDraftRow.saved_at < draft.saved_at - KEPT)
@@ -51,16 +50,16 @@ class FormDrafts(Queries):
             session.execute(delete(FormDraftRow).where(own, too_many))
 
     def forget(self, account_id: str, place: str, act: str) -> None:
-        """Delete the draft of a form that was sent, or is not wanted any more."""
+        """Delete the draft of a form that was submitted or discarded."""
         of_form = {"account_id": account_id, "place": place, "act": act}
         with self._transactions.write() as session:
             session.execute(delete(FormDraftRow).filter_by(**of_form))
 
     def of(self, account_id: str, now: datetime, place: str = "") -> tuple[FormDraft, ...]:
         """List a person's drafts on one page, or all of them, the latest first."""
-        wanted = select(FormDraftRow).where(
+        query = select(FormDraftRow).where(
             FormDraftRow.account_id == account_id, FormDraftRow.saved_at >= now - KEPT
         )
         if place:
-            wanted = wanted.where(FormDraftRow.place == place)
-        return self._list_as(FormDraft, wanted.order_by(FormDraftRow.saved_at.desc()))
+            query = query.where(FormDraftRow.place == place)
+        return self._list_as(FormDraft, query.order_by(FormDraftRow.saved_at.desc()))

@@ -26,8 +26,10 @@ from suyton.persistence.tables.cases import DecisionNumberRow, DecisionRow, Numb
 def update_golden_book(
     session: Session, step: Step[Decision], before: Decision | None
 ) -> Step[Decision]:
-    """Keep the golden book in step with a decision that gets its number, loses it, or is dated
-    into another year. Return the step with the numbers that were given.
+    """Assign or free golden-book numbers when a decision gains or loses its number.
+
+    A decision that is dated into another year moves to that year's series. Return the step with the
+    numbers that were given.
 
     Raises:
         NumberTaken: the first number that the clerk typed belongs to another certificate.

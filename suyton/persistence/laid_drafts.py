@@ -38,7 +38,7 @@ class LaidDrafts(Queries):
     """Keeps the tasks of unsigned drafts in step with who can sign, and how."""
 
     def ways_of(self, draft: Decision, at: datetime) -> SigningWays:
-        """Return the ways in which this draft may be signed now."""
+        """Return the ways in which this draft may be signed at ``at``."""
         with self._transactions.read() as session:
             return find_ways(session, draft, at)
 
@@ -48,9 +48,11 @@ class LaidDrafts(Queries):
             return is_overtaken(session, change)
 
     def hand_back(self, at: datetime) -> None:
-        """Update the tasks of every draft that an office, an assignment, a certificate or the
-        province's signing mode has outdated. The standing body is told once of a draft that its
-        signer cannot sign, to lay it before another."""
+        """Update the tasks of unsigned drafts after a change in who can sign, or how.
+
+        Offices, assignments, certificates and the province's signing mode all count. The standing
+        body is notified once of a draft that its signer cannot sign, so that it can choose another.
+        """
         acts: dict[str, set[str]] = defaultdict(set)
         expected: dict[str, set[str]] = {}
         with self._transactions.read() as session:
@@ -65,11 +67,11 @@ class LaidDrafts(Queries):
                 ):
                     ways = setup(province_id).ways_for(signer_id, task.since)
                     expected[task.subject] = set(signing_tasks(ways))
-        for subject, there in acts.items():
-            if there != expected.get(subject):
-                self._settle(subject, there, at)
+        for subject, stored_acts in acts.items():
+            if stored_acts != expected.get(subject):
+                self._settle(subject, stored_acts, at)
 
-    def _settle(self, subject: str, there: set[str], at: datetime) -> None:
+    def _settle(self, subject: str, stored_acts: set[str], at: datetime) -> None:
         with self._transactions.write() as session:
             lock_chain(session, subject)
             row = session.get(DecisionRow, subject.removeprefix("decision:"))
@@ -81,7 +83,7 @@ class LaidDrafts(Queries):
                 return
             standing = _standing(session, at, draft.signer_id, draft.signer_role, draft.province_id)
             tasks = awaited_tasks(draft, standing, find_ways(session, draft, at))
-            if {one.act for one in tasks} == there:
+            if {one.act for one in tasks} == stored_acts:
                 return
             _store_tasks(session, draft, tasks, at)
             if standing is not SignerStanding.READY:
@@ -134,7 +136,10 @@ def _standing(
 
 
 def make_return_notice(draft: Decision, at: datetime) -> Notice:
-    """Tell the standing body once a day at most, however often an assignment ends and begins."""
+    """Build the notice to the standing body that the signer cannot sign a draft.
+
+    Its key allows one a day, however often an assignment ends and begins.
+    """
     return Notice(
         key=f"{draft.chain}:signer_unable:{draft.signer_id}:{at.date()}",
         role=Role.STANDING_OFFICER,
@@ -147,7 +152,7 @@ def make_return_notice(draft: Decision, at: datetime) -> Notice:
 
 
 def make_print_notice(draft: Decision, at: datetime) -> Notice:
-    """Tell the records clerk to print the draft, once for each signer that it names."""
+    """Build the notice to the records clerk to print a draft; one for each signer it names."""
     until = draft.due_at.isoformat() if draft.due_at else ""
     return Notice(
         key=f"{draft.chain}:decision_to_print:{draft.signer_id}:{draft.stage_since.timestamp()}",

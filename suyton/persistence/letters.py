@@ -1,4 +1,4 @@
-"""Who wants to be written to, and what they were written."""
+"""Users' e-mail preferences, and the e-mails that were sent to them."""
 
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, timedelta
@@ -16,7 +16,7 @@ KEPT = timedelta(days=30)
 
 @dataclass(frozen=True)
 class Letter:
-    """What somebody was written."""
+    """An e-mail that was sent to a user."""
 
     account_id: str
     day: date
@@ -25,27 +25,28 @@ class Letter:
     sent_at: datetime
     rhythm: Rhythm
     refusal: str = ""
-    """Why their mailbox did not take it."""
+    """The SMTP error, if the mail server rejected it."""
     reported: tuple[str, ...] | None = None
-    """The ids of all tasks and notices that it names or counts; None in a letter of an older version."""
+    """The ids of all tasks and notices that it names or counts; None if an older version sent it.
+    """
 
     @property
     def is_put_off(self) -> bool:
-        """Whether the mailbox may take it later (RFC 5321, 4.2.1)."""
+        """Whether the rejection is temporary, so that it can be retried (RFC 5321, 4.2.1)."""
         return self.refusal.startswith("4")
 
 
 class Letters(Queries):
-    """Keeps the letters to each person, and which they want. Nobody else reads them."""
+    """Stores each user's e-mail preferences and sent e-mails, which only that user can read."""
 
     def wish(self, account_id: str) -> MailWish | None:
-        """Return which letters the person wants. None where they want none."""
+        """Return the user's e-mail preferences, or None if they want no e-mail."""
         with self._transactions.read() as session:
             row = session.get(MailWishRow, account_id)
             return from_row(row, MailWish) if row else None
 
     def choose(self, wish: MailWish) -> None:
-        """Write there from now on; nowhere, where the address is empty."""
+        """Save a user's e-mail preferences, or delete them if the address is empty."""
         with self._transactions.write() as session:
             if wish.address:
                 session.merge(to_row(wish, MailWishRow))
@@ -54,7 +55,7 @@ class Letters(Queries):
                 session.execute(delete(MailWishRow).where(of_theirs))
 
     def wanted(self, rhythm: Rhythm) -> tuple[MailWish, ...]:
-        """Everyone who wants letters in this rhythm."""
+        """List the preferences of all open accounts that want some topic at this frequency."""
         columns = (getattr(MailWishRow, one.value) for one in LetterTopic)
         found = (
             select(MailWishRow)
@@ -65,12 +66,12 @@ class Letters(Queries):
         return self._list_as(MailWish, found)
 
     def written(self, account_id: str) -> tuple[Letter, ...]:
-        """List the letters that went out to this person in the last weeks, the latest first."""
+        """List the stored e-mails to this user, latest first."""
         theirs = select(LetterRow).where(LetterRow.account_id == account_id)
         return self._list_as(Letter, theirs.order_by(LetterRow.sent_at.desc()))
 
     def put_off(self, day: date) -> tuple[tuple[Letter, MailWish], ...]:
-        """List the letters of this day that are to be tried again, each with where it goes now."""
+        """List the day's e-mails that are to be retried, each with the user's current preferences."""
         found = (
             select(LetterRow, MailWishRow)
             .join(MailWishRow, MailWishRow.account_id == LetterRow.account_id)
@@ -85,7 +86,7 @@ class Letters(Queries):
         )
 
     def note(self, letter: Letter) -> None:
-        """Keep a letter that went out. The person's older ones go after a month."""
+        """Record a sent e-mail, and delete that user's e-mails older than a month."""
         old = (LetterRow.account_id == letter.account_id, LetterRow.day < letter.day - KEPT)
         with self._transactions.write() as session:
             session.merge(to_row(letter, LetterRow))

@@ -1,7 +1,7 @@
-"""Lists of nominations: which ones, in what order, and how many there are of each sort.
+"""Lists of nominations: filtering, sorting, counting and visibility.
 
-A row of a list is read from columns alone. The whole state of a case is large, and fifty of them
-take longer to read than the page takes to draw.
+A list row is read from columns alone. The full state of a case is large, and reading fifty of them
+takes longer than rendering the page.
 """
 
 from collections import Counter
@@ -42,25 +42,27 @@ from suyton.persistence.transactions import Page, Queries, SortColumn, fetch_pag
 
 @dataclass(frozen=True)
 class Sight:
-    """What an actor may read: everything, or what is of these units, rounds and provinces."""
+    """What an actor may read: everything, or what belongs to these units, rounds and provinces."""
 
     everything: bool
     unit_ids: tuple[str, ...] = ()
     round_ids: tuple[str, ...] = ()
-    """The years of blocs, whether their rounds have begun or not."""
+    """The blocs' years, as round ids, whether the rounds have begun or not."""
     agency_ids: tuple[str, ...] = ()
-    """Agencies the actor answers for; they read the cases on which they were asked."""
+    """The agencies that the actor answers for, which may read the cases they were consulted on."""
     province_ids: tuple[str, ...] = ()
-    """Where the actor works at the centre, if there are other provinces too. ``unit_ids`` then has
-    every unit of theirs."""
+    """The provinces in which the actor is provincial staff, if several provinces exist.
+
+    ``unit_ids`` then includes all their units.
+    """
 
     @property
     def is_central(self) -> bool:
-        """Whether the papers of some province's centre may be read."""
+        """Whether the actor may read the provincial-level records of some province."""
         return self.everything or self.province_ids != ()
 
     def has_all_of(self, province_id: str) -> bool:
-        """Whether this province's centre has no secrets from the actor."""
+        """Return whether the actor may read everything of this province."""
         return self.everything or province_id in self.province_ids
 
 
@@ -84,43 +86,43 @@ class NominationFilter:
     subject_kind: SubjectKind | None = None
     occupation: Occupation | None = None
     counted: tuple[TableLine, ...] = ()
-    """Only cases that each of these lines of a yearly table counts."""
+    """Only cases that each of these rows of a yearly report counts."""
     decided: tuple[date, date] | None = None
     """Only cases decided between these days, both included."""
     is_open: bool = False
-    """Only cases that are not over."""
+    """Only open cases."""
     is_free: bool = False
-    """Only cases that no matter stops."""
+    """Only cases that are not on hold."""
     late: datetime | None = None
-    """Only cases on which somebody should have acted before this moment."""
+    """Only cases whose deadline is before this time."""
     due_from: datetime | None = None
-    """Only cases on which nobody needed to have acted before this one."""
+    """Only cases whose deadline is at or after this time."""
     achievement_id: str = ""
     """Only cases for this one achievement, such as a movement."""
     awaits: tuple[Actor, datetime] | None = None
-    """Only cases on which this person, in what they are at that moment, has something to do."""
+    """Only cases on which this actor, in the roles held at that time, has a task."""
     units: UnitHistories = field(default_factory=UnitHistories)
-    """``text`` also finds the cases of a unit by the names that it bore before or bears since."""
+    """Lets ``text`` also match a unit's earlier and later names."""
     on: date | None = None
-    """As it stood at the end of this day, in Hanoi; None: as it stands."""
+    """Query the cases as of the end of this day in Hanoi; None for now."""
     ids: tuple[str, ...] = ()
     is_credited: bool = False
     """``unit_id`` means the unit that an award is credited to, see :func:`credited_unit`."""
 
     @property
     def follows_mergers(self) -> bool:
-        """Whether some awards may be credited to another unit than proposed them."""
+        """Whether an award may be credited to a unit other than the one that proposed it."""
         return self.is_credited and bool(self.units.successions)
 
     @property
     def is_under_way(self) -> bool:
-        """Whether only cases that are not over can be meant."""
+        """Whether the filter can match only open cases."""
         return self.is_open or (bool(self.stages) and CLOSED.isdisjoint(self.stages))
 
 
 @dataclass(frozen=True)
 class CaseLine:
-    """A nomination as a row of a list shows it."""
+    """A nomination as one row of a list."""
 
     id: str
     round_id: str
@@ -130,7 +132,7 @@ class CaseLine:
     honoured_name: str
     """Who is to be honoured, as printed."""
     title: str
-    """The same, with the unit where that is somebody else."""
+    """The honoured name, with the unit's name if that differs."""
     award_id: str
     kind: CommendationKind
     subject_kind: SubjectKind
@@ -138,12 +140,12 @@ class CaseLine:
     stage: NominationStage
     stage_since: datetime
     due_at: datetime | None
-    """The earliest limit of what is awaited on it; None where no limit runs."""
+    """The earliest deadline of its tasks; None if there is none."""
     proposed_at: datetime
     decided_at: datetime | None
     is_closed: bool
     is_held: bool
-    """A matter stops it from being proposed further or awarded."""
+    """Whether a hold stops it from being proposed further or awarded."""
     sitting_id: str
     decision_id: str
     decision_number: str
@@ -157,12 +159,12 @@ class CaseLine:
 
     @property
     def is_urgent(self) -> bool:
-        """A sudden deed is to be honoured at once, so it stands first until it is."""
+        """Whether it is an open case for a sudden deed, which is listed first."""
         return self.kind is CommendationKind.SUDDEN and not self.is_closed
 
 
 def urgent_first(lines: Iterable[CaseLine]) -> list[CaseLine]:
-    """Sudden deeds that are under way, then the others, each in their order."""
+    """Move open cases for sudden deeds to the front, otherwise keeping the order."""
     return sorted(lines, key=lambda one: not one.is_urgent)
 
 
@@ -170,14 +172,14 @@ LINE = columns_of(CaseLine, NominationRow)
 
 
 class CaseOrder(StrEnum):
-    """What a list is sorted by; each can be turned round."""
+    """The sort order of a list; each can be reversed."""
 
     NEWEST = "newest"
     DUE = "due"
-    """Soonest due first; what has no limit comes last."""
+    """Earliest deadline first; cases without a deadline last."""
     NAME = "name"
     WAITING = "waiting"
-    """At its stage for the longest time first."""
+    """Longest at its current stage first."""
 
 
 def _list_sort_columns(
@@ -194,7 +196,7 @@ def _list_sort_columns(
 
 
 class Facet(StrEnum):
-    """What a list can be narrowed by, named like the field of its filter."""
+    """What a list can be filtered by. Each value is the name of a filter field."""
 
     AWARD = "award_id"
     BLOC = "bloc_id"
@@ -206,14 +208,14 @@ class Facet(StrEnum):
 
 
 _COLUMNS = {Facet.STAGE: "stage"}
-"""Facets whose column is named otherwise."""
+"""Facets whose column has another name."""
 
 
 @dataclass(frozen=True)
 class StageCount:
-    """How many cases stand at a stage, how many of them are late, and since when the oldest.
+    """The number of cases at a stage, how many are overdue, and when the oldest arrived.
 
-    Where cases come to an end none is late, and ``oldest`` is None.
+    At a final stage none is overdue, and ``oldest`` is None.
     """
 
     cases: int
@@ -222,7 +224,7 @@ class StageCount:
 
 
 class CaseLists(Queries):
-    """Many nominations at once."""
+    """Queries that list and count nominations."""
 
     def lines(
         self,
@@ -233,7 +235,7 @@ class CaseLists(Queries):
         *,
         turned: bool = False,
     ) -> Page[CaseLine]:
-        """``turned`` gives the same list from its end."""
+        """Return a page of list rows. ``turned`` reverses the order."""
         row = nomination_rows(wanted)
         by = _list_sort_columns(row, order, turned=turned)
         statement = select(columns_of(CaseLine, row)).where(*nomination_conditions(wanted, row))
@@ -241,18 +243,18 @@ class CaseLists(Queries):
             return fetch_page(session, statement, by, cursor, limit).of(line_of)
 
     def lines_by_id(self, ids: Iterable[str], sight: Sight) -> dict[str, CaseLine]:
-        """Find these nominations by id. Those unknown or out of sight are left out."""
+        """Find these nominations by id. Unknown and invisible ones are left out."""
         statement = select(LINE).where(NominationRow.id.in_(tuple(ids)), *visible_rows(sight))
         return {row.id: line_of(row) for row in self._list(statement)}
 
     def nominations(
         self, wanted: NominationFilter, cursor: str = "", limit: int = 50
     ) -> Page[Nomination]:
-        """Whole states, the latest year first, then by id."""
+        """Return a page of full states, latest year first, then by id."""
         row = nomination_rows(wanted)
         by = SortColumn(row.year, int, falls=True), SortColumn(row.id, str)
-        asked = row.state if wanted.on is None else with_its_standing(row)
-        statement = select(asked).where(*nomination_conditions(wanted, row))
+        selected = row.state if wanted.on is None else with_its_standing(row)
+        statement = select(selected).where(*nomination_conditions(wanted, row))
         with self._transactions.read() as session:
             found = fetch_page(session, statement, by, cursor, limit)
             if wanted.on is None:
@@ -260,7 +262,7 @@ class CaseLists(Queries):
             return Page(read_past_states(session, found.items, wanted.on), found.next_cursor)
 
     def nomination_on(self, nomination_id: str, day: date) -> Nomination:
-        """A case as it stood at the end of a day; raises Unknown where it was not proposed yet."""
+        """Return a nomination as of the end of a day. Raises Unknown if it was not proposed yet."""
         row = nomination_rows_on(day)
         statement = select(with_its_standing(row)).where(row.id == nomination_id)
         with self._transactions.read() as session:
@@ -272,7 +274,7 @@ class CaseLists(Queries):
     def stages(
         self, wanted: NominationFilter, now: datetime
     ) -> Mapping[NominationStage, StageCount]:
-        """Count the cases at each stage, and which are late. A stage without a case is left out."""
+        """Count the cases and overdue cases at each stage. Empty stages are left out."""
         under_way = replace(wanted, is_open=True)
         row = nomination_rows(under_way)
         awaited = (
@@ -296,9 +298,9 @@ class CaseLists(Queries):
                         found.setdefault(stage, StageCount(cases, 0, None))
             return found
 
-    def facets(self, wanted: NominationFilter, facet: Facet) -> Mapping[Any, int]:
-        """How many cases each choice would show, most first, whatever is chosen of it now."""
-        others = replace(wanted, **{facet.value: getattr(_UNFILTERED, facet.value)})
+    def facets(self, filters: NominationFilter, facet: Facet) -> Mapping[Any, int]:
+        """Count the cases for each value of a facet, most first, ignoring its own filter."""
+        others = replace(filters, **{facet.value: getattr(_UNFILTERED, facet.value)})
         found: Counter[Any] = Counter()
         with self._transactions.read() as session:
             for part in parts_of(others):
@@ -306,7 +308,7 @@ class CaseLists(Queries):
         return dict(found.most_common())
 
     def years(self, sight: Sight) -> range:
-        """Return the years from the first with a case within sight to the last one."""
+        """Return the range of years from the first visible case to the last."""
         year = NominationCountRow.year
         ends = select(func.min(year), func.max(year)).where(
             *visible_rows(sight, NominationCountRow)
@@ -320,13 +322,13 @@ _UNFILTERED = NominationFilter()
 
 
 def line_of(columns: Iterable[Any]) -> CaseLine:
-    """A case as a row of a list shows it, from the columns of ``LINE``."""
+    """Build a list row from the columns of ``LINE``."""
     return CaseLine(*columns)
 
 
-def _count_by_facet(wanted: NominationFilter, facet: Facet) -> Select[Any]:
-    """Cases by one column."""
-    row, cases, wheres = counting(wanted)
+def _count_by_facet(filters: NominationFilter, facet: Facet) -> Select[Any]:
+    """Build the query that counts cases by one column."""
+    row, cases, wheres = counting(filters)
     column = getattr(row, _COLUMNS.get(facet, facet.value))
     return (
         select(column, cases)
@@ -338,71 +340,75 @@ def _count_by_facet(wanted: NominationFilter, facet: Facet) -> Select[Any]:
 
 
 def counting(
-    wanted: NominationFilter,
+    filters: NominationFilter,
 ) -> tuple[
     type[NominationRow] | type[NominationCountRow], ColumnElement[int], list[ColumnElement[bool]]
 ]:
-    """Choose what to count, how, and under which conditions. The counts that are kept serve where
-    they know all that is asked; they are those of today, by sort."""
-    if wanted.on is None and not _of_each(wanted, NominationRow):
-        kept = NominationCountRow
-        return kept, func.sum(kept.cases), sort_conditions(wanted, kept)
-    row = nomination_rows(wanted)
-    return row, func.count(), nomination_conditions(wanted, row)
+    """Return the table, count expression and conditions for counting by a filter.
+
+    The precomputed counts are used where they can be: for today, and for filters on their columns.
+    """
+    if filters.on is None and not _of_each(filters, NominationRow):
+        counts = NominationCountRow
+        return counts, func.sum(counts.cases), sort_conditions(filters, counts)
+    row = nomination_rows(filters)
+    return row, func.count(), nomination_conditions(filters, row)
 
 
-def parts_of(wanted: NominationFilter) -> tuple[NominationFilter, ...]:
-    """Split a filter on a past day into what was over and what was not: an index counts each."""
-    if wanted.on is None or wanted.is_open or wanted.stages:
-        return (wanted,)
-    return replace(wanted, stages=tuple(sorted(CLOSED))), replace(wanted, is_open=True)
+def parts_of(filters: NominationFilter) -> tuple[NominationFilter, ...]:
+    """Split a filter on a past day into closed and open cases, since each has its own index."""
+    if filters.on is None or filters.is_open or filters.stages:
+        return (filters,)
+    return replace(filters, stages=tuple(sorted(CLOSED))), replace(filters, is_open=True)
 
 
-def nomination_rows(wanted: NominationFilter) -> type[NominationRow]:
-    """The nominations that are asked about: as they stand, or as they stood."""
-    return nomination_rows_on(wanted.on, under_way=wanted.is_under_way)
+def nomination_rows(filters: NominationFilter) -> type[NominationRow]:
+    """Return the entity to query: the current nominations, or those of the filter's day."""
+    return nomination_rows_on(filters.on, under_way=filters.is_under_way)
 
 
 def nomination_conditions(
-    wanted: NominationFilter, row: type[NominationRow] = NominationRow
+    filters: NominationFilter, row: type[NominationRow] = NominationRow
 ) -> list[ColumnElement[bool]]:
     """Build all conditions of a filter. ``row`` is what :func:`nomination_rows` gives."""
-    return [*sort_conditions(wanted, row), *_of_each(wanted, row)]
+    return [*sort_conditions(filters, row), *_of_each(filters, row)]
 
 
 def sort_conditions(
-    wanted: NominationFilter, row: type[NominationRow] | type[NominationCountRow]
+    filters: NominationFilter, row: type[NominationRow] | type[NominationCountRow]
 ) -> list[ColumnElement[bool]]:
-    """Build the conditions on what many cases have alike, such as their unit, award and year."""
+    """Build the conditions on the columns that the precomputed counts have too."""
     equal = {
-        row.bloc_id: wanted.bloc_id,
-        row.unit_id: "" if wanted.follows_mergers else wanted.unit_id,
-        row.award_id: wanted.award_id,
-        row.year: wanted.year,
-        row.kind: wanted.kind,
-        row.subject_kind: wanted.subject_kind,
+        row.bloc_id: filters.bloc_id,
+        row.unit_id: "" if filters.follows_mergers else filters.unit_id,
+        row.award_id: filters.award_id,
+        row.year: filters.year,
+        row.kind: filters.kind,
+        row.subject_kind: filters.subject_kind,
     }
     wheres: list[ColumnElement[bool]] = [
         column == value for column, value in equal.items() if value
     ]
-    if wanted.stages:
-        wheres.append(row.stage.in_(wanted.stages))
-        if wanted.on and CLOSED.issuperset(wanted.stages):
+    if filters.stages:
+        wheres.append(row.stage.in_(filters.stages))
+        if filters.on and CLOSED.issuperset(filters.stages):
             wheres.append(and_(cast(type[NominationRow], row).is_closed))
-    if wanted.unit_ids:
-        wheres.append(row.unit_id.in_(wanted.unit_ids))
-    if wanted.is_open:
-        # An index serves the cases that are not over, by that very word.
+    if filters.unit_ids:
+        wheres.append(row.unit_id.in_(filters.unit_ids))
+    if filters.is_open:
+        # The partial index on open cases is used only for exactly this condition.
         is_counted = row is NominationCountRow
         cases = cast(type[NominationRow], row)
         wheres.append(row.stage.not_in(CLOSED) if is_counted else ~cases.is_closed)
-    return wheres if wanted.visible_to is None else [*wheres, *visible_rows(wanted.visible_to, row)]
+    return (
+        wheres if filters.visible_to is None else [*wheres, *visible_rows(filters.visible_to, row)]
+    )
 
 
 def visible_rows(
     sight: Sight, row: type[CaseRow] | type[NominationCountRow] = NominationRow
 ) -> list[ColumnElement[bool]]:
-    """Cases of one kind that may be read: the rules of ``api/sight.py``, as the database knows them."""
+    """Build the conditions for the visible cases of one kind: ``api/sight.py`` in SQL."""
     if sight.everything:
         return []
     if row is RoundRow:
@@ -424,12 +430,12 @@ def visible_rows(
 
 
 def blocs_of(sight: Sight) -> Select[str]:
-    """The blocs of the provinces at whose centre somebody works."""
+    """Select the blocs of the provinces in which the reader is provincial staff."""
     return select(BlocRow.id).where(BlocRow.province_id.in_(sight.province_ids))
 
 
 def accounts_of(sight: Sight) -> Select[str]:
-    """Whoever holds, held or will hold an office in the provinces at whose centre somebody works."""
+    """Select the accounts with a past, present or future office in the reader's provinces."""
     here = ProvinceRow.id.in_(sight.province_ids)
     bodies = (ProvinceRow.id, ProvinceRow.standing_body_id, ProvinceRow.council_id)
     units = select(UnitRow.id).where(UnitRow.province_id.in_(sight.province_ids))
@@ -437,33 +443,33 @@ def accounts_of(sight: Sight) -> Select[str]:
     return select(AppointmentRow.account_id).where(AppointmentRow.scope_id.in_(scopes)).distinct()
 
 
-def _of_each(wanted: NominationFilter, row: type[NominationRow]) -> list[ColumnElement[bool]]:
-    """Build the conditions that each case meets by itself."""
-    wheres = nomination_contains_words(wanted.text, wanted.units, row)
-    if wanted.ids:
-        wheres.append(row.id.in_(wanted.ids))
-    if wanted.unit_id and wanted.follows_mergers:
-        merged = [unit_id for unit_id, _, to in wanted.units.successions if to == wanted.unit_id]
-        wheres.append(row.unit_id.in_([wanted.unit_id, *merged]))  # an index serves this
-        wheres.append(credited_unit(wanted.units, row) == wanted.unit_id)
-    equal = (row.round_id, wanted.round_id), (row.occupation, wanted.occupation)
+def _of_each(filters: NominationFilter, row: type[NominationRow]) -> list[ColumnElement[bool]]:
+    """Build the conditions that the precomputed counts cannot answer."""
+    wheres = nomination_contains_words(filters.text, filters.units, row)
+    if filters.ids:
+        wheres.append(row.id.in_(filters.ids))
+    if filters.unit_id and filters.follows_mergers:
+        merged = [unit_id for unit_id, _, to in filters.units.successions if to == filters.unit_id]
+        wheres.append(row.unit_id.in_([filters.unit_id, *merged]))  # an index serves this
+        wheres.append(credited_unit(filters.units, row) == filters.unit_id)
+    equal = (row.round_id, filters.round_id), (row.occupation, filters.occupation)
     wheres += [column == value for column, value in equal if value]
-    if wanted.is_free:
+    if filters.is_free:
         wheres.append(~row.is_held)
-    if wanted.achievement_id:
+    if filters.achievement_id:
         achievement = row.state["achievement_id"].as_string()
-        wheres.append(achievement == wanted.achievement_id)
-    if wanted.late is not None:
-        wheres.append(row.due_at < wanted.late)
-    if wanted.due_from is not None:
-        wheres.append(row.due_at >= wanted.due_from)
-    if wanted.awaits is not None:
-        subjects = select(TaskRow.subject).where(addressed_to(*wanted.awaits, TaskRow))
+        wheres.append(achievement == filters.achievement_id)
+    if filters.late is not None:
+        wheres.append(row.due_at < filters.late)
+    if filters.due_from is not None:
+        wheres.append(row.due_at >= filters.due_from)
+    if filters.awaits is not None:
+        subjects = select(TaskRow.subject).where(addressed_to(*filters.awaits, TaskRow))
         wheres.append(literal("nomination:").concat(row.id).in_(subjects))
-    for line in wanted.counted:
+    for line in filters.counted:
         wheres += [getattr(row, name).in_(all_) for name, all_ in line.narrows.items()]
-    if wanted.decided is not None:
-        first, following = wanted.decided[0], wanted.decided[1] + timedelta(days=1)
+    if filters.decided is not None:
+        first, following = filters.decided[0], filters.decided[1] + timedelta(days=1)
         wheres.append(row.decided_at >= datetime.combine(first, time(), HANOI))
         wheres.append(row.decided_at < datetime.combine(following, time(), HANOI))
     return wheres
@@ -490,7 +496,7 @@ def nomination_contains_words(
     names = {
         unit: fold_for_search(" ".join(("", *known))) for unit, known in units.known_as().items()
     }
-    by_name = ([unit for unit, said in names.items() if word in said] for word in _words(text))
+    by_name = ([unit for unit, folded in names.items() if word in folded] for word in _words(text))
     return [
         or_(here, row.unit_id.in_(known)) if known else here
         for here, known in zip(contains_words(row.search_text, text), by_name, strict=True)
@@ -498,5 +504,8 @@ def nomination_contains_words(
 
 
 def _words(text: str) -> list[str]:
-    """A word of one or two letters is in nearly every name; it must be the beginning of a word."""
+    """Split a search text into words.
+
+    One or two characters occur in nearly every name, so such a word must match at a word's start.
+    """
     return [word if len(word) > 2 else f" {word}" for word in fold_for_search(text).split()]

@@ -1,7 +1,7 @@
-"""Marks in the book: how each chain ended when the book was checked, and one sum over them all.
+"""Marks: the head of each audit chain at each verification, and one hash over all of them.
 
-An entry is bound to its own chain alone. One head over all chains would bind it to every other, and
-make every writer wait for every other; a mark does it with the next check
+An entry's hash covers only its own chain. One head for all chains would make every writer wait for
+every other, so the next verification ties the chains together with marks instead
 (docs/why/audit-log-and-archive.md).
 """
 
@@ -14,18 +14,18 @@ from suyton.persistence.tables.book import ChainRow, MarkRow
 from suyton.persistence.transactions import Queries, take_turns
 
 _LOCK = 0x5375594D61726B
-"""Two checks that end together must mark one after the other; any fixed number will do."""
+"""The advisory lock that serialises marking; any fixed number will do."""
 
 AT_ONCE = 10_000
 
 
 class Marks(Queries):
-    """Sets marks, and says what they come to."""
+    """Writes marks and computes their hash."""
 
     def set(self, *, without: Container[str] = ()) -> str:
-        """Mark the end of each chain that has grown since its last mark; the :meth:`sum` then.
+        """Mark the head of each chain that has grown since its last mark; return :meth:`sum`.
 
-        ``without`` are chains that do not hold: nobody vouches for them.
+        The chains in ``without`` failed verification and are not marked.
         """
         marked = select(func.max(MarkRow.length)).where(MarkRow.chain == ChainRow.chain)
         grown = select(ChainRow.chain, ChainRow.length, ChainRow.hash).where(
@@ -41,10 +41,10 @@ class Marks(Queries):
         return self.sum()
 
     def sum(self, last: int | None = None) -> str:
-        """One sum over the marks up to the ``last``, such as ``412:9f86d0…``.
+        """Return a hash over the marks up to ``last``, such as ``412:9f86d0…``.
 
-        Kept outside the database it tells a book that was written anew or put back: the marks up to
-        the 412th never come to another sum again.
+        Stored outside the database, it reveals an audit log that was rewritten or restored: the
+        hash of the first 412 marks must never change.
         """
         marks = select(MarkRow.id, MarkRow.chain, MarkRow.length, MarkRow.hash).order_by(MarkRow.id)
         if last is not None:
@@ -57,10 +57,10 @@ class Marks(Queries):
         return f"{number}:{digest.hexdigest()}"
 
     def has(self, book_sum: str) -> bool:
-        """Whether the book still begins with what it was when :meth:`sum` gave this."""
+        """Return whether a hash that :meth:`sum` returned earlier still matches the marks."""
         last = book_sum.partition(":")[0]
         return last.isdecimal() and self.sum(int(last)) == book_sum
 
     def to_keep(self, before: str) -> str:
-        """The sum to be kept until the next time: the one from ``before`` while it does not fit."""
+        """Return the hash to store for the next check: ``before`` while it no longer matches."""
         return self.sum() if not before or self.has(before) else before

@@ -1,8 +1,8 @@
-"""Bring the schema to the one this code expects, say whether it is there, and who may work in it.
+"""Migrate the schema, check its revision, and grant the service's database role.
 
-A column that is new beside the state of a case is empty in the rows of before, and a service of
-the version before goes on leaving it behind until it is stopped. So columns are not filled by one
-migration but drawn again wherever they lag behind, whenever the schema is looked after.
+A new column that is derived from a case's state is empty in old rows, and the previous version
+keeps leaving it stale until it is stopped. So such columns are not filled by one migration, but
+derived again for all stale rows on every migration run.
 """
 
 from functools import cache
@@ -31,22 +31,21 @@ from suyton.process import CannotStart
 MIGRATIONS = Path(__file__).parent / "migrations"
 
 _LOCK = 0x5375596F746F6E
-"""Two services that start together must not migrate together; any fixed number will do."""
+"""The advisory lock that keeps two services from migrating at once; any fixed number will do."""
 
 
 OF_BEFORE = "council_seats"
-"""A table that there was before version 1.0 alone, whose revisions have the same numbers as ours."""
+"""A table that only versions before 1.0 had. Their revision numbers collide with ours."""
 
 AT_ONCE = 500
-"""How many cases are drawn in one transaction."""
+"""How many cases are backfilled in one transaction."""
 
 
 def migrate(engine: Engine, revision: str = "head") -> None:
-    """Run every migration that is missing, in one transaction; at the head this does nothing.
+    """Run all pending migrations in one transaction.
 
     Raises:
-        CannotStart: the database is at a revision that this version does not know, or that has the
-            number of one of ours.
+        CannotStart: the database has an unknown revision, or is from before version 1.0.
     """
     with engine.begin() as connection:
         take_turns(connection, _LOCK)
@@ -79,9 +78,9 @@ REVOKE INSERT, UPDATE, DELETE ON alembic_version FROM {role};
 
 
 def let_serve(engine: Engine, address: str) -> None:
-    """Let the role of this address do the service's work on PostgreSQL; it is made if it is missing.
+    """Grant the PostgreSQL role in this URL the service's privileges, creating it if needed.
 
-    It owns no table, so it can neither switch off the triggers that guard the book nor remove them.
+    It owns no table, so it can neither disable nor drop the triggers that guard the audit log.
     """
     url = make_url(address)
     name, password = url.username or "", str(url.password or "")
@@ -90,7 +89,7 @@ def let_serve(engine: Engine, address: str) -> None:
         driver = connection.connection.driver_connection
         assert isinstance(driver, psycopg.Connection)  # noqa: S101 (only PostgreSQL has roles)
         if not driver.execute("SELECT FROM pg_roles WHERE rolname = %s", [name]).fetchall():
-            # Hashed here, so that the password stands in no log of the server.
+            # Hashed here, so that the password cannot appear in the server's log.
             hashed = driver.pgconn.encrypt_password(
                 password.encode(), name.encode(), b"scram-sha-256"
             )
@@ -100,9 +99,9 @@ def let_serve(engine: Engine, address: str) -> None:
 
 
 def draw_what_lags(transactions: Transactions) -> None:
-    """Draw the columns anew of cases written by a version that did not know them all.
+    """Recompute the derived columns of cases that an older version wrote.
 
-    In small steps, so that people can go on working meanwhile.
+    It works in small transactions, so that users are not blocked.
     """
     for kind in (NominationRow, RoundRow, SittingRow, DecisionRow):
         while _drew_some(transactions, kind):
@@ -125,13 +124,13 @@ def _drew_some(transactions: Transactions, kind: type[CaseRow]) -> bool:
 
 
 def is_at_head(connection: Connection) -> bool:
-    """Whether the database carries exactly the revision that this code was written for."""
+    """Return whether the database is at exactly the revision that this code expects."""
     return MigrationContext.configure(connection).get_current_revision() == head_revision()
 
 
 @cache
 def head_revision() -> str | None:
-    """The newest revision in the code."""
+    """Return the newest revision in the code."""
     return ScriptDirectory.from_config(_config()).get_current_head()
 
 

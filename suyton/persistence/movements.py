@@ -1,4 +1,4 @@
-"""Movements of the province: read, and written with each act's entry in one transaction."""
+"""Emulation movements. Each act and its audit entry are written in one transaction."""
 
 from collections.abc import Iterable, Iterator
 from datetime import date, datetime
@@ -37,7 +37,7 @@ from suyton.ports import Notice
 
 
 def invitations(movement: Movement, unit_ids: Iterable[str], at: datetime) -> Iterator[Notice]:
-    """Write each unit a notice that it may join the movement, and until when."""
+    """Yield a notice for each unit that it may join the movement, and until when."""
     facts = {"title": movement.name, "until": movement.ends_on.isoformat()}
     for unit_id in unit_ids:
         key = f"{movement.chain}:movement_launched:{unit_id}"
@@ -54,7 +54,7 @@ def _units(session: Session, movement: Movement, at: datetime) -> Iterator[str]:
 
 
 def _list_nominated(session: Session, movement: Movement) -> set[str]:
-    """The units that have put themselves forward for it."""
+    """Return the units that have nominated themselves for the movement."""
     state = NominationRow.state
     found = select(NominationRow.unit_id).where(
         NominationRow.year >= movement.begins_on.year,
@@ -66,37 +66,36 @@ def _list_nominated(session: Session, movement: Movement) -> set[str]:
 
 
 def find_movement(session: Session, case: Nomination) -> Movement | None:
-    """The movement for which a unit puts itself forward by this case."""
+    """Find the movement for which a unit nominates itself with this case."""
     if case.kind is not CommendationKind.MOVEMENT or case.honoured_id != case.unit_id:
         return None
     return session.scalar(select(MovementRow.state).where(MovementRow.id == case.achievement_id))
 
 
 def note_nominated(session: Session, case: Nomination) -> None:
-    """A unit that has sent its dossier for a movement is no longer asked for it."""
+    """Delete a unit's task to submit a dossier for a movement, now that it has."""
     movement = find_movement(session, case)
     if movement and movement.award_for(case.unit_id):
         drop_task(session, movement.chain, case.unit_id, "")
 
 
 class Movements(Queries):
-    """Keeps movements. The same key again does nothing and gives the same receipt."""
+    """Stores movements. Repeating an idempotency key returns the same receipt."""
 
     def every(self, on: date | None = None) -> tuple[Movement, ...]:
-        """List all movements, the latest to end first; as they stood at the end of a day, if
-        given."""
+        """List all movements, latest end first, optionally as of the end of a day."""
         found = self._list(past_state_query(MovementRow, on))
         return tuple(sorted(found, key=lambda one: (one.ends_on, one.id), reverse=True))
 
     def movement(self, movement_id: str, on: date | None = None) -> Movement:
-        wanted = past_state_query(MovementRow, on).where(MovementRow.id == movement_id)
-        found: Movement | None = self._find(wanted)
+        query = past_state_query(MovementRow, on).where(MovementRow.id == movement_id)
+        found: Movement | None = self._find(query)
         return require_found(found, "movement", movement_id)
 
     def do(
         self, case: Movement, request: OnMovement, key: str, at: datetime, rulebook: Rulebook
     ) -> Receipt:
-        """Do an act on a movement as it is now, or on ``case`` where it begins by it."""
+        """Apply an act to the stored movement, or to ``case`` if the act creates it."""
         request = request.with_content_sum()
         act = request.to_act(key, at)
         (tag,) = request.tags

@@ -41,7 +41,7 @@ from suyton.persistence.transactions import Queries
 
 
 class PaperEntries(Queries):
-    """Records prints, and tries an entry without recording it."""
+    """Records prints, and validates an entry without recording it."""
 
     def record_print(self, decision: Decision, at: datetime, *, shows_version: bool) -> int:
         """Return the version of a copy of this draft: the last one, or a new one if it changed."""

@@ -1,4 +1,4 @@
-"""Passwords: which are good enough, and how they are kept."""
+"""Password strength rules and hashing."""
 
 import secrets
 from collections.abc import Iterable
@@ -10,31 +10,30 @@ from argon2.exceptions import InvalidHashError, VerificationError
 from suyton.domain.errors import PasswordKnown, PasswordShort
 
 LETTERS_AT_LEAST = 15
-"""Where nothing else is asked for (NIST SP 800-63B-4, 3.1.1.2)."""
+"""The minimum length where a password is the only factor (NIST SP 800-63B-4, 3.1.1.2)."""
 HARD_TO_GUESS = 3
-"""Of zxcvbn's grades 0 to 4: more than 100 million guesses."""
+"""The minimum zxcvbn score, of 0 to 4: more than 100 million guesses."""
 LETTERS_GRADED = 72
-"""What comes behind makes no password worse, and takes long to grade."""
+"""Only this many characters are scored: more cannot weaken a password, and are slow to score."""
 
 NOT_CHOSEN = "!"
-"""Before what stands in a password's place until its holder has chosen one."""
+"""The prefix of the placeholder that is stored until the user chooses a password."""
 
 FOR_PROGRAM = "program"
-"""Before what stands in a password's place where a program holds the account: nobody chooses one."""
+"""The prefix of the placeholder for a service account, which never gets a password."""
 
 
 def no_password(at: datetime) -> str:
-    """Make what stands for a password in a new account: none fits, and a link from it works
-    once."""
+    """Create the placeholder that matches no password, and from which a link is derived."""
     return f"{NOT_CHOSEN}{at.isoformat()}!{secrets.token_urlsafe(32)}"
 
 
 def check_new(password: str, about: Iterable[str]) -> None:
-    """Whether somebody may choose this password; ``about`` are words that others know of them.
+    """Check the strength of a new password. ``about`` are words that others know of the user.
 
     Raises:
-        PasswordShort: it has too few letters; no others are asked for.
-        PasswordKnown: it is among the first that anybody would try.
+        PasswordShort: it has too few characters. There are no composition rules.
+        PasswordKnown: it is easy to guess.
     """
     from zxcvbn import zxcvbn  # its word lists take 13 MB, and no worker needs them
 
@@ -53,11 +52,11 @@ class Passwords:
         self._nobodys = self._hasher.hash(secrets.token_urlsafe(32))
 
     def hash(self, password: str) -> str:
-        """An argon2id string with its own salt and parameters."""
+        """Return an argon2id hash string with its own salt and parameters."""
         return self._hasher.hash(password)
 
     def fits(self, password: str, stored: str) -> bool:
-        """Whether the password is the stored one; where none is chosen none fits, in equal time."""
+        """Verify a password against its hash. A placeholder matches none, in equal time."""
         chosen = "" if stored.startswith((NOT_CHOSEN, FOR_PROGRAM)) else stored
         try:
             return self._hasher.verify(chosen or self._nobodys, password) and bool(chosen)
@@ -65,5 +64,5 @@ class Passwords:
             return False
 
     def is_outdated(self, stored: str) -> bool:
-        """Whether the hash was made with weaker parameters than today's."""
+        """Return whether the hash was made with other parameters than the current ones."""
         return self._hasher.check_needs_rehash(stored)

@@ -1,4 +1,4 @@
-"""Accounts as the administrator keeps them: each act with its line, in one transaction."""
+"""Account administration. Each act and its audit entry are written in one transaction."""
 
 from collections.abc import Iterable, Iterator, Mapping
 from datetime import UTC, datetime
@@ -64,7 +64,7 @@ from suyton.persistence.transactions import Queries
 
 
 class People(Queries):
-    """Keeps the people of provinces. The same key again does nothing and gives the same receipt."""
+    """Stores provinces' staff. Repeating an idempotency key returns the same receipt."""
 
     def every(self, province_id: str) -> tuple[Person, ...]:
         """List whoever works or worked for the province."""
@@ -78,22 +78,22 @@ class People(Queries):
             return _person(session, require_account(session, account_id))
 
     def entered(self) -> frozenset[str]:
-        """The accounts of which the book says something: an administrator keeps them."""
+        """Return the ids of the accounts that have an audit chain, which administrators manage."""
         chains = select(ChainRow.chain).where(ChainRow.chain.startswith(chain_of("")))
         return frozenset(one.removeprefix(chain_of("")) for one in self._list(chains))
 
     def do(
         self, case: Person, request: OnPerson, key: str, at: datetime, rulebook: Rulebook
     ) -> Receipt:
-        """Do an act on an account as it is now, or on ``case`` where it begins by it, with what it
-        does to others.
+        """Apply an act to the stored account, or to ``case`` if the act creates it.
 
-        Raises as the request does; LoginTaken, OfficeUnknown.
+        Its effects on other accounts are applied too. Raises what the request raises, LoginTaken
+        and OfficeUnknown.
         """
         request = request.with_content_sum()
         with self._transactions.write() as session:
             others = dict(_follow(request, case, _find_leaving(session, request, case, at), at))
-            # Whoever locks several chains does so in one order, so that nobody waits in a ring.
+            # Lock the chains in sorted order, to avoid deadlocks.
             for chain in sorted(map(chain_of, {case.id, *others})):
                 lock_chain(session, chain)
             (tag,) = request.tags
@@ -122,7 +122,7 @@ def _follow(
 def _find_leaving(
     session: Session, request: OnPerson, case: Person, at: datetime
 ) -> PlannedLeaving | None:
-    """Find the planned leaving that this request moves or calls off."""
+    """Find the planned departure that this request moves or cancels."""
     if not isinstance(request, DismissPerson | ReadmitPerson):
         return None
     closes_at = session.scalar(select(AccountRow.closes_at).filter_by(id=case.id))
@@ -167,7 +167,7 @@ def _do_one(
         return receipt
     row = session.get(AccountRow, case.id)
     if isinstance(request, AdmitPerson):
-        request.permit(case, at)  # a stranger does not learn who is here
+        request.permit(case, at)  # first, so that an unauthorised user learns no logins
         if row is not None:
             raise LoginTaken(login=case.login)
     else:
@@ -201,7 +201,7 @@ def _keep(session: Session, after: Person, *, ends_access: bool, at: datetime) -
     session.add_all(to_row(one, AppointmentRow, account_id=after.id) for one in after.offices)
     for one in after.stand_ins:
         held = {"account_id": one.account_id, **to_columns(one.held, AppointmentRow)}
-        # Whoever holds it themselves from that very moment stands in for nobody.
+        # If they hold the office themselves from the same time, their own row stays.
         insert_unless_there(session, AppointmentRow, **held)
 
 
@@ -230,7 +230,7 @@ def _person(session: Session, row: AccountRow) -> Person:
 
 
 def _people(session: Session, rows: Iterable[AccountRow]) -> list[Person]:
-    """Read people with all their offices, in a few questions however many they are."""
+    """Read people with all their offices, in a fixed number of queries."""
     accounts = list(rows)
     ids = [row.id for row in accounts]
     held: dict[str, list[Appointment]] = {account_id: [] for account_id in ids}
@@ -271,7 +271,7 @@ def _people(session: Session, rows: Iterable[AccountRow]) -> list[Person]:
 
 
 def _homes(session: Session) -> Mapping[str, str]:
-    """The province of each body that an office may be held at."""
+    """Map each body in which an office can be held to its province."""
     units = dict(session.execute(select(UnitRow.id, UnitRow.province_id)).all())
     blocs = dict(session.execute(select(BlocRow.id, BlocRow.province_id)).all())
     centres = {body: one.id for one in read_provinces(session).values() for body in one.centre}
@@ -281,6 +281,6 @@ def _homes(session: Session) -> Mapping[str, str]:
 def _home(
     every: Mapping[str, Province], homes: Mapping[str, str], held: Iterable[Appointment]
 ) -> str:
-    """Find the province that keeps an account. Empty where its holder works for several."""
+    """Find the province that administers an account. Empty unless there is exactly one."""
     found = {carried_by(every, homes.get(bloc_of(one.scope_id), "")) for one in held}
     return found.pop() if len(found) == 1 else ""

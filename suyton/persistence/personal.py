@@ -1,4 +1,4 @@
-"""What belongs to one person alone: kept links, notices seen, and acts on many cases at once."""
+"""Per-user data: bookmarks, notices seen, reads of records, and bulk acts."""
 
 from collections.abc import Collection
 from dataclasses import dataclass
@@ -24,17 +24,16 @@ from suyton.persistence.transactions import Queries
 
 MOST_LINKS = 30
 MOST_READERS = 50
-"""So many are shown."""
+"""How many readers of a record are listed."""
 SHORT, MOST_REASONS, LOOKED_THROUGH = 60, 3, 1_000
-"""Reasons to choose from again: how many letters each may have, how many are offered, and among how
-many of a person's latest acts they are looked for."""
+"""Limits for suggesting earlier reasons: length, number offered, and latest acts searched."""
 KEPT = timedelta(days=60)
-"""How long it can be read what came of acts on many cases."""
+"""How long the results of a bulk act are retained."""
 
 
 @dataclass(frozen=True)
 class KeptLink:
-    """A page of this site, under the name that its keeper gave it."""
+    """A bookmark of a page of this site, with the name that the user gave it."""
 
     id: int
     name: str
@@ -43,22 +42,20 @@ class KeptLink:
 
 @dataclass(frozen=True)
 class Sidebar:
-    """What stands beside every page."""
+    """The per-user data in the sidebar of every page."""
 
     links: tuple[KeptLink, ...]
-    """In the order in which they were kept."""
+    """In the order in which they were saved."""
     unseen: int
     """How many notices came since the person last looked at them."""
 
 
 class Personal(Queries):
-    """Keeps links, notices and readers. Each question is asked for one account, and tells nothing
-    of any other."""
+    """Stores per-user data. A query for one account reveals nothing of another."""
 
     def beside(self, actor: Actor, at: datetime) -> Sidebar:
-        """Read kept links and the count of new notices in one question, since every page asks
-        it."""
-        wanted = select(KeptLinkRow).where(KeptLinkRow.account_id == actor.account_id)
+        """Read the user's bookmarks and count of unseen notices, in one transaction."""
+        query = select(KeptLinkRow).where(KeptLinkRow.account_id == actor.account_id)
         seen_at = (
             select(NoticesSeenRow.at)
             .where(NoticesSeenRow.account_id == actor.account_id)
@@ -68,13 +65,13 @@ class Personal(Queries):
             addressed_to(actor, at, NoticeRow), or_(seen_at.is_(None), NoticeRow.at > seen_at)
         )
         with self._transactions.read() as session:
-            rows = session.scalars(wanted.order_by(KeptLinkRow.id).limit(MOST_LINKS))
+            rows = session.scalars(query.order_by(KeptLinkRow.id).limit(MOST_LINKS))
             links = tuple(from_row(row, KeptLink) for row in rows)
             return Sidebar(links, session.scalar(unseen) or 0)
 
     def reasons_given(self, account_id: str, tags: Collection[str]) -> tuple[str, ...]:
-        """The short reasons that a person gave last for such acts, each once and the newest first."""
-        # Limited first: else all years are read for somebody who never gave one.
+        """List the user's latest distinct short reasons for acts with these tags, newest first."""
+        # Limit first, or all years would be read for a user who never gave a reason.
         latest = (
             select(EntryRow.at, EntryRow.tag, EntryRow.reason)
             .where(EntryRow.account_id == account_id)
@@ -90,7 +87,7 @@ class Personal(Queries):
         return tuple(dict.fromkeys(self._list(given)))[:MOST_REASONS]
 
     def keep(self, account_id: str, name: str, address: str) -> bool:
-        """Keep a page; one that is kept already takes the new name. False where there are enough."""
+        """Bookmark a page, or rename its bookmark. Return False if the limit is reached."""
         link = {"account_id": account_id, "address": address}
         renamed = update(KeptLinkRow).filter_by(**link).values(name=name)
         others = select(func.count()).where(KeptLinkRow.account_id == account_id)
@@ -103,15 +100,15 @@ class Personal(Queries):
             return True
 
     def drop(self, account_id: str, link_id: int) -> None:
-        """Keep it no longer; dropping it twice changes nothing."""
-        wanted = (KeptLinkRow.account_id == account_id, KeptLinkRow.id == link_id)
+        """Delete a bookmark. Idempotent."""
+        conditions = (KeptLinkRow.account_id == account_id, KeptLinkRow.id == link_id)
         with self._transactions.write() as session:
-            session.execute(delete(KeptLinkRow).where(*wanted))
+            session.execute(delete(KeptLinkRow).where(*conditions))
 
-    # --- who reads of whom ------------------------------------------------------------------------
+    # --- who read a disciplinary record -----------------------------------------------------------
 
     def note_reader(self, subject_id: str, account_id: str, day: date) -> None:
-        """Note that a person reads of the subject's disciplinary measures. Once a day is enough."""
+        """Record, once a day, that a user read the subject's disciplinary measures."""
         read = {"subject_id": subject_id, "account_id": account_id, "day": day}
         with self._transactions.read() as session:
             if session.get(RecordReaderRow, read):
@@ -120,7 +117,7 @@ class Personal(Queries):
             insert_unless_there(session, RecordReaderRow, **read)
 
     def list_record_readers(self, subject_id: str) -> tuple[tuple[date, str], ...]:
-        """List who read of this subject's disciplinary measures, by day, the latest first."""
+        """List who read this subject's disciplinary measures, by day, latest first."""
         found = select(RecordReaderRow.day, RecordReaderRow.account_id)
         of_subject = found.where(RecordReaderRow.subject_id == subject_id)
         rows = self._list_rows(of_subject.order_by(RecordReaderRow.day.desc()).limit(MOST_READERS))
@@ -129,22 +126,22 @@ class Personal(Queries):
     # --- notices ----------------------------------------------------------------------------------
 
     def seen_at(self, account_id: str) -> datetime | None:
-        """When this person last looked at their notices."""
+        """Return when the user last looked at their notices."""
         return self._find(select(NoticesSeenRow.at).where(NoticesSeenRow.account_id == account_id))
 
     def mark_notices_seen(self, account_id: str, at: datetime) -> None:
-        """Note that a person looks at their notices now."""
         with self._transactions.write() as session:
             session.merge(NoticesSeenRow(account_id=account_id, at=at))
 
-    # --- acts on many cases -----------------------------------------------------------------------
+    # --- bulk acts --------------------------------------------------------------------------------
 
     def begin(self, many: ManyActs) -> bool:
-        """Keep what was asked for; False where it was begun before. What has grown old goes, whosever
-        it is: it names people.
+        """Store a new bulk act. Return False if it was already begun.
+
+        Expired bulk acts of all accounts are deleted, since they name people.
 
         Raises:
-            IdempotencyKeyReused: another form has its id.
+            IdempotencyKeyReused: another request has the same id.
         """
         beat_at = ManyActsRow.state["beat_at"].as_string()
         with self._transactions.write() as session:
@@ -153,18 +150,18 @@ class Personal(Queries):
             columns = {"id": many.id, "account_id": many.account_id, "state": many}
             if insert_unless_there(session, ManyActsRow, **columns):
                 return True
-            there = session.scalars(select(ManyActsRow.state).where(ManyActsRow.id == many.id))
-            if not there.one().asks_the_same_as(many):
+            stored = session.scalars(select(ManyActsRow.state).where(ManyActsRow.id == many.id))
+            if not stored.one().asks_the_same_as(many):
                 raise IdempotencyKeyReused(key=many.id)
             return False
 
     def note(self, many: ManyActs) -> None:
-        """How far they have come."""
+        """Save the progress of a bulk act."""
         with self._transactions.write() as session:
             session.get_one(ManyActsRow, many.id).state = many
 
     def find_many_acts(self, account_id: str, many_id: str) -> ManyActs:
-        """Raises Unknown, also for what somebody else asked for."""
-        wanted = (ManyActsRow.id == many_id, ManyActsRow.account_id == account_id)
-        found = self._find(select(ManyActsRow.state).where(*wanted))
+        """Return a bulk act. Raises Unknown, also if it belongs to another account."""
+        conditions = (ManyActsRow.id == many_id, ManyActsRow.account_id == account_id)
+        found = self._find(select(ManyActsRow.state).where(*conditions))
         return require_found(found, "many_acts", many_id)

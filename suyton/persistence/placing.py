@@ -36,8 +36,10 @@ def find_progress(session: Session, chain: str) -> PlacingProgress:
 
 
 def count_unplaced(session: Session, chain: str, nomination_ids: Collection[str]) -> int:
-    """Count what is left to place by the list ``chain``, if it is a long one, and by each long list
-    that has still to place one of these nominations."""
+    """Count the nominations that long lists have yet to place.
+
+    This covers the list ``chain``, and each list that has yet to place one of these nominations.
+    """
     count = 0
     for case in _load_lists(session, {chain, *_find_lists_of(session, nomination_ids)}):
         named, unplaced = _find_unplaced(session, case)
@@ -52,7 +54,7 @@ def _progress(named: set[str], unplaced: set[str]) -> PlacingProgress:
 
 
 def _find_lists_of(session: Session, nomination_ids: Collection[str]) -> Iterator[str]:
-    """Yield the chains of the lists that may have something to tell these nominations."""
+    """Yield the chains of the lists that may have a signal for these nominations."""
     if not nomination_ids:
         return
     cases = select(NominationRow.stage, NominationRow.round_id, NominationRow.decision_id)
@@ -130,8 +132,10 @@ def _find_put_off(session: Session, sitting: Sitting) -> set[str]:
 
 
 def _find_changed(session: Session, decision: Decision) -> set[str]:
-    """Find who has not recorded a correction, a cancellation or a new number. These reserve
-    nobody."""
+    """Find the nominations that have not recorded a correction, cancellation or new number.
+
+    These acts make no reservations.
+    """
     acts: list[Done] = []
     is_issued = decision.stage is DecisionStage.ISSUED
     if not decision.kind.takes_from_lists:

@@ -1,4 +1,4 @@
-"""Dossiers of which the public-service portal has not taken what they came to."""
+"""The retry backlog of dossier updates that the public-service portal has not accepted."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -12,19 +12,19 @@ from suyton.persistence.transactions import Queries
 
 @dataclass(frozen=True)
 class PortalBacklogItem:
-    """A dossier that the portal refused. It waits aside, so that the others go on."""
+    """A dossier that the portal rejected. It is set aside so that it does not block others."""
 
     chain: str
     place: int
-    """Up to which place of the book the portal was told of it."""
+    """The audit log position up to which the portal has received it."""
     reason: str
     due_at: datetime
-    """When it is told again."""
+    """When it is retried."""
 
 
 class PortalBacklog(Queries):
     def all(self) -> Mapping[str, PortalBacklogItem]:
-        """List by chain all dossiers that wait aside. They are few."""
+        """Return the whole backlog, which is small, by chain."""
         waiting = self._list_as(PortalBacklogItem, select(UntoldRow).order_by(UntoldRow.place))
         return {one.chain: one for one in waiting}
 
@@ -33,6 +33,6 @@ class PortalBacklog(Queries):
             session.merge(UntoldRow(**vars(one)))
 
     def told(self, chain: str) -> None:
-        """Take a dossier off the backlog: the portal has taken it all."""
+        """Remove a dossier from the backlog, once the portal has accepted all its updates."""
         with self._transactions.write() as session:
             session.execute(delete(UntoldRow).where(UntoldRow.chain == chain))

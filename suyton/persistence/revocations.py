@@ -15,11 +15,11 @@ class SqlRevocationStore(Queries):
 
     def fetching_provinces(self) -> tuple[str, ...]:
         rows = self._list_rows(select(OwnPapersRow.province_id, OwnPapersRow.said))
-        return tuple(id_ for id_, said in rows if said.fetches_revocations)
+        return tuple(id_ for id_, settings in rows if settings.fetches_revocations)
 
     def sources(self) -> tuple[RevocationSource, ...]:
-        wanted = select(Row).order_by(Row.authority, Row.kind, Row.subject, Row.id)
-        return self._list_as(RevocationSource, wanted)
+        query = select(Row).order_by(Row.authority, Row.kind, Row.subject, Row.id)
+        return self._list_as(RevocationSource, query)
 
     def content(self, source_id: str) -> bytes:
         return self._find(select(Row.content).where(Row.id == source_id)) or b""

@@ -23,7 +23,7 @@ _IS_CARRIED = select(CarriedRulesRow.sha256).where(CarriedRulesRow.sha256 == bin
 
 
 def own_rules(session: Session, province_id: str) -> OwnRules:
-    """The newest edition; an empty one where the province has set none."""
+    """Return the newest edition of a province's own rules; an empty one if it has none."""
     newest = (
         select(OwnRulesRow.content)
         .where(OwnRulesRow.province_id == province_id)
@@ -44,9 +44,9 @@ class SqlRulebookArchive(Queries):
         self, rulebooks: Iterable[Rulebook], at: datetime, editions: Iterable[Edition] = ()
     ) -> None:
         with self._transactions.write() as session:
-            for book in rulebooks:
-                key = {"edition": book.pack_id, "sha256": book.pack_sha256}
-                insert_unless_there(session, RulebookRow, **key, content=book, kept_at=at)
+            for rulebook in rulebooks:
+                key = {"edition": rulebook.pack_id, "sha256": rulebook.pack_sha256}
+                insert_unless_there(session, RulebookRow, **key, content=rulebook, kept_at=at)
             for one in editions:
                 key = {"id": one.id, "sha256": one.sha256}
                 insert_unless_there(session, RuleEditionRow, **key, content=one, kept_at=at)

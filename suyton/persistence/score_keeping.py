@@ -1,4 +1,4 @@
-"""Keeps filled sheets and adopted score tables, and gives back those that stand in a round."""
+"""Stores, reads and verifies the score sheets and adopted score tables of rounds."""
 
 from collections.abc import Mapping, Sequence
 
@@ -14,7 +14,7 @@ from suyton.persistence.tables.cases import ScoreSheetRow, ScoreTableRow
 
 
 def keep_table(session: Session, round_: BlocRound) -> None:
-    """Keep this version of a bloc's table, if there is one, beside the versions before it."""
+    """Store the round's score table, if it has one, keeping the earlier versions."""
     table = round_.table
     if table and not session.get(ScoreTableRow, (round_.id, table.version)):
         row = to_row(table, ScoreTableRow, round_id=round_.id, sha256=table.sha256, content=table)
@@ -22,7 +22,7 @@ def keep_table(session: Session, round_: BlocRound) -> None:
 
 
 def keep_sheets(session: Session, round_id: str, sheets: Sequence[ScoreSheet]) -> None:
-    """Keep sheets under their SHA-256; one that is there already is the same sheet."""
+    """Store score sheets under their SHA-256 hash, skipping those that exist."""
     for sheet in sheets:
         values = to_columns(sheet, ScoreSheetRow) | {"sha256": sheet.sha256}
         insert_unless_there(session, ScoreSheetRow, round_id=round_id, **values)
@@ -31,7 +31,7 @@ def keep_sheets(session: Session, round_id: str, sheets: Sequence[ScoreSheet]) -
 
 
 def sheets_of(session: Session, round_: BlocRound) -> Mapping[str, ScoreSheet]:
-    """The sheets that stand in a round, by their SHA-256."""
+    """Return a round's current score sheets, by SHA-256 hash."""
     standing = {
         kept.sha256
         for line in round_.scores
@@ -47,7 +47,7 @@ def sheets_of(session: Session, round_: BlocRound) -> Mapping[str, ScoreSheet]:
 
 
 def broken_sheet(session: Session, chain: str, entries: Sequence[SealedEntry]) -> BrokenLink | None:
-    """The first entry of a round that names a sheet which is gone, or says something else by now."""
+    """Find a round's first audit entry that refers to a missing or altered score sheet."""
     noun, _, round_id = chain.partition(":")
     if noun != "round":
         return None
@@ -60,7 +60,7 @@ def broken_sheet(session: Session, chain: str, entries: Sequence[SealedEntry]) -
 
 
 def _list_sheets(entry: Entry) -> set[str]:
-    """The sheets that an entry names: of one unit, or of each where the conference adopts all."""
+    """Return the sheet hashes in an entry: one unit's, or all that the conference adopted."""
     return {
         sha256
         for name, sha256 in entry.facts.items()

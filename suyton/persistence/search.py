@@ -36,7 +36,7 @@ from suyton.persistence.unit_histories import histories
 
 @dataclass(frozen=True)
 class Found:
-    """One thing that was found. ``facts`` tell it from others of the same title, as raw values."""
+    """A search result. ``facts`` are raw values that distinguish results with the same title."""
 
     noun: str
     id: str
@@ -51,9 +51,9 @@ class Found:
 
 class Search(Queries):
     def find(self, text: str, sight: Sight, limit: int = 20) -> tuple[Found, ...]:
-        """Find what has every word of ``text`` in it, without regard to diacritics and case.
+        """Search for all words of ``text``, ignoring diacritics and case.
 
-        What is called so comes before what only mentions it, then what is newer.
+        Exact names rank before partial matches, and then newer cases before older ones.
         """
         words = " ".join(fold_for_search(text).split())
         if not words:
@@ -72,9 +72,12 @@ class Search(Queries):
         return tuple(sorted(found, key=lambda one: _distance(one, words))[:limit])
 
     def numbered(self, number: str, sight: Sight, year: int = 0) -> tuple[Found, ...]:
-        """Find the decisions of just this number, however it is typed: ``3/qd-ubnd`` is
-        ``03/QĐ-UBND``, and ``3`` is that number with any symbol. Where several years have it,
-        ``year`` tells which. A number that was corrected finds its decision unless another has it."""
+        """Find the decisions with this number, however it is typed.
+
+        ``3/qd-ubnd`` matches ``03/QĐ-UBND``, and ``3`` matches that number with any symbol.
+        ``year`` chooses among several years. A number that was corrected still finds its decision,
+        unless another now has it.
+        """
         named = select(DecisionRow).where(
             _begins_with(DecisionRow.number.expression, number), *visible_rows(sight, DecisionRow)
         )
@@ -88,28 +91,32 @@ class Search(Queries):
 
     def honoured_names(self, phrases: Iterable[str], sight: Sight) -> tuple[str, ...]:
         """Find names of honoured people and households whose cases contain one of these phrases."""
-        said = [
+        matches = [
             NominationRow.search_text.contains(f" {fold_for_search(one)}", autoescape=True)
             for one in phrases
         ]
-        if not said:
+        if not matches:
             return ()
         names = select(NominationRow.honoured_name).where(
-            or_(*said), NominationRow.honoured_name != NominationRow.unit_name, *visible_rows(sight)
+            or_(*matches),
+            NominationRow.honoured_name != NominationRow.unit_name,
+            *visible_rows(sight),
         )
         return self._list(names.distinct().limit(MAX_NAMES))
 
     def called(self, subjects: Iterable[str], sight: Sight) -> Mapping[str, Found]:
-        """Nominations, sittings and decisions (``noun:id``) as a search shows them, so that the
-        rows of a list can name them: one question a kind, however many there are. What is out of
-        sight is left out, as what is not there."""
+        """Look up nominations, sittings and decisions (``noun:id``) as search results.
+
+        Lists use this to label their rows, with one query for each kind. Unknown and invisible
+        subjects are left out.
+        """
         ids = subjects_of(subjects)
         found: list[Found] = []
         with self._transactions.read() as session:
-            for noun, (row, shown) in _SHOWN.items():
+            for noun, (row, to_result) in _SHOWN.items():
                 if noun in ids:
                     named = select(row).where(row.id.in_(ids[noun]), *visible_rows(sight, row))
-                    found += map(shown, session.scalars(named))
+                    found += map(to_result, session.scalars(named))
         return {one.subject: one for one in found}
 
 
@@ -151,7 +158,7 @@ def _once_numbered(session: Session, number: str, sight: Sight) -> list[Decision
 
 
 def _distance(found: Found, words: str) -> int:
-    """0 for what is called exactly so, 3 for what has the words somewhere."""
+    """Rank a result: 0 for an exact name, 1 for a prefix, 2 for a substring, otherwise 3."""
     called = [fold_for_search(name) for name in (found.title, *map(str, found.facts.values()))]
     fits = (
         words in called,
@@ -162,12 +169,12 @@ def _distance(found: Found, words: str) -> int:
 
 
 def _has(words: str, *names: str) -> bool:
-    said = fold_for_search(" ".join(names))
-    return all(word in said for word in words.split())
+    folded = fold_for_search(" ".join(names))
+    return all(word in folded for word in words.split())
 
 
 def _units(units: UnitHistories, words: str) -> Iterator[Found]:
-    """Find units by any name they ever had. They are called by the latest."""
+    """Find units by any name they ever had. The result shows the latest name."""
     for unit in units.by_id.values():
         if _has(words, unit.unit_id, *unit.every_name):
             *earlier, latest = (unit.founding_name, *(one.name for one in unit.names))
@@ -177,7 +184,7 @@ def _units(units: UnitHistories, words: str) -> Iterator[Found]:
 
 
 def _people(session: Session, words: str, sight: Sight) -> Iterator[Found]:
-    """Find people of the provinces at whose centre the reader works."""
+    """Find accounts in the provinces in which the reader is provincial staff."""
     ours = () if sight.everything else [AccountRow.id.in_(accounts_of(sight))]
     return _find_named(session, "account", AccountRow, words, *ours)
 
@@ -198,14 +205,14 @@ def _find_named(
 def _find_cases(
     session: Session, words: str, units: UnitHistories, sight: Sight, limit: int
 ) -> Iterator[Found]:
-    """Find of each kind of case the newest that have the words."""
+    """Find the newest cases of each kind that contain the words."""
 
     def newest(row: type[CaseRow], by: InstrumentedAttribute[Any]) -> Iterable[Any]:
         if row is NominationRow:
-            said = nomination_contains_words(words, units)
+            matches = nomination_contains_words(words, units)
         else:
-            said = contains_words(row.search_text, words)
-        found = select(row).where(*said, *visible_rows(sight, row))
+            matches = contains_words(row.search_text, words)
+        found = select(row).where(*matches, *visible_rows(sight, row))
         return session.scalars(found.order_by(by.desc(), row.id).limit(limit))
 
     yield from map(_round, newest(RoundRow, RoundRow.year))

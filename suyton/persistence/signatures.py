@@ -31,8 +31,10 @@ SIGNER_ID = case(
         func.coalesce(_FACTS["signer_id"].as_string(), _PRESENT_SIGNER),
     ),
 )
-"""The signer's account. Older entries of the office have only a name; the current one of them names
-the decision's present signer."""
+"""The signer's account id.
+
+Older entries by the office have only a name, so the decision's present signer is used for them.
+"""
 
 
 def is_current_signature() -> ColumnElement[bool]:

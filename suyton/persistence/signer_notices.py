@@ -34,12 +34,12 @@ def list_signer_notices(before: Decision, step: Step[Decision]) -> Iterator[Noti
     after, entry = step.state, step.entry
     if entry.tag not in _TO_SIGNER:
         return
-    shown = before if entry.tag == ENTRY_ANNULLED else after
+    decision = before if entry.tag == ENTRY_ANNULLED else after
     facts = {
-        "title": shown.title,
-        "number": shown.number,
-        "dated_on": shown.dated_on.isoformat() if shown.dated_on else "",
-        "signer": shown.signer_name,
+        "title": decision.title,
+        "number": decision.number,
+        "dated_on": decision.dated_on.isoformat() if decision.dated_on else "",
+        "signer": decision.signer_name,
         "by": entry.account_name,
         "reason": entry.reason,
     }
@@ -52,8 +52,8 @@ def list_signer_notices(before: Decision, step: Step[Decision]) -> Iterator[Noti
     if after.signer_id != entry.account_id:
         yield notify(code, after.signer_role, province, after.signer_id)
     if before.signer_id not in {after.signer_id, entry.account_id}:
-        told = code if entry.tag == ENTRY_ANNULLED else "other_signer_entered"
-        yield notify(told, before.signer_role, province, before.signer_id)
+        former_code = code if entry.tag == ENTRY_ANNULLED else "other_signer_entered"
+        yield notify(former_code, before.signer_role, province, before.signer_id)
     if entry.tag in _TO_CLERK and entry.role != Role.RECORDS_CLERK:
         yield notify(code, Role.RECORDS_CLERK, province)
     if entry.tag == ENTRY_ANNULLED:

@@ -1,4 +1,4 @@
-"""Who may sign with what, batches of signatures, and what a signature settles."""
+"""Signing: authority checks, decision numbers, certificates, batches and papers read."""
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
@@ -73,7 +73,7 @@ from suyton.persistence.unit_histories import histories
 def complete_step(
     session: Session, step: Step[Decision], before: DecisionStage | None
 ) -> Step[Decision]:
-    """A signature that is allowed, or an act with its number; any other step as it is.
+    """Check a signing step, or give a numbering step its number. Other steps pass unchanged.
 
     Raises:
         NoLiveAssignment: the assignment was revoked, or ran out, before the signature.
@@ -100,8 +100,11 @@ def complete_step(
 
 
 def recipients_on(session: Session, decision: Decision, at: datetime) -> tuple[Recipient, ...]:
-    """The recipients under the names that are valid on the day in Hanoi, with the money that is left
-    to them beside other titles of that day. A correction or cancellation names them as its grant does."""
+    """Return the recipients with the names and prize money that apply on that day in Hanoi.
+
+    What other titles of the same day pay is deducted. A correction or cancellation names them as
+    its grant does.
+    """
     if decision.refers_to:
         return follow_grant(session, decision).recipients
     day = at.astimezone(HANOI).date()
@@ -115,8 +118,10 @@ def recipients_on(session: Session, decision: Decision, at: datetime) -> tuple[R
 def paid_by_other_titles(
     session: Session, decisions: Collection[Decision], day: date
 ) -> Mapping[str, int]:
-    """What titles signed elsewhere bring those whom these decisions name, for the same year and on the
-    same day, by nomination. A cancelled title brings nothing."""
+    """Return, by nomination, what other signed titles pay to these decisions' recipients.
+
+    Only titles for the same year and of the same day count. A cancelled title pays nothing.
+    """
     if not decisions:
         return {}
     since = datetime.combine(day, time.min, HANOI)
@@ -137,8 +142,8 @@ def paid_by_other_titles(
     if not paid:
         return {}
     named = [one.nomination_id for decision in decisions for one in decision.standing]
-    wanted = select(NominationRow.state).where(NominationRow.id.in_([*named, *paid]))
-    whose = {one.id: (one.honoured_id, one.year) for one in session.scalars(wanted)}
+    query = select(NominationRow.state).where(NominationRow.id.in_([*named, *paid]))
+    whose = {one.id: (one.honoured_id, one.year) for one in session.scalars(query)}
     sums: dict[tuple[str, int], int] = defaultdict(int)
     for nomination_id, vnd in paid.items():
         sums[whose[nomination_id]] += vnd
@@ -154,7 +159,7 @@ def _check_assignment(session: Session, decision: Decision, at: datetime) -> Non
 
 
 def _check_assigned_on(session: Session, decision: Decision) -> None:
-    """The same of what was signed by hand, on the day that the paper bears."""
+    """Raise NoLiveAssignment unless the assignment was valid on the date of a hand signature."""
     row = session.get(AssignmentRow, decision.assignment_id, with_for_update=True)
     if decision.assignment_id and not (
         row and is_assigned_on(from_row(row, Assignment), decision, day_of(decision))
@@ -165,7 +170,7 @@ def _check_assigned_on(session: Session, decision: Decision) -> None:
 
 @dataclass(frozen=True)
 class Series:
-    """The numbers of one kind that a province gives in a year."""
+    """The sequence of numbers with one symbol that a province issues in a year."""
 
     province_id: str
     year: int
@@ -177,15 +182,15 @@ def _give_numbers(session: Session, step: Step[Decision], year: int) -> Step[Dec
     decision, facts = step.state, dict(step.entry.facts)
     series = Series(decision.province_id, year, decision.symbol)
     before = last_number(session, series)
-    wanted = int(decision.number.partition("/")[0] or 0)
+    requested = int(decision.number.partition("/")[0] or 0)
     own = session.get(OwnPapersRow, decision.province_id)
-    if not wanted and own and own.said.is_register_shared:
+    if not requested and own and own.said.is_register_shared:
         raise NumberMissing()
-    number = give_number(session, series, decision.id, wanted)
+    number = give_number(session, series, decision.id, requested)
     if decision.is_on_paper:
         _go_on_from_highest(session, series, before)
     facts["number"] = format_number(number, series.symbol)
-    if wanted > before + 1:
+    if requested > before + 1:
         facts["passed_over"] = f"{before + 1} - {number - 1}"
     after = replace(decision, number=facts["number"])
     return Step(after, replace(step.entry, facts=facts))
@@ -220,7 +225,7 @@ def release_number(session: Session, decision: Decision) -> None:
 
 
 def next_number(session: Session, series: Series) -> int:
-    """The one that would be given now."""
+    """Return the number that would be given next, without taking it."""
     last = last_number(session, series)
     taken = select(NumberGivenRow.number).filter_by(**asdict(series))
     ahead = {*session.scalars(taken.where(NumberGivenRow.number > last))}
@@ -228,39 +233,38 @@ def next_number(session: Session, series: Series) -> int:
 
 
 def continue_from(session: Session, series: Series, number: int) -> None:
-    """Have the series go on from ``number``; raises NumberTaken where it was given."""
+    """Continue the series from ``number``. Raises NumberTaken if that was already given."""
     key = asdict(series)
     insert_unless_there(session, DecisionNumberRow, **key, last=0)
     session.execute(update(DecisionNumberRow).filter_by(**key).values(last=number - 1))
-    # Asked once whoever gives a number waits.
+    # Checked after the update, whose row lock keeps others from giving a number meanwhile.
     if session.get(NumberGivenRow, (*key.values(), number)):
         raise NumberTaken(number=format_number(number, series.symbol))
 
 
 def _go_on_from_highest(session: Session, series: Series, least: int = 0) -> None:
-    """Have the series go on from its highest number: what is signed on paper is often entered after
-    later ones."""
+    """Continue the series from its highest number, since papers are often entered out of order."""
     highest = select(func.max(NumberGivenRow.number)).filter_by(**asdict(series))
     last = max(least, session.scalar(highest) or 0)
     session.execute(update(DecisionNumberRow).filter_by(**asdict(series)).values(last=last))
 
 
 def last_number(session: Session, series: Series) -> int:
-    """The one given last; 0 before the first."""
+    """Return the number given last, or 0 before the first."""
     found = select(DecisionNumberRow.last).filter_by(**asdict(series))
     return session.scalar(found) or 0
 
 
 def give_number(session: Session, series: Series, holder: str, wanted: int = 0) -> int:
-    """The number ``wanted``, else the next that is free, entered as the holder's, who keeps it.
+    """Assign the requested number, or else the next free one, to ``holder`` and return it.
 
-    The series goes on from it. It is given back if the transaction fails, so that none is ever
-    missing. Raises NumberTaken.
+    A holder that already has a number keeps it. The series continues from that number. A rollback
+    returns it, so a failure leaves no gap. Raises NumberTaken.
     """
     key = asdict(series)
     insert_unless_there(session, DecisionNumberRow, **key, last=0)
     last = update(DecisionNumberRow).filter_by(**key)
-    # Written before anything is read: whoever asks at the same moment waits here.
+    # Write before reading, so that concurrent callers wait at the row lock.
     counted = last.values(last=DecisionNumberRow.last + 1).returning(DecisionNumberRow.last)
     following = session.execute(counted).scalar_one()
     number = wanted or following
@@ -282,7 +286,7 @@ def give_number(session: Session, series: Series, holder: str, wanted: int = 0) 
 def live_assignment(
     session: Session, signer_id: str, province_id: str, at: datetime
 ) -> Assignment | None:
-    """The signer's assignment that is live at ``at``; of several, the one given last."""
+    """Find the signer's assignment that is valid at ``at``; of several, the latest to begin."""
     rows = session.scalars(
         select(AssignmentRow)
         .where(AssignmentRow.signer_id == signer_id, AssignmentRow.province_id == province_id)
@@ -293,7 +297,7 @@ def live_assignment(
 
 
 def assignment_on(session: Session, decision: Decision, day: date) -> Assignment | None:
-    """By which its signer could sign it on a day in Vietnam; of several, the one given last."""
+    """Find the latest assignment under which the signer could sign on a day in Vietnam."""
     rows = session.scalars(
         select(AssignmentRow)
         .where(AssignmentRow.signer_id == decision.signer_id)
@@ -307,8 +311,8 @@ class SqlCertificates(Queries):
     """The Certificates port on SQLAlchemy."""
 
     def file(self, fingerprint: str) -> bytes:
-        wanted = select(CertificateFileRow.content).filter_by(fingerprint=fingerprint)
-        return self._find(wanted) or b""
+        query = select(CertificateFileRow.content).filter_by(fingerprint=fingerprint)
+        return self._find(query) or b""
 
     def bind(
         self, bound: BoundCertificate, actor: Actor, key: str, at: datetime, file: bytes = b""
@@ -337,7 +341,7 @@ class SqlCertificates(Queries):
         chain = certificates.chain_of(fingerprint)
         act = Act(key, actor, at, reason, asked=sum_of(reason))
         with self._transactions.write() as session:
-            # A chain is begun by being held: what there is not must not get one.
+            # Locking creates a chain, which an unknown certificate must not get.
             if session.get(CertificateRow, fingerprint) is None:
                 raise Unknown(noun="certificate", id=fingerprint)
             head = lock_chain(session, chain)
@@ -362,13 +366,13 @@ class SqlCertificates(Queries):
             return append_entry(session, head, step.entry, NOBODY)
 
     def bound_to(self, holder: str, at: datetime) -> tuple[BoundCertificate, ...]:
-        wanted = select(CertificateRow).where(CertificateRow.holder == holder)
-        found = _in_order(self._list(wanted))
+        query = select(CertificateRow).where(CertificateRow.holder == holder)
+        found = _in_order(self._list(query))
         return tuple(bound for bound in found if bound.is_live(at))
 
     def all_bound(self, province_id: str) -> tuple[BoundCertificate, ...]:
-        wanted = select(CertificateRow).where(CertificateRow.province_id == province_id)
-        return _in_order(self._list(wanted))
+        query = select(CertificateRow).where(CertificateRow.province_id == province_id)
+        return _in_order(self._list(query))
 
 
 def _in_order(rows: Iterable[CertificateRow]) -> tuple[BoundCertificate, ...]:
@@ -422,13 +426,16 @@ def _name_recipient(
 
 
 class SigningBatches(Queries):
-    """Lists signed on one confirmation. A missing batch raises Unknown. Each writer changes only the columns that are its own."""
+    """Stores batches of decisions that are signed with one confirmation.
+
+    A missing batch raises Unknown. Each writer updates only its own columns.
+    """
 
     def begin(self, batch: SigningBatch) -> bool:
-        """Keep a new batch; False where it was begun before.
+        """Store a new batch. Return False if it was already begun.
 
         Raises:
-            IdempotencyKeyReused: another confirmation has its id.
+            IdempotencyKeyReused: another confirmation has the same id.
         """
         with self._transactions.write() as session:
             if not insert_unless_there(
@@ -448,18 +455,18 @@ class SigningBatches(Queries):
             return _find_batch(session, batch_id)
 
     def latest(self, account_id: str, limit: int = 5) -> tuple[SigningBatch, ...]:
-        """The batches of one account, newest first."""
-        wanted = (
+        """List an account's latest batches, newest first."""
+        query = (
             select(SigningBatchRow)
             .where(SigningBatchRow.account_id == account_id)
             .order_by(SigningBatchRow.begun_at.desc(), SigningBatchRow.id)
             .limit(limit)
         )
         with self._transactions.read() as session:
-            return _with_items(session, session.scalars(wanted).all())
+            return _with_items(session, session.scalars(query).all())
 
     def mark(self, batch_id: str, item: BatchItem, at: datetime) -> None:
-        """One decision of it has been tried; also a sign of life."""
+        """Record the result for one decision of a batch, and a heartbeat."""
         marked = (
             update(SigningBatchItemRow)
             .where(
@@ -473,50 +480,52 @@ class SigningBatches(Queries):
             session.execute(_of(batch_id).values(beat_at=at))
 
     def beat(self, batch_id: str, at: datetime) -> bool:
-        """A sign of life of its process; True where a stop was asked for."""
+        """Record a heartbeat of the batch's process, and return whether a stop was requested."""
         with self._transactions.write() as session:
             beaten = _of(batch_id).values(beat_at=at).returning(SigningBatchRow.stop_asked)
             return session.execute(beaten).scalar_one()
 
     def ask_stop(self, batch_id: str) -> None:
-        """Have its process begin nothing further; asking twice, or too late, changes nothing."""
+        """Ask the batch's process to start no further item. Harmless if repeated or too late."""
         with self._transactions.write() as session:
             _find_batch(session, batch_id)
             session.execute(_of(batch_id).values(stop_asked=True))
 
     def end(self, batch_id: str, at: datetime) -> None:
-        """Note that the batch's process does no more of it. The first end stays."""
+        """Record that the batch has ended, keeping an earlier end time."""
         with self._transactions.write() as session:
             still_open = _of(batch_id).where(SigningBatchRow.ended_at.is_(None))
             session.execute(still_open.values(beat_at=at, ended_at=at))
 
 
 class ReadPapers(Queries):
-    """Which papers each person has read at the signing desk, and which they left for later."""
+    """Records which papers each user has read on the signing page, or left for later."""
 
     def note(self, account_id: str, decision: Decision, sha256: str) -> None:
-        """Note that a person has read this file, as the decision stands now; once is enough."""
+        """Record that a user has read this file, with the decision's current wording."""
         self._keep(account_id, decision.id, words=sum_of_words(decision), sha256=sha256)
 
     def note_fetched(self, account_id: str, decision_id: str, sha256: str) -> None:
-        """Note that a program fetched this file for a person: they sign that very file or none. At
-        the desk it is unread, unless they have read the same file there."""
+        """Record that an API client downloaded this file for a user, who may sign only that file.
+
+        The signing page shows it as unread, unless the user has read the same file there.
+        """
         known = self.of(account_id, [decision_id]).get(decision_id)
         if known is None or known.sha256 != sha256:
             self._keep(account_id, decision_id, words="", sha256=sha256)
 
     def leave(self, account_id: str, decision_id: str, is_left: bool) -> None:
-        """Leave it for later, or take it up again."""
+        """Mark a decision as left for later, or clear that mark."""
         self._keep(account_id, decision_id, is_left=is_left)
 
     def of(self, account_id: str, decision_ids: Iterable[str]) -> dict[str, OpenedPaper]:
         """Find what the person has read of these decisions."""
-        wanted = select(ReadPaperRow).where(
+        query = select(ReadPaperRow).where(
             ReadPaperRow.account_id == account_id, ReadPaperRow.decision_id.in_(tuple(decision_ids))
         )
         return {
             row.decision_id: OpenedPaper(row.words, row.is_left, row.sha256)
-            for row in self._list(wanted)
+            for row in self._list(query)
         }
 
     def _keep(self, account_id: str, decision_id: str, **changed: object) -> None:
@@ -542,12 +551,12 @@ def _with_items(session: Session, rows: Iterable[SigningBatchRow]) -> tuple[Sign
     rows = tuple(rows)
     if not rows:
         return ()
-    wanted = (
+    query = (
         select(SigningBatchItemRow)
         .where(SigningBatchItemRow.batch_id.in_([row.id for row in rows]))
         .order_by(SigningBatchItemRow.position)
     )
     items: dict[str, list[BatchItem]] = defaultdict(list)
-    for row in session.scalars(wanted):
+    for row in session.scalars(query):
         items[row.batch_id].append(from_row(row, BatchItem))
     return tuple(from_row(row, SigningBatch, items=tuple(items[row.id])) for row in rows)

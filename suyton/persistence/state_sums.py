@@ -1,7 +1,7 @@
-"""What the book seals of the register: one sum over the rows that are the subject of a chain.
+"""State hashes for the audit log: one hash over the rows of a chain's subject.
 
-The rows are read back as the database keeps them, when an entry is written and when the book is
-verified. So a state that nobody has touched keeps its sum, whatever fields its class is given later.
+The rows are read back in their stored form, both when an entry is written and when the log is
+verified. So an untouched state keeps its hash, whatever fields its class gains later.
 """
 
 from collections.abc import Iterable, Mapping
@@ -69,13 +69,15 @@ _KEPT: dict[str, dict[Column, tuple[Column, ...]]] = {
         AppointmentRow.account_id: (),
     },
 }
-"""For each kind of chain: the column that names its subject, and what of those rows is sealed (all
-that they have, where nothing is named). A bloc's chain says in its own words who leads it, and the
-chain of whoever is absent, who stands in for them."""
+"""For each kind of chain: the column with its subject's id, and the columns that are hashed.
+
+An empty tuple means all columns. A bloc's leaders and an absent person's substitutes are not
+hashed, since the entries themselves name them.
+"""
 
 
-def _rows(noun: str, key: Column, sealed: tuple[Column, ...]) -> Select[Any]:
-    columns = [column.expression for column in sealed] or key.class_.__table__.columns
+def _rows(noun: str, key: Column, hashed: tuple[Column, ...]) -> Select[Any]:
+    columns = [column.expression for column in hashed] or key.class_.__table__.columns
     chain = literal(f"{noun}:").concat(key).label("of_chain")
     subjects: BindParameter[str] = bindparam("subjects", expanding=True)
     rows = select(chain, *map(_as_kept, columns)).where(key.in_(subjects))
@@ -83,12 +85,12 @@ def _rows(noun: str, key: Column, sealed: tuple[Column, ...]) -> Select[Any]:
 
 
 def _as_kept(column: ColumnElement[Any]) -> ColumnElement[Any]:
-    """A value of the domain as the JSON that stands for it."""
+    """Select a structured column as its raw JSON, and any other column as it is."""
     is_value = isinstance(column.type, Structured)
     return type_coerce(column, JSON).label(column.key) if is_value else column
 
 
-# Statements are made once: making one anew costs more than having it done.
+# Built once: building a statement costs more than running it.
 _ROWS = {
     noun: tuple(_rows(noun, *kept) for kept in tables.items()) for noun, tables in _KEPT.items()
 }
@@ -98,39 +100,39 @@ SUBJECTS = (
         select(literal(f"{noun}:").concat(key).label("chain"))
         for noun, tables in _KEPT.items()
         for key in tables
-        if noun != "account"  # one that came with the province's file has none before its first act
+        if noun != "account"  # a seeded account has no chain before its first act
     ),
     select(literal("account:").concat(AppointmentRow.in_place_of).label("chain")).where(
         AppointmentRow.in_place_of != ""
     ),
 )
-"""The chains that there must be, since their subjects are there."""
+"""Queries for the chains that must exist because their subjects do."""
 
 
 def state_sums(session: Session, chains: Iterable[str]) -> dict[str, str]:
-    """The sum over the subject of each chain as it stands now; none where nothing is kept of it."""
+    """Hash the current rows of each chain's subject. Chains without rows are left out."""
     found: dict[str, list[Mapping[str, Any]]] = {}
     for noun, subjects in subjects_of(chains).items():
         for statement in _ROWS.get(noun, ()):
             for row in session.execute(statement, {"subjects": subjects}).mappings():
-                # What is empty is left out, so that a column added later changes nothing.
-                kept = {name: value for name, value in row.items() if value}
-                found.setdefault(kept.pop("of_chain"), []).append(kept)
+                # Empty values are left out, so that adding a column does not change the hash.
+                values = {name: value for name, value in row.items() if value}
+                found.setdefault(values.pop("of_chain"), []).append(values)
     return {chain: sum_over(rows) for chain, rows in found.items()}
 
 
-def sum_of_state(kept: object) -> str:
-    """Return what :func:`state_sums` gives for a case whose state the database keeps as this JSON."""
-    return sum_over([{"state": kept}])
+def sum_of_state(state_json: object) -> str:
+    """Return the hash that :func:`state_sums` computes for a case stored as this JSON."""
+    return sum_over([{"state": state_json}])
 
 
 def sum_over(rows: Iterable[Mapping[str, Any]]) -> str:
-    """The sum over what is kept of one subject, row by row."""
+    """Hash the rows of one subject, regardless of their order."""
     return canonical_sum(sorted(map(canonical_sum, rows)))
 
 
 def subjects_of(chains: Iterable[str]) -> dict[str, list[str]]:
-    """The ids of what the chains are about, by its noun."""
+    """Group the ids in these chain names (``noun:id``) by noun."""
     found: dict[str, list[str]] = {}
     for chain in chains:
         noun, _, subject = chain.partition(":")

@@ -1,4 +1,4 @@
-"""Figures for whoever looks at the whole: who was honoured, where cases stand, how long they take."""
+"""Statistics and metrics: who was honoured, where cases stand, and how long they take."""
 
 from collections import defaultdict
 from collections.abc import Callable, Mapping, Sequence
@@ -42,17 +42,17 @@ from suyton.persistence.transactions import Queries
 from suyton.persistence.unit_histories import histories
 
 HONOURED = (NominationStage.AWARDED,)
-"""What was only asked of a higher level is no honour."""
+"""A case that was only forwarded to a higher level does not count as an honour."""
 MONTH, QUARTER = timedelta(days=30), timedelta(days=90)
 TIMED_AT_MOST = 100
-"""The latest cases say how long it takes now; to time those of ten years would take too long."""
+"""Only this many of the latest cases are timed; timing all years would be too slow."""
 YEARS_COMPARED = 5
 NAMED_AT_MOST = 10
 
 
 @dataclass(frozen=True)
 class Honoured:
-    """How many awards of one sort a unit has."""
+    """The number of awards of one category that a unit has."""
 
     bloc_id: str
     """Empty where the route does not begin in a bloc."""
@@ -65,7 +65,7 @@ class Honoured:
 
 @dataclass(frozen=True)
 class OpenCases:
-    """Cases at one stage by how long they have stood there."""
+    """The open cases at one stage, by how long they have been there."""
 
     stage: NominationStage
     under_a_month: int
@@ -81,7 +81,7 @@ class OpenCases:
 
 @dataclass(frozen=True)
 class Month:
-    """Cases on which somebody should have acted within this month and has not."""
+    """The number of cases that are overdue with a deadline in this month."""
 
     first: date
     late: int
@@ -89,7 +89,7 @@ class Month:
 
 @dataclass(frozen=True)
 class Pace:
-    """How many days a case stood at each stage, on average over the latest awards."""
+    """The average number of days that the latest awards spent at each stage."""
 
     cases: int
     days: Mapping[NominationStage, float]
@@ -97,7 +97,7 @@ class Pace:
 
 @dataclass(frozen=True)
 class Working:
-    """Of a year's recipients whose occupation is known: how many lead nobody."""
+    """How many of a year's recipients have a known occupation, and how many are not managers."""
 
     year: int
     people: int
@@ -106,24 +106,24 @@ class Working:
 
 @dataclass(frozen=True)
 class Figures:
-    """``years``, ``open``, ``late`` do not look at the year asked for: cases wait whatever it is."""
+    """The statistics for one year. ``years``, ``open`` and ``late`` cover all years."""
 
     year: int
-    """The one asked for, else the latest with honours."""
+    """The requested year, or else the latest with honours."""
     honoured: tuple[Honoured, ...]
     years: Mapping[int, int]
     """Honours of each year, the latest first."""
     open: tuple[OpenCases, ...]
     late: tuple[Month, ...]
-    """The last twelve months; the first of them has what is older still."""
+    """The last twelve months. The first also includes everything older."""
     pace: Pace
     working: tuple[Working, ...] = ()
-    """The latest years, the last one first."""
+    """The last few years, latest first."""
 
 
 @dataclass(frozen=True)
 class LyingCase:
-    """An open case, and since when it stands at its stage."""
+    """An open case, and when it reached its stage."""
 
     id: str
     title: str
@@ -138,34 +138,34 @@ class Timeliness:
     year: int
     kinds: tuple[KindTime, ...]
     longest: tuple[LyingCase, ...]
-    """Of whatever year."""
+    """The open cases that have waited longest, from any year."""
 
 
 Counted = Mapping[tuple[str, ...], int]
-"""How many, by what is named beside it."""
+"""Counts by their label values."""
 
 
 @dataclass(frozen=True)
 class OnHand:
-    """What a province has in hand, in numbers alone, for whoever keeps the service running."""
+    """Counts of work in progress, for operators' metrics."""
 
     cases: Counted
-    """Cases that are not over, by noun and stage."""
+    """Open cases, by type and stage."""
     overdue: Counted
-    """Cases on which somebody should have acted by now, by noun."""
+    """Overdue cases, by type."""
     tasks: Counted
-    """What waits for people, by role."""
+    """Open tasks, by role."""
     untold_papers: int
-    """Papers that were cast, and of which no workflow has heard."""
+    """Ballot papers that were cast but not yet signalled to their workflow."""
     undelivered: Counted
-    """What others have not taken yet, by whom it is for."""
+    """Undelivered messages, by kind of recipient."""
     backed_up_at: datetime | None
-    """None: never, by ``suyton backup``."""
+    """When ``suyton backup`` last ran; None if never."""
 
 
 class Statistics(Queries):
     def sorts(self, wanted: NominationFilter) -> Mapping[Sort, int]:
-        """How many cases there are of each sort that the yearly tables tell apart."""
+        """Count the cases in each category that the yearly reports distinguish."""
         row = nomination_rows(wanted)
         sort = (row.award_id, row.kind, row.subject_kind, row.occupation)
         counted = (
@@ -179,12 +179,12 @@ class Statistics(Queries):
     def timeliness(
         self, year: int, sight: Sight, rules_of: Callable[[Nomination], Rulebook]
     ) -> Timeliness:
-        """Time the year's latest awards of each kind, and name the open cases that lie longest."""
+        """Time the year's latest awards of each kind, and list the open cases waiting longest."""
         honoured = NominationFilter(year=year, stages=HONOURED, visible_to=sight)
         under_way = nomination_conditions(NominationFilter(is_open=True, visible_to=sight))
         row = NominationRow
         named = select(row.id, row.title, row.award_id, row.kind, row.stage, row.stage_since)
-        # Found first: in the order of lying, all years of closed cases come before them.
+        # Materialised first: in ``stage_since`` order, years of closed cases precede them.
         found = named.where(*under_way).cte().prefix_with("MATERIALIZED")
         longest = select(found).order_by(found.c.stage_since, found.c.id).limit(NAMED_AT_MOST)
         with self._transactions.read() as session:
@@ -200,7 +200,10 @@ class Statistics(Queries):
         return Timeliness(year, tuple(sudden_first), lying)
 
     def on_hand(self, now: datetime) -> OnHand:
-        """Asked every few seconds: kept counts, and tables that hold only what is not over."""
+        """Collect the counts for metrics.
+
+        This runs every few seconds, so it reads precomputed counts and tables of open work.
+        """
         late = select(TaskRow.subject).where(TaskRow.until < now).distinct().subquery()
         refused = LetterRow.refusal != "", LetterRow.sent_at > now - timedelta(days=1)
         waiting = {
@@ -225,8 +228,11 @@ class Statistics(Queries):
     def figures(
         self, wanted: NominationFilter, now: datetime, first: Sequence[int] = ()
     ) -> Figures:
-        """Count the cases that ``wanted`` lets through, whatever stages it names. Where it names no
-        year, that is one of ``first`` with honours, else the latest."""
+        """Compute the statistics for the cases that match a filter, ignoring its stages.
+
+        If the filter has no year, use the first year in ``first`` that has honours, or else the
+        latest.
+        """
         with self._transactions.read() as session:
             units = wanted.units if wanted.units.by_id else histories(session)
             wanted = replace(wanted, units=units, is_credited=True)
@@ -254,8 +260,10 @@ def _count_by(
 
 
 def _stages_of(row: type[RoundRow] | type[SittingRow]) -> Select[str, int]:
-    """Build the query that counts open rounds or sittings by stage. There are some dozens a year,
-    and their stage stands in the state alone."""
+    """Build the query that counts open rounds or sittings by stage.
+
+    Their stage is only in the JSON state, but there are just a few dozen a year.
+    """
     stage = type_coerce(row.state, JSON)["stage"].as_string()
     return select(stage, func.count()).where(~row.is_closed).group_by(stage)
 
@@ -272,31 +280,31 @@ _OPEN: Mapping[str, Select[Any, int]] = {
 }
 
 
-def _count_honoured(session: Session, wanted: NominationFilter) -> list[Honoured]:
-    row, cases, wheres = counting(wanted)
+def _count_honoured(session: Session, filters: NominationFilter) -> list[Honoured]:
+    row, cases, wheres = counting(filters)
     unit: Any = row.unit_id
-    if wanted.follows_mergers:  # the kept counts do not know the day of a decision
-        row = nomination_rows(wanted)
-        cases, wheres = func.count(), nomination_conditions(wanted, row)
-        unit = credited_unit(wanted.units, row)
+    if filters.follows_mergers:  # the precomputed counts lack the date of the decision
+        row = nomination_rows(filters)
+        cases, wheres = func.count(), nomination_conditions(filters, row)
+        unit = credited_unit(filters.units, row)
     sort = (row.bloc_id, unit, row.award_id, row.kind, row.subject_kind)
     counted = select(*sort, cases).where(*wheres).group_by(*sort).having(cases > 0)
     return [Honoured(*found) for found in session.execute(counted.order_by(*sort))]
 
 
-def _years(session: Session, wanted: NominationFilter) -> dict[int, int]:
-    row, cases, wheres = counting(wanted)
+def _years(session: Session, filters: NominationFilter) -> dict[int, int]:
+    row, cases, wheres = counting(filters)
     counted = select(row.year, cases).where(*wheres).group_by(row.year)
     found = session.execute(counted.having(cases > 0).order_by(row.year.desc()))
     return dict(found.all())
 
 
-def _working(session: Session, wanted: NominationFilter) -> tuple[Working, ...]:
-    row = nomination_rows(wanted)
+def _working(session: Session, filters: NominationFilter) -> tuple[Working, ...]:
+    row = nomination_rows(filters)
     workers = func.count().filter(row.occupation == Occupation.WORKER)
     counted = (
         select(row.year, func.count(), workers)
-        .where(row.occupation.is_not(None), *nomination_conditions(wanted, row))
+        .where(row.occupation.is_not(None), *nomination_conditions(filters, row))
         .group_by(row.year)
         .order_by(row.year.desc())
         .limit(YEARS_COMPARED)
@@ -304,8 +312,8 @@ def _working(session: Session, wanted: NominationFilter) -> tuple[Working, ...]:
     return tuple(Working(*found) for found in session.execute(counted))
 
 
-def _open(session: Session, wanted: NominationFilter, now: datetime) -> list[OpenCases]:
-    under_way = replace(wanted, is_open=True)
+def _open(session: Session, filters: NominationFilter, now: datetime) -> list[OpenCases]:
+    under_way = replace(filters, is_open=True)
     row = nomination_rows(under_way)
     since = row.stage_since
     month, quarter = now - MONTH, now - QUARTER
@@ -323,10 +331,10 @@ def _open(session: Session, wanted: NominationFilter, now: datetime) -> list[Ope
     return [OpenCases(*found) for found in session.execute(counted)]
 
 
-def _late(session: Session, wanted: NominationFilter, now: datetime) -> tuple[Month, ...]:
+def _late(session: Session, filters: NominationFilter, now: datetime) -> tuple[Month, ...]:
     firsts = _months(now)
     starts = [datetime(first.year, first.month, 1, tzinfo=HANOI) for first in firsts]
-    late = replace(wanted, is_open=True, late=now)
+    late = replace(filters, is_open=True, late=now)
     row = nomination_rows(late)
     due = row.due_at
     counts = (
@@ -338,21 +346,21 @@ def _late(session: Session, wanted: NominationFilter, now: datetime) -> tuple[Mo
 
 
 def _months(now: datetime) -> list[date]:
-    """The first days of the last twelve months, this one included."""
+    """List the first days of the last twelve months, this one included."""
     today = now.astimezone(HANOI)
     last = today.year * 12 + today.month - 1
     return [date(month // 12, month % 12 + 1, 1) for month in range(last - 11, last + 1)]
 
 
-def _pace(session: Session, wanted: NominationFilter) -> Pace:
-    row = nomination_rows(wanted)
+def _pace(session: Session, filters: NominationFilter) -> Pace:
+    row = nomination_rows(filters)
     latest = (
         select(literal("nomination:").concat(row.id))
-        .where(*nomination_conditions(wanted, row))
+        .where(*nomination_conditions(filters, row))
         .order_by(row.proposed_at.desc())
         .limit(TIMED_AT_MOST)
     )
-    by_then = [EntryRow.at <= end_of(wanted.on)] if wanted.on else []
+    by_then = [EntryRow.at <= end_of(filters.on)] if filters.on else []
     steps = (
         select(EntryRow.chain, EntryRow.stage_to, EntryRow.at)
         .where(EntryRow.chain.in_(latest), *by_then)
@@ -368,10 +376,10 @@ def _pace(session: Session, wanted: NominationFilter) -> Pace:
     return Pace(len(chains), days)
 
 
-def _read_ways(session: Session, wanted: NominationFilter) -> list[tuple[Nomination, Arrivals]]:
+def _read_ways(session: Session, filters: NominationFilter) -> list[tuple[Nomination, Arrivals]]:
     latest = (
         select(NominationRow.state)
-        .where(*nomination_conditions(wanted))
+        .where(*nomination_conditions(filters))
         .order_by(NominationRow.proposed_at.desc())
         .limit(TIMED_AT_MOST)
     )

@@ -1,4 +1,4 @@
-"""Subjects and their facts on SQLAlchemy: each act with its line in the book and its task."""
+"""Subjects and their facts. Each act is written with its audit entry and its task."""
 
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
@@ -70,7 +70,7 @@ _CLOSED_TAG = next(row.tag for row in fact_keeping.YEARS.transitions if row.act 
 class SqlSubjectRecords(Queries):
     """The SubjectRecords port on SQLAlchemy.
 
-    Every act first takes the lock on the subject's chain, as the register does for cases.
+    Every act first locks the subject's chain, as acts on cases do.
     """
 
     def subject(self, subject_id: str) -> Subject:
@@ -99,11 +99,11 @@ class SqlSubjectRecords(Queries):
             return read_record(session, subject_id, until)
 
     def records(self, unit_ids: Collection[str], *, with_people: bool) -> tuple[SubjectRecord, ...]:
-        wanted = select(SubjectRow).where(SubjectRow.unit_id.in_(unit_ids))
+        query = select(SubjectRow).where(SubjectRow.unit_id.in_(unit_ids))
         if not with_people:
-            wanted = wanted.where(SubjectRow.id == SubjectRow.unit_id)
+            query = query.where(SubjectRow.id == SubjectRow.unit_id)
         with self._transactions.read() as session:
-            return read_records(session, _by_name(session.scalars(wanted)))
+            return read_records(session, _by_name(session.scalars(query)))
 
     def evidence(self, question: EvidenceQuestion) -> Evidence:
         with self._transactions.read() as session:
@@ -129,7 +129,7 @@ class SqlSubjectRecords(Queries):
             step = fact_keeping.declare_fact(subject, fact_id, content, evidence, act, source)
             if session.get(FactRow, fact_id) is not None:
                 raise IdempotencyKeyReused(key=key)
-            # A unit becomes a row with its first fact; people have theirs from a nomination.
+            # A unit gets its row with its first fact; a person gets theirs from a nomination.
             session.merge(to_row(subject, SubjectRow))
             session.add(fact_row(step.state, at))
             _await(session, subject)
@@ -169,11 +169,11 @@ class SqlSubjectRecords(Queries):
         act = Act(key, actor, at, asked=sum_of(subject_id, unit_id))
         with self._transactions.write() as session:
             earlier = read_subject(session, subject_id)
-            there = _at_unit(session, unit_id, earlier)
-            head = lock_chain(session, there.chain)
-            if receipt := find_receipt_by_key(session, there.chain, carrying.CARRIED, act):
+            target = _at_unit(session, unit_id, earlier)
+            head = lock_chain(session, target.chain)
+            if receipt := find_receipt_by_key(session, target.chain, carrying.CARRIED, act):
                 return receipt
-            return _join(session, carrying.carry_record(earlier, there, act), head)
+            return _join(session, carrying.carry_record(earlier, target, act), head)
 
     def part(self, subject_id: str, reason: str, actor: Actor, key: str, at: datetime) -> Receipt:
         act = Act(key, actor, at, reason, asked=sum_of(subject_id, reason))
@@ -212,7 +212,7 @@ def _join(session: Session, step: Step[Subject], head: ChainRow) -> Receipt:
 
 
 def _at_unit(session: Session, unit_id: str, person: Subject) -> Subject:
-    """The record that a unit has of a person who comes to it, or the one that it gets."""
+    """Find the unit's record of a person who transfers to it, or build a new one."""
     itself, *people = subjects_of(session, unit_id)
     for one in people:
         if one.kind is person.kind and is_same(one.name, person.name):
@@ -222,7 +222,7 @@ def _at_unit(session: Session, unit_id: str, person: Subject) -> Subject:
 
 
 def _await(session: Session, subject: Subject) -> None:
-    """The task that follows from what is declared now."""
+    """Update the subject's task to match its facts that await confirmation."""
     session.flush()
     since = session.scalar(
         select(func.min(FactRow.declared_at)).where(
@@ -233,7 +233,7 @@ def _await(session: Session, subject: Subject) -> None:
 
 
 def read_subject(session: Session, subject_id: str) -> Subject:
-    """A subject that is there, or a unit that has no fact yet; raises Unknown."""
+    """Read a stored subject, or build one for a unit that has no fact yet. Raises Unknown."""
     row = session.get(SubjectRow, subject_id)
     if row is not None:
         return from_row(row, Subject)
@@ -246,7 +246,7 @@ def read_subject(session: Session, subject_id: str) -> Subject:
 
 
 def subjects_of(session: Session, unit_id: str) -> tuple[Subject, ...]:
-    """The unit itself, then its people and households by name."""
+    """List the unit itself, then its people and households by name."""
     within = select(SubjectRow).where(SubjectRow.unit_id == unit_id, SubjectRow.id != unit_id)
     return (read_subject(session, unit_id), *_by_name(session.scalars(within)))
 
@@ -287,12 +287,12 @@ def _files(
     ]
 
 
-def _collect(kept: Mapping[str, Sequence[KeptT]], ids: Iterable[str]) -> list[KeptT]:
-    return [one for id_ in ids for one in kept[id_]]
+def _collect(by_subject: Mapping[str, Sequence[KeptT]], ids: Iterable[str]) -> list[KeptT]:
+    return [one for id_ in ids for one in by_subject[id_]]
 
 
 def _records_of(session: Session, subject: Subject) -> list[str]:
-    """The ids of a person's records: this one, then those of the units before."""
+    """List the ids of a person's records: this one, then those at earlier units."""
     ids, earlier = [subject.id], subject.earlier_id
     while earlier and earlier not in ids:
         ids.append(earlier)
@@ -335,7 +335,7 @@ def _count_members(
 ) -> dict[str, list[MemberHonours]]:
     """Count the people of each unit who hold an award of a year, by their own records."""
     units = [one.id for one in subjects if one.id == one.unit_id]
-    wanted = (
+    query = (
         select(SubjectRow.unit_id, FactRow)
         .join(FactRow, FactRow.subject_id == SubjectRow.id)
         .where(SubjectRow.unit_id.in_(units), SubjectRow.kind == SubjectKind.INDIVIDUAL)
@@ -343,7 +343,7 @@ def _count_members(
         .where(*([FactRow.declared_at <= until] if until else ()))
     )
     holders: dict[tuple[str, int, str], set[str]] = defaultdict(set)
-    for unit_id, fact in session.execute(wanted) if units else ():
+    for unit_id, fact in session.execute(query) if units else ():
         holders[unit_id, fact.year, fact.content["award_id"]].add(fact.subject_id)
     counted: dict[str, list[MemberHonours]] = defaultdict(list)
     for (unit_id, year, award_id), people in sorted(holders.items()):
@@ -352,26 +352,26 @@ def _count_members(
 
 
 def read_evidence(session: Session, question: EvidenceQuestion) -> Evidence:
-    """Read what a case is judged on, all of one moment."""
-    asked = question.subject
-    row = session.get(SubjectRow, asked.id)
-    # Nobody is judged by, or told of, a record that belongs to another unit.
-    known = row is not None and row.unit_id == asked.unit_id
+    """Read the evidence that a case is judged on, in one transaction."""
+    subject = question.subject
+    row = session.get(SubjectRow, subject.id)
+    # A record that belongs to another unit is neither used nor revealed.
+    known = row is not None and row.unit_id == subject.unit_id
     found = (
-        read_record(session, asked.id)
+        read_record(session, subject.id)
         if known
-        else SubjectRecord(asked.id, asked.kind, asked.name, asked.unit_id)
+        else SubjectRecord(subject.id, subject.kind, subject.name, subject.unit_id)
     )
     return Evidence(
-        # The case says as what its subject stands: a unit may be a collective or an enterprise.
-        replace(found, kind=asked.kind),
+        # The case decides the subject's kind: a unit may be a collective or an enterprise.
+        replace(found, kind=subject.kind),
         _leads(session, question),
         _used_by_another(session, question),
     )
 
 
 def _leads(session: Session, question: EvidenceQuestion) -> bool | None:
-    """Whether the unit has the highest adopted score; None for people, and before adoption."""
+    """Return whether the unit has the top adopted score; None for people and before adoption."""
     unit_id = question.subject.unit_id
     found = select(RoundRow.state).where(RoundRow.id == question.round_id)
     round_ = session.scalar(found) if question.subject.id == unit_id else None

@@ -1,4 +1,4 @@
-"""Subscriptions, up to which place each has been told of, and what did not arrive."""
+"""Webhook subscriptions, their position in the audit log, and their undelivered events."""
 
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
@@ -38,41 +38,42 @@ from suyton.persistence.tables.subscriptions import SubscriptionRow, UnsentRow
 from suyton.persistence.transactions import Page, Queries, SortColumn, fetch_page
 
 MOST_UNSENT = 1_000
-"""Of one subscription. Beyond it nothing new is read until its receiver takes some: it is away."""
+"""The backlog limit per subscription. Beyond it, no new events are read until some are delivered.
+"""
 
 
 AWAY = ("unreachable", "502", "503", "504")
-"""Answers that say nothing of the event itself."""
+"""Results that mean that the receiver is unavailable, not that it rejects the event."""
 
 _CHANCE = SystemRandom()
-"""Waits are a little longer by chance: what failed together does not come back together."""
+"""Adds jitter to retry delays, so that events that failed together are not retried together."""
 
 
 @dataclass(frozen=True)
 class Unsent(OrderedLine):
-    """An event that a receiver has not taken, or that waits behind one of the same case."""
+    """An undelivered event: it failed, or is queued behind another of the same case."""
 
     tries: int = 0
     due_at: datetime | None = None
-    """When it is tried next; None once every try has failed."""
+    """When it is retried; None once all attempts have failed."""
     answer: str = ""
-    """What came of the last try: an HTTP status, or a word for why there was none."""
+    """The result of the last attempt: an HTTP status, or a word for why there was none."""
 
 
 @dataclass(frozen=True)
 class Receiver:
-    """What the courier knows of a subscription besides what its administrators entered."""
+    """A subscription with the delivery state that the webhook sender needs."""
 
     subscription: Subscription
     reached: int
-    """Up to which place it was told, but for what is unsent."""
+    """The public position up to which events were delivered or queued as unsent."""
     signing_keys: Mapping[str, str]
-    """What signs, closed, by the public key that goes with it."""
+    """The encrypted private signing keys, by public key."""
     rests_until: datetime | None
 
 
 class Subscriptions(Queries):
-    """Keeps who is told of events. The same key again does nothing and gives the same receipt."""
+    """Stores webhook subscriptions. Repeating an idempotency key returns the same receipt."""
 
     def of_provinces(self, province_ids: Collection[str]) -> tuple[Subscription, ...]:
         """List the subscriptions of these provinces, the newest first, ended ones included."""
@@ -85,7 +86,7 @@ class Subscriptions(Queries):
         return require_found(self._find(found), "subscription", subscription_id)
 
     def going_on(self) -> tuple[str, ...]:
-        """The chain of each that has not ended."""
+        """List the chains of the subscriptions that have not ended."""
         row = SubscriptionRow
         found = self._list(select(row.state).where(~row.is_closed))
         return tuple(one.chain for one in found)
@@ -94,13 +95,13 @@ class Subscriptions(Queries):
         row = SubscriptionRow
         found = select(row.state, row.reached, row.signing_keys, row.rests_until)
         with self._transactions.read() as session:
-            kept = session.execute(found.where(row.id == subscription_id)).one_or_none()
-            return Receiver(*require_found(kept, "subscription", subscription_id))
+            values = session.execute(found.where(row.id == subscription_id)).one_or_none()
+            return Receiver(*require_found(values, "subscription", subscription_id))
 
     def do(
         self, case: Subscription, request: OnSubscription, key: str, at: datetime, rules: Rulebook
     ) -> Receipt:
-        """Do an act on a subscription as it is now, or on ``case`` where it begins by it."""
+        """Apply an act to the stored subscription, or to ``case`` if the act creates it."""
         request = request.with_content_sum()
         act = request.to_act(key, at)
         (tag,) = request.tags
@@ -112,17 +113,21 @@ class Subscriptions(Queries):
             step = request.step(row.state if row else case, act, rules)
             request.check_revision(head.length)
             if row is None:
-                # Its receiver hears of what happens from now on. What was before stands in the feed.
+                # The receiver gets only future events. Earlier ones are in the feed.
                 last = session.scalar(LAST_PLACE) or 0
                 reached = ToldPlaces.read(session).told(last)
                 row = SubscriptionRow(state=step.state, reached=reached, signing_keys={})
-                asked = Unsent(0, tag, at, case.chain, due_at=at)
-                session.add_all((row, UnsentRow(subscription_id=case.id, **vars(asked))))
+                challenge = Unsent(0, tag, at, case.chain, due_at=at)
+                session.add_all((row, UnsentRow(subscription_id=case.id, **vars(challenge))))
             row.state = step.state
             if isinstance(request, Subscribe | ChangeKey):
-                sign = step.state.keys_at(at)
-                kept = {key: closed for key, closed in row.signing_keys.items() if key in sign}
-                row.signing_keys = {request.fresh_key: request.signing_key, **kept}
+                valid_keys = step.state.keys_at(at)
+                still_valid = {
+                    key: encrypted
+                    for key, encrypted in row.signing_keys.items()
+                    if key in valid_keys
+                }
+                row.signing_keys = {request.fresh_key: request.signing_key, **still_valid}
             if isinstance(request, SendAgain):
                 row.rests_until = None
                 theirs = update(UnsentRow).where(UnsentRow.subscription_id == case.id)
@@ -131,7 +136,7 @@ class Subscriptions(Queries):
             return append_entry(session, head, step.entry, NOBODY)
 
     def answer(self, subscription_id: str, act: SubscriptionAct, at: datetime) -> None:
-        """Enter what the receiver itself has done: it showed that it holds the key, or it left."""
+        """Record an act by the receiver: it proved that it has the key, or it unsubscribed."""
         with self._transactions.write() as session:
             head = lock_chain(session, f"subscription:{subscription_id}")
             row = session.get_one(SubscriptionRow, subscription_id, with_for_update=True)
@@ -142,17 +147,19 @@ class Subscriptions(Queries):
             session.execute(_one(subscription_id, 0))
             append_entry(session, head, step.entry, NOBODY)
 
-    def keep_closed(self, subscription_id: str, anew: Mapping[str, str]) -> None:
-        """Keep signing keys that were closed anew. One that was made meanwhile stays as it is."""
+    def keep_closed(self, subscription_id: str, reencrypted: Mapping[str, str]) -> None:
+        """Store re-encrypted signing keys. A key that was created meanwhile stays as it is."""
         with self._transactions.write() as session:
             row = session.get_one(SubscriptionRow, subscription_id, with_for_update=True)
-            kept = row.signing_keys.items()
-            row.signing_keys = {name: anew.get(name, closed) for name, closed in kept}
+            stored = row.signing_keys.items()
+            row.signing_keys = {
+                name: reencrypted.get(name, encrypted) for name, encrypted in stored
+            }
 
-    # --- what is sent ---------------------------------------------------------------------------
+    # --- delivery -------------------------------------------------------------------------------
 
     def due(self, subscription_id: str, at: datetime) -> tuple[Unsent, ...]:
-        """List the events to be sent again by now: of each case the first that has not arrived."""
+        """List the events that are due for a retry: the first undelivered one of each case."""
         before = aliased(UnsentRow)
         is_first = ~(
             select(before.place)
@@ -168,7 +175,7 @@ class Subscriptions(Queries):
         return self._list_as(Unsent, found)
 
     def held_up(self, subscription_id: str) -> Mapping[str, int]:
-        """The cases of which something has not arrived, each with how much."""
+        """Count the undelivered events of each case."""
         theirs = select(UnsentRow.chain, func.count()).where(
             UnsentRow.subscription_id == subscription_id
         )
@@ -177,22 +184,24 @@ class Subscriptions(Queries):
     def unsent(
         self, subscription_id: str, case: str = "", tag: str = "", cursor: str = "", limit: int = 50
     ) -> Page[Unsent]:
-        """List the events that have not arrived, in order; of one case or one type where that is
-        asked for."""
-        asked = {UnsentRow.chain: case, UnsentRow.tag: tag}
+        """Return a page of undelivered events in order, optionally of one case or one tag."""
+        filters = {UnsentRow.chain: case, UnsentRow.tag: tag}
         found = select(UnsentRow).where(
             UnsentRow.subscription_id == subscription_id,
-            *(column == value for column, value in asked.items() if value),
+            *(column == value for column, value in filters.items() if value),
         )
         with self._transactions.read() as session:
             page = fetch_page(session, found, (SortColumn(UnsentRow.place, int),), cursor, limit)
             return page.of(lambda row: from_row(row, Unsent))
 
     def arrived(self, subscription_id: str, place: int, at: datetime) -> None:
-        """The receiver has taken the event of this place. So it is there again, and whatever failed
-        because it was away need not wait longer."""
-        away = UnsentRow.answer.in_(AWAY), UnsentRow.due_at > at
-        theirs = update(UnsentRow).where(UnsentRow.subscription_id == subscription_id, *away)
+        """Record that the event at this position was delivered.
+
+        The receiver is available again, so events that failed because it was not become due at
+        once.
+        """
+        unavailable = UnsentRow.answer.in_(AWAY), UnsentRow.due_at > at
+        theirs = update(UnsentRow).where(UnsentRow.subscription_id == subscription_id, *unavailable)
         with self._transactions.write() as session:
             session.execute(_one(subscription_id, place))
             session.execute(theirs.values(due_at=at))
@@ -206,8 +215,11 @@ class Subscriptions(Queries):
         at: datetime,
         rest: timedelta = timedelta(),
     ) -> None:
-        """Try again later, and nothing at all within the ``rest`` that the receiver asks for; after
-        the last time the administrators are told."""
+        """Record a failed delivery, and schedule its retry.
+
+        Nothing is sent during the ``rest`` that the receiver asks for. After the last attempt, the
+        administrators get a task.
+        """
         rest = min(rest, LONGEST_REST)
         with self._transactions.write() as session:
             row = _keep_unsent(session, subscription_id, line, at)
@@ -223,13 +235,13 @@ class Subscriptions(Queries):
             _pass(session, subscription_id, line.place)
 
     def keep_back(self, subscription_id: str, line: OrderedLine, at: datetime) -> None:
-        """An earlier event of the same case has not arrived: this one waits behind it."""
+        """Queue an event behind an undelivered one of the same case."""
         with self._transactions.write() as session:
             _keep_unsent(session, subscription_id, line, at)
             _pass(session, subscription_id, line.place)
 
     def passed(self, subscription_id: str, place: int) -> None:
-        """Note that there is nothing more for this receiver up to ``place``."""
+        """Advance the subscription to ``place``, up to which there is nothing more to send."""
         with self._transactions.write() as session:
             _pass(session, subscription_id, place)
 
@@ -239,8 +251,8 @@ def _keep_unsent(
 ) -> UnsentRow:
     row = session.get(UnsentRow, (subscription_id, line.place))
     if row is None:
-        kept = Unsent(line.place, line.tag, line.at, line.chain, due_at=at)
-        row = UnsentRow(subscription_id=subscription_id, **vars(kept))
+        unsent = Unsent(line.place, line.tag, line.at, line.chain, due_at=at)
+        row = UnsentRow(subscription_id=subscription_id, **vars(unsent))
         session.add(row)
     return row
 

@@ -10,7 +10,7 @@ from suyton.ports import Notice
 
 
 def list_absence_notices(entry: Entry, absent: Person, substitute: Person) -> Iterator[Notice]:
-    """Notify the substitute of an absence, and the absent person unless they entered it."""
+    """Yield notices of an absence to the substitute and the absentee, unless they entered it."""
     facts = {name: entry.facts[name] for name in ("begins_on", "ends_on")}
     facts |= {"by": entry.account_name, "absent": absent.name, "substitute": substitute.name}
     for code, account_id in (("substitute_named", absent.id), ("named_substitute", substitute.id)):

@@ -1,4 +1,4 @@
-"""What waits for whom: tasks, notices, and the numbers beside the menu."""
+"""Queries on users' tasks and notices, and the counts in the menu."""
 
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
@@ -29,7 +29,7 @@ TASK = columns_of(Task, TaskRow)
 
 
 def task_of(columns: Iterable[Any]) -> Task:
-    """The task that stands in the columns of ``TASK``."""
+    """Build a task from the columns of ``TASK``."""
     return Task(*columns)
 
 
@@ -37,24 +37,26 @@ _NOTICES = (SortColumn(NoticeRow.id, int, falls=True),)
 
 
 class Tasks(Queries):
-    """What concerns a person, and who is awaited on a case."""
+    """Queries for a user's tasks and notices, and for the tasks on a case."""
 
     def tasks(self, actor: Actor, at: datetime) -> tuple[Task, ...]:
-        """What waits for this actor in any of their live capacities, soonest due first."""
+        """List the actor's tasks in all current roles, earliest deadline first."""
         return self._tasks(addressed_to(actor, at, TaskRow))
 
     def tasks_near(self, cases: Collection[str], actor: Actor, at: datetime) -> tuple[Task, ...]:
-        """List of a person's tasks only those on these cases (``noun:id``), and on others for the
-        same acts."""
+        """List the actor's tasks for those acts that are pending on these cases (``noun:id``).
+
+        Tasks for the same acts on other cases are included.
+        """
         acts = select(TaskRow.act).where(TaskRow.subject.in_(cases))
         return self._tasks(and_(addressed_to(actor, at, TaskRow), TaskRow.act.in_(acts)))
 
     def awaited(self, subject: str) -> tuple[Task, ...]:
-        """Everyone awaited on one subject (``noun:id``)."""
+        """List the tasks on one subject (``noun:id``)."""
         return self._tasks(TaskRow.subject == subject)
 
     def awaited_in_vain(self, at: datetime) -> Mapping[str, tuple[str, ...]]:
-        """List by sitting (``sitting:id``) who is awaited in its vote and is a member no more."""
+        """List, by sitting (``sitting:id``), the former members who still have a task to vote."""
         live = or_(AppointmentRow.valid_to.is_(None), AppointmentRow.valid_to > at)
         serves = exists().where(
             AppointmentRow.account_id == TaskRow.account_id,
@@ -72,7 +74,7 @@ class Tasks(Queries):
         return {sitting: tuple(sorted(names)) for sitting, names in vain.items()}
 
     def _tasks(self, where: ColumnElement[bool]) -> tuple[Task, ...]:
-        """Soonest due first; what has no limit comes last, the longest waiting before the rest."""
+        """List the matching tasks by deadline, those without one last, then oldest first."""
         found = (
             select(TASK)
             .where(where)
@@ -81,7 +83,7 @@ class Tasks(Queries):
         return tuple(map(task_of, self._list(found)))
 
     def open_counts(self, actor: Actor, at: datetime) -> Mapping[str, OpenCount]:
-        """How much waits for this actor on each noun; one on which nothing waits is left out."""
+        """Count the actor's tasks by type of case. Types without tasks are left out."""
         noun = noun_of(TaskRow.subject)
         is_shared = TaskRow.act.in_(SETTLED_TOGETHER)
         piece = case((is_shared, TaskRow.scope_id), else_=cast(TaskRow.id, String))
@@ -100,7 +102,7 @@ class Tasks(Queries):
         limit: int = 50,
         since: datetime | None = None,
     ) -> Page[Notice]:
-        """The latest first."""
+        """Return a page of the actor's notices, latest first."""
         statement = select(NoticeRow).where(addressed_to(actor, at, NoticeRow))
         if since:
             statement = statement.where(NoticeRow.at > since)
@@ -116,15 +118,18 @@ _NOUNS = (
 
 
 def noun_of(subject: ColumnElement[str] | InstrumentedAttribute[str]) -> ColumnElement[str]:
-    """The part before the colon, which the databases find by functions of different names."""
+    """Build the expression for the part of ``noun:id`` before the colon, on either database."""
     return case(*((subject.startswith(f"{noun}:"), noun) for noun in _NOUNS), else_="")
 
 
 def addressed_to(
     actor: Actor, at: datetime, row: type[TaskRow] | type[NoticeRow]
 ) -> ColumnElement[bool]:
-    """Build the condition that a row is for this actor: by name, or for a capacity that they now
-    have and nobody by name."""
+    """Build the condition that a task or notice is addressed to this actor.
+
+    It either names the actor's account, or names no account and a role that the actor holds at
+    ``at``.
+    """
     held = {(one.role, one.scope_id) for one in actor.appointments if one.is_live(at)}
     capacities = (
         and_(row.role == kind, or_(row.scope_id == scope, *_years_of_bloc(kind, scope, row)))
@@ -137,7 +142,7 @@ def addressed_to(
 def _years_of_bloc(
     role: Role, scope: str, row: type[TaskRow] | type[NoticeRow]
 ) -> tuple[ColumnElement[bool], ...]:
-    """Build the condition that finds whoever leads a bloc in every year in each of them."""
+    """Build the condition by which a role in a whole bloc matches each of the bloc's years."""
     if role in BLOC_ROLES and scope and scope == bloc_of(scope):
         return (row.scope_id.startswith(f"{scope}/", autoescape=True),)
     return ()

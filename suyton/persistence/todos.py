@@ -1,4 +1,4 @@
-"""The queue of whoever has thousands of tasks: a page of it at a time, and how it divides."""
+"""A user's task queue, paged and counted by category, since it may hold thousands of tasks."""
 
 from collections import Counter
 from collections.abc import Iterable, Mapping
@@ -22,7 +22,7 @@ from suyton.persistence.transactions import Queries
 
 @dataclass(frozen=True)
 class Todo:
-    """One task as its row shows it."""
+    """One row of the task queue."""
 
     task: Task
     case: CaseLine | None
@@ -41,20 +41,20 @@ class Todo:
 
 @dataclass(frozen=True)
 class TodoSort:
-    """What tasks of a queue have alike; as a filter, what is empty does not filter."""
+    """A category of tasks. Used as a filter, its empty fields match everything."""
 
     act: str = ""
     award_id: str = ""
     is_late: bool = False
     is_named: bool = False
-    """Waits for this very person, not for whoever holds their post."""
+    """Whether the task is addressed to this user, not to whoever holds their role."""
     is_asked: bool = False
-    """An agency's opinion is awaited first."""
+    """Whether an agency's opinion is awaited first."""
 
     def has(self, wanted: "TodoSort") -> bool:
-        """Whether tasks of this sort pass a filter."""
-        asked = ((getattr(wanted, one.name), getattr(self, one.name)) for one in fields(wanted))
-        return all(want in ("", False, own) for want, own in asked)
+        """Return whether tasks of this category match a filter."""
+        pairs = ((getattr(wanted, one.name), getattr(self, one.name)) for one in fields(wanted))
+        return all(want in ("", False, own) for want, own in pairs)
 
 
 _CASE = func.substr(TaskRow.subject, len("nomination:") + 1)
@@ -70,7 +70,7 @@ _SUDDEN = TaskRow.subject.in_(
     .where(text("NOT is_closed"), NominationRow.kind == CommendationKind.SUDDEN)
     .correlate(None)
 )
-"""A sudden deed is to be honoured at once."""
+"""Matches tasks on open cases for sudden deeds, which are urgent."""
 _ORDERS: Mapping[CaseOrder, tuple[Any, ...]] = {
     CaseOrder.DUE: (
         _ASKED,
@@ -102,25 +102,28 @@ class Todos(Queries):
         start: int = 0,
         limit: int | None = None,
     ) -> tuple[Todo, ...]:
-        """What waits for this person, sudden deeds and then the soonest due first, each with its
-        case; last what cannot be done before others have answered."""
+        """List the user's tasks, each with its case.
+
+        By default, sudden deeds come first, then the earliest deadlines, and last the tasks that
+        wait for an agency's answer.
+        """
         columns = _ORDERS.get(order, _ORDERS[CaseOrder.DUE])
         by = [one.desc() if turned else one.asc() for one in columns]
-        # Of thousands of tasks a page is chosen first, without their cases where that can be.
+        # Choose the page first, without joining the cases if possible: there may be thousands.
         asks_cases = order is CaseOrder.NAME or wanted.award_id
         chosen = _with_cases(select(TaskRow.id)) if asks_cases else select(TaskRow.id)
         chosen = chosen.where(addressed_to(actor, at, TaskRow), *_of(wanted, actor, at))
         page = chosen.order_by(*by).offset(start).limit(limit)
         found = _with_cases(select(TASK, LINE)).where(TaskRow.id.in_(page)).order_by(*by)
         with self._transactions.read() as session:
-            shown = [
+            rows = [
                 Todo(task_of(task), line_of(line) if line.id else None)
                 for task, line in session.execute(found)
             ]
-            return tuple(_with_agencies(session, shown))
+            return tuple(_with_agencies(session, rows))
 
     def todo_sorts(self, actor: Actor, at: datetime) -> Counter[TodoSort]:
-        """How many tasks of each sort wait for this person."""
+        """Count the user's tasks by category."""
         flags = TaskRow.until < at, TaskRow.account_id == actor.account_id, _ASKED
         sort: tuple[Any, ...] = (
             TaskRow.act,
@@ -143,31 +146,31 @@ def _with_cases(statement: Select[Any]) -> Select[Any]:
     return statement.select_from(TaskRow).outerjoin(NominationRow, is_its_own)
 
 
-def _of(wanted: TodoSort, actor: Actor, at: datetime) -> Iterable[ColumnElement[bool]]:
-    if wanted.act:
-        yield TaskRow.act == wanted.act
-    if wanted.award_id:
-        yield NominationRow.award_id == wanted.award_id
-    if wanted.is_late:
+def _of(filters: TodoSort, actor: Actor, at: datetime) -> Iterable[ColumnElement[bool]]:
+    if filters.act:
+        yield TaskRow.act == filters.act
+    if filters.award_id:
+        yield NominationRow.award_id == filters.award_id
+    if filters.is_late:
         yield TaskRow.until < at
-    if wanted.is_named:
+    if filters.is_named:
         yield TaskRow.account_id == actor.account_id
-    if wanted.is_asked:
+    if filters.is_asked:
         yield _ASKED
 
 
-def _with_agencies(session: Session, shown: list[Todo]) -> Iterable[Todo]:
-    subjects = {one.task.subject for one in shown if one.task.act == NominationAct.PASS_APPRAISAL}
-    asked: dict[str, tuple[str, ...]] = {}
+def _with_agencies(session: Session, todos: list[Todo]) -> Iterable[Todo]:
+    subjects = {one.task.subject for one in todos if one.task.act == NominationAct.PASS_APPRAISAL}
+    agencies_by_subject: dict[str, tuple[str, ...]] = {}
     if subjects:
         found = select(TaskRow.subject, TaskRow.scope_id).where(
             TaskRow.subject.in_(subjects), TaskRow.role == Role.AGENCY_OFFICER
         )
         for subject, agency_id in session.execute(found.order_by(TaskRow.id)):
-            asked[subject] = (*asked.get(subject, ()), agency_id)
+            agencies_by_subject[subject] = (*agencies_by_subject.get(subject, ()), agency_id)
     return (
-        replace(one, agencies=asked.get(one.task.subject, ()))
+        replace(one, agencies=agencies_by_subject.get(one.task.subject, ()))
         if one.task.act == NominationAct.PASS_APPRAISAL
         else one
-        for one in shown
+        for one in todos
     )

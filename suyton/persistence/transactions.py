@@ -1,7 +1,7 @@
-"""The engine, and the two kinds of transaction: one that reads and one that writes.
+"""The SQLAlchemy engine, read and write transactions, and cursor pagination.
 
-SQLite has one writer at a time. A writing transaction says so at its start (BEGIN IMMEDIATE),
-because one that began as a reader and wants to write later is refused instead of queued.
+SQLite has one writer at a time. A write transaction starts with BEGIN IMMEDIATE, because a read
+transaction that later tries to write fails instead of waiting.
 """
 
 import base64
@@ -53,7 +53,7 @@ class Page(Generic[T]):
     next_cursor: str = ""
 
     def of(self, shown: Callable[[T], OtherT]) -> "Page[OtherT]":
-        """Return the page with something else made of each item."""
+        """Return the page with a function applied to each item."""
         return Page(tuple(map(shown, self.items)), self.next_cursor)
 
 
@@ -61,12 +61,14 @@ BUSY_TIMEOUT_MS = 15_000
 """How long SQLite waits for a writer in another process before it gives up."""
 
 CONNECTIONS = 15
-"""As many one process opens, unless told otherwise: four API processes and two workers come to 90,
-and PostgreSQL takes 97 as it is delivered."""
-WAIT_SECONDS = 10
-"""So long one waits for a connection while all are taken."""
+"""The default pool size per process.
 
-# Patience comes first: changing the journal of a new file may meet another who is doing so.
+Four API processes and two workers need 90 connections, and PostgreSQL allows 97 by default.
+"""
+WAIT_SECONDS = 10
+"""How long a caller waits for a connection when the pool is exhausted."""
+
+# The timeout comes first: another process may be changing a new file's journal mode too.
 _PRAGMAS = (
     f"PRAGMA busy_timeout={BUSY_TIMEOUT_MS}",
     "PRAGMA journal_mode=WAL",
@@ -78,10 +80,10 @@ _PRAGMAS = (
 def make_engine(
     address: str, connections: int = CONNECTIONS, wait_seconds: int = WAIT_SECONDS
 ) -> Engine:
-    """An engine for a SQLAlchemy URL; ``postgresql://`` means psycopg 3 here.
+    """Create an engine for a SQLAlchemy URL; ``postgresql://`` means psycopg 3 here.
 
-    It never holds more than this many connections. They are kept, since a new one costs
-    PostgreSQL a process.
+    The pool never exceeds ``connections``, and keeps them open, since each new one costs PostgreSQL
+    a process.
     """
     url = _with_driver(make_url(address))
     is_sqlite = url.get_backend_name() == "sqlite"
@@ -91,7 +93,7 @@ def make_engine(
         max_overflow=0,
         pool_timeout=wait_seconds,
         pool_pre_ping=not is_sqlite,
-        # A database error is logged with its statement; the values may be those of a secret paper.
+        # Database errors are logged, and their parameters could reveal a secret ballot paper.
         hide_parameters=True,
     )
     if is_sqlite:
@@ -107,7 +109,7 @@ def _with_driver(url: URL) -> URL:
 
 
 def _set_pragmas(connection: Any, _record: object) -> None:
-    # The driver's own, late BEGIN is switched off: `_begin` says which kind it is to be.
+    # Disable the driver's own deferred BEGIN: `_begin` chooses the kind of transaction.
     connection.isolation_level = None
     cursor = connection.cursor()
     for pragma in _PRAGMAS:
@@ -117,15 +119,15 @@ def _set_pragmas(connection: Any, _record: object) -> None:
 
 def _begin(connection: Connection) -> None:
     writes = connection.get_execution_options().get("suyton_writes", True)
-    if writes is not None:  # None: a single statement, which sees one moment by itself
+    if writes is not None:  # None: a single statement, which needs no transaction
         connection.exec_driver_sql("BEGIN IMMEDIATE" if writes else "BEGIN")
 
 
 @contextmanager
 def _refusing_the_unrecordable() -> Iterator[None]:
-    """Say once and for all what the database will never take, such as a NUL in a text.
+    """Raise Unrecordable for values that the database can never store, such as a NUL in a text.
 
-    A lost connection, a lock or a serialization failure passes unchanged: that is tried again.
+    A lost connection, a lock or a serialization failure passes unchanged, so that it is retried.
     """
     try:
         yield
@@ -137,17 +139,17 @@ def _refusing_the_unrecordable() -> Iterator[None]:
 
 def _is_for_good(fault: StatementError) -> bool:
     if isinstance(fault, DBAPIError):
-        # Class 54 of PostgreSQL: longer than an index, or more than a statement, can ever hold.
+        # PostgreSQL's error class 54: a value exceeds a limit of an index or a statement.
         state = getattr(fault.orig, "sqlstate", None) or ""
         return isinstance(fault, DataError) or state.startswith("54")
-    # Values are turned into the driver's own before the database is asked.
+    # The error arose while converting a value for the driver, before the statement was sent.
     return isinstance(fault.orig, ValueError | OverflowError)
 
 
 def take_turns(connection: Connection, lock: int) -> None:
-    """Wait until nobody else holds ``lock``, then hold it until the transaction ends.
+    """Take a PostgreSQL advisory lock until the transaction ends.
 
-    SQLite has one writer at a time as it is.
+    On SQLite this does nothing, since it has only one writer at a time.
     """
     if connection.dialect.name == "postgresql":
         connection.execute(select(func.pg_advisory_xact_lock(lock)))
@@ -163,11 +165,11 @@ class Transactions:
         if engine.dialect.name == "sqlite":
             self._reader = engine.execution_options(suyton_writes=False)
             self._autocommit = engine.execution_options(suyton_writes=None)
-            # Threads of this process queue here and are served in turn; left to SQLite they
-            # would poll the file and some would wait far longer than others.
+            # This process's threads queue on this lock. Left to SQLite they would poll the file,
+            # and some would wait far longer than others.
             self._turn: AbstractContextManager[object] = threading.Lock()
         else:
-            # One snapshot for all statements of a question: a row and its lists agree.
+            # One snapshot for all statements of a read, so that their results are consistent.
             self._reader = engine.execution_options(
                 isolation_level="REPEATABLE READ", postgresql_readonly=True
             )
@@ -176,18 +178,18 @@ class Transactions:
 
     @contextmanager
     def read(self) -> Iterator[Session]:
-        """A session that sees one moment of the database."""
-        moment = self._current_moment()
+        """Open a session that reads one snapshot of the database, or join the shared one."""
+        snapshot = self._current_moment()
         with _refusing_the_unrecordable():
-            if moment is None:
+            if snapshot is None:
                 with self._reading() as session:
                     yield session
                 return
             try:
-                yield moment.session
+                yield snapshot.session
             except DBAPIError:
-                # PostgreSQL answers nothing more in a transaction in which a question failed.
-                moment.session.rollback()
+                # After an error, PostgreSQL rejects all further statements in the transaction.
+                snapshot.session.rollback()
                 raise
 
     @contextmanager
@@ -203,7 +205,7 @@ class Transactions:
     def fetch(
         self, statement: Select[*ColumnsT], values: Mapping[str, object]
     ) -> Sequence[Row[*ColumnsT]]:
-        """Run one query of plain columns, in the current moment or else without a transaction.
+        """Run one query of plain columns, in the shared snapshot or else without a transaction.
 
         With a statement that is built once, this costs a tenth of the same through :meth:`read`.
         """
@@ -222,28 +224,32 @@ class Transactions:
 
     @contextmanager
     def one_moment(self) -> Iterator[Callable[[], None]]:
-        """Let all questions asked within see the same moment. None opens a transaction of its own,
-        which costs as much as a short question. What is written within ends it and begins another.
+        """Share one read snapshot among all queries in the block.
 
-        Given is what ends it early: that may wait for the database, as nothing else here does.
-        Within another moment it is part of that one, and needs no second connection.
+        This saves a transaction per query, which costs as much as a short query. A write in the
+        block ends the snapshot, and the next read begins a new one.
+
+        Yields a function that ends the snapshot early; nothing else here may block on the database.
+        A nested block joins the outer snapshot, and needs no second connection.
         """
         if self._current_moment():
             yield lambda: None
             return
-        moment = _Moment(self._reading())
-        before = self._moment.set(moment)
+        snapshot = _Moment(self._reading())
+        before = self._moment.set(snapshot)
         try:
-            yield moment.end
+            yield snapshot.end
         finally:
             self._moment.reset(before)
-            moment.end()
+            snapshot.end()
 
     @contextmanager
     def outside_moment(self) -> Iterator[None]:
-        """Query without beginning the current moment, so that no connection is held afterwards."""
-        moment = self._current_moment()
-        before = self._moment.set(moment if moment and moment.session.in_transaction() else None)
+        """Query without starting the shared snapshot, so that no connection is held afterwards."""
+        snapshot = self._current_moment()
+        before = self._moment.set(
+            snapshot if snapshot and snapshot.session.in_transaction() else None
+        )
         try:
             yield
         finally:
@@ -251,10 +257,10 @@ class Transactions:
 
     @contextmanager
     def write(self) -> Iterator[Session]:
-        """A session whose changes are committed together at the end, or not at all."""
-        if moment := self._moment.get():
-            # It would not show what is written now, and nobody may hold two connections.
-            moment.session.rollback()
+        """Open a write transaction, which commits at the end of the block or rolls back."""
+        if snapshot := self._moment.get():
+            # End the snapshot: it would miss this write, and nobody may hold two connections.
+            snapshot.session.rollback()
         with (
             _refusing_the_unrecordable(),
             self._turn,
@@ -266,7 +272,7 @@ class Transactions:
 
 @dataclass
 class _Moment:
-    """What many questions are asked of; also by threads and tasks that outlive it."""
+    """A read transaction shared by several queries. Tasks may outlive it: check ``is_over``."""
 
     session: Session
     is_over: bool = False
@@ -277,9 +283,9 @@ class _Moment:
 
 
 class Queries:
-    """Questions asked of one database; each sees one moment of it.
+    """The base class for groups of queries on one database.
 
-    A question of several statements opens its transaction itself, so that all see the same.
+    A method with several statements opens its own transaction, so that they see the same snapshot.
     """
 
     def __init__(self, transactions: Transactions) -> None:
@@ -290,22 +296,22 @@ class Queries:
         return self._transactions.fetch(statement, values)
 
     def _find(self, statement: Select[T]) -> T | None:
-        """The first value that a statement selects, if any."""
+        """Return the first value that a statement selects, or None."""
         with self._transactions.read_once() as session:
             return session.scalar(statement)
 
     def _list(self, statement: Select[T]) -> tuple[T, ...]:
-        """All values that a statement of one column selects."""
+        """Return all values that a one-column statement selects."""
         with self._transactions.read_once() as session:
             return tuple(session.scalars(statement))
 
     def _list_as(self, kind: type[T], statement: Select[Any]) -> tuple[T, ...]:
-        """The rows that a statement selects of one table, each as the dataclass that it stands for."""
+        """Return the selected rows of one table, each converted to the dataclass ``kind``."""
         with self._transactions.read_once() as session:
             return tuple(from_row(row, kind) for row in session.scalars(statement))
 
     def _list_rows(self, statement: Select[*ColumnsT]) -> Sequence[Row[*ColumnsT]]:
-        """All that a statement of several columns selects."""
+        """Return all rows that a statement of several columns selects."""
         with self._transactions.read_once() as session:
             return session.execute(statement).all()
 
@@ -322,7 +328,7 @@ class SortColumn:
     column: InstrumentedAttribute[Any]
     kind: type[int] | type[str] | type[datetime]
     falls: bool = False
-    """Whether the list goes from the greatest down."""
+    """Whether the order is descending."""
 
     def order(self) -> ColumnElement[Any]:
         return self.column.desc() if self.falls else self.column.asc()
@@ -339,18 +345,18 @@ def fetch_page(
     cursor: str,
     limit: int,
 ) -> Page[ItemT]:
-    """One page of at most ``limit`` items; raises Unknown for a cursor this list did not give."""
+    """Fetch one page of at most ``limit`` items. Raises Unknown for an invalid cursor."""
     if cursor:
         statement = statement.where(_after(order, _read_cursor(cursor, order)))
     ordered = statement.order_by(*(by.order() for by in order)).limit(limit + 1)
     rows = session.execute(ordered.add_columns(*(_place(by) for by in order))).all()
-    shown = rows[:limit]
-    following = _write(shown[-1][1:]) if len(rows) > limit else ""
-    return Page(tuple(row[0] for row in shown), following)
+    page_rows = rows[:limit]
+    following = _write(page_rows[-1][1:]) if len(rows) > limit else ""
+    return Page(tuple(row[0] for row in page_rows), following)
 
 
 def read_pages(read: Callable[[str], Page[ItemT]]) -> Iterator[tuple[ItemT, ...]]:
-    """All of a list, page by page; ``read`` gives the page at a cursor."""
+    """Yield all pages of a list; ``read`` returns the page at a cursor."""
     page = read("")
     yield page.items
     while page.next_cursor:
@@ -359,14 +365,14 @@ def read_pages(read: Callable[[str], Page[ItemT]]) -> Iterator[tuple[ItemT, ...]
 
 
 def read_all(ask: Callable[..., Page[ItemT]]) -> Iterator[ItemT]:
-    """The items of all pages; ``ask`` takes a cursor and a limit."""
+    """Iterate over the items of all pages; the function takes a cursor and a limit."""
     return chain.from_iterable(read_pages(lambda cursor: ask(cursor=cursor, limit=500)))
 
 
 def _place(by: SortColumn) -> ColumnElement[Any]:
-    """The column for the cursor, as it is kept: what has no limit has its place in the order too."""
-    kept_as = UtcDateTime() if by.kind is datetime else by.column.type
-    return type_coerce(by.column, kept_as).label(f"place_by_{by.column.key}")
+    """Select a sort column's stored value for the cursor, so that "no deadline" has one too."""
+    stored_type = UtcDateTime() if by.kind is datetime else by.column.type
+    return type_coerce(by.column, stored_type).label(f"place_by_{by.column.key}")
 
 
 def _after(order: Sequence[SortColumn], values: Sequence[Value]) -> ColumnElement[bool]:
@@ -376,8 +382,8 @@ def _after(order: Sequence[SortColumn], values: Sequence[Value]) -> ColumnElemen
     if len({by.falls for by in order}) == 1:
         here, there = tuple_(*columns), tuple_(*bound)
         return here < there if order[0].falls else here > there
-    # Level on the first columns and beyond on the next one. The databases look through an OR only
-    # row by row, so the first column is bounded beside it.
+    # Equal on the first columns and beyond on the next. The databases evaluate an OR row by row, so
+    # the first column gets a separate bound that an index can use.
     first = columns[0] <= bound[0] if order[0].falls else columns[0] >= bound[0]
     choices = [
         and_(

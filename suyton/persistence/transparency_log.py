@@ -1,8 +1,8 @@
-"""The transparency log: a Merkle tree over the order of the book, and what was signed of it.
+"""The transparency log: a Merkle tree over the ordered audit log, with signed checkpoints.
 
-Leaf ``n`` is the seal of the entry at place ``n + 1``, so the log tells a stranger nothing, and
-whoever has an entry can prove it (docs/why/audit-log-and-archive.md). Leaves are read from the
-book itself; kept is what full tiles come to, so that a checkpoint costs only what is new.
+Leaf ``n`` is the hash of the entry at position ``n + 1``, so the log reveals nothing to outsiders,
+and whoever has an entry can prove it (docs/why/audit-log-and-archive.md). Leaves are read from the
+audit log. The hashes of full tiles are stored, so a checkpoint costs only the new entries.
 """
 
 import logging
@@ -38,20 +38,22 @@ from suyton.transparency.tree import (
 from suyton.transparency.witnesses import LogKeys, ask_witnesses
 
 _LOCK = 0x5375594C6F67
-"""Who keeps tiles does so alone; any fixed number will do."""
+"""The advisory lock for storing tiles; any fixed number will do."""
 
 AT_ONCE = 100
-"""Tiles that are computed in one transaction."""
+"""How many tiles are computed in one transaction."""
 
 LASTS = timedelta(minutes=1)
-"""A stranger is given a checkpoint that is no older, and cannot have one made for each request."""
+"""How long a checkpoint is reused for anonymous callers, so that they cannot force signing."""
 
 log = logging.getLogger("suyton.log")
 
 
 class TransparencyLog(Queries):
-    """Signs the order of all entries and proves it. Without keys nothing is signed: there are no
-    checkpoints then, and no proofs."""
+    """Signs checkpoints over the audit log, and builds inclusion proofs.
+
+    Without keys there are no checkpoints and no proofs.
+    """
 
     def __init__(self, transactions: Transactions, order: BookOrder, keys: LogKeys | None) -> None:
         super().__init__(transactions)
@@ -60,27 +62,27 @@ class TransparencyLog(Queries):
 
     @property
     def key(self) -> Verifier | None:
-        """The public key that others need; None where no log is signed."""
+        """The public key for verifying checkpoints; None if the log is not signed."""
         return self._keys.own.verifier if self._keys else None
 
     # --- the tree --------------------------------------------------------------------------------
 
     def tree(self, size: int) -> Tree:
-        """The tree over the first entries, whose tiles were kept when it was signed."""
+        """Return the Merkle tree over the first ``size`` entries, whose tiles must be stored."""
         return Tree(size, self.tile)
 
     def tile(self, level: int, index: int, width: int) -> Hashes:
-        """The first hashes of a tile; fewer where there are not so many."""
+        """Return the first ``width`` hashes of a tile, or as many as exist."""
         with self._transactions.read() as session:
             return _hashes(session, level, index * TILE, width)
 
     def seals(self, index: int, width: int) -> Hashes:
-        """The entries that a tile's leaves are made of."""
+        """Return the entry hashes from which a tile's leaves are computed."""
         with self._transactions.read() as session:
             return _seals(session, index * TILE, width)
 
     def _keep_tiles(self, size: int) -> None:
-        """Keep what each full tile comes to, the lowest level first."""
+        """Store the hash of each full tile, lowest level first."""
         level = 0
         while full := size >> TILE_LEVELS * (level + 1):
             while self._kept_some(level, full):
@@ -88,10 +90,10 @@ class TransparencyLog(Queries):
             level += 1
 
     def _kept_some(self, level: int, full: int) -> bool:
-        there = select(func.max(TileRow.number) + 1).where(TileRow.level == level)
+        next_number = select(func.max(TileRow.number) + 1).where(TileRow.level == level)
         with self._transactions.write() as session:
             take_turns(session.connection(), _LOCK)
-            first = session.scalar(there) or 0
+            first = session.scalar(next_number) or 0
             count = min(AT_ONCE, full - first)
             if count <= 0:
                 return False
@@ -109,22 +111,22 @@ class TransparencyLog(Queries):
             session.execute(insert(TileRow), list(tiles))
             return True
 
-    # --- what is signed --------------------------------------------------------------------------
+    # --- checkpoints -----------------------------------------------------------------------------
 
     def last(self) -> Checkpoint | None:
-        """The checkpoint signed last, however old it is."""
+        """Return the last signed checkpoint, however old it is."""
         return self._signed(_SIGNED.order_by(CheckpointRow.size.desc()))
 
     def newest(self) -> Checkpoint | None:
-        """Return the last checkpoint for strangers, or a new one where that is a while ago."""
+        """Return a checkpoint for anonymous callers: the last one if recent, or else a new one."""
         at = self._find(select(func.max(CheckpointRow.at)))
         return self.last() if at and datetime.now(UTC) - at < LASTS else self.checkpoint()
 
     def checkpoint(self) -> Checkpoint | None:
-        """One over every entry there is, signed now unless it was before.
+        """Return a checkpoint over all entries, signing a new one if needed.
 
-        A log never signs what does not follow from what it has signed: a book that was rewritten
-        gets no new one.
+        A new checkpoint must extend the last one. If the audit log was rewritten, the last one is
+        returned.
         """
         if self._keys is None:
             return None
@@ -146,20 +148,20 @@ class TransparencyLog(Queries):
             insert_unless_there(session, CheckpointRow, **signed, note=str(made))
         return self.last()
 
-    def _signed(self, wanted: Select[str]) -> Checkpoint | None:
+    def _signed(self, query: Select[str]) -> Checkpoint | None:
         if self._keys is None:
             return None
         with self._transactions.read() as session:
-            note = session.scalar(wanted.limit(1), {"origin": self._keys.own.name})
+            note = session.scalar(query.limit(1), {"origin": self._keys.own.name})
         return Checkpoint.read(note) if note else None
 
-    # --- what is proved --------------------------------------------------------------------------
+    # --- proofs ----------------------------------------------------------------------------------
 
     def proof(self, chain: str, sha256: str) -> Proof | None:
-        """Prove that the entry which names a file by this SHA-256 stands in the log. None where it
-        cannot be proved.
+        """Build the inclusion proof of the entry that names a file by this SHA-256 hash.
 
-        It rests on the first checkpoint over that entry, so it is the same whenever one asks.
+        It uses the first checkpoint that covers the entry, so it is always the same. Return None if
+        no proof is possible.
         """
         self._order.last()
         for one in self.placed([chain]):
@@ -175,14 +177,14 @@ class TransparencyLog(Queries):
         return None
 
     def proofs(self, chains: Collection[str]) -> tuple[Proof, ...]:
-        """Prove that every entry of these chains stands in the log, by one checkpoint over all."""
+        """Build inclusion proofs for all entries of these chains, against one checkpoint."""
         if (over := self.checkpoint()) is None:
             return ()
         tree = self.tree(over.size)
         return tuple(Proof.of(one, tree, over) for one in self.placed(chains, over.size))
 
     def placed(self, chains: Collection[str], until: int = sys.maxsize) -> list[PlacedEntry]:
-        """List the entries of these chains with their places, in the book's one order."""
+        """List the entries of these chains with their positions, in the global order."""
         entries = (
             select(PlaceRow.place, EntryRow)
             .join(EntryRow, EntryRow.id == PlaceRow.entry_id)
@@ -195,7 +197,7 @@ class TransparencyLog(Queries):
             return [PlacedEntry(place, one) for (place, _), one in zip(found, lines, strict=True)]
 
     def standing(self, proof: Proof) -> LoggedEntry:
-        """Find where an entry stood by this proof, which outlives its key. Raises ProofFault."""
+        """Verify a proof against all keys ever used, and return its entry. Raises ProofFault."""
         keys = self._list(select(CheckpointRow.key).distinct())
         witnesses = self._keys.witnesses if self._keys else ()
         return proof.check(map(Verifier.read, keys), (one.key for one in witnesses))
@@ -208,9 +210,10 @@ class TransparencyLog(Queries):
         return found
 
     def broken(self, kept: Iterable[Checkpoint] = ()) -> Iterator[BrokenLink]:
-        """Find where the book is not what it was when it was signed, by the service's own
-        checkpoints and by those ``kept`` elsewhere. Every entry is read anew, and no tile is
-        trusted."""
+        """Verify the audit log against its own checkpoints and the given external ones.
+
+        Yields what does not match. Every entry's hash is read again, and no stored tile is trusted.
+        """
         size, growing, holds = self._order.last(), StreamedTree(), 0
         with self._transactions.read() as session:
             latest = select(CheckpointRow.origin).order_by(CheckpointRow.at.desc()).limit(1)
@@ -220,10 +223,10 @@ class TransparencyLog(Queries):
                 yield BrokenLink("log", size, "some entries have no place in the order")
             with closing(
                 session.scalars(_SEALS, {"after": 0, "until": size}, **_PIECEWISE)
-            ) as seals:
+            ) as entry_hashes:
                 for one in signed:
-                    for seal in islice(seals, one.size - growing.size):
-                        growing.add(of_leaf(_record(seal)))
+                    for entry_hash in islice(entry_hashes, one.size - growing.size):
+                        growing.add(of_leaf(_record(entry_hash)))
                     if (growing.size, growing.root()) != (one.size, one.root):
                         at = f"at {one.size} entries; at {holds} it is"
                         yield BrokenLink("log", one.size, f"the book is no more what it was {at}")
@@ -239,28 +242,27 @@ _SEALS = (
     .order_by(PlaceRow.place)
 )
 _UNKNOWN = select(EntryRow.id).where(~exists().where(PlaceRow.entry_id == EntryRow.id))
-"""What was written a moment ago awaits its place, and is known."""
+"""Selects entries without a position row. A new entry has one, with a NULL position."""
 _PIECEWISE: dict[str, Any] = {"execution_options": {"yield_per": AT_ONCE * TILE}}
 
 
 def _hashes(session: Session, level: int, first: int, count: int) -> Hashes:
-    """So many hashes of one level from the ``first`` on: of leaves, or what full tiles come to."""
+    """Return ``count`` hashes of one level from ``first`` on: of leaves, or of full tiles."""
     if level == 0:
-        return [of_leaf(seal) for seal in _seals(session, first, count)]
+        return [of_leaf(entry_hash) for entry_hash in _seals(session, first, count)]
     below = TileRow.number.between(first, first + count - 1)
-    wanted = select(TileRow.hash).where(TileRow.level == level - 1, below)
-    return session.scalars(wanted.order_by(TileRow.number)).all()
+    query = select(TileRow.hash).where(TileRow.level == level - 1, below)
+    return session.scalars(query.order_by(TileRow.number)).all()
 
 
 def _seals(session: Session, first: int, count: int) -> Hashes:
     found = session.scalars(_SEALS, {"after": first, "until": first + count})
-    return [_record(seal) for seal in found]
+    return [_record(entry_hash) for entry_hash in found]
 
 
-def _record(seal: str) -> bytes:
-    """Return the bytes of which a leaf is made. Where somebody wrote what is no seal, they make a
-    leaf that fits nowhere."""
+def _record(entry_hash: str) -> bytes:
+    """Decode an entry's hash into leaf data. A malformed hash gives a leaf that matches nothing."""
     try:
-        return bytes.fromhex(seal)
+        return bytes.fromhex(entry_hash)
     except ValueError:
-        return seal.encode()
+        return entry_hash.encode()

@@ -1,4 +1,4 @@
-"""Changes to units, and to who leads a bloc in a year: each with its entry, in one transaction."""
+"""Changes to units and to blocs' leaders, each with its audit entry in one transaction."""
 
 from collections.abc import Callable, Sequence
 from dataclasses import asdict, replace
@@ -49,27 +49,27 @@ from suyton.persistence.transactions import Queries
 from suyton.persistence.unit_histories import histories
 
 Changing = Callable[[UnitHistories, str, Act], Step[UnitHistory]]
-"""Units as they are, the standing body, the act: what it comes to."""
+"""A function from the current units, the standing body's id and the act to the resulting step."""
 
 
 class Units(Queries):
-    """What happens to units and to the lead of blocs.
+    """Records changes to units and to blocs' leaders.
 
-    Each act is one transaction with its line in the book; the same key again does nothing and
-    gives the same receipt.
+    Each act is one transaction with its audit entry. Repeating an idempotency key changes nothing
+    and returns the same receipt.
     """
 
     def bloc_years(self) -> tuple[BlocYear, ...]:
-        """Every year of every bloc with its members, the latest first."""
+        """List every year of every bloc with its members, latest first."""
         years = select(BlocYearRow).order_by(BlocYearRow.year.desc(), BlocYearRow.bloc_id)
         return self._list_as(BlocYear, years)
 
     def found(
         self, units: Sequence[Unit], decision_number: str, actor: Actor, key: str, at: datetime
     ) -> Receipt:
-        """Enter new units of one province, each on its chain ``unit:<id>``; the last one's receipt.
+        """Create units of one province, each with chain ``unit:<id>``; return the last receipt.
 
-        Raises as :func:`unit_changes.found_unit` does, and enters none.
+        Raises as :func:`unit_changes.found_unit` does, and then creates none.
         """
         rows = [to_row(unit, UnitRow) for unit in units]
         receipts = []
@@ -81,8 +81,8 @@ class Units(Queries):
             namesakes = unit_changes.UnitNamesakes(known, at.astimezone(HANOI).date())
             for unit, row in zip(units, rows, strict=True):
                 chain = unit_changes.chain_of(unit.id)
-                said = {name: given for name, given in asdict(unit).items() if given is not None}
-                act = Act(key, actor, at, asked=sum_of(said, decision_number))
+                values = {name: given for name, given in asdict(unit).items() if given is not None}
+                act = Act(key, actor, at, asked=sum_of(values, decision_number))
                 head = lock_chain(session, chain)
                 receipt = find_receipt_by_key(session, chain, unit_changes.FOUNDED, act)
                 if receipt is None:
@@ -95,7 +95,7 @@ class Units(Queries):
         return receipts[-1]
 
     def found_bloc(self, bloc: Bloc, actor: Actor, key: str, at: datetime) -> Receipt:
-        """Enter a new bloc on chain ``bloc:<id>``; raises as :func:`blocs.founded` does."""
+        """Create a bloc with chain ``bloc:<id>``. Raises as :func:`blocs.found_bloc` does."""
         chain, act = blocs.chain_of(bloc.id), Act(key, actor, at, asked=sum_of(bloc))
         with self._transactions.write() as session:
             row = to_row(bloc, BlocRow)
@@ -113,8 +113,7 @@ class Units(Queries):
     def classify(
         self, unit_id: str, kind: UnitKind, actor: Actor, key: str, at: datetime
     ) -> Receipt:
-        """Enter the unit's kind on chain ``unit:<id>``; raises as
-        :func:`unit_changes.classify_unit` does."""
+        """Set a unit's kind. Raises as :func:`unit_changes.classify_unit` does."""
         chain, act = unit_changes.chain_of(unit_id), Act(key, actor, at, asked=sum_of(kind))
         with self._transactions.write() as session:
             province = _province(session, session.get(UnitRow, unit_id))
@@ -129,8 +128,10 @@ class Units(Queries):
     def respell(
         self, unit_id: str, name: str, short_name: str, actor: Actor, key: str, at: datetime
     ) -> Receipt:
-        """Write the unit's present name as it should have been typed; raises as
-        :func:`unit_changes.respell_unit` does."""
+        """Correct the spelling of a unit's current name.
+
+        Raises as :func:`unit_changes.respell_unit` does.
+        """
         chain = unit_changes.chain_of(unit_id)
         act = Act(key, actor, at, asked=sum_of(name, short_name))
         with self._transactions.write() as session:
@@ -145,13 +146,13 @@ class Units(Queries):
             if present := step.state.borne_on(at.astimezone(HANOI).date()):
                 row = session.get_one(UnitNameRow, (unit_id, present.valid_from))
                 row.name, row.short_name = name, short_name
-                session.flush()  # what the line in the book seals is read back
+                session.flush()  # the audit entry's state hash is read back from the database
             else:
                 session.execute(update(UnitRow).where(UnitRow.id == unit_id).values(**spelt))
             return append_entry(session, head, step.entry, Concern(unit_id=unit_id))
 
     def rename(self, unit_id: str, name: UnitName, actor: Actor, key: str, at: datetime) -> Receipt:
-        """Enter a name on chain ``unit:<id>``; raises as :func:`unit_changes.renamed` does."""
+        """Record a unit's new name. Raises as :func:`unit_changes.rename_unit` does."""
 
         def change(units: UnitHistories, body_id: str, act: Act) -> Step[UnitHistory]:
             return unit_changes.rename_unit(units, unit_id, name, body_id, act)
@@ -217,8 +218,7 @@ class Units(Queries):
         at: datetime,
         members: tuple[str, ...] = (),
     ) -> Receipt:
-        """Name leader and deputy of a bloc's year on chain ``bloc:<id>``, and its members where they
-        are not those of the year before.
+        """Set the leader and deputy of a bloc's year, and its members if they have changed.
 
         Raises as :func:`blocs.rotate_leaders` does, and Unknown for the bloc.
         """
@@ -250,7 +250,7 @@ def _rotate_bloc(
     years, units = [from_row(row, BlocYear) for row in rows], histories(session)
     plan = blocs.plan_bloc_year(bloc_id, year, years, units, act.at.astimezone(HANOI).date())
     leader_unit_id, deputy_unit_id = leaders
-    wanted = replace(
+    requested = replace(
         plan,
         leader_unit_id=leader_unit_id,
         deputy_unit_id=deputy_unit_id,
@@ -262,11 +262,11 @@ def _rotate_bloc(
     begun = session.get(RoundRow, round_id(bloc_id, year)) is not None
     stage = BlocYearStage.BEGUN if begun else BlocYearStage.PLANNED
     elsewhere = session.scalars(others).all() if members else ()
-    return blocs.rotate_leaders(wanted, units, stage, where, act, elsewhere)
+    return blocs.rotate_leaders(requested, units, stage, where, act, elsewhere)
 
 
 def _keep_year(session: Session, year: BlocYear) -> None:
-    """Write a bloc's year, and its members where they are found by their unit."""
+    """Store a bloc's year, and the member rows by which it is looked up by unit."""
     session.merge(to_row(year, BlocYearRow))
     member, of_year = BlocMemberRow, {"bloc_id": year.bloc_id, "year": year.year}
     session.execute(delete(member).filter_by(**of_year))
@@ -277,9 +277,9 @@ _NOWHERE = Province("", "", "", "", "")
 
 
 def _province(session: Session, of: UnitRow | BlocRow | None) -> Province:
-    """Find the province of a unit or bloc. Provinces are held, so that changes come one by one.
+    """Lock all provinces, and return the one that a unit or bloc belongs to.
 
-    Two mergers at the same moment could otherwise make a ring that neither has seen.
+    The lock serialises changes: two concurrent mergers could otherwise form a cycle.
     """
     session.scalars(select(ProvinceRow).order_by(ProvinceRow.id).with_for_update()).all()
     return province_of(session, of.province_id if of else "") or _NOWHERE

@@ -1,6 +1,9 @@
-"""Walking every chain. A chain may break in its entries, at its end, against what an earlier check
-saw, against its subject or the documents it names; a ballot also in its papers, a round against the
-sheets it names."""
+"""Verify every chain of the audit log.
+
+Each is checked for its hashes and its head, and against earlier marks, its subject's stored state
+and its documents. A ballot is also checked against its papers, and a round against its score
+sheets.
+"""
 
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -68,30 +71,30 @@ AT_ONCE = 200
 """How many chains are read together. Asking for each by itself takes three times as long."""
 
 REMEMBERED = 100_000
-"""Documents that are not read again when another chain names them too."""
+"""How many documents' results are cached, for when another chain refers to them too."""
 
 
 @dataclass(frozen=True)
 class Chain:
-    """A chain, and what the register keeps of its subject."""
+    """An audit chain, with everything that the database stores about its subject."""
 
     name: str
     entries: tuple[SealedEntry, ...]
     head: ChainRow | None
     unlike: int | None
-    """The first entry that is not what an earlier check saw at its place."""
+    """The sequence number of the first entry that differs from its mark."""
     state_sum: str
     stood: tuple[StoodRow, ...]
-    """How lists say that it stood on days that are past."""
+    """A nomination's daily history rows."""
     stood_whole: Mapping[date, str]
-    """Where it is kept whole: by the day the sum over it in the evening."""
+    """The hash of each daily snapshot, for cases that have snapshots."""
     before: tuple[int, str] | None
-    """The revision before its last act that can be taken back, and the sum over the state then."""
+    """The revision and hash of the state that an undo would restore."""
     held: tuple[AppointmentRow, ...]
-    """Of an account: the offices of its holder, and of whoever stands in for them."""
+    """For an account: its user's appointments, and those of their substitutes."""
     case: CaseRow | None
     state: Any
-    """Of the case, as JSON."""
+    """The case's state, as JSON."""
 
 
 def broken_links(
@@ -99,26 +102,27 @@ def broken_links(
     documents: DocumentStore | None = None,
     tell: Callable[[int], object] = int,
 ) -> Iterator[BrokenLink]:
-    """The first link of each chain that does not hold, chain by chain in alphabetical order.
+    """Yield the first broken link of each chain, in alphabetical order of chains.
 
-    Chains are known by their heads, entries, marks and subjects: to remove one unseen, all of it
-    would have to go. ``tell`` hears after some chains how many were walked. Raises StoreAway.
+    Chains are found by their heads, entries, marks and subjects, so all four would have to be
+    deleted to hide one. The callback receives the number of chains verified after each batch.
+    Raises StoreAway.
     """
     known = (select(row.chain) for row in (ChainRow, EntryRow, MarkRow))
     names = session.scalars(
         union(*known, *SUBJECTS).order_by("chain"), execution_options={"yield_per": AT_ONCE}
     )
-    fault_of = None if documents is None else _examining(documents)
-    walked = 0
+    check_document = None if documents is None else _examining(documents)
+    verified = 0
     for some in names.partitions():
         for chain in _read_chains(session, some):
             broken = _broken_link(session, chain)
-            if broken is None and fault_of is not None:
-                broken = _broken_document(session, chain, fault_of)
+            if broken is None and check_document is not None:
+                broken = _broken_document(session, chain, check_document)
             if broken is not None:
                 yield broken
-        walked += len(some)
-        tell(walked)
+        verified += len(some)
+        tell(verified)
 
 
 def _read_chains(session: Session, names: Sequence[str]) -> Iterator[Chain]:
@@ -136,7 +140,7 @@ def _read_chains(session: Session, names: Sequence[str]) -> Iterator[Chain]:
         .group_by(MarkRow.chain)
     )
     unlike = dict(session.execute(differing).all())
-    sums, subjects = state_sums(session, names), subjects_of(names)
+    hashes, subjects = state_sums(session, names), subjects_of(names)
     people = subjects.get("account", ())
     ours = AppointmentRow.account_id.in_(people), AppointmentRow.in_place_of.in_(people)
     held = session.scalars(select(AppointmentRow).where(or_(*ours))).all() if people else ()
@@ -152,8 +156,10 @@ def _read_chains(session: Session, names: Sequence[str]) -> Iterator[Chain]:
     for row in session.scalars(past.where(StoodRow.nomination_id.in_(nominations))):
         stood[f"nomination:{row.nomination_id}"].append(row)
     whole: defaultdict[str, dict[date, str]] = defaultdict(dict)
-    kept = select(StoodWholeRow.chain, StoodWholeRow.since, type_coerce(StoodWholeRow.state, JSON))
-    for name, since, state in session.execute(kept.where(StoodWholeRow.chain.in_(names))):
+    snapshots = select(
+        StoodWholeRow.chain, StoodWholeRow.since, type_coerce(StoodWholeRow.state, JSON)
+    )
+    for name, since, state in session.execute(snapshots.where(StoodWholeRow.chain.in_(names))):
         whole[name][since] = sum_over([{"state": state}])
     state = type_coerce(StateBeforeRow.state, JSON)
     ago = select(StateBeforeRow.chain, StateBeforeRow.revision, state)
@@ -167,7 +173,7 @@ def _read_chains(session: Session, names: Sequence[str]) -> Iterator[Chain]:
             tuple(entries[name]),
             head.get(name),
             unlike.get(name),
-            sums.get(name, ""),
+            hashes.get(name, ""),
             tuple(stood[name]),
             whole[name],
             before.get(name),
@@ -194,7 +200,7 @@ def _broken_link(session: Session, chain: Chain) -> BrokenLink | None:
 
 
 def _broken_end(chain: Chain) -> BrokenLink | None:
-    """Entries cut off at the end leave a chain that holds; its head remembers them."""
+    """Check the chain against its head, which reveals entries cut off at the end."""
     head, there = chain.head, len(chain.entries)
     if head is None:
         return BrokenLink(chain.name, 1, "the head of the chain is missing")
@@ -208,16 +214,15 @@ def _broken_end(chain: Chain) -> BrokenLink | None:
 
 
 def _broken_mark(chain: Chain) -> BrokenLink | None:
-    """Check that the chain is the one that an earlier check had seen, and was not cut or written
-    anew with its head and all."""
+    """Check the chain against its marks, which reveal a rewrite that includes the head."""
     if chain.unlike is None:
         return None
     return BrokenLink(chain.name, chain.unlike, "an earlier check saw another entry here")
 
 
 def _broken_state(chain: Chain) -> BrokenLink | None:
-    """Check that what is kept of the subject is what the last act left, to the letter."""
-    # Who casts a paper changes nothing of the ballot.
+    """Check that the subject's stored state has the hash in the last audit entry."""
+    # Casting a paper does not change the ballot's row.
     acts = [sealed for sealed in chain.entries if sealed.entry.tag != CAST_TAG]
     if not acts or acts[-1].entry.state_sum in ("", chain.state_sum):
         return None
@@ -225,61 +230,59 @@ def _broken_state(chain: Chain) -> BrokenLink | None:
 
 
 def _broken_case(chain: Chain) -> BrokenLink | None:
-    """Check that a case's revision counts its entries, and that its columns say what its state
-    does."""
+    """Check that a case's revision counts its entries, and that its columns match its state."""
     noun = chain.name.partition(":")[0]
     if noun not in _CASES:
         return None
-    kept, length = chain.case, len(chain.entries)
-    if kept is None or kept.revision != length:
-        revision = 0 if kept is None else kept.revision
+    stored, length = chain.case, len(chain.entries)
+    if stored is None or stored.revision != length:
+        revision = 0 if stored is None else stored.revision
         return BrokenLink(chain.name, length, f"its subject stands at revision {revision}")
     row_kind, kind = _CASES[noun]
     try:
-        drawn = row_kind(state=type_adapter_for(kind).validate_python(chain.state))
+        derived = row_kind(state=type_adapter_for(kind).validate_python(chain.state))
     except ValidationError:
         return _report_end(chain.entries, "the state of its subject cannot be read")
-    for name in drawn.__mapper__.columns.keys():  # noqa: SIM118 (it is no dict)
+    for name in derived.__mapper__.columns.keys():  # noqa: SIM118 (it is no dict)
         if (
             name != "state"
-            and name in drawn.__dict__
-            and getattr(drawn, name) != getattr(kept, name)
+            and name in derived.__dict__
+            and getattr(derived, name) != getattr(stored, name)
         ):
             return _report_end(chain.entries, f"its subject's {name} is not what the state says")
     return None
 
 
 def _broken_past(chain: Chain) -> BrokenLink | None:
-    """Check that lists say of past days what the book says, where it was read already."""
-    told = evenings([sealed.entry for sealed in chain.entries]) if chain.stood else ()
-    said = [(one.since, one.until, one.last.stage_to) for one in told]
-    if said == [(row.since, row.until, row.stage) for row in chain.stood]:
+    """Check that a nomination's daily history, if it has one, matches its audit entries."""
+    periods = evenings([sealed.entry for sealed in chain.entries]) if chain.stood else ()
+    expected = [(one.since, one.until, one.last.stage_to) for one in periods]
+    if expected == [(row.since, row.until, row.stage) for row in chain.stood]:
         return None
     return _report_end(chain.entries, "what lists say of its past is not what the book says")
 
 
 def _broken_whole(chain: Chain) -> BrokenLink | None:
-    """Check that what is kept whole of a day is what the last act of that day left, as far back as
-    it is kept."""
+    """Check that each daily snapshot has the state hash of that day's last entry."""
     if chain.name.partition(":")[0] not in KEPT_WHOLE:
         return None
-    kept = max(1, len(chain.stood_whole))
-    for one in [*evenings([sealed.entry for sealed in chain.entries])][-kept:]:
+    days = max(1, len(chain.stood_whole))
+    for one in [*evenings([sealed.entry for sealed in chain.entries])][-days:]:
         if one.last.state_sum not in ("", chain.stood_whole.get(one.since)):
             return _report_end(chain.entries, f"what is kept of it on {one.since} was changed")
     return None
 
 
 def _broken_before(chain: Chain) -> BrokenLink | None:
-    """Check that the state to which an act can be taken back is what the act before it left."""
-    revision, kept = chain.before or (0, "")
-    if revision and chain.entries[revision - 1].entry.state_sum not in ("", kept):
+    """Check that the state that an undo would restore has the hash in its audit entry."""
+    revision, state_hash = chain.before or (0, "")
+    if revision and chain.entries[revision - 1].entry.state_sum not in ("", state_hash):
         return _at(chain.entries[revision - 1], "what is kept of how it stood then was changed")
     return None
 
 
 def _broken_bloc(session: Session, chain: Chain) -> BrokenLink | None:
-    """Check that each year of a bloc is led by whom the last act on it named."""
+    """Check that each year of a bloc has the leaders that the last act on it named."""
     noun, _, bloc_id = chain.name.partition(":")
     rotations = [one for one in chain.entries if noun == "bloc" and "year" in one.entry.facts]
     last = {sealed.entry.facts["year"]: sealed for sealed in rotations}
@@ -292,21 +295,22 @@ def _broken_bloc(session: Session, chain: Chain) -> BrokenLink | None:
 
 
 def _broken_absence(chain: Chain) -> BrokenLink | None:
-    """Check that whoever stands in for somebody was named for that time, and for an office that
-    person has."""
+    """Check that each substitute was recorded for that period, in an office of the absentee."""
     own = {(one.role, one.scope_id) for one in chain.held if not one.in_place_of}
     entries = [sealed.entry for sealed in chain.entries]
     for one in chain.held:
-        there = Substitute(one.account_id, from_row(one, Appointment))
+        substitute = Substitute(one.account_id, from_row(one, Appointment))
         is_own = (one.role, one.scope_id) in own
-        if one.in_place_of and not (is_own and was_entered(there, entries)):
+        if one.in_place_of and not (is_own and was_entered(substitute, entries)):
             return _report_end(chain.entries, f"nobody entered that {one.account_id} stands in")
     return None
 
 
 def _examining(documents: DocumentStore) -> Callable[[str], str]:
-    """Return the function that says how a document is at fault. The store proves each by its
-    sum."""
+    """Return a cached function that reports a document as "missing", "altered" or "".
+
+    The store verifies each document's hash when it is opened.
+    """
 
     @lru_cache(REMEMBERED)
     def fault_of(sha256: str) -> str:
@@ -322,16 +326,16 @@ def _examining(documents: DocumentStore) -> Callable[[str], str]:
 
 
 def _broken_document(
-    session: Session, chain: Chain, fault_of: Callable[[str], str]
+    session: Session, chain: Chain, check_document: Callable[[str], str]
 ) -> BrokenLink | None:
     for document in _list_documents(session, chain):
-        if fault := fault_of(document.sha256):
-            return _report_end(chain.entries, f"its document {document.sha256} is {fault}")
+        if problem := check_document(document.sha256):
+            return _report_end(chain.entries, f"its document {document.sha256} is {problem}")
     return None
 
 
 def _list_documents(session: Session, chain: Chain) -> Iterator[DocumentReference]:
-    """The documents of a chain, all by words that are sealed: nobody can make it forget one."""
+    """Yield a chain's documents, from hashed data only, so that none can be hidden unnoticed."""
     for sealed in chain.entries:
         yield from sealed.entry.attachments
     noun, _, subject = chain.name.partition(":")
@@ -351,8 +355,10 @@ COUNTED_TAG = "process:ballot:counted"
 def broken_ballot(
     session: Session, chain: str, entries: Sequence[SealedEntry]
 ) -> BrokenLink | None:
-    """Where papers and book disagree, or None. A ballot of before sealing has no key: its papers
-    cannot be checked, and its chain was."""
+    """Check a ballot's roll and papers against its audit chain.
+
+    A ballot from before papers were encrypted has no key, and only its chain can be checked.
+    """
     noun, _, ballot_id = chain.partition(":")
     row = session.get(BallotRow, ballot_id) if noun == "ballot" and entries else None
     if row is None or not row.public_key:
@@ -394,13 +400,13 @@ def _against_published(
     counted = next((one for one in entries if one.entry.tag == COUNTED_TAG), None)
     if counted is None:
         return _report_end(entries, "the ballot is counted, and no entry says so")
-    kept = session.get(CountRow, row.id)
-    if kept is None:
+    count_row = session.get(CountRow, row.id)
+    if count_row is None:
         return _at(counted, "the published count is gone")
-    if count_file.sum_of(kept.published) != counted.entry.facts.get(PUBLISHED_FACT):
+    if count_file.sum_of(count_row.published) != counted.entry.facts.get(PUBLISHED_FACT):
         return _at(counted, "the published count was changed")
     try:
-        published = count_file.from_text(kept.published)
+        published = count_file.from_text(count_row.published)
     except CountFileFault as fault:
         return _at(counted, str(fault))
     return _against_sums(entries, published.sealed, "in the published list") or _against_recount(
@@ -419,25 +425,25 @@ def _against_recount(
 
 
 def _against_sums(
-    entries: Sequence[SealedEntry], sums: Sequence[str], where: str
+    entries: Sequence[SealedEntry], hashes: Sequence[str], where: str
 ) -> BrokenLink | None:
-    """Check that each cast names one sealed paper, and that each sealed paper was cast."""
-    there = set(sums)
+    """Check that each cast names one encrypted paper, and that each such paper was cast."""
+    remaining = set(hashes)
     for sealed in entries:
         if sealed.entry.tag == CAST_TAG:
             paper = sealed.entry.facts.get(PAPER_FACT, "")
-            if paper not in there:
+            if paper not in remaining:
                 return _at(sealed, f"the paper cast here is not {where}")
-            there.discard(paper)
-    if there:
-        return _report_end(entries, f"{len(there)} papers {where} were never cast")
+            remaining.discard(paper)
+    if remaining:
+        return _report_end(entries, f"{len(remaining)} papers {where} were never cast")
     return None
 
 
-def _at(sealed: SealedEntry, fault: str) -> BrokenLink:
-    return BrokenLink(sealed.entry.chain, sealed.sequence, fault)
+def _at(sealed: SealedEntry, problem: str) -> BrokenLink:
+    return BrokenLink(sealed.entry.chain, sealed.sequence, problem)
 
 
-def _report_end(entries: Sequence[SealedEntry], fault: str) -> BrokenLink:
-    """Report a fault of the subject as a whole, at the end of its chain."""
-    return _at(entries[-1], fault)
+def _report_end(entries: Sequence[SealedEntry], problem: str) -> BrokenLink:
+    """Report a problem of the subject as a whole, at the end of its chain."""
+    return _at(entries[-1], problem)

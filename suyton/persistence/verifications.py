@@ -1,4 +1,4 @@
-"""Walks over the whole book that were made, the latest first."""
+"""Runs verifications of the whole audit log, and stores their results."""
 
 from collections.abc import Callable, Iterable, Iterator
 from datetime import UTC, datetime
@@ -21,11 +21,11 @@ from suyton.ports import DocumentStore
 from suyton.transparency.notes import Checkpoint
 
 LINKS_KEPT = 100
-"""Enough to see what happened; ``suyton verify`` names them all."""
+"""How many findings of each kind are stored; ``suyton verify`` prints them all."""
 
 
 class SqlVerifications(Queries):
-    """The port ``Verifications``, and what pages ask of it."""
+    """The Verifications port on SQLAlchemy, and the queries that pages need."""
 
     def __init__(
         self,
@@ -51,9 +51,11 @@ class SqlVerifications(Queries):
         tell: Callable[[int], object] = int,
         kept: Iterable[Checkpoint] = (),
     ) -> Iterator[BrokenLink]:
-        """Whatever does not hold, as :meth:`RegisterQueries.broken_links` finds it, and then the book as a
-        whole, by its log and the checkpoints ``kept`` elsewhere. At the end the chains that hold are
-        marked, and the log signs what there is."""
+        """Verify each chain, then the audit log as a whole, and yield the broken links.
+
+        The whole is checked against the hash ``before``, the transparency log and the given
+        external checkpoints. At the end, the intact chains are marked and a checkpoint is signed.
+        """
         broken = set()
         for link in self._records.broken_links(documents, tell):
             broken.add(link.chain)
@@ -65,9 +67,9 @@ class SqlVerifications(Queries):
         self._log.checkpoint()
 
     def latest(self, limit: int = 1) -> tuple[Verification, ...]:
-        """List the results of the last walks, the latest first."""
-        wanted = select(VerificationRow).order_by(VerificationRow.ended_at.desc()).limit(limit)
-        return self._list_as(Verification, wanted)
+        """List the results of the last verifications, latest first."""
+        query = select(VerificationRow).order_by(VerificationRow.ended_at.desc()).limit(limit)
+        return self._list_as(Verification, query)
 
     def _kept(self, key: str) -> Verification | None:
         with self._transactions.read() as session:
@@ -95,8 +97,10 @@ class SqlVerifications(Queries):
         return found
 
     def _destroy_what_is_left(self, documents: DocumentStore | None) -> Iterator[str]:
-        """Destroy the files of destroyed dossiers that are there again, as after a restore; names
-        those that stay."""
+        """Delete files of destroyed dossiers that have reappeared, as after a restore.
+
+        Yields those that could not be deleted.
+        """
         for chain, sha256 in self._list_rows(FILES_TO_DESTROY):
             if documents and documents.has(sha256):
                 try:

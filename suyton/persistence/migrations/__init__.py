@@ -1,5 +1,5 @@
-"""Schema history, run by ``Database.migrate()``; there is no alembic.ini to keep in step.
+"""Alembic migrations, run by ``Database.migrate()``. There is no alembic.ini.
 
-It goes forward only: a step back would drop tables of a book that nobody may erase. What was
-wrong is set right by a further step.
+There are no downgrades, since they would drop audit tables that nobody may erase. A mistake is
+fixed by a further migration.
 """

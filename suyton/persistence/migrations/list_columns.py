@@ -1,5 +1,7 @@
-"""Columns for lists of nominations, as migrations add them. The class of the row says what a column
-is, and whether it is kept for each day."""
+"""Migration helpers that add columns for lists of nominations.
+
+The row classes define each column's type, and whether it has a daily history.
+"""
 
 import sqlalchemy as sa
 from alembic import op
@@ -10,10 +12,10 @@ NOW, STOOD = NominationRow.__tablename__, StoodRow.__tablename__
 
 
 def add_list_column(name: str, default: str | sa.ColumnElement[bool] | None = None) -> None:
-    """Add a column of :class:`NominationRow`, and have it drawn for the cases that there are.
+    """Add a column of :class:`NominationRow`, and mark existing cases for backfilling.
 
-    ``default`` stands in the rows that the version before goes on writing, and in days that are past;
-    a column that may be empty needs none.
+    ``default`` applies to rows that the previous version still writes, and to past days. A nullable
+    column needs none.
     """
     described = NominationRow.__table__.columns[name]
     is_kept_daily = name in StandingOfNomination.__annotations__
@@ -28,15 +30,14 @@ def add_list_column(name: str, default: str | sa.ColumnElement[bool] | None = No
 
 
 def write_standing_trigger() -> None:
-    """Have the database copy :class:`StandingOfNomination` with each line of the book, as far as the
-    schema has its columns by now.
+    """Create the trigger that copies :class:`StandingOfNomination` into the daily history.
 
-    It does so in the transaction of the act itself, whichever version of the service writes. A line
-    dated before the one that it follows counts from that one's day on. A case whose earlier days were
-    not read from the book yet waits until they are.
+    It copies the columns that the schema has so far. It runs with each audit entry, in the act's
+    transaction, whichever version of the service writes. An entry dated before its predecessor
+    counts from the predecessor's day. A case whose history was not backfilled yet is skipped.
     """
-    there = {column["name"] for column in sa.inspect(op.get_bind()).get_columns(STOOD)}
-    copied = [name for name in StandingOfNomination.__annotations__ if name in there]
+    existing = {column["name"] for column in sa.inspect(op.get_bind()).get_columns(STOOD)}
+    copied = [name for name in StandingOfNomination.__annotations__ if name in existing]
     standing = ("NEW.stage_to" if name == "stage" else name for name in copied)
     is_sqlite = op.get_bind().dialect.name == "sqlite"
     subject = "substr(NEW.chain, 12)"

@@ -1,4 +1,4 @@
-"""Box and roll. Nothing in a paper's row leads to the voter, and nothing in the roll to a paper."""
+"""Tables for ballots and rolls. No column links a paper's row to a voter's row."""
 
 from datetime import datetime
 
@@ -26,19 +26,22 @@ class BallotRow(StateRow):
     stage: Mapped[BallotStage] = mapped_column(EnumText(BallotStage))
     tally: Mapped[Tally | None] = mapped_column(Structured(Tally))
     public_key: Mapped[str]
-    """In hexadecimal. Papers are sealed to it; the secret key is kept outside the database."""
+    """In hexadecimal. Papers are encrypted to it; the private key is stored outside the database.
+    """
     paper_bytes: Mapped[int]
-    """The length of every paper before it is sealed."""
+    """The length of every paper before encryption."""
     state: Mapped[Ballot] = kept_as_value(Ballot)
-    """As it was opened, with its rules: packs change, a ballot's rule does not. Its roll is not in
-    it but in rows, since casting marks one line."""
+    """The ballot with the rules that it was opened under, which later rule packs do not change.
+
+    The roll is stored in rows instead, since casting updates one voter.
+    """
     roll: Mapped[list["RollRow"]] = relationship(
         order_by="RollRow.position", cascade="all, delete-orphan", lazy="select"
     )
 
 
 class RollRow(Base):
-    """Who may vote, and whether they have. Never what."""
+    """Who may vote, and whether they have; never how."""
 
     __tablename__ = "ballot_roll"
 
@@ -52,9 +55,9 @@ class RollRow(Base):
 
 
 class PaperRow(Base):
-    """One sealed paper, under its own SHA-256 and without a time; gone once it is counted.
+    """One encrypted paper, keyed by its SHA-256 hash, without a timestamp. Deleted at the count.
 
-    SQLite would number the rows in the order of casting, so there the table has no row ids.
+    On SQLite the table has no row ids, which would reveal the order of casting.
     """
 
     __tablename__ = "ballot_papers"
@@ -66,7 +69,7 @@ class PaperRow(Base):
 
 
 class CountRow(Base):
-    """What is published of a counted ballot, as the very text whose sum stands in the book."""
+    """The published count of a ballot, as the exact text whose hash is in the audit log."""
 
     __tablename__ = "ballot_counts"
 
@@ -77,7 +80,7 @@ class CountRow(Base):
 
 
 class TurnoutRow(Base):
-    """The outbox: turnout that a workflow has yet to hear of."""
+    """The outbox of turnout updates that have yet to be signalled to a workflow."""
 
     __tablename__ = "turnout_outbox"
 

@@ -1,8 +1,7 @@
-"""The declarative base: one naming convention, how Python types become columns, and rows that
-keep a state of the domain as one value.
+"""The declarative base: constraint names, column types, and rows that store a state as JSON.
 
-Rows refer by foreign key to their own parent only. A noun is written by its own workflow in
-its own time, so a key from one noun to another would make one writer wait for another.
+Foreign keys point only to a row's own parent. Each type of case is written by its own workflow, so
+a foreign key between two types would make one writer wait for another.
 """
 
 from datetime import UTC, datetime
@@ -19,14 +18,13 @@ from sqlalchemy.types import TypeDecorator, TypeEngine
 EnumT = TypeVar("EnumT", bound=StrEnum)
 
 BIG_ID = BigInteger().with_variant(Integer(), "sqlite")
-"""A counting key. SQLite numbers rows by itself only under the type name INTEGER."""
+"""The type of an auto-increment key. SQLite auto-increments only the type INTEGER."""
 
 
 class UtcDateTime(TypeDecorator[datetime]):
-    """An aware moment, to the microsecond, given back in UTC.
+    """A timezone-aware datetime with microseconds, returned in UTC.
 
-    PostgreSQL keeps it as TIMESTAMPTZ; SQLite as ISO text of one fixed width, which sorts in
-    the order of time.
+    PostgreSQL stores it as TIMESTAMPTZ, and SQLite as fixed-width ISO text, which sorts by time.
     """
 
     impl = DateTime(timezone=True)
@@ -53,7 +51,7 @@ class UtcDateTime(TypeDecorator[datetime]):
 
 
 class EnumText(TypeDecorator[EnumT], Generic[EnumT]):
-    """A StrEnum kept as its word. A database enum would need a migration for every new word."""
+    """A StrEnum stored as its value. A database enum would need a migration for every new value."""
 
     impl = String
     cache_ok = True
@@ -70,7 +68,7 @@ class EnumText(TypeDecorator[EnumT], Generic[EnumT]):
 
 
 class DeadlineDateTime(UtcDateTime):
-    """Until when; None is kept as the end of time, so what has no limit sorts last everywhere."""
+    """A deadline. None is stored as the year 9999, so that it sorts last on every database."""
 
     cache_ok = True
     never = datetime(9999, 1, 1, tzinfo=UTC)
@@ -85,15 +83,15 @@ class DeadlineDateTime(UtcDateTime):
 
 @cache
 def type_adapter_for(kind: Any) -> TypeAdapter[Any]:
-    """Return what reads and writes a type as JSON. Building one is dear, so each is built once."""
+    """Return the Pydantic adapter for a type. Cached, since building one is expensive."""
     return TypeAdapter(kind)
 
 
 class Structured(TypeDecorator[Any]):
-    """A value of the domain, such as a whole case, kept as JSON by its declared type.
+    """A domain value, such as a whole case, stored as JSON according to its declared type.
 
-    What a value lacks because it was kept before the field was there takes the field's default.
-    PostgreSQL sorts the keys of a mapping; nothing may rest on their order.
+    A field that was added after the value was stored takes its default. PostgreSQL reorders the
+    keys of a mapping, so nothing may depend on their order.
     """
 
     impl = JSON
@@ -145,11 +143,11 @@ class Base(DeclarativeBase):
 
 
 class StateRow(Base):
-    """A row that keeps a state as one value, with a column for each thing that SQL asks of it.
+    """A row that stores a state as JSON, with a column for each field that queries need.
 
-    A column that is named like something of the state is drawn from it whenever the state is
-    set, so the two cannot disagree. A new field of a state needs neither column nor migration
-    unless it is to be searched, sorted or constrained by.
+    A column named like an attribute of the state is copied from it whenever the state is set, so
+    the two cannot disagree. A new field needs neither column nor migration unless it is used for
+    filtering, sorting or a constraint.
     """
 
     __abstract__ = True
@@ -165,5 +163,5 @@ class StateRow(Base):
 
 
 def kept_as_value(kind: type) -> Any:
-    """The column of a state. It may be large, so only a question that names it reads it."""
+    """Declare a JSON state column. It may be large, so it is loaded only when needed."""
     return mapped_column(Structured(kind), deferred=True)

@@ -1,4 +1,4 @@
-"""The book: audit entries, which triggers keep from being changed, and the head of each chain."""
+"""Tables for the audit log, which triggers protect from changes, and for tasks and notices."""
 
 from datetime import datetime
 
@@ -20,7 +20,7 @@ from suyton.persistence.tables.base import (
 
 
 class ChainRow(Base):
-    """The head of a chain. Its row lock is the one place where writers of a chain queue."""
+    """The head of an audit chain. Its row lock serialises the chain's writers."""
 
     __tablename__ = "audit_chains"
 
@@ -30,15 +30,17 @@ class ChainRow(Base):
 
 
 FOR_ANOTHER = "on_behalf_of NOT IN ('', scope_id, account_id)"
-"""Who acts as they are appointed acts on behalf of their own unit or body, or of themselves. An
-index serves this very condition, so it is said in one place."""
+"""The condition for acts on behalf of anyone but the actor or their own unit or body.
+
+A partial index needs exactly this text, so it is defined once.
+"""
 
 
 class EntryRow(Base):
-    """One sealed entry.
+    """One hash-chained audit entry.
 
-    ``noun``, ``unit_id``, ``bloc_id`` and ``award_id`` stand outside the hash: they are drawn
-    from the chain's subject when it is written and serve filters only.
+    ``noun``, ``unit_id``, ``bloc_id`` and ``award_id`` are not hashed: they are copied from the
+    chain's subject when the entry is written, and only serve filters.
     """
 
     __tablename__ = "audit_entries"
@@ -87,7 +89,7 @@ class EntryRow(Base):
 
 
 class PlaceRow(Base):
-    """The place of an entry in the one order over the whole book; empty until it is given."""
+    """An entry's position in the global order of the audit log; NULL until it is assigned."""
 
     __tablename__ = "audit_places"
     __table_args__ = (Index("ix_audit_places_awaited", "entry_id", **only_where("place IS NULL")),)
@@ -97,18 +99,18 @@ class PlaceRow(Base):
 
 
 class RestoreRow(Base):
-    """The register was put back: what came later had been told to others, and is told no more."""
+    """A restore from backup, after which public positions skip those that were already used."""
 
     __tablename__ = "audit_restores"
 
     place: Mapped[int] = mapped_column(BIG_ID, primary_key=True, autoincrement=False)
-    """The last that the register had then."""
+    """The last position in the restored database."""
     skipped: Mapped[int] = mapped_column(BIG_ID)
-    """By so much others count every later place further, so that none means two entries."""
+    """The offset added to every later position, so that no public one means two entries."""
 
 
 class TileRow(Base):
-    """What a full tile of the transparency log comes to. It never changes."""
+    """The hash of a full tile of the transparency log. It never changes."""
 
     __tablename__ = "log_tiles"
 
@@ -119,12 +121,12 @@ class TileRow(Base):
 
 
 class CheckpointRow(Base):
-    """What the transparency log has signed, with the witnesses who saw it then."""
+    """A signed checkpoint of the transparency log, with its witnesses' signatures."""
 
     __tablename__ = "log_checkpoints"
 
     origin: Mapped[str] = mapped_column(primary_key=True)
-    """The name of the log: a new one begins where an old one cannot go on."""
+    """The name of the log. A new one is begun when the old one cannot be continued."""
     size: Mapped[int] = mapped_column(BIG_ID, primary_key=True, autoincrement=False)
     at: Mapped[datetime]
     key: Mapped[str]
@@ -133,7 +135,7 @@ class CheckpointRow(Base):
 
 
 class VerificationRow(Base):
-    """What one walk over the whole book came to."""
+    """The result of one verification of the whole audit log."""
 
     __tablename__ = "verifications"
 
@@ -150,7 +152,7 @@ class VerificationRow(Base):
 
 
 class BackupRow(Base):
-    """When ``suyton backup`` had copied everything."""
+    """The time of a completed ``suyton backup``."""
 
     __tablename__ = "backups"
 
@@ -158,7 +160,7 @@ class BackupRow(Base):
 
 
 class MarkRow(Base):
-    """How a chain ended when the book was checked. Like entries, marks are only ever added."""
+    """A chain's head at a verification. Like audit entries, marks are append-only."""
 
     __tablename__ = "audit_marks"
     __table_args__ = (UniqueConstraint("chain", "length"),)

@@ -1,4 +1,4 @@
-"""Nominations, rounds, sittings and decisions: the whole state, and beside it what lists ask."""
+"""Tables for nominations, rounds, sittings and decisions: the state, and columns for lists."""
 
 from abc import abstractmethod
 from datetime import date, datetime
@@ -36,12 +36,17 @@ class CaseRow(StateRow):
 
     revision: Mapped[int]
     drawn_revision: Mapped[int]
-    """The revision that the columns were drawn from. A version that knows fewer columns leaves it
-    behind, and the next migration draws them again."""
+    """The revision that the columns were derived from.
+
+    A version that knows fewer columns leaves it stale, and the next migration run derives them
+    again.
+    """
     is_closed: Mapped[bool]
     search_text: Mapped[str]
-    """What people look for it by, a blank before each word, without case and diacritics: no two
-    databases fold them alike."""
+    """The searchable words, each after a space, without case and diacritics.
+
+    They are folded in Python, since the databases fold differently.
+    """
     state: Mapped[Any] = kept_as_value(object)
 
     @validates("state")
@@ -53,11 +58,11 @@ class CaseRow(StateRow):
 
     @abstractmethod
     def said(self, state: Any) -> tuple[str, ...]:
-        """The words that it can be found by."""
+        """Return the texts that a search finds the case by."""
 
 
 class StandingOfNomination:
-    """What an act may change of what lists ask of a nomination, and the sort that it is of."""
+    """The list columns of a nomination that have a daily history."""
 
     round_id: Mapped[str]
     bloc_id: Mapped[str]
@@ -70,7 +75,7 @@ class StandingOfNomination:
     stage: Mapped[NominationStage] = mapped_column(EnumText(NominationStage))
     stage_since: Mapped[datetime]
     due_at: Mapped[datetime | None] = mapped_column(DeadlineDateTime(), nullable=False)
-    """The earliest limit of the tasks that wait on it."""
+    """The earliest deadline of its tasks."""
     proposed_at: Mapped[datetime]
     decided_at: Mapped[datetime | None]
     is_closed: Mapped[bool]
@@ -87,7 +92,7 @@ class NominationRow(StandingOfNomination, CaseRow):
         Index(None, "year", "id"),
         Index(None, "round_id"),
         Index(None, "proposed_at", "id"),
-        # What is asked of one sort is nearly always its newest.
+        # A filtered list nearly always shows the newest first.
         Index(None, "year", "proposed_at"),
         Index(None, "unit_id", "proposed_at"),
         Index(None, "bloc_id", "proposed_at"),
@@ -104,7 +109,7 @@ class NominationRow(StandingOfNomination, CaseRow):
     honoured_name: Mapped[str]
     title: Mapped[str]
     sort_name: Mapped[str]
-    """The honoured name's place in the alphabet."""
+    """The alphabetical sort key of the honoured name."""
     pack_id: Mapped[str]
     pack_sha256: Mapped[str]
     reason: Mapped[str]
@@ -126,9 +131,9 @@ class NominationRow(StandingOfNomination, CaseRow):
 
 
 class StoodRow(StandingOfNomination, Base):
-    """How a nomination stood at the end of each day from ``since`` until the one before ``until``.
+    """A nomination's list columns at the end of each day in the range [``since``, ``until``).
 
-    The database writes it with each line of the book (``migrations/list_columns.py``), whoever writes.
+    A trigger writes it with each audit entry (``migrations/list_columns.py``).
     """
 
     __tablename__ = "nominations_stood"
@@ -147,13 +152,13 @@ class StoodRow(StandingOfNomination, Base):
     nomination_id: Mapped[str] = mapped_column(primary_key=True)
     since: Mapped[date] = mapped_column(primary_key=True)
     until: Mapped[date]
-    """The end of time while it stands so."""
+    """The year 9999 for the current period."""
 
 
 class StoodWholeRow(Base):
-    """A round, sitting, decision or movement at the end of a day on which something was done to it.
+    """A snapshot of a round, sitting, decision or movement at the end of a day with an act.
 
-    The database writes it with the line of the book (migration 0025), whoever writes.
+    A trigger writes it with each audit entry (migration 0025).
     """
 
     __tablename__ = "cases_stood"
@@ -164,7 +169,7 @@ class StoodWholeRow(Base):
 
 
 class StateBeforeRow(Base):
-    """A case as it was before the last act on it that could be taken back."""
+    """The state of a case before its last act that can be undone."""
 
     __tablename__ = "states_before"
 
@@ -174,10 +179,10 @@ class StateBeforeRow(Base):
 
 
 class NominationCountRow(Base):
-    """How many nominations of each sort there are.
+    """The precomputed number of nominations in each category.
 
-    The database keeps count itself (migration 0002), whoever writes: to count the cases of ten
-    years for every list that is opened would take longer than all else on the page.
+    Triggers maintain it (migration 0002): counting ten years of cases for every list would take
+    longer than the rest of the page.
     """
 
     __tablename__ = "nomination_counts"
@@ -259,7 +264,7 @@ class DecisionRow(CaseRow):
 
 
 class ReservationRow(Base):
-    """A nomination that a sitting's agenda or a decision's draft has taken for itself."""
+    """The reservation of a nomination by a sitting's agenda or a decision's draft."""
 
     __tablename__ = "claims"
     __table_args__ = (Index(None, "holder"),)
@@ -272,20 +277,23 @@ class ReservationRow(Base):
 
 
 class DecisionNumberRow(Base):
-    """The number of a series given last in a calendar year; its row lock gives none twice."""
+    """The last number of a series in a calendar year. Its row lock prevents duplicates."""
 
     __tablename__ = "decision_numbers"
 
     province_id: Mapped[str] = mapped_column(primary_key=True)
     year: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
     symbol: Mapped[str] = mapped_column(primary_key=True)
-    """What stands after the number, such as ``QĐ-UBND``, or the golden book; each has its series."""
+    """The suffix of the number, such as ``QĐ-UBND``, or the golden book; each has its own series.
+    """
     last: Mapped[int]
 
 
 class NumberGivenRow(Base):
-    """A number and the decision that has it, in the golden book the decision and the nomination:
-    neither is ever given a second time."""
+    """A number and its holder, both unique.
+
+    The holder is a decision or, in the golden book, a decision and a nomination.
+    """
 
     __tablename__ = "numbers_given"
 
@@ -297,7 +305,7 @@ class NumberGivenRow(Base):
 
 
 class DecisionFileRow(Base):
-    """A file of a decision, by its SHA-256, and how far on its way it was."""
+    """The SHA-256 hash of a decision's file, and the stage that the file belongs to."""
 
     __tablename__ = "decision_files"
 

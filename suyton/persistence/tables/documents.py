@@ -1,4 +1,4 @@
-"""Who handed a file in, which cases name it, and forms not sent yet."""
+"""Tables for uploads, references to files, and form drafts."""
 
 from datetime import datetime
 
@@ -13,7 +13,7 @@ Typed = tuple[tuple[str, str], ...]
 
 
 class HandedInRow(Base):
-    """A file that an account handed in, and what it was called then."""
+    """A file that an account uploaded, with the name that it had then."""
 
     __tablename__ = "documents_handed_in"
     __table_args__ = (Index(None, "account_id", "at"),)
@@ -27,7 +27,7 @@ class HandedInRow(Base):
 
 
 class DocumentUseRow(Base):
-    """A chain of the book in which some entry, or a sheet that an entry names, names a file."""
+    """A reference to a file from an audit chain, by an entry or by an entry's score sheet."""
 
     __tablename__ = "document_uses"
 

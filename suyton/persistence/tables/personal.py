@@ -1,4 +1,4 @@
-"""What belongs to one person alone."""
+"""Tables for per-user data: bookmarks, e-mails, reads of records and bulk acts."""
 
 from datetime import date, datetime
 
@@ -17,11 +17,11 @@ from suyton.persistence.tables.base import (
 )
 
 LONG_AGO = "2026-01-01T00:00:00.000000+00:00"
-"""When those chose their letters who did so before that was noted."""
+"""The default ``chosen_at`` of e-mail preferences that are older than that column."""
 
 
 class KeptLinkRow(Base):
-    """A page that somebody wants to find again under a name of their own."""
+    """A user's named bookmark."""
 
     __tablename__ = "kept_links"
     __table_args__ = (UniqueConstraint("account_id", "address"),)
@@ -42,7 +42,7 @@ class NoticesSeenRow(Base):
 
 
 class MailWishRow(Base):
-    """Who wants to be written to, and where."""
+    """A user's e-mail address and preferences."""
 
     __tablename__ = "mail_wishes"
 
@@ -56,7 +56,7 @@ class MailWishRow(Base):
 
 
 class LetterRow(Base):
-    """What somebody was written, so that nothing is told twice."""
+    """An e-mail that was sent, stored so that nothing is reported twice."""
 
     __tablename__ = "letters"
 
@@ -71,7 +71,7 @@ class LetterRow(Base):
 
 
 class RecordReaderRow(Base):
-    """Somebody outside a unit read on a day of a measure against it or one of its people."""
+    """A day on which a user outside a unit read a disciplinary measure on it or its people."""
 
     __tablename__ = "record_readers"
 
@@ -81,7 +81,7 @@ class RecordReaderRow(Base):
 
 
 class ManyActsRow(StateRow):
-    """One act on many cases, and what came of each."""
+    """A bulk act on many cases, with the result for each."""
 
     __tablename__ = "many_acts"
     __table_args__ = (Index(None, "account_id"),)

@@ -1,4 +1,4 @@
-"""What is on record of persons, households and collectives, and what is used up by a case."""
+"""Tables for the records of persons, households and collectives, and what cases use up."""
 
 from datetime import datetime
 
@@ -12,7 +12,7 @@ from suyton.persistence.tables.base import Base, EnumText, Json
 
 
 class SubjectRow(Base):
-    """Whose record it is. Units come here with their first fact, people with a nomination."""
+    """The owner of a record. A unit is added with its first fact, a person with a nomination."""
 
     __tablename__ = "subjects"
     __table_args__ = (Index(None, "unit_id"),)
@@ -26,7 +26,7 @@ class SubjectRow(Base):
 
 
 class FactRow(Base):
-    """One fact. Its columns are what people search by; the rest stands in ``content``."""
+    """One fact. The columns serve queries; the details are in ``content``."""
 
     __tablename__ = "facts"
     __table_args__ = (Index(None, "subject_id", "year"),)
@@ -46,7 +46,7 @@ class FactRow(Base):
 
 
 class ClosedYearRow(Base):
-    """A year of which everything is on record."""
+    """A year for which a subject's record is complete."""
 
     __tablename__ = "closed_years"
 
@@ -56,8 +56,11 @@ class ClosedYearRow(Base):
 
 
 class UseRow(Base):
-    """An achievement or an initiative that a live case stands on. Its key keeps it to one case, unless
-    several may share it: then ``what`` names it too, and the key is the case."""
+    """An achievement or initiative that a live case has claimed.
+
+    The primary key limits it to one case. If several may share it, ``what`` also holds its key, and
+    ``key`` is the case's id.
+    """
 
     __tablename__ = "uses"
     __table_args__ = (Index(None, "nomination_id"),)

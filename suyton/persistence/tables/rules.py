@@ -1,4 +1,4 @@
-"""What provinces set for themselves, and the archive of rules that ever held. No row is changed."""
+"""Append-only tables for provinces' own rules and for all rules that were ever in force."""
 
 from datetime import datetime
 
@@ -11,7 +11,7 @@ from suyton.persistence.tables.base import Base, Structured
 
 
 class OwnRulesRow(Base):
-    """One edition of all that a province has set for itself; the newest holds."""
+    """One edition of a province's own rules. The newest is in force."""
 
     __tablename__ = "own_rules"
 
@@ -30,7 +30,7 @@ class RulebookRow(Base):
 
 
 class CarriedRulesRow(Base):
-    """The part of a rulebook that workflows carry, to the letter: histories name it by its sum."""
+    """The exact text of the rules that workflows carry. Temporal histories refer to it by hash."""
 
     __tablename__ = "carried_rules"
 
@@ -39,7 +39,7 @@ class CarriedRulesRow(Base):
 
 
 class RuleEditionRow(Base):
-    """A rule pack laid open for reading, provision by provision."""
+    """A rule pack in readable form, provision by provision."""
 
     __tablename__ = "rule_editions"
 

@@ -1,4 +1,4 @@
-"""Whose certificate is whose, and how far batches of signatures have come."""
+"""Tables for certificates, revocation data, signing batches and papers read."""
 
 from datetime import datetime
 
@@ -67,7 +67,7 @@ class SigningBatchRow(Base):
     begun_at: Mapped[datetime]
     beat_at: Mapped[datetime]
     stop_asked: Mapped[bool]
-    """The one column that others than the batch's own process write."""
+    """The only column that is written from outside the batch's own process."""
     ended_at: Mapped[datetime | None]
 
 
@@ -85,7 +85,7 @@ class SigningBatchItemRow(Base):
 
 
 class ReadPaperRow(Base):
-    """Which papers a person has opened at the signing desk."""
+    """A paper that a user has opened on the signing page."""
 
     __tablename__ = "read_papers"
 

@@ -1,4 +1,4 @@
-"""Who is sent word of what happens, up to where, and what has not arrived."""
+"""Tables for webhook subscriptions, undelivered events and the portal's backlog."""
 
 from datetime import datetime
 
@@ -10,7 +10,7 @@ from suyton.persistence.tables.base import BIG_ID, Base, Json, StateRow, kept_as
 
 
 class SubscriptionRow(StateRow):
-    """What the courier needs stands outside the state: no act moves it, and the book seals none of it."""
+    """A webhook subscription. Its delivery columns are outside ``state``, and are not hashed."""
 
     __tablename__ = "subscriptions"
 
@@ -19,31 +19,31 @@ class SubscriptionRow(StateRow):
     is_closed: Mapped[bool]
     reached: Mapped[int] = mapped_column(BIG_ID, default=0)
     signing_keys: Mapped[Json] = mapped_column(default=dict)
-    """What signs, closed, by the public key that goes with it."""
+    """The encrypted private signing keys, by public key."""
     rests_until: Mapped[datetime | None] = mapped_column(default=None)
-    """The receiver has asked to be left in peace so long."""
+    """The receiver has asked that nothing be sent before this time."""
 
 
 class UnsentRow(Base):
-    """An event that a receiver has not taken, or that waits behind one of the same case."""
+    """An undelivered event: it failed, or is queued behind another of the same case."""
 
     __tablename__ = "unsent_events"
 
     subscription_id: Mapped[str] = mapped_column(ForeignKey("subscriptions.id"), primary_key=True)
     place: Mapped[int] = mapped_column(BIG_ID, primary_key=True, autoincrement=False)
-    """0 for the question whether the receiver holds the key."""
+    """0 for the challenge that checks whether the receiver has the key."""
     tag: Mapped[str]
     at: Mapped[datetime]
     chain: Mapped[str]
     tries: Mapped[int]
     due_at: Mapped[datetime | None]
-    """When it is tried next; empty once every try has failed."""
+    """When it is retried; NULL once all attempts have failed."""
     answer: Mapped[str]
-    """What came of the last try: an HTTP status, or a word for why there was none."""
+    """The result of the last attempt: an HTTP status, or a word for why there was none."""
 
 
 class UntoldRow(Base):
-    """A dossier of which the public-service portal has not taken what came after ``place``."""
+    """A dossier whose updates after ``place`` the public-service portal has not accepted."""
 
     __tablename__ = "portal_untold"
 
