@@ -1,4 +1,4 @@
-"""Placing: a round, sitting or decision signals each nomination on its list to record an act."""
+"""Placing: a round, sitting or decision signals its act to each nomination on its list."""
 
 from dataclasses import dataclass
 from typing import Any
@@ -7,10 +7,10 @@ from suyton.domain.request import Request
 from suyton.domain.round.bloc_round import RoundStage
 
 SHORT_LIST = 25
-"""For a list of at most this many nominations, an act returns only after signalling them all."""
+"""An act on a list of at most this many nominations returns only after signalling them all."""
 
 BEFORE_PLACING = frozenset({RoundStage.NEW, RoundStage.LAUNCHED, RoundStage.SCORING})
-"""The stages at which a round has not yet signalled its nominations."""
+"""The stages at which a round has not signalled its nominations yet."""
 
 
 @dataclass(frozen=True)
@@ -27,7 +27,7 @@ class PlacingProgress:
 
 
 def may_follow_placing(request: Request[Any]) -> bool:
-    """Return whether this act is on a list that may still be signalling its nominations."""
+    """Return whether the request acts on a list that may still be signalling its nominations."""
     procedure = request.procedure
     if procedure.noun == "round":
         return any(

@@ -1,1 +1,1 @@
-"""Decisions: drafted, signed, numbered, issued, changed; and who may sign."""
+"""Award decisions: drafting, signing, numbering, issuing and changing them, and who may sign."""

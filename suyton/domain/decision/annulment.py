@@ -27,11 +27,11 @@ STAGE_AFTER_ISSUE = {
     DecisionKind.CORRECT: NominationStage.AWARDED,
     DecisionKind.CANCEL: NominationStage.IN_RECOVERY,
 }
-"""Where an issued decision of each kind leaves its nominations."""
+"""The stage of a nomination after a decision of each kind is issued."""
 
 
 def restore_draft(issued: Decision, reason: str, at: datetime, rulebook: Rulebook) -> Decision:
-    """Return the decision without anything that its entry brought, and with a new time limit."""
+    """Turn a paper entry back into a draft, with a new signing deadline."""
     return replace(
         with_signer(issued, issued.draft_signer) if issued.draft_signer else issued,
         draft_signer=None,
@@ -57,14 +57,15 @@ def restore_draft(issued: Decision, reason: str, at: datetime, rulebook: Ruleboo
 def check_annullable(
     issued: Decision, nominations: Iterable[Nomination], changes: Iterable[Decision]
 ) -> None:
-    """Check that nothing has been built on the entry.
+    """Check that nothing depends on the paper entry yet.
 
     ``changes`` are the corrections and cancellations of the grant that ``issued`` is or changes.
 
     Raises:
-        ChangedSinceEntry: a later decision, or a draft of one, concerns one of its names.
-        NominationNotReady: a nomination is no longer, or not yet, where the entry put it.
-        NominationBuiltOnEntry: a complaint is open, a recovery has begun, or the dossier is gone.
+        ChangedSinceEntry: a later decision, or a draft of one, concerns one of its recipients.
+        NominationNotReady: a nomination is not at the stage to which the entry leads.
+        NominationBuiltOnEntry: a complaint is open, a recovery has begun, or the dossier is
+            destroyed.
     """
     named = {one.nomination_id for one in issued.standing}
     for change in changes:
@@ -74,7 +75,9 @@ def check_annullable(
             raise errors.ChangedSinceEntry(title=change.number or change.title)
     for nomination in nominations:
         check_ready([nomination], STAGE_AFTER_ISSUE[issued.kind])
-        if nomination.decision_id != (issued.refers_to or issued.id):  # decided anew since
+        if nomination.decision_id != (
+            issued.refers_to or issued.id
+        ):  # a later decision has decided it
             raise errors.ChangedSinceEntry(title=nomination.decision_number)
         recovery = nomination.recovery if issued.kind is DecisionKind.CANCEL else None
         has_recovered = recovery and (recovery.artefact_returned or recovery.money_returned_vnd)

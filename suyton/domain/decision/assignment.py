@@ -1,8 +1,8 @@
-"""The Chairman lets a vice-chairman sign for him, and takes it back. Both go into the book.
+"""Assignments: the Chairman authorises a vice-chairman to sign for him, or revokes that.
 
-Only the Chairman may do either: the competence to decide is his alone
-(Law 06/2022/QH15 Art. 79.4), so nobody else can lend it. Where he does it on paper, his office enters
-that paper with its number, day and scan.
+Only the Chairman may do either, because he alone has the power to decide (Law 06/2022/QH15 Art.
+79.4). If he does it on paper, his office enters that paper with its number, date and scan. Every
+change goes into the audit log.
 """
 
 from collections.abc import Iterable
@@ -33,12 +33,12 @@ _S = AssignmentStage
 _A = AssignmentAct
 _CHAIRMAN = (Role.CHAIRMAN,)
 GIVEN, REVOKED = "chairman:assignment:given", "chairman:assignment:revoked"
-"""The tags of the Chairman's own acts in the book."""
+"""Audit tags of the Chairman's own acts."""
 ENTERED, ENDED = "office:assignment:entered", "office:assignment:ended"
-"""Those of his office, for what he has signed on paper."""
+"""Audit tags of the office's acts, for what the Chairman has signed on paper."""
 _OFFICE = (Role.RECORDS_CLERK, Role.STANDING_OFFICER)
 SCAN = "assignment_scan"
-"""The kind of file that holds the Chairman's paper."""
+"""The file kind of the scan of the Chairman's paper."""
 
 # fmt: off
 PROCEDURE: Procedure[AssignmentAct, AssignmentStage] = Procedure(
@@ -63,12 +63,12 @@ class Revocation:
 
 
 def chain_of(assignment_id: str) -> str:
-    """The audit chain of one assignment."""
+    """Return the id of an assignment's audit chain."""
     return f"assignment:{assignment_id}"
 
 
 def scopes(assignment: Assignment, standing_body_id: str = "") -> Scopes:
-    """Where each role counts for this assignment."""
+    """Map each role to the scope in which it may act on this assignment."""
     return {
         Role.CHAIRMAN: assignment.province_id,
         Role.RECORDS_CLERK: assignment.province_id,
@@ -77,7 +77,7 @@ def scopes(assignment: Assignment, standing_body_id: str = "") -> Scopes:
 
 
 def give_assignment(assignment: Assignment, act: Act) -> Step[Assignment]:
-    """The Chairman assigns, in his own name and for a time that is not over yet.
+    """Record an assignment that the Chairman gives himself.
 
     Raises:
         NotAuthorised: the actor is not the Chairman of the province.
@@ -98,19 +98,20 @@ def enter_assignment(
     signer: Actor,
     revocations: Iterable[Revocation],
 ) -> Step[Assignment]:
-    """The office enters what the Chairman has signed on paper, if need be after it has ended.
+    """Record an assignment that the Chairman signed on paper, even one that has ended.
 
-    ``signer`` is the person whom it names, and ``revocations`` are those of that person's authority.
+    ``signer`` is the person whom it names, and ``revocations`` are those of that person's
+    authority.
 
     Raises:
         NotAuthorised: the actor is neither of the standing body nor the records clerk.
-        ReasonMissing: the decision has no number.
-        DayAhead: it bears a day that is yet to come.
+        ReasonMissing: the paper has no number.
+        DayAhead: its date is in the future.
         DossierIncomplete: its scan is missing.
-        AssignmentBeforePaper: it would begin before the day of the paper.
+        AssignmentBeforePaper: it would begin before the date of the paper.
         DeadlineInPast: it would end before it begins.
         OwnAssignment: it names the person who enters it.
-        NotViceChairman: the signer is no vice-chairman during its period.
+        NotViceChairman: the signer is not a vice-chairman during its period.
         AssignmentRevoked: it would restore what the Chairman has revoked.
     """
     where = scopes(assignment, standing_body_id)
@@ -139,10 +140,10 @@ def enter_assignment(
 
 
 def _restores(entered: Assignment, paper: PaperAssignment, revocation: Revocation) -> bool:
-    """Tell whether an entry reaches past a revocation without a newer paper.
+    """Return whether an entry extends past a revocation without a newer paper.
 
-    A paper names no hour, so one of the same day is not known to be newer. Neither is the scan of
-    the revoked paper under another date.
+    A paper has a date but no time, so one of the same day does not count as newer. Neither does the
+    scan of the revoked paper under another date.
     """
     revoked = revocation.assignment
     if entered.valid_to and revoked.valid_to and entered.valid_to <= revoked.valid_to:
@@ -153,7 +154,7 @@ def _restores(entered: Assignment, paper: PaperAssignment, revocation: Revocatio
 
 
 def is_ended_by_office(assignment: Assignment, act: Act) -> bool:
-    """Whether the office ends what it has entered; the Chairman revokes any himself."""
+    """Return whether the office, not the Chairman, is ending an assignment entered from paper."""
     chairs = act.actor.holds(Role.CHAIRMAN, assignment.province_id, act.at)
     return assignment.paper is not None and not chairs
 
@@ -161,16 +162,16 @@ def is_ended_by_office(assignment: Assignment, act: Act) -> bool:
 def revoke_assignment(
     assignment: Assignment, act: Act, standing_body_id: str = "", *, from_start: bool = False
 ) -> Step[Assignment]:
-    """The Chairman ends the assignment now; or his office one that it has entered.
+    """End an assignment now. The Chairman may end any, his office only one entered from paper.
 
-    ``from_start`` voids an entry from paper for its whole period, even one that is over, so that no
+    ``from_start`` voids an entry from paper for its whole period, even a past one, so that no
     decision can be dated into it.
 
     Raises:
-        NotAuthorised: the actor may not.
-        ReasonMissing: they do not say why.
+        NotAuthorised: the actor may not end it.
+        ReasonMissing: no reason is given.
         WrongStage: it has already ended.
-        AssignmentNotEntered: ``from_start`` is asked of one that the Chairman gave here.
+        AssignmentNotEntered: ``from_start`` is set, but it was not entered from paper.
     """
     ends_at = min(assignment.valid_from, act.at) if from_start else act.at
     ended = assignment.valid_to is not None and assignment.valid_to <= ends_at
@@ -188,7 +189,7 @@ def revoke_overlapping(
 ) -> list[Step[Assignment]]:
     """Revoke the signer's other assignments that would cover the rest of the revoked period.
 
-    One that is live stays if the revoked one had not begun.
+    An assignment in force now is left alone if the revoked one had not begun.
     """
     start, end = max(revoked.valid_from, act.at), revoked.valid_to
     return [

@@ -1,8 +1,8 @@
-"""The administrator says whose a certificate is, and that it signs no more. Both go into the book.
+"""Binding a signing certificate to its holder, and unbinding it. Both go into the audit log.
 
-A signature is accepted only by a certificate that is bound to the signer: whoever signs for the
-Chairman signs with their own, and the seal is the office's (as provinces' rules on
-electronic signatures ask).
+A signature is accepted only if its certificate is bound to the signer. Whoever signs for the
+Chairman uses their own certificate, and the seal uses the office's (as provinces' rules on
+electronic signatures require).
 """
 
 from dataclasses import dataclass, replace
@@ -14,7 +14,7 @@ from suyton.domain.errors import CertificateExpired, DomainError, NotAuthorised
 from suyton.domain.procedure import Act, Permit, Procedure, Scopes, Step, make_entry, row
 
 SEAL = "seal:"
-"""Begins the holder of an office's seal; no account's id has a colon."""
+"""Prefix of the holder id of an office's seal. No account id contains a colon."""
 
 
 @dataclass(frozen=True)
@@ -32,16 +32,16 @@ class Certificate:
 
 @dataclass(frozen=True)
 class BoundCertificate:
-    """``certificate`` signs for ``holder`` from ``bound_at`` until before ``unbound_at``."""
+    """A certificate bound to ``holder`` from ``bound_at`` until ``unbound_at`` (exclusive)."""
 
     holder: str
-    """An account's id, or :func:`seal_of` an office."""
+    """An account id, or the result of :func:`seal_of` for an office."""
     province_id: str
     certificate: Certificate
     bound_at: datetime
     unbound_at: datetime | None = None
     tried_at: datetime | None = None
-    """When a test page was first signed with it; None: nobody knows yet that it works here."""
+    """When a test page was first signed with it; None if it is untested."""
 
     @property
     def is_seal(self) -> bool:
@@ -52,7 +52,7 @@ class BoundCertificate:
 
 
 def seal_of(province_id: str) -> str:
-    """The holder under which the seal of the province's People's Committee is bound."""
+    """Return the holder id of the seal of a province's People's Committee."""
     return f"{SEAL}{province_id}"
 
 
@@ -77,7 +77,7 @@ BOUND, UNBOUND, TRIED = (
     "administrator:certificate:unbound",
     "signer:certificate:tried",
 )
-"""The tags of the acts in the book."""
+"""Audit tags."""
 
 # fmt: off
 PROCEDURE: Procedure[CertificateAct, CertificateStage] = Procedure(
@@ -93,12 +93,12 @@ PROCEDURE: Procedure[CertificateAct, CertificateStage] = Procedure(
 
 
 def chain_of(fingerprint: str) -> str:
-    """The audit chain of one certificate."""
+    """Return the id of a certificate's audit chain."""
     return f"certificate:{fingerprint}"
 
 
 def scopes(bound: BoundCertificate) -> Scopes:
-    """Where each role counts for this certificate."""
+    """Map each role to the scope in which it may act on this certificate."""
     return dict.fromkeys((Role.ADMINISTRATOR, *_HOLDERS), bound.province_id)
 
 
@@ -106,30 +106,31 @@ CURABLE = frozenset(
     {"issuer_unknown", "chain_incomplete", "other_key", "folder_unreadable"}
     | {"list_missing", "list_expired", "list_invalid"}
 )
-"""Causes of distrust that end when the right authority or list is entered."""
+"""Validation failures that go away once the right authority or revocation list is added."""
 
 
-def check_bindable(wanted: BoundCertificate, problem: DomainError | None) -> None:
-    """Raise the problem that validation found, unless the certificate may sign later."""
+def check_bindable(binding: BoundCertificate, problem: DomainError | None) -> None:
+    """Raise the validation error, unless the certificate may still become usable."""
     if problem is None or problem.facts.get("cause") in CURABLE:
         return
-    is_early = wanted.bound_at < wanted.certificate.valid_from
+    is_early = binding.bound_at < binding.certificate.valid_from
     if not (isinstance(problem, CertificateExpired) and is_early):
         raise problem
 
 
-def bound_now(wanted: BoundCertificate, act: Act) -> Step[BoundCertificate]:
-    """The certificate signs for its holder from now on; raises NotAuthorised."""
-    permission = PROCEDURE.permit(_A.BIND, _S.NEW, act.actor, scopes(wanted), act.at)
-    return _step(replace(wanted, bound_at=act.at, unbound_at=None), permission, act, _S.NEW)
+def bound_now(binding: BoundCertificate, act: Act) -> Step[BoundCertificate]:
+    """Bind the certificate to its holder from now on. Raises NotAuthorised."""
+    permission = PROCEDURE.permit(_A.BIND, _S.NEW, act.actor, scopes(binding), act.at)
+    return _step(replace(binding, bound_at=act.at, unbound_at=None), permission, act, _S.NEW)
 
 
 def unbound(bound: BoundCertificate, act: Act) -> Step[BoundCertificate]:
-    """End the binding of a certificate: it signs no more. What it has signed stays signed.
+    """Unbind a certificate, so that it can no longer sign. Existing signatures stay valid.
 
     Raises:
-        NotAuthorised: the actor is no administrator of its province.
-        WrongStage: it has ended already. ReasonMissing.
+        NotAuthorised: the actor is not an administrator of its province.
+        WrongStage: it is already unbound.
+        ReasonMissing: no reason is given.
     """
     stage = _S.BOUND if bound.unbound_at is None else _S.UNBOUND
     permission = PROCEDURE.permit(_A.UNBIND, stage, act.actor, scopes(bound), act.at, act.reason)
@@ -137,15 +138,16 @@ def unbound(bound: BoundCertificate, act: Act) -> Step[BoundCertificate]:
 
 
 def note_tried(bound: BoundCertificate, act: Act) -> Step[BoundCertificate]:
-    """A test page was signed with it, and the signature is good.
+    """Record that a test page was signed successfully with the certificate.
 
     Raises:
-        NotAuthorised: it is not the actor's own, nor the seal that they keep. WrongStage.
+        NotAuthorised: the actor is not its holder or, for a seal, the records clerk.
+        WrongStage: it is unbound.
     """
     stage = _S.BOUND if bound.unbound_at is None else _S.UNBOUND
     permission = PROCEDURE.permit(_A.TRY, stage, act.actor, scopes(bound), act.at)
-    keeps = act.actor.holds(Role.RECORDS_CLERK, bound.province_id, act.at)
-    if not (keeps if bound.is_seal else act.actor.account_id == bound.holder):
+    is_clerk = act.actor.holds(Role.RECORDS_CLERK, bound.province_id, act.at)
+    if not (is_clerk if bound.is_seal else act.actor.account_id == bound.holder):
         raise NotAuthorised(act=_A.TRY.value, roles="")
     return _step(replace(bound, tried_at=bound.tried_at or act.at), permission, act, stage)
 

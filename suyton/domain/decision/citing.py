@@ -1,7 +1,7 @@
-"""What a correction or cancellation says of the grant that it changes.
+"""How a correction or cancellation cites the grant that it changes.
 
-Number, day, names and prizes are derived from the grant each time the paper is rendered. A paper that
-no longer agrees with the grant is not signed, numbered or issued.
+Number, date, names and prizes are derived from the grant each time the paper is rendered. A paper
+that no longer agrees with the grant is not signed, numbered or issued.
 """
 
 import re
@@ -20,7 +20,7 @@ _DAY_IN_WORDS = r" ngày \d+ tháng \d+ năm \d+"
 
 
 def cite_grant(change: Decision, grant: Decision) -> Decision:
-    """Return the change with the number and day that the grant has now, in its title too."""
+    """Update the change, and its title, to cite the grant's current number and date."""
     day = day_of(grant)
     cited = rf"(?<!\d){re.escape(change.refers_to_number or grant.number)}({_DAY_IN_WORDS})?"
     title = re.sub(
@@ -32,7 +32,10 @@ def cite_grant(change: Decision, grant: Decision) -> Decision:
 
 
 def follow_grant(change: Decision, grant: Decision, changes: Iterable[Decision]) -> Decision:
-    """Return the change as it describes the grant now. ``changes`` are all that refer to the grant."""
+    """Update the change to describe the grant as it is now.
+
+    ``changes`` are all decisions that refer to the grant.
+    """
     current = apply_changes(grant, (one for one in changes if one.id != change.id)).standing
     granted = {one.nomination_id: one for one in current}
 
@@ -57,7 +60,7 @@ def follow_grant(change: Decision, grant: Decision, changes: Iterable[Decision])
 def check_follows_grant(change: Decision, grant: Decision, changes: Iterable[Decision]) -> None:
     """Raise GrantChanged unless the change's paper describes the grant as it is now."""
     now = follow_grant(change, grant, changes)
-    if change.refers_to_day is None:  # rendered by an earlier version, which kept only the number
+    if change.refers_to_day is None:  # an earlier version stored only the number
         is_current = change.refers_to_number == grant.number
     else:
         is_current = _read_citation(change) == _read_citation(now)
@@ -72,8 +75,10 @@ def _read_citation(change: Decision) -> tuple[object, ...]:
 def check_corrects(
     change: Decision, grant: Decision, changes: Iterable[Decision], *, each: bool
 ) -> None:
-    """Raise NameUnchanged if a correction would leave the grant as earlier ones have left it; with
-    ``each``, if it would leave any of its recipients so."""
+    """Raise NameUnchanged if a correction changes nothing after the earlier ones.
+
+    With ``each``, raise it if any one recipient would stay unchanged.
+    """
     current = apply_changes(grant, (one for one in changes if one.id != change.id)).standing
     granted = {one.nomination_id: one for one in current}
     unchanged = [
@@ -89,12 +94,14 @@ def check_corrects(
 def check_changeable(
     change: Decision, changes: Iterable[Decision], nominations: Sequence[Nomination]
 ) -> None:
-    """Check that the grant's awards can still be changed. ``changes`` are all that refer to it.
+    """Check that the grant's awards can still be changed.
+
+    ``changes`` are all decisions that refer to the grant.
 
     Raises:
-        AlreadyCancelled: another decision that has its number cancels one. It stays cancelled also
-            if a later decision has granted the award again.
-        DossierDestroyed: a nomination can record no more acts.
+        AlreadyCancelled: another numbered decision cancels one of them, even if a later decision
+            has granted the award again.
+        DossierDestroyed: a nomination's dossier is destroyed, so it accepts no more acts.
     """
     named = {one.nomination_id for one in change.standing}
     for other in changes:
@@ -108,9 +115,9 @@ def check_changeable(
 
 
 def check_restorable(restored: Nomination, decisions: Iterable[Decision]) -> None:
-    """Check that an undo leads a reopened nomination back to its decisions as they are now.
+    """Raise ActedOnSince if an undo would restore an outdated decision number or date.
 
-    While it was reopened, it did not follow their corrected entries. Raises ActedOnSince.
+    A reopened nomination does not follow corrections to the entries of its former decisions.
     """
     recovery, decided_at = restored.recovery, restored.decided_at
     cited = restored.decision_number, decided_at and decided_at.astimezone(HANOI).date()

@@ -11,13 +11,13 @@ from suyton.domain.rules.terms import SubjectKind
 
 @dataclass(frozen=True)
 class Namesake:
-    """What tells a recipient from another one of the same name."""
+    """What distinguishes a recipient from another one of the same name."""
 
     details: str
     """Post and unit, as printed."""
     subject_kind: SubjectKind
     place: int
-    """Among the recipients of that kind, from 1, as the granting decision lists them."""
+    """Position, from 1, among the recipients of that kind in the granting decision."""
 
 
 def find_namesake_places(
@@ -47,6 +47,6 @@ def describe_namesake(one: Recipient, place: int) -> Namesake | None:
 def mark_namesakes(
     recipients: Iterable[Recipient], printed: Sequence[Recipient], renamed: Iterable[Recipient]
 ) -> tuple[Recipient, ...]:
-    """Give the recipients of a correction or cancellation their places, where they need them."""
+    """Set the list position of each namesake among a correction's or cancellation's recipients."""
     places = find_namesake_places(printed, renamed)
     return tuple(replace(one, place=places.get(one.nomination_id, 0)) for one in recipients)

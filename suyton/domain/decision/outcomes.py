@@ -1,4 +1,4 @@
-"""What a decision does to the nominations it names, each by its id."""
+"""The acts that a decision signals to its nominations, as pairs of nomination id and act."""
 
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
@@ -16,7 +16,7 @@ ON_ISSUE = {
     DecisionKind.CORRECT: NominationAct.CORRECT,
     DecisionKind.CANCEL: NominationAct.CANCEL,
 }
-"""What each kind means to a recipient once it is issued."""
+"""The act applied to each recipient when a decision of this kind is issued."""
 ON_ANNULMENT = {
     DecisionKind.GRANT: NominationAct.UNDO_DECISION,
     DecisionKind.FORWARD: NominationAct.UNDO_DECISION,
@@ -26,20 +26,19 @@ ON_ANNULMENT = {
 
 
 def when_placed(decision: Decision) -> Iterator[Done]:
-    """Tell nominations that they lie in the draft. A decision that changes an issued one tells
-    nobody before it is issued."""
+    """Yield the acts that put nominations on the draft; none for a correction or cancellation."""
     return _to_all(decision, _make_act(decision, NominationAct.PLACE_ON_DECISION))
 
 
 def when_sent_back(decision: Decision) -> Iterator[Done]:
-    """Tell nominations that they await another decision, since this draft was sent back."""
+    """Yield the acts that make the nominations of a returned draft await another decision."""
     act = _make_act(decision, NominationAct.SEND_BACK, decision.reason)
     outcome = Outcome.DRAFT_TAKEN_BACK.value if decision.is_taken_back else act.outcome
     return _to_all(decision, replace(act, outcome=outcome))
 
 
 def when_issued(decision: Decision) -> Iterator[Done]:
-    """Tell each nomination what the issued decision does to it."""
+    """Yield the act that the issued decision applies to each nomination."""
     for one in decision.standing:
         facts = {"decided_on": day_of(decision).isoformat()}
         if decision.kind is DecisionKind.CORRECT:
@@ -53,7 +52,7 @@ def when_issued(decision: Decision) -> Iterator[Done]:
 
 
 def when_annulled(decision: Decision) -> Iterator[Done]:
-    """Tell each nomination to undo what the last annulled entry did, unless it is issued again."""
+    """Yield the acts that undo the last annulled entry, unless the decision is issued again."""
     if not decision.annulled_entries or decision.stage is DecisionStage.ISSUED:
         return
     entry = decision.annulled_entries[-1]
@@ -74,7 +73,7 @@ def _corrected_parts(correcting: Recipient, printed: Recipient) -> dict[str, str
 
 
 def when_renumbered(decision: Decision) -> Iterator[Done]:
-    """Tell each nomination the number, the day and the prize that the corrected entry has."""
+    """Yield the acts that give each nomination the corrected number, date and prize."""
     facts = {
         "numbers_before": "; ".join(decision.numbers_before),
         "decided_on": day_of(decision).isoformat(),
@@ -86,9 +85,9 @@ def when_renumbered(decision: Decision) -> Iterator[Done]:
 
 
 def so_far(decision: Decision) -> Iterator[Iterable[Done]]:
-    """Repeat to nominations, in order, all that follows from the decision, except its issue.
+    """Yield again, in ordered batches, the acts that follow from the decision before its issue.
 
-    For whoever may not have heard it: what a nomination has heard it does not heed again.
+    This is for nominations that may have missed a signal. A nomination ignores duplicates.
     """
     struck = tuple(when_struck(decision))
     place = _make_act(decision, NominationAct.PLACE_ON_DECISION)
@@ -99,7 +98,7 @@ def so_far(decision: Decision) -> Iterator[Iterable[Done]]:
 
 
 def when_struck(decision: Decision) -> Iterator[Done]:
-    """Tell nominations that the signer left out that they await another decision."""
+    """Yield the acts that make the nominations struck by the signer await another decision."""
     for one in decision.recipients:
         if one.struck_by_signer and decision.kind.takes_from_lists:
             yield one.nomination_id, _strike_one(decision, one)

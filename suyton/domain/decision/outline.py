@@ -1,6 +1,7 @@
-"""An issued decision as accounts outside the province's centre read it: what its paper says.
+"""Redact an issued decision for accounts outside the province's central offices.
 
-Who was struck from the draft and why, and why an entry was corrected or annulled, are internal.
+They see what the paper says. Who was struck from the draft and why, and why an entry was corrected
+or annulled, are internal.
 """
 
 from dataclasses import replace
@@ -12,7 +13,7 @@ from suyton.domain.decision.signatures import SIGNATURE_TAGS
 _WITH_PUBLIC_FACTS = frozenset(
     {*SIGNATURE_TAGS, RENUMBERED, "clerk:decision:numbered", "clerk:decision:issued"}
 )
-"""Entries whose facts stand on the paper. The facts of any other entry are hidden."""
+"""Tags of audit entries whose facts are on the paper. The facts of other entries are hidden."""
 
 
 def outline_decision(decision: Decision) -> Decision:

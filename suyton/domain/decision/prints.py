@@ -20,7 +20,7 @@ from suyton.domain.decision.issue import LENGTH, shown_code
 from suyton.domain.nomination.nomination import Nomination, NominationStage
 
 CHANGES_NAMED = 10
-"""An error names this many differences and counts the others."""
+"""An error lists this many differences and only counts the others."""
 
 
 @dataclass(frozen=True)
@@ -64,7 +64,7 @@ def printed_name(recipient: Recipient) -> str:
 
 
 def print_content(draft: Decision) -> PrintContent:
-    """Return what a print of this draft says."""
+    """Extract the content that a print of this draft would have."""
     names = tuple(
         PrintedName(one.nomination_id, printed_name(one), one.merit, one.prize_vnd)
         for one in draft.standing
@@ -178,7 +178,7 @@ _QR_CODE = re.compile(rf"/verify/(?P<code>\w{{{LENGTH}}})(?:#print-(?P<version>\
 
 
 def print_url(verify_url: str, version: int) -> str:
-    """Return the URL in the QR code of a print, from which its scan tells the version."""
+    """Return the URL for a print's QR code, which identifies the version in a scan."""
     return f"{verify_url}#print-{version}"
 
 
@@ -211,9 +211,9 @@ _DRAFT_MARKS = ("Mã tra cứu", "Bản in số")
 
 
 def check_not_draft(decision: Decision, text: str, *, has_image: bool) -> None:
-    """Raise ScanIsDraft for a draft as the service or Word wrote it: its text without any image.
+    """Raise ScanIsDraft if the file has a draft's text and no image, so is not a scan.
 
-    The text decides and not the file's hash, because a draft may have been saved again.
+    This checks the text and not the file's hash, because a draft may have been saved again.
     """
     if has_image:
         return

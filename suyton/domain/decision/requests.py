@@ -1,7 +1,7 @@
-"""What people may do to a decision: draft it, change the draft, sign, number and issue it.
+"""The acts on a decision: draft it, change the draft, sign, number and issue it.
 
-The Chairman decides (Law 06/2022/QH15 Art. 79.4); whoever signs for him does so with their own
-certificate. The records clerk numbers what is signed and puts the office's seal on it (Decree
+The Chairman decides (Law 06/2022/QH15 Art. 79.4); whoever signs for him uses their own certificate.
+The records clerk numbers the signed decision and puts the office's seal on it (Decree
 30/2020/NĐ-CP).
 """
 
@@ -49,7 +49,7 @@ from suyton.domain.rules.terms import BaseWage
 
 @dataclass(frozen=True)
 class OnDecision(Request[Decision]):
-    """What all acts on a decision have in common."""
+    """Base class of the acts on a decision."""
 
     procedure = PROCEDURE
 
@@ -59,14 +59,14 @@ class OnDecision(Request[Decision]):
 
 @dataclass(frozen=True)
 class NamedCases:
-    """What a decision names, as it is now: the cases, and the decision that it would change."""
+    """The current state of a decision's nominations, and of the decision that it would change."""
 
     nominations: tuple[Nomination, ...]
     referred: Decision | None = None
 
 
 def check_named(decision: Decision, named: NamedCases) -> None:
-    """Check that everything the decision names is where such a decision takes it from."""
+    """Check that the nominations and the referred decision are in the right state for the draft."""
     if decision.kind.takes_from_lists:
         drafting.check_for_decision(named.nominations, decision.award_id)
     else:
@@ -78,7 +78,7 @@ def check_named(decision: Decision, named: NamedCases) -> None:
 
 @dataclass(frozen=True)
 class Draft(OnDecision):
-    """The standing body lays the draft before its signer."""
+    """The standing body sends the draft to its signer."""
 
     remark: Remark = ""
     named: Annotated[NamedCases | None, LookedUp] = None
@@ -102,8 +102,11 @@ class Draft(OnDecision):
 
 @dataclass(frozen=True)
 class StrikeRecipient(OnDecision):
-    """The signer, or the Chairman, leaves a name out before signing; its case awaits another
-    decision. With nobody left there is nothing to sign, and the draft is sent back instead."""
+    """The signer or the Chairman removes a recipient before signing.
+
+    Its nomination awaits another decision. The last recipient cannot be removed: send the draft
+    back instead.
+    """
 
     nomination_id: str
     reason: Reason
@@ -135,7 +138,7 @@ class WordMerit(OnDecision):
 
     merit: Text
     nomination_ids: tuple[str, ...] = ()
-    """Whose; none: everyone's."""
+    """The nominations to change; empty for all."""
     act = DecisionAct.WORD_MERIT
 
     @property
@@ -170,7 +173,7 @@ class WordMerit(OnDecision):
 class Reassign(OnDecision):
     """The standing body, or the Chairman, sends an unsigned draft to another signer.
 
-    The limit runs on: it is the decision's own, whoever signs.
+    The signing deadline does not change.
     """
 
     signer_id: str
@@ -197,8 +200,8 @@ class Reassign(OnDecision):
 class SendBack(OnDecision):
     """The signer sends the draft back to the standing body, with a reason.
 
-    So may the Chairman with any draft: the competence is his (Art. 79.4), and without him a
-    draft before a vice-chairman who has left office could never move.
+    The Chairman may send back any draft, since the power to decide is his (Art. 79.4). This also
+    frees a draft whose vice-chairman has left office.
     """
 
     reason: Reason
@@ -226,7 +229,7 @@ class TakeBackDraft(OnDecision):
 
 @dataclass(frozen=True)
 class DrawnPaper:
-    """The paper as it was drawn, for which draft, and with the names of that day."""
+    """A rendered paper, the draft that it was rendered from, and the recipients as printed."""
 
     draft: Decision
     recipients: Sequence[Recipient]
@@ -235,14 +238,14 @@ class DrawnPaper:
 
 @dataclass(frozen=True)
 class Prepare(OnDecision):
-    """The signer has the paper drawn as it is to be signed, with the names of the day.
+    """The signer or the office has the paper rendered for signing, with the current names.
 
-    The audit log names each nomination whose name is not printed as drafted.
+    The audit log lists each nomination whose printed name differs from the draft.
     """
 
     drawn: Annotated[DrawnPaper | None, LookedUp] = None
     base_wages: Annotated[tuple[BaseWage, ...], LookedUp] = ()
-    """As they are known now: a draft follows a wage that was entered after it."""
+    """The base wages known now, including any entered after the draft was made."""
     act = DecisionAct.PREPARE
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
@@ -251,7 +254,7 @@ class Prepare(OnDecision):
             return Change(case)
         draft, recipients, paper = self.drawn.draft, self.drawn.recipients, self.drawn.paper
         if case.revision != draft.revision:
-            # Another act came while it was drawn; what was drawn is no longer the draft.
+            # Another act changed the draft while it was being rendered.
             raise errors.DocumentNotPrepared(title=case.title)
         renamed = {
             now.nomination_id: now.unit_name
@@ -264,16 +267,19 @@ class Prepare(OnDecision):
 
 @dataclass(frozen=True)
 class Sign(OnDecision):
-    """The signer has signed the prepared paper; a vice-chairman only under the Chairman's live
-    assignment to him, and the book says on whose behalf."""
+    """The signer submits the signed paper.
+
+    A vice-chairman needs a valid assignment from the Chairman, and the audit log records on whose
+    behalf he signed.
+    """
 
     document: File = None
     """The signed file."""
     assignment: Annotated[Assignment | None, LookedUp] = None
     is_looked_up: Annotated[bool, LookedUp] = False
-    """Whether ``assignment`` is what the register says; only the handler has asked it."""
+    """Whether the handler has loaded ``assignment`` from the database."""
     base_wages: Annotated[tuple[BaseWage, ...], LookedUp] = ()
-    """As they are known now. After the signature no other wage changes the money."""
+    """The base wages known now. After signing, a new wage no longer changes the prizes."""
     act = DecisionAct.SIGN
 
     def step(self, case: Decision, act: Act, rulebook: Rulebook) -> Step[Decision]:
@@ -295,37 +301,39 @@ class Sign(OnDecision):
         return make_step(case, after, permission, act, facts, on_behalf_of=chairman)
 
     def check_actor(self, case: Decision, act: Act) -> None:
-        """Check who brings it; raises NotTheSigner."""
+        """Raise NotTheSigner unless the actor may submit the signed file."""
         check_signer(case, act.actor)
 
 
 def _money_facts(case: Decision) -> dict[str, str]:
-    """List for the book what is paid in all, and by which fund."""
+    """Return the total prize money and the paying fund, for the audit log."""
     return {"total_vnd": str(case.total_vnd), "fund": case.fund} if case.total_vnd else {}
 
 
 @dataclass(frozen=True)
 class HandInSigned(Sign):
-    """The office hands in the prepared paper that its signer has signed elsewhere: who signed, the
-    certificate says."""
+    """The office hands in the prepared paper, which its signer has signed elsewhere.
+
+    The certificate in the signature identifies the signer.
+    """
 
     act = DecisionAct.HAND_IN
 
     def check_actor(self, case: Decision, act: Act) -> None:
-        """Anyone of the office may bring it."""
+        """Accept any member of the office."""
 
 
 @dataclass(frozen=True)
 class Number(OnDecision):
-    """The records clerk numbers what is signed; the register gives the number with this act.
+    """The records clerk gives a signed decision its number.
 
-    It is the next of the year, unless the clerk takes one from the office's own register, where other
-    papers have those in between.
+    It gets the next number of the year, unless the clerk enters one from the office's own register,
+    which also numbers other papers.
     """
 
     number: int | None = None
     golden_number: int | None = None
-    """Of the first one named; without it the golden book goes on from its last number."""
+    """The first recipient's number in the golden book. By default the book's next number."""
     remark: Remark = ""
     act = DecisionAct.NUMBER
 
@@ -338,8 +346,10 @@ class Number(OnDecision):
 
 @dataclass(frozen=True)
 class Renumber(OnDecision):
-    """The records clerk puts a mistyped number right before the seal; what the decision had is free
-    again. Its date stays, that of the day on which it was first numbered."""
+    """The records clerk corrects a mistyped number before sealing.
+
+    The old number is released. The date stays that of the first numbering.
+    """
 
     number: int
     reason: Reason
@@ -352,8 +362,11 @@ class Renumber(OnDecision):
 
 @dataclass(frozen=True)
 class ReleaseNumber(OnDecision):
-    """The records clerk frees the number of a decision that is not sealed yet, for instance because
-    its signature has turned out invalid. The signer can then send it back."""
+    """The records clerk releases the number of a decision that is not sealed yet.
+
+    This is needed if its signature turns out to be invalid, for instance. The signer can then send
+    it back.
+    """
 
     reason: Reason
     act = DecisionAct.RELEASE_NUMBER
@@ -366,12 +379,12 @@ class ReleaseNumber(OnDecision):
 
 @dataclass(frozen=True)
 class Issue(OnDecision):
-    """The sealed paper leaves the office, and everyone it names learns of it."""
+    """The records clerk issues the sealed paper, and its recipients are notified."""
 
     document: File = None
     """The sealed file."""
     publish: bool = False
-    """Whether it is put on the public list too; a letter to those who decide never is."""
+    """Whether to put it on the public list. A submission to a higher level is never listed."""
     act = DecisionAct.ISSUE
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
@@ -382,7 +395,7 @@ class Issue(OnDecision):
 
 
 def _issue(case: Decision, facts: dict[str, str], act: Act, *, publish: bool) -> Change[Decision]:
-    """The decision leaves the office. A letter to those who decide is never put on the public list."""
+    """Mark the decision as issued. A submission to a higher level is never published."""
     is_published = publish and case.kind is not DecisionKind.FORWARD
     published_at = act.at if is_published else None
     after = replace(case, issued_at=act.at, published_at=published_at, due_at=None)
@@ -392,23 +405,23 @@ def _issue(case: Decision, facts: dict[str, str], act: Act, *, publish: bool) ->
 # --- signed by hand ------------------------------------------------------------------------------
 
 PAPER_ORIGINAL = "paper_original"
-"""The kind of file that a scan of it is."""
+"""The file kind of the scan of a decision signed by hand."""
 
 
 @dataclass(frozen=True)
 class OnPaper(OnDecision):
-    """What the records clerk enters of a paper that was signed by hand and stamped."""
+    """The details that the records clerk enters from a paper signed by hand and stamped."""
 
     number: int
     signed_on: date
-    """The day that it bears."""
+    """The date on the paper."""
     signer_id: str = ""
-    """Who has signed; empty: the one before whom the draft lay."""
+    """Who signed; empty for the signer to whom the draft was sent."""
     scan: File = None
     signer: Annotated[Signer | None, LookedUp] = None
-    """In the office that they held on that day."""
+    """The signer, in the role that they held on that date."""
     assignment: Annotated[Assignment | None, LookedUp] = None
-    """By which they signed for the Chairman on that day."""
+    """The assignment under which they signed for the Chairman on that date."""
     photos: Files = field(default=(), kw_only=True)
     """One photo per page, in place of ``scan``. The API turns them into a PDF."""
 
@@ -419,13 +432,13 @@ class OnPaper(OnDecision):
     def step(self, case: Decision, act: Act, rulebook: Rulebook) -> Step[Decision]:
         permission = self.permit(case, act.at)
         change = self.on(case, act, rulebook)
-        leave = self.assignment if change.state.assignment_id else None
-        chairman = leave.chairman_id if leave else ""
+        assignment = self.assignment if change.state.assignment_id else None
+        chairman = assignment.chairman_id if assignment else ""
         facts = dict(change.facts)
         return make_step(case, change.state, permission, act, facts, on_behalf_of=chairman)
 
     def enter(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
-        """Enter what the paper says of itself, if whoever signed it had the right to on that day."""
+        """Record the paper's details, after checking that its signer had authority on its date."""
         if self.signed_on > act.at.astimezone(HANOI).date():
             raise errors.DayAhead(day=f"{self.signed_on:%d/%m/%Y}")
         signer = self.signer or Signer(case.signer_id, case.signer_name, case.signer_role)
@@ -453,17 +466,19 @@ class OnPaper(OnDecision):
 
 @dataclass(frozen=True)
 class IssueOnPaper(OnPaper):
-    """The records clerk issues a decision that was signed by hand: its original is on paper, and the
-    issued file is the scan. The entry is refused if the draft has changed since the print named by
-    `print_version`; without one, since the print that the scan shows, or else the last one."""
+    """The records clerk issues a decision that was signed by hand. The issued file is its scan.
+
+    The entry is refused if the draft has changed since the print named by `print_version`; without
+    one, since the print that the scan shows, or else the last one.
+    """
 
     golden_number: int | None = None
-    """As in :class:`Number`."""
+    """The first recipient's number in the golden book. By default the book's next number."""
     publish: bool = False
-    """As in :class:`Issue`."""
+    """Whether to put it on the public list. A submission to a higher level is never listed."""
     base_wages: Annotated[tuple[BaseWage, ...], LookedUp] = ()
     drawn: Annotated[DrawnPaper | None, LookedUp] = None
-    """The draft with the names and the money of the day that the sheet bears."""
+    """The draft with the names and prizes as of the date on the sheet."""
     print_version: int | None = field(default=None, kw_only=True)
     act = DecisionAct.ISSUE_ON_PAPER
 
@@ -481,12 +496,14 @@ class IssueOnPaper(OnPaper):
 
 @dataclass(frozen=True)
 class CorrectEntry(OnPaper):
-    """The records clerk puts right what was entered of a paper: a mistyped number or day, another
-    signer, a wrong scan. Without a new scan the one that is there stays. Prizes follow the day."""
+    """The records clerk corrects a paper entry: its number, date, signer or scan.
+
+    Without a new scan the existing one stays. Prizes are recalculated if the date changes.
+    """
 
     reason: Reason = field(kw_only=True)
     base_wages: Annotated[tuple[BaseWage, ...], LookedUp] = field(default=(), kw_only=True)
-    """Empty in histories from before prizes followed a corrected day."""
+    """Empty in older workflow histories, in which a corrected date did not change the prizes."""
     act = DecisionAct.CORRECT_ENTRY
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
@@ -530,9 +547,11 @@ class RequestAnnulment(OnDecision):
 
 @dataclass(frozen=True)
 class AnnulEntry(OnDecision):
-    """The signer or the Chairman annuls a paper entry: the decision is a draft again, its number is
-    free, and its nominations are where they were. The reason may be left out to confirm the records
-    clerk's request."""
+    """The signer or the Chairman annuls a paper entry.
+
+    The decision becomes a draft again, its number is released, and its nominations return to their
+    previous stage. The reason may be left out to confirm the records clerk's request.
+    """
 
     reason: Remark = ""
     act = DecisionAct.ANNUL_ENTRY
@@ -570,8 +589,10 @@ class DeclineAnnulment(OnDecision):
 
 @dataclass(frozen=True)
 class UnpublishDecision(OnDecision):
-    """The records clerk takes an issued decision off the public list. It stays in force, and whoever
-    has its code can still verify it."""
+    """The records clerk takes an issued decision off the public list.
+
+    It stays in force, and whoever has its code can still verify it.
+    """
 
     reason: Reason
     act = DecisionAct.UNPUBLISH
@@ -596,7 +617,7 @@ class PublishDecision(OnDecision):
 
 
 def count_from(decision: Decision, golden_number: int | None) -> Decision:
-    """The decision whose first name has this number in the office's golden book, if one is given."""
+    """Set the golden book number of a grant's first recipient, if a number is given."""
     if not golden_number or decision.kind is not DecisionKind.GRANT:
         return decision
     first = replace(decision.standing[0], golden_number=golden_number)
@@ -626,7 +647,7 @@ REQUESTS: tuple[type[OnDecision], ...] = (
     SendBack,
     TakeBackDraft,
 )
-"""Everything that a person may do to a decision, in the order in which it is offered."""
+"""All acts that a user can perform on a decision, in display order."""
 
 ON_ISSUED = (
     CorrectEntry,

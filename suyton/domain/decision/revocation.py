@@ -1,4 +1,4 @@
-"""What certificate authorities answered when the service asked them for revocations."""
+"""The state of certificate revocation checks (CRL and OCSP), and when to refresh them."""
 
 from dataclasses import dataclass
 from datetime import datetime, timedelta
@@ -6,7 +6,7 @@ from enum import StrEnum
 
 LIST_INTERVAL = timedelta(hours=1)
 OCSP_INTERVAL = timedelta(minutes=10)
-"""Also the pause after a failure. An answer that names no end is used for 30 minutes."""
+"""Also the retry interval after a failure. A response without an expiry is used for 30 minutes."""
 
 
 class SourceKind(StrEnum):
@@ -27,32 +27,32 @@ class FetchFailure(StrEnum):
 
 @dataclass(frozen=True)
 class RevocationSource:
-    """An address that a certificate names, with the last attempt and the last verified answer."""
+    """A CRL or OCSP URL from a certificate, with the last attempt and last verified response."""
 
     id: str
     kind: SourceKind
     address: str
     authority: str
     subject: str = ""
-    """Whose certificate an OCSP responder is asked about; empty for a list."""
+    """The subject of the certificate that an OCSP query is about; empty for a CRL."""
     fingerprint: str = ""
     tried_at: datetime | None = None
     failure: FetchFailure | None = None
-    """Why the last attempt failed. The answer before it stays in use until it expires."""
+    """Why the last attempt failed. The previous response stays in use until it expires."""
     http_status: int | None = None
     succeeded_at: datetime | None = None
     sha256: str = ""
-    """Of the last verified answer."""
+    """SHA-256 hash of the last verified response."""
     issued_at: datetime | None = None
     valid_to: datetime | None = None
     revoked_at: datetime | None = None
 
     def is_due(self, at: datetime) -> bool:
-        """Say whether it is time to ask again."""
+        """Return whether it is time to fetch from this source again."""
         if self.tried_at is None:
             return True
         lasts = self.valid_to is not None and self.valid_to > at + OCSP_INTERVAL
         if self.failure is None and not lasts:
-            return True  # a short-lived answer is renewed before it leaves a gap
+            return True  # renew a short-lived response before it expires
         is_list = self.kind is SourceKind.CRL and self.failure is None
         return at >= self.tried_at + (LIST_INTERVAL if is_list else OCSP_INTERVAL)

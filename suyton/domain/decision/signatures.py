@@ -22,13 +22,13 @@ ON_PAPER = (ISSUED_ON_PAPER, ENTRY_CORRECTED)
 ENTERED_BY_OFFICE = (SIGNED_FILE_HANDED_IN, *ON_PAPER)
 SIGNATURE_TAGS = (SIGNED, *ENTERED_BY_OFFICE)
 SUPERSEDING = (ENTRY_CORRECTED, ENTRY_ANNULLED)
-"""Tags after which no earlier signature entry of the decision holds."""
+"""Audit tags that supersede every earlier signature entry of the decision."""
 
 
 def read_signature(entry: Entry, chain: Iterable[Entry], signer_id: str = "") -> RecordedSignature:
-    """Read the signature that an entry records, with what the rest of its ``chain`` made of it.
+    """Read the signature in an audit entry, and whether it was later corrected or annulled.
 
-    ``signer_id`` is the decision's signer now. It stands in for the id that older entries lack.
+    ``signer_id`` is the decision's current signer. It replaces the id that older entries lack.
     """
     later = [one.tag for one in _follow(entry, chain)]
     status = SignatureStatus.CORRECTED if later else SignatureStatus.CURRENT

@@ -1,8 +1,8 @@
-"""Signing many decisions at once, and what can be said of a signed file.
+"""Batch signing of decisions, and the results of verifying a signed file.
 
-Each succeeds or fails on its own; what fails stays in the list with its own refusal. No secret is
-here: the process that runs the batch holds it in memory, and if that process dies, what is left
-needs a new batch and the secret anew.
+Each decision of a batch succeeds or fails on its own, and a failed one stays listed with its
+refusal. The PIN or passphrase is not stored: the process that runs the batch holds it in memory. If
+that process dies, the rest needs a new batch and the secret again.
 """
 
 from collections.abc import Mapping, Sequence
@@ -15,7 +15,7 @@ from suyton.domain import errors
 from suyton.domain.decision.decision import AS_PRINTED, Decision
 
 SILENCE = timedelta(seconds=60)
-"""A running batch that gave no sign of life for longer has lost its process."""
+"""A running batch without a heartbeat for longer than this counts as interrupted."""
 
 FATAL = (
     errors.WrongSecret,
@@ -31,12 +31,14 @@ FATAL = (
     errors.TimeStampAbsent,
     errors.EngineAway,
 )
-"""Refusals that any further decision would meet too, so they end the batch. A token locks itself
-after a few wrong PINs, so a wrong one must not be tried twice."""
+"""Errors that every further decision would also meet, so they end the batch.
+
+A token locks after a few wrong PINs, so a wrong one must not be retried.
+"""
 
 
 class BatchAct(StrEnum):
-    """What is done to each decision; the acts of the same name on one."""
+    """The act that a batch performs on each decision."""
 
     SIGN = "sign"
     ISSUE = "issue"
@@ -45,12 +47,12 @@ class BatchAct(StrEnum):
 class BatchStanding(StrEnum):
     RUNNING = "running"
     STOPPING = "stopping"
-    """A stop was asked for; the decision in hand is finished first."""
+    """A stop was requested; the current decision is finished first."""
     STOPPED = "stopped"
-    """It ended before its list did: a stop was asked for, or the key could not sign."""
+    """It ended early: a stop was requested, or the key could not sign."""
     FINISHED = "finished"
     INTERRUPTED = "interrupted"
-    """The process that ran it died; nobody goes on with it."""
+    """The process that ran it died. It is not resumed."""
 
 
 UNDER_WAY = frozenset({BatchStanding.RUNNING, BatchStanding.STOPPING})
@@ -64,7 +66,7 @@ class ItemStanding(StrEnum):
 
 @dataclass(frozen=True)
 class BatchItem:
-    """One decision of the list. ``error`` and ``facts`` say what refused it, where it failed."""
+    """One decision of a batch. If it failed, ``error`` and ``facts`` describe the refusal."""
 
     decision_id: str
     standing: ItemStanding = ItemStanding.WAITING
@@ -74,24 +76,24 @@ class BatchItem:
 
 @dataclass(frozen=True)
 class SigningBatch:
-    """One confirmation, by one account, and how far it has come."""
+    """A list of decisions that one account confirmed for signing or issuing, with its progress."""
 
     id: str
     account_id: str
     act: BatchAct
     publish: bool
-    """Whether what is issued is put on the public list."""
+    """Whether to put the issued decisions on the public list."""
     items: tuple[BatchItem, ...]
-    """In the order in which they are done."""
+    """In processing order."""
     begun_at: datetime
     beat_at: datetime
-    """The last sign of life of the process that runs it."""
+    """The last heartbeat of the process that runs it."""
     stop_asked: bool = False
     ended_at: datetime | None = None
 
     @property
     def left(self) -> tuple[str, ...]:
-        """The decisions that were never tried."""
+        """The ids of the decisions not yet attempted."""
         return self._with(ItemStanding.WAITING)
 
     @property
@@ -106,7 +108,7 @@ class SigningBatch:
         return tuple(one.decision_id for one in self.items if one.standing is standing)
 
     def standing(self, at: datetime) -> BatchStanding:
-        """How the batch stands at ``at``."""
+        """Return the status of the batch at ``at``."""
         if self.ended_at is not None:
             return BatchStanding.STOPPED if self.left else BatchStanding.FINISHED
         if at - self.beat_at > SILENCE:
@@ -114,7 +116,7 @@ class SigningBatch:
         return BatchStanding.STOPPING if self.stop_asked else BatchStanding.RUNNING
 
     def asks_the_same_as(self, other: "SigningBatch") -> bool:
-        """Whether both are one confirmation, sent twice."""
+        """Return whether both batches are the same request, sent twice."""
         return _list_asked(self) == _list_asked(other)
 
 
@@ -132,40 +134,38 @@ def begin_batch(
     *,
     publish: bool = False,
 ) -> SigningBatch:
-    """A new batch; a decision named twice is done once."""
+    """Create a batch, dropping duplicate decision ids."""
     items = tuple(BatchItem(one) for one in dict.fromkeys(decision_ids))
     return SigningBatch(batch_id, account_id, act, publish, items, at, at)
 
 
 def next_item(batch: SigningBatch) -> str | None:
-    """The decision to do next; None where nothing is left or no more is to be done."""
+    """Return the id of the next decision, or None if the batch is done, ended or stopping."""
     if batch.ended_at is not None or batch.stop_asked:
         return None
     return next(iter(batch.left), None)
 
 
 def mark_done(batch: SigningBatch, decision_id: str, at: datetime) -> SigningBatch:
-    """Note in the batch that this decision is signed or issued."""
     return _mark_item(batch, BatchItem(decision_id, ItemStanding.DONE), at)
 
 
 def mark_failed(
     batch: SigningBatch, decision_id: str, error: errors.DomainError, at: datetime
 ) -> SigningBatch:
-    """Note in the batch that this decision was refused. A refusal that every other one would meet
-    too ends the whole batch."""
+    """Mark a decision as failed. An error in ``FATAL`` also ends the batch."""
     item = BatchItem(decision_id, ItemStanding.FAILED, error.code, error.facts)
     after = _mark_item(batch, item, at)
     return end_batch(after, at) if isinstance(error, FATAL) else after
 
 
 def stop_wanted(batch: SigningBatch) -> SigningBatch:
-    """Ask the batch to begin nothing further. One that has ended or was asked stays as it is."""
+    """Request that the batch stop after the current decision. An ended batch is unchanged."""
     return batch if batch.ended_at is not None else replace(batch, stop_asked=True)
 
 
 def end_batch(batch: SigningBatch, at: datetime) -> SigningBatch:
-    """Note that the batch's process does no more of it. The first end stays."""
+    """Mark the batch as ended, unless it already is."""
     return batch if batch.ended_at is not None else replace(batch, beat_at=at, ended_at=at)
 
 
@@ -179,43 +179,42 @@ class SignatureFacts:
     """One signature in a PDF."""
 
     field: str
-    """``Signature`` of the person, ``Seal`` of the office; other tools may name theirs freely."""
+    """``Signature`` for the person, ``Seal`` for the office. Other tools may use any name."""
     subject: str
     fingerprint: str
     intact: bool
-    """What was signed is unchanged (the digest agrees)."""
+    """Whether the signed bytes are unchanged (the digest matches)."""
     valid: bool
-    """The signature is the certificate's own (the cryptography agrees), over a digest that is not
-    broken."""
+    """Whether the signature verifies against the certificate and uses a secure digest algorithm."""
     trusted: bool
-    """The certificate leads to a root that is trusted here, and was valid and not revoked."""
+    """Whether the certificate chains to a trusted root, and was valid and not revoked."""
     covers_file: bool
-    """Nothing was added after it but what may be: the number, later signatures, proofs of time."""
+    """Whether only allowed changes follow it: the number, later signatures and time stamps."""
     signed_at: datetime | None
-    """As the signer's machine said, or as a time-stamp authority attests (``time_attested``)."""
+    """The signer's local time or, if ``time_attested``, that of a time-stamp authority."""
     time_attested: bool
     level: str
     """``B-B``, ``B-T``, ``B-LT`` or ``B-LTA`` (ETSI EN 319 142-1)."""
     fault: str = ""
-    """The code of the first fact that does not hold, such as ``certificate_revoked``."""
+    """The error code of the first failed check, such as ``certificate_revoked``."""
     sha256: str = ""
-    """Of the file as it was with this signature: the book names it so."""
+    """SHA-256 hash of the file up to this signature, as the audit log records it."""
 
 
 @dataclass(frozen=True)
 class Examination:
-    """A file as it was examined; ``readable`` is False for what is no PDF at all."""
+    """The result of verifying a file. ``readable`` is False if it is not a PDF."""
 
     sha256: str
     readable: bool
     signatures: tuple[SignatureFacts, ...] = ()
     whole: bool = False
-    """The last signature covers every byte of the file."""
+    """Whether the last signature covers every byte of the file."""
     proof: str = ""
-    """What the file itself says to prove that it stands in the transparency log; not yet believed."""
+    """The transparency log proof embedded in the file, not yet verified."""
 
     def check_signatures(self) -> None:
-        """Raise EarlierSignatureInvalid if a signature in the file has a fault."""
+        """Raise EarlierSignatureInvalid if a signature in the file failed a check."""
         for one in self.signatures:
             if one.fault:
                 raise errors.EarlierSignatureInvalid(subject=one.subject, cause=one.fault)
@@ -223,35 +222,37 @@ class Examination:
 
 @dataclass(frozen=True)
 class OpenedPaper:
-    """That a person has read the paper of a decision that waits for them."""
+    """A record that a person has read the paper of a decision that awaits them."""
 
     words: str
-    """The sum of what it said then: once it says something else, it is unread again."""
+    """Hash of the content that was read. If the content changes, the paper is unread again."""
     is_left: bool = False
-    """The reader leaves it for later: it is not signed with the others."""
+    """Whether the reader has put it aside, so that it is not signed with the others."""
     sha256: str = ""
-    """Of the file that they had before them."""
+    """SHA-256 hash of the file that was read."""
 
     def is_of(self, decision: Decision) -> bool:
-        """Whether the decision still says what was read."""
+        """Return whether the decision's content is unchanged since it was read."""
         return self.words == sum_of_words(decision)
 
     def check_signs(self, prepared: Decision) -> None:
-        """Check that the file to be signed is to the byte what was read; raises ReadOtherwise.
+        """Raise ReadOtherwise unless the file to be signed is exactly the file that was read.
 
-        Between the two a unit may have been renamed, a wage raised, a template changed.
+        In between, a unit may have been renamed, a wage raised or a template changed.
         """
         if self.sha256 and prepared.paper and self.sha256 != prepared.paper.sha256:
             raise errors.ReadOtherwise(title=prepared.title)
 
 
 def sum_of_words(decision: Decision) -> str:
-    """Return the SHA-256 of all that a decision's paper says of its own: names, merits, money, terms."""
-    named = [
+    """Return the SHA-256 hash of a decision's content: names, merits, prizes and terms."""
+    recipients = [
         (one.nomination_id, one.honoured_name, one.corrected_name, one.merit, one.prize_vnd)
         for one in decision.standing
     ]
     terms = decision.effective_on, decision.proposal, decision.copies_to, decision.explanation
-    more = [one.corrected for one in decision.standing if one.corrected != AS_PRINTED]
-    said = repr((decision.kind.value, decision.award_id, decision.title, named, terms, *more))
-    return sha256(said.encode()).hexdigest()
+    corrections = [one.corrected for one in decision.standing if one.corrected != AS_PRINTED]
+    content = repr(
+        (decision.kind.value, decision.award_id, decision.title, recipients, terms, *corrections)
+    )
+    return sha256(content.encode()).hexdigest()

@@ -1,4 +1,4 @@
-"""Whether a province signs digitally, on paper or both, and what that leaves open for one draft."""
+"""Whether a province signs digitally, on paper or both, and which ways a draft may use."""
 
 from dataclasses import dataclass
 from datetime import datetime
@@ -54,8 +54,11 @@ class SigningPolicy:
         return self if self.chosen_at and mode is self.mode else SigningPolicy(mode, at)
 
     def ways_for(self, drafted_at: datetime) -> SigningWays:
-        """Return the ways open to a draft. One that is older than the change to digital signing
-        may have been printed already, so its signed sheet can still be entered."""
+        """Return the ways in which a draft may be signed.
+
+        A draft older than the switch to digital signing may have been printed already, so its
+        signed sheet can still be entered.
+        """
         is_older = self.chosen_at is not None and drafted_at <= self.chosen_at
         return SigningWays(
             digital=self.mode is not SigningMode.PAPER,

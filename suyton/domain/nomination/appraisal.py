@@ -1,7 +1,8 @@
-"""The claim of a case judged over what is on record, and what follows at its appraisal.
+"""Appraisal: evaluate a nomination's claim against the subject's record.
 
-A claim that fails is refused with the findings. One that cannot be told passes only with a reason, and
-the book keeps who let it pass; or it is refused, where the province says so (``policy.unproven``).
+A claim that fails is refused with the findings. An inconclusive claim passes only with a reason,
+and the audit log records who passed it; or it is refused, if the province's ``policy.unproven``
+says so.
 """
 
 import json
@@ -31,10 +32,10 @@ from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Measure, 
 
 @dataclass(frozen=True)
 class EvidenceQuestion:
-    """What is on record for the claim of one case?"""
+    """A query for the recorded evidence on one nomination's claim."""
 
     subject: Subject
-    """As the case names it; one that has no record yet is judged by an empty one."""
+    """As the nomination names it. A subject without a record is judged on an empty one."""
     nomination_id: str
     round_id: str = ""
     achievement_id: str = ""
@@ -42,7 +43,7 @@ class EvidenceQuestion:
 
 @dataclass(frozen=True)
 class Evidence:
-    """What a claim is judged on, as it stood at one moment."""
+    """A snapshot of the evidence on which a claim is judged."""
 
     record: SubjectRecord
     leads_bloc: bool | None = None
@@ -53,14 +54,14 @@ class Evidence:
 
 @dataclass(frozen=True)
 class Judgement:
-    """The verdict of the rules, with what it was judged on."""
+    """The verdict of the rules, with the evidence used."""
 
     verdict: Verdict
     evidence: Evidence
 
 
 def question_of(nomination: Nomination) -> EvidenceQuestion:
-    """Build the question for the evidence on which a case is judged."""
+    """Build the evidence query for a nomination."""
     return EvidenceQuestion(
         subject_of(nomination), nomination.id, nomination.round_id, nomination.achievement_id
     )
@@ -86,18 +87,18 @@ def claim_of(nomination: Nomination, leads_bloc: bool | None, at: datetime) -> C
 def judge_nomination(
     nomination: Nomination, evidence: Evidence, rulebook: Rulebook, at: datetime
 ) -> Judgement:
-    """A case judged by its own rulebook on what is on record now."""
+    """Evaluate a nomination's claim against the evidence, under its own rulebook."""
     claim = claim_of(nomination, evidence.leads_bloc, at)
     return Judgement(judge(evidence.record, claim, rulebook), evidence)
 
 
 def check_passes(verdict: Verdict, rulebook: Rulebook, why: str) -> None:
-    """The record does not stand in the way of the appraisal.
+    """Check that the verdict allows the nomination to pass appraisal.
 
     Raises:
-        NotEligible: the claim fails on what is confirmed.
-        EligibilityUnproven: it cannot be told, and the pack refuses what is not proven.
-        PassUnexplained: it cannot be told, and nobody says why it may pass.
+        NotEligible: the claim fails on confirmed facts.
+        EligibilityUnproven: the verdict is inconclusive, and the rule pack refuses such claims.
+        PassUnexplained: the verdict is inconclusive, and no reason for passing is given.
     """
     if verdict.answer is Answer.NOT_ELIGIBLE:
         failing = decisive_findings(verdict, Answer.NOT_ELIGIBLE)
@@ -112,17 +113,17 @@ def check_passes(verdict: Verdict, rulebook: Rulebook, why: str) -> None:
 
 
 def decisive_findings(verdict: Verdict, answer: Answer) -> tuple[Finding, ...]:
-    """The findings that give this answer: those of every claim, and of the ground nearest to it."""
+    """List the findings with this answer, from the general rules and the verdict's ground."""
     near = {"", verdict.ground_id}
     return tuple(one for one in verdict.findings if one.answer is answer and one.ground_id in near)
 
 
 def verdict_facts(verdict: Verdict, passed_by: str) -> dict[str, str]:
-    """List for the book a verdict's answer, its ground, and who passed what was left open."""
+    """Return a verdict's audit log facts, including who passed an inconclusive claim."""
     open_ = [
-        wanted
+        needed_fact
         for one in decisive_findings(verdict, Answer.CANNOT_TELL)
-        for wanted in one.would_change
+        for needed_fact in one.would_change
     ]
     return {
         "verdict": verdict.answer.value,
@@ -133,7 +134,7 @@ def verdict_facts(verdict: Verdict, passed_by: str) -> dict[str, str]:
 
 
 def refusal_outcome(ground: RefusalGround | None, judgement: Judgement | None) -> Outcome:
-    """Return what a refusal comes to. On standards, the record may name the one that was missed."""
+    """Return the outcome code of a refusal. The judgement may identify the missed standard."""
     if judgement is not None and ground in {None, RefusalGround.STANDARDS}:
         if _is_rewarded(judgement):
             return Outcome.REFUSED_DUPLICATE_ACHIEVEMENT
@@ -151,7 +152,7 @@ def _is_rewarded(judgement: Judgement) -> bool:
 
 
 def _misses_a_used_initiative(verdict: Verdict) -> bool:
-    """An initiative was left out as used, and one is now missing."""
+    """Return whether an initiative was excluded as already used, and one is now missing."""
     left_out = f"{GeneralRuleId.INITIATIVE_ONCE}.left_out"
     if all(one.code != left_out for one in verdict.findings):
         return False
@@ -163,7 +164,7 @@ def _misses_a_used_initiative(verdict: Verdict) -> bool:
 
 
 def _movement_years(nomination: Nomination) -> int | None:
-    """Whole years of the movement under review, first and last day counted."""
+    """Count the whole years of the movement under review, first and last day included."""
     first, last = nomination.achieved_from, nomination.achieved_to
     if nomination.kind is not CommendationKind.MOVEMENT or first is None or last is None:
         return None
@@ -173,7 +174,7 @@ def _movement_years(nomination: Nomination) -> int | None:
 
 
 def findings_to_json(findings: Iterable[Finding]) -> str:
-    """Findings as a refusal carries them: JSON, so that each reader words them in their language."""
+    """Serialise findings for a refusal as JSON, so that each client can localise them."""
     return json.dumps(
         [
             {
@@ -190,8 +191,10 @@ def findings_to_json(findings: Iterable[Finding]) -> str:
 
 
 def subject_of(nomination: Nomination) -> Subject:
-    """Return the subject on whose record the award goes. A name that is merely printed does not
-    rename a unit."""
+    """Return the subject on whose record the award goes.
+
+    A name that is only given for printing does not rename a unit.
+    """
     return Subject(
         nomination.honoured_id,
         nomination.subject_kind,
@@ -202,7 +205,7 @@ def subject_of(nomination: Nomination) -> Subject:
 
 
 def honour_id(nomination: Nomination) -> str:
-    """Return the id of the honour that a nomination leaves: there is one for each."""
+    """Return the id of the one honour that a nomination puts on the record."""
     return f"h-{nomination.id}"
 
 
@@ -249,7 +252,7 @@ def follow_case(
 
 
 def _decided_on(case: Nomination) -> date:
-    """Return the day, in Vietnam, that the decision bears."""
+    """Return the date of the decision, in Vietnam time."""
     return (case.decided_at or case.stage_since).astimezone(HANOI).date()
 
 
@@ -265,15 +268,18 @@ USING = frozenset(
         _S.FORWARDED,
     }
 )
-"""Stages in which a case has taken what it stands on. What was forwarded is still undecided."""
+"""Stages in which a case has reserved its achievement, year and initiatives.
+
+A forwarded case is still undecided, so it keeps them.
+"""
 
 LETTING_GO = (CLOSED - USING) | {_S.IN_RECOVERY}
-"""Stages in which a case has no more claim to it."""
+"""Stages in which a case releases those reservations."""
 
 
 @dataclass(frozen=True)
 class Use:
-    """One thing that one live case uses. ``key`` tells it from all others of its kind."""
+    """An achievement, year or initiative that a live case reserves. ``key`` is unique per kind."""
 
     what: str
     """``achievement``, ``year`` or ``initiative``."""
@@ -285,7 +291,7 @@ class Use:
 
 
 def uses_of(nomination: Nomination) -> tuple[Use, ...]:
-    """List what the case uses, in a fixed order, so that two that share several wait in turn."""
+    """List what the case reserves, sorted so that concurrent cases lock in the same order."""
     return tuple(sorted(_uses(nomination), key=lambda use: (use.what, use.key)))
 
 
@@ -300,17 +306,17 @@ def _uses(nomination: Nomination) -> Iterator[Use]:
 
 
 def achievement_key(subject_id: str, achievement_id: str) -> str:
-    """Several subjects may share one deed, such as fighting one flood; each is rewarded once."""
+    """Build a per-subject key: several subjects may each be rewarded once for a shared deed."""
     return f"{subject_id}/{achievement_id}"
 
 
 def starts_using(before: NominationStage | None, after: NominationStage) -> bool:
-    """Whether this step is the one by which the case takes what it uses."""
+    """Return whether this change of stage makes the case reserve what it uses."""
     return after in USING and before not in USING
 
 
 def already_used_error(use: Use, nomination: str, decision: str) -> errors.DomainError:
-    """The refusal for what another case has, with the decision that rewarded it if there is one."""
+    """Build the refusal for something that another case has already reserved."""
     by = decision or "–"
     if use.what == "initiative":
         return errors.InitiativeUsed(initiative=use.name, nomination=nomination, decision=by)

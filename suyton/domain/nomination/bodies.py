@@ -1,4 +1,4 @@
-"""What rounds, sittings, decisions and clocks do to a nomination.
+"""The acts that rounds, sittings, decisions and timers apply to a nomination.
 
 Source: Law 06/2022/QH15 Art. 93 for cancellation.
 """
@@ -38,10 +38,10 @@ _S = NominationStage
 
 @dataclass(frozen=True)
 class BodyAct:
-    """What a body does to a nomination that lies before it.
+    """An act that a round, sitting or decision applies to a nomination on its list.
 
-    ``source`` is the body's chain (``round:…``, ``sitting:…``, ``decision:…``); a nomination
-    heeds only the round, sitting or decision it is on.
+    ``source`` is the body's audit chain (``round:…``, ``sitting:…``, ``decision:…``). A nomination
+    accepts acts only from the round, sitting or decision that it is on.
     """
 
     act: NominationAct
@@ -52,24 +52,25 @@ class BodyAct:
     facts: Mapping[str, str] = field(default_factory=dict)
     decision_number: str = ""
     outcome: str = ""
-    """The code of what became of it there, an ``Outcome``; empty: what the act itself says."""
+    """An ``Outcome`` code; empty for the act's default outcome."""
     council_id: str = ""
-    """The council whose sitting says it."""
+    """The council, if the act comes from a sitting."""
 
 
 Done = tuple[str, BodyAct]
-"""A nomination's id, and what a body does to it."""
+"""A nomination id, and the act that a body applies to it."""
 
 
 PLACING = frozenset(
     {_A.PLACE_ON_SLATE, _A.PLACE_ON_FRESH_BALLOT, _A.PLACE_ON_AGENDA, _A.PLACE_ON_DECISION}
 )
-"""Acts that put a nomination on a list. The list must learn if it went another way meanwhile."""
+"""Acts that put a nomination on a list. The list must be notified if the nomination has moved on.
+"""
 LISTED = {
     "sitting": (_S.AWAITING_COUNCIL, _S.IN_COUNCIL, _A.PLACE_ON_AGENDA),
     "decision": (_S.AWAITING_DECISION, _S.IN_SIGNING, _A.PLACE_ON_DECISION),
 }
-"""For each kind of list: the stage at which it may take a nomination, the one it gets, and by what."""
+"""For each kind of list: the stage required, the stage reached, and the act in between."""
 AFTER_THE_DECISION = frozenset({_A.CORRECT, _A.CANCEL})
 """Acts of a later decision that changes or cancels an award."""
 UNDOING_AN_ENTRY = frozenset({_A.UNDO_DECISION, _A.UNDO_CORRECTION, _A.UNDO_CANCELLATION})
@@ -85,10 +86,10 @@ _OF_ANY_LIST = AFTER_THE_DECISION | {
 def apply_body_act(
     nomination: Nomination, body: BodyAct, act: Act, rulebook: Rulebook
 ) -> Step[Nomination]:
-    """Do to a nomination what the body before which it lies has decided.
+    """Apply the act of a round, sitting or decision to a nomination.
 
     Raises:
-        NominationNotReady: the nomination does not lie before that body.
+        NominationNotReady: the nomination is not on that body's list.
     """
     if body.source != _find_body(nomination, body):
         raise NominationNotReady(
@@ -106,18 +107,18 @@ def apply_body_act(
 
 
 def _leads_to(case: Nomination, body: BodyAct) -> NominationStage | None:
-    """Return the next stage where neither the procedure's table nor the route says it."""
+    """Return the next stage if it is not the one that the procedure or the route gives."""
     if body.act is _A.TAKE_OFF_SLATE and case.has_complained_rightly:
         return _S.AWAITING_FRESH_BALLOT
     if body.act is _A.NOTE_NUMBER and case.recovery and case.recovery.is_whole:
         corrected = _follow_prize(case, body)
-        if corrected and not corrected.is_whole:  # the prize was higher than what came back
+        if corrected and not corrected.is_whole:  # the corrected prize exceeds the refund
             return _S.IN_RECOVERY
     return None
 
 
 def _find_body(nomination: Nomination, body: BodyAct) -> str:
-    """The chain of the body that may do this to the nomination now."""
+    """Return the audit chain of the body that may apply this act to the nomination now."""
     in_council = nomination.stage is NominationStage.IN_COUNCIL
     if body.act in _OF_SITTINGS or (body.act is _A.NOTE_TIE and in_council):
         return f"sitting:{nomination.sitting_id}"
@@ -129,7 +130,7 @@ def _find_body(nomination: Nomination, body: BodyAct) -> str:
 
 
 def _change_by(case: Nomination, body: BodyAct, act: Act, rulebook: Rulebook) -> Change[Nomination]:
-    """Return what a body's act changes of a nomination, besides the stage to which it has moved."""
+    """Return the changes that a body's act makes to a nomination, other than its stage."""
     facts = {"source": body.source, **body.facts}
     match body.act:
         case _A.CORRECT:
@@ -155,8 +156,7 @@ def _change_by(case: Nomination, body: BodyAct, act: Act, rulebook: Rulebook) ->
 
 
 def _enter_decision(case: Nomination, body: BodyAct, act: Act) -> Nomination:
-    """Note by which decision it was decided, and when: the day that this bears, though it was sealed
-    later."""
+    """Set the decision's number and date: the date on the paper, even if it was sealed later."""
     on = date.fromisoformat(body.facts["decided_on"]) if "decided_on" in body.facts else None
     decided_at = min(act.at, end_of(on)) if on else act.at
     return replace(case, decision_number=body.decision_number, decided_at=decided_at)
@@ -173,9 +173,9 @@ def _take_printed_name(case: Nomination, said: Mapping[str, str]) -> Change[Nomi
 
 
 def _renumber(case: Nomination, body: BodyAct, act: Act) -> Change[Nomination]:
-    """Take the corrected number, day and prize of the decision that grants or cancels the award.
+    """Apply the corrected number, date and prize of the granting or cancelling decision.
 
-    A higher level's answer, entered since, stands.
+    A higher level's answer that was entered since is not overwritten.
     """
     facts = {"number": body.decision_number}
     if body.source == f"decision:{case.decision_id}":
@@ -203,7 +203,7 @@ def _follow_prize(case: Nomination, body: BodyAct) -> Recovery | None:
 
 
 def _correct(case: Nomination, body: BodyAct) -> Change[Nomination]:
-    """Take what a later decision corrects; the award and its number stand."""
+    """Apply a correction. The award and its decision number stay the same."""
     after = _reprint(case, body.facts).settle_complaints(body.source)
     names = {"before": case.honoured_name, "after": after.honoured_name}
     return Change(after, (names if body.facts["name"] else {}) | {"number": body.decision_number})
@@ -220,7 +220,7 @@ def _reprint(case: Nomination, printed: Mapping[str, str]) -> Nomination:
 
 
 def _cancel_award(case: Nomination, body: BodyAct) -> Change[Nomination]:
-    """A later decision cancels the award; artefact and money (VND) are to be taken back."""
+    """Cancel the award and start the recovery of artefact and money (VND)."""
     ground, number = CancellationGround(body.facts["ground"]), body.decision_number
     due = int(body.facts["money"]) if "money" in body.facts else None
     by = body.source.removeprefix("decision:")
@@ -231,7 +231,7 @@ def _cancel_award(case: Nomination, body: BodyAct) -> Change[Nomination]:
 
 def _undo_entry(case: Nomination, body: BodyAct) -> Change[Nomination]:
     """Restore the case as it was before a decision whose entry is annulled."""
-    if body.act is _A.UNDO_DECISION:  # the result that they were about is gone
+    if body.act is _A.UNDO_DECISION:  # the contested result is gone
         case = case.settle_complaints()
     after = _reprint(case, body.facts).with_complaints(
         replace(one, is_settled=False, settled_by="") if one.settled_by == body.source else one
@@ -244,23 +244,23 @@ def _undo_entry(case: Nomination, body: BodyAct) -> Change[Nomination]:
 
 
 def check_may_be_listed(nomination: Nomination, noun: str) -> None:
-    """A sitting or a decision may take it; raises NominationNotReady or CaseHeld."""
-    wanted, _, act = LISTED[noun]
-    if nomination.stage is not wanted:
+    """Check that a sitting or decision may list the case. Raises NominationNotReady, CaseHeld."""
+    required, _, act = LISTED[noun]
+    if nomination.stage is not required:
         raise NominationNotReady(
-            nomination=nomination.id, stage=nomination.stage.value, wanted=wanted.value
+            nomination=nomination.id, stage=nomination.stage.value, wanted=required.value
         )
     check_not_held(nomination, act)
 
 
 def is_released(noun: str, before: NominationStage | None, after: Nomination) -> bool:
-    """Whether whatever sitting or decision has taken the case has it no longer after this step.
+    """Return whether this step releases the case from the sitting or decision that reserved it.
 
-    One that waits to hear that it was taken stands where it stood, and will heed the word.
+    A case that stays at its stage, awaiting the signal that lists it, is not released.
     """
-    wanted, listed, _ = LISTED[noun]
-    waits = before is after.stage is wanted and not after.is_held
-    return before in {wanted, listed} and after.stage is not listed and not waits
+    required, listed, _ = LISTED[noun]
+    waits = before is after.stage is required and not after.is_held
+    return before in {required, listed} and after.stage is not listed and not waits
 
 
 # --- clocks --------------------------------------------------------------------------------------
@@ -269,7 +269,7 @@ def is_released(noun: str, before: NominationStage | None, after: Nomination) ->
 def note_silence(
     nomination: Nomination, consultation_id: str, rulebook: Rulebook, act: Act
 ) -> Step[Nomination]:
-    """Enter that an agency's time is over. Silence is consent only where the rule pack says so."""
+    """Record that an agency missed its deadline. Silence is consent only if the rules say so."""
     consents = rulebook.silence is Silence.CONSENT
     answer = AgencyAnswer.CONSENT_BY_SILENCE if consents else AgencyAnswer.SILENT
     outcome = Outcome.AGENCY_SILENCE_CONSENTS if consents else Outcome.AGENCY_SILENT
@@ -286,19 +286,21 @@ def note_silence(
 def answer_consultation(
     case: Nomination, consultation_id: str, answer: AgencyAnswer, act: Act
 ) -> Change[Nomination]:
-    """Enter the answer to an open consultation, by its agency or in its place. Raises Unknown."""
-    asked = next((one for one in case.open_consultations if one.id == consultation_id), None)
-    if asked is None:
+    """Record the answer to an open consultation, by its agency or in its place. Raises Unknown."""
+    consultation = next((one for one in case.open_consultations if one.id == consultation_id), None)
+    if consultation is None:
         raise Unknown(noun="consultation", id=consultation_id)
-    now = replace(asked, answer=answer, answered_at=act.at, remark=act.reason)
-    consultations = tuple(now if one is asked else one for one in case.consultations)
+    answered = replace(consultation, answer=answer, answered_at=act.at, remark=act.reason)
+    consultations = tuple(answered if one is consultation else one for one in case.consultations)
     after = replace(case, consultations=consultations)
-    return Change(after, {"agency": asked.agency_name, "answer": answer.value})
+    return Change(after, {"agency": consultation.agency_name, "answer": answer.value})
 
 
 def register_arrival(case: Nomination, rulebook: Rulebook, at: datetime) -> Nomination:
-    """Note the day on which the case first reaches the standing body, whether that is late, and
-    whether the name must be published."""
+    """Record the case's first arrival at the standing body.
+
+    This also sets whether it is late, and whether the name must be published.
+    """
     if case.received_at is not None:
         return case
     rule = rulebook.award(case.award_id)
@@ -309,7 +311,7 @@ def register_arrival(case: Nomination, rulebook: Rulebook, at: datetime) -> Nomi
 
 
 def lateness(nomination: Nomination, rule: AwardRule, received_at: datetime) -> Lateness | None:
-    """Whether a dossier that reaches the standing body now is late by the award's last day."""
+    """Return the lateness of a dossier received after the award's cut-off, or None."""
     cut_off = rule.cut_off_for(nomination.kind)
     if cut_off is None:
         return None

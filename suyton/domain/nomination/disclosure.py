@@ -1,5 +1,8 @@
-"""What a field of a case says of itself where it is defined: who reads it, whether it is known of a day
-that is past, and whether it stays when the dossier is destroyed."""
+"""Annotations on the fields of a case: visibility, history and retention.
+
+Each says who may read the field, whether its value is known for a past date, and whether it
+survives the destruction of the dossier.
+"""
 
 from collections.abc import Callable, Mapping
 from dataclasses import MISSING, dataclass, fields, replace
@@ -11,24 +14,24 @@ from suyton.domain.procedure import CaseT
 
 
 class ReadBy(StrEnum):
-    """Who reads a field, besides the centre."""
+    """Who may read a field, besides the province's central offices."""
 
     EVERYBODY = "everybody"
     """Whoever may read the case, such as the other units of its bloc."""
     UNIT = "unit"
-    """Its unit alone."""
+    """Only the case's own unit."""
     NOBODY = "nobody"
 
 
 class Past(StrEnum):
-    """What is known of a field on a day that is past."""
+    """How a field's value on a past date is found."""
 
     AS_NOW = "as_now"
     """No act changes it."""
     IN_LISTS = "in_lists"
-    """The columns of lists are kept for each day."""
+    """From the stored history of the list columns."""
     IN_BOOK = "in_book"
-    """The book tells it."""
+    """From the audit log."""
     FORGOTTEN = "forgotten"
 
 
@@ -41,38 +44,38 @@ class Disclosure:
 
 
 SORT = Disclosure(ReadBy.EVERYBODY, Past.AS_NOW, is_kept=True)
-"""What sort of case it is: of which unit, for which award, by which rules."""
+"""Fields that identify the case: unit, award and rules."""
 WAY = Disclosure(ReadBy.EVERYBODY, Past.IN_LISTS, is_kept=True)
-"""How far the case has come."""
+"""Progress fields that lists show."""
 STEP = Disclosure(ReadBy.EVERYBODY, Past.IN_BOOK, is_kept=True)
-"""The same, where lists do not ask for it."""
+"""Progress fields that lists do not show."""
 CLOCK = Disclosure(ReadBy.EVERYBODY, Past.FORGOTTEN, is_kept=True)
-"""What only matters now, such as a limit that runs."""
+"""Fields that matter only now, such as a running time limit."""
 PERSONAL = Disclosure(ReadBy.EVERYBODY, Past.AS_NOW, is_kept=False)
-"""What the unit said of whom it proposes."""
+"""What the unit stated about the nominee."""
 HANDED_IN = Disclosure(ReadBy.EVERYBODY, Past.IN_BOOK, is_kept=False)
-"""The same, where it may supplement it."""
+"""What the unit stated about the nominee and may supplement later."""
 WRITTEN_ABOVE = Disclosure(ReadBy.UNIT, Past.IN_BOOK, is_kept=False)
-"""What is written of the unit's record above the bloc."""
+"""What the bodies above the bloc write about the unit."""
 
 ASKED_FOR = Disclosure(ReadBy.UNIT, Past.FORGOTTEN, is_kept=False)
-"""What the unit is asked for now."""
+"""What the unit is currently asked to supply."""
 
 
 @cache
 def disclosures(kind: type) -> Mapping[str, Disclosure]:
-    """What each field of such a case says of itself, by its name."""
+    """Map each field name of a case class to its ``Disclosure`` annotation."""
     hints = get_type_hints(kind, include_extras=True)
     marks = ((one.name, getattr(hints[one.name], "__metadata__", ())) for one in fields(kind))
     return {name: one for name, mark in marks for one in mark if isinstance(one, Disclosure)}
 
 
-def leave_out(case: CaseT, is_left_out: Callable[[Disclosure], bool], **told: object) -> CaseT:
-    """The case as if nothing were known of these fields, but for what is ``told`` of some."""
-    said = disclosures(case.__class__)
+def leave_out(case: CaseT, is_left_out: Callable[[Disclosure], bool], **overrides: object) -> CaseT:
+    """Reset the selected fields to their defaults, then apply the keyword overrides."""
+    by_field = disclosures(case.__class__)
     blank = {
         one.name: one.default if one.default_factory is MISSING else one.default_factory()
         for one in fields(case)
-        if is_left_out(said[one.name])
+        if is_left_out(by_field[one.name])
     }
-    return replace(case, **{**blank, **told})
+    return replace(case, **{**blank, **overrides})

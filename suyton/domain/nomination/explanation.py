@@ -1,8 +1,7 @@
-"""Why a case is where it is: its route, its pack, its dates, who is awaited, what stops it.
+"""Explain a case's status: its route, rule pack, dates, who is awaited and what blocks it.
 
-Everything is said as a code with facts, for the wording to put into words, and rests on a clause
-of the rulebook where one bears on it. Pure: the same case, tasks and time explain themselves the
-same way.
+Each statement is a code with facts, which ``suyton/wording`` turns into a sentence, and cites the
+rulebook's clause if there is one. All functions are pure.
 """
 
 from collections.abc import Iterable
@@ -54,14 +53,14 @@ STATIONS_OF: dict[NominationStage, frozenset[Station]] = {
     _S.AWAITING_DECISION: frozenset({Station.DECISION, Station.FORWARDING}),
     _S.IN_SIGNING: frozenset({Station.DECISION, Station.FORWARDING}),
 }
-"""The station at which a stage lies; a route has one of each set at most."""
+"""The stations to which a stage can belong. A route has at most one of each set."""
 
 THROUGH = frozenset({_S.AWARDED, _S.FORWARDED, _S.IN_RECOVERY, _S.CANCELLED})
-"""Stages that a case reaches only by walking its whole route."""
+"""Stages that a case reaches only after its whole route."""
 
 
 class StationStanding(StrEnum):
-    """How a station of the route stands to the case now."""
+    """The status of one station on a case's route."""
 
     DONE = "done"
     HERE = "here"
@@ -83,8 +82,8 @@ class Stop:
 class AwaitedParty:
     """Who is awaited, for what, until when and by which clause.
 
-    ``scope_id`` is empty where everyone on a roll is awaited. ``source`` is empty where no clause
-    sets the time: whoever opened the matter set it, or there is none.
+    ``scope_id`` is empty if everyone on a roll is awaited. ``source`` is empty if there is no
+    deadline, or if a person set it rather than a clause.
     """
 
     act: str
@@ -100,7 +99,7 @@ class AwaitedParty:
 
 @dataclass(frozen=True)
 class Explanation:
-    """Why a case is where it is. ``outcome`` is there once it is over."""
+    """An explanation of a case's status. ``outcome`` is set once the case has ended."""
 
     nomination_id: str
     stage: NominationStage
@@ -123,8 +122,8 @@ def explain(
 ) -> Explanation:
     """Explain a case at ``now``.
 
-    ``tasks`` are those of the case and of the body it lies before; ``left_at`` is the last stage
-    that lay at a station, as the book has it, and tells where a closed or returned case was.
+    ``tasks`` are those of the case and of its round, sitting or decision. ``left_at`` is the last
+    stage in the audit log that belongs to a station; it locates a closed or returned case.
     """
     route = _route(nomination, rulebook, left_at)
     return Explanation(
@@ -142,14 +141,14 @@ def explain(
 
 
 def last_at_station(entries: Iterable[Entry]) -> NominationStage | None:
-    """The last stage in a case's book that lay at a station of its route, or None."""
+    """Return the last stage in a case's audit entries that belongs to a station, or None."""
     codes = (code for entry in entries for code in (entry.stage_from, entry.stage_to))
     stages = [stage for code in codes for stage in STATIONS_OF if stage == code]
     return stages[-1] if stages else None
 
 
 def stations_left(nomination: Nomination, entries: Iterable[Entry]) -> dict[Station, datetime]:
-    """Find when the case last went on from each station behind it."""
+    """Map each station that the case has passed to when it last left it."""
     found: dict[Station, datetime] = {}
     here = 0
     for entry in entries:
@@ -176,7 +175,7 @@ def _route(
 
 
 def _place(nomination: Nomination, left_at: NominationStage | None) -> int:
-    """How many stations lie behind the case."""
+    """Count the stations that the case has passed."""
     if nomination.stage in THROUGH:
         return len(nomination.route)
     stage = nomination.returned_from or nomination.stage
@@ -194,7 +193,7 @@ def _standing(nomination: Nomination, at: int, place: int) -> StationStanding:
 
 
 def _dates(nomination: Nomination) -> tuple[ExplanationLine, ...]:
-    """The three dates: the achievement's, the receipt's and the decision's."""
+    """Explain the dates of the achievement, the receipt and the decision."""
     first, last = nomination.achieved_from, nomination.achieved_to
     if first is None or last is None:
         achieved = explanation_line("achieved_year", year=str(nomination.year))
@@ -222,15 +221,15 @@ _BODY: dict[NominationStage, tuple[str, Role]] = {
     _S.IN_COUNCIL: ("cast", Role.COUNCIL_MEMBER),
     _S.IN_SIGNING: ("sign", Role.VICE_CHAIRMAN),
 }
-"""Whom a case waits for while it lies before a body that keeps no task of its own for it."""
+"""The act and role awaited at a stage when the body has no task of its own for the case."""
 
 
 def _list_awaited(
     nomination: Nomination, rulebook: Rulebook, tasks: tuple[Task, ...], now: datetime
 ) -> tuple[AwaitedParty, ...]:
     parties = [_party(task, nomination, rulebook, now) for task in tasks]
-    beside = {"answer_consultation", "answer_complaint"}
-    if nomination.stage in _BODY and all(task.act in beside for task in tasks):
+    side_acts = {"answer_consultation", "answer_complaint"}
+    if nomination.stage in _BODY and all(task.act in side_acts for task in tasks):
         act, role = _BODY[nomination.stage]
         scope = nomination.bloc_id if role is Role.BLOC_LEADER else ""
         if act == "propose":
@@ -287,7 +286,7 @@ def _outcome(nomination: Nomination) -> ExplanationLine | None:
 
 
 def rules_at(station: Station, award: AwardRule, rulebook: Rulebook) -> tuple[ExplanationLine, ...]:
-    """The rules by which a station decides on an award; at least one."""
+    """Explain the rules by which a station decides on an award. The result is never empty."""
     by, source = award.decided_by, award.decided_by_source
     match station:
         case Station.BLOC:
@@ -312,7 +311,7 @@ def rules_at(station: Station, award: AwardRule, rulebook: Rulebook) -> tuple[Ex
 def vote_rules(
     rule: BallotRule, candidates: CandidateRule = CandidateRule.ANY_MEMBER
 ) -> tuple[ExplanationLine, ...]:
-    """How a body votes, and what a tie at the last place comes to."""
+    """Explain how a body votes, and how a tie for the last place is settled."""
     found = [
         explanation_line(
             "vote_secret" if rule.secret else "vote_open",
@@ -323,7 +322,7 @@ def vote_rules(
     ]
     if rule.quota is not None:
         code = "quota_voted_again" if rule.second_ballots else "quota"
-        # Only the best score stands for some awards, so that scores part nobody there.
+        # If only top scorers are candidates, their scores are equal and cannot break a tie.
         by_equal_scores = rule.tie is TieRule.RANKING and candidates is CandidateRule.TOP_SCORER
         tie = TieRule.NOBODY if by_equal_scores else rule.tie
         found.append(explanation_line(code, rule.citation, quota=str(rule.quota), tie=tie.value))
@@ -370,10 +369,10 @@ def _holds(nomination: Nomination, rulebook: Rulebook) -> Iterable[ExplanationLi
 
 def _consultations(nomination: Nomination, rulebook: Rulebook) -> Iterable[ExplanationLine]:
     source = consultation_limit(rulebook).citation
-    for asked in nomination.open_consultations:
-        code = "agency_silent" if asked.answer is AgencyAnswer.SILENT else "agency_awaited"
-        until = asked.due_at.isoformat()
-        yield explanation_line(code, source, agency=asked.agency_name, until=until)
+    for consultation in nomination.open_consultations:
+        code = "agency_silent" if consultation.answer is AgencyAnswer.SILENT else "agency_awaited"
+        until = consultation.due_at.isoformat()
+        yield explanation_line(code, source, agency=consultation.agency_name, until=until)
 
 
 def _lateness(nomination: Nomination, rulebook: Rulebook) -> Iterable[ExplanationLine]:
@@ -391,21 +390,21 @@ def _lateness(nomination: Nomination, rulebook: Rulebook) -> Iterable[Explanatio
 
 @dataclass(frozen=True)
 class Foresight:
-    """What the rules say beforehand."""
+    """A preview of how the rules would treat a claim."""
 
     pack_id: str
     pack_sha256: str
     chosen_because: str
     route: tuple[Stop, ...]
     papers: tuple[str, ...]
-    """Kinds of paper that the unit must attach: of the dossier, and of the ground it claims."""
+    """The kinds of paper that the unit must attach, for the dossier and the claimed ground."""
     cut_off: ExplanationLine
-    """The last day to send the dossier, and whether it is over."""
+    """The deadline for sending the dossier, and whether it has passed."""
     verdict: Verdict
 
 
 def supposed_on(stored: SubjectRecord, by_hand: SubjectRecord) -> SubjectRecord:
-    """A stored record with further facts supposed: who it is of stays, every fact counts."""
+    """Add hypothetical facts to a stored record, keeping the stored subject."""
     return replace(
         stored,
         known_years=stored.known_years | by_hand.known_years,
@@ -421,7 +420,7 @@ def supposed_on(stored: SubjectRecord, by_hand: SubjectRecord) -> SubjectRecord:
 
 
 def foresee(record: SubjectRecord, claim: Claim, rulebook: Rulebook, now: datetime) -> Foresight:
-    """Foresee what would become of a claim on these facts, were it submitted at ``now``.
+    """Preview the route, papers and verdict of a claim if it were submitted at ``now``.
 
     Raises:
         AwardUnknown: the rulebook has no such award.
@@ -444,19 +443,18 @@ def foresee(record: SubjectRecord, claim: Claim, rulebook: Rulebook, now: dateti
 
 
 def facts_asked(claim: Claim, subject: SubjectKind, rulebook: Rulebook) -> tuple[str, ...]:
-    """The facts that would bear on a claim, such as ``rating:2023``, in the order of the rules.
+    """List the facts relevant to a claim, such as ``rating:2023``, in the order of the rules.
 
-    They are what would change the verdict on somebody of whom nothing is on record.
-    Raises AwardUnknown.
+    These are the facts that would change the verdict on an empty record. Raises AwardUnknown.
     """
-    nobody = SubjectRecord("", subject, "", "")
-    wanted = (
+    empty_record = SubjectRecord("", subject, "", "")
+    needed = (
         change
-        for finding in judge(nobody, claim, rulebook).findings
+        for finding in judge(empty_record, claim, rulebook).findings
         for change in finding.would_change
         if not change.startswith("paper:")
     )
-    return tuple(dict.fromkeys(wanted))
+    return tuple(dict.fromkeys(needed))
 
 
 def _last_day(cut_off: CutOff | None, year: int, now: datetime) -> ExplanationLine:

@@ -1,11 +1,11 @@
-"""What every notice about a nomination says."""
+"""The template variables of notifications about a nomination."""
 
 from suyton.domain.nomination.nomination import Nomination
 
 
 def list_notice_facts(case: Nomination) -> dict[str, str]:
-    """List the facts with which a notice's sentence is filled in."""
-    asked = (one.agency_name for one in case.consultations if one.is_open)
+    """Return the facts that fill in a notification's text."""
+    agencies = (one.agency_name for one in case.consultations if one.is_open)
     return {
         "unit": case.honoured_name,
         "award": case.award_id,
@@ -15,6 +15,6 @@ def list_notice_facts(case: Nomination) -> dict[str, str]:
         "reason": case.reason,
         "until": case.due_at.isoformat() if case.due_at else "",
         "number": case.decision_number,
-        "agencies": ", ".join(asked),
+        "agencies": ", ".join(agencies),
         "answer": case.complaint.answer if case.complaint else "",
     }

@@ -1,4 +1,4 @@
-"""A case as it stood at a moment that is past, told from what it is now and from its book."""
+"""Reconstruct a case as of a past time, from its current state and its audit log."""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -38,14 +38,14 @@ _KEPT = tags_of(_A.KEEP)
 _ACTS = {row.tag: row.act for row in PROCEDURE.transitions}
 
 
-def without_what_came_since(case: Nomination, book: Sequence[Entry], at: datetime) -> Nomination:
-    """The case without what befell it after ``at``; ``book`` has all its lines.
+def without_what_came_since(case: Nomination, entries: Sequence[Entry], at: datetime) -> Nomination:
+    """Return the case without what happened after ``at``, given all its audit entries.
 
-    Its stage and whatever else a list shows is the caller's to give. The book does not keep what the
-    unit wrote of its achievement, so a text that was written anew since is left out.
+    The caller sets the stage and the other fields that lists show. The audit log does not store the
+    unit's summary or the particulars, so they are left out if they may have been rewritten since.
     """
-    so_far = [entry for entry in book if entry.at <= at]
-    since = {entry.tag for entry in book[len(so_far) :]}
+    so_far = [entry for entry in entries if entry.at <= at]
+    since = {entry.tag for entry in entries[len(so_far) :]}
     if not since:
         return case
     revision, so_far = len(so_far), _without_undone(so_far)
@@ -54,7 +54,7 @@ def without_what_came_since(case: Nomination, book: Sequence[Entry], at: datetim
     late, published = case.lateness, case.publication
     if late and not done & tags_of(_A.WAIVE_LATENESS):
         late = replace(late, waived_by="", reason="")
-    kept = next((one for one in reversed(so_far) if one.tag in _KEPT), None)
+    retention = next((one for one in reversed(so_far) if one.tag in _KEPT), None)
     then = leave_out(
         case,
         lambda field: field.past in {Past.IN_BOOK, Past.FORGOTTEN},
@@ -72,20 +72,20 @@ def without_what_came_since(case: Nomination, book: Sequence[Entry], at: datetim
         ),
         publication=_publication(published, done, at) if published and is_received else None,
         recovery=case.recovery if case.stage in CANCELLED_STAGES else None,
-        kept_until=date.fromisoformat(kept.facts["until"]) if kept else None,
+        kept_until=date.fromisoformat(retention.facts["until"]) if retention else None,
     )
     return then.with_complaints(_complaint(one, at) for one in case.complaints if one.at <= at)
 
 
-def _without_undone(book: Sequence[Entry]) -> list[Entry]:
-    """Leave out each undo, and the act before it, which it took back."""
-    standing: list[Entry] = []
-    for entry in book:
+def _without_undone(entries: Sequence[Entry]) -> list[Entry]:
+    """Drop each undo entry together with the entry that it undid."""
+    remaining: list[Entry] = []
+    for entry in entries:
         if entry.tag in _UNDO:
-            standing.pop()
+            remaining.pop()
         else:
-            standing.append(entry)
-    return standing
+            remaining.append(entry)
+    return remaining
 
 
 def _has_set_result(entry: Entry) -> bool:
@@ -93,19 +93,19 @@ def _has_set_result(entry: Entry) -> bool:
     return what is not None and sets_result(what, entry.stage_from, entry.stage_to)
 
 
-def _papers(book: Sequence[Entry]) -> tuple[DocumentReference, ...]:
+def _papers(entries: Sequence[Entry]) -> tuple[DocumentReference, ...]:
     """List the papers handed in since the nomination was last proposed."""
     papers: tuple[DocumentReference, ...] = ()
-    for entry in book:
+    for entry in entries:
         if entry.tag in _BRINGS_PAPERS:
             papers = with_papers(() if entry.tag in PROPOSED else papers, entry.attachments)
     return papers
 
 
-def _returned_from(case: Nomination, book: Sequence[Entry]) -> NominationStage | None:
+def _returned_from(case: Nomination, entries: Sequence[Entry]) -> NominationStage | None:
     if case.stage is not NominationStage.RETURNED:
         return None
-    before = next(one.stage_from for one in reversed(book) if one.stage_from != case.stage)
+    before = next(one.stage_from for one in reversed(entries) if one.stage_from != case.stage)
     return returned_from(replace(case, stage=NominationStage(before)), case.stage)
 
 
@@ -121,10 +121,10 @@ def _consultation(one: Consultation, at: datetime) -> Consultation:
     return replace(one, answer=AgencyAnswer.PENDING, answered_at=None, remark="")
 
 
-def _publication(there: Publication, done: set[str], at: datetime) -> Publication:
-    objections = tuple(_objection(one, at) for one in there.objections if one.at <= at)
-    until = there.until if done & tags_of(_A.INVITE_OBJECTIONS) else None
-    return replace(there, until=until, objections=objections)
+def _publication(publication: Publication, done: set[str], at: datetime) -> Publication:
+    objections = tuple(_objection(one, at) for one in publication.objections if one.at <= at)
+    until = publication.until if done & tags_of(_A.INVITE_OBJECTIONS) else None
+    return replace(publication, until=until, objections=objections)
 
 
 def _objection(one: Objection, at: datetime) -> Objection:

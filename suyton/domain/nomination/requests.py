@@ -1,7 +1,7 @@
-"""What people may do to a nomination: each act with what is given, what it changes, who is told.
+"""The acts on a nomination: their input, what they change, and who is notified.
 
-Who may do it at which stage, and where that leads, stands in its ``PROCEDURE``. Each
-``on`` gets the case as the act has moved it, its limit running or stopped, and adds the rest.
+``PROCEDURE`` says who may perform each act at which stage, and the stage that follows. Each ``on``
+receives the case with its stage and clock already updated, and applies the other changes.
 """
 
 from collections.abc import Mapping
@@ -60,13 +60,13 @@ UNIT, STANDING_BODY, AGENCY = Role.UNIT_OFFICER, Role.STANDING_OFFICER, Role.AGE
 
 @dataclass(frozen=True)
 class OnNomination(Request[Nomination]):
-    """What all acts on a nomination have in common."""
+    """Base class of the acts on a nomination."""
 
     procedure = PROCEDURE
 
     @property
     def outcome(self) -> str:
-        """What comes of it, where what is given says so more exactly than ``RESULTS``."""
+        """The outcome code if the input determines it; empty for the default in ``RESULTS``."""
         return ""
 
     def scopes(self, case: Nomination) -> Scopes:
@@ -76,11 +76,11 @@ class OnNomination(Request[Nomination]):
         return {"reason": self.reason_given}
 
     def leads_to(self, case: Nomination) -> NominationStage | None:
-        """Where it leads, if what is given decides that."""
+        """Return the next stage if the input determines it, else None."""
         return None
 
     def what(self, case: Nomination) -> NominationAct:
-        """The row of the procedure, where what is given decides between two."""
+        """Return the act of the procedure. Overridden where the input chooses between two."""
         return NominationAct(self.act)
 
     def step(self, case: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:
@@ -98,13 +98,13 @@ class OnNomination(Request[Nomination]):
 
     @staticmethod
     def is_called_for(case: Nomination) -> bool:
-        """Whether the case has what the act is about, so that it makes sense to offer it."""
+        """Return whether the act is relevant to the case, so that it should be offered."""
         return True
 
 
 @dataclass(frozen=True)
 class Propose(OnNomination):
-    """The unit puts its subject forward. One that withdrew may do so again in the same round."""
+    """The unit nominates its subject. After a withdrawal it may do so again in the same round."""
 
     summary: Text = ""
     dossier: Files = ()
@@ -124,7 +124,7 @@ class Propose(OnNomination):
 
 
 def proposed_before(case: Nomination) -> errors.AlreadyProposed:
-    """The refusal for a nomination that is there, unless it is of somebody else of that name."""
+    """Build the refusal for a duplicate nomination, which may also be that of a namesake."""
     whom = "another" if case.subject_id else "ended" if case.is_closed else "itself"
     return errors.AlreadyProposed(
         unit=case.unit_name, name=case.honoured_name, nomination=case.id, whom=whom
@@ -137,7 +137,7 @@ class ReturnForSupplement(OnNomination):
 
     reason: Reason
     to_bring: tuple[str, ...] = ()
-    """Papers that lack or are to be made anew, by kind or by name."""
+    """The papers to supply or redo, by kind or by name."""
     act = NominationAct.RETURN
     told = (UNIT, "nomination_returned")
 
@@ -150,7 +150,7 @@ class ReturnForSupplement(OnNomination):
 
 @dataclass(frozen=True)
 class Resubmit(OnNomination):
-    """The unit sends the updated dossier to the body that returned it, or refused it for its papers."""
+    """The unit resubmits a dossier that was returned, or refused because of its papers."""
 
     summary: Text = ""
     dossier: Files = ()
@@ -158,20 +158,22 @@ class Resubmit(OnNomination):
     honorific: Honorific | None = None
     post: str = ""
     address: str = ""
-    """What papers say besides the name; what is empty stays as it was."""
+    """Details printed besides the name. Empty ones stay unchanged."""
     act = NominationAct.RESUBMIT
 
     def check_new(self, case: Nomination, at: datetime) -> None:
-        """A paper, a remark or something written anew answers whoever returned it; where papers were
-        asked for by name, each of them or a remark. Raises NothingChanged, DossierIncomplete."""
+        """Check that the resubmission has a remark, or else a change and every requested paper.
+
+        Raises NothingChanged, DossierIncomplete.
+        """
         if self.remark.strip():
             return
         known = {(paper.kind, paper.sha256) for paper in case.dossier}
-        brought = {one.kind for one in self.dossier if (one.kind, one.sha256) not in known}
-        if lacking := [one for one in case.to_bring if one not in brought]:
+        new_kinds = {one.kind for one in self.dossier if (one.kind, one.sha256) not in known}
+        if lacking := [one for one in case.to_bring if one not in new_kinds]:
             raise errors.DossierIncomplete(missing=", ".join(lacking))
-        is_written_alike = self.summary.split() in ([], case.summary.split())
-        if not brought and is_written_alike and self._told(case) == case.particulars:
+        is_same_summary = self.summary.split() in ([], case.summary.split())
+        if not new_kinds and is_same_summary and self._told(case) == case.particulars:
             raise errors.NothingChanged()
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
@@ -206,8 +208,8 @@ class Withdraw(OnNomination):
 class PassAppraisal(OnNomination):
     """The standing body passes the dossier on to those who review or decide.
 
-    Nothing may be left open that the appraisal must wait for, and the record must not speak
-    against the claim. Only the handler has read the record.
+    Lateness, consultations and objections must be settled first, and the subject's record must not
+    contradict the claim.
     """
 
     remark: Remark = ""
@@ -237,7 +239,7 @@ class Refuse(OnNomination):
     reason: Reason
     ground: RefusalGround | None = None
     judgement: Annotated[Judgement | None, LookedUp] = None
-    """The record may say more exactly which standard was missed."""
+    """The verdict on the record, which may identify the missed standard."""
     act = NominationAct.REFUSE
 
     @property
@@ -248,18 +250,18 @@ class Refuse(OnNomination):
         return Change(case, {} if self.ground is None else {"ground": self.ground.value})
 
 
-# --- what stops a case, and what others are asked ------------------------------------------------
+# --- holds, consultations and objections ---------------------------------------------------------
 
 
 @dataclass(frozen=True)
 class OpenHold(OnNomination):
-    """The standing body stops the case until a matter is concluded; its clock stops too."""
+    """The standing body puts the case on hold until a matter is concluded. Its clock pauses."""
 
     cause: HoldCause
     reason: Reason
-    """What the unit is told."""
+    """The reason shown to the unit."""
     note: Text = ""
-    """What the office notes for itself."""
+    """An internal note, hidden from the unit."""
     act = NominationAct.OPEN_HOLD
     told = (UNIT, "nomination_held")
 
@@ -270,7 +272,10 @@ class OpenHold(OnNomination):
 
 @dataclass(frozen=True)
 class CloseHold(OnNomination):
-    """The matter is concluded: without fault the case goes on, with a fault only refusal is left."""
+    """The standing body closes a hold.
+
+    Without fault the case goes on. If fault is found, it can only be refused or withdrawn.
+    """
 
     hold_id: str
     conclusion: HoldConclusion
@@ -302,21 +307,21 @@ class CloseHold(OnNomination):
 
 @dataclass(frozen=True)
 class Consult(OnNomination):
-    """The standing body asks an agency for its opinion; it is awaited until the pack's limit."""
+    """The standing body asks an agency for its opinion by a deadline."""
 
     agency_id: str
-    """Or the name of one that has no place here and is asked by letter."""
+    """The agency's id, or the name of an agency outside the system that is asked by letter."""
     question: Reason
     agency_name: Annotated[str, LookedUp] = ""
     letter: str = ""
-    """Number and day of the letter, where it is asked on paper."""
+    """The letter's number and date, if the request goes on paper."""
     answer_by: date | None = None
-    """The day by which it is asked to answer; None: as the rules say."""
+    """The deadline for the answer; by default the rule pack's limit."""
     act = NominationAct.CONSULT
     told = (AGENCY, "agency_asked")
 
     def check_new(self, case: Nomination, at: datetime) -> None:
-        """The day by which an answer is asked for is to come; raises DeadlineInPast."""
+        """Raise DeadlineInPast if ``answer_by`` has passed."""
         if self.answer_by is not None and end_of(self.answer_by) <= at:
             raise errors.DeadlineInPast(given=end_of(self.answer_by).isoformat())
 
@@ -326,7 +331,7 @@ class Consult(OnNomination):
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if any(one.agency_id == self.agency_id for one in case.open_consultations):
             raise errors.AlreadyConsulted(agency=self.agency_name)
-        asked = Consultation(
+        consultation = Consultation(
             id=f"c{len(case.consultations) + 1}",
             agency_id=self.agency_id,
             agency_name=self.agency_name,
@@ -335,9 +340,9 @@ class Consult(OnNomination):
             due_at=end_of(self.answer_by) if self.answer_by else consultation_due(act.at, rulebook),
             letter=self.letter,
         )
-        facts = {"agency": self.agency_name, "until": asked.due_at.isoformat()}
+        facts = {"agency": self.agency_name, "until": consultation.due_at.isoformat()}
         facts |= {"letter": self.letter} if self.letter else {}
-        return Change(replace(case, consultations=(*case.consultations, asked)), facts)
+        return Change(replace(case, consultations=(*case.consultations, consultation)), facts)
 
     def scopes(self, case: Nomination) -> Scopes:
         return scopes(case, self.agency_id)
@@ -349,15 +354,17 @@ class Consult(OnNomination):
 
 @dataclass(frozen=True)
 class AnswerConsultation(OnNomination):
-    """The agency agrees, or objects and thereby stops the case until the matter is concluded. What it
-    was asked by letter the standing body enters."""
+    """The agency agrees or objects. An objection puts the case on hold.
+
+    If the agency was asked by letter, the standing body enters its answer.
+    """
 
     consultation_id: str
-    """Or the agency that was asked, so that one letter can answer on many cases."""
+    """The id of the consultation or of the agency, so that one letter can answer many cases."""
     agrees: bool
     remark: Remark = ""
     paper: File = None
-    """The letter that answers."""
+    """The agency's letter."""
     act = NominationAct.ANSWER_CONSULTATION
     told = (STANDING_BODY, "agency_answered")
 
@@ -366,27 +373,27 @@ class AnswerConsultation(OnNomination):
         return Outcome.AGENCY_AGREED if self.agrees else Outcome.AGENCY_OBJECTED
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
-        asked = self._asked(case)
-        if not (asked.letter or act.actor.holds(AGENCY, asked.agency_id, act.at)):
+        consultation = self._asked(case)
+        if not (consultation.letter or act.actor.holds(AGENCY, consultation.agency_id, act.at)):
             raise errors.NotAuthorised(act=self.act.value, roles=AGENCY.value)
         answer = AgencyAnswer.POSITIVE if self.agrees else AgencyAnswer.NEGATIVE
-        change = answer_consultation(case, asked.id, answer, act)
+        change = answer_consultation(case, consultation.id, answer, act)
         if self.agrees:
             return change
         held = change.state.held(HoldCause.CONSULTATION, act)
         return Change(held.with_clock(stop_clock(case.clock, act.at, rulebook)), change.facts)
 
     def scopes(self, case: Nomination) -> Scopes:
-        """An agency answers only for itself; raises Unknown where none was asked."""
+        """Return the scopes with that of the consulted agency. Raises Unknown if there is none."""
         return scopes(case, self._asked(case).agency_id)
 
     def tells(self, case: Nomination) -> tuple[Role, str] | None:
         return None if self._asked(case).letter else self.told
 
     def _asked(self, case: Nomination) -> Consultation:
-        for asked in reversed(case.consultations):
-            if self.consultation_id in (asked.id, asked.agency_id):
-                return asked
+        for consultation in reversed(case.consultations):
+            if self.consultation_id in (consultation.id, consultation.agency_id):
+                return consultation
         raise errors.Unknown(noun="consultation", id=self.consultation_id)
 
 
@@ -431,18 +438,18 @@ class InviteObjections(OnNomination):
 
 @dataclass(frozen=True)
 class RecordObjection(OnNomination):
-    """The standing body notes what somebody has against the award; only the centre reads it."""
+    """The standing body records an objection to the award. Only the central offices can read it."""
 
     text: Text
     act = NominationAct.RECORD_OBJECTION
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
-        there = case.publication
-        if there is None or there.until is None:
+        publication = case.publication
+        if publication is None or publication.until is None:
             raise errors.Unknown(noun="publication", id=case.id)
-        objection = Objection(f"o{len(there.objections) + 1}", self.text, act.at)
-        noted = replace(there, objections=(*there.objections, objection))
-        return Change(replace(case, publication=noted), {"objection": objection.id})
+        objection = Objection(f"o{len(publication.objections) + 1}", self.text, act.at)
+        updated = replace(publication, objections=(*publication.objections, objection))
+        return Change(replace(case, publication=updated), {"objection": objection.id})
 
     @staticmethod
     def is_called_for(case: Nomination) -> bool:
@@ -451,21 +458,21 @@ class RecordObjection(OnNomination):
 
 @dataclass(frozen=True)
 class AnswerObjection(OnNomination):
-    """The standing body answers an objection. What proves true stops the case, or ends it."""
+    """The standing body answers an objection. Holding or refusing the case is a separate act."""
 
     objection_id: str
     answer: Text
     act = NominationAct.ANSWER_OBJECTION
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
-        there = case.publication
-        asked = there.open_objections if there else ()
-        found = next((one for one in asked if one.id == self.objection_id), None)
-        if there is None or found is None:
+        publication = case.publication
+        unanswered = publication.open_objections if publication else ()
+        found = next((one for one in unanswered if one.id == self.objection_id), None)
+        if publication is None or found is None:
             raise errors.Unknown(noun="objection", id=self.objection_id)
-        said = replace(found, answer=self.answer, answered_at=act.at)
-        every = tuple(said if one is found else one for one in there.objections)
-        after = replace(case, publication=replace(there, objections=every))
+        answered = replace(found, answer=self.answer, answered_at=act.at)
+        objections = tuple(answered if one is found else one for one in publication.objections)
+        after = replace(case, publication=replace(publication, objections=objections))
         return Change(after, {"objection": found.id})
 
     @staticmethod
@@ -495,7 +502,7 @@ class WaiveLateness(OnNomination):
         return case.lateness is not None and not case.lateness.waived_by
 
 
-# --- what a unit decides itself, and what may follow a result ------------------------------------
+# --- the unit's own decision, and acts after a result --------------------------------------------
 
 
 def _check_day_has_come(day: date, at: datetime) -> None:
@@ -515,8 +522,10 @@ def _check_follows_achievement(case: Nomination, day: date) -> None:
 
 
 def _record_decision(case: Nomination, number: str, day: date) -> Change[Nomination]:
-    """A decision counts as made when its day begins: by that, and not by when somebody enters it, the
-    year of the ministry's tables is known."""
+    """Set the decision's number and date.
+
+    The ministry's statistics count it by the start of that day, not by when it was entered.
+    """
     after = replace(case, decision_number=number, decided_at=datetime.combine(day, time(), HANOI))
     return Change(after, {"number": number, "decided_on": day.isoformat()})
 
@@ -529,7 +538,7 @@ class RecordUnitDecision(OnNomination):
     decided_on: date
     remark: Remark = ""
     paper: File = None
-    """The decision as it was signed."""
+    """The signed decision."""
     act = NominationAct.RECORD_UNIT_DECISION
 
     def check_new(self, case: Nomination, at: datetime) -> None:
@@ -544,18 +553,18 @@ class RecordUnitDecision(OnNomination):
 
 @dataclass(frozen=True)
 class RecordHigherDecision(OnNomination):
-    """The office enters what the higher level has decided that was asked for the award.
+    """The office enters the higher level's decision on a forwarded nomination.
 
-    Entered again, the later answer takes the place of the one before.
+    Entering it again replaces the previous answer.
     """
 
     granted: bool
     number: str
-    """Of the decision, or of the letter that refuses."""
+    """The number of the decision, or of the letter of refusal."""
     decided_on: date
     paper: File = None
     remark: Remark = ""
-    """Why it was not granted, or what there is to add."""
+    """Why it was not granted, or any other remark."""
     forwarded_on: Annotated[date | None, LookedUp] = None
     """The date of the letter that asked the higher level."""
     act = NominationAct.RECORD_HIGHER_DECISION
@@ -594,7 +603,7 @@ class RecordHigherDecision(OnNomination):
 
 @dataclass(frozen=True)
 class Complain(OnNomination):
-    """The unit complains of the result; one complaint at a time."""
+    """The unit complains about the result. Only one complaint can be open at a time."""
 
     reason: Reason
     act = NominationAct.COMPLAIN
@@ -618,22 +627,25 @@ class Complain(OnNomination):
 
 @dataclass(frozen=True)
 class AnswerComplaint(OnNomination):
-    """Whoever made the decision answers a complaint about it. If it is right, the case goes on where
-    it went wrong, unless another result has replaced the one complained of."""
+    """Whoever made the decision answers a complaint about it.
+
+    If the complaint is upheld, the case resumes where it went wrong, unless another result has
+    replaced the contested one.
+    """
 
     upheld: bool
     reason: Reason
     goes_on: Annotated[bool, LookedUp] = True
-    """Whether an upheld complaint leads anywhere; it did not in the histories of older cases."""
+    """Whether an upheld complaint reopens the case. False in older workflow histories."""
     votes_afresh: Annotated[bool, LookedUp] = True
-    """Whether one about a bloc's vote leads back to the bloc; in older cases it led on from there."""
+    """Whether a bloc's contested vote is held again. In older histories the case moved on."""
     spares_later_result: Annotated[bool, LookedUp] = True
-    """Whether a result that came after the complaint stands; in older cases it was undone."""
+    """Whether a result later than the complaint stays. In older histories it was undone."""
     act = NominationAct.ANSWER_COMPLAINT
     told = (UNIT, "complaint_answered")
 
     def check_new(self, case: Nomination, at: datetime) -> None:
-        """Only whoever made the decision may answer; raises NotAuthorised."""
+        """Raise NotAuthorised unless the actor has the role that made the decision."""
         if not may_answer(case, self.actor, at):
             raise errors.NotAuthorised(act=self.act.value, roles=_answerer(case).value)
 
@@ -650,8 +662,8 @@ class AnswerComplaint(OnNomination):
         complaint = case.open_complaint
         if complaint is None:
             raise errors.Unknown(noun="complaint", id=case.id)
-        said = replace(complaint, upheld=self.upheld, answer=self.reason, answered_at=act.at)
-        return Change(replace(case, complaint=said), {"outcome": said.outcome.value})
+        answered = replace(complaint, upheld=self.upheld, answer=self.reason, answered_at=act.at)
+        return Change(replace(case, complaint=answered), {"outcome": answered.outcome.value})
 
     def step(self, case: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:
         answered = super().step(case, act, rulebook)
@@ -665,7 +677,7 @@ class AnswerComplaint(OnNomination):
 
 
 def may_answer(case: Nomination, actor: Actor, at: datetime) -> bool:
-    """Whether it is this person who answers a complaint on the case."""
+    """Return whether the actor has permission to answer the case's complaint."""
     role = _answerer(case)
     return actor.holds(role, scopes(case)[role], at)
 
@@ -679,7 +691,7 @@ _BEFORE_ARRIVAL = {NominationStage.AWAITING_UNIT_DECISION, NominationStage.AWAIT
 
 
 def _reopen(case: Nomination, act: Act, rulebook: Rulebook) -> Nomination:
-    """The case without what was rightly complained of: its old decision, and faults that were found."""
+    """Reset a case after an upheld complaint: clear its decision and any findings of fault."""
     cleared = HoldConclusion.NO_FAULT
     holds = tuple(replace(one, conclusion=cleared) if one.closed_at else one for one in case.holds)
     case = replace(
@@ -699,17 +711,17 @@ def _reopen(case: Nomination, act: Act, rulebook: Rulebook) -> Nomination:
 
 @dataclass(frozen=True)
 class RecordRecovery(OnNomination):
-    """The standing body enters what came back after a cancellation: artefact, and money in VND.
+    """The standing body records the artefact and money (VND) returned after a cancellation.
 
-    The case is over once all is back, or nothing more can be had.
+    The case ends once everything is returned, or the rest cannot be recovered.
     """
 
     artefact_returned: bool
     money_returned_vnd: int
-    """What came back now; parts are added up."""
+    """The amount returned this time. Instalments are added up."""
     reason: Reason
     is_final: bool = False
-    """The rest cannot be recovered."""
+    """Whether the rest cannot be recovered."""
     act = NominationAct.RECORD_RECOVERY
 
     @property
@@ -741,7 +753,7 @@ class RecordRecovery(OnNomination):
 
 @dataclass(frozen=True)
 class KeepDossier(OnNomination):
-    """Somebody still needs the dossier, so it is not destroyed before a later day."""
+    """The office extends the dossier's retention, so that it is not destroyed before a date."""
 
     until: date
     reason: Reason
@@ -753,11 +765,11 @@ class KeepDossier(OnNomination):
 
 @dataclass(frozen=True)
 class DestroyDossier(OnNomination):
-    """What the dossier tells of people is destroyed, once nobody has to keep it any longer."""
+    """The records clerk destroys the dossier's personal data after its retention period."""
 
     reason: Reason
     keep_until: Annotated[date | None, LookedUp] = None
-    """The last day on which the rules have it kept; None: for ever."""
+    """The last day of the retention period by the rules; None if it is permanent."""
     act = NominationAct.DESTROY
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
@@ -771,7 +783,7 @@ class DestroyDossier(OnNomination):
 
 @dataclass(frozen=True)
 class TakeBack(OnNomination):
-    """Whoever acted last on the case takes that back, as long as nobody has acted on it since."""
+    """Whoever acted last on the case undoes that act, provided nobody has acted since."""
 
     remark: Remark = ""
     before: Annotated[Nomination | None, LookedUp] = None
@@ -811,13 +823,13 @@ REQUESTS: tuple[type[OnNomination], ...] = (
     KeepDossier,
     DestroyDossier,
 )
-"""Everything that a person may do to a nomination, in the order in which it is offered."""
+"""All acts that a user can perform on a nomination, in display order."""
 
 
 def open_requests(case: Nomination, actor: Actor, at: datetime) -> tuple[type[OnNomination], ...]:
-    """List the acts to offer this person now. What an act comes to is judged when it is done."""
-    asked = (one.agency_id for one in case.open_consultations)
-    agency = next((one for one in asked if actor.holds(AGENCY, one, at)), "")
+    """List the acts to offer this user now. Each is fully validated only when it is performed."""
+    consulted = (one.agency_id for one in case.open_consultations)
+    agency = next((one for one in consulted if actor.holds(AGENCY, one, at)), "")
     acts = {*PROCEDURE.open_acts(case.stage, actor, scopes(case, agency), at)}
     if case.is_held:
         acts -= STOPPED_BY_HOLD
@@ -831,7 +843,7 @@ def open_requests(case: Nomination, actor: Actor, at: datetime) -> tuple[type[On
 
 
 def who_heard(case: Nomination) -> Role | None:
-    """Find who was told of the last act on a case: its unit of an outcome, else as the act says."""
+    """Return the role that was notified of the last act: the unit if the case is closed."""
     if case.is_closed:
         return UNIT
     last = case.last_act.act if case.last_act else ""

@@ -1,4 +1,4 @@
-"""Whether people are honoured in time: from deed to award, and at each stage against its limit."""
+"""Timeliness statistics: the time from deed to award, and at each stage against its limit."""
 
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
@@ -13,16 +13,16 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind
 
 Arrivals = Sequence[tuple[NominationStage, datetime]]
-"""When a case came to each of its stages, in their order."""
+"""The stages of a case in order, each with the time of arrival."""
 
 
 @dataclass(frozen=True)
 class StageTime:
     stage: NominationStage
     working_days: int
-    """The median of all stays there."""
+    """The median time spent at the stage."""
     limits: tuple[int, ...]
-    """In working days, as the rules of these cases set them; none where they set none."""
+    """The distinct limits, in working days, that the rules of these cases set for the stage."""
     stays: int
     late: int
 
@@ -34,7 +34,7 @@ class KindTime:
     kind: CommendationKind
     cases: int
     days: int
-    """The median from the deed's last day, or the nomination where that came first, to the award."""
+    """Median days to the award, from the deed's last day or the proposal, whichever is earlier."""
     longest: int
     stages: tuple[StageTime, ...]
 
@@ -52,19 +52,19 @@ def time_awards(
     cases: Sequence[tuple[Nomination, Arrivals]],
     rules_of: Callable[[Nomination], Rulebook],
 ) -> KindTime:
-    """Time at least one awarded case, each by its own rules."""
+    """Compute the statistics of one or more awarded cases, each under its own rules."""
     days = [_count_days(case, arrivals) for case, arrivals in cases]
     stays = [one for case, came in cases for one in _list_stays(case, came, rules_of(case))]
     stages = tuple(
         StageTime(
             stage,
-            median_high(one.working_days for one in there),
-            tuple(sorted({one.limit for one in there if one.limit})),
-            len(there),
-            sum(one.is_late for one in there),
+            median_high(one.working_days for one in stage_stays),
+            tuple(sorted({one.limit for one in stage_stays if one.limit})),
+            len(stage_stays),
+            sum(one.is_late for one in stage_stays),
         )
         for stage in NominationStage
-        if (there := [one for one in stays if one.stage is stage])
+        if (stage_stays := [one for one in stays if one.stage is stage])
     )
     return KindTime(kind, len(cases), median_high(days), max(days), stages)
 
@@ -78,7 +78,7 @@ def _count_days(case: Nomination, arrivals: Arrivals) -> int:
 
 
 def _list_stays(case: Nomination, arrivals: Arrivals, rulebook: Rulebook) -> Iterator[_Stay]:
-    """A stay during a hold is left out: its clock stood still."""
+    """Yield the time spent at each open stage, skipping stays in which a hold paused the clock."""
     for (stage, came), (_, left) in pairwise(arrivals):
         was_held = any(
             one.opened_at < left and came < (one.closed_at or left) for one in case.holds

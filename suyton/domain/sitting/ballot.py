@@ -1,4 +1,4 @@
-"""A council's ballots as the sitting's state describes them."""
+"""Build a council's ballots from the state of its sitting."""
 
 from dataclasses import replace
 
@@ -15,19 +15,19 @@ from suyton.domain.units.organisation import Seat
 def rules(
     sitting: Sitting, slate: tuple[Candidate, ...], rulebook: Rulebook
 ) -> tuple[AwardBallotRule, ...]:
-    """The council's rule for each award on a slate."""
+    """Return the council's ballot rule for each award on a slate."""
     found = rules_for(slate, rulebook, lambda award: award.council_ballot)
     if not sitting.chairing:
-        # Nobody could ever cast the vote that the rule waits for.
+        # Without a chair, nobody could give the casting vote.
         found = tuple(replace(line, rule=_without_casting(line.rule)) for line in found)
     return found
 
 
 def ballot(sitting: Sitting, rulebook: Rulebook) -> Ballot:
-    """One vote of the members present over the list, counted on the whole membership.
+    """Build the ballot on the whole agenda: those present vote, and all members form the base.
 
-    What was set aside since the vote was opened still stands on the papers. A second ballot is
-    over those tied alone.
+    Items set aside after the vote opened are still on the ballot papers. A second ballot covers
+    only the tied candidates.
     """
     if sitting.second is not None:
         return _ballot(sitting, sitting.ballot_id, sitting.second.slate, sitting.second.rules)
@@ -47,7 +47,7 @@ def asked_in_writing(
 
 
 def item_ballot(sitting: Sitting, vote: ItemVote, rulebook: Rulebook) -> Ballot:
-    """The vote on one item. A quota holds across items, so it is kept when all are counted."""
+    """Build the ballot on one item, without its quota, which is applied across all items later."""
     slate = tuple(item for item in sitting.agenda if item.nomination_id == vote.nomination_id)
     alone = tuple(
         replace(line, rule=replace(line.rule, quota=None))
@@ -58,7 +58,7 @@ def item_ballot(sitting: Sitting, vote: ItemVote, rulebook: Rulebook) -> Ballot:
 
 
 def ballot_now(sitting: Sitting, rulebook: Rulebook) -> Ballot | None:
-    """Return the ballot that the sitting votes on now. None between two items."""
+    """Return the sitting's current ballot, or None between two items."""
     if sitting.vote_by is VoteBy.ONE_PAPER or sitting.second is not None:
         return ballot(sitting, rulebook)
     vote = sitting_items.open_vote(sitting)
@@ -66,7 +66,7 @@ def ballot_now(sitting: Sitting, rulebook: Rulebook) -> Ballot | None:
 
 
 def _without_casting(rule: BallotRule) -> BallotRule:
-    """The rule where nobody chairs: a tie that was for the chair to settle carries nobody."""
+    """Adapt a rule to a sitting without a chair: a tie that needs a casting vote carries nobody."""
     tie = TieRule.NOBODY if rule.tie is TieRule.CASTING else rule.tie
     return replace(rule, tie=tie, second_ballots=0)
 

@@ -1,4 +1,4 @@
-"""What the audit log knows of the course of a sitting and its state does not."""
+"""Events of a sitting that are in its audit log but not in its state."""
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
@@ -29,9 +29,9 @@ class Course:
     """When each nomination was put on the agenda after the sitting was convened."""
 
     def held_at(self, sitting: Sitting) -> datetime:
-        """Return when the sitting began: as convened, unless it was opened earlier.
+        """Return when the sitting began: the convened time, or the opening if that was earlier.
 
-        A later opening says nothing, since presence may be entered after the meeting.
+        A later opening is ignored, since attendance may be entered after the meeting.
         """
         return min(sitting.meets_at, self.opened_at or sitting.meets_at)
 

@@ -1,7 +1,7 @@
-"""Single items of a sitting's list: set aside while the others go on, or voted on one by one.
+"""Items on a sitting's agenda: adding them, setting them aside and voting item by item.
 
-No item is counted before the whole list is: what an absent member writes must not be written
-in the knowledge of what the room has said.
+No item is counted before the whole agenda is, so that absent members give their written opinions
+without knowing how the room voted.
 """
 
 from collections.abc import Collection, Mapping, Sequence
@@ -25,10 +25,10 @@ from suyton.domain.sitting.state import (
 
 
 def voting_form(rulebook: Rulebook, wanted: VoteBy | None) -> VoteBy:
-    """How a sitting will vote: as the pack fixes it, or as whoever convenes chooses.
+    """Return the voting form: the one that the rule pack fixes, else the convener's choice.
 
     Raises:
-        VotingFormFixed: the pack fixes another form than the one wanted.
+        VotingFormFixed: the pack fixes another form than the one requested.
     """
     fixed = rulebook.voting_form
     if fixed is VotingForms.CHOSEN:
@@ -39,7 +39,7 @@ def voting_form(rulebook: Rulebook, wanted: VoteBy | None) -> VoteBy:
 
 
 def item_of(sitting: Sitting, nomination_id: str) -> Candidate:
-    """The item on the list; raises ItemUnknown."""
+    """Return a nomination's item on the agenda. Raises ItemUnknown."""
     for item in sitting.agenda:
         if item.nomination_id == nomination_id:
             return item
@@ -47,15 +47,17 @@ def item_of(sitting: Sitting, nomination_id: str) -> Candidate:
 
 
 def order_by_group(nominations: Sequence[Nomination]) -> tuple[Nomination, ...]:
-    """Put what is proposed for one award by one bloc together, so that the agenda's numbers run
-    through its groups."""
+    """Group nominations by award and bloc, so that each group gets consecutive item numbers."""
     groups = dict.fromkeys((one.award_id, one.bloc_id) for one in nominations)
     places = {group: place for place, group in enumerate(groups)}
     return tuple(sorted(nominations, key=lambda one: places[one.award_id, one.bloc_id]))
 
 
 def takes_items(sitting: Sitting) -> bool:
-    """Whether the list can grow: no paper is out that has all of it, and nobody has answered it."""
+    """Return whether items can still be added to the agenda.
+
+    They cannot once a ballot on the whole list has opened, or a written opinion has come in.
+    """
     if sitting.stage is SittingStage.CONVENED:
         return True
     by_item = sitting.vote_by is VoteBy.ITEM_BY_ITEM and sitting.second is None
@@ -63,8 +65,7 @@ def takes_items(sitting: Sitting) -> bool:
 
 
 def with_items(sitting: Sitting, added: tuple[Candidate, ...]) -> Sitting:
-    """The sitting with further items, each at its number: a new one is last, and one that had left
-    the list comes back to its own."""
+    """Add items to the agenda. A new item comes last; a returning one gets its old number."""
     listed = {one.nomination_id for one in sitting.agenda}
     new = {one.nomination_id: one for one in added if one.nomination_id not in listed}
     numbers = sitting.numbers
@@ -81,13 +82,13 @@ def with_items(sitting: Sitting, added: tuple[Candidate, ...]) -> Sitting:
 
 
 def vote_on(sitting: Sitting, nomination_id: str) -> ItemVote | None:
-    """The ballot that was opened on one item, where one was."""
+    """Return the vote that was opened on an item, or None."""
     found = (vote for vote in sitting.item_votes if vote.nomination_id == nomination_id)
     return next(found, None)
 
 
 def open_vote(sitting: Sitting) -> ItemVote | None:
-    """The item's ballot that takes papers now; None between two items."""
+    """Return the item vote that is open now, or None between two items."""
     return next((vote for vote in sitting.item_votes if not vote.is_closed), None)
 
 
@@ -98,13 +99,13 @@ def is_between_votes(sitting: Sitting) -> bool:
 
 
 def waiting_items(sitting: Sitting) -> tuple[Candidate, ...]:
-    """The items on which no vote was opened yet."""
+    """List the items on which no vote has been opened."""
     opened = {vote.nomination_id for vote in sitting.item_votes}
     return tuple(item for item in sitting.agenda if item.nomination_id not in opened)
 
 
 def may_be_set_aside(sitting: Sitting) -> tuple[Candidate, ...]:
-    """The items on which voting has not ended."""
+    """List the items on which voting has not ended."""
     if sitting.second is not None:
         return ()  # all were voted on once
     ended = {vote.nomination_id for vote in sitting.item_votes if vote.is_closed}
@@ -112,13 +113,13 @@ def may_be_set_aside(sitting: Sitting) -> tuple[Candidate, ...]:
 
 
 def left_to_vote_on(sitting: Sitting) -> tuple[Candidate, ...]:
-    """The items of the vote now, or of the whole list, without those that have left it."""
+    """List the items of the second ballot, or else all items, that are still on the agenda."""
     slate = sitting.agenda if sitting.second is None else sitting.second.slate
     return tuple(item for item in slate if item in sitting.agenda)
 
 
 def set_aside(sitting: Sitting, aside: SetAside) -> Sitting:
-    """The sitting with one item set aside; a vote on it ends without a count."""
+    """Set one item aside, discarding any vote on it."""
     item = aside.item
     votes = (vote for vote in sitting.item_votes if vote.nomination_id != item.nomination_id)
     return replace(
@@ -132,11 +133,13 @@ def set_aside(sitting: Sitting, aside: SetAside) -> Sitting:
 def take_out_withdrawn(
     sitting: Sitting, nomination_id: str, act: Act, *, counting: bool
 ) -> Step[Sitting]:
-    """A nomination was withdrawn while the council votes: it stands on the papers and is not counted.
+    """Set aside a nomination that was withdrawn during the vote.
+
+    It stays on the ballot papers but is not counted.
 
     Raises:
-        ItemUnknown: it is not on the list.
-        ItemCounted: the boxes are closed and being counted.
+        ItemUnknown: it is not on the agenda.
+        ItemCounted: the ballot boxes are closed and being counted.
     """
     permission = permit(sitting, SittingAct.TAKE_OFF, act)
     item = item_of(sitting, nomination_id)
@@ -147,12 +150,12 @@ def take_out_withdrawn(
 
 
 def not_reached(sitting: Sitting, act: Act) -> Step[Sitting]:
-    """The sitting's time is over: items on which no vote was opened wait for another sitting."""
+    """Put off the items on which no vote was opened before the sitting's time ran out."""
     return _put_off(sitting, waiting_items(sitting), act)
 
 
 def put_off_uncounted(sitting: Sitting, nomination_ids: Collection[str], act: Act) -> Step[Sitting]:
-    """The votes on these items came to nothing: they wait for another sitting."""
+    """Put off the items whose votes were void, to await another sitting."""
     left = tuple(item for item in sitting.agenda if item.nomination_id in nomination_ids)
     return _put_off(sitting, left, act)
 
@@ -168,18 +171,21 @@ def _put_off(sitting: Sitting, left: Sequence[Candidate], act: Act) -> Step[Sitt
 
 
 def concluded_empty(sitting: Sitting, act: Act) -> Step[Sitting]:
-    """Every item was set aside before the sitting was opened: nothing is left to vote on."""
+    """Conclude a sitting whose items were all set aside before it opened."""
     permission = permit(sitting, SittingAct.CONCLUDE_EMPTY, act)
     return make_step(sitting, sitting, permission, act, {"set_aside": str(len(sitting.set_aside))})
 
 
 def is_emptied(sitting: Sitting) -> bool:
-    """Whether the last item was set aside; one whose items were all withdrawn is called off."""
+    """Return whether the agenda is empty and at least one item was set aside.
+
+    A sitting whose items were all withdrawn before the vote is cancelled instead.
+    """
     return not sitting.agenda and bool(sitting.set_aside)
 
 
 def close_item_vote(sitting: Sitting, ballot_id: str, act: Act) -> Step[Sitting]:
-    """The vote on one item ends: everyone there has voted, or the office ends it.
+    """Close the vote on one item, once everyone present has voted or the office ends it.
 
     Raises:
         ItemUnknown: no vote is open under this id.
@@ -203,7 +209,7 @@ def list_off_roll(sitting: Sitting) -> tuple[str, ...]:
 
 
 def opinions_on(sitting: Sitting, nomination_id: str) -> tuple[Mapping[str, Choice], ...]:
-    """The written opinions on one item alone."""
+    """List the choices that written opinions make on one item."""
     return tuple(
         {nomination_id: opinion.choices[nomination_id]}
         for opinion in sitting.opinions
@@ -214,9 +220,9 @@ def opinions_on(sitting: Sitting, nomination_id: str) -> tuple[Mapping[str, Choi
 def merge_item_counts(
     sitting: Sitting, tallies: Sequence[Tally], rules: Sequence[AwardBallotRule], electorate: int
 ) -> Tally:
-    """The counts of single items as one: an award's quota holds across all of them.
+    """Merge the tallies of single items, applying each award's quota across all of them.
 
-    ``cast`` is that of the item on which most took part.
+    ``cast`` is the highest turnout of any item.
     """
     lines = [line for tally in tallies for line in tally.lines]
     return Tally(

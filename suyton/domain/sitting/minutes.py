@@ -1,9 +1,8 @@
-"""The figures that the minutes of a sitting, or of a bloc's ballot, must state.
+"""The figures for the minutes of a sitting or of a bloc's ballot.
 
-A pure reading of the state: nothing here decides anything. For every candidate
-``issued = returned + not_returned``, ``returned = valid + invalid`` and
-``yes + no + abstain + silent = valid + opinions``. Source: Decree 98/2023 Art. 30.7;
-no national form fixes the count record.
+They are derived from the state, and decide nothing. For every candidate ``issued = returned +
+not_returned``, ``returned = valid + invalid`` and ``yes + no + abstain + silent = valid +
+opinions``. Source: Decree 98/2023 Art. 30.7; no national form fixes the count record.
 """
 
 from dataclasses import dataclass
@@ -29,30 +28,30 @@ from suyton.domain.units.organisation import Seat
 
 @dataclass(frozen=True)
 class LineMinutes:
-    """One candidate: the papers, the opinions and what they came to."""
+    """The ballot papers, written opinions and result for one candidate."""
 
     nomination_id: str
     name: str
     award_id: str
     issued: int
-    """Papers: one for each voter on the roll."""
+    """Ballot papers issued: one for each voter on the roll."""
     returned: int
     not_returned: int
     valid: int
     invalid: int
-    """Always 0: a paper that says too much or too little is refused before it goes into the box."""
+    """Always 0: an invalid ballot paper is refused when it is cast."""
     opinions: int
     """Written opinions on this candidate, counted in the same total."""
     yes: int
     no: int
     abstain: int
     silent: int
-    """Papers that rightly say nothing of this candidate, because it is the voter's own unit."""
+    """Papers with no choice on this candidate, because it is the voter's own unit."""
     needed: int
     of: int
-    """N: ``yes`` of ``of`` is the exact share of those who agree."""
+    """The base of the count: the share in favour is ``yes`` out of ``of``."""
     hundredths: int
-    """The same in hundredths of a per cent, rounded half up, for show: 8667 is 86.67 %."""
+    """That share in hundredths of a per cent, rounded half up, for display: 8667 is 86.67 %."""
     result: LineResult
 
 
@@ -64,19 +63,19 @@ class MinutesData:
     members: int
     """The voting membership frozen at convening."""
     electorate: int
-    """N as the count took it."""
+    """The number of members on which the count was based."""
     quorum_needed: int
     present: tuple[Seat, ...]
     absent: tuple[Seat, ...]
     """Voting members who did not come, represented or not."""
     without_vote: tuple[Seat, ...]
-    """Those there whose seat does not vote, as a secretary's."""
+    """Members present who have no vote, such as a secretary."""
     guests: tuple[Guest, ...]
     stand_ins: tuple[StandIn, ...]
     """Those who came in a member's place."""
     opinions_asked: tuple[Seat, ...]
     opinions: tuple[Opinion, ...]
-    """On the latest vote; those on the first, where there was a second, are ``first_opinions``."""
+    """Opinions on the latest vote. Those given before a second ballot are ``first_opinions``."""
     first_opinions: tuple[Opinion, ...]
     opinions_unreturned: tuple[Seat, ...]
     differing: tuple[DifferingOpinion, ...]
@@ -85,7 +84,7 @@ class MinutesData:
     ties: tuple[str, ...]
     """Nominations that were tied at the last place under a quota, settled since or not."""
     tie_break: TieBreak | None
-    """How whoever chairs settled it; None where nobody had to, or has yet."""
+    """How the chair settled the tie; None if there was none, or it is still open."""
     chaired_by: tuple[Seat, ...]
     closes_at: datetime | None
 
@@ -106,12 +105,12 @@ class RoundMinutes:
 
 
 def hundredths(votes: int, of: int) -> int:
-    """A share in hundredths of a per cent, rounded half up, in whole numbers; 0 of nobody."""
+    """Return a share in hundredths of a per cent, rounded half up; 0 if ``of`` is 0."""
     return (20_000 * votes + of) // (2 * of) if of else 0
 
 
 def minutes_of(sitting: Sitting) -> MinutesData:
-    """Collect what the minutes of a sitting state, as far as it has come."""
+    """Collect the figures for a sitting's minutes from its current state."""
     tally = sitting.tally
     lines = tuple(_line_of(sitting, tally, line) for line in tally.counted_lines) if tally else ()
     present = [seat for seat in sitting.seats if seat.account_id in sitting.present]
@@ -140,9 +139,9 @@ def minutes_of(sitting: Sitting) -> MinutesData:
 
 
 def minutes_of_round(round_: BlocRound, rulebook: Rulebook | None) -> RoundMinutes | None:
-    """Collect what the minutes of a bloc's ballot state. None before it is counted.
+    """Collect the figures for the minutes of a bloc's ballot, or None before the count.
 
-    The round's rules say of how many a share is; where they are lost, it is of all.
+    The rulebook says whether recused voters leave the base of a share. Without one, they do not.
     """
     tally = round_.tally
     if tally is None:
@@ -171,7 +170,7 @@ def minutes_of_round(round_: BlocRound, rulebook: Rulebook | None) -> RoundMinut
 def _line_of(sitting: Sitting, tally: Tally, line: TallyLine) -> LineMinutes:
     given = sitting.opinions
     if sitting.second is not None and not line.ballot_id:
-        given = sitting.first_opinions  # those since are on the second ballot
+        given = sitting.first_opinions  # later ones are on the second ballot
     opinions = sum(line.nomination_id in opinion.choices for opinion in given)
     vote = None if line.ballot_id else vote_on(sitting, line.nomination_id)
     issued = vote.roll if vote and vote.roll else len(sitting.roll)
@@ -181,7 +180,7 @@ def _line_of(sitting: Sitting, tally: Tally, line: TallyLine) -> LineMinutes:
 def _line(
     line: TallyLine, of: int, issued: int, opinions: int, *, returned: int | None = None
 ) -> LineMinutes:
-    """``returned`` is how many papers came back, where the count of the line alone cannot say it."""
+    """Build one candidate's figures. Pass ``returned`` if the tally line does not imply it."""
     answers = line.yes + line.no + line.abstain
     if returned is None:
         returned = answers - opinions

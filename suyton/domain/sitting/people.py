@@ -1,4 +1,4 @@
-"""Who is at a sitting: members by their seats, and those who stand in for one."""
+"""Attendance at a sitting: members, their stand-ins and guests."""
 
 from collections.abc import Collection
 from dataclasses import replace
@@ -10,26 +10,26 @@ from suyton.domain.sitting.state import Sitting
 
 
 def check_appointed(sitting: Sitting, who: Actor, at: datetime) -> None:
-    """Check that a stand-in may act on this council. The written appointment alone opens no box.
+    """Check that a stand-in has the member's role. The written appointment is not enough.
 
     Raises:
-        StandInNotAppointed: they hold no live appointment as a member of the council.
+        StandInNotAppointed: they hold no valid appointment as a member of the council.
     """
     if not who.holds(Role.COUNCIL_MEMBER, sitting.council_id, at):
         raise StandInNotAppointed(name=who.name)
 
 
 def record_arrivals(sitting: Sitting, came: Collection[str]) -> Sitting:
-    """The sitting with those who came: members by their seats, and who stands in for one.
+    """Record which members and stand-ins are present.
 
     Raises:
-        NotASeat: somebody has no seat and stands in for nobody.
-        MemberCame: a member and whoever stands in for them are both recorded.
+        NotASeat: somebody is neither a member nor a stand-in.
+        MemberCame: both a member and their stand-in are recorded.
     """
     seats = {seat.account_id: seat for seat in sitting.seats}
-    strangers = set(came) - set(seats) - {one.account_id for one in sitting.stand_ins}
-    if strangers:
-        raise NotASeat(names=", ".join(sorted(strangers)))
+    unknown = set(came) - set(seats) - {one.account_id for one in sitting.stand_ins}
+    if unknown:
+        raise NotASeat(names=", ".join(sorted(unknown)))
     for one in sitting.stand_ins:
         if {one.account_id, one.member_id} <= set(came):
             raise MemberCame(member=seats[one.member_id].name, name=one.name)
@@ -41,7 +41,7 @@ def record_arrivals(sitting: Sitting, came: Collection[str]) -> Sitting:
 
 
 def list_without_seat(sitting: Sitting) -> dict[str, str]:
-    """List for the book who came without a seat of their own."""
+    """Return the guests and stand-ins who came, as facts for the audit log."""
     members = {seat.account_id: seat.name for seat in sitting.seats}
     facts = {
         "guests": "; ".join(guest.name for guest in sitting.guests),
@@ -49,4 +49,4 @@ def list_without_seat(sitting: Sitting) -> dict[str, str]:
             f"{one.name} ({members[one.member_id]})" for one in sitting.standing_in
         ),
     }
-    return {name: said for name, said in facts.items() if said}
+    return {name: value for name, value in facts.items() if value}

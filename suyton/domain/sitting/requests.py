@@ -1,7 +1,7 @@
-"""What people may do to a sitting: call it, open it, answer, set items aside, settle a tie.
+"""The acts on a sitting: convene it, open it, give opinions, set items aside, settle a tie.
 
-The office is the council's secretary or the standing body. Members vote by secret paper, which is
-no act on the sitting; see the ballot.
+"The office" is the council's secretary or the standing body. Casting a ballot paper is not an act
+on the sitting; see the ballot.
 """
 
 from collections.abc import Mapping
@@ -53,7 +53,7 @@ from suyton.domain.units.organisation import Seat
 
 @dataclass(frozen=True)
 class OnSitting(Request[Sitting]):
-    """What all acts on a sitting have in common."""
+    """Base class of the acts on a sitting."""
 
     procedure = PROCEDURE
 
@@ -63,10 +63,10 @@ class OnSitting(Request[Sitting]):
 
 @dataclass(frozen=True)
 class Convene(OnSitting):
-    """The office calls the sitting, with its list and the membership as it stands now."""
+    """The office convenes the sitting, with its agenda and the current membership."""
 
     nominations: Annotated[tuple[Nomination, ...] | None, LookedUp] = None
-    """Those on the list; only the handler has read them."""
+    """The nominations on the agenda; None until the handler has loaded them."""
     act = SittingAct.CONVENE
 
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
@@ -89,15 +89,15 @@ class Convene(OnSitting):
 
 @dataclass(frozen=True)
 class AddItems(OnSitting):
-    """The office puts further nominations on the list. They come last, and no number changes.
+    """The office adds nominations to the end of the agenda. No item's number changes.
 
-    They may come until the papers are out, and where the council votes item by item until the first
-    absent member has answered. One that was set aside comes back to its number.
+    This is possible until the vote opens or, if the council votes item by item, until the first
+    written opinion. An item that was set aside gets its old number back.
     """
 
     nomination_ids: tuple[str, ...]
     nominations: Annotated[tuple[Nomination, ...] | None, LookedUp] = None
-    """The same, as only the handler has read them."""
+    """The nominations with these ids; None until the handler has loaded them."""
     act = SittingAct.ADD_ITEMS
 
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
@@ -119,8 +119,10 @@ class AddItems(OnSitting):
 
 @dataclass(frozen=True)
 class TakeBackSittingAct(OnSitting):
-    """The office takes back what it did last, as long as nobody has acted on it: the sitting stands
-    as before. One that was just convened is called off, and a vote that was opened must have no paper.
+    """The office undoes its last act on the sitting, provided nobody has acted since.
+
+    Undoing the convening cancels the sitting. The opening of a vote can be undone only before a
+    ballot paper is cast.
     """
 
     remark: Remark = ""
@@ -138,7 +140,7 @@ class TakeBackSittingAct(OnSitting):
                 revision=case.revision - 1,
             )
         elif before is not None:
-            # What counts on is kept, so that no number and no ballot's id is given twice.
+            # Keep the counters, so that no item number or ballot id is used twice.
             before = replace(
                 before,
                 times_postponed=case.times_postponed + (before.stage is not case.stage),
@@ -177,7 +179,7 @@ def _put_off(sitting: Sitting, meets_at: datetime, act: Act) -> Change[Sitting]:
 
 @dataclass(frozen=True)
 class Cancel(OnSitting):
-    """The office calls the sitting off; its items await another one."""
+    """The office cancels the sitting. Its items await another one."""
 
     reason: Reason
     act = SittingAct.CANCEL
@@ -187,7 +189,7 @@ class Cancel(OnSitting):
 
 
 def _voting_seat(sitting: Sitting, account_id: str, name: str) -> Seat:
-    """The seat of a member who votes; raises NotASeat."""
+    """Return a voting member's seat. Raises NotASeat."""
     seat = sitting.seat_of(account_id)
     if seat is None or not seat.votes:
         raise errors.NotASeat(names=name)
@@ -195,22 +197,22 @@ def _voting_seat(sitting: Sitting, account_id: str, name: str) -> Seat:
 
 
 def _check_open(sitting: Sitting, at: datetime) -> None:
-    """The time to vote is not over; raises BallotClosed."""
+    """Raise BallotClosed if the voting deadline has passed."""
     if sitting.closes_at is not None and at >= sitting.closes_at:
         raise errors.BallotClosed()
 
 
 @dataclass(frozen=True)
 class RecordStandIn(OnSitting):
-    """The office records that a member sends somebody, by a written appointment.
+    """The office records a member's stand-in, who is appointed in writing.
 
-    A second one for the same member takes the first one's place.
+    A second stand-in for the same member replaces the first.
     """
 
     member_id: str
     account_id: str
     number: str
-    """Of the written appointment."""
+    """The number of the written appointment."""
     dated_on: date
     paper: File = None
     name: Annotated[str, LookedUp] = ""
@@ -244,29 +246,29 @@ class RecordStandIn(OnSitting):
 
 
 HEAD_START = timedelta(hours=1)
-"""So early a sitting may be opened, also one that is called for shortly after midnight."""
+"""How long before its day begins a sitting may be opened, for one convened just after midnight."""
 
 
 def day_has_come(sitting: Sitting, at: datetime) -> bool:
-    """Whether it may be opened: nobody is counted as absent before the day they were called for."""
+    """Return whether the sitting may be opened, so that nobody is marked absent before its day."""
     today = (at + HEAD_START).astimezone(HANOI).date()
     return today >= sitting.meets_at.astimezone(HANOI).date()
 
 
 @dataclass(frozen=True)
 class RecordPresence(OnSitting):
-    """The secretary records who is present; with a quorum the vote opens, else the sitting is postponed.
+    """The secretary records attendance. With a quorum the vote opens.
 
-    The members present, and their stand-ins, vote by paper and the absent answer in
-    writing, all until ``closes_at``. Without a quorum the sitting moves to ``postpone_to``, which
-    nobody need think of before.
+    Members present and stand-ins cast ballot papers, and absent members answer in writing, all
+    until ``closes_at``. Without a quorum the sitting is postponed to ``postpone_to``, which is
+    required only then.
     """
 
     present: tuple[str, ...]
     closes_at: datetime
     postpone_to: datetime | None = None
     guests: tuple[Guest, ...] = ()
-    """Those without a vote who came."""
+    """The guests who attend without a vote."""
     place: str = ""
     tellers: tuple[str, ...] = ()
     """The counting team: its head, then its secretary, then its members."""
@@ -278,7 +280,7 @@ class RecordPresence(OnSitting):
         return super().tags | frozenset(missed)
 
     def check_new(self, case: Sitting, at: datetime) -> None:
-        """Raises SittingNotYet."""
+        """Raise SittingNotYet before the day of the sitting."""
         if not day_has_come(case, at):
             raise errors.SittingNotYet(meets_at=case.meets_at.isoformat())
 
@@ -286,17 +288,17 @@ class RecordPresence(OnSitting):
         permission = self.permit(case, act.at)
         present = tuple(dict.fromkeys(self.present))  # a name given twice is one member
         after = sitting_people.record_arrivals(case, present)
-        there = len(after.roll)
+        attendance = len(after.roll)
         if not case.agenda:
             raise errors.NoCandidates()
         needed = quorum_needed(case, rulebook)
-        facts = {"present": str(there), "quorum": str(needed), "members": str(case.members)}
-        if there < needed:
+        facts = {"present": str(attendance), "quorum": str(needed), "members": str(case.members)}
+        if attendance < needed:
             if self.postpone_to is None:
-                raise errors.NewTimeMissing(present=there, quorum=needed)
+                raise errors.NewTimeMissing(present=attendance, quorum=needed)
             permission = permit(case, SittingAct.MISS_QUORUM, act)
-            late = _put_off(case, self.postpone_to, act)
-            return make_step(case, late.state, permission, act, facts | dict(late.facts))
+            postponed = _put_off(case, self.postpone_to, act)
+            return make_step(case, postponed.state, permission, act, facts | dict(postponed.facts))
         check_future(self.closes_at, act.at)
         one_paper = case.vote_by is VoteBy.ONE_PAPER
         ballot_id = f"{case.id}.b{case.times_postponed + 1}" if one_paper else ""
@@ -317,16 +319,17 @@ class RecordPresence(OnSitting):
 
 @dataclass(frozen=True)
 class CorrectPresence(OnSitting):
-    """The office enters who came late, or was ticked wrongly, while the vote goes on.
+    """The office corrects the attendance during the vote, for a late arrival or a mistake.
 
-    Whoever is there votes by paper. Members answer in writing the items that they miss, before they
-    come or after they leave. An opinion that the office entered for a member who comes is removed.
+    Those present cast ballot papers. Members answer in writing the items that they miss, before
+    they come or after they leave. An opinion that the office entered for a member who then comes is
+    removed.
     """
 
     present: tuple[str, ...]
-    """Everyone who is there now."""
+    """Everyone who is present now."""
     asks_absent_only: Annotated[bool, LookedUp] = False
-    """True in the histories of earlier releases; see the sitting's field."""
+    """True in the workflow histories of earlier releases; see ``Sitting.asks_absent_only``."""
     act = SittingAct.CORRECT_PRESENCE
 
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
@@ -334,9 +337,9 @@ class CorrectPresence(OnSitting):
         after = sitting_people.record_arrivals(
             voice.fill_in_rolls(case), tuple(dict.fromkeys(self.present))
         )
-        there, needed = len(after.roll), quorum_needed(case, rulebook)
-        if there < needed:
-            raise errors.QuorumLost(present=there, quorum=needed)
+        attendance, needed = len(after.roll), quorum_needed(case, rulebook)
+        if attendance < needed:
+            raise errors.QuorumLost(present=attendance, quorum=needed)
         arrived = [seat for seat in case.absent if seat not in after.absent]
         after = voice.remove_entered(after, *arrived)
         for seat in arrived:
@@ -344,12 +347,12 @@ class CorrectPresence(OnSitting):
         after = replace(after, asks_absent_only=self.asks_absent_only)
         came = (one.name for one in after.roll if one not in case.roll)
         left = (one.name for one in case.roll if one not in after.roll)
-        facts = {"present": str(there), "came": ", ".join(came), "left": ", ".join(left)}
-        return Change(after, {name: said for name, said in facts.items() if said})
+        facts = {"present": str(attendance), "came": ", ".join(came), "left": ", ".join(left)}
+        return Change(after, {name: value for name, value in facts.items() if value})
 
 
 def _check_may_get_papers(sitting: Sitting, seat: Seat) -> None:
-    """Raise AlreadyVoted if the member has answered an item on which papers are still taken."""
+    """Raise AlreadyVoted if the member has answered in writing an item that is not closed."""
     closed = {vote.nomination_id for vote in voice.list_closed_votes(sitting)}
     gone = {one.item.nomination_id for one in sitting.set_aside} if closed else set()
     for opinion in voice.list_opinions_of(sitting, seat.account_id):
@@ -362,20 +365,21 @@ def _check_may_get_papers(sitting: Sitting, seat: Seat) -> None:
 
 @dataclass(frozen=True)
 class GiveOpinion(OnSitting):
-    """A member answers in writing the items that they missed; it is open and part of the minutes.
+    """A member gives a written opinion on the items that they missed.
 
-    It replaces what the office entered for them. Answers on their other items are left out.
+    It is not secret and is part of the minutes. It replaces any opinion that the office entered for
+    them. Answers on other items are ignored.
     """
 
     choices: Mapping[str, Choice] = field(metadata=TELLS_VOTE)
     remark: Text = field(default="", metadata=TELLS_VOTE)
-    """The book is read while the vote is open, so what the opinion says is entered with the count."""
+    """Written to the audit log only with the count, because the log is readable during the vote."""
     rest: Choice | None = field(default=None, metadata=TELLS_VOTE)
     """The answer on each item that ``choices`` leaves out."""
     act = SittingAct.GIVE_OPINION
 
     def with_content_sum(self, *besides: object) -> Self:
-        """Return the request without a sum, which would tell the opinion before the count."""
+        """Return the request without a content hash, which could reveal the opinion too early."""
         return self
 
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
@@ -387,10 +391,10 @@ class GiveOpinion(OnSitting):
 
 @dataclass(frozen=True)
 class RecordOpinion(OnSitting):
-    """The office enters what an absent member answered on paper, with the scan.
+    """The office enters an absent member's opinion from paper, with the scan.
 
-    Minutes and audit log say that it came on paper. Like every opinion it is read with the count,
-    and so is the scan. The member is notified.
+    The minutes and the audit log say that it came on paper. The opinion and its scan stay hidden
+    until the count. The member is notified.
     """
 
     member_id: str
@@ -402,11 +406,11 @@ class RecordOpinion(OnSitting):
     act = SittingAct.RECORD_OPINION
 
     def with_content_sum(self, *besides: object) -> Self:
-        """Return the request without a sum, as of an opinion that its member gives."""
+        """Return the request without a content hash, which could reveal the opinion too early."""
         return self
 
     def to_act(self, key: str, at: datetime) -> Act:
-        """The act without the scan, which the book names with the count."""
+        """Build the act without the scan, which the audit log records only with the count."""
         return replace(super().to_act(key, at), attachments=())
 
     def check_new(self, case: Sitting, at: datetime) -> None:
@@ -427,12 +431,12 @@ class RecordOpinion(OnSitting):
 def _with_opinion(
     case: Sitting,
     seat: Seat,
-    asked: GiveOpinion | RecordOpinion,
+    request: GiveOpinion | RecordOpinion,
     act: Act,
     rulebook: Rulebook,
     paper: DocumentReference | None = None,
 ) -> Sitting:
-    """Add a member's answer on the items on which they have had no voice."""
+    """Add a member's written opinion on the items on which they have not voted."""
     slate, rules = asked_in_writing(case, seat, rulebook)
     if seat not in voice.list_unreturned(case):
         has_answered = voice.list_opinions_of(case, seat.account_id)
@@ -443,15 +447,15 @@ def _with_opinion(
     # A signed paper, or a client's request, may answer the whole list.
     not_asked = {one.nomination_id for one in sitting_items.left_to_vote_on(case)}
     not_asked -= {one.nomination_id for one in slate}
-    said = {name: choice for name, choice in asked.choices.items() if name not in not_asked}
-    choices = complete_paper(slate, rules, said, rest=asked.rest)
-    opinion = Opinion(seat.account_id, seat.name, choices, act.at, asked.remark, paper)
+    relevant = {name: choice for name, choice in request.choices.items() if name not in not_asked}
+    choices = complete_paper(slate, rules, relevant, rest=request.rest)
+    opinion = Opinion(seat.account_id, seat.name, choices, act.at, request.remark, paper)
     return replace(case, opinions=(*case.opinions, opinion))
 
 
 @dataclass(frozen=True)
 class RemoveOpinion(OnSitting):
-    """The office removes what it entered for a member, until the count. The member is notified."""
+    """The office removes an opinion that it entered, before the count. The member is notified."""
 
     member_id: str
     reason: Reason
@@ -466,9 +470,9 @@ class RemoveOpinion(OnSitting):
 
 @dataclass(frozen=True)
 class RecordDiffering(OnSitting):
-    """A member has their differing opinion put on record, on one item or on the whole list.
+    """A member records a differing opinion on one item or on the whole agenda.
 
-    It is open and stands in the minutes; it changes no count. Source: 86/2025/QĐ-UBND
+    It is not secret, appears in the minutes and does not affect the count. Source: 86/2025/QĐ-UBND
     of Bắc Ninh Art. 8.4 (differing opinions are reported to the Chairman).
     """
 
@@ -486,16 +490,16 @@ class RecordDiffering(OnSitting):
             raise errors.TextMissing()
         if self.nomination_id:
             sitting_items.item_of(case, self.nomination_id)
-        said = DifferingOpinion(who, names[who], self.text.strip(), act.at, self.nomination_id)
-        facts = {"text": said.text}
+        opinion = DifferingOpinion(who, names[who], self.text.strip(), act.at, self.nomination_id)
+        facts = {"text": opinion.text}
         if self.nomination_id:
             facts["nomination"] = self.nomination_id
-        return Change(replace(case, differing=(*case.differing, said)), facts)
+        return Change(replace(case, differing=(*case.differing, opinion)), facts)
 
 
 @dataclass(frozen=True)
 class ExtendSitting(OnSitting):
-    """The office keeps vote and written opinions open longer, with a reason."""
+    """The office extends the deadline for votes and written opinions, with a reason."""
 
     until: datetime
     reason: Reason
@@ -511,10 +515,10 @@ class ExtendSitting(OnSitting):
 
 @dataclass(frozen=True)
 class SetAsideItem(OnSitting):
-    """The office puts one item off, sends it back or holds it, with a reason; the others go on.
+    """The office puts off, sends back or holds one item, with a reason. The others go on.
 
-    A vote on it that is open ends without a count. A held item names the matter to be concluded;
-    left out, it is an inspection.
+    An open vote on the item ends without a count. For a held item, ``cause`` defaults to an
+    inspection.
     """
 
     nomination_id: str
@@ -522,11 +526,11 @@ class SetAsideItem(OnSitting):
     reason: Reason
     cause: HoldCause | None = None
     counting: Annotated[bool, LookedUp] = False
-    """The boxes are closed and being counted."""
+    """Whether the ballot boxes are closed and being counted."""
     act = SittingAct.SET_ASIDE
 
     def check_new(self, case: Sitting, at: datetime) -> None:
-        """Raise OnlyUnitWithdraws: the nomination would never hear of such an act."""
+        """Raise OnlyUnitWithdraws for a withdrawal, which would never reach the nomination."""
         if self.way is Aside.WITHDRAWN:
             raise errors.OnlyUnitWithdraws()
 
@@ -570,7 +574,7 @@ class OpenItem(OnSitting):
 
 @dataclass(frozen=True)
 class CloseItem(OnSitting):
-    """The office ends the vote on the open item, though someone there has not voted."""
+    """The office closes the vote on the open item, even if someone present has not voted."""
 
     ballot_id: str
     act = SittingAct.CLOSE_ITEM
@@ -584,12 +588,12 @@ class CloseItem(OnSitting):
 
 @dataclass(frozen=True)
 class BreakTie(OnSitting):
-    """The chair decides, with a reason, who of those tied is recommended."""
+    """The chair decides, with a reason, which of the tied nominations are recommended."""
 
     nomination_ids: tuple[str, ...]
     reason: Reason
     gone: Annotated[tuple[str, ...], LookedUp] = ()
-    """Nominations withdrawn since the count; they take no place."""
+    """Nominations withdrawn since the count. They do not use up the quota."""
     act = SittingAct.BREAK_TIE
 
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
@@ -603,17 +607,17 @@ class BreakTie(OnSitting):
 
 @dataclass(frozen=True)
 class HoldSecondBallot(OnSitting):
-    """The chair opens a second ballot over those tied alone, where the rule pack allows one.
+    """The chair opens a second ballot on the tied nominations, if the rule pack allows one.
 
-    Those there vote again, and the absent are asked in writing again: what they wrote of the
-    whole list does not say whom of those tied they prefer.
+    Those present vote again. Absent members are asked in writing again, because their opinions on
+    the whole agenda do not rank the tied nominations.
     """
 
     closes_at: datetime
     gone: Annotated[tuple[str, ...], LookedUp] = ()
     """Nominations withdrawn since the count."""
     holds_again: Annotated[bool, LookedUp] = True
-    """Whether it is held again if it comes to nothing; it was not in the histories of older cases."""
+    """Whether a void second ballot is held again. False in older workflow histories."""
     act = SittingAct.HOLD_SECOND_BALLOT
 
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
@@ -654,4 +658,4 @@ REQUESTS: tuple[type[OnSitting], ...] = (
     Cancel,
     TakeBackSittingAct,
 )
-"""Everything that a person may do to a sitting, in the order in which it is offered."""
+"""All acts that a user can perform on a sitting, in display order."""

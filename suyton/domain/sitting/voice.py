@@ -1,7 +1,7 @@
-"""One member, one voice on each item: who has had a ballot paper, and who is asked in writing.
+"""One vote per member and item: who has had a ballot paper, and who is asked in writing.
 
-Where a council votes item by item, attendance differs between items. A member who leaves is asked
-in writing about the items on which their seat cast no paper. A member who comes late is asked about
+If a council votes item by item, attendance differs between items. A member who leaves is asked in
+writing about the items on which their seat cast no paper. A member who comes late is asked about
 the items that were closed before.
 """
 
@@ -28,7 +28,7 @@ def find_roll(sitting: Sitting, vote: ItemVote) -> tuple[Voter, ...]:
 
 
 def fill_in_rolls(sitting: Sitting) -> Sitting:
-    """Give today's roll to the closed votes that were stored without one, before it changes."""
+    """Store the current roll on closed votes that lack one, before the attendance changes."""
     off_roll = list_off_roll(sitting)
     votes = (
         replace(vote, off_roll=off_roll) if vote.is_closed and vote.off_roll is None else vote
@@ -113,8 +113,10 @@ def list_entered(sitting: Sitting) -> tuple[Seat, ...]:
 def remove_entered(sitting: Sitting, *seats: Seat) -> Sitting:
     """Remove what the office has entered for these members. Their own answers stay."""
     members = {seat.account_id for seat in seats}
-    kept = (one for one in sitting.opinions if one.paper is None or one.account_id not in members)
-    return replace(sitting, opinions=tuple(kept))
+    remaining = (
+        one for one in sitting.opinions if one.paper is None or one.account_id not in members
+    )
+    return replace(sitting, opinions=tuple(remaining))
 
 
 def list_authors(sitting: Sitting, nomination_id: str = "") -> tuple[str, ...]:
@@ -128,10 +130,10 @@ def list_authors(sitting: Sitting, nomination_id: str = "") -> tuple[str, ...]:
 
 
 def electorate(sitting: Sitting, rulebook: Rulebook) -> int:
-    """Return N of the count: the voting membership, by some packs without the absent members who
-    neither voted nor answered on any item.
+    """Return the number of members on which the count is based.
 
-    Source: Decree 98/2023 Art. 30.7 (on the total membership).
+    This is the voting membership. Some rule packs exclude absent members who neither voted nor
+    answered on any item. Source: Decree 98/2023 Art. 30.7 (on the total membership).
     """
     if rulebook.unreturned_opinions is not Unreturned.LEFT_OUT:
         return sitting.members
