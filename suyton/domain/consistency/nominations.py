@@ -79,7 +79,10 @@ def check_stored_tasks(
 
 
 def _can_be_done(case: Nomination, task: Task) -> bool:
-    """A task whose act is the process's is done on another case, such as by drafting a decision."""
+    """Return whether the task's role can do its act at the case's stage.
+
+    An act of the process is done through another case, such as by drafting a decision.
+    """
     return case.destroyed_at is None and any(
         row.act == task.act and case.stage in row.at and {task.role, Role.PROCESS} & {*row.roles}
         for row in PROCEDURE.transitions

@@ -86,8 +86,11 @@ def derive_name(
 
 
 def _may_have_renamed(case: Nomination, since: datetime) -> bool:
-    """A case renames its record when it is proposed again, and by a correction of a grant that it
-    no longer names after an upheld complaint."""
+    """Return whether the case may have renamed its record since that time.
+
+    It does so when it is proposed again, and by a correction of a grant that it no longer names
+    after an upheld complaint.
+    """
     is_later = case.proposed_at is not None and case.proposed_at > since
     return is_later or any(complaint.upheld for complaint in case.complaints)
 
