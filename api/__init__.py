@@ -1,1 +1,1 @@
-"""The HTTP layer: JSON routes and HTML pages. Business rules live in the domain."""
+"""JSON routes and HTML pages over one layer of services."""

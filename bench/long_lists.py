@@ -11,7 +11,7 @@ from datetime import UTC, datetime, timedelta
 import uvloop
 from sqlalchemy import Engine, create_engine, func, select
 
-from api.engine.repairs import CaseGap, Gap, Repairs
+from api.services.temporal.repairs import CaseGap, Gap, Repairs
 from bench import world
 from bench.bare import Workload
 from bench.load import PASSWORD, units_of

@@ -11,9 +11,7 @@ from pydantic import TypeAdapter
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.case_papers import as_file
 from api.errors import SignInRefused
-from api.identity import change_password, own_secret
 from api.pages.acts import (
     Offer,
     Offers,
@@ -37,12 +35,14 @@ from api.pages.people import from_elsewhere, let_in
 from api.pages.reviews import check_reviewed, is_repeated
 from api.pages.sent_forms import answer_form, answers_form
 from api.pages.words import Options, in_alphabet
-from api.question import says
-from api.rendering import case_address
-from api.routing import page_router
 from api.schemas.fields import SEARCH_LETTERS
 from api.schemas.people import LinkShown
-from api.sight import check_sight, check_staffed
+from api.services.papers.sources import as_file
+from api.services.queries.history_search import says
+from api.services.visibility import check_sight, check_staffed
+from api.web.auth.identity import change_password, own_secret
+from api.web.routing import page_router
+from api.web.templating import case_address
 from suyton.domain.alphabet import place_in_alphabet
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.errors import PasswordKnown, PasswordShort

@@ -17,7 +17,6 @@ from fastapi import HTTPException
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.limits import Endpoint, takes_files_with
 from api.pages.desk import Desk
 from api.pages.forms import (
     CHOICE_FIELD,
@@ -32,7 +31,8 @@ from api.pages.news import skip_clocks
 from api.pages.reviews import check_reviewed
 from api.pages.sent_forms import ShowPage, answer_form, store_files
 from api.pages.words import Options
-from api.rendering import case_address
+from api.web.middleware.body_limit import Endpoint, takes_files_with
+from api.web.templating import case_address
 from suyton.domain.authority import Actor, Role
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.documents import DocumentReference

@@ -14,8 +14,8 @@ from api.pages.desk import Desk, SignedIn
 from api.pages.forms import CHOICE_FIELD, AnyReceipt, Form, FormFault, FormFaults
 from api.pages.sent_forms import answers_form
 from api.pages.words import Options
-from api.routing import page_router
-from api.sight import find_ballot_in_sight, receipts_for
+from api.services.visibility import find_ballot_in_sight, receipts_for
+from api.web.routing import page_router
 from suyton.domain.ballot import ties
 from suyton.domain.ballot.ballot import (
     Ballot,

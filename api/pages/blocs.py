@@ -4,13 +4,13 @@ from functools import partial
 
 from starlette.responses import Response
 
-from api.limits import takes_files
 from api.pages.acts import read_opening
 from api.pages.desk import AnyDay, Desk, SignedIn
 from api.pages.forms import AnyReceipt, Form, year_of
 from api.pages.sent_forms import answers_form, store_files
-from api.routing import page_router
-from api.sight import may_read, may_read_round
+from api.services.visibility import may_read, may_read_round
+from api.web.middleware.body_limit import takes_files
+from api.web.routing import page_router
 from suyton.domain.authority import Role, bloc_year_scope
 from suyton.domain.openings import YearWithPlan, YearWithScores
 from suyton.domain.round.bloc_round import PROCEDURE, RoundAct, RoundStage, round_id

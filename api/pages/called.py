@@ -5,7 +5,7 @@ from functools import cached_property
 
 from api.pages.forms import year_of
 from api.pages.words import Words
-from api.sight import may_read
+from api.services.visibility import may_read
 from suyton.domain.decision.decision import DecisionKind
 from suyton.persistence.lists import Sight
 

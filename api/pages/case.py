@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from enum import StrEnum
 
-from api.rendering import task_address
+from api.web.templating import task_address
 from suyton.domain.task import Task
 
 

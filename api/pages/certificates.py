@@ -5,12 +5,12 @@ from collections.abc import Sequence
 from fastapi import HTTPException
 from starlette.responses import Response
 
-from api.limits import takes_files
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import AnyReceipt, Form
 from api.pages.sent_forms import answers_form
-from api.routing import page_router
-from api.service_health import ENDS_SOON
+from api.services.background.service_health import ENDS_SOON
+from api.web.middleware.body_limit import takes_files
+from api.web.routing import page_router
 from suyton.domain.authority import Role
 from suyton.domain.decision.certificates import BoundCertificate, seal_of
 

@@ -11,8 +11,8 @@ from api.pages.forms import AnyReceipt, Form, Review, count_of
 from api.pages.recipient_labels import label_recipients
 from api.pages.reviews import check_reviewed
 from api.pages.sent_forms import answers_form
-from api.question import says
-from api.routing import page_router
+from api.services.queries.history_search import says
+from api.web.routing import page_router
 from suyton.domain.decision.decision import PROCEDURE, Decision, DecisionAct, scopes
 from suyton.domain.decision.requests import WordMerit
 

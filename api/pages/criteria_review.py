@@ -8,7 +8,7 @@ from starlette.responses import Response
 from api.pages import rounds, score_tables
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import Form, sent_form
-from api.routing import page_router
+from api.web.routing import page_router
 from suyton.domain.round import bloc_round
 from suyton.domain.round.bloc_round import BlocRound, RoundAct
 from suyton.domain.round.criteria_review import CriterionAdvice, weigh_criteria

@@ -11,23 +11,6 @@ from fastapi import Query
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
 
-from api.case_papers import (
-    OF_DRAFTS,
-    DecisionPaper,
-    Reader,
-    as_it_stands,
-    as_picture,
-    decision_drafts,
-    decision_paper,
-    papers_for,
-    picture_of_page,
-    show_paper,
-    shown_at_once,
-    with_expected_prizes,
-)
-from api.dossiers import find_archived
-from api.files import decision_file
-from api.limits import takes_files
 from api.pages.acts import (
     ActForm,
     FileField,
@@ -60,9 +43,23 @@ from api.pages.reviews import check_reviewed
 from api.pages.sent_forms import answers_form, store_files
 from api.pages.signing_options import SigningOptions, find_signing_options
 from api.pages.words import Options
-from api.question import says
-from api.routing import page_router
-from api.sight import may_read
+from api.services.files import decision_file
+from api.services.papers.of_decisions import (
+    OF_DRAFTS,
+    DecisionPaper,
+    as_it_stands,
+    decision_drafts,
+    decision_paper,
+    papers_for,
+    with_expected_prizes,
+)
+from api.services.papers.previews import as_picture, picture_of_page, show_paper, shown_at_once
+from api.services.papers.sources import Reader
+from api.services.queries.history_search import says
+from api.services.queries.retention import find_archived
+from api.services.visibility import may_read
+from api.web.middleware.body_limit import takes_files
+from api.web.routing import page_router
 from suyton.documents.uploads.leafing import PICTURED
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI

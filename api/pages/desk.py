@@ -20,9 +20,6 @@ from starlette.datastructures import FormData, QueryParams
 from starlette.responses import HTMLResponse, RedirectResponse, Response
 
 from api.errors import RETRY_AFTER_SECONDS
-from api.exemplars import find_exemplar
-from api.explaining import DeadlineSources
-from api.identity import identify_browser, language_of
 from api.pages.called import CaseTitles, case_in
 from api.pages.case import Queue, queue_of
 from api.pages.forms import (
@@ -37,10 +34,8 @@ from api.pages.forms import (
 from api.pages.menu import LOOKING_UP, KeptPage, MenuItem, work_of
 from api.pages.nomination_filter import day_over, read_filter
 from api.pages.words import Words
-from api.parts import Parts, parts_of
-from api.passkeys import needs_proof
-from api.rendering import Names, case_address, case_at
-from api.sight import (
+from api.services.queries.explanations import DeadlineSources
+from api.services.visibility import (
     check_sight,
     find_decision,
     find_round,
@@ -50,6 +45,11 @@ from api.sight import (
     sight_of,
     staffed_province,
 )
+from api.web.auth.identity import identify_browser, language_of
+from api.web.auth.passkeys import needs_proof
+from api.web.container import Parts, parts_of
+from api.web.exemplars import find_exemplar
+from api.web.templating import Names, case_address, case_at
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.decision.decision import Decision

@@ -12,9 +12,6 @@ from fastapi import HTTPException
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.case_papers import as_file
-from api.files import MEDIA_TYPE
-from api.limits import takes_files
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import (
     PAPER_FIELD,
@@ -30,7 +27,10 @@ from api.pages.people_lists import ask_for_people, list_empty_offices, plan_peop
 from api.pages.proposal_lists import check_text
 from api.pages.sent_forms import answer_form, store_files
 from api.pages.unit_lists import ask_for_units, list_known_units, plan_units
-from api.routing import page_router
+from api.services.papers.sources import as_file
+from api.web.files import MEDIA_TYPE
+from api.web.middleware.body_limit import takes_files
+from api.web.routing import page_router
 from suyton.domain import person
 from suyton.domain.authority import Role
 from suyton.domain.documents import DocumentReference

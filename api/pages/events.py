@@ -10,8 +10,8 @@ from starlette.concurrency import run_in_threadpool
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import count_of
 from api.pages.news import news_of
-from api.routing import page_router
-from api.sight import check_sight, may_read_case
+from api.services.visibility import check_sight, may_read_case
+from api.web.routing import page_router
 from suyton.domain.authority import Role
 
 router = page_router()

@@ -5,7 +5,6 @@ from itertools import count, islice
 
 from starlette.responses import Response
 
-from api.exemplars import find_exemplar, list_own_exemplars, with_own_uptakes
 from api.pages.acts import (
     ActForm,
     FileField,
@@ -20,8 +19,9 @@ from api.pages.acts import (
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import AnyReceipt, Form, year_of
 from api.pages.sent_forms import answers_form
-from api.routing import page_router
-from api.sight import check_sight, may_read, seen_nomination
+from api.services.visibility import check_sight, may_read, seen_nomination
+from api.web.exemplars import find_exemplar, list_own_exemplars, with_own_uptakes
+from api.web.routing import page_router
 from suyton.domain.authority import Role
 from suyton.domain.errors import ConsentWithdrawn
 from suyton.domain.exemplar import requests as of_exemplar

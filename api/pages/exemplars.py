@@ -5,15 +5,15 @@ from dataclasses import replace
 
 from starlette.responses import Response
 
-from api.exemplars import find_exemplar, list_shown_exemplars, send_method_file
-from api.limits import address_of
 from api.pages.desk import AnyDesk, Desk, SignedIn
 from api.pages.exemplar_work import list_takers
 from api.pages.forms import year_of
 from api.pages.list_files import FileKind, as_file
 from api.pages.words import in_alphabet
-from api.routing import page_router
-from api.sight import may_read
+from api.services.visibility import may_read
+from api.web.auth.identity import address_of
+from api.web.exemplars import find_exemplar, list_shown_exemplars, send_method_file
+from api.web.routing import page_router
 from suyton.domain.exemplar.showing import ExemplarFilter, show_exemplar
 
 router = page_router("/exemplars")

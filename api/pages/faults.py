@@ -7,10 +7,10 @@ from urllib.parse import unquote
 from fastapi import Request
 from starlette.responses import Response
 
-from api.identity import language_of
 from api.pages.desk import Desk, open_desk
-from api.parts import parts_of
 from api.schemas.fields import SEARCH_LETTERS
+from api.web.auth.identity import language_of
+from api.web.container import parts_of
 from suyton.persistence.search import Found
 
 AWAY = 429

@@ -15,10 +15,6 @@ from urllib.parse import quote, unquote, urlsplit
 from starlette.datastructures import FormData, UploadFile
 from starlette.requests import Request
 
-from api.identity import language_of
-from api.limits import FIELDS_OF_A_STRANGER, MOST_FIELDS, may_carry_files
-from api.openapi import KEY_LENGTH
-from api.rendering import case_address
 from api.schemas.fields import (
     LETTERS_OF_A_TEXT,
     UNPRINTABLE,
@@ -26,6 +22,10 @@ from api.schemas.fields import (
     sound,
     within_reach,
 )
+from api.web.auth.identity import language_of
+from api.web.middleware.body_limit import FIELDS_OF_A_STRANGER, MOST_FIELDS, may_carry_files
+from api.web.openapi import KEY_LENGTH
+from api.web.templating import case_address
 from suyton.domain.audit import Receipt, sum_of
 from suyton.domain.ballot.ballot import BallotReceipt
 from suyton.domain.ballot.published import CAST_TAG
@@ -39,7 +39,7 @@ from suyton.wording import Language
 EnumT = TypeVar("EnumT", bound=StrEnum)
 
 MOST_FILES = 1000
-"""More than any form has file fields; size limits are in `api/limits.py`."""
+"""More than any form has file fields; size limits are in `api/web/middleware/body_limit.py`."""
 
 PAPER_FIELD = "paper:"
 """A file field is named `paper:<kind>`; files stored by an earlier attempt come as `kept`."""

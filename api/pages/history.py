@@ -17,9 +17,9 @@ from api.pages.called import CaseTitles
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import year_of
 from api.pages.list_files import FileKind, as_file, cut_short
-from api.question import Names, ParsedQuestion, understood
-from api.routing import page_router
 from api.schemas.fields import SEARCH_LETTERS
+from api.services.queries.history_search import Names, ParsedQuestion, understood
+from api.web.routing import page_router
 from suyton.domain.audit import SealedEntry, SignatureStatus, says_what_was_sealed, seal
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision import assignment as assigning

@@ -9,8 +9,6 @@ from functools import partial
 from starlette.datastructures import QueryParams
 from starlette.responses import Response
 
-from api.case_papers import with_expected_prizes
-from api.explaining import judged_now
 from api.pages.acts import list_agencies
 from api.pages.candidates import CandidateProfile, known_of
 from api.pages.desk import Desk, SignedIn
@@ -24,8 +22,10 @@ from api.pages.provinces import beginning, set_up
 from api.pages.rounds import may_propose, own_units, rulebook_of
 from api.pages.signing_options import find_signing_options, print_url
 from api.pages.sittings import convening
-from api.routing import page_router
-from api.sight import check_sight, may_read, may_read_nomination
+from api.services.papers.of_decisions import with_expected_prizes
+from api.services.queries.explanations import judged_now
+from api.services.visibility import check_sight, may_read, may_read_nomination
+from api.web.routing import page_router
 from suyton.domain.alphabet import place_in_alphabet
 from suyton.domain.authority import BLOC_ROLES, Role, bloc_of, bloc_year_scope
 from suyton.domain.calendar import HANOI

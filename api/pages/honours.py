@@ -4,10 +4,10 @@ from collections.abc import Iterable
 
 from starlette.responses import Response
 
-from api.honours import find_honoured
 from api.pages.desk import Desk, SignedIn
 from api.pages.list_files import FileKind, as_file
-from api.routing import page_router
+from api.services.queries.honours import find_honoured
+from api.web.routing import page_router
 from suyton.domain.record.honoured import YearsHonoured
 from suyton.spreadsheets.sheet_writing import Value
 

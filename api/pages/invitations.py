@@ -9,9 +9,9 @@ from api.pages.accounts import show_link
 from api.pages.desk import Desk, Proved
 from api.pages.forms import AnyReceipt, Form
 from api.pages.sent_forms import answers_form
-from api.routing import page_router
 from api.schemas.people import LinkShown
-from api.sight import check_sight
+from api.services.visibility import check_sight
+from api.web.routing import page_router
 from suyton.domain.authority import Role
 from suyton.domain.person import Person, PersonStage, RenewAccess
 

@@ -7,14 +7,14 @@ from fastapi import Depends
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
 
-from api import passkeys
 from api.errors import ApiFault, SignInRefused
-from api.identity import admit_person, own_secret
 from api.pages.desk import Desk, ProofNeeded, SignedIn
 from api.pages.forms import Form, FormFault, local_path, secret_of
 from api.pages.people import key_page
 from api.pages.sent_forms import answers_form
-from api.routing import page_router
+from api.web.auth import passkeys
+from api.web.auth.identity import admit_person, own_secret
+from api.web.routing import page_router
 from suyton.persistence.accounts import Account
 
 router = page_router()

@@ -8,8 +8,8 @@ from typing import Literal
 
 from starlette.responses import Response
 
-from api.files import MEDIA_TYPE, stream_file
 from api.pages.desk import Desk
+from api.web.files import MEDIA_TYPE, stream_file
 from suyton.spreadsheets import list_writing
 from suyton.spreadsheets.sheet_writing import Value
 

@@ -7,9 +7,9 @@ from fastapi import HTTPException
 from markupsafe import Markup, escape
 from starlette.responses import Response
 
-from api.manual import GROUPS, DescribedOperation, group_of, operations, place_of
 from api.pages.desk import AnyDesk, Desk
-from api.routing import page_router
+from api.web.api_reference import GROUPS, DescribedOperation, group_of, operations, place_of
+from api.web.routing import page_router
 
 router = page_router("/api/v1/docs")
 

@@ -11,8 +11,6 @@ from uuid import NAMESPACE_URL, uuid5
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
 
-from api.explaining import judged_now
-from api.limits import takes_files
 from api.pages.acts import (
     FileField,
     Offer,
@@ -28,8 +26,10 @@ from api.pages.desk import Desk, SignedIn
 from api.pages.forms import Form, FormFault, count_of, local_path
 from api.pages.grouping import group_by
 from api.pages.sent_forms import answers_form, store_files
-from api.routing import page_router
-from api.sight import may_read_nomination
+from api.services.queries.explanations import judged_now
+from api.services.visibility import may_read_nomination
+from api.web.middleware.body_limit import takes_files
+from api.web.routing import page_router
 from suyton.domain.errors import ActedOnSince, CaseChanged, DomainError
 from suyton.domain.event import TO_UNDO
 from suyton.domain.many import ManyActs

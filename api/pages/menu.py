@@ -4,7 +4,7 @@ from collections import Counter
 from dataclasses import dataclass
 from datetime import datetime
 
-from api.sight import KEEPERS
+from api.services.visibility import KEEPERS
 from suyton.domain.authority import BLOC_ROLES, Actor, Role
 from suyton.persistence.personal import KeptLink
 

@@ -8,8 +8,8 @@ from typing import TypeVar
 from starlette.datastructures import QueryParams
 
 from api.pages.forms import find_choice, year_of
-from api.rendering import Names
 from api.schemas.fields import MOST_NAMES, SEARCH_LETTERS
+from api.web.templating import Names
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI, end_of, is_over
 from suyton.domain.nomination.nomination import CLOSED, Nomination, NominationStage

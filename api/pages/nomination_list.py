@@ -9,7 +9,7 @@ from starlette.responses import Response
 from api.pages.desk import Desk, SignedIn
 from api.pages.list_files import FileKind, as_file, cut_short
 from api.pages.nomination_filter import STATIONS, SortOrder, TableFigure, cell_of, order_of
-from api.routing import page_router
+from api.web.routing import page_router
 from suyton.domain.authority import Role
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.rules.terms import CommendationKind

@@ -7,13 +7,13 @@ from functools import partial
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.case_papers import PaperShown
 from api.pages.acts import FileField, Offer, Offers, read_act
 from api.pages.desk import Desk
 from api.pages.forms import AnyReceipt, ConfirmationNeeded, Form, FormFault, Review
 from api.pages.sent_forms import answer_form, store_files
 from api.pages.words import Options
-from api.rendering import case_address
+from api.services.papers.previews import PaperShown
+from api.web.templating import case_address
 from suyton.domain.audit import sum_of
 from suyton.domain.authority import Role
 from suyton.domain.decision.decision import Decision, DecisionAct, DecisionKind

@@ -5,23 +5,21 @@ from dataclasses import replace
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
 
-from api import case_papers
-from api.case_papers import (
-    DecisionPaper,
-    NominationPaper,
-    NoticePaper,
-    Reader,
-    RoundPaper,
-    SittingPaper,
-)
 from api.errors import status_of
-from api.files import CheckedFile, find_log_entry, standing_by_code, stream_file
-from api.limits import address_of, takes_files
 from api.pages.desk import AnyDay, AnyDesk, Desk, SignedIn
 from api.pages.forms import Form, Refusal
-from api.routing import page_router
-from api.sight import check_sight
-from api.spoken import word_facts
+from api.services.files import CheckedFile, find_log_entry, standing_by_code
+from api.services.papers import of_decisions, of_meetings, of_nominations, previews, samples
+from api.services.papers.of_decisions import DecisionPaper, NoticePaper
+from api.services.papers.of_meetings import RoundPaper, SittingPaper
+from api.services.papers.of_nominations import NominationPaper
+from api.services.papers.sources import Reader
+from api.services.queries.finding_text import word_facts
+from api.services.visibility import check_sight
+from api.web.auth.identity import address_of
+from api.web.files import stream_file
+from api.web.middleware.body_limit import takes_files
+from api.web.routing import page_router
 from suyton.domain.decision.issue import (
     PaperStage,
     PaperStanding,
@@ -44,7 +42,7 @@ def download_file(sha256: str, desk: SignedIn, name: str = "", page: int = 0) ->
     parts = desk.parts
     if page:
         check_sight(parts.sight.may_fetch(desk.actor, sha256, desk.now), "document", sha256[:64])
-        return case_papers.as_picture(parts.leafing.picture(sha256, page), page)
+        return previews.as_picture(parts.leafing.picture(sha256, page), page)
     content = parts.sight.opened(desk.actor, sha256, desk.now)
     return stream_file(content, name_to_give(name or sha256))
 
@@ -56,44 +54,42 @@ router = page_router()
 def list_draft_fields(desk: SignedIn) -> Response:
     """List the fields of each Word draft with examples, and the legal bases of papers."""
     drafts = {
-        one: case_papers.fields_shown(desk.parts.papers, one, desk.language) for one in DraftPaper
+        one: samples.fields_shown(desk.parts.papers, one, desk.language) for one in DraftPaper
     }
-    bases = case_papers.bases_shown(desk.parts.papers)
+    bases = samples.bases_shown(desk.parts.papers)
     return desk.page("draft_fields.html", drafts=drafts, bases=bases)
 
 
 @router.get("/drafts/{draft}/papers/template")
 def download_template(draft: DraftPaper, desk: SignedIn) -> Response:
     """Download the Word template of a draft."""
-    return case_papers.template_of(desk.parts.papers, draft)
+    return samples.template_of(desk.parts.papers, draft)
 
 
 @router.get("/nominations/{nomination_id}/papers/drafts/{paper}")
-def download_unit_draft(
-    nomination_id: str, paper: case_papers.NominationPaper, desk: SignedIn
-) -> Response:
+def download_unit_draft(nomination_id: str, paper: NominationPaper, desk: SignedIn) -> Response:
     """Download a nomination's submission letter or report as an editable draft."""
     reader = Reader(desk.actor, desk.now, desk.sight)
-    return case_papers.nomination_draft(desk.parts.papers, nomination_id, reader, paper)
+    return of_nominations.nomination_draft(desk.parts.papers, nomination_id, reader, paper)
 
 
 @router.get("/decisions/{decision_id}/papers/drafts/decision")
 def download_decision_draft(decision_id: str, desk: SignedIn) -> Response:
     """Download a decision as an editable draft."""
-    return case_papers.decision_draft(desk.parts.papers, decision_id, desk.sight)
+    return of_decisions.decision_draft(desk.parts.papers, decision_id, desk.sight)
 
 
 @router.get("/rounds/{round_id}/papers/{kind}")
 def round_paper(round_id: str, kind: RoundPaper, desk: SignedIn, page: int = 0) -> Response:
     """Render the minutes or the vote count record of a round."""
-    return _show_page(case_papers.round_paper(desk.parts.papers, round_id, kind, desk.sight), page)
+    return _show_page(of_meetings.round_paper(desk.parts.papers, round_id, kind, desk.sight), page)
 
 
 @router.get("/sittings/{sitting_id}/papers/{kind}")
 def sitting_paper(sitting_id: str, kind: SittingPaper, desk: SignedIn, page: int = 0) -> Response:
     """Render a sitting's minutes, its vote count record or the submission after it."""
     return _show_page(
-        case_papers.sitting_paper(desk.parts.papers, sitting_id, kind, desk.sight), page
+        of_meetings.sitting_paper(desk.parts.papers, sitting_id, kind, desk.sight), page
     )
 
 
@@ -104,7 +100,7 @@ def nomination_paper(
     """Render the submission letter or the report of a nomination."""
     reader = Reader(desk.actor, desk.now, desk.sight)
     return _show_page(
-        case_papers.nomination_paper(desk.parts.papers, nomination_id, kind, reader), page
+        of_nominations.nomination_paper(desk.parts.papers, nomination_id, kind, reader), page
     )
 
 
@@ -113,7 +109,7 @@ def decision_paper(decision_id: str, kind: DecisionPaper, desk: AnyDay, page: in
     """Render a decision's certificates, flag order or prize table, optionally as of a past day."""
     reader = Reader(desk.actor, desk.now, desk.sight)
     sources = replace(desk.parts.papers, records=desk.records)
-    paper = case_papers.decision_paper(sources, decision_id, kind, reader, is_download=not page)
+    paper = of_decisions.decision_paper(sources, decision_id, kind, reader, is_download=not page)
     return _show_page(paper, page)
 
 
@@ -123,13 +119,13 @@ def show_notice_paper(
 ) -> Response:
     """Render a notice to the nominating unit."""
     return _show_page(
-        case_papers.notice_of(desk.parts.papers, nomination_id, kind, desk.sight), page
+        of_decisions.notice_of(desk.parts.papers, nomination_id, kind, desk.sight), page
     )
 
 
 def _show_page(paper: Response, page: int) -> Response:
     """Return the paper, or an image of one of its pages if ``page`` is given."""
-    return case_papers.picture_of_page(paper, page) if page else paper
+    return previews.picture_of_page(paper, page) if page else paper
 
 
 @router.get("/verify")

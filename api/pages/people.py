@@ -9,9 +9,11 @@ from fastapi import FastAPI, HTTPException, Request
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import FileResponse, RedirectResponse, Response
 
-from api import passkeys
 from api.errors import ApiFault, SignInRefused
-from api.identity import (
+from api.pages.desk import AnyDesk, Desk, ProofNeeded, SignInNeeded
+from api.pages.forms import OWN_FIELDS, FormFault, Refusal, count_of, local_path, sent_form
+from api.web.auth import passkeys
+from api.web.auth.identity import (
     LANGUAGE_COOKIE,
     admit_person,
     begun_session,
@@ -19,11 +21,9 @@ from api.identity import (
     own_secret,
     start_session,
 )
-from api.limits import BYTES_PER_MB, WITHOUT_FILES_MB
-from api.pages.desk import AnyDesk, Desk, ProofNeeded, SignInNeeded
-from api.pages.forms import OWN_FIELDS, FormFault, Refusal, count_of, local_path, sent_form
-from api.rendering import STATIC, static_version
-from api.routing import page_router
+from api.web.middleware.body_limit import BYTES_PER_MB, WITHOUT_FILES_MB
+from api.web.routing import page_router
+from api.web.templating import STATIC, static_version
 from suyton.persistence.accounts import Account, SignInSession
 from suyton.wording import LANGUAGES
 

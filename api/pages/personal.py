@@ -5,7 +5,7 @@ from starlette.responses import Response
 from api.pages.desk import SignedIn
 from api.pages.forms import LETTERS_OF_A_PLACE, Form, FormFault, local_path
 from api.pages.sent_forms import answers_form
-from api.routing import page_router
+from api.web.routing import page_router
 from suyton.persistence.personal import MOST_LINKS
 
 router = page_router()

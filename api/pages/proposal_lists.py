@@ -15,10 +15,6 @@ from starlette.concurrency import run_in_threadpool
 from starlette.datastructures import FormData
 from starlette.responses import RedirectResponse, Response
 
-from api.case_papers import as_file
-from api.explaining import judged_now
-from api.files import MEDIA_TYPE
-from api.limits import takes_files
 from api.pages import proposals
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import ConfirmationNeeded, Form, FormFault, Refusal, sent_form
@@ -26,9 +22,13 @@ from api.pages.grouping import group_by
 from api.pages.list_steps import group_faults, tell_passed
 from api.pages.many_acts import many_id_of
 from api.pages.sent_forms import answer_form, store_files
-from api.routing import page_router
 from api.schemas.fields import LETTERS_OF_A_LINE, LETTERS_OF_A_TEXT, UNPRINTABLE
-from api.spoken import finding_said, word_facts
+from api.services.papers.sources import as_file
+from api.services.queries.explanations import judged_now
+from api.services.queries.finding_text import finding_said, word_facts
+from api.web.files import MEDIA_TYPE
+from api.web.middleware.body_limit import takes_files
+from api.web.routing import page_router
 from suyton.domain.audit import Receipt, sum_of
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import AlreadyProposed, DomainError, Unknown

@@ -11,12 +11,6 @@ from starlette.concurrency import run_in_threadpool
 from starlette.datastructures import FormData
 from starlette.responses import RedirectResponse, Response
 
-from api.acts.openings import draft_nomination, judging
-from api.acts.signs import check_signs
-from api.acts.unsaid import whom
-from api.case_papers import Ending, NominationPaper, Reader, paper_before_sending
-from api.explaining import EligibilityShown, eligibility_shown, judged_now
-from api.limits import takes_files
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import (
     PAPER_FIELD,
@@ -36,9 +30,16 @@ from api.pages.forms import (
 from api.pages.reviews import check_reviewed
 from api.pages.rounds import may_propose
 from api.pages.sent_forms import answer_form, keep_draft, store_files
-from api.rendering import case_address
-from api.routing import page_router
-from api.sight import check_sight, may_read
+from api.services.acts.openings import draft_nomination, judging
+from api.services.acts.printable_text import check_signs
+from api.services.acts.proposal_defaults import whom
+from api.services.papers.of_nominations import NominationPaper, paper_before_sending
+from api.services.papers.sources import Ending, Reader
+from api.services.queries.explanations import EligibilityShown, eligibility_shown, judged_now
+from api.services.visibility import check_sight, may_read
+from api.web.middleware.body_limit import takes_files
+from api.web.routing import page_router
+from api.web.templating import case_address
 from suyton.domain.authority import Role
 from suyton.domain.decision.issue import prize_of
 from suyton.domain.documents import DocumentReference

@@ -6,13 +6,13 @@ from urllib.parse import urlencode
 
 from starlette.responses import Response
 
-from api.honours import find_prospect_records
 from api.pages.desk import Desk, SignedIn
 from api.pages.proposals import OpenAwards, openings
 from api.pages.words import in_alphabet
-from api.routing import page_router
-from api.sight import looked_through
-from api.spoken import change_said, used_said
+from api.services.queries.finding_text import change_said, used_said
+from api.services.queries.honours import find_prospect_records
+from api.services.visibility import looked_through
+from api.web.routing import page_router
 from suyton.domain.record.prospects import Prospect, prospects
 from suyton.domain.record.record import SubjectRecord
 from suyton.domain.rules.rulebook import AwardRule

@@ -8,17 +8,6 @@ from functools import partial
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.case_papers import (
-    PaperShown,
-    picture_of_page,
-    sample_draft,
-    sample_paper,
-    samples,
-    shown_at_once,
-    template_of,
-)
-from api.dossiers import awaiting, lacks, since, title, until
-from api.handovers import pack_year
 from api.pages.acts import (
     FileField,
     Offer,
@@ -34,8 +23,12 @@ from api.pages.forms import AnyReceipt, Form, Refusal, Review, year_of
 from api.pages.provinces import check_archive, check_own, open_acts, show_part
 from api.pages.reviews import check_reviewed
 from api.pages.sent_forms import answer_form
-from api.routing import page_router
 from api.schemas.fields import Year
+from api.services.papers.previews import PaperShown, picture_of_page, shown_at_once
+from api.services.papers.samples import sample_draft, sample_paper, samples, template_of
+from api.services.queries.retention import awaiting, lacks, since, title, until
+from api.web.archive_package import pack_year
+from api.web.routing import page_router
 from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.documents import DocumentKind, DraftPaper
 from suyton.domain.request import name_of

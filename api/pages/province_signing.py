@@ -6,7 +6,6 @@ from urllib.parse import quote
 from fastapi import HTTPException
 from starlette.responses import Response
 
-from api.case_papers import picture_of_page, print_test
 from api.pages.acts import (
     FileField,
     Offer,
@@ -22,7 +21,9 @@ from api.pages.desk import SignedIn
 from api.pages.forms import AnyReceipt, Form
 from api.pages.provinces import check_own, open_acts, show_part
 from api.pages.sent_forms import answer_form
-from api.routing import page_router
+from api.services.papers.previews import picture_of_page
+from api.services.papers.samples import print_test
+from api.web.routing import page_router
 from suyton.domain.request import name_of
 from suyton.domain.units.centre import (
     DropFile,

@@ -18,8 +18,8 @@ from api.pages.desk import Desk, SignedIn
 from api.pages.forms import AnyReceipt, Form
 from api.pages.sent_forms import answers_form
 from api.pages.words import in_alphabet
-from api.routing import page_router
-from api.sight import check_centre, check_sight
+from api.services.visibility import check_centre, check_sight
+from api.web.routing import page_router
 from suyton.domain.authority import Role
 from suyton.domain.decision.certificates import BoundCertificate
 from suyton.domain.decision.decision import format_number

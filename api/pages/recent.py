@@ -8,8 +8,8 @@ from starlette.responses import Response
 
 from api.pages.called import CaseTitles
 from api.pages.desk import SignedIn
-from api.recent_acts import RecentAct, find_recent_acts
-from api.routing import page_router
+from api.services.queries.recent_acts import RecentAct, find_recent_acts
+from api.web.routing import page_router
 from suyton.domain.calendar import HANOI
 
 router = page_router()

@@ -10,8 +10,6 @@ from typing import Any
 
 from starlette.responses import Response
 
-from api.case_papers import RoundPaper, round_papers
-from api.explaining import find_rulebook
 from api.pages.acts import (
     ActForm,
     FileField,
@@ -28,7 +26,9 @@ from api.pages.case import ProgressStep, Tab, mark_steps
 from api.pages.desk import AnyDay, Desk, SignedIn
 from api.pages.grouping import group_by
 from api.pages.words import Options
-from api.routing import page_router
+from api.services.papers.of_meetings import RoundPaper, round_papers
+from api.services.queries.explanations import find_rulebook
+from api.web.routing import page_router
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Role, bloc_year_scope
 from suyton.domain.ballot import ties

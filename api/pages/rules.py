@@ -15,8 +15,8 @@ from api.pages.forms import AnyReceipt, Form, Review
 from api.pages.reviews import check_reviewed
 from api.pages.sent_forms import answer_form
 from api.pages.words import Options
-from api.routing import page_router
 from api.schemas.answers import AwardShown
+from api.web.routing import page_router
 from suyton.domain.authority import Role
 from suyton.domain.calendar import is_working_day
 from suyton.domain.request import name_of

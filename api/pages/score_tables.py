@@ -10,7 +10,6 @@ from starlette.concurrency import run_in_threadpool
 from starlette.datastructures import FormData
 from starlette.responses import JSONResponse, Response
 
-from api.limits import MOST_FIELDS, takes_files
 from api.pages import rounds
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import (
@@ -25,8 +24,9 @@ from api.pages.forms import (
 )
 from api.pages.list_steps import tell_passed
 from api.pages.sent_forms import answers_form
-from api.routing import page_router
-from api.sight import may_read_round
+from api.services.visibility import may_read_round
+from api.web.middleware.body_limit import MOST_FIELDS, takes_files
+from api.web.routing import page_router
 from suyton.domain.round.bloc_round import BlocRound, RoundAct
 from suyton.domain.round.score_table import Criterion, CriterionKind, ScoreTable
 from suyton.domain.round.sheets import AdoptScoreTable

@@ -12,12 +12,12 @@ from itertools import groupby
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.limits import MOST_FIELDS
 from api.pages import rounds
 from api.pages.desk import AnyDay, Desk, SignedIn
 from api.pages.forms import AnyReceipt, Form, Refusal, points_of
 from api.pages.sent_forms import answers_form
-from api.routing import page_router
+from api.web.middleware.body_limit import MOST_FIELDS
+from api.web.routing import page_router
 from suyton.domain.round.bloc_round import BlocRound, RoundAct
 from suyton.domain.round.requests import AdoptScores, AssignChecks, proposed_checks
 from suyton.domain.round.score_table import (

@@ -5,10 +5,10 @@ from starlette.responses import RedirectResponse, Response
 from api.pages.desk import SignedIn
 from api.pages.grouping import group_by
 from api.pages.history import answered_at, asked_by
-from api.question import cut_number, year_in
-from api.rendering import case_address
-from api.routing import page_router
 from api.schemas.fields import SEARCH_LETTERS
+from api.services.queries.history_search import cut_number, year_in
+from api.web.routing import page_router
+from api.web.templating import case_address
 
 router = page_router()
 

@@ -32,7 +32,7 @@ from api.pages.forms import (
     sent_form,
 )
 from api.pages.news import news_before
-from api.request_metrics import note_refusal
+from api.web.middleware.request_metrics import note_refusal
 from suyton.domain.audit import Entry
 from suyton.domain.documents import DocumentReference, is_scan
 from suyton.domain.errors import DomainError, DossierIncomplete, KeyNeeded

@@ -5,8 +5,8 @@ from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
 from api.pages.desk import SignedIn
-from api.routing import page_router
-from api.sight import may_see_service_state
+from api.services.visibility import may_see_service_state
+from api.web.routing import page_router
 from suyton.domain.consistency import remedies
 
 router = page_router()

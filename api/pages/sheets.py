@@ -7,17 +7,17 @@ from decimal import Decimal
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import JSONResponse, Response
 
-from api import files
-from api.exemplars import list_earned_proofs
-from api.limits import MOST_FIELDS, takes_files
 from api.pages import rounds
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import AnyReceipt, Form, FormFault, FormFaults, Refusal, points_of
 from api.pages.grouping import group_by
 from api.pages.scores import POINTS, REASON, ScoreCell, grid_of
 from api.pages.sent_forms import answers_form, store_files
-from api.routing import page_router
-from api.spoken import cells_said
+from api.services.queries.finding_text import cells_said
+from api.web import files as web_files
+from api.web.exemplars import list_earned_proofs
+from api.web.middleware.body_limit import MOST_FIELDS, takes_files
+from api.web.routing import page_router
 from suyton.domain import errors
 from suyton.domain.documents import DocumentReference
 from suyton.domain.round import score_table
@@ -34,8 +34,8 @@ files_router = page_router("/rounds/{round_id}/sheets/{unit_id}")
 def download_sheet(round_id: str, unit_id: str, desk: SignedIn) -> Response:
     """Download the unit's sheet as a spreadsheet, with its current points."""
     round_ = desk.find_round(round_id)
-    sheet = files.sheet_to_fill(desk.parts.records, round_, unit_id)
-    return files.download(sheet, desk.parts.wording, desk.language)
+    sheet = web_files.sheet_to_fill(desk.parts.records, round_, unit_id)
+    return web_files.download(sheet, desk.parts.wording, desk.language)
 
 
 @files_router.post("/reading")
@@ -51,7 +51,7 @@ def _show_file(desk: Desk, round_id: str, unit_id: str, form: Form) -> Response:
     try:
         form.check(desk.csrf)
         upload = form.needed_file("file")
-        sheet = files.sheet_to_fill(desk.parts.records, desk.find_round(round_id), unit_id)
+        sheet = web_files.sheet_to_fill(desk.parts.records, desk.find_round(round_id), unit_id)
         found = ReadFile(sheet_reading.read_sheet(upload.file, sheet))
     except FormFault as fault:
         desk.refusal = Refusal(desk.say_fault(fault), form, 422)

@@ -15,15 +15,15 @@ from pydantic import SecretStr
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
 
-from api.case_papers import with_expected_prizes
 from api.pages.acts import build_form, read_act
 from api.pages.decisions import looked_at, shares_register
 from api.pages.desk import Desk, Proved
 from api.pages.forms import AnyReceipt, Form, FormFault, secret_of
 from api.pages.sent_forms import answers_form
 from api.pages.signing_options import find_signing_options
-from api.routing import page_router
-from api.sight import check_sight, may_read_decision, own_batch, own_certificates
+from api.services.papers.of_decisions import with_expected_prizes
+from api.services.visibility import check_sight, may_read_decision, own_batch, own_certificates
+from api.web.routing import page_router
 from suyton.domain.authority import Assignment, Role
 from suyton.domain.decision.certificates import seal_of
 from suyton.domain.decision.decision import Decision, DecisionStage

@@ -3,13 +3,13 @@
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.case_papers import PDF, as_file
-from api.limits import takes_files
 from api.pages.desk import Desk, Proved
 from api.pages.forms import AnyReceipt, Form, secret_of
 from api.pages.sent_forms import answers_form
-from api.routing import page_router
-from api.sight import own_certificate, own_certificates
+from api.services.papers.sources import PDF, as_file
+from api.services.visibility import own_certificate, own_certificates
+from api.web.middleware.body_limit import takes_files
+from api.web.routing import page_router
 from suyton.domain.decision.certificates import BoundCertificate
 
 router = page_router("/signing/test")

@@ -9,12 +9,12 @@ from fastapi import HTTPException
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
 
-from api.identity import cookie_name
 from api.pages.desk import AnyDesk, Desk
 from api.pages.forms import Refusal, local_path, sent_form
 from api.pages.people import let_in
-from api.providers import Attempt, Provider
-from api.routing import page_router
+from api.services.openid_providers import Attempt, Provider
+from api.web.auth.identity import cookie_name
+from api.web.routing import page_router
 from suyton.domain.authority import PROCESS
 from suyton.domain.person import Appoint, Relieve
 from suyton.persistence.accounts import Account
@@ -33,7 +33,7 @@ async def redirect_to_provider(
     ties: str = "",
 ) -> Response:
     """Redirect to the provider. To link it to the current account, ``ties`` is the CSRF token."""
-    from api import openid
+    from api.web.auth import openid
 
     provider = _provider(desk, provider_id)
     is_linking = (
@@ -60,7 +60,7 @@ async def redirect_to_provider(
 @router.get("/back/{provider_id}")
 async def return_from_provider(provider_id: str, desk: AnyDesk) -> Response:
     """Handle the provider's callback: sign the user in, or link their account."""
-    from api import openid
+    from api.web.auth import openid
 
     provider, name = _provider(desk, provider_id), cookie_name(ATTEMPT_COOKIE, desk.parts.settings)
     attempt = Attempt.read(desk.request.cookies.get(name, ""))

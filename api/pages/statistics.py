@@ -12,13 +12,13 @@ from functools import partial
 
 from starlette.responses import Response
 
-from api.exemplars import count_exemplars
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import year_of
 from api.pages.list_files import FileKind, as_file
 from api.pages.nomination_filter import STATIONS_HERE
 from api.pages.yearly_tables import province_of
-from api.routing import page_router
+from api.web.exemplars import count_exemplars
+from api.web.routing import page_router
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
 from suyton.persistence.lists import NominationFilter
 from suyton.persistence.statistics import Figures, Honoured, OpenCases, Pace

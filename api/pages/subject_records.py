@@ -10,16 +10,16 @@ from starlette.concurrency import run_in_threadpool
 from starlette.datastructures import FormData
 from starlette.responses import Response
 
-from api.acts.openings import named_by
 from api.errors import status_of
-from api.limits import takes_files
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import AnyReceipt, Form, FormFault, Refusal, find_choice, year_of
 from api.pages.sent_forms import answers_form, store_files
-from api.routing import page_router
 from api.schemas.subject_records import fact_of
-from api.sight import note_reader, read_record_to_judge, stored_file, stored_record
-from api.spoken import used_said
+from api.services.acts.openings import named_by
+from api.services.queries.finding_text import used_said
+from api.services.visibility import note_reader, read_record_to_judge, stored_file, stored_record
+from api.web.middleware.body_limit import takes_files
+from api.web.routing import page_router
 from suyton.domain.authority import Actor, Role
 from suyton.domain.errors import DomainError
 from suyton.domain.names import code_of

@@ -9,8 +9,8 @@ from api.pages.acts import build_form, build_forms, do_act, read_act
 from api.pages.desk import SignedIn
 from api.pages.forms import AnyReceipt, Form
 from api.pages.sent_forms import answers_form
-from api.routing import page_router
-from api.sight import own_subscription
+from api.services.visibility import own_subscription
+from api.web.routing import page_router
 from suyton.domain.authority import Role
 from suyton.domain.subscription import PROCEDURE, REQUESTS, Subscribe
 from suyton.webhooks import public_keys, shared_secrets

@@ -7,16 +7,16 @@ from functools import partial
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.limits import takes_files
 from api.pages.desk import AnyDay, Desk, SignedIn
 from api.pages.forms import AnyReceipt, Form, Review, read_all
 from api.pages.reviews import check_reviewed
 from api.pages.sent_forms import answers_form, store_files
 from api.pages.words import Options
-from api.question import says
-from api.routing import page_router
 from api.schemas.fields import SEARCH_LETTERS
-from api.sight import may_read
+from api.services.queries.history_search import says
+from api.services.visibility import may_read
+from api.web.middleware.body_limit import takes_files
+from api.web.routing import page_router
 from suyton.domain.alphabet import place_in_alphabet
 from suyton.domain.authority import PaperAssignment, Role
 from suyton.domain.decision import assignment as assigning

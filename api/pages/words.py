@@ -7,11 +7,11 @@ from datetime import date, datetime, timedelta
 from decimal import Decimal
 from functools import cached_property, partial
 
-from api.case_names import name_cases
 from api.pages.forms import PAPER_FIELD, FieldFault, FormFault
-from api.parts import Parts
-from api.rendering import Names
-from api.spoken import actor_said, change_said, word_facts
+from api.services.queries.case_names import name_cases
+from api.services.queries.finding_text import actor_said, change_said, word_facts
+from api.web.container import Parts
+from api.web.templating import Names
 from suyton.domain.alphabet import place_in_alphabet
 from suyton.domain.audit import ASKED, IN_PLACE_OF, Cause, Entry, SealedEntry, SignatureStatus
 from suyton.domain.authority import Actor, Appointment, Role

@@ -6,12 +6,12 @@ from datetime import datetime, time
 
 from starlette.responses import Response
 
-from api.case_papers import as_file
-from api.files import MEDIA_TYPE
 from api.pages.desk import Desk, SignedIn
 from api.pages.forms import year_of
 from api.pages.nomination_filter import TableFigure
-from api.routing import page_router
+from api.services.papers.sources import as_file
+from api.web.files import MEDIA_TYPE
+from api.web.routing import page_router
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import Unknown

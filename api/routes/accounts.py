@@ -2,17 +2,17 @@
 
 from fastapi import Request
 
-from api.acts.operations import add_operations
-from api.acts.table import PEOPLE
 from api.errors import ApiFault
-from api.identity import SignedIn, change_password
-from api.openapi import listing, operation
-from api.parts import TheParts
-from api.routing import json_router
+from api.routes.act_endpoints import add_operations
+from api.routes.act_table import PEOPLE
 from api.schemas import examples
 from api.schemas.answers import Listed
 from api.schemas.people import LinkShown, PasswordChange
-from api.sight import check_keeps, staffed_province
+from api.services.visibility import check_keeps, staffed_province
+from api.web.auth.identity import SignedIn, change_password
+from api.web.container import TheParts
+from api.web.openapi import listing, operation
+from api.web.routing import json_router
 from suyton.domain.person import PROCEDURE, Person
 from suyton.persistence.register_queries import require_found
 

@@ -17,9 +17,9 @@ from temporalio.converter import PayloadCodec
 
 from activities.ballots import BallotCount
 from api.errors import ApiFault
-from api.identity import Asking
-from api.parts import TheParts
-from api.sight import may_read_histories
+from api.services.visibility import may_read_histories
+from api.web.auth.identity import Asking
+from api.web.container import TheParts
 from suyton.domain.ballot.ballot import TELLS_VOTE
 from suyton.domain.sitting.requests import REQUESTS
 from suyton.domain.sitting.state import Opinion

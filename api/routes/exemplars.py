@@ -5,18 +5,18 @@ from typing import Annotated
 
 from fastapi import Depends, Request, Response
 
-from api import exemplars as reading
-from api.acts.operations import add_operations
-from api.acts.table import EXEMPLARS
-from api.limits import address_of
-from api.openapi import fetching, listing, operation
-from api.parts import TheParts
-from api.routes.asking import CallerSight, for_anyone
-from api.routing import json_router
+from api.routes.act_endpoints import add_operations
+from api.routes.act_table import EXEMPLARS
+from api.routes.query_params import CallerSight, for_anyone
 from api.schemas.answers import Listed
 from api.schemas.examples import AT, EXEMPLAR
 from api.schemas.fields import Year
-from api.sight import check_sight, may_read
+from api.services.visibility import check_sight, may_read
+from api.web import exemplars as reading
+from api.web.auth.identity import address_of
+from api.web.container import TheParts
+from api.web.openapi import fetching, listing, operation
+from api.web.routing import json_router
 from suyton.domain.exemplar.exemplar import Exemplar, Uptake
 from suyton.domain.exemplar.showing import ExemplarFilter, ShownExemplar, show_exemplar
 from suyton.domain.exemplar.suggestions import ExemplarSuggestion

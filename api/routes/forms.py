@@ -11,15 +11,15 @@ from starlette.routing import Match
 from starlette.types import Scope
 
 from api.errors import ApiFault
-from api.identity import Key, SignedIn
-from api.limits import takes_files
-from api.parts import TheParts
 from api.routes.nominations import propose
 from api.routes.people import issue_token
-from api.routing import QuickRoute, json_router
 from api.schemas.fields import check_file_label
 from api.schemas.people import ProgramSignIn
 from api.schemas.request_bodies import Proposal
+from api.web.auth.identity import Key, SignedIn
+from api.web.container import TheParts
+from api.web.middleware.body_limit import takes_files
+from api.web.routing import QuickRoute, json_router
 from suyton.domain.audit import Receipt
 
 FORMS = ("multipart/form-data", "application/x-www-form-urlencoded")

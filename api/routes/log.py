@@ -6,8 +6,8 @@ It follows C2SP's tlog-tiles format, outside the JSON API, so that standard log 
 from fastapi import APIRouter, Request, Response
 from fastapi.responses import PlainTextResponse
 
-from api.limits import address_of
-from api.parts import TheParts
+from api.web.auth.identity import address_of
+from api.web.container import TheParts
 from suyton.domain.errors import Unknown
 from suyton.persistence.register_queries import require_found
 from suyton.transparency.tiles import read_path

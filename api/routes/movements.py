@@ -1,14 +1,14 @@
 """The province's thematic movements over the JSON API."""
 
-from api.acts.operations import add_operations
-from api.acts.table import MOVEMENTS
-from api.identity import SignedIn
-from api.openapi import listing
-from api.parts import TheParts
-from api.routes.asking import AsOf
-from api.routing import json_router
+from api.routes.act_endpoints import add_operations
+from api.routes.act_table import MOVEMENTS
+from api.routes.query_params import AsOf
 from api.schemas import examples
 from api.schemas.answers import Listed
+from api.web.auth.identity import SignedIn
+from api.web.container import TheParts
+from api.web.openapi import listing
+from api.web.routing import json_router
 from suyton.domain.movement.movement import Movement
 
 router = json_router("/movements", tags=["movements"])

@@ -7,13 +7,7 @@ from fastapi import Depends, Request, Response
 from pydantic import AwareDatetime
 from starlette.concurrency import run_in_threadpool
 
-from api.explaining import DeadlineSources
-from api.identity import SignedIn, admit_person, finish_session, start_session
-from api.openapi import listing, operation
-from api.parts import Parts, TheParts, parts_of
-from api.recent_acts import RecentAct, find_recent_acts
-from api.routes.asking import CallerSight, WantedPage
-from api.routing import json_router
+from api.routes.query_params import CallerSight, WantedPage
 from api.schemas import examples
 from api.schemas.answers import Listed, TaskShown
 from api.schemas.people import (
@@ -25,6 +19,12 @@ from api.schemas.people import (
     TokenIssued,
     TokenWanted,
 )
+from api.services.queries.explanations import DeadlineSources
+from api.services.queries.recent_acts import RecentAct, find_recent_acts
+from api.web.auth.identity import SignedIn, admit_person, finish_session, start_session
+from api.web.container import Parts, TheParts, parts_of
+from api.web.openapi import listing, operation
+from api.web.routing import json_router
 from suyton.domain.audit import SealedEntry
 from suyton.domain.errors import KeyNeeded
 from suyton.persistence.accounts import Account, TokenInfo

@@ -1,12 +1,12 @@
 """The rules: every pack, every provision with its source, and how two packs differ."""
 
-from api.identity import SignedIn
-from api.openapi import listing, operation
-from api.parts import TheParts
-from api.routes.asking import CallerProvince
-from api.routing import json_router
+from api.routes.query_params import CallerProvince
 from api.schemas import examples
 from api.schemas.answers import AwardShown, EditionShown, Listed
+from api.web.auth.identity import SignedIn
+from api.web.container import TheParts
+from api.web.openapi import listing, operation
+from api.web.routing import json_router
 from suyton.domain.rules.edition import Difference, Edition, differences
 
 router = json_router("/rules", tags=["rules"])

@@ -2,13 +2,13 @@
 
 from datetime import UTC, datetime
 
-from api.exemplars import count_exemplars
-from api.openapi import operation
-from api.parts import TheParts
-from api.routes.asking import AsOf, CallerProvince, CallerSight
-from api.routing import json_router
+from api.routes.query_params import AsOf, CallerProvince, CallerSight
 from api.schemas import examples
 from api.schemas.fields import Year
+from api.web.container import TheParts
+from api.web.exemplars import count_exemplars
+from api.web.openapi import operation
+from api.web.routing import json_router
 from suyton.domain.calendar import end_of
 from suyton.domain.exemplar.exemplar import ExemplarCounts
 from suyton.domain.nomination.nomination import NominationStage

@@ -1,16 +1,16 @@
 """Routes for webhook subscriptions, for a province's administrators."""
 
-from api.acts.operations import add_operations
-from api.acts.table import SUBSCRIPTIONS
 from api.errors import ApiFault
-from api.identity import SignedIn
-from api.openapi import listing, operation
-from api.parts import TheParts
-from api.routes.asking import WantedPage
-from api.routing import json_router
+from api.routes.act_endpoints import add_operations
+from api.routes.act_table import SUBSCRIPTIONS
+from api.routes.query_params import WantedPage
 from api.schemas import examples
 from api.schemas.answers import Listed, SubscriptionShown
-from api.sight import own_subscription
+from api.services.visibility import own_subscription
+from api.web.auth.identity import SignedIn
+from api.web.container import TheParts
+from api.web.openapi import listing, operation
+from api.web.routing import json_router
 from suyton.domain.authority import Role
 from suyton.domain.subscription import PROCEDURE
 from suyton.persistence.subscriptions import Unsent

@@ -9,13 +9,13 @@ from fastapi import Path
 from starlette.concurrency import run_in_threadpool
 from temporalio.client import Client, WorkflowExecutionStatus
 
-from api.engine.absences import NotRunning, absences
-from api.openapi import operation
-from api.parts import TheParts
-from api.routes.asking import CallerSight
-from api.routing import json_router
+from api.routes.query_params import CallerSight
 from api.schemas import examples
-from api.sight import find_decision, find_round, find_sitting, own_nomination
+from api.services.temporal.errors import NotRunning, absences
+from api.services.visibility import find_decision, find_round, find_sitting, own_nomination
+from api.web.container import TheParts
+from api.web.openapi import operation
+from api.web.routing import json_router
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role
 from suyton.domain.task import Task

@@ -7,8 +7,8 @@ from typing import Annotated, Generic, TypeVar
 
 from pydantic import BaseModel, Field, SecretStr
 
-from api.explaining import DeadlineSources
 from api.schemas.fields import Day, Id, Line, Name, RequestBody, Text, copy_fields, example
+from api.services.queries.explanations import DeadlineSources
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import AwardBallotRule, BallotStage, Candidate, Tally, Turnout
 from suyton.domain.ballot.published import Arithmetic, Revealing, arithmetic, revealing

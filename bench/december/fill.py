@@ -12,9 +12,9 @@ from pathlib import Path
 from pydantic import TypeAdapter
 from temporalio.client import Client
 
-from api.acts.openings import draft_nomination, judging
-from api.engine.forgotten import LOOKS_BACK
-from api.engine.starts import Starts
+from api.services.acts.openings import draft_nomination, judging
+from api.services.temporal.lost_updates import LOOKS_BACK
+from api.services.temporal.starts import Starts
 from bench.december.installation import SHAPE, Installation
 from bench.load import PASSWORD, units_of
 from bench.signing import KINDS

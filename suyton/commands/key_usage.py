@@ -10,7 +10,7 @@ from sqlalchemy.exc import SQLAlchemyError
 from temporalio.api.common.v1 import Payload
 from temporalio.client import Client, WorkflowExecutionStatus
 
-from api.engine.absences import NotRunning, missing_workflow
+from api.services.temporal.errors import NotRunning, missing_workflow
 from suyton.payloads.codec import KEY_ID
 from suyton.payloads.keys import KeysFault, keys_of
 from suyton.persistence.database import Database

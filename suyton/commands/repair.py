@@ -7,7 +7,7 @@ from datetime import timedelta
 
 from temporalio.client import Client
 
-from api.engine.repairs import TO_MEND, CaseGap, Gap, Repairs
+from api.services.temporal.repairs import TO_MEND, CaseGap, Gap, Repairs
 from suyton.commands.production import rulebooks_of
 from suyton.monitoring.logs import start_logging
 from suyton.payloads.keys import keys_of

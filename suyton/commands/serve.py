@@ -18,7 +18,7 @@ import uvloop
 from temporalio.service import RPCError
 
 from api.app import create_app, warm_up
-from api.engine.repairs import TO_MEND, Repairs
+from api.services.temporal.repairs import TO_MEND, Repairs
 from suyton.client import NoAnswer
 from suyton.commands.production import how_to_begin
 from suyton.demo import province, signing, subject_records

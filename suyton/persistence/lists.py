@@ -408,7 +408,7 @@ def sort_conditions(
 def visible_rows(
     sight: Sight, row: type[CaseRow] | type[NominationCountRow] = NominationRow
 ) -> list[ColumnElement[bool]]:
-    """Build the conditions for the visible cases of one kind: ``api/sight.py`` in SQL."""
+    """Build the conditions for the visible cases of one kind: ``api/services/visibility.py`` in SQL."""
     if sight.everything:
         return []
     if row is RoundRow:

@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 
 from activities.documents import DocumentActivities
-from api.service_health import ServiceHealth
+from api.services.background.service_health import ServiceHealth
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import StoreAway
 from suyton.domain.nomination import nomination

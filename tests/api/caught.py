@@ -5,10 +5,10 @@ from contextlib import asynccontextmanager
 from datetime import UTC, datetime
 from typing import Any, cast
 
-from api.acts.openings import CaseOpener
-from api.engine.sender import ActSender, SentAct
-from api.engine.starts import WorkflowStart
-from api.files import FileSight
+from api.services.acts.openings import CaseOpener
+from api.services.files import FileSight
+from api.services.temporal.sender import ActSender, SentAct
+from api.services.temporal.starts import WorkflowStart
 from suyton.documents.offices import IssuingOffices
 from suyton.documents.rendering import TypstRenderer
 from suyton.domain.audit import Receipt

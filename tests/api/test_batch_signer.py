@@ -9,9 +9,9 @@ from typing import cast
 import pytest
 from pydantic import SecretStr
 
-from api import background_tasks
-from api.acts.signing import SigningActs
-from api.background_tasks import BatchSigner
+from api.services.acts.signing import SigningActs
+from api.services.background import tasks
+from api.services.background.tasks import BatchSigner
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.decision.signing import BatchAct, BatchStanding, ItemStanding, SigningBatch
 from suyton.domain.errors import EngineAway, WrongSecret, WrongStage
@@ -56,9 +56,9 @@ class Desk:
 
 @pytest.fixture
 def desk(monkeypatch: pytest.MonkeyPatch) -> Desk:
-    monkeypatch.setattr(background_tasks, "PAUSES", (0.0, 0.0))
+    monkeypatch.setattr(tasks, "PAUSES", (0.0, 0.0))
     # The decisions of these tests are in no register, where nobody would see them.
-    monkeypatch.setattr(background_tasks, "refusal_as_told", lambda *given: given[-1])
+    monkeypatch.setattr(tasks, "refusal_as_told", lambda *given: given[-1])
     return Desk()
 
 
@@ -192,7 +192,7 @@ async def test_a_defect_ends_the_batch_and_its_message_is_not_logged(
 ):
     logged: list[str] = []
     monkeypatch.setattr(
-        background_tasks.batches_log, "error", lambda text, *given: logged.append(text % given)
+        tasks.batches_log, "error", lambda text, *given: logged.append(text % given)
     )
 
     async def defect(_: str) -> None:
@@ -223,7 +223,7 @@ async def test_the_secret_is_kept_nowhere(signer, sqlite_database):
 async def test_a_long_decision_still_gives_signs_of_life(
     signer, desk, sqlite_database, monkeypatch
 ):
-    monkeypatch.setattr(background_tasks, "BEAT_SECONDS", 0.01)
+    monkeypatch.setattr(tasks, "BEAT_SECONDS", 0.01)
     go_on = asyncio.Event()
 
     async def slow(_: str) -> None:

@@ -12,8 +12,9 @@ from urllib.parse import urlsplit
 import httpx
 import pytest
 
-from api.files import LIMIT_MB as CHECKED_FILE_MB
-from api.limits import BYTES_PER_MB, UNREAD_BYTES, PublicLimits, RateLimit, allowance
+from api.services.files import LIMIT_MB as CHECKED_FILE_MB
+from api.services.rate_limits import PublicLimits, RateLimit
+from api.web.middleware.body_limit import BYTES_PER_MB, UNREAD_BYTES, allowance
 from suyton.persistence.database import Database
 from tests.api.callers import API, program
 from tests.fixtures.browser import served

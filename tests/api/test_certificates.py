@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 from cryptography.hazmat.primitives.serialization import Encoding
 
-from api.revocations import RevocationRefresher
+from api.services.background.revocations import RevocationRefresher
 from suyton.demo import province
 from suyton.domain.decision.certificates import BoundCertificate
 from tests.api.callers import code, fresh_key, program

@@ -10,7 +10,7 @@ from types import SimpleNamespace
 import httpx
 from sqlalchemy import event, text
 
-from api import service_health
+from api.services.background import service_health
 from suyton.commands.check_worker import is_at_work
 from suyton.domain.decision.certificates import BoundCertificate, seal_of
 from suyton.persistence.database import Database

@@ -5,8 +5,8 @@ from datetime import timedelta
 
 import pytest
 
-from api.files import FileSight
-from api.sight import find_decision, sight_of
+from api.services.files import FileSight
+from api.services.visibility import find_decision, sight_of
 from suyton.domain.authority import PROCESS
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import strike_nomination

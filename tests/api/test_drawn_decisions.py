@@ -12,17 +12,16 @@ import pytest
 from pypdf.generic import DictionaryObject
 from starlette.responses import Response
 
-from api import case_papers
-from api.case_papers import (
+from api.services.papers import of_decisions, of_nominations
+from api.services.papers.of_decisions import (
     DecisionPaper,
-    NominationPaper,
     NoticePaper,
-    PaperSources,
-    Reader,
     decision_papers,
     notices,
     papers_for,
 )
+from api.services.papers.of_nominations import NominationPaper
+from api.services.papers.sources import PaperSources, Reader
 from suyton.documents.offices import unheard
 from suyton.domain.authority import Role
 from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage
@@ -110,7 +109,7 @@ def test_only_an_issued_grant_has_papers_by_what_it_grants(decision, papers):
 
 @pytest.mark.parametrize("kind", [DecisionPaper.CERTIFICATE, DecisionPaper.MONEY_TABLE])
 def test_a_paper_bears_the_number_and_the_day_of_the_decision(kind):
-    text = told(case_papers.decision_paper(sources_of(), CODED.id, kind, CLERK))
+    text = told(of_decisions.decision_paper(sources_of(), CODED.id, kind, CLERK))
     assert CODED.number in text
     assert "ngày 08 tháng 01 năm 2024" in text
     assert "Bà Nguyễn Thị Phượng Huyền" in text
@@ -118,16 +117,16 @@ def test_a_paper_bears_the_number_and_the_day_of_the_decision(kind):
 
 def test_a_certificate_says_where_it_can_be_verified():
     kind = DecisionPaper.CERTIFICATE
-    coded = case_papers.decision_paper(sources_of(), "d", kind, CLERK)
+    coded = of_decisions.decision_paper(sources_of(), "d", kind, CLERK)
     assert "https://thidua.example.vn/verify/7K3M9QXT2ABC" in pictures_said(coded)
     uncoded = sources_of(replace(CODED, code=""))
-    assert "verify" not in pictures_said(case_papers.decision_paper(uncoded, "d", kind, CLERK))
+    assert "verify" not in pictures_said(of_decisions.decision_paper(uncoded, "d", kind, CLERK))
 
 
 def test_a_draft_is_out_of_sight_of_those_outside_the_centre():
     sources = sources_of(replace(CODED, stage=DecisionStage.IN_SIGNING))
     with pytest.raises(Unknown):
-        case_papers.decision_paper(
+        of_decisions.decision_paper(
             sources, "d", DecisionPaper.CERTIFICATE, replace(CLERK, sight=Sight(False))
         )
 
@@ -137,8 +136,8 @@ def test_only_who_prints_them_is_offered_certificates_and_gets_them():
     assert papers_for(sources_of(), CODED, OTHER) == (DecisionPaper.MONEY_TABLE,)
     for kind in (DecisionPaper.CERTIFICATE, DecisionPaper.CERTIFICATE_OVERPRINT):
         with pytest.raises(NotAuthorised):
-            case_papers.decision_paper(sources_of(), CODED.id, kind, OTHER)
-    table = case_papers.decision_paper(sources_of(), CODED.id, DecisionPaper.MONEY_TABLE, OTHER)
+            of_decisions.decision_paper(sources_of(), CODED.id, kind, OTHER)
+    table = of_decisions.decision_paper(sources_of(), CODED.id, DecisionPaper.MONEY_TABLE, OTHER)
     assert CODED.number in told(table)
 
 
@@ -197,7 +196,7 @@ def test_a_notice_tells_how_the_nomination_ended(stage):
 
 
 def test_a_notice_of_award_names_decision_and_recipient():
-    answer = case_papers.notice_of(sources_of(), "n-2", NoticePaper.NOTICE_OF_AWARD, SEES)
+    answer = of_decisions.notice_of(sources_of(), "n-2", NoticePaper.NOTICE_OF_AWARD, SEES)
     text = told(answer)
     assert CODED.number in text
     assert "bà Nguyễn Thị Phượng Huyền" in text
@@ -206,7 +205,7 @@ def test_a_notice_of_award_names_decision_and_recipient():
 def test_no_notice_of_award_for_a_name_that_was_struck():
     sources = sources_of(nomination=replace(AWARDED, id="n-3"))
     with pytest.raises(NotDrawn):
-        case_papers.notice_of(sources, "n-3", NoticePaper.NOTICE_OF_AWARD, SEES)
+        of_decisions.notice_of(sources, "n-3", NoticePaper.NOTICE_OF_AWARD, SEES)
 
 
 @pytest.mark.parametrize(
@@ -220,7 +219,7 @@ def test_no_notice_of_award_for_a_name_that_was_struck():
 def test_a_notice_of_non_award_shows_the_count_that_ended_the_case(stage, count):
     case = replace(AWARDED, stage=stage, sitting_id="s-1", round_id="2023.vhxh")
     sources = sources_of(nomination=case)
-    text = told(case_papers.notice_of(sources, "n-2", NoticePaper.NOTICE_OF_NON_AWARD, SEES))
+    text = told(of_decisions.notice_of(sources, "n-2", NoticePaper.NOTICE_OF_NON_AWARD, SEES))
     assert (count in text) if count else ("Số phiếu đồng ý" not in text)
 
 
@@ -232,7 +231,7 @@ def test_a_notice_gives_the_share_by_the_rules_of_its_round():
     case = replace(AWARDED, stage=NominationStage.NOT_ACCLAIMED, round_id=round_.id)
     sources = replace(sources_of(nomination=case), rulebooks=SimpleNamespace(of=lambda _: rules))
     sources.records.round = lambda _: round_
-    text = told(case_papers.notice_of(sources, "n-2", NoticePaper.NOTICE_OF_NON_AWARD, SEES))
+    text = told(of_decisions.notice_of(sources, "n-2", NoticePaper.NOTICE_OF_NON_AWARD, SEES))
     assert "1/3 (33,33%)" in text
 
 
@@ -240,7 +239,7 @@ def test_a_letter_bears_the_name_that_the_unit_had_when_it_proposed():
     renamed = Unit("so-y-te", "Sở Y tế và Dân số", "Sở YT&DS")
     sources = sources_of(unit=lambda _: renamed)
     kind = NominationPaper.SUBMISSION_LETTER
-    text = told(case_papers.nomination_paper(sources, "n-2", kind, CLERK))
+    text = told(of_nominations.nomination_paper(sources, "n-2", kind, CLERK))
     assert "SỞ Y TẾ" in text
     assert "TTr-SYT" in text
     assert "Dân số" not in text
@@ -250,19 +249,19 @@ def test_a_letter_bears_the_name_that_the_unit_had_when_it_proposed():
 def test_a_draft_is_read_as_a_paper_before_it_is_signed(draft):
     sources = sources_of(draft)
     assert papers_for(sources, draft, OTHER) == (DecisionPaper.DRAFT, DecisionPaper.PRINTED_DRAFT)
-    drawn = case_papers.decision_paper(sources, draft.id, DecisionPaper.DRAFT, OTHER)
+    drawn = of_decisions.decision_paper(sources, draft.id, DecisionPaper.DRAFT, OTHER)
     assert draft.standing[0].unit_name in told(drawn)
     assert "Signature" in (pypdf.PdfReader(io.BytesIO(bytes(drawn.body))).get_fields() or {})
-    printed = case_papers.decision_paper(sources, draft.id, DecisionPaper.PRINTED_DRAFT, OTHER)
+    printed = of_decisions.decision_paper(sources, draft.id, DecisionPaper.PRINTED_DRAFT, OTHER)
     number = pypdf.PdfReader(io.BytesIO(bytes(printed.body))).get_fields()["Number"]["/V"]
     assert number.strip() == f"/{draft.symbol}"  # with room before it, to be written in
     outside = replace(OTHER, sight=Sight(False))
     with pytest.raises(Unknown):
-        case_papers.decision_paper(sources, draft.id, DecisionPaper.DRAFT, outside)
+        of_decisions.decision_paper(sources, draft.id, DecisionPaper.DRAFT, outside)
 
 
 def test_there_is_no_draft_to_read_once_it_is_signed():
     signed = replace(CODED, stage=DecisionStage.SIGNED)
     assert papers_for(sources_of(signed), signed, CLERK) == ()
     with pytest.raises(NotDrawn):
-        case_papers.decision_paper(sources_of(signed), signed.id, DecisionPaper.DRAFT, CLERK)
+        of_decisions.decision_paper(sources_of(signed), signed.id, DecisionPaper.DRAFT, CLERK)

@@ -3,7 +3,7 @@
 import httpx
 import pytest
 
-from api.spoken import used_said, word_facts
+from api.services.queries.finding_text import used_said, word_facts
 from bench.year.blanks import pack_of
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.persistence.database import Database

@@ -8,7 +8,7 @@ from pathlib import Path
 import httpx
 import pytest
 
-from api.live import MOST_PAGES
+from api.services.background.live_updates import MOST_PAGES
 from suyton.persistence import book_order
 from suyton.persistence.database import Database
 from tests.api.callers import API, Json, Program, code, program

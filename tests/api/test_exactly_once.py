@@ -9,7 +9,7 @@ from unittest.mock import DEFAULT, Mock, patch
 import httpx
 import pytest
 
-from api.acts import Acts
+from api.services.acts.dispatcher import Acts
 from suyton.domain.ballot.ballot import BallotReceipt, Choice
 from suyton.domain.round.bloc_round import round_id
 from suyton.domain.units.organisation import BlocYear

@@ -6,8 +6,8 @@ from typing import cast
 import httpx
 from fastapi import FastAPI
 
-from api.limits import EXPORTS_AT_ONCE
-from api.parts import Parts
+from api.services.rate_limits import EXPORTS_AT_ONCE
+from api.web.container import Parts
 from tests.api.callers import API, code
 from tests.fixtures.province import PASSWORD
 

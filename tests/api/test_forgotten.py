@@ -12,8 +12,8 @@ from temporalio.client import Client, RPCError, WorkflowUpdateStage
 from temporalio.service import RPCStatusCode
 from temporalio.worker import Worker
 
-from api.engine.absences import absences
-from api.engine.forgotten import LOOKS_BACK, SETTLED_AFTER, ForgottenActs
+from api.services.temporal.errors import absences
+from api.services.temporal.lost_updates import LOOKS_BACK, SETTLED_AFTER, ForgottenActs
 from suyton.domain.audit import Entry, SealedEntry
 from suyton.domain.authority import PROCESS
 from suyton.persistence.register_queries import HistoryFilter, RegisterQueries

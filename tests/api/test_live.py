@@ -6,8 +6,8 @@ from collections.abc import AsyncIterator, Collection, Mapping
 from datetime import UTC, datetime
 from typing import cast
 
-from api import live
-from api.live import ChangeWatcher, LiveUpdate
+from api.services.background import live_updates
+from api.services.background.live_updates import ChangeWatcher, LiveUpdate
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.task import Task
 from suyton.persistence.change_queries import ChangeQueries
@@ -48,7 +48,7 @@ async def test_many_listeners_share_one_question_and_hear_only_what_is_theirs():
     waiting = [asyncio.create_task(first(reader)) for reader in readers]
     officer = asyncio.create_task(first(changes.heard(OFFICER, {})))
     running = asyncio.create_task(changes.run())
-    await asyncio.sleep(live.PAUSE_SECONDS / 2)
+    await asyncio.sleep(live_updates.PAUSE_SECONDS / 2)
     register.grown["round:r"] = 5
     task = Task("nomination:n", "pass_appraisal", Role.STANDING_OFFICER, "so-noi-vu", NOW)
     register.tasks[7] = task
@@ -74,11 +74,11 @@ async def test_a_task_whose_number_was_given_early_and_came_late_is_told_once():
         Task(f"nomination:{one}", "pass_appraisal", Role.STANDING_OFFICER, "so-noi-vu", NOW)
         for one in range(2)
     ]
-    await asyncio.sleep(live.PAUSE_SECONDS / 2)
+    await asyncio.sleep(live_updates.PAUSE_SECONDS / 2)
     register.tasks[9] = tasks[1]
-    await asyncio.sleep(live.PAUSE_SECONDS)
+    await asyncio.sleep(live_updates.PAUSE_SECONDS)
     register.tasks[8] = tasks[0]
-    await asyncio.sleep(live.PAUSE_SECONDS * 2)
+    await asyncio.sleep(live_updates.PAUSE_SECONDS * 2)
     changes.close()
     await listening
     running.cancel()
@@ -87,11 +87,11 @@ async def test_a_task_whose_number_was_given_early_and_came_late_is_told_once():
 
 async def test_whoever_opens_ever_more_pages_is_told_on_the_newest():
     changes = ChangeWatcher(cast(ChangeQueries, Register()))
-    readers = [changes.heard(OFFICER, {}) for _ in range(live.MOST_PAGES + 2)]
+    readers = [changes.heard(OFFICER, {}) for _ in range(live_updates.MOST_PAGES + 2)]
     waiting = []
     for reader in readers:
         waiting.append(asyncio.create_task(anext(reader, None)))
         await asyncio.sleep(0.01)
-    assert [one.done() for one in waiting] == [True, True, *[False] * live.MOST_PAGES]
+    assert [one.done() for one in waiting] == [True, True, *[False] * live_updates.MOST_PAGES]
     changes.close()
     await asyncio.gather(*waiting)

@@ -5,8 +5,8 @@ import asyncio
 import httpx
 import pytest
 
-from api.engine import placing, sender
-from api.identity import LANGUAGE_COOKIE
+from api.services.temporal import placing, sender
+from api.web.auth.identity import LANGUAGE_COOKIE
 from bench.long_lists import enter_appraised
 from suyton.domain.nomination.nomination import NominationAct
 from tests.api.callers import MERIT, code, fresh_key, in_days, program

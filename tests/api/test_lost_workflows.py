@@ -9,7 +9,7 @@ from temporalio.api.enums.v1 import EventType, ResetReapplyType
 from temporalio.api.workflowservice.v1 import ResetWorkflowExecutionRequest
 from temporalio.client import Client
 
-from api.engine.sender import ActSender, SentAct
+from api.services.temporal.sender import ActSender, SentAct
 from suyton.domain.authority import PROCESS
 from suyton.domain.errors import ScoreMissing, Unsettled, WrongStage
 from suyton.domain.round.bloc_round import round_id

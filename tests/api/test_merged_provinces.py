@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from api.sight import sight_of
+from api.services.visibility import sight_of
 from bench.year.blanks import pack_of
 from suyton.data_file import DataFileFault
 from suyton.demo.province import BAC_KAN, load

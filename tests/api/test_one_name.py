@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from api.acts.unsaid import whom
+from api.services.acts.proposal_defaults import whom
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.nomination.requests import proposed_before
 from suyton.domain.round.bloc_round import RoundStage

@@ -7,7 +7,7 @@ from dataclasses import replace
 import httpx
 import pytest
 
-from api.files import FileSight
+from api.services.files import FileSight
 from suyton.domain.authority import Actor, Role
 from suyton.domain.nomination.incidents import Consultation
 from suyton.domain.nomination.nomination import NominationAct, NominationStage

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from api.portal_intake import PortalIntake
+from api.services.background.portal_intake import PortalIntake
 from suyton.data_file import DataFileFault
 from suyton.domain.units.organisation import Unit
 from suyton.portal.interface import SOURCE, Access

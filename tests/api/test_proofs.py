@@ -10,8 +10,8 @@ import pytest
 import webauthn
 from sqlalchemy import text
 
-from api.acts import table
-from api.acts.operations import OpeningOperation, Operation
+from api.routes import act_table
+from api.routes.act_endpoints import OpeningOperation, Operation
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.request import name_of
@@ -96,8 +96,8 @@ PLACES = {
 }
 """Where each noun's acts are sent: by programs, and from pages."""
 EVERY = (
-    *(*table.PEOPLE, *table.PROVINCES, *table.SUBSCRIPTIONS, *table.DECISIONS),
-    *(*table.NOMINATIONS, *table.ROUNDS, *table.SITTINGS, *table.MOVEMENTS),
+    *(*act_table.PEOPLE, *act_table.PROVINCES, *act_table.SUBSCRIPTIONS, *act_table.DECISIONS),
+    *(*act_table.NOMINATIONS, *act_table.ROUNDS, *act_table.SITTINGS, *act_table.MOVEMENTS),
 )
 
 

@@ -38,7 +38,7 @@ async def service(tmp_path):
 def cost(service, monkeypatch):
     """Give the statements and the trips of the request that got this answer."""
     monkeypatch.setattr("suyton.rules.keeping.SECONDS", 3600)
-    monkeypatch.setattr("api.identity.NOTED_EVERY", timedelta(days=1))
+    monkeypatch.setattr("api.web.auth.identity.NOTED_EVERY", timedelta(days=1))
     counts, run_sync, engine = defaultdict(Counter), to_thread.run_sync, service.database.engine
 
     def count_statement(*_):

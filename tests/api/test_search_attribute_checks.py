@@ -5,8 +5,8 @@ from dataclasses import dataclass
 
 from temporalio.service import RPCError, RPCStatusCode
 
-from api.engine.starts import RECHECK_SECONDS, Starts
 from api.schemas.examples import NOMINATION
+from api.services.temporal.starts import RECHECK_SECONDS, Starts
 from tests.fixtures.province import rule_packs
 from workflows.messages import NominationCase
 from workflows.search_attributes import ALL
@@ -32,14 +32,14 @@ async def attributes(starts):
 
 
 async def test_missing_attributes_are_asked_for_once_a_minute(monkeypatch):
-    monkeypatch.setattr("api.engine.starts.monotonic", lambda: 1000)
+    monkeypatch.setattr("api.services.temporal.starts.monotonic", lambda: 1000)
     server = Visibility(RPCStatusCode.INVALID_ARGUMENT)
     starts = Starts(server)
     assert not any(await asyncio.gather(*(attributes(starts) for _ in range(16))))
     server.status = None  # somebody adds them
     assert not await attributes(starts)
     assert server.asked == len(ALL)
-    monkeypatch.setattr("api.engine.starts.monotonic", lambda: 1000 + RECHECK_SECONDS)
+    monkeypatch.setattr("api.services.temporal.starts.monotonic", lambda: 1000 + RECHECK_SECONDS)
     assert await attributes(starts)
 
 

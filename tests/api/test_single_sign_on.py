@@ -11,7 +11,7 @@ from urllib.parse import parse_qs, urlsplit
 import httpx
 import pytest
 
-from api import openid
+from api.web.auth import openid
 from suyton.persistence.database import Database
 from suyton.process import free_port
 from tests.fixtures.province import settle

@@ -5,7 +5,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from api.identity import SESSION_COOKIE
+from api.web.auth.identity import SESSION_COOKIE
 from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.procedure import CaseT, Step
 from suyton.persistence.database import Database

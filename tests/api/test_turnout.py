@@ -9,7 +9,7 @@ import pytest
 from temporalio.client import Client, RPCError
 from temporalio.service import RPCStatusCode
 
-from api.background_tasks import DepartureWatch, TurnoutRelay
+from api.services.background.tasks import DepartureWatch, TurnoutRelay
 from suyton.domain.ballot.ballot import Turnout
 from suyton.persistence.ballot_box import TurnoutOutbox, TurnoutWord
 from suyton.persistence.register_queries import RegisterQueries

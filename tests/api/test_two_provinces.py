@@ -6,7 +6,7 @@ from pathlib import Path
 import httpx
 import pytest
 
-from api.sight import sight_of
+from api.services.visibility import sight_of
 from suyton.demo import province
 from suyton.persistence.database import Database
 from tests.api.callers import Program, code, program

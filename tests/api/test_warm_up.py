@@ -6,7 +6,7 @@ import httpx
 from jinja2 import DictLoader, Environment, FileSystemLoader
 
 from api.app import warm_up
-from api.rendering import TEMPLATES, CompiledTemplates, build_environment
+from api.web.templating import TEMPLATES, CompiledTemplates, build_environment
 from tests.support.in_process import build_app
 
 

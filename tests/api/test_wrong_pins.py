@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from api.acts.signing import WRONG_SECRETS, SigningActs
+from api.services.acts.signing import WRONG_SECRETS, SigningActs
 from suyton.domain.errors import DomainError
 from suyton.persistence.database import Database
 from tests.fixtures.province import settle

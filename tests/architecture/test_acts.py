@@ -64,7 +64,7 @@ def lacking(request: type[Request[Any]]) -> Iterator[str]:
     if not rows:
         yield "a row in its procedure"
     if name not in OPERATIONS:
-        yield "an operation for programs (api/acts/table.py)"
+        yield "an operation for programs (api/routes/act_table.py)"
     if not request.__doc__:
         yield "a docstring that says what it is"
     wanted = {f"act.{request.act.value}", *(f"tag.{row.tag}" for row in rows)}

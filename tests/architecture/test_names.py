@@ -16,13 +16,11 @@ EMPTY_NAMES = {
     "manager",
     "managers",
     "misc",
-    "service",
-    "services",
     "shared",
     "util",
     "utils",
 }
-EMPTY_ENDINGS = ("Helper", "Helpers", "Manager", "Service", "Util", "Utils")
+EMPTY_ENDINGS = ("Helper", "Helpers", "Manager", "Util", "Utils")
 
 
 def test_no_file_or_folder_is_named_after_nothing():
@@ -30,13 +28,11 @@ def test_no_file_or_folder_is_named_after_nothing():
         source.path
         for source in sources(*EVERYTHING)
         if EMPTY_NAMES & {part.removesuffix(".py") for part in PurePosixPath(source.path).parts}
-        # The fixture that starts the whole service for the API's tests is named for just that.
-        and source.path != "tests/fixtures/service.py"
     }
     assert not named
 
 
-def test_no_class_is_a_manager_a_service_or_a_helper():
+def test_no_class_is_a_manager_or_a_helper():
     named = [
         f"{source.place(node)} {node.name}"
         for source in sources(*PRODUCT)

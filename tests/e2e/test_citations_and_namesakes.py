@@ -6,7 +6,7 @@ from dataclasses import replace
 import pypdf
 import pytest
 
-from api.engine.sender import SentAct
+from api.services.temporal.sender import SentAct
 from bench.year.blanks import MERIT, blank_decision
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.decision.decision import CorrectedDetails, recipients_of

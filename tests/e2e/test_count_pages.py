@@ -5,7 +5,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from api.sight import receipts_for
+from api.services.visibility import receipts_for
 from bench.year.registrar import Registrar
 from suyton.domain.audit import SealedEntry
 from suyton.domain.ballot.published import CAST_TAG, examine, receipt_of

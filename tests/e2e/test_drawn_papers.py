@@ -6,8 +6,9 @@ from datetime import UTC, datetime
 import docx
 import pytest
 
-from api import case_papers
-from api.case_papers import DOCX, PDF, SittingPaper
+from api.services.papers import of_meetings
+from api.services.papers.of_meetings import SittingPaper
+from api.services.papers.sources import DOCX, PDF
 from bench.year.registrar import Registrar
 from suyton.domain.authority import PROCESS
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
@@ -254,7 +255,7 @@ def test_what_a_sitting_recommends_is_laid_before_the_chairman(sqlite_database):
     there.kept(sitting.conclude_sitting(meeting, tally, there.act(PROCESS)))
     sources, everything = paper_sources(sqlite_database), Sight(everything=True)
     for kind in SittingPaper:
-        drawn = case_papers.sitting_paper(sources, "s-1", kind, everything)
+        drawn = of_meetings.sitting_paper(sources, "s-1", kind, everything)
         told = text_of(bytes(drawn.body))
         assert "Ban Dân tộc" in told
         assert ("Sở Y tế" in told) is (kind is not SittingPaper.SUBMISSION_TO_CHAIRMAN)

@@ -9,8 +9,8 @@ from io import BytesIO
 import pytest
 from PIL import Image
 
-from api.files import FileSight
-from api.identity import LANGUAGE_COOKIE
+from api.services.files import FileSight
+from api.web.auth.identity import LANGUAGE_COOKIE
 from bench.year.populated import AWAITED, AWARDED, BY_TABLE, LEADER, MODEL
 from suyton.demo.exemplar_story import METHOD, NAMED, PERSON
 from suyton.domain.exemplar.exemplar import exemplar_id

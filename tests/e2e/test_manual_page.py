@@ -2,7 +2,7 @@
 
 import pytest
 
-from api.manual import GROUPS
+from api.web.api_reference import GROUPS
 from tests.api.callers import API
 from tests.e2e.page_reading import read_page
 

@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from api import background_tasks
-from api.background_tasks import ManyActsRunner
+from api.services.background import tasks
+from api.services.background.tasks import ManyActsRunner
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.errors import IdempotencyKeyReused, ReasonMissing, Unknown
@@ -59,7 +59,7 @@ async def test_each_case_gets_its_own_result_and_sent_twice_it_is_done_once(data
     assert found.results["c7"].error == "reason_missing"
     assert (len(found.done), found.left) == (29, ())
     assert sorted(desk.keys) == sorted(f"m1:{one}" for one in found.done)
-    assert 1 < desk.most <= background_tasks.AT_ONCE
+    assert 1 < desk.most <= tasks.AT_ONCE
     with pytest.raises(IdempotencyKeyReused):
         await doer.begin(asked("c1"), doing)
     with pytest.raises(Unknown):

@@ -13,9 +13,9 @@ from fastapi import FastAPI
 from fastapi.routing import APIRoute
 
 from api import pages, routes
-from api.acts.operations import OpeningOperation
-from api.acts.table import DECISIONS, MOVEMENTS, NOMINATIONS, PEOPLE, ROUNDS, SITTINGS
-from api.routing import PREFIX
+from api.routes.act_endpoints import OpeningOperation
+from api.routes.act_table import DECISIONS, MOVEMENTS, NOMINATIONS, PEOPLE, ROUNDS, SITTINGS
+from api.web.routing import PREFIX
 from bench.year.blanks import MERIT
 from bench.year.populated import MODEL
 from bench.year.registrar import MINUTES, Registrar

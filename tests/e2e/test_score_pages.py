@@ -6,7 +6,7 @@ from io import BytesIO
 import pytest
 from openpyxl import load_workbook
 
-from api.files import MEDIA_TYPE
+from api.web.files import MEDIA_TYPE
 from bench.year.populated import AWAITED, CHECKED, FILLED, LEADER
 from bench.year.populated import BY_TABLE as ROUND
 from bench.year.sheets import TABLE, lines, own

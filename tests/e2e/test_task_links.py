@@ -5,7 +5,7 @@ from urllib.parse import urldefrag, urljoin
 import httpx
 import pytest
 
-from api.rendering import task_address
+from api.web.templating import task_address
 from bench.year.populated import AWAITED, BY_TABLE
 from tests.e2e.page_reading import read_page
 from tests.e2e.signing_in import sign_in

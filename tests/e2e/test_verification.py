@@ -2,7 +2,7 @@
 
 import pytest
 
-from api.limits import PublicLimits, RateLimit
+from api.services.rate_limits import PublicLimits, RateLimit
 from tests.e2e.page_reading import open_page, read_page
 
 ISSUED, DRAFT = "7K3M9QXT24N0", "7K3M9QXT24N1"

@@ -16,12 +16,12 @@ from typing import Any
 
 import pytest
 
-from api.acts import table
-from api.acts.operations import OpeningOperation
-from api.engine.sender import ActSender, SentAct
-from api.engine.starts import WorkflowStart
-from api.files import FileSight
-from api.identity import Caller
+from api.routes import act_table as table
+from api.routes.act_endpoints import OpeningOperation
+from api.services.files import FileSight
+from api.services.temporal.sender import ActSender, SentAct
+from api.services.temporal.starts import WorkflowStart
+from api.web.auth.identity import Caller
 from bench.year.registrar import Registrar
 from suyton.domain.audit import Entry, Receipt
 from suyton.domain.authority import PROCESS, Role
@@ -268,7 +268,7 @@ async def test_an_act_of_a_program_is_refused_or_done(operation, visitor, popula
         """The problem's code; empty where the act was done."""
         who = somebody(case, request)
         caller = Caller(Account(who, who, who), Anyone(who, "Người", STANDING.appointments), NOW)
-        monkeypatch.setattr("api.identity._caller", lambda *_: caller)
+        monkeypatch.setattr("api.web.auth.identity._caller", lambda *_: caller)
         path = operation.path.format_map(
             {"hold_id": "h1", "consultation_id": "c1", "objection_id": "o1", **fitting(case)}
         )

@@ -8,7 +8,7 @@ from typing import Any, Self
 from fastapi import FastAPI
 
 from api import pages
-from api.background_tasks import ManyActsRunner
+from api.services.background.tasks import ManyActsRunner
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.errors import DomainError

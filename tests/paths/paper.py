@@ -2,7 +2,7 @@
 
 import pytest
 
-from api.engine.forgotten import SETTLED_AFTER, ForgottenActs
+from api.services.temporal.lost_updates import SETTLED_AFTER, ForgottenActs
 from suyton.domain.decision.certificates import seal_of
 from suyton.domain.decision.decision import DecisionStage
 from suyton.domain.decision.requests import (

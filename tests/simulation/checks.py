@@ -8,9 +8,9 @@ from datetime import date, datetime
 from itertools import product
 from typing import Any
 
-from api.case_papers import as_it_stands
-from api.honours import find_honoured
-from api.sight import sight_of
+from api.services.papers.of_decisions import as_it_stands
+from api.services.queries.honours import find_honoured
+from api.services.visibility import sight_of
 from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.invariants import Invariant

@@ -121,7 +121,9 @@ GUARDS = {
     Invariant.OUTCOME_ANNOUNCED: Guard(
         "suyton.persistence.member_notices._list_recipients", sitting_is_cancelled
     ),
-    Invariant.VISIBILITY: Guard("api.sight.may_read", outsider_reads_a_refusal, lambda *_: True),
+    Invariant.VISIBILITY: Guard(
+        "api.services.visibility.may_read", outsider_reads_a_refusal, lambda *_: True
+    ),
 }
 
 

@@ -9,7 +9,7 @@ from typing import Any, get_args
 
 import suyton.domain
 from api.routes import ROUTES
-from api.routing import PREFIX
+from api.web.routing import PREFIX
 from suyton.domain.procedure import Procedure, Transition
 
 

@@ -18,7 +18,7 @@ import httpx
 from PIL import Image
 from temporalio.client import Client
 
-from api.background_tasks import TurnoutRelay, send_signal
+from api.services.background.tasks import TurnoutRelay, send_signal
 from bench.year.registers import LOG_KEYS, QUICK_HASHER
 from suyton.demo import province
 from suyton.documents.configured import store_of

@@ -22,8 +22,8 @@ from temporalio.common import WorkflowIDConflictPolicy
 from temporalio.testing import WorkflowEnvironment
 
 from activities.failures import refusal_in
-from api.engine.absences import ASKED_WRONGLY
-from api.engine.repairs import Repairs
+from api.services.temporal.errors import ASKED_WRONGLY
+from api.services.temporal.repairs import Repairs
 from bench.year.blanks import MERIT
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor, Role

@@ -2,7 +2,7 @@
 
 from functools import cache
 
-from api.case_papers import PaperSources
+from api.services.papers.sources import PaperSources
 from suyton.documents.decision_papers import DrawnDecisions
 from suyton.documents.drafts.docx_drafts import DocxDrafts
 from suyton.documents.offices import Heading, IssuingOffices, unheard

@@ -3,7 +3,7 @@
 import pytest
 from temporalio.service import RPCError, RPCStatusCode
 
-from api.engine.absences import NotRunning, absences
+from api.services.temporal.errors import NotRunning, absences
 from suyton.domain.errors import EngineAway
 
 

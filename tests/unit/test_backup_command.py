@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from sqlalchemy import text
 
-from api.engine.repairs import CaseGap, Gap
+from api.services.temporal.repairs import CaseGap, Gap
 from suyton.__main__ import run
 from suyton.commands.repair import report_gaps
 from suyton.documents.store import FolderStore

@@ -11,7 +11,7 @@ def test_try_adds_changed_tests_and_importers_and_ignores_similar_names():
         "suyton/sealing/key_folder.py",
         "tests/unit/test_forms.py",
         "tests/unit/test_deleted.py",
-        "api/acts/table.py",
+        "api/routes/act_table.py",
         "api/templates/unit/page.html",
     ]
     chosen = set(choose_tests(changed))

@@ -20,8 +20,8 @@ from api.pages.forms import (
     receipt_from_cookie,
     receipt_to_cookie,
 )
-from api.rendering import kept_value
 from api.schemas.fields import Count, Day, Moment, Points, Text
+from api.web.templating import kept_value
 from suyton.domain.audit import Receipt
 from suyton.domain.documents import DocumentReference
 

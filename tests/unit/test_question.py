@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from api.question import understood
+from api.services.queries.history_search import understood
 
 KNOWN = {
     "unit": [

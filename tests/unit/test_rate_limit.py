@@ -5,7 +5,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from api.errors import ApiFault
-from api.limits import REMEMBERED, RateLimit, caller_at
+from api.services.rate_limits import REMEMBERED, RateLimit, caller_at
 
 
 class Clock:

@@ -5,7 +5,7 @@ import pytest
 from fastapi import APIRouter, FastAPI
 from fastapi.routing import APIRoute
 
-from api.routing import QuickRoute
+from api.web.routing import QuickRoute
 
 PATHS = ("/", "/units/new", "/units.csv", "/rounds", "/units/{unit}", "/{word}/last", "/v{number}")
 ASKED = ("/", "/units/new", "/units/last", "/units.csv", "/unitsx/last", "/v2", "/rounds/1", "/x")

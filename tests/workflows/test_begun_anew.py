@@ -19,9 +19,9 @@ from temporalio.client import Client
 from temporalio.service import RPCError
 from temporalio.testing import WorkflowEnvironment
 
-from api.background_tasks import patiently
-from api.engine.repairs import CaseGap, Gap
-from api.engine.sender import ActSender, SentAct
+from api.services.background.tasks import patiently
+from api.services.temporal.repairs import CaseGap, Gap
+from api.services.temporal.sender import ActSender, SentAct
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.decision.requests import Prepare

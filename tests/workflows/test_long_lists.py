@@ -4,7 +4,7 @@ import asyncio
 
 import pytest
 
-from api.engine.repairs import Gap
+from api.services.temporal.repairs import Gap
 from suyton.domain.decision.requests import TakeBackDraft
 from suyton.domain.errors import AlreadySigned
 from suyton.domain.nomination.nomination import NominationAct

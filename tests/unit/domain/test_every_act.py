@@ -12,8 +12,8 @@ from typing import Any
 
 import pytest
 
-from api.acts import table
-from api.acts.operations import Operation, as_domain, body_of
+from api.routes import act_table
+from api.routes.act_endpoints import Operation, as_domain, body_of
 from suyton.domain.authority import PROCESS, Role
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination.bodies import BodyAct, apply_body_act
@@ -59,7 +59,7 @@ def answered(stage: object, doing: Any) -> None:
         raise AssertionError(f"at {stage}: {fault!r}") from fault
 
 
-REQUESTS = (Propose(ANYONE), *map(asked, table.NOMINATIONS))
+REQUESTS = (Propose(ANYONE), *map(asked, act_table.NOMINATIONS))
 
 
 @pytest.mark.parametrize("request_", REQUESTS, ids=lambda one: name_of(type(one)))

@@ -1,0 +1,80 @@
+"""Dependencies shared by read routes: pagination, visibility, past dates and rate limits."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from datetime import date
+from typing import Annotated, Any
+
+from fastapi import Depends, Query, Request
+from starlette.concurrency import run_in_threadpool
+
+from api.services.visibility import province_for, sight_of
+from api.web.auth.identity import SignedIn, address_of
+from api.web.container import TheParts
+from suyton.domain.calendar import is_over
+from suyton.persistence.lists import Sight
+from suyton.persistence.register_queries import RegisterQueries
+
+LIMIT = 50
+MOST = 200
+
+
+@dataclass(frozen=True)
+class Wanted:
+    """Pagination parameters."""
+
+    cursor: Annotated[str, Query(description="`next_cursor` of the page before.")] = ""
+    limit: Annotated[int, Query(ge=1, le=MOST)] = LIMIT
+
+
+async def caller_sight(caller: SignedIn, parts: TheParts) -> Sight:
+    """Return what the caller may read now."""
+    if caller.sight is not None:
+        return caller.sight
+    return await run_in_threadpool(sight_of, parts.records, caller.actor, caller.at)
+
+
+async def day_over(
+    caller: SignedIn,
+    on: Annotated[
+        date | None,
+        Query(
+            description="As it stood at the end of this day in Vietnam. "
+            "A day that is not over gives the present."
+        ),
+    ] = None,
+) -> date | None:
+    """Return the ``on`` query parameter if that day has ended, else None."""
+    return on if on is not None and is_over(on, caller.at) else None
+
+
+AsOf = Annotated[date | None, Depends(day_over)]
+
+
+async def records_then(parts: TheParts, on: AsOf) -> RegisterQueries:
+    """Return the database queries, as of the requested day if any."""
+    return parts.records.as_of(on)
+
+
+def caller_province(caller: SignedIn, parts: TheParts) -> str:
+    """Return the id of the province whose rules apply to the caller."""
+    return province_for(parts.records, caller.actor, caller.at)
+
+
+def count_question(request: Request, parts: TheParts) -> None:
+    """Apply the per-IP rate limit for anonymous reads; raise ApiFault if exceeded."""
+    parts.public_limits.questions.take(address_of(request))
+
+
+def for_anyone(
+    describe: Callable[..., dict[str, Any]], summary: str, example: Any, *codes: str
+) -> dict[str, Any]:
+    """Describe a public operation, and add its rate limit."""
+    described = describe(summary, example, *codes, "too_many_requests", public=True)
+    return described | {"dependencies": [Depends(count_question)]}
+
+
+CallerProvince = Annotated[str, Depends(caller_province)]
+TheRecords = Annotated[RegisterQueries, Depends(records_then)]
+WantedPage = Annotated[Wanted, Depends()]
+CallerSight = Annotated[Sight, Depends(caller_sight)]

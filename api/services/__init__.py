@@ -1,0 +1,1 @@
+"""The use cases behind routes and pages: acts, queries, papers and background work."""

@@ -1,0 +1,1 @@
+"""Tasks that run in the API's process for as long as it serves."""

@@ -1,0 +1,145 @@
+"""Imports dossiers filed at the public-service portal as nominations.
+
+The filer signs in there as a unit, which the province's portal file maps to one of ours. Refusals
+are sent back to the portal with their reason. Other failures are retried and shown in the service
+health. The portal's list is the queue: received and refused dossiers leave it.
+"""
+
+from collections.abc import Mapping
+from contextlib import closing, suppress
+from dataclasses import replace
+from datetime import UTC, datetime
+from io import BytesIO
+
+from starlette.concurrency import run_in_threadpool
+from starlette.datastructures import UploadFile
+
+from api.services.acts.dispatcher import Acts
+from api.services.files import take_in
+from api.services.periodic_task import Chore
+from api.services.queries.case_names import name_cases
+from api.services.queries.finding_text import word_facts
+from suyton.documents.uploads.taking import Uploads
+from suyton.domain.authority import Actor, Appointment, Role
+from suyton.domain.documents import DocumentReference
+from suyton.domain.errors import DomainError, NotFound, NothingChanged, Unavailable, Unknown
+from suyton.domain.nomination.nomination import Candidature, Nomination, NominationStage
+from suyton.domain.nomination.past import PROPOSED
+from suyton.domain.nomination.requests import Resubmit
+from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.units.organisation import Unit
+from suyton.persistence.database import Database
+from suyton.persistence.register_queries import HistoryFilter
+from suyton.portal.interface import SOURCE, Access, Filed, PortalLine, number_in
+from suyton.ports import PortalAway
+from suyton.wording import Wording
+
+MOST_PROPOSALS = 1_000
+"""How many of a unit's latest proposals are searched for an already imported dossier."""
+THIS_YEAR = 0
+"""The year of a proposal that omits it."""
+NAME = "Cổng Dịch vụ công quốc gia"
+
+
+class PortalIntake(Chore):
+    """Proposes the dossiers waiting at the portal, once per dossier number."""
+
+    name = "portal"
+    pause_seconds = 60.0
+
+    def __init__(
+        self,
+        access: Access | None,
+        acts: Acts,
+        database: Database,
+        uploads: Uploads,
+        wording: Wording,
+    ) -> None:
+        super().__init__()
+        self._access = access
+        self._acts = acts
+        self._database = database
+        self._records = database.records
+        self._uploads = uploads
+        self._wording = wording
+        self.waiting: Mapping[str, str] = {}
+        """Why each pending dossier could not be imported, by dossier number."""
+
+    async def take_turn(self) -> None:
+        if not (self._access and self._access.units):
+            return
+        waiting: dict[str, str] = {}
+        # If several awards share a procedure, the first wins.
+        awards = {code: award for award, code in reversed([*self._access.procedures.items()])}
+        for procedure, award_id in awards.items():
+            try:
+                with closing(await run_in_threadpool(PortalLine, self._access)) as portal:
+                    listed = await run_in_threadpool(portal.list_filed, procedure)
+                    for number, given in listed.items():
+                        try:
+                            await self._receive(portal, Filed.model_validate(given), award_id)
+                        except Exception as fault:  # one failure must not block the other dossiers
+                            is_expected = isinstance(fault, PortalAway | DomainError)
+                            waiting[number] = str(fault) if is_expected else type(fault).__name__
+            except PortalAway as fault:
+                waiting[procedure] = str(fault)
+        self.waiting = waiting
+
+    async def _receive(self, portal: PortalLine, filed: Filed, award_id: str) -> None:
+        """Propose or resubmit one dossier, or report its refusal to the portal.
+
+        Raises errors that the filer cannot fix, such as Unknown for an unmapped filer.
+        """
+        if filed.filer not in portal.access.units:
+            raise Unknown(noun="unit", id=filed.filer)
+        unit = await run_in_threadpool(self._records.unit, portal.access.units[filed.filer])
+        office = Appointment(Role.UNIT_OFFICER, unit.id, portal.access.since)
+        filer, key = Actor(f"{SOURCE}/{unit.id}", NAME, (office,)), f"{SOURCE} {filed.number}"
+        known = await run_in_threadpool(self._known, unit, filed)
+        if known and known.stage is not NominationStage.RETURNED:
+            return  # the regular status updates will inform the portal
+        candidature = Candidature(unit.id, award_id, THIS_YEAR)
+        if filed.person is not None:
+            candidature = replace(
+                candidature, subject_kind=SubjectKind.INDIVIDUAL, subject_name=filed.person
+            )
+        try:
+            papers = await run_in_threadpool(self._take_papers, portal, filed, filer)
+            if known:
+                supplement = Resubmit(filer, filed.summary, papers)
+                with suppress(NothingChanged):  # the portal does not know yet that it was returned
+                    await self._acts.do(known.id, f"{key} {known.revision}", supplement)
+                return
+            propose = self._acts.openings.propose
+            await propose(
+                filer, key, candidature, filed.summary, papers, unsaid=["year", "round_id"]
+            )
+        except (Unavailable, NotFound):
+            raise
+        except DomainError as refusal:
+            reason = await run_in_threadpool(self._say, refusal, filer)
+            await run_in_threadpool(portal.refuse, filed, reason)
+
+    def _say(self, refusal: DomainError, filer: Actor) -> str:
+        """Format a refusal in Vietnamese for the portal."""
+        wording, now = self._wording, datetime.now(UTC)
+        named = name_cases(self._database, wording, "vi", refusal.facts, filer, now)
+        return wording.say("vi", f"error.{refusal.code}", **word_facts(wording, "vi", named))
+
+    def _known(self, unit: Unit, filed: Filed) -> Nomination | None:
+        """Find the nomination already proposed under this dossier number, by any route."""
+        query = HistoryFilter(unit_id=unit.id, tags=tuple(PROPOSED))
+        for one in self._records.history(query, limit=MOST_PROPOSALS).items:
+            if number_in(one.entry) == filed.number:
+                return self._records.nomination(one.entry.chain.partition(":")[2])
+        return None
+
+    def _take_papers(
+        self, portal: PortalLine, filed: Filed, filer: Actor
+    ) -> tuple[DocumentReference, ...]:
+        """Download the dossier's papers, and check and store them like any upload."""
+        papers, upload_log, now = [], self._database.handed_in, datetime.now(UTC)
+        for name, kind, content in portal.fetch_papers(filed):
+            file = UploadFile(BytesIO(content), size=len(content), filename=name)
+            papers.append(take_in(self._uploads, upload_log, file, kind, filer.account_id, now))
+        return tuple(papers)

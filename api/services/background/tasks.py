@@ -1,0 +1,315 @@
+"""Background tasks: signals to workflows, signing batches and bulk acts.
+
+Casting a vote does not wait for Temporal. A turnout update goes into an outbox in the vote's
+transaction and is delivered at least once; the workflow uses only the highest count.
+"""
+
+import asyncio
+import logging
+from collections.abc import Awaitable, Callable, Iterable, Sequence
+from contextlib import suppress
+from datetime import UTC, datetime
+from functools import partial
+from uuid import NAMESPACE_URL, uuid5
+
+from pydantic import SecretStr
+from starlette.concurrency import run_in_threadpool
+from temporalio.client import (
+    Client,
+)
+from temporalio.common import WorkflowIDConflictPolicy
+
+from api.services.acts.signing import SigningActs
+from api.services.periodic_task import Chore, WorkInHand
+from api.services.temporal.errors import send_signal
+from api.services.temporal.repairs import BringBack
+from api.services.visibility import refusal_as_told
+from suyton.domain.authority import Actor
+from suyton.domain.decision import signing as signing_batch
+from suyton.domain.decision.decision import PROCEDURE as DECISIONS
+from suyton.domain.decision.signing import BatchAct, SigningBatch
+from suyton.domain.errors import DomainError, EngineAway, Unsettled
+from suyton.domain.many import ManyActs
+from suyton.persistence.ballot_box import TurnoutOutbox, TurnoutWord
+from suyton.persistence.database import Database
+from suyton.persistence.laid_drafts import LaidDrafts
+from suyton.persistence.personal import Personal
+from suyton.persistence.register_queries import RegisterQueries
+from suyton.persistence.subscriptions import Subscriptions
+from workflows.addresses import TASK_QUEUE, update_id
+from workflows.connection import RPC_LIMIT
+from workflows.messages import VotersLeft, VotesCast
+
+BATCH = 200
+
+
+class TurnoutRelay(Chore):
+    """Signals each ballot's turnout to its workflow. Nudged whenever a vote is cast."""
+
+    name = "turnout"
+    pause_seconds = 1.0
+
+    def __init__(self, outbox: TurnoutOutbox, client: Client, bring_back: BringBack) -> None:
+        super().__init__()
+        self._outbox = outbox
+        self._client = client
+        self._bring_back = bring_back
+
+    async def take_turn(self) -> None:
+        while await self.tell() == BATCH:
+            pass
+
+    async def tell(self) -> int:
+        """Send one batch from the outbox, and return how many updates it held."""
+        updates = await run_in_threadpool(self._outbox.pending, BATCH)
+        for update in latest(updates):
+            await self._signal(update)
+        if updates:
+            await run_in_threadpool(self._outbox.sent, [update.id for update in updates])
+        return len(updates)
+
+    async def _signal(self, update: TurnoutWord) -> None:
+        turnout = update.turnout
+        cast = VotesCast(turnout.ballot_id, turnout.cast, turnout.roll)
+        if not await send_signal(self._client, update.workflow_id, "votes_cast", cast):
+            # Restart a lost workflow, which reads the turnout itself. A finished one needs no
+            # signal.
+            await self._bring_back(update.workflow_id)
+
+
+def latest(words: Iterable[TurnoutWord]) -> tuple[TurnoutWord, ...]:
+    """Return the last update of each ballot, which supersedes the earlier ones."""
+    return tuple({update.turnout.ballot_id: update for update in words}.values())
+
+
+class DepartureWatch(Chore):
+    """Signals to a sitting's workflow which members have left and can no longer vote."""
+
+    name = "departures"
+    pause_seconds = 30.0
+
+    def __init__(self, records: RegisterQueries, client: Client) -> None:
+        super().__init__()
+        self._records = records
+        self._client = client
+        self._told: dict[str, tuple[str, ...]] = {}
+
+    async def take_turn(self) -> None:
+        await self.look(datetime.now(UTC))
+
+    async def look(self, now: datetime) -> None:
+        """Signal each sitting whose departed voters have changed since the last check."""
+        found = await run_in_threadpool(self._records.awaited_in_vain, now)
+        for sitting in {*found, *self._told}:
+            left = found.get(sitting, ())
+            if left != self._told.get(sitting, ()):
+                await send_signal(self._client, sitting, "voters_left", VotersLeft(left))
+                self._told[sitting] = left
+
+
+class SubscriptionStarter(Chore):
+    """Starts missing subscription workflows, also after a Temporal outage or restore."""
+
+    name = "subscriptions"
+    pause_seconds = 600.0
+    retry_seconds = 8.0
+
+    def __init__(self, subscriptions: Subscriptions, client: Client) -> None:
+        super().__init__()
+        self._subscriptions = subscriptions
+        self._client = client
+
+    async def take_turn(self) -> None:
+        for chain in await run_in_threadpool(self._subscriptions.going_on):
+            await self._client.start_workflow(
+                "SubscriptionWorkflow",
+                chain.partition(":")[2],
+                id=chain,
+                task_queue=TASK_QUEUE,
+                id_conflict_policy=WorkflowIDConflictPolicy.USE_EXISTING,
+                rpc_timeout=RPC_LIMIT,
+            )
+
+
+BEAT_SECONDS = 10.0
+PAUSES = (1.0, 2.0, 4.0, 8.0)
+"""Seconds between retries while Temporal is unavailable; it may only be restarting."""
+
+
+batches_log = logging.getLogger("suyton.batches")
+
+
+async def patiently(act: Callable[[], Awaitable[object]]) -> None:
+    """Run an act, retrying while Temporal is unavailable or the case is unsettled."""
+    for pause in PAUSES:
+        try:
+            await act()
+        except (EngineAway, Unsettled):
+            await asyncio.sleep(pause)
+        else:
+            return
+    await act()
+
+
+class BatchSigner:
+    """Runs signing batches in the background."""
+
+    def __init__(self, database: Database, signing: SigningActs) -> None:
+        self._database = database
+        self._batches = database.signing_batches
+        self._signing = signing
+        self._in_hand = WorkInHand()
+        self._closing = False
+
+    async def begin(
+        self,
+        actor: Actor,
+        key: str,
+        act: BatchAct,
+        decision_ids: Sequence[str],
+        secret: SecretStr,
+        *,
+        publish: bool = False,
+    ) -> SigningBatch:
+        """Start a batch and return it at once. The same key returns the same batch.
+
+        Raises:
+            IdempotencyKeyReused: the key was used for a different batch.
+            KeyNeeded: the actor must confirm with a passkey first.
+        """
+        DECISIONS.check_proved(actor)
+        account_id = actor.account_id
+        # Deterministic, so that a retry gets the same id. Short, because each act's key contains
+        # it.
+        batch_id = uuid5(NAMESPACE_URL, update_id(account_id, key)).hex
+        now = datetime.now(UTC)
+        batch = signing_batch.begin_batch(
+            batch_id, account_id, act, decision_ids, now, publish=publish
+        )
+        if await run_in_threadpool(self._batches.begin, batch):
+            self._in_hand.begin(self._run(batch, secret))
+        return await run_in_threadpool(self._batches.batch, batch.id)
+
+    async def close(self) -> None:
+        """Start no more decisions, and give those in progress time to finish."""
+        self._closing = True
+        await self._in_hand.close()
+
+    async def _run(self, batch: SigningBatch, secret: SecretStr) -> None:
+        beating = asyncio.create_task(self._beat(batch.id))
+        try:
+            while not self._closing:
+                if await run_in_threadpool(self._batches.beat, batch.id, datetime.now(UTC)):
+                    batch = signing_batch.stop_wanted(batch)
+                decision_id = signing_batch.next_item(batch)
+                if decision_id is None:
+                    break
+                batch = await self._one(batch, decision_id, secret)
+        except Exception as fault:
+            # Log only the type: the message could contain a secret passed to a library.
+            batches_log.error("batch.ended %s %s", batch.id, type(fault).__name__)
+        finally:
+            beating.cancel()
+            await run_in_threadpool(self._batches.end, batch.id, datetime.now(UTC))
+
+    async def _one(self, batch: SigningBatch, decision_id: str, secret: SecretStr) -> SigningBatch:
+        """Sign or issue one decision, and record the result in the batch."""
+        if error := await refusal_of(partial(self._act, batch, decision_id, secret)):
+            refusal = await run_in_threadpool(self._as_told, batch, decision_id, error)
+            batch = signing_batch.mark_failed(batch, decision_id, refusal, datetime.now(UTC))
+        else:
+            batch = signing_batch.mark_done(batch, decision_id, datetime.now(UTC))
+        item = next(one for one in batch.items if one.decision_id == decision_id)
+        await run_in_threadpool(self._batches.mark, batch.id, item, batch.beat_at)
+        return batch
+
+    def _as_told(self, batch: SigningBatch, decision_id: str, error: DomainError) -> DomainError:
+        actor = self._database.accounts.actor(batch.account_id)
+        return refusal_as_told(self._database, actor, [("decision_id", decision_id)], error)
+
+    async def _act(self, batch: SigningBatch, decision_id: str, secret: SecretStr) -> None:
+        # Reload for each decision: the actor's role may end during a long batch.
+        actor = await run_in_threadpool(self._database.accounts.actor, batch.account_id)
+        key, opened = f"{batch.id}:{decision_id}", secret.get_secret_value()
+        if batch.act is BatchAct.SIGN:
+            await self._signing.sign(actor, key, decision_id, opened)
+        else:
+            await self._signing.issue(actor, key, decision_id, opened, batch.publish)
+
+    async def _beat(self, batch_id: str) -> None:
+        """Record a heartbeat regularly, even while one decision takes long."""
+        while True:
+            await asyncio.sleep(BEAT_SECONDS)
+            with suppress(Exception):
+                await run_in_threadpool(self._batches.beat, batch_id, datetime.now(UTC))
+
+
+class DraftReturner(Chore):
+    """Updates the tasks of drafts after their signer's office, assignment or certificate changed."""
+
+    name = "laid_drafts"
+    pause_seconds = 30.0
+
+    def __init__(self, drafts: LaidDrafts) -> None:
+        super().__init__()
+        self._drafts = drafts
+
+    async def take_turn(self) -> None:
+        await run_in_threadpool(self._drafts.hand_back, datetime.now(UTC))
+
+
+AT_ONCE = 8
+"""Cases processed concurrently; each has its own workflow."""
+SHORT_SECONDS = 2.0
+"""A bulk act that finishes within this time needs no progress page."""
+
+
+Doing = Callable[[str, str], Awaitable[object]]
+"""Performs an act, given a case id and an idempotency key."""
+
+
+class ManyActsRunner:
+    """Performs one act on many cases. Each succeeds or fails independently."""
+
+    def __init__(self, kept: Personal) -> None:
+        self._kept = kept
+        self._in_hand = WorkInHand()
+
+    async def begin(self, many: ManyActs, doing: Doing, at_once: int = AT_ONCE) -> None:
+        """Start a bulk act unless already started, and wait up to `SHORT_SECONDS` for it.
+
+        With `at_once=1` the cases are processed in order.
+        """
+        if await run_in_threadpool(self._kept.begin, many):
+            task = self._in_hand.begin(self._run(many, doing, at_once))
+            await asyncio.wait({task}, timeout=SHORT_SECONDS)
+
+    async def close(self) -> None:
+        """Give running bulk acts time to finish."""
+        await self._in_hand.close()
+
+    async def _run(self, many: ManyActs, doing: Doing, at_once: int) -> None:
+        slots, writing = asyncio.Semaphore(at_once), asyncio.Lock()
+
+        async def one(case_id: str) -> None:
+            nonlocal many
+            async with slots:
+                refusal = await refusal_of(partial(doing, case_id, f"{many.id}:{case_id}"))
+            async with writing:
+                many = many.tried(case_id, refusal, datetime.now(UTC))
+                await run_in_threadpool(self._kept.note, many)
+
+        tried = await asyncio.gather(*map(one, many.case_ids), return_exceptions=True)
+        for fault in (one for one in tried if one is not None):
+            # The page lists this case as untried, so that the user can select it again.
+            batches_log.error("many.fault %s %s", many.id, type(fault).__name__)
+        await run_in_threadpool(self._kept.note, many.ended(datetime.now(UTC)))
+
+
+async def refusal_of(act: Callable[[], Awaitable[object]]) -> DomainError | None:
+    """Run an act with retries, and return its refusal, or None on success."""
+    try:
+        await patiently(act)
+    except DomainError as refusal:
+        return refusal
+    return None

@@ -1,0 +1,1 @@
+"""Services that read and combine stored data."""

@@ -1,0 +1,186 @@
+"""Explains a nomination's status, deadlines and eligibility, for routes and pages."""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, replace
+from datetime import datetime
+
+from api.services.queries.finding_text import change_said, finding_said
+from api.services.visibility import record_as_told
+from suyton.domain.errors import RulesMissing
+from suyton.domain.nomination.appraisal import Judgement, judge_nomination, question_of
+from suyton.domain.nomination.explanation import Explanation, explain, last_at_station
+from suyton.domain.nomination.limits import ExplanationLine, clocks, task_source
+from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.record.record import Answer, Finding
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.terms import Citation
+from suyton.domain.sitting.state import Sitting
+from suyton.domain.task import Task
+from suyton.persistence.lists import Sight
+from suyton.persistence.register_queries import RegisterQueries
+from suyton.ports import Rulebooks, SubjectRecords
+from suyton.wording import Language, Wording
+
+IN_ROUND = {NominationStage.IN_BLOC, NominationStage.IN_BALLOT, NominationStage.ACCLAIMED}
+
+
+def explain_nomination(
+    records: RegisterQueries,
+    rulebooks: Rulebooks,
+    nomination: Nomination,
+    sight: Sight,
+    now: datetime,
+) -> Explanation:
+    """Explain why a nomination is at its stage, as far as the reader may know.
+
+    Raises RulesMissing if its rule pack is no longer installed.
+    """
+    entries = (sealed.entry for sealed in records.chain(nomination.chain))
+    return explain(
+        nomination,
+        rulebooks.of(nomination),
+        tasks_of(records, nomination, sight),
+        now,
+        last_at_station(entries),
+    )
+
+
+def tasks_of(records: RegisterQueries, nomination: Nomination, sight: Sight) -> tuple[Task, ...]:
+    """List the visible tasks of a nomination and of its round, sitting or decision."""
+    found = records.awaited(nomination.chain)
+    if nomination.stage in IN_ROUND:
+        return (*found, *_with_voters(records, records.round(nomination.round_id)))
+    # Only the province's centre may see which council votes or signatures are pending.
+    is_central = sight.has_all_of(nomination.province_id)
+    if is_central and nomination.stage is NominationStage.IN_COUNCIL:
+        return (*found, *_with_voters(records, records.sitting(nomination.sitting_id)))
+    if is_central and nomination.stage is NominationStage.IN_SIGNING:
+        return (*found, *records.awaited(f"decision:{nomination.decision_id}"))
+    return found
+
+
+def _with_voters(records: RegisterQueries, body: BlocRound | Sitting) -> tuple[Task, ...]:
+    """List the tasks of a round or sitting, including its ballot's pending votes."""
+    voters = records.awaited(f"ballot:{body.ballot_id}") if body.ballot_id else ()
+    return (*records.awaited(body.chain), *voters)
+
+
+class DeadlineSources:
+    """Finds the legal clauses behind deadlines. Caches nominations for one request."""
+
+    def __init__(self, records: RegisterQueries, rulebooks: Rulebooks) -> None:
+        self._records = records
+        self._rulebooks = rulebooks
+        self._cases: dict[str, Nomination] = {}
+        self._first_of: dict[str, str] = {}
+        """The id of each decision's first nomination, by decision id."""
+
+    def behind(self, tasks: Iterable[Task]) -> dict[Task, Citation | None]:
+        """Map each task to the clause that sets its deadline; None if set by hand or absent."""
+        every = tuple(tasks)
+        timed = [task.subject.partition(":")[::2] for task in every if task.until]
+        drafts = {subject for noun, subject in timed if noun == "decision"} - set(self._first_of)
+        if drafts:
+            for found in self._records.decisions_by_id(sorted(drafts)).values():
+                first = next((one.nomination_id for one in found.recipients), "")
+                self._first_of[found.id] = first
+        missing = {self._case_id(task) for task in every if task.until} - {"", *self._cases}
+        if missing:
+            self._cases |= self._records.nominations_by_id(sorted(missing))
+        return {task: self._source(task, self._case_id(task)) for task in every}
+
+    def clocks(self, nomination: Nomination, now: datetime) -> tuple[ExplanationLine, ...]:
+        """List a nomination's running and paused deadlines; none if its rule pack is missing."""
+        rulebook = find_rulebook(self._rulebooks, nomination)
+        return clocks(nomination, rulebook, now) if rulebook else ()
+
+    def _case_id(self, task: Task) -> str:
+        """Return the id of the nomination whose rule pack sets the task's deadline, or ""."""
+        noun, _, subject = task.subject.partition(":")
+        if noun == "decision":
+            return self._first_of.get(subject, "")
+        return subject if noun == "nomination" else ""
+
+    def _source(self, task: Task, case_id: str) -> Citation | None:
+        case = self._cases.get(case_id) if task.until else None
+        rulebook = find_rulebook(self._rulebooks, case) if case else None
+        return task_source(task, case, rulebook) if case and rulebook else None
+
+
+def find_rulebook(rulebooks: Rulebooks, case: BlocRound | Nomination) -> Rulebook | None:
+    """Return the case's rulebook, or None if its rule pack is no longer installed."""
+    try:
+        return rulebooks.of(case)
+    except RulesMissing:
+        return None
+
+
+@dataclass(frozen=True)
+class FindingShown:
+    """One rule applied to the case, in the reader's language."""
+
+    rule: str
+    ground: str
+    """The ground it belongs to; empty for a rule that applies to every ground."""
+    answer: Answer
+    sentence: str
+    source: str
+    confirmed: bool
+    """Whether the source was checked against a text of the instrument."""
+    used: tuple[str, ...]
+    """The recorded facts that the rule used."""
+    would_change: tuple[str, ...]
+    """What would change the answer."""
+
+
+@dataclass(frozen=True)
+class EligibilityShown:
+    """The current verdict on a nomination. It is not binding before the appraisal."""
+
+    nomination_id: str
+    pack_id: str
+    answer: Answer
+    ground: str
+    """The ground that is met, or comes closest."""
+    findings: tuple[FindingShown, ...]
+
+
+def judged_now(
+    records: SubjectRecords, nomination: Nomination, rulebook: Rulebook, at: datetime, sight: Sight
+) -> Judgement:
+    """Judge a nomination by its own rulebook at `at`, on the record as the reader sees it."""
+    evidence = records.evidence(question_of(nomination))
+    visible = replace(evidence, record=record_as_told(evidence.record, sight))
+    return judge_nomination(nomination, visible, rulebook, at)
+
+
+def eligibility_shown(
+    nomination: Nomination, judgement: Judgement, wording: Wording, language: Language
+) -> EligibilityShown:
+    """Build the eligibility response, with each finding in the reader's language."""
+    verdict = judgement.verdict
+    return EligibilityShown(
+        nomination.id,
+        nomination.pack_id,
+        verdict.answer,
+        verdict.ground_id,
+        tuple(_show_findings(verdict.findings, wording, language)),
+    )
+
+
+def _show_findings(
+    findings: tuple[Finding, ...], wording: Wording, language: Language
+) -> Iterator[FindingShown]:
+    for one in findings:
+        changes = (change_said(wording, language, change) for change in one.would_change)
+        yield FindingShown(
+            one.rule_id,
+            one.ground_id,
+            one.answer,
+            finding_said(wording, language, one.code, dict(one.facts)),
+            one.source,
+            one.confirmed,
+            one.used,
+            tuple(dict.fromkeys(changes)),
+        )

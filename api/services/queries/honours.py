@@ -1,0 +1,69 @@
+"""Awards by year of units and their people, for the JSON API and the pages."""
+
+from collections.abc import Collection
+from datetime import date, datetime
+
+from api.services.visibility import looked_through
+from suyton.domain.alphabet import place_in_alphabet
+from suyton.domain.authority import Actor
+from suyton.domain.calendar import HANOI
+from suyton.domain.record.honoured import YearsHonoured, follow_mergers, list_honoured
+from suyton.domain.record.record import SubjectRecord
+from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.units.organisation import UnitHistories
+from suyton.persistence.database import Database
+from suyton.persistence.lists import Sight
+
+
+def find_honoured(
+    database: Database, sight: Sight, actor: Actor, award_id: str, unit_id: str, at: datetime
+) -> list[YearsHonoured]:
+    """List subjects with their awards, longest without this award (or any) first.
+
+    Covers the given unit or the user's own units, with their people; otherwise every visible unit,
+    even one without a record.
+    """
+    units, today = database.records.unit_histories(), at.astimezone(HANOI).date()
+    unit_ids, with_people = looked_through(sight, actor, units, unit_id, at)
+    names = {one: units.of(one).name_on(today) for one in unit_ids}
+    records = _read_records(database, unit_ids, with_people=with_people)
+    known = {one.subject_id for one in records}
+    unrecorded = (
+        SubjectRecord(one, SubjectKind.COLLECTIVE, name, one)
+        for one, name in names.items()
+        if one not in known
+    )
+    every = sorted(
+        follow_mergers((*records, *unrecorded), units, today),
+        key=lambda one: place_in_alphabet(names.get(one.subject_id, one.name)),
+    )
+    return list_honoured(every, award_id)
+
+
+def find_prospect_records(
+    database: Database,
+    units: UnitHistories,
+    unit_ids: Collection[str],
+    day: date,
+    *,
+    with_people: bool,
+) -> tuple[SubjectRecord, ...]:
+    """Read the records of these units that can still be nominated: none of a unit that has ended,
+    but those of its people if a successor carries on."""
+    return tuple(
+        one
+        for one in _read_records(database, unit_ids, with_people=with_people)
+        if (successor := units.successor_on(one.unit_id, day))
+        if one.subject_id != one.unit_id or successor == one.unit_id
+    )
+
+
+def _read_records(
+    database: Database, unit_ids: Collection[str], *, with_people: bool
+) -> tuple[SubjectRecord, ...]:
+    """Read the records, and only the newer one of a person who moved between these units."""
+    stored = database.subject_records
+    subjects = (one for unit in unit_ids if with_people for one in stored.subjects_of(unit))
+    moved = {one.earlier_id for one in subjects}
+    records = stored.records(unit_ids, with_people=with_people)
+    return tuple(one for one in records if one.subject_id not in moved)

@@ -1,0 +1,190 @@
+"""Rate limits for sign-in, public pages and exports."""
+
+import asyncio
+import ipaddress
+import math
+import threading
+import time
+from collections import OrderedDict
+from collections.abc import AsyncIterator, Callable, Iterator
+from contextlib import ExitStack, asynccontextmanager, contextmanager
+from dataclasses import dataclass, field
+from functools import partial
+from weakref import WeakValueDictionary
+
+from anyio import CapacityLimiter
+
+from api.errors import ApiFault, SignInRefused
+
+REMEMBERED = 10_000
+"""Callers tracked per rate limit; the least recently seen is evicted first."""
+
+_OF_ONE_HOUSEHOLD = 64
+"""One IPv6 subscriber gets a /64 network, which counts as one caller (RFC 6177)."""
+
+
+@dataclass
+class _Bucket:
+    tokens: float
+    filled_at: float
+
+
+class RateLimit:
+    """A token bucket per IP address or name: ``burst`` tokens, one more every ``seconds_each``.
+
+    The state is per process, so n API processes allow up to n times the rate.
+    """
+
+    def __init__(
+        self,
+        burst: int,
+        seconds_each: float,
+        clock: Callable[[], float] = time.monotonic,
+        refusal: Callable[..., Exception] = partial(ApiFault, "too_many_requests"),
+    ) -> None:
+        self._burst = burst
+        self._seconds_each = seconds_each
+        self._clock = clock
+        self._refusal = refusal
+        self._buckets: OrderedDict[str, _Bucket] = OrderedDict()
+        self._lock = threading.Lock()
+        self._turns: WeakValueDictionary[str, asyncio.Lock] = WeakValueDictionary()
+
+    def take(self, caller: str) -> None:
+        """Take a token, or raise the refusal with the seconds until the next one."""
+        seconds = self._wait(caller_at(caller))
+        if seconds:
+            raise self._refusal(seconds=str(seconds))
+
+    @contextmanager
+    def guess(self, caller: str, wrong: type[Exception]) -> Iterator[None]:
+        """Take a token for an attempt, and refund it unless the block raises ``wrong``.
+
+        Charging first keeps concurrent attempts within the limit.
+        """
+        self.take(caller)
+        is_wrong = False
+        try:
+            yield
+        except wrong:
+            is_wrong = True
+            raise
+        finally:
+            with self._lock:
+                bucket = self._buckets.get(caller_at(caller))
+                if bucket and not is_wrong:
+                    bucket.tokens += 1
+
+    def turn(self, caller: str) -> asyncio.Lock:
+        """Return the lock that serialises a caller's attempts.
+
+        Without it, many concurrent correct attempts would exhaust the limit for wrong ones.
+        """
+        return self._turns.setdefault(caller, asyncio.Lock())
+
+    def _wait(self, caller: str) -> int:
+        with self._lock:
+            now = self._clock()
+            bucket = self._buckets.pop(caller, None) or _Bucket(self._burst, now)
+            gained = (now - bucket.filled_at) / self._seconds_each
+            bucket = _Bucket(min(self._burst, bucket.tokens + gained), now)
+            self._buckets[caller] = bucket
+            while len(self._buckets) > REMEMBERED:
+                self._buckets.popitem(last=False)
+            if bucket.tokens < 1:
+                # A refused request costs no token, so a retry after the stated delay succeeds.
+                return max(1, math.ceil((1 - bucket.tokens) * self._seconds_each))
+            bucket.tokens -= 1
+            return 0
+
+
+def caller_at(address: str) -> str:
+    """Return the rate-limit key of an IP address: itself, or its /64 network for IPv6."""
+    try:
+        found = ipaddress.ip_address(address.partition("%")[0])
+    except ValueError:
+        return address
+    if isinstance(found, ipaddress.IPv6Address):
+        if found.ipv4_mapped is not None:
+            return str(found.ipv4_mapped)
+        return str(ipaddress.ip_network((found, _OF_ONE_HOUSEHOLD), strict=False))
+    return str(found)
+
+
+EXPORTS_AT_ONCE = 2
+"""Each export takes a CPU away from page requests."""
+EXPORT_SECONDS = 15
+"""The Retry-After when all export slots are taken."""
+
+
+class ExportPlaces:
+    """Limits how many long lists and packages are exported concurrently."""
+
+    def __init__(self) -> None:
+        self._free = threading.BoundedSemaphore(EXPORTS_AT_ONCE)
+
+    @contextmanager
+    def take(self) -> Iterator[None]:
+        """Hold a slot; raise ApiFault exports_busy if none is free."""
+        if not self._free.acquire(blocking=False):
+            raise ApiFault("exports_busy", seconds=str(EXPORT_SECONDS))
+        try:
+            yield
+        finally:
+            self._free.release()
+
+
+@dataclass(frozen=True)
+class PublicLimits:
+    """Rate limits per IP address for the public endpoints."""
+
+    questions: RateLimit = field(default_factory=lambda: RateLimit(60, 2.0))
+    """Lookups by code and published lists: a burst of 60, then 30 a minute."""
+    checks: RateLimit = field(default_factory=lambda: RateLimit(10, 15.0))
+    """File verifications, which are CPU-heavy: a burst of 10, then 4 a minute."""
+    tiles: RateLimit = field(default_factory=lambda: RateLimit(600, 0.2))
+    """Transparency log tiles of 256 entries: a burst of 600, then 5 a second."""
+
+
+LETTERS_OF_A_LOGIN = 200
+"""No login is longer; the rate-limit key is truncated to this length."""
+
+_guesses = partial(RateLimit, refusal=partial(ApiFault, "too_many_attempts"))
+
+
+@dataclass(frozen=True)
+class SignInLimits:
+    """Rate limits for wrong passwords. See docs/security.md for the reasons."""
+
+    places: CapacityLimiter = field(default_factory=lambda: CapacityLimiter(2))
+    """Limits concurrent password checks, which take a CPU and 64 MB each.
+
+    Waiting for a slot does not block the shared thread pool.
+    """
+
+    here: RateLimit = field(default_factory=lambda: _guesses(8, 60.0))
+    """Per account and device or IP address: a burst of 8, then one a minute."""
+    place: RateLimit = field(default_factory=lambda: _guesses(40, 15.0))
+    """Per IP address, for all accounts; a whole office may share one."""
+    account: RateLimit = field(default_factory=lambda: _guesses(40, 60.0))
+    """Per account, from unknown devices."""
+
+    @asynccontextmanager
+    async def guess(self, login: str, address: str, device: str) -> AsyncIterator[None]:
+        """Count a password attempt, which is wrong if the block raises SignInRefused.
+
+        ``device`` identifies a browser where the account has signed in before. It has its own
+        limit, so that an attacker elsewhere cannot lock the user out.
+
+        Raises:
+            ApiFault: too_many_attempts, with the seconds to wait.
+        """
+        login = login[:LETTERS_OF_A_LOGIN]
+        here = f"{login} {device or caller_at(address)}"
+        async with self.here.turn(here):
+            with ExitStack() as counted:
+                counted.enter_context(self.here.guess(here, SignInRefused))
+                if not device:
+                    counted.enter_context(self.place.guess(address, SignInRefused))
+                    counted.enter_context(self.account.guess(login, SignInRefused))
+                yield

@@ -1,0 +1,1 @@
+"""HTTP code that routes and pages share."""

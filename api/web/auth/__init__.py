@@ -1,0 +1,1 @@
+"""Authentication: sessions, tokens, passkeys and OpenID Connect."""

@@ -1,0 +1,313 @@
+"""Authentication: sessions, tokens and passwords. Also language and idempotency key."""
+
+import logging
+from dataclasses import dataclass, replace
+from datetime import UTC, date, datetime, timedelta
+from functools import partial
+from hmac import compare_digest
+from typing import Annotated
+
+from anyio import to_thread
+from fastapi import Depends, Header, Request, Response
+from fastapi.security import APIKeyCookie, HTTPAuthorizationCredentials, HTTPBearer
+from starlette.concurrency import run_in_threadpool
+
+from api.errors import ApiFault, SignInRefused
+from api.services.visibility import sight_of
+from api.web.auth.passkeys import needs_proof
+from api.web.container import READING, Parts, parts_of
+from api.web.openapi import KEY, KEY_LENGTH
+from suyton.domain.authority import Actor
+from suyton.domain.calendar import HANOI
+from suyton.persistence.accounts import NOTED_EVERY, Account, SignInSession
+from suyton.persistence.callers import Identity
+from suyton.persistence.lists import Sight
+from suyton.settings import Settings
+from suyton.wording import LANGUAGES, Language
+
+SESSION_COOKIE = "suyton_session"
+DEVICE_COOKIE = "suyton_device"
+OVER_HTTPS = "__Host-"
+"""Cookie prefix that stops other hosts and plain HTTP from setting it (RFC 6265bis, 4.1.3.2)."""
+YEAR = timedelta(days=365)
+LANGUAGE_COOKIE = "language"
+
+_bearer = HTTPBearer(auto_error=False, description="A token from POST /api/v1/tokens.")
+log = logging.getLogger("suyton.sign_in")
+
+
+def _kept_by(request: Request, cookie: str) -> str:
+    """Return the value of one of our cookies, or ""."""
+    return request.cookies.get(cookie_name(cookie, parts_of(request).settings), "")
+
+
+def own_secret(request: Request) -> str:
+    """Return the secret from the session cookie, or ""."""
+    return _kept_by(request, SESSION_COOKIE)
+
+
+def cookie_name(cookie: str, settings: Settings) -> str:
+    """Return a cookie's full name, with the ``__Host-`` prefix under HTTPS."""
+    return f"{OVER_HTTPS}{cookie}" if settings.cookie_secure else cookie
+
+
+_cookie = APIKeyCookie(
+    name=f"{OVER_HTTPS}{SESSION_COOKIE}",
+    auto_error=False,
+    description="The session of POST /api/v1/session; acts send its X-CSRF-Token too.",
+)
+
+
+@dataclass(frozen=True)
+class Caller:
+    """A signed-in person, with the appointments they hold."""
+
+    account: Account
+    actor: Actor
+    at: datetime
+    told_by: str = ""
+    """Source and id of the external event that an API client passes on; else empty."""
+    reads_only: bool = False
+    """Whether the request uses a read-only token."""
+    sight: Sight | None = None
+    """What the caller may read. Preloaded for GET and HEAD requests only."""
+
+    @property
+    def today(self) -> date:
+        """The date of the request in Vietnam."""
+        return self.at.astimezone(HANOI).date()
+
+
+def signed_in(
+    request: Request,
+    bearer: Annotated[HTTPAuthorizationCredentials | None, Depends(_bearer)],
+    _: Annotated[str | None, Depends(_cookie)],
+) -> Caller:
+    """Authenticate the caller by bearer token or, without one, by session cookie.
+
+    Raises:
+        ApiFault: not_signed_in, token_reads_only, token_narrow, or csrf_missing for a write by
+            session without the CSRF token.
+    """
+    parts, now = parts_of(request), datetime.now(UTC)
+    with parts.database.outside_moment():
+        found = _of_token(request, bearer.credentials, now) if bearer else _of_browser(request, now)
+        if found is None:
+            raise ApiFault("not_signed_in")
+        actor = replace(found.actor, is_unproved=needs_proof(found, now))
+        # Nearly every read needs it, and here it costs no second trip to the thread pool.
+        is_read = request.method in READING
+        sight = sight_of(parts.records, actor, now, found.provinces.values) if is_read else None
+    reads_only = found.token is not None and found.token.reads_only
+    caller = Caller(found.account, actor, now, reads_only=reads_only, sight=sight)
+    request.state.actor = caller.actor  # the error handler redacts refusals for this user
+    return caller
+
+
+def asking(
+    request: Request,
+    bearer: Annotated[HTTPAuthorizationCredentials | None, Depends(_bearer)],
+    _: Annotated[str | None, Depends(_cookie)],
+) -> Caller:
+    """Authenticate a POST that only reads, and so needs no CSRF token.
+
+    Raises ApiFault not_signed_in or token_narrow.
+    """
+    now = datetime.now(UTC)
+    if bearer is not None:
+        found = _of_token(request, bearer.credentials, now, asks=True)
+    else:
+        found = identify_browser(request, now)
+    if found is None:
+        raise ApiFault("not_signed_in")
+    return Caller(found.account, found.actor, now)
+
+
+def identify_browser(request: Request, now: datetime) -> Identity | None:
+    """Return the identity of the browser's session, unless it still awaits a passkey."""
+    found = _of_cookie(request, now)
+    return found if found and found.session and not found.session.awaits_key else None
+
+
+def begun_session(request: Request, now: datetime) -> SignInSession | None:
+    """Return the caller's session, even if it still awaits a passkey."""
+    found = _of_cookie(request, now)
+    return found.session if found else None
+
+
+def _of_cookie(request: Request, now: datetime) -> Identity | None:
+    secret, parts = own_secret(request), parts_of(request)
+    if not secret:
+        return None
+    idle = timedelta(minutes=parts.settings.session_idle_minutes)
+    found = parts.database.callers.by_session(secret, now, idle)
+    # Background reads by JavaScript do not extend the session.
+    by_hand = request.headers.get("sec-fetch-dest", "document") == "document"
+    is_use = by_hand or request.method not in READING
+    if found and found.session and is_use and _is_stale(found.session.used_at, now):
+        parts.database.accounts.note_use(secret, now)
+    return found
+
+
+def _is_stale(used_at: datetime | None, now: datetime) -> bool:
+    return used_at is None or used_at < now - NOTED_EVERY
+
+
+def _of_token(
+    request: Request, secret: str, now: datetime, *, asks: bool = False
+) -> Identity | None:
+    """Look up a token and check its restrictions. ``asks`` marks a POST that only reads."""
+    database = parts_of(request).database
+    found = database.callers.by_token(secret, now)
+    if found is None or (token := found.token) is None:
+        return None
+    if _is_stale(token.used_at, now):
+        database.accounts.note_use(secret, now, is_token=True)
+    if token.reads_only and not asks and request.method not in READING:
+        raise ApiFault("token_reads_only")
+    if token.only and f"{request.url.path}/".split("/")[3] != token.only:
+        raise ApiFault("token_narrow", only=token.only)
+    return found
+
+
+def _of_browser(request: Request, now: datetime) -> Identity | None:
+    found = identify_browser(request, now)
+    if found and found.session and request.method not in READING:
+        # The browser also sends the cookie with cross-site requests.
+        given = request.headers.get("x-csrf-token", "")
+        if not compare_digest(given.encode(), found.session.csrf.encode()):
+            raise ApiFault("csrf_missing")
+    return found
+
+
+async def admit_person(request: Request, login: str, password: str, at: datetime) -> Account:
+    """Check a login and password under the rate limits, and return the account.
+
+    Raises:
+        SignInRefused: the login or the password is wrong.
+        ApiFault: too_many_attempts.
+    """
+    parts, address = parts_of(request), address_of(request)
+    accounts, limits = parts.database.accounts, parts.sign_in_limits
+    device_cookie = _kept_by(request, DEVICE_COOKIE)
+    device = await run_in_threadpool(accounts.device_known, login, device_cookie)
+    async with limits.guess(login.strip().lower(), address, device):
+        check = partial(accounts.check_password, login, password, at)
+        account = await to_thread.run_sync(check, limiter=limits.places)
+        if account is None:
+            # Never log the typed login: some users type their password there.
+            tried = await run_in_threadpool(accounts.id_of, login) or "unknown"
+            log.info("sign_in.refused", extra={"account": tried, "address": address})
+            raise SignInRefused()
+    return account
+
+
+async def change_password(
+    request: Request, account: Account, present: str, new_password: str, at: datetime
+) -> None:
+    """Change the password, and end the account's other sessions and tokens.
+
+    Raises:
+        SignInRefused: the current password is wrong.
+        ApiFault: too_many_attempts.
+        PasswordShort, PasswordKnown: the new password is too weak.
+    """
+    await admit_person(request, account.login, present, at)
+    current_secret = request.headers.get("authorization", "").partition(" ")[2] or own_secret(
+        request
+    )
+    change = parts_of(request).database.accounts.change_password
+    await run_in_threadpool(change, account, new_password, current_secret)
+
+
+def start_session(
+    parts: Parts, response: Response, account: Account, at: datetime
+) -> tuple[str, SignInSession]:
+    """Open a session, set the session and device cookies, and return secret and session."""
+    settings, accounts = parts.settings, parts.database.accounts
+    expires_at = at + timedelta(hours=settings.session_hours)
+    secret, session = accounts.open_session(account.id, at, expires_at)
+    device = accounts.new_device(account.id)
+    for cookie, value, until in (
+        (SESSION_COOKIE, secret, expires_at),
+        (DEVICE_COOKIE, device, at + YEAR),
+    ):
+        response.set_cookie(
+            cookie_name(cookie, settings),
+            value,
+            expires=until,
+            httponly=True,
+            secure=settings.cookie_secure,
+            samesite="lax",
+        )
+    log.info("sign_in.done", extra={"account": account.id, "awaits_key": session.awaits_key})
+    return secret, session
+
+
+def finish_session(request: Request, response: Response) -> None:
+    """End the session in the database and delete its cookie."""
+    parts = parts_of(request)
+    parts.database.accounts.end_session(own_secret(request))
+    response.delete_cookie(
+        cookie_name(SESSION_COOKIE, parts.settings), secure=parts.settings.cookie_secure
+    )
+    # Keep the Back button from showing cached pages after sign-out.
+    response.headers["Clear-Site-Data"] = '"cache"'
+
+
+async def idempotency_key(
+    key: Annotated[
+        str | None,
+        Header(
+            alias=KEY,
+            description="Chosen by the caller, new for each act; the same key again does nothing "
+            "and gives the same receipt.",
+            examples=["5f0c2b1e-propose"],
+        ),
+    ] = None,
+) -> str:
+    """Return the Idempotency-Key header; raise ApiFault if it is missing or invalid."""
+    if key is None or not 0 < len(key) <= KEY_LENGTH or not key.isprintable():
+        raise ApiFault("idempotency_key_missing")
+    return key
+
+
+SignedIn = Annotated[Caller, Depends(signed_in)]
+Asking = Annotated[Caller, Depends(asking)]
+Key = Annotated[str, Depends(idempotency_key)]
+
+
+def language_of(request: Request) -> Language:
+    """Return the language from the cookie, else from Accept-Language, else Vietnamese."""
+    chosen = request.cookies.get(LANGUAGE_COOKIE)
+    return next((one for one in LANGUAGES if one == chosen), _language_asked(request))
+
+
+def _language_asked(request: Request) -> Language:
+    """Return the supported language with the highest weight; the first wins a tie."""
+    best: Language = LANGUAGES[0]
+    weight = 0.0
+    for part in request.headers.get("accept-language", "").split(","):
+        name, _, options = part.strip().partition(";")
+        language = next(
+            (one for one in LANGUAGES if name.strip().lower().split("-")[0] == one), None
+        )
+        given = _weight(options)
+        if language is not None and given > weight:
+            best, weight = language, given
+    return best
+
+
+def _weight(options: str) -> float:
+    name, _, value = options.strip().partition("=")
+    if name.strip() != "q":
+        return 1.0
+    try:
+        return float(value)
+    except ValueError:
+        return 0.0
+
+
+def address_of(request: Request) -> str:
+    """Return the client's IP address as the ASGI server reports it."""
+    return request.client.host if request.client else ""

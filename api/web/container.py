@@ -1,0 +1,260 @@
+"""The dependency container, and the read transaction that each GET request shares."""
+
+from collections.abc import AsyncIterator, Callable, Mapping
+from contextvars import ContextVar
+from dataclasses import dataclass, field
+from datetime import datetime
+from typing import Annotated, Self, cast
+
+from fastapi import Depends, Request
+from jinja2 import Environment
+from starlette.concurrency import run_in_threadpool
+from starlette.datastructures import UploadFile
+from temporalio.client import Client
+
+from api.services.acts.dispatcher import Acts
+from api.services.background.live_updates import BookWatcher, ChangeWatcher
+from api.services.background.portal_intake import PortalIntake
+from api.services.background.revocations import RevocationRefresher
+from api.services.background.service_health import ServiceHealth
+from api.services.background.tasks import (
+    BatchSigner,
+    DepartureWatch,
+    DraftReturner,
+    ManyActsRunner,
+    SubscriptionStarter,
+    TurnoutRelay,
+)
+from api.services.files import FileSight, PublicChecks, take_in
+from api.services.openid_providers import Provider, read_providers
+from api.services.papers.sources import PaperSources
+from api.services.periodic_task import Chore
+from api.services.rate_limits import ExportPlaces, PublicLimits, SignInLimits
+from api.services.temporal.lost_updates import ForgottenActs
+from api.services.temporal.repairs import Repairs
+from api.web.templating import build_environment
+from suyton.documents.configured import uploads_of
+from suyton.documents.drafts.docx_drafts import DocxDrafts
+from suyton.documents.laid_files import LaidFiles
+from suyton.documents.offices import IssuingOffices
+from suyton.documents.rendering import TypstRenderer
+from suyton.documents.signing.apart import ConfinedExaminer
+from suyton.documents.signing.binding import CertificateBinder
+from suyton.documents.signing.trust import TrustFolder
+from suyton.documents.uploads.leafing import Leafing
+from suyton.documents.uploads.taking import Uploads
+from suyton.domain.documents import DocumentReference
+from suyton.domain.rules.rulebook import AwardRule
+from suyton.domain.rules.terms import Ground
+from suyton.payloads.cipher import Secrets
+from suyton.payloads.keys import keys_of
+from suyton.persistence.database import Database
+from suyton.persistence.register_queries import RegisterQueries
+from suyton.portal.interface import Access
+from suyton.ports import DocumentStore, Paperwork, Rulebooks
+from suyton.settings import Settings
+from suyton.wording import Language, Wording
+
+
+@dataclass(frozen=True)
+class Parts:
+    settings: Settings
+    database: Database
+    rulebooks: Rulebooks
+    client: Client
+    """May connect lazily: reads do not need Temporal."""
+    store: DocumentStore
+    has_key: Callable[[str], bool]
+    """Whether the service holds the signing key of an account or a seal."""
+    checks: PublicChecks
+    uploads: Uploads
+    leafing: Leafing
+    sight: FileSight
+    papers: PaperSources
+    acts: Acts
+    batch_signer: BatchSigner
+    many_acts: ManyActsRunner
+    repairs: Repairs
+    changes: ChangeWatcher
+    growth: BookWatcher
+    condition: ServiceHealth
+    beside: tuple[Chore | ServiceHealth | ChangeWatcher | BookWatcher, ...]
+    """Background tasks that run for the application's lifespan."""
+    closing: Secrets
+    """Encrypts and decrypts the secrets stored in the database."""
+    wording: Wording
+    """Translations, including the names of awards and grounds from the rule packs."""
+    environment: Environment = field(default_factory=build_environment)
+    sign_in_limits: SignInLimits = field(default_factory=SignInLimits)
+    public_limits: PublicLimits = field(default_factory=PublicLimits)
+    exports: ExportPlaces = field(default_factory=ExportPlaces)
+    providers: Mapping[str, Provider] = field(default_factory=dict)
+    """OpenID Connect providers by id."""
+
+    @classmethod
+    def build(
+        cls,
+        settings: Settings,
+        database: Database,
+        paperwork: Paperwork,
+        rulebooks: Rulebooks,
+        client: Client,
+    ) -> Self:
+        """Build and wire all services."""
+        repairs = Repairs(client, database, rulebooks)
+        relay = TurnoutRelay(database.outbox, client, repairs.bring_back)
+        sight = FileSight(paperwork.store, database)
+        uploads = uploads_of(settings, paperwork.store)
+        wording = Wording.load().with_terms(_rule_names(rulebooks))
+        papers = PaperSources(
+            database.records,
+            database.subject_records,
+            rulebooks,
+            TypstRenderer(settings.templates_dir),
+            paperwork.papers,
+            DocxDrafts(settings.templates_dir),
+            IssuingOffices(settings.templates_dir, database.centres.heading),
+            paperwork.store,
+            wording,
+            database.register.recipients_on,
+            database.accounts,
+            settings.public_url,
+            database.paper_entries,
+            database.personal,
+        )
+        subscribed = SubscriptionStarter(database.subscriptions, client)
+        nudges = relay.nudge, subscribed.nudge
+        secrets = Secrets(keys_of(settings))
+        uploaded_folder = LaidFiles(paperwork.store, database.centres.laid_files).folder
+        trust = TrustFolder(settings.trust_dir, uploaded_folder, database.revocations)
+        binder = CertificateBinder(trust, database.certificates, database.revocations)
+        refresher = RevocationRefresher(trust, database)
+        examiner = ConfinedExaminer(settings.trust_dir, uploaded_folder, database.revocations)
+        acts = Acts(
+            client,
+            database,
+            paperwork,
+            rulebooks,
+            sight,
+            repairs,
+            papers,
+            *nudges,
+            secrets,
+            binder,
+            refresher.nudge,
+        )
+        forgotten = ForgottenActs(database.records, client, repairs.bring_back)
+        returner = DraftReturner(database.laid_drafts)
+        departures = DepartureWatch(database.records, client)
+        changes = ChangeWatcher(database.watching)
+        growth = BookWatcher(database.order)
+        portal_intake = PortalIntake(Access.of(settings), acts, database, uploads, wording)
+        condition = ServiceHealth(
+            settings, database, client, lambda: portal_intake.waiting, uploaded_folder
+        )
+        return cls(
+            settings=settings,
+            database=database,
+            rulebooks=rulebooks,
+            client=client,
+            store=paperwork.store,
+            has_key=paperwork.has_key,
+            checks=PublicChecks(database, examiner),
+            uploads=uploads,
+            leafing=Leafing(paperwork.store),
+            sight=sight,
+            papers=papers,
+            acts=acts,
+            batch_signer=BatchSigner(database, acts.signing),
+            many_acts=ManyActsRunner(database.personal),
+            repairs=repairs,
+            changes=changes,
+            growth=growth,
+            condition=condition,
+            beside=(
+                *(
+                    relay,
+                    subscribed,
+                    forgotten,
+                    returner,
+                    departures,
+                    changes,
+                    growth,
+                    portal_intake,
+                ),
+                refresher,
+                condition,
+            ),
+            closing=secrets,
+            wording=wording,
+            providers=read_providers(settings.sign_in_providers),
+        )
+
+    @property
+    def records(self) -> RegisterQueries:
+        return self.database.records
+
+    async def take_in(
+        self, file: UploadFile, kind: str, account_id: str, at: datetime
+    ) -> DocumentReference:
+        """Store an upload; raise as :func:`api.services.files.take_in` does."""
+        upload_log = self.database.handed_in
+        return await run_in_threadpool(
+            take_in, self.uploads, upload_log, file, kind, account_id, at
+        )
+
+    def let_go(self) -> None:
+        """End event streams and long polls, so that the server can shut down."""
+        self.changes.close()
+        self.growth.close()
+
+
+def _rule_names(rulebooks: Rulebooks) -> dict[Language, dict[str, str]]:
+    named: dict[str, AwardRule | Ground] = {}
+    for award in (award for pack in rulebooks.packs() for award in pack.awards):
+        named[f"award.{award.id}"] = award
+        named |= {f"ground.{ground.id}": ground for ground in award.grounds}
+    return {
+        "vi": {key: one.name_vi for key, one in named.items()},
+        "en": {key: one.name_en for key, one in named.items()},
+    }
+
+
+def parts_of(request: Request) -> Parts:
+    """Return the container of the request's application."""
+    return cast(Parts, request.app.state.parts)
+
+
+async def _find_parts(request: Request) -> Parts:
+    """Return the container. Async, so that FastAPI does not use its thread pool."""
+    return parts_of(request)
+
+
+TheParts = Annotated[Parts, Depends(_find_parts)]
+
+READING = frozenset({"GET", "HEAD"})
+
+
+_end_moment: ContextVar[list[Callable[[], None]]] = ContextVar("end_moment")
+"""Holds the callback that ends the request's read transaction, until it is called."""
+
+
+async def _in_one_moment(request: Request) -> AsyncIterator[None]:
+    if request.method not in READING:
+        yield
+        return
+    with parts_of(request).database.one_moment() as end:
+        _end_moment.set(pending := [end])
+        yield
+        if pending:  # ending the transaction blocks, so use a thread
+            await run_in_threadpool(end)
+
+
+def end_moment() -> None:
+    """End the request's read transaction, if any. Blocks, so call it in a thread."""
+    if pending := _end_moment.get(None):
+        pending.pop()()
+
+
+IN_ONE_MOMENT = Depends(_in_one_moment, scope="function")
+"""Serves each GET or HEAD request from one read transaction."""

@@ -1,0 +1,40 @@
+"""Middleware that adds security headers to every response."""
+
+from starlette.types import ASGIApp, Message, Receive, Scope, Send
+
+
+class SafeHeaders:
+    """ASGI middleware that adds security headers, unless the response sets its own.
+
+    They forbid framing, MIME sniffing, third-party content and caching.
+    """
+
+    HEADERS = (
+        (b"cache-control", b"no-store"),
+        (b"x-content-type-options", b"nosniff"),
+        (b"x-frame-options", b"DENY"),
+        (b"referrer-policy", b"same-origin"),
+        (
+            b"content-security-policy",
+            b"default-src 'none'; style-src 'self'; script-src 'self'; connect-src 'self'; "
+            b"img-src 'self' data:; form-action 'self'; base-uri 'none'; frame-ancestors 'none'",
+        ),
+    )
+    OVER_HTTPS = (b"strict-transport-security", b"max-age=31536000; includeSubDomains")
+    """HSTS for one year (RFC 6797)."""
+
+    def __init__(self, app: ASGIApp, over_https: bool) -> None:
+        self._app = app
+        self._headers = (*self.HEADERS, self.OVER_HTTPS) if over_https else self.HEADERS
+
+    async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
+        async def guarded(message: Message) -> None:
+            if message["type"] == "http.response.start":
+                present = {name.lower() for name, _ in message.setdefault("headers", [])}
+                message["headers"] = [
+                    *message["headers"],
+                    *(header for header in self._headers if header[0] not in present),
+                ]
+            await send(message)
+
+        await self._app(scope, receive, guarded)
