@@ -17,8 +17,8 @@ from starlette.routing import Match
 from starlette.types import ASGIApp, Scope
 
 from api.errors import FAULTS, REFUSALS, RETRY_AFTER_SECONDS, ApiFault
-from api.pages.faults import fault_page
-from api.pages.forms import local_path
+from api.pages.base.error_page import fault_page
+from api.pages.base.forms import local_path
 from api.services.queries.case_names import name_cases
 from api.services.queries.finding_text import word_facts
 from api.services.visibility import refusal_as_told

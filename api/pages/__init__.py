@@ -1,75 +1,53 @@
 """The HTML pages, which offer the same cases and acts as the JSON API."""
 
-from api.pages import (
-    accounts,
-    ballots,
-    blocs,
+from api.pages import sittings
+from api.pages.accounts import accounts, invitations, passkeys, sign_in, single_sign_on
+from api.pages.admin import (
     certificates,
-    citations,
-    criteria_review,
-    decisions,
-    entry_lists,
-    events,
-    exemplar_work,
-    exemplars,
-    history,
-    homes,
-    honours,
-    invitations,
-    keys,
-    manual,
-    many_acts,
-    movements,
-    nomination_list,
-    nominations,
-    papers,
-    people,
-    personal,
-    proposal_lists,
-    proposals,
-    prospects,
     province_papers,
     province_signing,
     provinces,
-    recent,
-    rounds,
     rules,
-    score_tables,
-    scores,
-    search,
     service_health,
-    sheets,
-    signing,
-    signing_trials,
-    single_sign_on,
-    sittings,
-    statistics,
-    subject_records,
+    spreadsheet_import,
     subscriptions,
     units,
-    yearly_tables,
 )
+from api.pages.base import bulk_acts
+from api.pages.decisions import citations, decisions, papers, signing, signing_trials
+from api.pages.home import api_docs, home, live_events, personal
+from api.pages.movements import exemplar_work, exemplars, movements
+from api.pages.nominations import (
+    nomination_list,
+    nominations,
+    proposal_import,
+    proposals,
+    prospects,
+    subject_records,
+)
+from api.pages.reports import history, honours, recent, search, statistics, yearly_tables
+from api.pages.rounds import ballots, blocs, criteria_review, rounds, score_tables, scores, sheets
 
 ROUTERS = (
-    people.router,
+    sign_in.router,
     single_sign_on.router,
     accounts.own_router,
-    keys.router,
+    passkeys.router,
     invitations.router,
     accounts.router,
-    homes.router,
+    home.router,
     search.router,
     personal.router,
     nomination_list.router,
-    many_acts.router,
-    events.router,
+    bulk_acts.router,
+    live_events.router,
     subject_records.what_if_router,
     nominations.router,
     blocs.router,
     provinces.router,
     province_signing.router,
     province_papers.router,
-    entry_lists.router,
+    spreadsheet_import.router,
     movements.router,
     exemplar_work.router,
     exemplars.router,
@@ -80,7 +58,7 @@ ROUTERS = (
     sheets.files_router,
     sheets.router,
     rules.router,
-    proposal_lists.router,
+    proposal_import.router,
     proposals.router,
     prospects.router,
     honours.router,
@@ -98,7 +76,7 @@ ROUTERS = (
     statistics.router,
     yearly_tables.router,
     service_health.router,
-    manual.router,
+    api_docs.router,
     certificates.router,
     subscriptions.router,
     units.assignments_router,
@@ -110,6 +88,6 @@ ROUTERS = (
 
 ROUTES = [route for router in ROUTERS for route in router.routes]
 
-install = people.install
+install = sign_in.install
 
 __all__ = ["ROUTES", "install"]

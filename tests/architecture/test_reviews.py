@@ -5,9 +5,9 @@ import ast
 from tests.architecture.source import sources
 
 COMPARING = {
-    "api/pages/reviews.py",
-    "api/pages/entry_lists.py",  # by the hashes of its steps, of which some may be done already
-    "api/pages/paper_entries.py",  # by the hash of the print
+    "api/pages/base/reviews.py",
+    "api/pages/admin/spreadsheet_import.py",  # by the hashes of its steps, of which some may be done already
+    "api/pages/decisions/paper_entries.py",  # by the hash of the print
 }
 
 

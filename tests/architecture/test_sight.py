@@ -5,7 +5,7 @@ import ast
 from tests.architecture.source import sources
 
 UNFILTERED_FOR = {
-    "api/pages/papers.py": "the public list, through standing_of",
+    "api/pages/decisions/papers.py": "the public list, through standing_of",
     "api/routes/papers.py": "the public list, through standing_of",
 }
 

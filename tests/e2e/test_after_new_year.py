@@ -5,7 +5,7 @@ from datetime import UTC, datetime
 
 import pytest
 
-from api.pages import desk
+from api.pages.base import context
 from bench.year.registrar import Registrar
 from suyton.domain.calendar import HANOI
 from suyton.domain.units.organisation import BlocYear
@@ -27,7 +27,7 @@ class FourthOfJanuary(datetime):
 
 @pytest.fixture(autouse=True)
 def january(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(desk, "datetime", FourthOfJanuary)
+    monkeypatch.setattr(context, "datetime", FourthOfJanuary)
 
 
 @pytest.fixture(autouse=True, scope="module")

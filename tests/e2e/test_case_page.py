@@ -7,8 +7,8 @@ import httpx
 import pytest
 from PIL import Image
 
-from api.pages import nominations
-from api.pages.desk import Desk
+from api.pages.base.context import Desk
+from api.pages.nominations import nominations
 from bench.year.blanks import FLAG, MERIT
 from suyton.domain.authority import Role
 from suyton.domain.errors import SignUnprintable

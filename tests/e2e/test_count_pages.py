@@ -99,7 +99,7 @@ def test_a_voter_is_given_all_receipts_however_many(populated):
 async def test_receipts_beyond_those_on_the_page_are_not_lost(visitor, monkeypatch):
     older = "Biên nhận cũ hơn"
     assert older not in (await open_as(visitor, "ban-dan-toc", "/receipts")).text
-    monkeypatch.setattr("api.pages.ballots.RECEIPTS_SHOWN", 0)
+    monkeypatch.setattr("api.pages.rounds.ballots.RECEIPTS_SHOWN", 0)
     assert older in (await open_page(visitor, "/receipts")).text
     assert (await visitor.get("/api/v1/receipts")).json()["items"]
 

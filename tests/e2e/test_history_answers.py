@@ -5,7 +5,7 @@ from urllib.parse import parse_qs, urlsplit
 import httpx
 import pytest
 
-from api.pages.history import DEEDS
+from api.pages.reports.history import DEEDS
 from suyton.wording import Wording
 from tests.e2e.page_reading import open_page, read_page
 from tests.e2e.signing_in import sign_in

@@ -4,7 +4,7 @@ import re
 from dataclasses import replace
 from datetime import UTC, date, datetime
 
-from api.pages import nomination_list
+from api.pages.nominations import nomination_list
 from bench.year.populated import AWARDED
 from suyton.domain.nomination.nomination import Hold, HoldCause, NominationAct, NominationStage
 from suyton.domain.nomination.timeliness import StageTime, time_awards

@@ -5,7 +5,7 @@ from datetime import timedelta
 
 import pytest
 
-from api.pages.many_acts import many_address
+from api.pages.base.bulk_acts import many_address
 from bench.year.blanks import FLAG
 from suyton.domain.audit import Entry
 from suyton.domain.authority import PROCESS, Role
@@ -59,7 +59,7 @@ async def test_all_that_awaits_the_council_is_on_the_form_that_convenes_it(there
 async def test_what_was_ticked_in_a_list_is_ticked_on_the_form_however_much_waits_before_it(
     there, visitor, monkeypatch, page, stage, act
 ):
-    monkeypatch.setattr("api.pages.nomination_filter.MOST_NAMES", 2)
+    monkeypatch.setattr("api.pages.base.nomination_filter.MOST_NAMES", 2)
     *_, last = add_people(there, stage, 4)
     read = await open_as(visitor, "so-noi-vu", f"/{page}/new?nomination_id={last}")
     assert read.form(act).untouched["nomination_id"] == [last]
@@ -116,13 +116,13 @@ async def test_a_member_is_shown_a_sitting_to_come_however_many_were_held_since(
 async def test_a_units_home_leads_to_all_that_is_under_way(there, visitor, monkeypatch):
     every = "/nominations?only=open&unit_id=ban-dan-toc"
     assert every not in (await open_as(visitor, "ban-dan-toc", "/tasks")).links
-    monkeypatch.setattr("api.pages.homes.MOST_SHOWN", 1)
+    monkeypatch.setattr("api.pages.home.home.MOST_SHOWN", 1)
     add_people(there, NominationStage.RETURNED, 2)
     assert every in (await open_page(visitor, "/tasks")).links
 
 
 async def test_an_act_on_many_says_how_many_are_left_for_another_time(there, visitor, monkeypatch):
-    monkeypatch.setattr("api.pages.many_acts.MOST", 2)
+    monkeypatch.setattr("api.pages.base.bulk_acts.MOST", 2)
     ids = add_people(there, NominationStage.IN_APPRAISAL, 5)
     page = await open_as(visitor, "so-noi-vu", many_address("consult", "/tasks", ids))
     assert "Mỗi lần làm được tối đa 2 hồ sơ. Còn 3 hồ sơ" in page.words
@@ -134,7 +134,7 @@ async def test_a_file_that_ends_before_its_list_says_so(visitor, monkeypatch, ad
     await sign_in(visitor, "kiem-toan")
     whole = (await visitor.get(address)).text.splitlines()
     assert "thu hẹp bộ lọc" not in whole[-1]
-    monkeypatch.setattr("api.pages.list_files.ROWS_OF_A_FILE", 3)
+    monkeypatch.setattr("api.pages.base.exports.ROWS_OF_A_FILE", 3)
     *rows, last = (await visitor.get(address)).text.splitlines()
     assert rows == whole[:4]
     assert "3 dòng đầu" in last

@@ -8,7 +8,7 @@ from urllib.parse import urlsplit
 from openpyxl import load_workbook
 from playwright.async_api import Page
 
-from api.pages.people_lists import SEATS
+from api.pages.admin.people_import import SEATS
 from suyton.persistence.database import Database
 from tests.e2e.files import saved
 from tests.e2e.hands import Hand, in_days

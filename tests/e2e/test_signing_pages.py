@@ -3,7 +3,8 @@
 import re
 from datetime import UTC, datetime
 
-from api.pages import desk, signing
+from api.pages.base import context
+from api.pages.decisions import signing
 from suyton.domain.decision.signing import BatchAct, begin_batch
 from suyton.domain.task import Task
 from tests.e2e.page_reading import open_page, read_page, send
@@ -74,12 +75,12 @@ async def test_what_has_changed_on_the_open_page_is_neither_read_nor_signed(cler
 
 async def test_a_list_too_long_for_one_page_says_how_many_follow(clerk, monkeypatch):
     monkeypatch.setattr(signing, "LISTED_AT_ONCE", 1)
-    monkeypatch.setattr(desk.Desk, "tasks", property(lambda at: 2 * laid_before(at)))
+    monkeypatch.setattr(context.Desk, "tasks", property(lambda at: 2 * laid_before(at)))
     page = await open_as(clerk, "pho-chu-tich", "/signing")
     assert re.search(r"[1-9]\d* văn bản khác, hạn muộn hơn", page.text)
 
 
-def laid_before(at: desk.Desk) -> tuple[Task, ...]:
+def laid_before(at: context.Desk) -> tuple[Task, ...]:
     return at.parts.records.tasks(at.actor, at.now)
 
 

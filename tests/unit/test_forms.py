@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 from pydantic import TypeAdapter
 from starlette.datastructures import FormData, UploadFile
 
-from api.pages.forms import (
+from api.pages.base.forms import (
     Form,
     FormFault,
     FormFaults,

@@ -4,7 +4,7 @@ from datetime import UTC, datetime
 
 import pytest
 
-from api.pages.news import news_before, news_of
+from api.pages.base.concurrent_changes import news_before, news_of
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Actor, Appointment, Role
 

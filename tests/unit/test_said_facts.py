@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from api.pages.words import Words
+from api.pages.base.formatting import Words
 from suyton.domain.nomination.incidents import (
     AgencyAnswer,
     CancellationGround,

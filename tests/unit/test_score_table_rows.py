@@ -5,8 +5,14 @@ from io import BytesIO
 
 import pytest
 
-from api.pages.forms import FormFault
-from api.pages.score_tables import check_codes, kinds_by_name, move_row, read_criterion, rows_of
+from api.pages.base.forms import FormFault
+from api.pages.rounds.score_tables import (
+    check_codes,
+    kinds_by_name,
+    move_row,
+    read_criterion,
+    rows_of,
+)
 from bench.year.sheets import TABLE
 from suyton.domain.round.score_table import Criterion, CriterionKind
 from suyton.spreadsheets.criteria_lists import TypedCriterion, read_criteria, read_pasted

@@ -2,7 +2,7 @@
 
 from datetime import UTC, datetime
 
-from api.pages.news import skip_clocks
+from api.pages.base.concurrent_changes import skip_clocks
 from suyton.domain.audit import Entry
 
 

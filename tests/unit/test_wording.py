@@ -136,7 +136,7 @@ def keys_in(text: str) -> set[str]:
 
 @both_languages
 def test_every_key_that_pages_and_templates_use_exists(language):
-    keys = keys_in(read_pages((ROOT / "api" / "pages").glob("*.py")))
+    keys = keys_in(read_pages((ROOT / "api" / "pages").rglob("*.py")))
     keys |= {f"noun.{noun}" for noun in ("nomination", "round", "ballot", "sitting", "decision")}
     assert len(keys) > 100
     assert missing(language, keys) == set()

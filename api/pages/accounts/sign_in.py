@@ -1,0 +1,239 @@
+"""Signing in and out, and the language of the pages."""
+
+import json
+from dataclasses import dataclass, replace
+from functools import partial
+from urllib.parse import quote
+
+from fastapi import FastAPI, HTTPException, Request
+from starlette.concurrency import run_in_threadpool
+from starlette.responses import FileResponse, RedirectResponse, Response
+
+from api.errors import ApiFault, SignInRefused
+from api.pages.base.context import AnyDesk, Desk, ProofNeeded, SignInNeeded
+from api.pages.base.forms import OWN_FIELDS, FormFault, Refusal, count_of, local_path, sent_form
+from api.web.auth import passkeys
+from api.web.auth.identity import (
+    LANGUAGE_COOKIE,
+    admit_person,
+    begun_session,
+    finish_session,
+    own_secret,
+    start_session,
+)
+from api.web.middleware.body_limit import BYTES_PER_MB, WITHOUT_FILES_MB
+from api.web.routing import page_router
+from api.web.templating import STATIC, static_version
+from suyton.persistence.accounts import Account, SignInSession
+from suyton.wording import LANGUAGES
+
+router = page_router()
+
+YEAR_SECONDS = 365 * 24 * 3600
+ANEW = frozenset({"csrf", "review"})
+"""Fields that are not carried through the sign-in page with an interrupted form."""
+
+
+@dataclass(frozen=True)
+class InterruptedForm:
+    """A form submitted after its session ended, carried through the sign-in page."""
+
+    to: str
+    typed: tuple[tuple[str, str], ...]
+
+    def __str__(self) -> str:
+        return json.dumps([self.to, self.typed])
+
+    @classmethod
+    def read(cls, text: str) -> "InterruptedForm | None":
+        """Parse the serialised form; return None if the text is empty or malformed."""
+        try:
+            to, typed = json.loads(text)
+            return cls(local_path(to), tuple((str(name), str(value)) for name, value in typed))
+        except (ValueError, TypeError, AttributeError, RecursionError):
+            return None
+
+
+def install(app: FastAPI) -> None:
+    """Register the handlers that redirect to the sign-in page and to the passkey prompt."""
+
+    @app.exception_handler(SignInNeeded)
+    async def ask(request: Request, needed: SignInNeeded) -> Response:
+        if unsent := await _unsent(request):
+            return await run_in_threadpool(
+                needed.desk.page, "sign_in.html", next=needed.back, unsent=unsent
+            )
+        return RedirectResponse(f"/sign-in?next={quote(needed.back)}", 303)
+
+    @app.exception_handler(ProofNeeded)
+    async def prove(request: Request, needed: ProofNeeded) -> Response:
+        return RedirectResponse(f"/prove?next={quote(needed.back)}", 303)
+
+
+async def _unsent(request: Request) -> InterruptedForm | None:
+    """Capture the submitted form, so that it can be resubmitted after signing in.
+
+    Return None for forms with secrets or votes, and above the size limit of forms without files.
+    Also for cross-site requests: another site's form would otherwise be offered to whoever signs in
+    as if it were their own.
+    """
+    size = count_of(request.headers.get("content-length", ""))
+    if not _is_own(request) or not size or size > WITHOUT_FILES_MB * BYTES_PER_MB:
+        return None
+    try:
+        form = await sent_form(request)
+    except HTTPException:
+        return None
+    own = ((name, one) for name in sorted(OWN_FIELDS - ANEW) for one in form.many(name))
+    typed = (*own, *form.typed)
+    await form.fields.close()
+    return None if form.is_secret or not form.act else InterruptedForm(request.url.path, typed)
+
+
+def _is_own(request: Request) -> bool:
+    return request.headers.get("sec-fetch-site") == "same-origin"
+
+
+@router.get("/")
+def redirect_to_tasks(desk: AnyDesk) -> Response:
+    """Redirect to the user's tasks, or to the sign-in page."""
+    return RedirectResponse("/tasks" if desk.is_signed_in else "/sign-in", 303)
+
+
+@router.get("/sign-in")
+def sign_in_page(desk: AnyDesk, next: str = "/") -> Response:  # noqa: A002 (the field's public name)
+    """Show the sign-in form; ``next`` is the path to go to afterwards."""
+    if desk.is_signed_in:
+        return RedirectResponse(local_path(next), 303)
+    return desk.page("sign_in.html", next=local_path(next), unsent=None)
+
+
+@router.post("/sign-in")
+async def sign_in(desk: AnyDesk) -> Response:
+    """Start a session. A wrong login and a wrong password get the same response."""
+    form = await sent_form(desk.request)
+    where = local_path(form.text("next"))
+    unsent = InterruptedForm.read(form.text("unsent")) if _is_own(desk.request) else None
+    password = form.fields.get("password", "")
+    try:
+        if from_elsewhere(desk) or not isinstance(password, str):
+            raise SignInRefused()
+        account = await admit_person(desk.request, form.text("login"), password, desk.now)
+    except SignInRefused:
+        desk.refusal = Refusal(desk.say("fault.not_signed_in"), form, 401)
+        return await run_in_threadpool(desk.page, "sign_in.html", next=where, unsent=unsent)
+    return await run_in_threadpool(let_in, desk, account, where, unsent)
+
+
+def let_in(
+    desk: Desk, account: Account, where: str, unsent: InterruptedForm | None = None
+) -> Response:
+    """Start a session, and continue to ``where`` or to the interrupted form.
+
+    A user who has a passkey is asked for it first.
+    """
+    going = RedirectResponse(where, 303)
+    desk.parts.database.accounts.end_session(own_secret(desk.request))
+    secret, session = start_session(desk.parts, going, account, desk.now)
+    if not session.awaits_key:
+        response = _onward(desk, session, where, unsent)
+    else:
+        response = key_page(desk, secret, account, where, unsent=unsent)
+    for cookie in going.headers.getlist("set-cookie"):
+        response.headers.append("set-cookie", cookie)
+    return response
+
+
+def _onward(
+    desk: Desk, session: SignInSession, where: str, unsent: InterruptedForm | None
+) -> Response:
+    actor = desk.parts.database.accounts.actor_of(session.account)
+    if unsent is None:
+        lacks = passkeys.lacks_key(desk.parts, actor, desk.now)
+        return RedirectResponse(f"/account/keys/new?next={quote(where)}" if lacks else where, 303)
+    known = replace(desk, actor=actor, csrf=session.csrf)
+    return known.page("unsent.html", unsent=unsent, next=where)
+
+
+def key_page(
+    desk: Desk,
+    secret: str,
+    account: Account,
+    where: str,
+    *,
+    unsent: InterruptedForm | None = None,
+    to: str = "/sign-in/key",
+) -> Response:
+    """Render the passkey prompt; ``secret`` is the session's secret."""
+    options = passkeys.authentication_options(desk.parts, secret, account)
+    return desk.page(
+        "people/key.html",
+        asked=options,
+        next=where,
+        unsent=unsent,
+        to=to,
+        works_at=passkeys.address(desk.parts),
+    )
+
+
+@router.post("/sign-in/key")
+async def prove_by_key(desk: AnyDesk) -> Response:
+    """Verify the passkey, the second factor after the password."""
+    form, secret = await sent_form(desk.request), own_secret(desk.request)
+    session = await run_in_threadpool(begun_session, desk.request, desk.now)
+    if session is None or from_elsewhere(desk):
+        return RedirectResponse("/sign-in", 303)
+    where = local_path(form.text("next"))
+    unsent = InterruptedForm.read(form.text("unsent")) if _is_own(desk.request) else None
+    verify = partial(passkeys.prove, desk.parts, secret, session.account, form.text("credential"))
+    try:
+        await run_in_threadpool(verify, desk.now)
+    except ApiFault:
+        desk.refusal = Refusal(desk.say("problem.key_refused"), form, 403)
+        page = partial(key_page, desk, secret, session.account, where, unsent=unsent)
+        return await run_in_threadpool(page)
+    return await run_in_threadpool(_onward, desk, session, where, unsent)
+
+
+@router.post("/sign-out")
+async def sign_out(desk: AnyDesk) -> Response:
+    """End the session, in the browser and in the database."""
+    form = await sent_form(desk.request)
+    response = RedirectResponse("/sign-in", 303)
+    try:
+        form.check(desk.csrf)
+    except FormFault:
+        return response
+    await run_in_threadpool(finish_session, desk.request, response)
+    return response
+
+
+@router.post("/language")
+async def choose_language(desk: AnyDesk) -> Response:
+    """Store the language in a cookie, and redirect back."""
+    form = await sent_form(desk.request)
+    response = RedirectResponse(local_path(form.text("next")), 303)
+    if form.text("language") in LANGUAGES and not from_elsewhere(desk):
+        response.set_cookie(
+            LANGUAGE_COOKIE,
+            form.text("language"),
+            max_age=YEAR_SECONDS,
+            secure=desk.parts.settings.cookie_secure,
+            samesite="lax",
+        )
+    return response
+
+
+@router.get("/static/{version}/{name}")
+def serve_static(version: str, name: str) -> Response:
+    """Serve a static file. Its URL changes with its content, so it is cached for a year."""
+    file = next((one for one in STATIC.iterdir() if one.name == name), None)
+    if file is None:
+        raise HTTPException(404)
+    max_age = YEAR_SECONDS if version == static_version() else 0
+    return FileResponse(file, headers={"Cache-Control": f"public, max-age={max_age}"})
+
+
+def from_elsewhere(desk: AnyDesk) -> bool:
+    """Return whether the request is cross-site, for forms that have no CSRF token."""
+    return desk.request.headers.get("sec-fetch-site", "none") not in {"none", "same-origin"}

@@ -1,0 +1,134 @@
+"""Single sign-on with OpenID Connect, and synchronisation of offices from its claims."""
+
+from collections.abc import Mapping
+from hmac import compare_digest
+from typing import Any
+from uuid import uuid4
+
+from fastapi import HTTPException
+from starlette.concurrency import run_in_threadpool
+from starlette.responses import RedirectResponse, Response
+
+from api.pages.accounts.sign_in import let_in
+from api.pages.base.context import AnyDesk, Desk
+from api.pages.base.forms import Refusal, local_path, sent_form
+from api.services.openid_providers import Attempt, Provider
+from api.web.auth.identity import cookie_name
+from api.web.routing import page_router
+from suyton.domain.authority import PROCESS
+from suyton.domain.person import Appoint, Relieve
+from suyton.persistence.accounts import Account
+
+router = page_router("/sign-in")
+
+ATTEMPT_COOKIE = "suyton_attempt"
+ATTEMPT_SECONDS = 600
+
+
+@router.get("/with/{provider_id}")
+async def redirect_to_provider(
+    provider_id: str,
+    desk: AnyDesk,
+    next: str = "/",  # noqa: A002 (the field's public name)
+    ties: str = "",
+) -> Response:
+    """Redirect to the provider. To link it to the current account, ``ties`` is the CSRF token."""
+    from api.web.auth import openid
+
+    provider = _provider(desk, provider_id)
+    is_linking = (
+        bool(ties) and desk.is_signed_in and compare_digest(ties.encode(), desk.csrf.encode())
+    )
+    try:
+        url, attempt = await run_in_threadpool(
+            openid.begin, provider, _back(desk, provider), local_path(next), ties=is_linking
+        )
+    except openid.ProviderRefused:
+        return await _show_refusal(desk, "fault.provider_away", provider)
+    response = RedirectResponse(url, 303)
+    response.set_cookie(
+        cookie_name(ATTEMPT_COOKIE, desk.parts.settings),
+        str(attempt),
+        max_age=ATTEMPT_SECONDS,
+        httponly=True,
+        secure=desk.parts.settings.cookie_secure,
+        samesite="lax",
+    )
+    return response
+
+
+@router.get("/back/{provider_id}")
+async def return_from_provider(provider_id: str, desk: AnyDesk) -> Response:
+    """Handle the provider's callback: sign the user in, or link their account."""
+    from api.web.auth import openid
+
+    provider, name = _provider(desk, provider_id), cookie_name(ATTEMPT_COOKIE, desk.parts.settings)
+    attempt = Attempt.read(desk.request.cookies.get(name, ""))
+    if attempt is None or attempt.provider != provider.id:
+        return await _show_refusal(desk, "fault.provider_refused", provider)
+    # Behind a proxy, the request's URL differs from the redirect URI given to the provider.
+    sent = f"{_back(desk, provider)}?{desk.request.url.query}"
+    try:
+        claims = await run_in_threadpool(
+            openid.claims_of, provider, _back(desk, provider), sent, attempt
+        )
+    except openid.ProviderRefused:
+        return await _show_refusal(desk, "fault.provider_refused", provider)
+    account = await run_in_threadpool(_account, desk, provider, attempt, claims)
+    if account is None:
+        return await _show_refusal(desk, "fault.provider_unknown", provider)
+    await _follow(desk, provider, account, claims)
+    response = await run_in_threadpool(let_in, desk, account, attempt.next)
+    response.delete_cookie(name, secure=desk.parts.settings.cookie_secure)
+    return response
+
+
+def _provider(desk: Desk, provider_id: str) -> Provider:
+    if provider_id not in desk.parts.providers:
+        raise HTTPException(404)
+    return desk.parts.providers[provider_id]
+
+
+def _back(desk: Desk, provider: Provider) -> str:
+    return f"{desk.parts.settings.public_url}{router.prefix}/back/{provider.id}"
+
+
+def _account(
+    desk: Desk, provider: Provider, attempt: Attempt, claims: Mapping[str, Any]
+) -> Account | None:
+    """Find the account linked to the provider's subject, or link one now if allowed."""
+    accounts, subject = desk.parts.database.accounts, str(claims["sub"])
+    if attempt.ties:
+        return accounts.tie(desk.actor.account_id, provider.id, subject)
+    if known := accounts.tied(provider.id, subject):
+        return known
+    login = str(claims.get(provider.login_claim, "")) if provider.login_claim else ""
+    named = accounts.id_of(login) if login else ""
+    return accounts.tie(named, provider.id, subject) if named else None
+
+
+async def _follow(
+    desk: Desk, provider: Provider, account: Account, claims: Mapping[str, Any]
+) -> None:
+    """Grant and revoke the offices that the provider manages, according to its claims.
+
+    Other offices stay unchanged, as do those whose claim the provider withheld.
+    """
+    person = await run_in_threadpool(desk.parts.database.people.person, account.id)
+    held = {f"{one.role}/{one.scope_id}" for one in person.held(desk.now) if not one.in_place_of}
+    claimed = {one.office for one in provider.offices if one.is_in(claims)}
+    lacking = provider.lacking(claims)
+    withheld = {one.office for one in provider.offices if one.claim in lacking}
+    for office in sorted({one.office for one in provider.offices}):
+        key = f"{provider.id}:{uuid4().hex}"
+        if office in claimed - held:
+            request = Appoint(PROCESS, office, desk.today, remark=provider.name)
+            await desk.parts.acts.do(account.id, key, request)
+        elif office in held - claimed - withheld:
+            await desk.parts.acts.do(account.id, key, Relieve(PROCESS, office, provider.name))
+
+
+async def _show_refusal(desk: Desk, sentence: str, provider: Provider) -> Response:
+    form = await sent_form(desk.request)
+    desk.refusal = Refusal(desk.say(sentence, name=provider.name), form, 401)
+    return await run_in_threadpool(desk.page, "sign_in.html", next="/", unsent=None)

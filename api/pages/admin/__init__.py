@@ -1,0 +1,1 @@
+"""Pages for administering a province and the service."""

@@ -1,0 +1,88 @@
+"""Pages on which the administrator binds signing certificates to their holders."""
+
+from collections.abc import Sequence
+
+from fastapi import HTTPException
+from starlette.responses import Response
+
+from api.pages.base.context import Desk, SignedIn
+from api.pages.base.form_handling import answers_form
+from api.pages.base.forms import AnyReceipt, Form
+from api.services.background.service_health import ENDS_SOON
+from api.web.middleware.body_limit import takes_files
+from api.web.routing import page_router
+from suyton.domain.authority import Role
+from suyton.domain.decision.certificates import BoundCertificate, seal_of
+
+router = page_router("/certificates")
+
+FILE_BYTES = 100_000
+"""Large enough for the certificate chain that some authorities send."""
+
+
+@router.get("")
+def list_certificates(desk: SignedIn) -> Response:
+    """List all certificates, including ended ones, and the holders who lack one."""
+    province_id = next(iter(desk.actor.scopes(Role.ADMINISTRATOR, desk.now)), "")
+    if not province_id:
+        raise HTTPException(404)
+    bound = desk.parts.database.certificates.all_bound(province_id)
+    holders, condition = holders_of(desk, province_id), desk.parts.condition
+    is_fetching = desk.parts.papers.office_of.own(province_id).fetches_revocations
+    return desk.page(
+        "province/certificates.html",
+        certificates=sorted(bound, key=lambda one: (one.unbound_at is not None, one.bound_at)),
+        holders=holders,
+        without=[name for holder, name in holders.items() if not _signs_on(desk, holder, bound)],
+        untrusted={
+            one.certificate.fingerprint: desk.why_not(problem.code, problem.facts)
+            for one in bound
+            if one.is_live(desk.now) and (problem := condition.find_problem(one.certificate))
+        },
+        without_file={
+            one.certificate.fingerprint
+            for one in bound
+            if is_fetching
+            and not desk.parts.database.certificates.file(one.certificate.fingerprint)
+        },
+        authorities=f"/provinces/{province_id}/authorities",
+        ends_soon=desk.now + ENDS_SOON,
+        days=ENDS_SOON.days,
+    )
+
+
+def holders_of(desk: Desk, province_id: str) -> dict[str, str]:
+    """Return the names of the province's current signers and of its seal, by holder id."""
+    signers = desk.parts.database.accounts.holders(
+        {Role.CHAIRMAN, Role.VICE_CHAIRMAN}, province_id, desk.now
+    )
+    seal = {seal_of(province_id): desk.say("page.certificates.seal")}
+    return {account.id: account.name for account, _ in signers} | seal
+
+
+def _signs_on(desk: Desk, holder: str, bound: Sequence[BoundCertificate]) -> bool:
+    """Return whether the holder has a certificate that stays valid beyond `ENDS_SOON`."""
+    until = desk.now + ENDS_SOON
+    return any(
+        one.holder == holder and one.is_live(desk.now) and one.certificate.valid_to > until
+        for one in bound
+    )
+
+
+@router.post("")
+@takes_files
+@answers_form(list_certificates, "/certificates")
+async def bind_certificate(desk: SignedIn, form: Form) -> AnyReceipt:
+    """Bind an uploaded certificate to its holder."""
+    sent = form.needed_file("certificate")
+    content = await sent.read(FILE_BYTES)
+    return await desk.parts.acts.bind_certificate(
+        desk.actor, form.key, form.needed("holder"), content, sent.filename or ""
+    )
+
+
+@router.post("/{fingerprint}/end")
+@answers_form(list_certificates, "/certificates")
+def end_certificate(fingerprint: str, desk: SignedIn, form: Form) -> AnyReceipt:
+    """End a certificate's binding; its earlier signatures stay valid."""
+    return desk.parts.acts.end_certificate(desk.actor, form.key, fingerprint, form.text("reason"))

@@ -1,0 +1,109 @@
+"""Import of people and their offices from a spreadsheet."""
+
+from collections.abc import Iterator, Sequence
+from datetime import datetime
+from functools import partial
+
+from api.pages.accounts.accounts import list_offices
+from api.pages.base.context import Desk
+from api.pages.base.forms import Form
+from api.pages.base.import_steps import ListOutcome, ListStep, find_capitals, find_unprintable
+from api.pages.nominations.proposal_import import NAMES
+from suyton.domain.authority import Role
+from suyton.domain.names import code_of, is_same
+from suyton.domain.person import LOGIN, AdmitPerson, Appoint, Office, Person
+from suyton.domain.units.centre import NEEDED
+from suyton.spreadsheets.choice_lists import Column, ListEntry
+from suyton.spreadsheets.sheet_reading import CellFault
+from suyton.wording import Language
+
+SEATS = 9
+"""The number of template rows for a council without members. Rows left empty are skipped."""
+
+
+def ask_for_people(desk: Desk, *languages: Language) -> list[Column]:
+    """List the columns of the spreadsheet of people."""
+    given = {
+        _name_office(desk, one, language): str(one)
+        for language in languages
+        for one in list_offices(desk)
+    }
+    return [
+        Column("name", desk.say("page.people.name"), 36, is_needed=True, also_headed=NAMES),
+        Column("login", desk.say("field.login"), 24, also_headed=("Tài khoản", "Tên tài khoản")),
+        Column("office", desk.say("field.office"), 70, given, is_needed=True),
+    ]
+
+
+def _name_office(desk: Desk, office: Office, language: Language) -> str:
+    role = desk.parts.wording.term(language, "role", office.role)
+    return f"{role}, {desk.names.scope(office.role, office.scope_id)}"
+
+
+def list_empty_offices(desk: Desk) -> Iterator[dict[str, str]]:
+    """Yield template rows for each required office that nobody holds."""
+    people = desk.parts.database.people.every(desk.find_staffed_province())
+    held = {Office(one.role, one.scope_id) for person in people for one in person.held(desk.now)}
+    for one in list_offices(desk):
+        if one.role in {*NEEDED, Role.UNIT_OFFICER} and one not in held:
+            for _ in range(SEATS if one.role is Role.COUNCIL_MEMBER else 1):
+                yield {"office": _name_office(desk, one, desk.language)}
+
+
+def _make_login(name: str) -> str:
+    """Derive a default login from a name, such as ``nguyen.thi.lan``."""
+    return code_of(name).replace("-", ".")
+
+
+def plan_people(desk: Desk, rows: Sequence[ListEntry], form: Form) -> ListOutcome:
+    """Plan the import: admit new people from today, and appoint existing ones to the office."""
+    outcome, acts = ListOutcome(), desk.parts.acts
+    known = {
+        one.login: one for one in desk.parts.database.people.every(desk.find_staffed_province())
+    }
+    owners = {login: one.name for login, one in known.items()}
+    roles = {str(one): _name_office(desk, one, desk.language) for one in list_offices(desk)}
+    for row in rows:
+        name, login, office = (row.values[one] for one in ("name", "login", "office"))
+        login = login.lower()
+        if not name and not login:
+            continue  # an office that stays empty
+        is_named_after, login = not login, login or _make_login(name)
+        person = known.get(login)
+        if person and is_named_after and _holds(person, office, desk.now):
+            outcome.known += 1
+            continue  # the same list was imported before
+        outcome.faults += _check_person(row, login, owners.get(login))
+        role = roles.get(office, office)
+        if login not in owners:
+            owners[login] = name
+            outcome.faults += find_capitals(row, "name", is_person=True)
+            outcome.faults += find_unprintable(desk, row, "name")
+            admit = AdmitPerson(desk.actor, login, name, office, desk.today)
+            step = partial(acts.admit_person, desk.actor, wanted=admit)
+            outcome.steps.append(ListStep("person", (f"{name} ({login}): {role}",), step))
+        elif person is None or not _holds(person, office, desk.now):
+            appoint = Appoint(desk.actor, office, desk.today)
+            step = partial(acts.do, login, request=appoint)
+            outcome.steps.append(ListStep("office", (f"{owners[login]} ({login}): {role}",), step))
+        else:
+            outcome.known += 1
+    return outcome
+
+
+def _check_person(row: ListEntry, login: str, owner: str | None) -> Iterator[CellFault]:
+    """Yield errors for missing cells, and for a login that is taken or invalid."""
+    for needed in ("name", "office"):
+        if not row.values[needed]:
+            yield row.fault(needed, "fault.missing")
+    if not row.values["login"] and owner is not None:
+        # Without a login, a namesake cannot be told from one person with two offices.
+        yield row.fault("login", "cell_fault.namesake", login=login)
+    elif owner and row.values["name"] and not is_same(owner, row.values["name"]):
+        yield row.fault("login", "cell_fault.login_of_another", login=login, owner=owner)
+    elif row.values["name"] and not LOGIN.fullmatch(login):
+        yield row.fault("login", "error.login_unfit", login=login)
+
+
+def _holds(person: Person, office: str, at: datetime) -> bool:
+    return office in {str(Office(one.role, one.scope_id)) for one in person.held(at)}

@@ -1,0 +1,221 @@
+"""Import of units and people from a spreadsheet, to set up a province in one go.
+
+The whole file is validated and previewed before anything is imported. Uploading it again imports
+only what is new.
+"""
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import UTC, datetime
+
+from fastapi import HTTPException
+from starlette.concurrency import run_in_threadpool
+from starlette.responses import Response
+
+from api.pages.admin.people_import import ask_for_people, list_empty_offices, plan_people
+from api.pages.admin.unit_import import ask_for_units, list_known_units, plan_units
+from api.pages.base.bulk_acts import REFRESH_SECONDS, many_id_of
+from api.pages.base.context import Desk, SignedIn
+from api.pages.base.form_handling import answer_form, store_files
+from api.pages.base.forms import (
+    PAPER_FIELD,
+    AnyReceipt,
+    ConfirmationNeeded,
+    Form,
+    FormFault,
+    Review,
+)
+from api.pages.base.import_steps import (
+    Doubt,
+    ListOutcome,
+    ListStep,
+    group_faults,
+    tell_passed,
+    tell_steps,
+)
+from api.pages.nominations.proposal_import import check_text
+from api.services.papers.sources import as_file
+from api.web.files import MEDIA_TYPE
+from api.web.middleware.body_limit import takes_files
+from api.web.routing import page_router
+from suyton.domain import person
+from suyton.domain.authority import Role
+from suyton.domain.documents import DocumentReference
+from suyton.domain.many import ManyActs
+from suyton.domain.units.changes import KEEPERS
+from suyton.spreadsheets import choice_lists
+from suyton.spreadsheets.choice_lists import Column, FilledList, ListEntry
+from suyton.spreadsheets.sheet_reading import CellFault
+from suyton.spreadsheets.workbook import FileUnusable
+from suyton.wording import LANGUAGES
+
+router = page_router("/lists")
+
+WHILE_ONE_WAITS = 100
+"""An import with more new items than this runs in the background."""
+
+
+@dataclass(frozen=True)
+class Listing:
+    """A kind of import: its columns, the template's prefilled rows and its planning function."""
+
+    columns: Callable[..., list[Column]]
+    known: Callable[[Desk], Iterable[Mapping[str, str]]]
+    plan: Callable[[Desk, Sequence[ListEntry], Form], ListOutcome]
+    keepers: tuple[Role, ...]
+    """The roles that may run the import."""
+    then: str
+
+
+LISTINGS = {
+    "units": Listing(ask_for_units, list_known_units, plan_units, KEEPERS, "/blocs"),
+    "people": Listing(
+        *(ask_for_people, list_empty_offices, plan_people),
+        (Role.ADMINISTRATOR,),
+        "/people?only=waiting",
+    ),
+}
+
+
+def _listing(desk: Desk, what: str) -> Listing:
+    listing = LISTINGS.get(what)
+    if listing is None or not any(desk.actor.scopes(one, desk.now) for one in listing.keepers):
+        raise HTTPException(404)
+    return listing
+
+
+@router.get("/{what}.xlsx")
+def download_list_template(what: str, desk: SignedIn) -> Response:
+    """Download the import template, prefilled with the existing data."""
+    listing = _listing(desk, what)
+    written = choice_lists.write(
+        (desk.say("list.title"), desk.say("list.choices")),
+        desk.term("entry_list_how", what),
+        listing.columns(desk, desk.language),
+        listing.known(desk),
+    )
+    return as_file(written, MEDIA_TYPE, f"{what}.xlsx")
+
+
+@router.get("/{what}")
+def show_list_upload(what: str, desk: SignedIn) -> Response:
+    """Show the upload form of an import."""
+    return _page(desk, what)
+
+
+def _page(
+    desk: Desk,
+    what: str,
+    faults: Sequence[CellFault] = (),
+    doubts: Sequence[Doubt] = (),
+) -> Response:
+    messages = group_faults(desk, faults)
+    back = _listing(desk, what).then
+    return desk.page("province/list.html", what=what, back=back, faults=messages, doubts=doubts)
+
+
+@router.post("/{what}")
+@takes_files
+async def enter_list(what: str, desk: SignedIn) -> Response:
+    """Import the new rows after a preview; if any row has an error, list all and import nothing."""
+    listing = _listing(desk, what)
+    outcome = ListOutcome()
+
+    def plan(papers: Sequence[DocumentReference], form: Form) -> None:
+        nonlocal outcome
+        if not papers:
+            raise FormFault("file_missing", f"{PAPER_FIELD}{what}_list")
+        try:
+            with desk.parts.sight.opened(desk.actor, papers[0].sha256, desk.now) as content:
+                filled = choice_lists.read_list(content, listing.columns(desk, *LANGUAGES))
+        except FileUnusable as fault:
+            outcome.faults.append(CellFault("", f"cell_fault.{fault.code}", fault.facts))
+        else:
+            outcome.faults += _check_cells(filled)
+            if not outcome.faults:
+                outcome = listing.plan(desk, filled.rows, form)
+            # Ask about similar names first: the answers may resolve what looks like an error.
+            hashes = [step.content_hash for step in outcome.steps]
+            is_unseen = form.asks_for_review or not form.confirms(hashes)
+            if outcome.doubts or (is_unseen and not outcome.faults):
+                summary = (*tell_steps(desk, outcome), *tell_passed(desk, filled.passed))
+                raise ConfirmationNeeded(Review(summary, "province/list_review.html", hashes))
+        if outcome.faults:
+            raise FormFault("list_faulty", count=str(len(outcome.faults)))
+
+    async def submit(form: Form) -> AnyReceipt | ManyActs | None:
+        papers = await store_files(desk, form)
+        await run_in_threadpool(plan, papers, form)
+        return await _take_steps(desk, what, form.key, outcome.steps, papers)
+
+    def then(done: object) -> str:
+        return f"/lists/{what}/{done.id}" if isinstance(done, ManyActs) else _next_page(desk, what)
+
+    return await answer_form(
+        desk,
+        submit,
+        then=then,
+        again=lambda: _page(desk, what, outcome.faults, outcome.doubts),
+    )
+
+
+def _next_page(desk: Desk, what: str) -> str:
+    """Return the URL to go to after an import; after units, an administrator continues setup."""
+    admin_scopes = desk.actor.scopes(Role.ADMINISTRATOR, desk.now)
+    return "/tasks" if what == "units" and admin_scopes else LISTINGS[what].then
+
+
+async def _take_steps(
+    desk: Desk,
+    what: str,
+    key: str,
+    steps: Sequence[ListStep],
+    papers: tuple[DocumentReference, ...],
+) -> AnyReceipt | ManyActs | None:
+    """Run the import steps in order, in the background if there are many."""
+    if sum(len(step.whom) for step in steps) <= WHILE_ONE_WAITS:
+        receipts = [await step.take(key) for step in steps]
+        return receipts[-1] if receipts else None
+    if what == "people":  # a background task cannot ask for the passkey
+        person.PROCEDURE.check_proved(desk.actor)
+    names = {str(nth): step.whom[0] for nth, step in enumerate(steps)}
+    many = ManyActs(
+        id=many_id_of(desk, key),
+        account_id=desk.actor.account_id,
+        act=f"enter_{what}",
+        case_ids=tuple(names),
+        back=_next_page(desk, what),
+        beat_at=datetime.now(UTC),
+        names=names,
+        papers=papers,
+    )
+    await desk.parts.many_acts.begin(many, lambda nth, _: steps[int(nth)].take(key), at_once=1)
+    return many
+
+
+@router.get("/{what}/{many_id}")
+def show_list_progress(what: str, many_id: str, desk: SignedIn) -> Response:
+    """Show a background import's progress, reloading until it ends; redirect on success."""
+    _listing(desk, what)
+    many = desk.parts.database.personal.find_many_acts(desk.actor.account_id, many_id)
+    if not (many.left or many.refused):
+        return desk.go_on(many.back)
+    under_way = many.is_under_way(desk.now)
+    return desk.page(
+        "province/list_progress.html",
+        what=what,
+        many=many,
+        under_way=under_way,
+        refresh=REFRESH_SECONDS if under_way else 0,
+    )
+
+
+def _check_cells(filled: FilledList) -> Iterable[CellFault]:
+    """Yield an error for each cell that is unreadable or fails text validation."""
+    for row in filled.rows:
+        yield from row.faults
+        for column, text in row.values.items():
+            try:
+                check_text(column, text)
+            except FormFault as fault:
+                yield row.fault(column, f"fault.{fault.code}", **fault.facts)

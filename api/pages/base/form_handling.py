@@ -1,0 +1,212 @@
+"""Handling of submitted forms: perform the act, then redirect or show the errors.
+
+``forms.py`` parses the fields. ``answer_form`` performs the act and redirects with the receipt, or
+renders the form again with the typed values and the error message.
+"""
+
+import inspect
+from collections.abc import Awaitable, Callable
+from contextlib import suppress
+from functools import partial
+from typing import Any, TypeVar
+from urllib.parse import quote
+
+from starlette.concurrency import run_in_threadpool
+from starlette.responses import Response
+
+from api.errors import status_of
+from api.pages.base.concurrent_changes import news_before
+from api.pages.base.context import Desk, ProofNeeded
+from api.pages.base.forms import (
+    LETTERS_KEPT,
+    LETTERS_OF_A_PLACE,
+    PAPER_FIELD,
+    AnyReceipt,
+    ConfirmationNeeded,
+    FieldFault,
+    Form,
+    FormFault,
+    Refusal,
+    case_of,
+    count_of,
+    local_path,
+    sent_form,
+)
+from api.web.middleware.request_metrics import note_refusal
+from suyton.domain.audit import Entry
+from suyton.domain.documents import DocumentReference, is_scan
+from suyton.domain.errors import DomainError, DossierIncomplete, KeyNeeded
+from suyton.persistence.form_drafts import FormDraft
+from workflows.addresses import update_id
+
+Done = TypeVar("Done")
+"""An act's result: a receipt, which the next page shows, or any other value."""
+
+
+ShowPage = Callable[..., Response]
+
+
+def answers_form(
+    page: ShowPage, then: str | Callable[[Any], str] = case_of
+) -> Callable[[Callable[..., Any]], Any]:
+    """Turn a function that handles a ``form`` into a route; see :func:`answer_form`.
+
+    ``page`` is the route that renders the form. It receives those of this route's parameters that
+    it declares, and they also fill the braces in ``then``. A function that is not ``async`` runs in
+    a thread.
+    """
+
+    def make_route(doing: Callable[..., Any]) -> Any:
+        signature, page_params = inspect.signature(doing), inspect.signature(page).parameters
+        do = doing if inspect.iscoroutinefunction(doing) else partial(run_in_threadpool, doing)
+
+        async def answer(**given: Any) -> Response:
+            quoted = {name: quote(one) for name, one in given.items() if isinstance(one, str)}
+            return await answer_form(
+                given["desk"],
+                lambda form: do(form=form, **given),
+                then=then.format(**quoted) if isinstance(then, str) else then,
+                again=partial(page, **{name: given[name] for name in given if name in page_params}),
+            )
+
+        # FastAPI reads the route's parameters from its signature.
+        route_params = [one for one in signature.parameters.values() if one.name != "form"]
+        answer.__signature__ = inspect.Signature(route_params, return_annotation=Response)  # type: ignore[attr-defined]
+        answer.__name__ = doing.__name__
+        return answer
+
+    return make_route
+
+
+async def answer_form(
+    desk: Desk,
+    doing: Callable[[Form], Awaitable[Done]],
+    *,
+    then: str | Callable[[Done], str],
+    again: ShowPage,
+) -> Response:
+    """Handle the submitted form with ``doing``, and redirect to ``then``.
+
+    If the form is refused or needs confirmation, render it with ``again`` instead.
+    """
+    form = await sent_form(desk.request)
+    try:
+        answer = await _answer(desk, form, doing, then)
+        if isinstance(answer, Response):
+            return answer
+        desk.refusal = answer
+        return await run_in_threadpool(again)
+    finally:
+        await form.fields.close()
+
+
+async def _answer(
+    desk: Desk,
+    form: Form,
+    doing: Callable[[Form], Awaitable[Done]],
+    then: str | Callable[[Done], str],
+) -> Response | Refusal:
+    try:
+        form.check(desk.csrf)
+        if form.text("review") == "keep":
+            await store_files(desk, form)
+            await run_in_threadpool(keep_draft, desk, form)
+            return desk.go_on(local_path(desk.asked.get("then", desk.place)))
+        if news := await run_in_threadpool(_find_news, desk, form):
+            await store_files(desk, form)  # so that the user need not upload them again
+            raise FormFault("case_moved", **desk.entry_facts(news))
+        if form.text("review") == "change":
+            form.stored[:] = form.kept
+            raise ConfirmationNeeded
+        done = await doing(form)
+    except ConfirmationNeeded as needed:
+        return Refusal("", form, 200, form.text("key"), tuple(form.stored), review=needed.review)
+    except FormFault as fault:
+        note_refusal(desk.request, fault.code)
+        faults = tuple(FieldFault(desk.say_fault(one), one.field) for one in fault.faults)
+        return Refusal(faults[0].sentence, form, 422, papers=tuple(form.stored), faults=faults)
+    except KeyNeeded:
+        with suppress(FormFault):  # save a draft, to restore after the passkey prompt
+            await run_in_threadpool(keep_draft, desk, form)
+        raise ProofNeeded(desk, then if isinstance(then, str) else "") from None
+    except DomainError as error:
+        note_refusal(desk.request, error.code)
+        status = status_of(error)
+        # Temporal may have accepted the act despite the timeout, so a retry reuses the key.
+        key = form.text("key") if status == 503 else ""
+        sentence, faults = await run_in_threadpool(_say_refusal, desk, error, form)
+        return Refusal(sentence, form, status, key, tuple(form.stored), faults)
+    forget = desk.parts.database.form_drafts.forget
+    await run_in_threadpool(forget, desk.actor.account_id, desk.place, form.act)
+    receipt = done if isinstance(done, AnyReceipt) else None
+    if onward := form.text("onward"):
+        return desk.go_on(local_path(onward), receipt)
+    return desk.go_on(then if isinstance(then, str) else then(done), receipt)
+
+
+async def store_files(desk: Desk, form: Form) -> tuple[DocumentReference, ...]:
+    """Store the uploaded files, and add those from an earlier attempt at the same form."""
+    form.stored[:] = form.kept
+    uploaded: list[DocumentReference] = []
+    for kind, upload in form.uploads:
+        try:
+            paper = await desk.parts.take_in(upload, kind, desk.actor.account_id, desk.now)
+        except DomainError as refusal:
+            refusal.concerns = (f"{PAPER_FIELD}{kind}",)
+            raise
+        # A new file replaces those stored for the same kind; a scan can be several photos.
+        pages = uploaded if is_scan(kind) else []
+        form.stored[:] = [kept for kept in form.stored if kept.kind != kind or kept in pages]
+        form.stored.append(paper)
+        uploaded.append(paper)
+    return tuple(form.stored)
+
+
+def keep_draft(desk: Desk, form: Form) -> None:
+    """Save the form as a draft, unless it contains a secret or a vote.
+
+    Raises:
+        FormFault: the draft is too long.
+    """
+    if form.is_secret or not form.act:
+        return
+    typed = tuple(form.typed)
+    length = sum(len(name) + len(value) for name, value in typed)
+    if length > LETTERS_KEPT or len(desk.place + form.act) > LETTERS_OF_A_PLACE:
+        raise FormFault("draft_too_long")
+    draft = FormDraft(
+        desk.actor.account_id,
+        desk.place,
+        form.act,
+        desk.about or desk.case_title(desk.case),
+        typed,
+        tuple(form.stored),
+        desk.now,
+    )
+    desk.parts.database.form_drafts.keep(draft)
+    desk.saved_at = desk.now
+
+
+def _find_news(desk: Desk, form: Form) -> Entry | None:
+    """Find an audit entry, newer than the form's page, that might change the user's mind.
+
+    Return None if this same form has already been recorded.
+    """
+    seen = count_of(form.text("seen"))
+    if not desk.case or seen is None:
+        return None
+    entries = desk.parts.database.watching.since(desk.case, seen)
+    if update_id(desk.actor.account_id, form.text("key")) in {one.key for one in entries}:
+        return None
+    return news_before(form.act, entries, desk.actor, desk.now)
+
+
+def _say_refusal(desk: Desk, error: DomainError, form: Form) -> tuple[str, tuple[FieldFault, ...]]:
+    """Return a refusal's message, and the field errors to show in the form."""
+    sentence = desk.refused(error)
+    if isinstance(error, DossierIncomplete):
+        missing = (f"{PAPER_FIELD}{kind}" for kind in error.facts["missing"].split(", "))
+        lacking = desk.say("fault.paper_missing")
+        return sentence, tuple(FieldFault(lacking, field) for field in missing)
+    field = next((one for one in error.concerns if one in form.fields), "")
+    return sentence, (FieldFault(sentence, field),)

@@ -1,0 +1,163 @@
+"""The plan of a spreadsheet import: its steps, ambiguous names and errors."""
+
+from collections.abc import Container, Coroutine, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import partial
+from typing import Any
+
+from api.pages.base.context import Desk
+from api.pages.base.forms import Form
+from api.pages.base.grouping import group_by
+from suyton.domain.audit import Receipt, sum_of
+from suyton.domain.errors import NameHasLineBreak, SignUnprintable
+from suyton.domain.names import KnownNames, write_small
+from suyton.spreadsheets.choice_lists import ListEntry
+from suyton.spreadsheets.sheet_reading import CellFault
+from suyton.spreadsheets.table_finding import PassedRow
+
+
+@dataclass(frozen=True)
+class ListStep:
+    """One act of an import."""
+
+    what: str
+    """A wording key under `list_step`, such as `unit`, `bloc` or `person`."""
+    whom: tuple[str, ...]
+    act: partial[Coroutine[Any, Any, Receipt]]
+    """The call that does the act, with every argument but the idempotency key."""
+
+    @property
+    def content_hash(self) -> str:
+        """The hash by which a confirmation names the step that its preview showed."""
+        return sum_of(self.what, self.whom, self.act.keywords)[:16]
+
+    async def take(self, key: str) -> Receipt:
+        """Do the act, under an idempotency key derived from `key` and the act's content."""
+        content = sum_of(self.act.func.__name__, self.act.keywords)
+        return await self.act(key=f"{key}.{content[:16]}")
+
+
+@dataclass(frozen=True)
+class Doubt:
+    """An imported name that resembles an existing one; the user must say if they are the same."""
+
+    name: str
+    code: str
+    """The code of the existing name."""
+    known: str
+
+    @property
+    def field(self) -> str:
+        """The name of the form field that holds the answer."""
+        return f"alike:{self.name}"
+
+
+@dataclass
+class ListOutcome:
+    """The complete plan of an import."""
+
+    steps: list[ListStep] = field(default_factory=list)
+    known: int = 0
+    """The number of rows that change nothing."""
+    doubts: list[Doubt] = field(default_factory=list)
+    faults: list[CellFault] = field(default_factory=list)
+
+
+NEW = "new"
+"""The answer that means “not the same as the existing name”."""
+
+
+class Recognition:
+    """Matches imported names to codes, and records a `Doubt` for each near match."""
+
+    def __init__(
+        self,
+        known: Mapping[str, Iterable[str]],
+        taken: Container[str],
+        province_id: str,
+        form: Form,
+        doubts: list[Doubt],
+    ) -> None:
+        self._known = KnownNames(known)
+        self._names = {code: next(iter(names)) for code, names in known.items()}
+        self._taken, self._province_id = taken, province_id
+        self._form, self._doubts = form, doubts
+
+    def find_code(self, name: str) -> str:
+        """Return the existing or a new code for a name, and remember it for later rows."""
+        alike = "" if self._known.find(name) else self._known.find_alike(name)
+        if alike in self._names:  # stored already, not just in an earlier row
+            doubt = Doubt(name, alike, self._names[alike])
+            answer = self._form.text(doubt.field)
+            if answer == alike:
+                self._known.add(alike, name)
+            elif answer != NEW and doubt not in self._doubts:
+                self._doubts.append(doubt)
+        code = self._known.find_code(name, self._taken, self._province_id)
+        self._known.add(code, name)
+        return code
+
+
+def find_capitals(row: ListEntry, column: str, *, is_person: bool = False) -> Iterator[CellFault]:
+    """Yield an error if the name in a cell is typed all in capitals."""
+    name = row.values[column]
+    better = write_small(name, is_person=is_person)
+    if better != name:
+        yield row.fault(column, "fault.in_capitals", better=better)
+
+
+def find_unprintable(desk: Desk, row: ListEntry, *columns: str) -> Iterator[CellFault]:
+    """Yield an error for each name in a row that cannot be printed on a paper."""
+    for column in columns:
+        try:
+            desk.parts.papers.renderer.check_name(row.values[column])
+        except (SignUnprintable, NameHasLineBreak) as refusal:
+            yield row.fault(column, f"error.{refusal.code}", **refusal.facts)
+
+
+NAMES_TOLD = 12
+
+
+def tell_steps(desk: Desk, outcome: ListOutcome) -> Iterator[tuple[str, str]]:
+    """Yield the preview rows: each kind of step with its count and names."""
+    by_kind: dict[str, list[str]] = {}
+    doubtful = {one.name for one in outcome.doubts}
+    for step in outcome.steps:
+        if sure := [name for name in step.whom if name not in doubtful]:
+            by_kind.setdefault(step.what, []).extend(sure)
+    for what, names in by_kind.items():
+        yield desk.say(f"list_step.{what}", count=len(names)), _shorten(desk, names, NAMES_TOLD)
+    if outcome.known or not by_kind:
+        yield desk.say("list_step.known"), str(outcome.known)
+
+
+def tell_passed(desk: Desk, passed: Sequence[PassedRow]) -> Iterator[tuple[str, str]]:
+    """Yield preview rows for the skipped spreadsheet rows, grouped by reason."""
+    for why, alike in group_by(passed, lambda one: one.why).items():
+        rows = [f"{one.place} “{one.text[:ROW_TOLD]}”" for one in alike]
+        yield desk.say(f"passed_as.{why}", count=len(rows)), _shorten(desk, rows, NAMES_TOLD)
+
+
+ROW_TOLD = 60
+
+
+def _shorten(desk: Desk, named: Sequence[str], most: int) -> str:
+    shown = "; ".join(named[:most])
+    more = len(named) - most
+    return desk.say("page.entry_list.more", names=shown, count=more) if more > 0 else shown
+
+
+def group_faults(desk: Desk, faults: Iterable[CellFault]) -> list[str]:
+    """Format each distinct error once, with the cells in which it occurs."""
+    places: dict[str, list[str]] = {}
+    for one in faults:
+        places.setdefault(desk.say(one.sentence, **one.facts), []).append(one.place)
+    cells_by_message = {
+        message: _shorten(desk, cells, CELLS_TOLD) for message, cells in places.items()
+    }
+    return [
+        ": ".join(filter(None, (cells, message))) for message, cells in cells_by_message.items()
+    ]
+
+
+CELLS_TOLD = 5

@@ -1,0 +1,44 @@
+"""The review of a form: a page shows what the act will do, and its confirmation carries the hash.
+
+On confirmation the review is computed again. If it differs, it is shown again and nothing is done.
+"""
+
+from collections.abc import Callable
+
+from starlette.concurrency import run_in_threadpool
+
+from api.pages.base.context import Desk
+from api.pages.base.forms import ConfirmationNeeded, Form, FormFault, Review
+from suyton.domain.errors import DomainError
+from workflows.addresses import update_id
+
+
+async def check_reviewed(
+    desk: Desk, form: Form, describe: Callable[[], Review], *, is_required: bool = False
+) -> None:
+    """Raise ConfirmationNeeded if the form asks for a review, or confirms one that is outdated.
+
+    ``describe`` runs in a thread and may refuse the act. With ``is_required`` the review is shown
+    even to a form that does not ask for it.
+    """
+    if is_required or form.asks_for_review or form.is_confirmation:
+        await run_in_threadpool(_compare, desk, form, describe)
+
+
+def _compare(desk: Desk, form: Form, describe: Callable[[], Review]) -> None:
+    try:
+        review = describe()
+        if review.content_hash not in form.many("confirms"):
+            raise ConfirmationNeeded(review)
+    except (ConfirmationNeeded, DomainError, FormFault):
+        # A confirmation that is sent twice finds the changes of its own act.
+        if not is_repeated(desk, form):
+            raise
+
+
+def is_repeated(desk: Desk, form: Form) -> bool:
+    """Tell whether the form is a confirmation whose act is already recorded."""
+    account_id = desk.actor.account_id
+    return form.is_confirmation and desk.parts.records.has_act(
+        account_id, update_id(account_id, form.key)
+    )

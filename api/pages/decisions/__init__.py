@@ -1,0 +1,1 @@
+"""Pages for drafting, signing and issuing decisions."""

@@ -1,0 +1,298 @@
+"""Pages for reading, signing and sealing decisions, singly or in batches.
+
+One confirmation signs one paper or hundreds. A paper counts as read when the user says so, or signs
+it while it is displayed; merely viewing it records nothing. Unread papers can be signed only from
+the page that lists them.
+"""
+
+from collections import Counter
+from collections.abc import Iterable
+from dataclasses import dataclass
+from functools import cache, partial
+from urllib.parse import quote
+
+from pydantic import SecretStr
+from starlette.concurrency import run_in_threadpool
+from starlette.responses import RedirectResponse, Response
+
+from api.pages.base.act_forms import build_form, read_act
+from api.pages.base.context import Desk, Proved
+from api.pages.base.form_handling import answers_form
+from api.pages.base.forms import AnyReceipt, Form, FormFault, secret_of
+from api.pages.decisions.decisions import looked_at, shares_register
+from api.pages.decisions.signing_options import find_signing_options
+from api.services.papers.of_decisions import with_expected_prizes
+from api.services.visibility import check_sight, may_read_decision, own_batch, own_certificates
+from api.web.routing import page_router
+from suyton.domain.authority import Assignment, Role
+from suyton.domain.decision.certificates import seal_of
+from suyton.domain.decision.decision import Decision, DecisionStage
+from suyton.domain.decision.requests import SendBack
+from suyton.domain.decision.signing import (
+    UNDER_WAY,
+    BatchAct,
+    OpenedPaper,
+    SigningBatch,
+    sum_of_words,
+)
+from suyton.domain.decision.signing_mode import SigningMode
+from suyton.domain.task import Task
+from suyton.persistence.todos import Todo
+
+router = page_router("/signing")
+
+REFRESH_SECONDS = 2
+LISTED_AT_ONCE = 500
+"""The maximum number of papers listed. Those due later appear once these are done."""
+
+
+@dataclass(frozen=True)
+class DecisionToSign:
+    """A decision that awaits the user's signature or seal, and whether they have read it."""
+
+    task: Task
+    decision: Decision
+    reading: OpenedPaper | None
+    lacks_number: bool = False
+    """Whether the records clerk has to enter its number first."""
+
+    @property
+    def is_read(self) -> bool:
+        return self.reading is not None and self.reading.is_of(self.decision)
+
+    @property
+    def is_left(self) -> bool:
+        return self.reading is not None and self.reading.is_left
+
+    @property
+    def is_due(self) -> bool:
+        """Whether it is included when all papers are signed or issued together."""
+        return not self.is_left and not self.lacks_number
+
+    @property
+    def words(self) -> str:
+        """The hash of the decision's content, which the form sends back to detect changes."""
+        return sum_of_words(self.decision)
+
+    @property
+    def address(self) -> str:
+        """The URL of the signing page with this paper displayed."""
+        return f"/signing?act={self.task.act}&decision_id={quote(self.decision.id)}"
+
+
+@router.get("")
+def show_signing_desk(desk: Proved, act: str = "", decision_id: str = "") -> Response:
+    """Show the requested paper, else the first unread one, beside the list of those waiting."""
+    waiting = Counter(task.act for task in desk.tasks if task.act in set(BatchAct))
+    batch_act = BatchAct(act if act in waiting else next(iter(waiting), BatchAct.SIGN))
+    pending = _list_papers(desk, batch_act)
+    current = next((one for one in pending if one.decision.id == decision_id), None)
+    current = current or next(
+        (one for one in pending if not one.is_read), next(iter(pending), None)
+    )
+    signing = find_signing_options(desk, current.decision) if current else None
+    return desk.page(
+        "signing/desk.html",
+        act=batch_act,
+        waiting=waiting,
+        laid=pending,
+        place=next(
+            (at for at, one in enumerate(pending) if current and one.task == current.task), 0
+        ),
+        assignment=_assignment(desk, current.decision) if current else None,
+        next_number=desk.parts.records.next_number(current.decision, desk.register_year)
+        if current and current.decision.stage is DecisionStage.SIGNED
+        else "",
+        signing=signing,
+        others=[] if current else _list_other_todos(desk),
+        may_try=signing.has_certificate if signing else _may_try(desk),
+        returning=build_form(desk, SendBack) if batch_act is BatchAct.SIGN else None,
+        honoured=partial(count_honoured, desk),
+        batches=desk.parts.database.signing_batches.latest(desk.actor.account_id),
+        **(looked_at(desk, current.decision) if current else {}),
+    )
+
+
+@router.get("/all")
+def review_all(desk: Proved, act: BatchAct = BatchAct.SIGN) -> Response:
+    """List all waiting papers, unread first, to sign or issue with one confirmation."""
+    taken = [one for one in _list_papers(desk, act) if one.is_due]
+    if taken and not find_signing_options(desk, taken[0].decision).has_key:
+        return RedirectResponse(taken[0].address, 303)  # a batch needs a key in the service
+    return desk.page("signing/all.html", act=act, taken=taken)
+
+
+def _may_try(desk: Desk) -> bool:
+    """Return whether the user has a certificate to test, in a province that signs digitally."""
+    mode = desk.parts.papers.office_of.own(desk.province_id).signing.mode
+    own = own_certificates(desk.parts.database.certificates, desk.actor, desk.now)
+    return bool(own) and mode is not SigningMode.PAPER
+
+
+def _list_other_todos(desk: Desk) -> list[Todo]:
+    """List this person's tasks on decisions that are done on the decision's own page."""
+    if not any(one.subject.startswith("decision:") for one in desk.tasks):
+        return []
+    every = desk.parts.records.todos(desk.actor, desk.now)
+    return [one for one in every if one.task.subject.startswith("decision:")]
+
+
+def _list_papers(desk: Desk, act: BatchAct) -> tuple[DecisionToSign, ...]:
+    """List the decisions that await this act by the user, soonest due first."""
+    tasks = {task.subject.removeprefix("decision:"): task for task in desk.tasks if task.act == act}
+    ids = list(tasks)[:LISTED_AT_ONCE]
+    found = desk.parts.records.decisions_by_id(ids)
+    read_ = desk.parts.database.read_papers.of(desk.actor.account_id, ids)
+    priced = with_expected_prizes(
+        desk.parts.papers, (found[one] for one in ids if one in found), desk.now
+    )
+    is_shared = cache(partial(shares_register, desk))
+
+    def lacks_number(one: Decision) -> bool:
+        return one.stage is DecisionStage.SIGNED and is_shared(one.province_id)
+
+    return tuple(
+        DecisionToSign(tasks[one.id], one, read_.get(one.id), lacks_number(one)) for one in priced
+    )
+
+
+def _assignment(desk: Desk, decision: Decision) -> Assignment | None:
+    """Find the assignment under which the user signs for the Chairman now.
+
+    Return None if the Chairman signs, or if there is no assignment.
+    """
+    if decision.signer_role is Role.CHAIRMAN:
+        return None
+    register = desk.parts.database.register
+    return register.assignment_for(desk.actor.account_id, decision.province_id, desk.now)
+
+
+def count_honoured(desk: Desk, decisions: Iterable[Decision]) -> str:
+    """Count the recipients by kind of subject, as in “36 tập thể, 2 cá nhân”."""
+    counted = Counter(one.subject_kind for decision in decisions for one in decision.standing)
+    return ", ".join(
+        f"{count} {desk.term('subject_kind', kind).lower()}" for kind, count in counted.items()
+    )
+
+
+def _show_again(desk: Desk) -> Response:
+    form = desk.sent
+    if form.text("unread"):
+        return review_all(desk, form.one_of("act", BatchAct))
+    return show_signing_desk(desk, form.act, form.text("here"))
+
+
+@router.post("")
+@answers_form(_show_again, lambda batch: f"/signing/{batch.id}")
+async def begin_signing(desk: Proved, form: Form) -> SigningBatch:
+    """Start a signing batch and redirect to its progress. A wrong PIN starts nothing."""
+    act, here = form.one_of("act", BatchAct), form.text("here")
+    read_ids = [here] if form.text("which") == "this" else form.text("decision_id").split()
+    decision_ids = [*read_ids, *form.text("unread").split()]
+    if not decision_ids:
+        raise FormFault("nothing_ticked")
+    secret = secret_of(form)
+    if here in read_ids and form.text("words"):
+        await run_in_threadpool(_note_read, desk, form, here)
+    holder = await run_in_threadpool(_holder, desk, act, read_ids)
+    person = desk.actor.account_id
+    await desk.parts.acts.signing.check_ready(person, holder, secret, desk.now)
+    return await desk.parts.batch_signer.begin(
+        desk.actor,
+        form.key,
+        act,
+        decision_ids,
+        SecretStr(secret),
+        publish=form.text("publish") == "yes",
+    )
+
+
+def _note_read(desk: Desk, form: Form, decision_id: str) -> None:
+    """Record that the user has read the displayed file, if the decision still awaits them.
+
+    Raises FormFault if the decision has changed since.
+    """
+    if not _waits(desk, decision_id):
+        return
+    found = desk.find_decision(decision_id)
+    (decision,) = with_expected_prizes(desk.parts.papers, [found], desk.now)
+    if form.needed("words") != sum_of_words(decision):
+        raise FormFault("changed_since_read", names=desk.decision_name(decision))
+    desk.parts.database.read_papers.note(desk.actor.account_id, decision, form.needed("sha256"))
+
+
+def _holder(desk: Desk, act: BatchAct, read_ids: list[str]) -> str:
+    """Return the holder of the key to sign with: the user, or the province's seal.
+
+    Raises FormFault if a paper has changed since it was read.
+    """
+    pending = {one.decision.id: one for one in _list_papers(desk, act)}
+    changed = [
+        pending[one].decision for one in read_ids if one in pending and not pending[one].is_read
+    ]
+    if changed:
+        raise FormFault("changed_since_read", names="; ".join(map(desk.decision_name, changed)))
+    if act is BatchAct.ISSUE and pending:
+        return seal_of(next(iter(pending.values())).decision.province_id)
+    return desk.actor.account_id
+
+
+@router.post("/papers/{decision_id}/reading")
+@answers_form(show_signing_desk, "/signing?act={act}")
+def note_paper_read(decision_id: str, desk: Proved, form: Form, act: str = "") -> None:
+    """Mark the paper as read, and go to the next unread one."""
+    _note_read(desk, form, decision_id)
+
+
+_show_to_sign = partial(show_signing_desk, act=BatchAct.SIGN)
+
+
+def _waits(desk: Desk, decision_id: str) -> bool:
+    """Return whether the user has a task on the decision."""
+    return f"decision:{decision_id}" in {one.subject for one in desk.tasks}
+
+
+@router.post("/papers/{decision_id}/leaving")
+@answers_form(_show_to_sign, "/signing?decision_id={decision_id}")
+def leave_for_later(decision_id: str, desk: Proved, form: Form) -> None:
+    """Leave the paper for later, or take it up again."""
+    check_sight(_waits(desk, decision_id), "decision", decision_id)
+    left, read_papers = form.is_yes("is_left"), desk.parts.database.read_papers
+    read_papers.leave(desk.actor.account_id, decision_id, left)
+
+
+@router.post("/papers/{decision_id}/acts/send_back")
+@answers_form(_show_to_sign, "/signing")
+async def send_paper_back(decision_id: str, desk: Proved, form: Form) -> AnyReceipt:
+    """Return the displayed paper to its drafter, and go to the next one."""
+    return await desk.parts.acts.do(decision_id, form.key, read_act(form, SendBack, desk.actor))
+
+
+@router.get("/{batch_id}")
+def show_batch(batch_id: str, desk: Proved) -> Response:
+    """Show a batch's progress. The page refreshes itself while the batch runs."""
+    batch = own_batch(desk.parts.database.signing_batches, desk.actor, batch_id)
+    standing = batch.standing(desk.now)
+    return desk.page(
+        "signing/batch.html",
+        batch=batch,
+        standing=standing,
+        under_way=standing in UNDER_WAY,
+        decisions=_readable(desk, [one.decision_id for one in batch.items]),
+        left=sum(task.act == batch.act for task in desk.tasks),
+        refresh=REFRESH_SECONDS if standing in UNDER_WAY else 0,
+    )
+
+
+def _readable(desk: Desk, ids: Iterable[str]) -> dict[str, Decision]:
+    """Load those decisions that the user may read, since a batch can name any id."""
+    found = desk.parts.records.decisions_by_id(ids)
+    return {one.id: one for one in found.values() if may_read_decision(desk.sight, one)}
+
+
+@router.post("/{batch_id}/stop")
+@answers_form(show_batch, "/signing/{batch_id}")
+def stop_signing(batch_id: str, desk: Proved, form: Form) -> None:
+    """Stop the batch from starting on any further paper."""
+    own_batch(desk.parts.database.signing_batches, desk.actor, batch_id)
+    desk.parts.database.signing_batches.ask_stop(batch_id)

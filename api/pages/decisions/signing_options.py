@@ -1,0 +1,58 @@
+"""What the pages offer a person for signing or sealing one decision."""
+
+from dataclasses import dataclass, replace
+from urllib.parse import quote
+
+from api.pages.base.context import Desk
+from suyton.domain.decision.certificates import seal_of
+from suyton.domain.decision.decision import Decision, DecisionAct, DecisionStage
+from suyton.domain.decision.signing_mode import SigningWays
+
+
+@dataclass(frozen=True)
+class SigningOptions:
+    """How the next signature can be made: the signer's on a draft, afterwards the office's seal."""
+
+    ways: SigningWays
+    has_key: bool
+    """Whether the service holds the key. Without one no page asks for a PIN."""
+    has_certificate: bool
+    print_url: str
+    """The draft to print for signing; empty where it cannot be signed on paper."""
+    is_overtaken: bool = False
+    """Whether it is a draft that changes an award that can no longer be changed."""
+
+    @property
+    def is_digital(self) -> bool:
+        """Whether to offer a digital signature, by the key in the service or by outside software."""
+        return self.ways.digital and (self.has_key or self.has_certificate)
+
+    @property
+    def hidden_acts(self) -> set[DecisionAct]:
+        """The acts that would be refused, or could not be completed."""
+        digital = {DecisionAct.PREPARE, DecisionAct.SIGN, DecisionAct.HAND_IN}
+        hidden = set() if self.is_digital else digital
+        return hidden if self.ways.on_paper else hidden | {DecisionAct.ISSUE_ON_PAPER}
+
+
+def find_signing_options(desk: Desk, decision: Decision) -> SigningOptions:
+    """Look up the province's signing mode, and the key and certificate needed next."""
+    ways = desk.parts.database.laid_drafts.ways_of(decision, desk.now)
+    if decision.stage is not DecisionStage.IN_SIGNING:
+        has_key = desk.parts.has_key(seal_of(decision.province_id))
+        ways = replace(ways, digital=True, on_paper=False)
+        return SigningOptions(ways, has_key, ways.seal_has_certificate, print_url="")
+    if (
+        decision.refers_to
+        and not desk.on
+        and desk.parts.database.laid_drafts.is_overtaken(decision)
+    ):
+        ways = replace(ways, digital=False, on_paper=False)
+        return SigningOptions(ways, False, False, print_url="", is_overtaken=True)
+    has_key, url = desk.parts.has_key(decision.signer_id), print_url(decision)
+    return SigningOptions(ways, has_key, ways.signer_has_certificate, url if ways.on_paper else "")
+
+
+def print_url(decision: Decision) -> str:
+    """Return the URL of the draft as it is printed for signing."""
+    return f"/decisions/{quote(decision.id)}/papers/drawn/printed_draft"

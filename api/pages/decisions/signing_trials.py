@@ -1,0 +1,45 @@
+"""Pages where a signer tries a certificate on a test page before signing real papers."""
+
+from starlette.concurrency import run_in_threadpool
+from starlette.responses import Response
+
+from api.pages.base.context import Desk, Proved
+from api.pages.base.form_handling import answers_form
+from api.pages.base.forms import AnyReceipt, Form, secret_of
+from api.services.papers.sources import PDF, as_file
+from api.services.visibility import own_certificate, own_certificates
+from api.web.middleware.body_limit import takes_files
+from api.web.routing import page_router
+from suyton.domain.decision.certificates import BoundCertificate
+
+router = page_router("/signing/test")
+
+
+@router.get("")
+def show_own_certificates(desk: Proved) -> Response:
+    """List the user's certificates, each with a form to test it."""
+    own = own_certificates(desk.parts.database.certificates, desk.actor, desk.now)
+    return desk.page("signing/test.html", own=own, has_key=desk.parts.has_key)
+
+
+@router.get("/{fingerprint}/papers/test")
+def download_test_page(fingerprint: str, desk: Proved) -> Response:
+    """Download the test page, to sign with external software."""
+    own = _own(desk, fingerprint)
+    return as_file(desk.parts.papers.papers.lay_test(own), PDF, "trang-thu-ky.pdf")
+
+
+def _own(desk: Desk, fingerprint: str) -> BoundCertificate:
+    return own_certificate(desk.parts.database.certificates, desk.actor, fingerprint, desk.now)
+
+
+@router.post("/{fingerprint}")
+@takes_files
+@answers_form(show_own_certificates, "/signing/test")
+async def try_certificate(fingerprint: str, desk: Proved, form: Form) -> AnyReceipt:
+    """Test a certificate: sign the test page with a PIN, or check an uploaded signed copy."""
+    acts, own = desk.parts.acts.signing, await run_in_threadpool(_own, desk, fingerprint)
+    if form.file("signed") or "secret" not in form.fields:
+        signed = await form.needed_file("signed").read()
+        return await acts.tried_outside(desk.actor, form.key, own, signed)
+    return await acts.try_signing(desk.actor, form.key, own, secret_of(form))

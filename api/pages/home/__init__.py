@@ -1,0 +1,1 @@
+"""Home pages, personal settings and live updates."""

@@ -1,0 +1,472 @@
+"""The home page of each role, with the user's tasks."""
+
+from collections import Counter
+from collections.abc import Callable, Container, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime, timedelta
+from functools import partial
+
+from starlette.datastructures import QueryParams
+from starlette.responses import Response
+
+from api.pages.admin.provinces import beginning, set_up
+from api.pages.base.act_forms import list_agencies
+from api.pages.base.bulk_acts import many_address
+from api.pages.base.candidates import CandidateProfile, known_of
+from api.pages.base.context import Desk, SignedIn
+from api.pages.base.exports import FileKind, as_file
+from api.pages.base.forms import count_of
+from api.pages.base.grouping import group_by
+from api.pages.base.nomination_filter import STATIONS, STATIONS_HERE, order_of
+from api.pages.decisions.signing_options import find_signing_options, print_url
+from api.pages.nominations.nomination_list import ROWS, acts_for
+from api.pages.rounds.rounds import may_propose, own_units, rulebook_of
+from api.pages.sittings import convening
+from api.services.papers.of_decisions import with_expected_prizes
+from api.services.queries.explanations import judged_now
+from api.services.visibility import check_sight, may_read, may_read_nomination
+from api.web.routing import page_router
+from suyton.domain.alphabet import place_in_alphabet
+from suyton.domain.authority import BLOC_ROLES, Role, bloc_of, bloc_year_scope
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision.decision import (
+    SIGN_ON_PAPER,
+    SIGNER_TASKS,
+    Decision,
+    DecisionAct,
+    DecisionStage,
+)
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.record.record import Answer
+from suyton.domain.round.bloc_round import BlocRound, round_id
+from suyton.domain.task import Task
+from suyton.persistence.lists import CaseLine, CaseOrder, NominationFilter, StageCount, urgent_first
+from suyton.persistence.register_queries import DecisionFilter, DecisionLine
+from suyton.persistence.todos import Todo, TodoSort
+from suyton.spreadsheets.sheet_writing import Value
+
+router = page_router()
+
+
+def todos(desk: Desk) -> tuple[Todo, ...]:
+    """List the user's tasks with their cases, soonest due first."""
+    return desk.parts.records.todos(desk.actor, desk.now)
+
+
+@router.get("/tasks")
+def show_home(desk: SignedIn) -> Response:
+    """Show the home page of the user's first role, with the tasks of all their roles."""
+    if not desk.appointments:
+        return _without_office(desk)
+    return _HOMES.get(desk.appointments[0].role, _of_unit)(desk)
+
+
+# --- the standing body: a queue ------------------------------------------------------------------
+
+
+@dataclass(frozen=True)
+class TodoGroup:
+    """Tasks under one heading."""
+
+    name: str
+    todos: tuple[Todo, ...]
+
+
+def _of_office(desk: Desk) -> Response:
+    params, records = desk.asked, desk.parts.records
+    sorts, task_filter = records.todo_sorts(desk.actor, desk.now), _sort(params)
+    first = count_of(params.get("from", "")) or 0
+    tasks, urgent = _queue(desk, first, ROWS), _queue(desk, 0, 1) if first else ()
+    left = sum(n for one, n in sorts.items() if one.has(task_filter)) - first - len(tasks)
+    stages = _stages(desk)
+    return desk.page(
+        "home/office.html",
+        every=sorts.total(),
+        late=sum(n for one, n in sorts.items() if one.is_late),
+        chips=list(_chips(params, sorts)),
+        awards=_alike(sorts, "award_id"),
+        acts_waiting=_alike(sorts, "act"),
+        groups=list(_group_tasks(desk, tasks)),
+        further=desk.address_with(**{"from": first + ROWS}) if left > 0 else "",
+        left=left,
+        urgent=next((one for one in urgent or tasks if not one.agencies), None),
+        stages=stages,
+        may_convene=any(one.name == "to_council" and one.cases for one in stages)
+        and bool(convening(desk)),
+        order=order_of(params, CaseOrder.DUE),
+        ticked=params.getlist("nomination_id"),
+        acts=acts_for(desk),
+        letters=_list_letters(desk, tasks),
+        peek=_peek(desk, tasks),
+    )
+
+
+def _list_letters(desk: Desk, tasks: Sequence[Todo]) -> Mapping[str, tuple[int, str]]:
+    """Map each agency consulted by letter to its case count and the URL to enter its answer."""
+    case_ids: dict[str, list[str]] = {}
+    for one in tasks:
+        for agency in one.agencies if one.case else ():
+            case_ids.setdefault(agency, []).append(one.task.subject.removeprefix("nomination:"))
+    with_accounts = {agency for agency, _ in list_agencies(desk)} if case_ids else set()
+    answer = partial(many_address, "answer_consultation", desk.address)
+    return {
+        agency: (len(ids), answer(ids, agency_id=agency))
+        for agency, ids in case_ids.items()
+        if agency not in with_accounts
+    }
+
+
+_ONLY = {
+    "late": TodoSort(is_late=True),
+    "named": TodoSort(is_named=True),
+    "asked": TodoSort(is_asked=True),
+}
+"""The queue's filters other than award and act."""
+
+
+def _sort(given: QueryParams) -> TodoSort:
+    """Parse the queue's filter from the query parameters."""
+    only = _ONLY.get(given.get("only", ""), TodoSort())
+    return replace(only, act=given.get("act", ""), award_id=given.get("award_id", ""))
+
+
+def _queue(desk: Desk, first: int = 0, most: int | None = None) -> tuple[Todo, ...]:
+    """Return a slice of the task queue, filtered and sorted by the query parameters."""
+    given = desk.asked
+    order = order_of(given, CaseOrder.DUE)
+    return desk.parts.records.todos(
+        desk.actor,
+        desk.now,
+        _sort(given),
+        order.by,
+        turned=order.turned,
+        start=first,
+        limit=most,
+    )
+
+
+def _chips(given: QueryParams, sorts: Counter[TodoSort]) -> Iterator[tuple[str, int]]:
+    """Yield the name and count of each filter that matches a task or is active."""
+    for name, task_filter in _ONLY.items():
+        count = sum(n for one, n in sorts.items() if one.has(task_filter))
+        if count or given.get("only") == name:
+            yield name, count
+
+
+def _alike(sorts: Counter[TodoSort], field: str) -> Counter[str]:
+    """Count the tasks by `field`, which is `award_id` or `act`."""
+    found: Counter[str] = Counter()
+    for one, count in sorts.items():
+        found[getattr(one, field)] += count
+    del found[""]
+    return found
+
+
+def _group_tasks(desk: Desk, tasks: Sequence[Todo]) -> Iterator[TodoGroup]:
+    """Group tasks by urgency, or yield one group if the list is not sorted by due date."""
+    if order_of(desk.asked, CaseOrder.DUE).code != CaseOrder.DUE:
+        yield TodoGroup("", tuple(tasks))
+        return
+    week = desk.now.astimezone(HANOI) + timedelta(days=7 - desk.today.weekday())
+    monday = week.replace(hour=0, minute=0, second=0, microsecond=0)
+    found: dict[str, list[Todo]] = {
+        name: [] for name in ("sudden", "late", "week", "later", "asked")
+    }
+    for one in tasks:
+        until = one.task.until
+        soon = "week" if until and until < monday else "later"
+        due = "late" if until and until < desk.now else soon
+        due = "sudden" if one.case and one.case.is_urgent else due
+        found["asked" if one.agencies else due].append(one)
+    yield from (TodoGroup(name, tuple(ones)) for name, ones in found.items() if ones)
+
+
+@dataclass(frozen=True)
+class StationCount:
+    """The number of cases and late cases at a station, and since when the oldest is there."""
+
+    name: str
+    cases: int
+    late: int
+    oldest: datetime | None
+    address: str
+
+
+def _stages(desk: Desk) -> list[StationCount]:
+    """Count all open cases by station, and one year's forwarded and awarded cases.
+
+    That year is the first working year with cases, or else the latest year with any.
+    """
+    records = desk.parts.records
+    years_with_cases = records.years(desk.sight)
+    year = next(
+        (one for one in (*desk.years, *reversed(years_with_cases)) if one in years_with_cases),
+        desk.year,
+    )
+    ended = (*STATIONS["forwarded"], *STATIONS["honoured"])
+    of_year = NominationFilter(year=year, stages=ended, visible_to=desk.sight)
+    found = {
+        **records.stages(NominationFilter(is_open=True, visible_to=desk.sight), desk.now),
+        **records.stages(of_year, desk.now),
+    }
+    return [
+        _station(name, [found[s] for s in stages if s in found], year)
+        for name, stages in STATIONS.items()
+    ]
+
+
+def _station(name: str, counts: Sequence[StageCount], year: int) -> StationCount:
+    of_year = "" if name in STATIONS_HERE else f"&year={year}"
+    return StationCount(
+        name,
+        sum(one.cases for one in counts),
+        sum(one.late for one in counts),
+        min((one.oldest for one in counts if one.oldest), default=None),
+        f"/nominations?stage={name}{of_year}",
+    )
+
+
+@dataclass(frozen=True)
+class CasePreview:
+    """The summary of a case shown next to the task queue."""
+
+    todo: Todo
+    because: str
+    """The legal clause behind the deadline; empty if a person set the deadline."""
+    case: Nomination | None = None
+    known: CandidateProfile | None = None
+    """The unit's rank and score in its bloc."""
+    answers: Mapping[Answer, int] | None = None
+    """How many conditions are met, not met and unclear."""
+
+
+def _peek(desk: Desk, tasks: Sequence[Todo]) -> CasePreview | None:
+    """Build the preview of the case in the query parameter `case`, or of the first task."""
+    named = desk.asked.get("case", "")
+    found = next((one for one in tasks if one.task.subject == named), None)
+    todo = found or next(iter(tasks), None)
+    if todo is None:
+        return None
+    source = desk.dues.behind([todo.task])[todo.task]
+    because = source.source if source else ""
+    if todo.case is None:
+        return CasePreview(todo, because)
+    case = desk.parts.records.nomination(todo.case.id)
+    check_sight(may_read_nomination(desk.sight, case), "nomination", case.id)
+    profile = known_of(desk.parts.records, (case,))[case.id]
+    return CasePreview(todo, because, case, profile, _answers(desk, case))
+
+
+def _answers(desk: Desk, case: Nomination) -> Mapping[Answer, int] | None:
+    """Count an open case's conditions by answer; None if the user may not read the record."""
+    if case.is_closed or not may_read(desk.sight, case.unit_id):
+        return None
+    rulebook = rulebook_of(desk, case)
+    if rulebook is None:
+        return None
+    judged = judged_now(desk.parts.database.subject_records, case, rulebook, desk.now, desk.sight)
+    verdict = judged.verdict
+    return Counter(
+        one.answer for one in verdict.findings if one.ground_id in ("", verdict.ground_id)
+    )
+
+
+COLUMNS = ("about", "award", "what", "since", "until")
+
+
+@router.get("/tasks.{kind}")
+def export_tasks(kind: FileKind, desk: SignedIn) -> Response:
+    """Export the filtered task queue as a file."""
+    rows = (_row(desk, one) for one in _queue(desk))
+    return as_file(desk, kind, f"viec-can-lam-{desk.today:%Y-%m-%d}", COLUMNS, rows)
+
+
+def _row(desk: Desk, one: Todo) -> tuple[Value, ...]:
+    return (
+        one.title,
+        desk.term("award", one.award_id) if one.award_id else "",
+        desk.todo(one.task.act),
+        desk.day_of(one.task.since),
+        desk.day_of(one.task.until) if one.task.until else None,
+    )
+
+
+# --- units and blocs -----------------------------------------------------------------------------
+
+MOST_SHOWN, MOST_READ = 40, 500
+HONOURS_SHOWN = 6
+ALIKE = 3
+"""Up to this many similar cases are listed by name; more are collapsed into one row."""
+
+
+def _of_unit(desk: Desk) -> Response:
+    """Render a unit's home: tasks, open cases, rounds open for proposals, and awards won."""
+    units = desk.actor.scopes(Role.UNIT_OFFICER, desk.now)
+    records = desk.parts.records
+    under_way = NominationFilter(unit_ids=units, is_open=True, visible_to=desk.sight)
+    honoured = NominationFilter(unit_ids=units, stages=STATIONS["honoured"], visible_to=desk.sight)
+    rounds = _rounds(desk)
+    cases = records.lines(under_way, limit=MOST_READ).items if units else ()
+    led = [(one, _next_step(desk, one)) for one in rounds if _leads(desk, one)]
+    waiting = [one for one in todos(desk) if one.task not in {task for _, task in led}]
+    alike = _alike_cases(cases)
+    pieces = group_by(waiting, lambda one: one.task.piece)
+    return desk.page(
+        "home/unit.html",
+        units=units,
+        todos=[first for first, *_ in pieces.values()],
+        together=Counter(one.task.piece for one in waiting),
+        led=led,
+        unopened=_list_unopened(desk),
+        open_rounds=[one for one in rounds if _may_propose(desk, one)],
+        cases=alike[:MOST_SHOWN],
+        has_more=len(alike) > MOST_SHOWN or len(cases) == MOST_READ,
+        sent=Counter(one.round_id for one in cases),
+        honours=records.lines(honoured, limit=HONOURS_SHOWN).items if units else (),
+        stations=[*STATIONS_HERE, "honoured"],
+        step_of={stage: n for n, stages in enumerate(STATIONS_HERE.values()) for stage in stages},
+    )
+
+
+def _alike_cases(cases: Sequence[CaseLine]) -> list[tuple[CaseLine, int]]:
+    """Return (case, count) rows, collapsing many cases of one award and stage into one row."""
+    found = group_by(
+        urgent_first(cases), lambda one: (one.award_id, one.stage, one.subject_kind, one.is_urgent)
+    )
+    return [
+        row
+        for ones in found.values()
+        for row in ([(ones[0], len(ones))] if len(ones) > ALIKE else [(one, 1) for one in ones])
+    ]
+
+
+def _rounds(desk: Desk) -> list[BlocRound]:
+    """List the open rounds of the blocs that the user belongs to or leads, latest year first."""
+    found = desk.parts.records.rounds_under_way(desk.sight.round_ids)
+    return sorted(found, key=lambda one: (-one.year, place_in_alphabet(one.bloc_name)))
+
+
+def _list_unopened(desk: Desk) -> list[tuple[str, int]]:
+    """List the (bloc id, working year) pairs that the user leads and that have no round yet."""
+    led = {scope for role in BLOC_ROLES for scope in desk.actor.scopes(role, desk.now)}
+    years = [
+        (bloc_of(one), year)
+        for year in desk.years
+        for one in sorted(led)
+        if one.endswith(f"/{year}")
+    ]
+    begun = desk.parts.records.rounds_by_id(round_id(*one) for one in years) if years else {}
+    return [one for one in years if round_id(*one) not in begun]
+
+
+def _leads(desk: Desk, round_: BlocRound) -> bool:
+    scope = bloc_year_scope(round_.bloc_id, round_.year)
+    return any(desk.actor.holds(role, scope, desk.now) for role in BLOC_ROLES)
+
+
+def _next_step(desk: Desk, round_: BlocRound) -> Task | None:
+    """Return the user's next task as the round's leader or deputy, if any."""
+    own = (one for one in desk.tasks if one.subject == round_.chain and one.role in BLOC_ROLES)
+    return next(own, None)
+
+
+def _may_propose(desk: Desk, round_: BlocRound) -> bool:
+    return any(may_propose(round_, unit) for unit in own_units(desk, round_))
+
+
+# --- signers, clerks, council members, auditors and administrators --------------------------------
+
+
+def _of_papers(desk: Desk) -> Response:
+    """Render the home of signers and clerks: papers to sign or seal, with their totals."""
+    every = todos(desk)
+    ids = [one.task.subject.removeprefix("decision:") for one in every if _is_paper(one)]
+    drafts = desk.parts.records.decisions_by_id(ids).values()
+    found = {one.chain: one for one in with_expected_prizes(desk.parts.papers, drafts, desk.now)}
+    papers = [(one, found[one.task.subject]) for one in every if _is_paper(one)]
+    is_clerk = bool(desk.actor.scopes(Role.RECORDS_CLERK, desk.now))
+    return desk.page(
+        "home/papers.html",
+        papers=papers,
+        doing=_name_work(desk, *papers[0]) if papers else "",
+        print_url=print_url,
+        money=sum(decision.total_vnd for _, decision in papers),
+        named=sum(len(decision.standing) for _, decision in papers),
+        todos=[one for one in every if not _is_paper(one)],
+        laid=_list_printable(desk, found) if is_clerk else (),
+        archive=f"/provinces/{desk.province_id}/archive" if is_clerk else "",
+    )
+
+
+def _is_paper(one: Todo) -> bool:
+    acts = (*SIGNER_TASKS, DecisionAct.ISSUE, DecisionAct.ISSUE_ON_PAPER)
+    return one.task.subject.startswith("decision:") and one.task.act in acts
+
+
+def _name_work(desk: Desk, first: Todo, decision: Decision) -> str:
+    """Return the act that heads the page: the first task's, or signing on paper if need be."""
+    if first.task.act == DecisionAct.SIGN:
+        options = find_signing_options(desk, decision)
+        if options.ways.on_paper and not options.is_digital:
+            return SIGN_ON_PAPER
+    return first.task.act
+
+
+def _list_printable(desk: Desk, tasked: Container[str]) -> list[DecisionLine]:
+    """List the drafts that the clerk has no task for, but that may still come back on paper."""
+    policy = desk.parts.papers.office_of.own(desk.province_id).signing
+    in_signing = DecisionFilter(stage=DecisionStage.IN_SIGNING, visible_to=desk.sight)
+    return [
+        one
+        for one in desk.parts.records.decision_lines(in_signing).items
+        if f"decision:{one.id}" not in tasked and policy.ways_for(one.stage_since).on_paper
+    ]
+
+
+def _of_council(desk: Desk) -> Response:
+    """Render a council member's home: open votes and upcoming sittings."""
+    sittings = desk.parts.records.sittings_under_way(desk.sight)
+    return desk.page(
+        "home/council.html",
+        todos=todos(desk),
+        sittings=sittings,
+        about={
+            subject: one for one in sittings for subject in (one.chain, f"ballot:{one.ballot_id}")
+        },
+    )
+
+
+def _of_auditor(desk: Desk) -> Response:
+    """Render an auditor's home, with links to common audit log searches."""
+    links = [
+        (f"/history?act={deed}", icon, desk.term("question", deed)) for deed, icon in QUESTIONS
+    ]
+    return desk.page("home/auditor.html", todos=todos(desk), questions=links)
+
+
+QUESTIONS = (
+    ("signed", "pen"),
+    ("returned", "back"),
+    ("refused", "no"),
+    ("waived", "clock"),
+    ("cancelled", "alert"),
+)
+"""The searches that inspectors use most: a key of `history.DEEDS` and an icon."""
+
+
+def _without_office(desk: Desk) -> Response:
+    """Render the setup page if no province exists yet, or else tell the user whom to ask."""
+    return desk.page("home/nobody.html") if desk.names.provinces else beginning(desk)
+
+
+_HOMES: Mapping[Role, Callable[[Desk], Response]] = {
+    Role.STANDING_OFFICER: _of_office,
+    Role.COUNCIL_SECRETARY: _of_office,
+    Role.CHAIRMAN: _of_papers,
+    Role.VICE_CHAIRMAN: _of_papers,
+    Role.RECORDS_CLERK: _of_papers,
+    Role.COUNCIL_MEMBER: _of_council,
+    Role.AUDITOR: _of_auditor,
+    Role.ADMINISTRATOR: set_up,
+}
+"""The home page by role; all other roles get `_of_unit`."""

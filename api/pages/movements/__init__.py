@@ -1,0 +1,1 @@
+"""Pages of emulation movements and their models."""

@@ -1,0 +1,1 @@
+"""Pages for proposing and following nominations."""

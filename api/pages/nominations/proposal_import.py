@@ -1,0 +1,554 @@
+"""Bulk proposals from a spreadsheet, with papers shared by all its rows.
+
+Each row is parsed and validated as the form of a single proposal. Nothing is submitted until all
+rows are valid; then each becomes a case of its own.
+"""
+
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import suppress
+from dataclasses import dataclass, fields, replace
+from datetime import UTC, datetime
+from itertools import chain
+from urllib.parse import urlencode
+
+from starlette.concurrency import run_in_threadpool
+from starlette.datastructures import FormData
+from starlette.responses import RedirectResponse, Response
+
+from api.pages.base.bulk_acts import many_id_of
+from api.pages.base.context import Desk, SignedIn
+from api.pages.base.form_handling import answer_form, store_files
+from api.pages.base.forms import ConfirmationNeeded, Form, FormFault, Refusal, sent_form
+from api.pages.base.grouping import group_by
+from api.pages.base.import_steps import group_faults, tell_passed
+from api.pages.nominations import proposals
+from api.schemas.fields import LETTERS_OF_A_LINE, LETTERS_OF_A_TEXT, UNPRINTABLE
+from api.services.papers.sources import as_file
+from api.services.queries.explanations import judged_now
+from api.services.queries.finding_text import finding_said, word_facts
+from api.web.files import MEDIA_TYPE
+from api.web.middleware.body_limit import takes_files
+from api.web.routing import page_router
+from suyton.domain.audit import Receipt, sum_of
+from suyton.domain.documents import DocumentReference
+from suyton.domain.errors import AlreadyProposed, DomainError, Unknown
+from suyton.domain.many import ManyActs
+from suyton.domain.names import spell_alike
+from suyton.domain.nomination.appraisal import decisive_findings
+from suyton.domain.nomination.nomination import Candidature
+from suyton.domain.nomination.particulars import (
+    OF_PEOPLE,
+    Honorific,
+    Particulars,
+    asks_for_order,
+)
+from suyton.domain.nomination.requests import Propose
+from suyton.domain.record.keeping import Subject
+from suyton.domain.record.record import Answer
+from suyton.domain.rules.rulebook import AwardRule
+from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
+from suyton.domain.short_forms import guess_occupation
+from suyton.spreadsheets import choice_lists
+from suyton.spreadsheets.choice_lists import Column, ListEntry
+from suyton.spreadsheets.sheet_reading import CellFault
+from suyton.spreadsheets.table_finding import PassedRow
+from suyton.spreadsheets.workbook import FileUnusable
+from suyton.wording import LANGUAGES, Language
+
+router = page_router("/proposals/list")
+
+ACT = "propose"
+LIST = "proposal_list"
+"""The paper kind of the uploaded spreadsheet, which is not added to any dossier."""
+MOST = 500
+"""The maximum number of proposals in one spreadsheet."""
+
+
+@dataclass(frozen=True)
+class Offered:
+    """The awards that a unit may propose in one list, for one year and kind of commendation."""
+
+    unit_id: str
+    year: int
+    kind: CommendationKind
+    openings: tuple[proposals.OpenAwards, ...]
+
+    @property
+    def address(self) -> str:
+        """The URL of the upload page."""
+        return f"{router.prefix}?{self.asked}"
+
+    @property
+    def asked(self) -> str:
+        return urlencode({"unit_id": self.unit_id, "year": self.year, "kind": self.kind.value})
+
+    @property
+    def awards(self) -> Mapping[str, AwardRule]:
+        return {rule.id: rule for one in self.openings for rule in one.awards}
+
+    def opening(self, award_id: str) -> proposals.OpenAwards:
+        """Return the opening that includes this award."""
+        return next(one for one in self.openings if award_id in {rule.id for rule in one.awards})
+
+
+def list_offers(desk: Desk) -> tuple[Offered, ...]:
+    """List the bulk proposals that the user may submit today."""
+    found = group_by(proposals.openings(desk), lambda one: (one.unit_id, one.year, one.kind))
+    return tuple(Offered(*key, every) for key, every in found.items())
+
+
+def _offer(desk: Desk, unit_id: str, year: str, kind: str) -> Offered | None:
+    """Return the first offer that matches the arguments; an empty one matches any."""
+    fit = (
+        one
+        for one in list_offers(desk)
+        if unit_id in {"", one.unit_id} and kind in {"", one.kind} and year in {"", str(one.year)}
+    )
+    return next(fit, None)
+
+
+# --- the spreadsheet template ---
+
+NAMES = ("Họ và tên", "Họ tên", "Tên cá nhân")
+NAMES_OF_ALL = (
+    "Tập thể, cá nhân",
+    "Tên tập thể, cá nhân",
+    "Tên tập thể/cá nhân/hộ gia đình",
+    "Họ và tên, tên tập thể",
+    "Tên tập thể",
+)
+AWARDS = (
+    "Hình thức khen thưởng",
+    "Danh hiệu thi đua/Hình thức khen thưởng",
+    "Danh hiệu, hình thức khen thưởng",
+    "Danh hiệu thi đua",
+    "Hình thức đề nghị",
+    "Danh hiệu",
+)
+DEEDS = ("Tóm tắt thành tích", "Thành tích", "Thành tích đạt được", "Nội dung thành tích")
+POSTS = (
+    "Chức vụ",
+    "Chức vụ, đơn vị công tác",
+    "Chức vụ, nơi công tác",
+    "Chức danh",
+    "Công việc",
+    "Công việc, chức vụ",
+)
+"""Alternative column headings that offices use in their own lists."""
+
+
+def _columns(desk: Desk, offer: Offered, *languages: Language) -> list[Column]:
+    """List the columns, named like the form's fields, with choices in these languages."""
+    rules = offer.awards.values()
+
+    def choices(vocabulary: str, codes: Iterable[str]) -> dict[str, str]:
+        every = list(dict.fromkeys(codes))
+        say = desk.parts.wording.term
+        return {say(language, vocabulary, one): one for language in languages for one in every}
+
+    grounds = {
+        (one.name_vi if language == "vi" else one.name_en): one.name_vi
+        for language in languages
+        for rule in rules
+        for one in rule.grounds
+        if offer.kind in one.kinds
+    }
+    columns = [
+        Column(
+            "subject_name",
+            desk.say("list.subject_name"),
+            30,
+            is_needed=True,
+            also_headed=(*NAMES, *NAMES_OF_ALL),
+        ),
+        Column(
+            "subject_kind",
+            desk.say("list.subject_kind"),
+            choices=choices("subject_kind", (kind for rule in rules for kind in rule.subjects)),
+        ),
+        Column(
+            "award_id",
+            desk.say("list.award_id"),
+            44,
+            choices("award", (rule.id for rule in rules)),
+            is_needed=True,
+            also_headed=AWARDS,
+        ),
+        Column("summary", desk.say("list.summary"), 70, also_headed=DEEDS),
+    ]
+    if any(SubjectKind.INDIVIDUAL in rule.subjects for rule in rules):
+        occupations = choices("occupation", (one.value for one in Occupation))
+        occupation = Column(
+            "occupation",
+            desk.say("page.proposal.occupation"),
+            30,
+            occupations,
+            also_headed=POSTS,
+            guess=guess_occupation,
+        )
+        columns.insert(2, occupation)
+    if any(rule.asks_for_initiatives(offer.kind) for rule in rules):
+        columns.append(Column("initiatives", desk.say("list.initiatives"), 40))
+    if grounds:
+        columns.append(Column("ground_id", desk.say("list.ground_id"), 44, grounds))
+    return columns + _particulars(desk, rules, choices)
+
+
+def _particulars(
+    desk: Desk,
+    rules: Iterable[AwardRule],
+    choices: Callable[[str, Iterable[str]], Mapping[str, str]],
+) -> list[Column]:
+    """List the columns of particulars (honorific, post…) that any of these awards uses."""
+    offered = {
+        "honorific": choices("honorific", Honorific),
+        "is_posthumous": dict.fromkeys(choices("field", ["is_posthumous"]), "yes"),
+        "state_order": {one: one for rule in rules for one in rule.orders},
+    }
+    used = {"address"}
+    if any(SubjectKind.INDIVIDUAL in rule.subjects for rule in rules):
+        used |= OF_PEOPLE
+    if any(map(asks_for_order, rules)):
+        used |= {"state_order"}
+    return [
+        Column(
+            one.name,
+            desk.field(ACT, one.name),
+            24,
+            offered.get(one.name, {}),
+            also_headed=("Giới tính",) if one.name == "honorific" else (),
+            as_in="occupation" if one.name == "post" else "",
+        )
+        for one in fields(Particulars)
+        if one.name in used
+    ]
+
+
+@router.get(".xlsx")
+def download_proposal_template(
+    desk: SignedIn, unit_id: str = "", year: str = "", kind: str = ""
+) -> Response:
+    """Download the spreadsheet, prefilled with the unit's subjects that have a record."""
+    offer = _offer(desk, unit_id, year, kind)
+    if offer is None:
+        return RedirectResponse("/proposals", 303)
+    columns = _columns(desk, offer, desk.language)
+    people = desk.parts.database.subject_records.subjects_of(offer.unit_id)
+    titles = (desk.say("list.title"), desk.say("list.choices"))
+    written = choice_lists.write(
+        titles,
+        desk.say("list.hint", unit=desk.names.unit(offer.unit_id)),
+        columns,
+        [_fill_known_row(desk, one) for one in people if one.id != offer.unit_id],
+    )
+    return as_file(
+        written, MEDIA_TYPE, f"danh-sach-de-nghi-{offer.year}-{offer.unit_id}-{offer.kind}.xlsx"
+    )
+
+
+def _fill_known_row(desk: Desk, one: Subject) -> dict[str, str]:
+    """Build a template row from a subject's record."""
+    initiatives = desk.parts.database.subject_records.record(one.id).initiatives
+    return {
+        "subject_name": one.name,
+        "subject_kind": desk.term("subject_kind", one.kind),
+        "initiatives": "\n".join(each.name for each in initiatives if not each.used_for),
+    }
+
+
+# --- parsing and validation ---
+
+
+@dataclass(frozen=True)
+class ListedProposal:
+    """A validated row: the candidature, its summary and its eligibility."""
+
+    wanted: Candidature
+    summary: str
+    answer: Answer | None = None
+    """Eligibility as of today; None if it was already proposed."""
+    findings: tuple[str, ...] = ()
+    """Why it is ineligible, or why eligibility is unknown."""
+
+    @property
+    def told(self) -> tuple[str, str, tuple[str, ...]]:
+        """The key by which the preview groups rows: award, eligibility and findings."""
+        return self.wanted.award_id, self.answer or "", self.findings
+
+    @property
+    def content_hash(self) -> str:
+        """The hash by which a confirmation names the row that its preview showed."""
+        return sum_of(self.wanted, self.summary, self.answer)[:16]
+
+
+@dataclass(frozen=True)
+class ReadList:
+    """The result of parsing and validating a spreadsheet of proposals."""
+
+    papers: tuple[str, ...]
+    """The kinds of paper that the proposals require."""
+    rows: tuple[ListedProposal, ...] = ()
+    faults: tuple[CellFault, ...] = ()
+    lacking: tuple[str, ...] = ()
+    """The required kinds of paper that have not been uploaded."""
+    blank: int = 0
+    """The number of rows that propose nothing, such as unused prefilled names."""
+    passed: tuple[PassedRow, ...] = ()
+    """Rows that were skipped as not being part of the list."""
+
+    @property
+    def new(self) -> tuple[ListedProposal, ...]:
+        """The rows that were not proposed before."""
+        return tuple(one for one in self.rows if one.answer is not None)
+
+
+def read_list(
+    desk: Desk, offer: Offered, form: Form, papers: tuple[DocumentReference, ...]
+) -> ReadList:
+    """Parse and validate the spreadsheet among ``papers``, without submitting anything."""
+    needed = [rule.papers(offer.kind) for rule in offer.awards.values()]
+    of_all = tuple(kind for kind in needed[0] if all(kind in every for every in needed))
+    sheet = next((one for one in papers if one.kind == LIST), None)
+    if sheet is None:
+        return ReadList(of_all)
+
+    try:
+        rows, blank, passed = _asking(desk, offer, form, sheet)
+    except FileUnusable as fault:
+        file_error = CellFault("", f"cell_fault.{fault.code}", fault.facts)
+        return ReadList(of_all, faults=(file_error,))
+    listed: dict[str, ListedProposal] = {}
+    faults: list[CellFault] = []
+    for row in rows:
+        if row.faults:
+            faults += row.faults
+            continue
+        try:
+            one = _read_row(desk, offer, form, row)
+            if one.wanted.nomination_id in listed:
+                raise FormFault("listed_twice", "subject_name")
+            listed[one.wanted.nomination_id] = one
+        except (FormFault, DomainError) as fault:
+            faults += _faults(desk, row, fault)
+    required = (
+        offer.awards[one.wanted.award_id].papers(offer.kind, one.wanted.ground_id)
+        for one in listed.values()
+    )
+    kinds = tuple(dict.fromkeys(chain.from_iterable(required))) or of_all
+    uploaded = {one.kind for one in papers}
+    lacking = tuple(kind for kind in kinds if kind not in uploaded)
+    return ReadList(kinds, tuple(listed.values()), tuple(faults), lacking, blank, passed)
+
+
+def _asking(
+    desk: Desk, offer: Offered, form: Form, sheet: DocumentReference
+) -> tuple[list[ListEntry], int, tuple[PassedRow, ...]]:
+    """Return the rows that propose someone, the number that do not, and the skipped rows.
+
+    Raises FileUnusable.
+    """
+    if offer.kind is CommendationKind.SUDDEN and not form.text("achievement"):
+        raise FileUnusable("deed_missing")
+    with desk.parts.sight.opened(desk.actor, sheet.sha256, desk.now) as content:
+        filled = choice_lists.read_list(content, _columns(desk, offer, *LANGUAGES))
+    proposing = [
+        row for row in filled.rows if row.faults or row.values["award_id"] or row.values["summary"]
+    ]
+    if not proposing:
+        raise FileUnusable("nobody")
+    if len(proposing) > MOST:
+        raise FileUnusable("too_many", most=str(MOST))
+    return proposing, len(filled.rows) - len(proposing), filled.passed
+
+
+def _read_row(desk: Desk, offer: Offered, form: Form, row: ListEntry) -> ListedProposal:
+    """Parse a row as the form of one proposal. Raises FormFault or DomainError."""
+    values = dict(row.values)
+    for column, text in values.items():
+        check_text(column, text)
+    rule = offer.awards.get(values["award_id"])
+    if rule is None:
+        raise FormFault("missing", "award_id")
+    values["subject_kind"] = values["subject_kind"] or _usual(rule)
+    values["ground_id"] = _ground(rule, values["subject_kind"], values.get("ground_id", ""))
+    initiatives = values.pop("initiatives", "")
+    opening = offer.opening(rule.id)
+    values["year"] = str(opening.year)
+    filled = Form(FormData([*(one for one in form.typed if one[0] not in values), *values.items()]))
+    summary = filled.needed("subject_name") and filled.needed("summary")
+    candidature = proposals.wanted_of(desk, filled, opening.round, offer.unit_id, rule.id)
+    proposals.check_kept_name(candidature, filled)
+    proposals.check_occupation(candidature)
+    proposals.check_order(candidature, rule)
+    candidature = replace(
+        candidature,
+        achieved_from=filled.optional_day("achieved_from"),
+        achieved_to=filled.optional_day("achieved_to"),
+        initiatives=_initiatives(desk, candidature, initiatives),
+    )
+    return _judge_row(desk, candidature, summary)
+
+
+def _judge_row(desk: Desk, candidature: Candidature, summary: str) -> ListedProposal:
+    """Evaluate a row's eligibility. Raises the DomainError that proposing it would."""
+    try:
+        case = desk.parts.acts.openings.drawn_up(Propose(desk.actor, summary), candidature)
+    except AlreadyProposed:
+        return ListedProposal(candidature, summary)
+    records = desk.parts.database.subject_records
+    verdict = judged_now(records, case.nomination, case.rulebook, desk.now, desk.sight).verdict
+    why = () if verdict.answer is Answer.ELIGIBLE else decisive_findings(verdict, verdict.answer)
+    findings = (
+        finding_said(desk.parts.wording, desk.language, one.code, dict(one.facts)) for one in why
+    )
+    return ListedProposal(candidature, summary, verdict.answer, tuple(findings))
+
+
+def check_text(column: str, text: str) -> None:
+    """Raise FormFault if the text is too long or has unprintable characters."""
+    most = LETTERS_OF_A_TEXT if column == "summary" else LETTERS_OF_A_LINE
+    if len(text) > most:
+        raise FormFault("text_too_long", column, most=str(most))
+    if UNPRINTABLE.search(text):
+        raise FormFault("text_unprintable", column)
+
+
+def _usual(rule: AwardRule) -> str:
+    """Return the default kind of subject: an individual, if the award allows it."""
+    person = SubjectKind.INDIVIDUAL
+    return (person if person in rule.subjects else rule.subjects[0]).value
+
+
+def _ground(rule: AwardRule, subject: str, name: str) -> str:
+    """Return the id of the award's ground with this name, or raise FormFault.
+
+    Without a name the id is empty, and the rules pick the closest ground.
+    """
+    if not name:
+        return ""
+    fit = (one.id for one in rule.grounds if one.name_vi == name and subject in one.subjects)
+    if found := next(fit, ""):
+        return found
+    raise FormFault("ground_of_another", "ground_id", given=name)
+
+
+def _initiatives(desk: Desk, candidature: Candidature, text: str) -> tuple[str, ...]:
+    """Resolve initiative names, one per line, to the ids in the subject's record."""
+    if not text:
+        return ()
+    records = desk.parts.database.subject_records
+    honoured = candidature.subject_id or candidature.unit_id
+    known = honoured in {one.id for one in records.subjects_of(candidature.unit_id)}
+    on_record = records.record(honoured).initiatives if known else ()
+    by_name = {spell_alike(one.name): one.id for one in on_record}
+    names = [one for one in text.splitlines() if spell_alike(one) not in by_name]
+    if names:
+        raise FormFault("initiative_unknown", "initiatives", given=names[0])
+    return tuple(by_name[spell_alike(one)] for one in text.splitlines())
+
+
+def _faults(desk: Desk, row: ListEntry, error: FormFault | DomainError) -> Iterator[CellFault]:
+    """Convert an error into cell errors, placed at the name if it concerns no single cell."""
+    if isinstance(error, FormFault):
+        for one in error.faults:
+            at = one.field if one.field in row.places else "subject_name"
+            yield row.fault(at, f"fault.{one.code}", **one.facts)
+        return
+    at = next((one for one in error.concerns if one in row.places), "subject_name")
+    facts = word_facts(desk.parts.wording, desk.language, error.facts)
+    yield row.fault(at, f"error.{error.code}", **facts)
+
+
+# --- the upload page ---
+
+
+@router.get("")
+def show_proposal_upload(
+    desk: SignedIn, unit_id: str = "", year: str = "", kind: str = "", again: str = ""
+) -> Response:
+    """Show the upload page; ``again`` reuses the files of an earlier bulk proposal."""
+    offer = _offer(desk, unit_id, year, kind)
+    if offer is None:
+        return RedirectResponse("/proposals", 303)
+    desk.place = offer.address
+    desk.refusal = desk.begun()
+    if again:
+        papers = desk.parts.database.personal.find_many_acts(desk.actor.account_id, again).papers
+        desk.refusal = Refusal("", Form(FormData({"act": ACT})), 200, papers=papers)
+    return _page(desk, offer)
+
+
+def _page(desk: Desk, offer: Offered, read: ReadList | None = None) -> Response:
+    if read is None:
+        read = read_list(desk, offer, desk.sent, desk.refusal.papers if desk.refusal else ())
+    return desk.page(
+        "nomination/proposal_list.html",
+        offer=offer,
+        others=[one for one in list_offers(desk) if one.unit_id == offer.unit_id],
+        read=read,
+        faults=group_faults(desk, read.faults),
+        passed=[*tell_passed(desk, read.passed)],
+    )
+
+
+@router.post("")
+@takes_files
+async def send_proposal_list(desk: SignedIn) -> Response:
+    """Preview the uploaded list, and on confirmation submit all its proposals."""
+    typed = await sent_form(desk.request)
+    params = (typed.text(one) for one in ("unit_id", "year", "kind"))
+    offer = await run_in_threadpool(_offer, desk, *params)
+    if offer is None:
+        return RedirectResponse("/proposals", 303)
+    desk.place = offer.address
+    desk.about = desk.say("page.proposal_list.title")
+    personal = desk.parts.database.personal
+    read: ReadList | None = None
+
+    async def doing(form: Form) -> ManyActs:
+        nonlocal read
+        papers = await store_files(desk, form)
+        many_id = many_id_of(desk, form.key)
+        with suppress(Unknown):  # on a resubmission the proposals already exist
+            many = await run_in_threadpool(personal.find_many_acts, desk.actor.account_id, many_id)
+            if many.papers == papers:
+                return many
+        read = await run_in_threadpool(read_list, desk, offer, form, papers)
+        if form.asks_for_review or read.faults or read.lacking or not read.new:
+            raise ConfirmationNeeded
+        if not form.confirms(one.content_hash for one in read.new):
+            raise FormFault("plan_changed")
+        return await _begin_many(desk, offer, many_id, read, papers)
+
+    return await answer_form(
+        desk, doing, then=lambda many: f"/many/{many.id}", again=lambda: _page(desk, offer, read)
+    )
+
+
+async def _begin_many(
+    desk: Desk, offer: Offered, many_id: str, read: ReadList, papers: tuple[DocumentReference, ...]
+) -> ManyActs:
+    """Start the bulk act that submits each new proposal with the shared papers."""
+    new = {one.wanted.nomination_id: one for one in read.new}
+    dossier = tuple(one for one in papers if one.kind != LIST)
+    many = ManyActs(
+        id=many_id,
+        account_id=desk.actor.account_id,
+        act=ACT,
+        case_ids=tuple(new),
+        back=offer.address,
+        beat_at=datetime.now(UTC),
+        names={
+            id_: one.wanted.subject_name or desk.names.unit(offer.unit_id)
+            for id_, one in new.items()
+        },
+        papers=papers,
+    )
+
+    async def propose(case_id: str, key: str) -> Receipt:
+        one = new[case_id]
+        openings = desk.parts.acts.openings
+        return await openings.propose(desk.actor, key, one.wanted, one.summary, dossier)
+
+    await desk.parts.many_acts.begin(many, propose)
+    return many

@@ -1,0 +1,612 @@
+"""Pages for proposing: the open awards, the form for one award, and its review."""
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import partial
+from itertools import product
+from typing import Any
+from urllib.parse import urlencode
+
+from starlette.concurrency import run_in_threadpool
+from starlette.datastructures import FormData
+from starlette.responses import RedirectResponse, Response
+
+from api.pages.base.context import Desk, SignedIn
+from api.pages.base.form_handling import answer_form, keep_draft, store_files
+from api.pages.base.forms import (
+    PAPER_FIELD,
+    AnyReceipt,
+    ConfirmationNeeded,
+    Form,
+    FormFault,
+    FormFaults,
+    Refusal,
+    Review,
+    check_capitals,
+    find_choice,
+    read_all,
+    sent_form,
+    year_of,
+)
+from api.pages.base.reviews import check_reviewed
+from api.pages.rounds.rounds import may_propose
+from api.services.acts.openings import draft_nomination, judging
+from api.services.acts.printable_text import check_signs
+from api.services.acts.proposal_defaults import whom
+from api.services.papers.of_nominations import NominationPaper, paper_before_sending
+from api.services.papers.sources import Ending, Reader
+from api.services.queries.explanations import EligibilityShown, eligibility_shown, judged_now
+from api.services.visibility import check_sight, may_read
+from api.web.middleware.body_limit import takes_files
+from api.web.routing import page_router
+from api.web.templating import case_address
+from suyton.domain.authority import Role
+from suyton.domain.decision.issue import prize_of
+from suyton.domain.documents import DocumentReference
+from suyton.domain.errors import DomainError, DossierIncomplete, PrizeUncertain
+from suyton.domain.names import is_same, without_mark
+from suyton.domain.nomination.nomination import (
+    Achievement,
+    Candidature,
+    check_dated,
+    check_dossier,
+    nomination_id,
+    route_of,
+    with_achievement,
+)
+from suyton.domain.nomination.particulars import (
+    Honorific,
+    Particulars,
+    asks_for_order,
+)
+from suyton.domain.nomination.requests import Propose
+from suyton.domain.record.keeping import Subject
+from suyton.domain.record.record import Initiative
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.rules.rulebook import AwardRule, Rulebook
+from suyton.domain.rules.terms import (
+    NEVER_THE_UNIT,
+    CommendationKind,
+    Ground,
+    Occupation,
+    Station,
+    SubjectKind,
+)
+from suyton.domain.units.kinds import is_for
+from suyton.domain.units.organisation import Province
+
+router = page_router()
+
+Drafts = Sequence[tuple[str, str]]
+"""Pairs of URL and label for the papers that the service generates."""
+
+
+# --- open awards ---
+
+
+@dataclass(frozen=True)
+class OpenAwards:
+    """Awards for which a unit may put somebody forward now: in its bloc's round, or all year."""
+
+    unit_id: str
+    year: int
+    kind: CommendationKind
+    awards: tuple[AwardRule, ...]
+    round: BlocRound | None = None
+
+    def address(self, award_id: str) -> str:
+        """Return the URL of the proposal form for one of the awards."""
+        return form_address(
+            self.round, Candidature(self.unit_id, award_id, self.year, kind=self.kind)
+        )
+
+
+def form_address(round_: BlocRound | None, wanted: Candidature) -> str:
+    """Return the URL of the proposal form for a unit, award and kind of commendation."""
+    params = {"unit_id": wanted.unit_id, "award_id": wanted.award_id}
+    if round_ is not None:
+        return f"{case_address(round_.chain)}/proposal?{urlencode(params)}"
+    return f"/proposals?{urlencode({'year': wanted.year, **params, 'kind': wanted.kind.value})}"
+
+
+def openings(desk: Desk) -> list[OpenAwards]:
+    """List the awards that the user's units may propose today, bloc rounds first."""
+    held = desk.actor.scopes(Role.UNIT_OFFICER, desk.now)
+    units = sorted(filter(desk.names.is_active, held))
+    rounds = desk.parts.records.rounds_under_way(desk.sight.round_ids)
+    return [
+        *(opening for unit in units for one in rounds for opening in _in_round(desk, one, unit)),
+        *(opening for unit in units for opening in _all_year(desk, unit)),
+    ]
+
+
+def _in_round(desk: Desk, round_: BlocRound, unit: str) -> Iterator[OpenAwards]:
+    if may_propose(round_, unit):
+        rulebook = desk.parts.rulebooks.of(round_)
+        awards = _awards(desk, unit, rulebook, CommendationKind.MERIT, True)
+        yield OpenAwards(unit, round_.year, CommendationKind.MERIT, awards, round_)
+
+
+def _all_year(desk: Desk, unit: str) -> Iterator[OpenAwards]:
+    rules = desk.parts.rulebooks.in_force(desk.parts.records.province_of(unit).id)
+    for year, kind in product(rules.years_worked_on(desk.today), CommendationKind):
+        if awards := _awards(desk, unit, rules.for_case(kind, year, desk.today), kind, False):
+            yield OpenAwards(unit, year, kind, awards)
+
+
+def _awards(
+    desk: Desk, unit_id: str, rulebook: Rulebook, kind: CommendationKind, in_bloc: bool
+) -> tuple[AwardRule, ...]:
+    """List the unit's awards of this kind whose route starts in a bloc, or outside one."""
+    unit_kind = desk.names.histories.of(unit_id).kind
+    return tuple(
+        rule
+        for rule in rulebook.awards
+        if is_for(rule, unit_kind)
+        and any((way[0] is Station.BLOC) is in_bloc for way in rule.ways(kind).values())
+    )
+
+
+# --- the form of one award -----------------------------------------------------------------------
+
+
+@dataclass(frozen=True)
+class AwardRequirements:
+    """The requirements of an award on the chosen ground, and how the record meets them."""
+
+    wanted: Candidature
+    rule: AwardRule
+    rulebook: Rulebook
+    subjects: tuple[SubjectKind, ...]
+    is_named: bool
+    """Whether a subject's name is required, because the subject cannot be the unit itself."""
+    grounds: tuple[Ground, ...]
+    papers: tuple[str, ...]
+    people: tuple[Subject, ...]
+    """The unit's subjects that have a record, to choose from."""
+    has_namesake: bool
+    """Whether a subject on record has the typed name."""
+    initiatives: tuple[Initiative, ...]
+    """The initiatives in the chosen subject's record."""
+    achievements: tuple[Achievement, ...]
+    """The unit's achievements from earlier nominations; empty for a commendation for merit."""
+    eligibility: EligibilityShown
+    prize_vnd: int
+
+
+def _gather_requirements(
+    desk: Desk, round_: BlocRound | None, wanted: Candidature
+) -> AwardRequirements:
+    """Collect the data for the proposal form. Raises AwardUnknown or RouteUnknown."""
+    where, rulebook = _judged_by(desk, round_, wanted)
+    rule = rulebook.award(wanted.award_id)
+    subjects = rule.subjects_for(wanted.kind)
+    if round_ is not None:  # a bloc ranks its units, and nobody within them
+        subjects = tuple(one for one in subjects if one not in NEVER_THE_UNIT)
+    if wanted.subject_kind not in subjects:
+        wanted = replace(wanted, subject_kind=subjects[0])
+    fitting = tuple(
+        one
+        for one in rule.grounds
+        if wanted.kind in one.kinds and wanted.subject_kind in one.subjects
+    )
+    if wanted.ground_id not in {one.id for one in fitting}:
+        wanted = replace(wanted, ground_id=fitting[0].id if fitting else "")
+    records = desk.parts.database.subject_records
+    people = records.subjects_of(wanted.unit_id)
+    known = next((one for one in people if one.id == (wanted.subject_id or wanted.unit_id)), None)
+    case = draft_nomination(wanted, where, rulebook, desk.now)
+    judgement = judged_now(records, case, rulebook, desk.now, desk.sight)
+    return AwardRequirements(
+        wanted,
+        rule,
+        rulebook,
+        subjects,
+        _is_named(rule, wanted),
+        fitting,
+        rule.papers(wanted.kind, wanted.ground_id),
+        people,
+        any(_are_namesakes(one.name, wanted.subject_name) for one in people),
+        records.record(known.id).initiatives if known else (),
+        ()
+        if wanted.kind is CommendationKind.MERIT
+        else desk.parts.records.achievements_of(wanted.unit_id),
+        eligibility_shown(case, judgement, desk.parts.wording, desk.language),
+        _prize(desk, rule, rulebook, wanted),
+    )
+
+
+def _are_namesakes(one: str, other: str) -> bool:
+    return is_same(without_mark(one), without_mark(other))
+
+
+def _judged_by(
+    desk: Desk, round_: BlocRound | None, wanted: Candidature
+) -> tuple[BlocRound | Province, Rulebook]:
+    """Return the round or province in which the case would open, and its rulebook."""
+    where = round_ or desk.parts.records.province_of(wanted.unit_id)
+    return where, judging(desk.parts.rulebooks, wanted, where, desk.today)
+
+
+def _is_named(rule: AwardRule, wanted: Candidature) -> bool:
+    """Return whether the proposal must name a subject. Raises RouteUnknown.
+
+    Outside its bloc, a unit cannot propose itself for an award that the bloc gives.
+    """
+    in_bloc = rule.route(wanted.kind)[0] is Station.BLOC
+    return wanted.subject_kind in NEVER_THE_UNIT or (in_bloc and not wanted.round_id)
+
+
+def _prize(desk: Desk, rule: AwardRule, rulebook: Rulebook, wanted: Candidature) -> int:
+    """Return the prize in whole VND at today's base wage, or 0 if it is uncertain."""
+    try:
+        order = wanted.particulars.state_order
+        return prize_of(rule, wanted.subject_kind, rulebook, desk.today, order)
+    except PrizeUncertain:
+        return 0
+
+
+@router.get("/proposals")
+def list_open_awards(
+    desk: SignedIn, year: int = 0, unit_id: str = "", award_id: str = "", kind: str = ""
+) -> Response:
+    """List the open awards, or with unit and award show the form for a proposal outside a bloc.
+
+    Query parameters prefill the form.
+    """
+    if not award_id or not _speaks_for(desk, unit_id):
+        return desk.page("nomination/openings.html", openings=openings(desk))
+    typed = FormData({**desk.asked, "year": str(year or desk.year), "kind": kind})
+    return _open_form(desk, None, Form(typed), unit_id, award_id)
+
+
+@router.get("/rounds/{round_id}/proposal")
+def show_bloc_proposal(
+    round_id: str, desk: SignedIn, unit_id: str = "", award_id: str = ""
+) -> Response:
+    """List the awards open in a round, or with unit and award show the proposal form."""
+    round_ = desk.find_round(round_id)
+    if not award_id or not _speaks_for(desk, unit_id) or not may_propose(round_, unit_id):
+        here = [one for one in openings(desk) if one.round and one.round.id == round_id]
+        if len(here) == 1 and not award_id:
+            return RedirectResponse(here[0].address(_first_left(desk, here[0])), 303)
+        return desk.page("nomination/openings.html", openings=here)
+    return _open_form(desk, round_, Form(FormData()), unit_id, award_id)
+
+
+def _first_left(desk: Desk, opening: OpenAwards) -> str:
+    """Return the first award for which the unit itself is not yet proposed, else the first."""
+    unit, round_id = opening.unit_id, opening.round.id if opening.round else ""
+    ids = {nomination_id(round_id, unit, rule.id): rule.id for rule in opening.awards}
+    there = desk.parts.records.nominations_by_id(ids)
+    left = (award for case, award in ids.items() if case not in there)
+    return next(left, opening.awards[0].id)
+
+
+def _open_form(
+    desk: Desk, round_: BlocRound | None, typed: Form, unit_id: str, award_id: str
+) -> Response:
+    """Render the proposal form, restoring a saved draft if there is one."""
+    wanted = wanted_of(desk, typed, round_, unit_id, award_id)
+    _place_form(desk, round_, wanted)
+    desk.refusal = desk.begun()
+    if desk.refusal:
+        wanted = wanted_of(desk, desk.sent, round_, unit_id, award_id)
+    return _form(desk, round_, wanted)
+
+
+def _speaks_for(desk: Desk, unit_id: str) -> bool:
+    return desk.actor.holds(Role.UNIT_OFFICER, unit_id, desk.now) and desk.names.is_active(unit_id)
+
+
+def _form(desk: Desk, round_: BlocRound | None, wanted: Candidature) -> Response:
+    requirements = _gather_requirements(desk, round_, wanted)
+    cut_off = requirements.rule.cut_off_for(wanted.kind)
+    return desk.page(
+        "nomination/proposal.html",
+        round=round_,
+        asked=requirements,
+        drafts=papers_to_sign(round_, requirements.wanted),
+        wanted=requirements.wanted,
+        goes_to=goes_to(desk, round_, requirements),
+        here=form_address(round_, wanted).partition("?")[0],
+        occupations=tuple(Occupation),
+        honorifics=tuple(Honorific),
+        asks_for_order=asks_for_order(requirements.rule),
+        state_orders=[(one, one) for one in requirements.rule.orders],
+        printed=_name_on_paper(desk, wanted),
+        last_day=cut_off.day_of(wanted.year) if cut_off else None,
+        within=_within(requirements.rule, wanted) if round_ else "",
+        others=OpenAwards(
+            wanted.unit_id,
+            wanted.year,
+            wanted.kind,
+            _awards(desk, wanted.unit_id, requirements.rulebook, wanted.kind, round_ is not None),
+            round_,
+        ),
+    )
+
+
+def _within(rule: AwardRule, wanted: Candidature) -> str:
+    """Return the form's URL for a subject within the unit, whom the bloc does not rank."""
+    if True not in rule.ways(wanted.kind):
+        return ""
+    return form_address(None, Candidature(wanted.unit_id, rule.id, wanted.year, kind=wanted.kind))
+
+
+# --- papers generated before submission ---
+
+
+@router.get("/proposals/papers/{paper}.{ending}")
+def download_paper_to_sign(
+    paper: NominationPaper,
+    ending: Ending,
+    desk: SignedIn,
+    unit_id: str,
+    award_id: str,
+    year: int = 0,
+    kind: str = "",
+    round_id: str = "",
+) -> Response:
+    """Generate the submission letter or report from the form's draft, to sign and upload."""
+    check_sight(_speaks_for(desk, unit_id), "unit", unit_id)
+    round_ = desk.find_round(round_id) if round_id else None
+    typed = Form(FormData({"year": str(year or desk.year), "kind": kind}))
+    _place_form(desk, round_, wanted_of(desk, typed, round_, unit_id, award_id))
+    if begun := desk.begun():
+        typed = begun.form
+    wanted = wanted_of(desk, typed, round_, unit_id, award_id)
+    before_sending = desk.parts.acts.openings.before_sending
+    try:
+        case = before_sending(desk.actor, wanted, typed.text("summary"))
+    except DomainError as lacking:
+        papers = begun.papers if begun else ()
+        desk.refusal = Refusal(desk.refused(lacking), typed, 422, papers=papers)
+        return _form(desk, round_, wanted)
+    reader = Reader(desk.actor, desk.now, desk.sight)
+    return paper_before_sending(desk.parts.papers, case, paper, ending, reader)
+
+
+def papers_to_sign(round_: BlocRound | None, wanted: Candidature) -> Mapping[str, Drafts]:
+    """Return download links by kind of paper. Each link first saves the form as a draft."""
+    params = {"unit_id": wanted.unit_id, "award_id": wanted.award_id, "year": wanted.year}
+    place = {"round_id": round_.id} if round_ else {"kind": wanted.kind.value}
+    here = form_address(round_, wanted).partition("?")[0]
+
+    def way(paper: str, ending: str) -> str:
+        address = f"/proposals/papers/{paper}.{ending}?{urlencode({**params, **place})}"
+        return f"{here}?{urlencode({'then': address})}"
+
+    return {
+        paper.value: [(way(paper, "docx"), "Word"), (way(paper, "pdf"), "PDF")]
+        for paper in NominationPaper
+    }
+
+
+# --- submission ---
+
+
+@router.post("/proposals")
+@takes_files
+async def propose_outside(desk: SignedIn) -> Response:
+    """Submit a proposal whose route does not start in a bloc."""
+    return await _send_proposal(desk, None)
+
+
+@router.post("/rounds/{round_id}/proposal")
+@takes_files
+async def propose_in_bloc(round_id: str, desk: SignedIn) -> Response:
+    """Submit a proposal to the bloc."""
+    return await _send_proposal(desk, await run_in_threadpool(desk.find_round, round_id))
+
+
+async def _send_proposal(desk: Desk, round_: BlocRound | None) -> Response:
+    typed = await sent_form(desk.request)
+    candidature = await run_in_threadpool(
+        wanted_of, desk, typed, round_, typed.text("unit_id"), typed.text("award_id")
+    )
+
+    _place_form(desk, round_, candidature)
+
+    async def doing(form: Form) -> AnyReceipt:
+        papers = await store_files(desk, form)
+        if form.text("review") == "look":
+            await run_in_threadpool(keep_draft, desk, form)
+            raise ConfirmationNeeded
+        is_sudden = candidature.kind is CommendationKind.SUDDEN
+        readers: dict[str, Callable[[], Any]] = {
+            "subject_name": lambda: _check_named(desk, round_, candidature, form),
+            "achievement": lambda: is_sudden and form.needed("achievement"),
+            "occupation": lambda: check_occupation(candidature),
+            "state_order": lambda: check_order(candidature, _rule(desk, round_, candidature)),
+            "achieved_from": lambda: form.optional_day("achieved_from"),
+            "achieved_to": lambda: form.optional_day("achieved_to"),
+            "summary": lambda: form.needed("summary"),
+        }
+        if form.asks_for_review:
+            readers["papers"] = lambda: _check_papers(desk, round_, papers, candidature)
+        read = await run_in_threadpool(read_all, readers)
+        dated = replace(
+            candidature, achieved_from=read["achieved_from"], achieved_to=read["achieved_to"]
+        )
+        await check_reviewed(desk, form, partial(_review, desk, round_, dated, read["summary"]))
+        return await desk.parts.acts.openings.propose(
+            desk.actor, form.key, dated, read["summary"], papers
+        )
+
+    return await answer_form(
+        desk,
+        doing,
+        then=case_address(f"nomination:{candidature.nomination_id}"),
+        again=partial(_form, desk, round_, candidature),
+    )
+
+
+def _review(desk: Desk, round_: BlocRound | None, wanted: Candidature, summary: str) -> Review:
+    """Describe the proposal; raise the DomainError that sending it would meet."""
+    check_signs(desk.parts.papers.renderer.check_signs, Propose(desk.actor, summary), wanted)
+    requirements = _gather_requirements(desk, round_, wanted)
+    check_dated(wanted, desk.today)
+    route_of(wanted, requirements.rule)
+    return Review(tuple(_sum_up(desk, round_, wanted, requirements, summary)))
+
+
+def _check_papers(
+    desk: Desk,
+    round_: BlocRound | None,
+    papers: tuple[DocumentReference, ...],
+    wanted: Candidature,
+) -> None:
+    """Raise FormFaults with one error for each missing paper."""
+    rule = _rule(desk, round_, wanted)
+    try:
+        check_dossier(rule, papers, wanted.kind, wanted.ground_id)
+    except DossierIncomplete as lacking:
+        kinds = lacking.facts["missing"].split(", ")
+        raise FormFaults([FormFault("paper_missing", PAPER_FIELD + one) for one in kinds]) from None
+
+
+def check_order(wanted: Candidature, rule: AwardRule) -> None:
+    """Raise FormFault if the award needs the name of a state order and none is given."""
+    if asks_for_order(rule) and not wanted.particulars.state_order:
+        raise FormFault("missing", "state_order")
+
+
+def _place_form(desk: Desk, round_: BlocRound | None, wanted: Candidature) -> None:
+    """Set the URL and the title under which the form's draft is saved."""
+    whom = wanted.subject_name or desk.names.unit(wanted.unit_id)
+    desk.place = form_address(round_, wanted)
+    desk.about = f"{desk.term('award_short', wanted.award_id)}, {whom}"
+
+
+def _sum_up(
+    desk: Desk,
+    round_: BlocRound | None,
+    wanted: Candidature,
+    asked: AwardRequirements,
+    summary: str,
+) -> Iterator[tuple[str, str]]:
+    """Yield the label and value of each row of the review."""
+    ground = next((one for one in asked.grounds if one.id == wanted.ground_id), None)
+    yield desk.say("page.proposal.whom"), _name_on_paper(desk, wanted)
+    award = wanted.particulars.state_order or desk.term("award", wanted.award_id)
+    yield desk.say("page.award"), award
+    yield desk.say("page.year"), str(wanted.year)
+    if ground:
+        yield desk.say("page.proposal.ground"), desk.name_of(ground)
+    yield from _list_typed(desk, wanted, asked)
+    yield desk.say("page.nomination.summary"), summary
+    yield desk.say("page.proposal.verdict"), desk.term("answer", asked.eligibility.answer)
+    if asked.prize_vnd:
+        yield desk.say("page.proposal.prize"), desk.say("page.proposal.vnd", vnd=asked.prize_vnd)
+    yield desk.say("page.proposal.goes_to"), goes_to(desk, round_, asked)
+
+
+def _list_typed(
+    desk: Desk, wanted: Candidature, asked: AwardRequirements
+) -> Iterator[tuple[str, str]]:
+    """Yield the review rows of the optional fields that are filled in."""
+    if wanted.occupation:
+        yield desk.say("page.proposal.occupation"), desk.term("occupation", wanted.occupation)
+    if wanted.achievement_name:
+        yield desk.say("page.proposal.achievement"), wanted.achievement_name
+    if wanted.achieved_from:
+        days = dict.fromkeys(filter(None, wanted.period))
+        yield desk.say("page.proposal.period"), " – ".join(map(desk.day, days))
+    if used := [one.name for one in asked.initiatives if one.id in wanted.initiatives]:
+        yield desk.say("page.proposal.initiatives"), "; ".join(used)
+
+
+def _name_on_paper(desk: Desk, wanted: Candidature) -> str:
+    """Return the nominee's name as papers will print it."""
+    unit = desk.names.unit(wanted.unit_id)
+    return wanted.particulars.line(wanted.subject_name, unit)
+
+
+def goes_to(desk: Desk, round_: BlocRound | None, asked: AwardRequirements) -> str:
+    """Return the name of the body that reviews the proposal first."""
+    if round_ is not None:
+        return desk.names.bloc(round_.bloc_id)
+    first = asked.rule.route(asked.wanted.kind, within=asked.is_named)[0]
+    if first is Station.APPRAISAL:
+        return desk.parts.records.province_of(asked.wanted.unit_id).standing_body_name
+    return desk.term("station", first)
+
+
+def _rule(desk: Desk, round_: BlocRound | None, wanted: Candidature) -> AwardRule:
+    return _judged_by(desk, round_, wanted)[1].award(wanted.award_id)
+
+
+def _check_named(desk: Desk, round_: BlocRound | None, wanted: Candidature, form: Form) -> None:
+    check_kept_name(wanted, form)
+    if not wanted.subject_name and _is_named(_rule(desk, round_, wanted), wanted):
+        raise FormFault("missing", "subject_name")
+
+
+def check_kept_name(wanted: Candidature, form: Form) -> None:
+    """Raise FormFault for a name in capitals, unless a record supplies its spelling."""
+    typed = " ".join(form.text("subject_name").split())
+    if typed and without_mark(wanted.subject_name) == without_mark(typed):
+        is_person = wanted.subject_kind in NEVER_THE_UNIT
+        check_capitals(typed, "subject_name", is_person=is_person)
+
+
+def check_occupation(wanted: Candidature) -> None:
+    """Raise FormFault if an individual has no occupation: the yearly statistics need it."""
+    if wanted.subject_kind is SubjectKind.INDIVIDUAL and wanted.occupation is None:
+        raise FormFault("missing", "occupation")
+
+
+def wanted_of(
+    desk: Desk, typed: Form, round_: BlocRound | None, unit_id: str, award_id: str
+) -> Candidature:
+    """Build a candidature from a form that may be incomplete.
+
+    Unrecognised choices fall back to their defaults.
+
+    Raises:
+        Unknown: the user may not read the unit's record, which the form would reveal.
+    """
+    check_sight(may_read(desk.sight, unit_id), "unit", unit_id)
+    kind = find_choice(CommendationKind, typed.text("kind")) or CommendationKind.MERIT
+    subject_kind = find_choice(SubjectKind, typed.text("subject_kind")) or SubjectKind.COLLECTIVE
+    name = typed.text("subject_name")
+    if name and (mark := typed.text("namesake")):
+        name = f"{name} ({mark})"
+    subject_id, subject_name = whom(desk.parts.database, unit_id, desk.names.unit(unit_id), name)
+    candidature = Candidature(
+        unit_id=unit_id,
+        award_id=award_id,
+        year=round_.year if round_ else year_of(typed.text("year")),
+        round_id=round_.id if round_ else "",
+        kind=kind,
+        subject_kind=subject_kind,
+        subject_id=subject_id,
+        subject_name=subject_name,
+        occupation=find_choice(Occupation, typed.text("occupation")),
+        particulars=_particulars_of(typed, subject_kind, subject_name),
+        ground_id=typed.text("ground_id"),
+        achievement_name=typed.text("achievement"),
+        initiatives=typed.many("initiatives"),
+    )
+    is_deed = bool(candidature.achievement_name)
+    return with_achievement(
+        candidature, desk.parts.records.achievements_of(unit_id) if is_deed else ()
+    )
+
+
+def _particulars_of(typed: Form, kind: SubjectKind, name: str) -> Particulars:
+    """Read the particulars (address, honorific, post…) that apply to this kind of subject."""
+    order = typed.text("state_order")
+    if not name:
+        return Particulars(state_order=order)
+    particulars = Particulars(address=typed.text("address"), state_order=order)
+    if kind is not SubjectKind.INDIVIDUAL:
+        return particulars
+    return replace(
+        particulars,
+        honorific=find_choice(Honorific, typed.text("honorific")),
+        post=typed.text("post"),
+        nationality=typed.text("nationality"),
+        is_posthumous=typed.text("is_posthumous") == "yes",
+    )

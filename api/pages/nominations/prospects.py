@@ -1,0 +1,109 @@
+"""The page of prospects: who is due for which award, judging by earlier years."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from urllib.parse import urlencode
+
+from starlette.responses import Response
+
+from api.pages.base.context import Desk, SignedIn
+from api.pages.base.formatting import in_alphabet
+from api.pages.nominations.proposals import OpenAwards, openings
+from api.services.queries.finding_text import change_said, used_said
+from api.services.queries.honours import find_prospect_records
+from api.services.visibility import looked_through
+from api.web.routing import page_router
+from suyton.domain.record.prospects import Prospect, prospects
+from suyton.domain.record.record import SubjectRecord
+from suyton.domain.rules.rulebook import AwardRule
+from suyton.domain.rules.terms import CommendationKind, Station
+
+router = page_router()
+
+
+@dataclass(frozen=True)
+class DueAward:
+    """One subject and one award that it is due for."""
+
+    subject: SubjectRecord
+    award_id: str
+    used: tuple[str, ...]
+    lacking: tuple[str, ...]
+    judged_at: str
+    """The URL of the what-if page that evaluates all conditions against the record."""
+    proposed_at: str
+    """The URL of the proposal form; empty if the user cannot propose it now."""
+
+
+@router.get("/prospects")
+def list_prospects(
+    desk: SignedIn, year: int = 0, unit_id: str = "", award_id: str = ""
+) -> Response:
+    """List the prospects of the user's units, or of ``unit_id``, and of their people.
+
+    Otherwise list those of every unit that the user may read.
+    """
+    year = year or desk.year
+    units, with_people = looked_through(
+        desk.sight, desk.actor, desk.names.histories, unit_id, desk.now
+    )
+    records = find_prospect_records(
+        desk.parts.database, desk.names.histories, units, desk.today, with_people=with_people
+    )
+    found = [*_due(desk, year, records)]
+    return desk.page(
+        "record/prospects.html",
+        due=[one for one in found if award_id in {"", one.award_id}],
+        awards=dict.fromkeys(one.award_id for one in found),
+        years=(*desk.years, desk.years[-1] + 1),
+        year=year,
+        unit_id=unit_id,
+        units=()
+        if with_people
+        else in_alphabet(desk.names.to_choose(filter(desk.names.is_active, units))),
+    )
+
+
+def _due(desk: Desk, year: int, records: tuple[SubjectRecord, ...]) -> Iterator[DueAward]:
+    rulebook, open_now = desk.rules.for_year(year), openings(desk)
+    wording, language = desk.parts.wording, desk.language
+    for record in records:
+        for one in prospects(record, year, rulebook, desk.today):
+            yield DueAward(
+                record,
+                one.award_id,
+                tuple(used_said(wording, language, fact.partition(" ")[2]) for fact in one.used),
+                tuple(change_said(wording, language, name) for name in one.lacking),
+                _judged_at(year, record, one),
+                _proposed_at(open_now, year, record, rulebook.award(one.award_id)),
+            )
+
+
+def _judged_at(year: int, record: SubjectRecord, one: Prospect) -> str:
+    params = {
+        "award_id": one.award_id,
+        "ground_id": one.ground_id,
+        "year": year,
+        "subject_id": record.subject_id,
+        "judge": "yes",
+    }
+    return f"/what-if?{urlencode(params)}"
+
+
+def _proposed_at(
+    open_now: list[OpenAwards], year: int, record: SubjectRecord, rule: AwardRule
+) -> str:
+    ways = rule.ways(CommendationKind.MERIT)
+    within = record.subject_id != record.unit_id
+    way = ways.get(within, ways.get(False, ()))
+    fitting = (
+        opening.address(rule.id)
+        for opening in open_now
+        if (opening.unit_id, opening.year) == (record.unit_id, year)
+        and opening.kind is CommendationKind.MERIT
+        and bool(opening.round) is (Station.BLOC in way)
+        and any(one.id == rule.id for one in opening.awards)
+    )
+    found = next(fitting, "")
+    whom = urlencode({"subject_kind": record.kind.value, "subject_name": record.name})
+    return f"{found}&{whom}" if found and within else found

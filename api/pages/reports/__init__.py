@@ -1,0 +1,1 @@
+"""History, search and statistics pages."""

@@ -1,0 +1,125 @@
+"""The yearly statistical tables for the ministry. Each figure links to the list it counts."""
+
+from collections import Counter
+from dataclasses import dataclass
+from datetime import datetime, time
+
+from starlette.responses import Response
+
+from api.pages.base.context import Desk, SignedIn
+from api.pages.base.forms import year_of
+from api.pages.base.nomination_filter import TableFigure
+from api.services.papers.sources import as_file
+from api.web.files import MEDIA_TYPE
+from api.web.routing import page_router
+from suyton.domain.calendar import HANOI
+from suyton.domain.documents import DocumentKind
+from suyton.domain.errors import Unknown
+from suyton.domain.movement.movement import Movement
+from suyton.domain.round.bloc_round import BlocRound, round_id
+from suyton.domain.units.organisation import Province
+from suyton.domain.yearly_table import Counted, TableLine, YearlyTable, period_of, sort_of
+from suyton.papers.yearly_table import yearly_table_of
+from suyton.persistence.lists import NominationFilter
+from suyton.persistence.statistics import HONOURED
+from suyton.rules.yearly_tables import yearly_tables
+from suyton.spreadsheets.list_writing import workbook
+
+router = page_router("/statistics/tables")
+
+DECEMBER = 12
+"""December counts towards the next year's tables."""
+YEARS = 5
+"""The number of years offered for selection."""
+
+
+def province_of(desk: Desk) -> Province | None:
+    """Return the province whose cases the user may all read, if there is exactly one."""
+    own = [one for one in desk.names.provinces.values() if desk.sight.has_all_of(one.id)]
+    return own[0] if len(own) == 1 else None
+
+
+@dataclass(frozen=True)
+class FilledTable:
+    """A table with the honours or movements of one year."""
+
+    province: Province
+    table: YearlyTable
+    year: int
+    there: Counted
+
+    @property
+    def file_name(self) -> str:
+        return f"bieu-{self.table.code}-{self.year}"
+
+    def figures(self, row: TableLine) -> tuple[int, ...]:
+        return self.table.figures(self.there, row)
+
+    def address(self, row: TableLine, column: TableLine) -> str:
+        """Return the URL of the list behind a figure."""
+        cell = TableFigure(self.year, self.table, row, column)
+        listed = "movements" if self.table.is_of_movements else "nominations"
+        return f"/{listed}?counted={cell.code}"
+
+
+def launched_in(desk: Desk, year: int) -> list[Movement | BlocRound]:
+    """List the thematic movements begun, and the bloc years launched, in a reporting year."""
+    (first, last), sight, records = period_of(year), desk.sight, desk.parts.records
+    blocs = (one.id for one in records.blocs() if sight.has_all_of(one.province_id))
+    rounds = records.rounds_by_id(round_id(one, year) for one in blocs).values()
+    return [
+        *(
+            one
+            for one in desk.parts.database.movements.every()
+            if sight.has_all_of(one.province_id) and first <= one.begins_on <= last
+        ),
+        *(one for one in rounds if one.plan),
+    ]
+
+
+def _fill_table(desk: Desk, code: str) -> FilledTable:
+    """Compute a table. Raises Unknown if it does not exist or the user may not see it."""
+    table, province = yearly_tables().get(code), province_of(desk)
+    if table is None or province is None:
+        raise Unknown(noun="yearly_table", id=code)
+    year = year_of(desk.asked.get("year", "")) or desk.year
+    if table.is_of_movements:
+        return FilledTable(province, table, year, Counter(map(sort_of, launched_in(desk, year))))
+    counted = NominationFilter(stages=HONOURED, decided=period_of(year), visible_to=desk.sight)
+    return FilledTable(province, table, year, desk.parts.records.sorts(counted))
+
+
+@router.get("/{code}.xlsx")
+def download_table_workbook(code: str, desk: SignedIn) -> Response:
+    """Download the table as a spreadsheet."""
+    filled = _fill_table(desk, code)
+    headings = ["", desk.say("page.yearly.number"), *map(desk.name_of, filled.table.columns)]
+    rows = (
+        (desk.name_of(row), row.number, *(one or None for one in filled.figures(row)))
+        for row in filled.table.rows
+    )
+    written = workbook(filled.table.code, headings, rows)
+    return as_file(written, MEDIA_TYPE, f"{filled.file_name}.xlsx")
+
+
+@router.get("/{code}.pdf")
+def download_table_paper(code: str, desk: SignedIn) -> Response:
+    """Download the table as of today, as a PDF ready for signing."""
+    filled, sources = _fill_table(desk, code), desk.parts.papers
+    office = sources.office_of(filled.province.id)
+    content = yearly_table_of(filled.table, filled.there, filled.year, office, desk.today)
+    counted_at = datetime.combine(desk.today, time(), HANOI)
+    return sources.drawn(DocumentKind.YEARLY_TABLE, content, counted_at, filled.file_name)
+
+
+@router.get("/{code}")
+def show_yearly_table(code: str, desk: SignedIn) -> Response:
+    """Show the table for the requested year, by default the current working year."""
+    last = desk.years[-1] + (desk.today.month == DECEMBER)
+    return desk.page(
+        "yearly_table.html",
+        filled=_fill_table(desk, code),
+        tables=yearly_tables().values(),
+        years=range(last, last - YEARS, -1),
+        period=period_of,
+    )

@@ -1,0 +1,1 @@
+"""Pages of blocs, their yearly rounds, scores and ballots."""

@@ -1,0 +1,279 @@
+"""Ballot pages: the voting paper, the turnout, the count and the voter's receipts."""
+
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass, replace
+from datetime import datetime
+from typing import Any
+
+from starlette.concurrency import run_in_threadpool
+from starlette.responses import Response
+
+from api.pages.base.act_forms import Offer, choices_of
+from api.pages.base.candidates import find_profiles, outcomes
+from api.pages.base.context import Desk, SignedIn
+from api.pages.base.form_handling import answers_form
+from api.pages.base.formatting import Options
+from api.pages.base.forms import CHOICE_FIELD, AnyReceipt, Form, FormFault, FormFaults
+from api.services.visibility import find_ballot_in_sight, receipts_for
+from api.web.routing import page_router
+from suyton.domain.ballot import ties
+from suyton.domain.ballot.ballot import (
+    Ballot,
+    BallotStage,
+    Candidate,
+    Choice,
+    LineResult,
+    PaperPart,
+    Tally,
+    TallyLine,
+    Voter,
+    own_lines,
+    parts,
+    voter_of,
+)
+from suyton.domain.ballot.published import (
+    Revealing,
+    arithmetic,
+    examine,
+    own_receipts,
+    receipt_stands,
+    revealing,
+)
+from suyton.domain.ballot.ties import SecondBallot, is_due
+from suyton.domain.errors import NotOnRoll, PaperIncomplete, Unknown
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.rules.rulebook import AwardRule, BallotRule
+from suyton.domain.sitting.state import Aside
+from suyton.persistence.register_queries import BallotView, RegisterQueries
+from suyton.sealing import count_file
+from suyton.wording.counts import arithmetic_said, finding_said
+
+
+def before_the_vote(
+    desk: Desk,
+    nominations: Iterable[Nomination],
+    papers: int,
+    body: Callable[[AwardRule], BallotRule],
+) -> Revealing:
+    """Work out what a count of at most `papers` papers can reveal about individual votes.
+
+    `body` selects the voting body's ballot rule from each award.
+    """
+    one_of_each = {one.award_id: one for one in nominations}
+    rulebooks = desk.parts.rulebooks
+    rules = [body(rulebooks.of(one).award(award)) for award, one in one_of_each.items()]
+    return revealing(papers, rules)
+
+
+def may_choose(tally: Tally | None, records: RegisterQueries) -> bool:
+    """Return whether the chair may be offered the form that breaks a tie.
+
+    Not while a second ballot is due, unless a tied candidate has withdrawn since: all the others
+    may then fit, which the domain decides.
+    """
+    if not is_due(tally):
+        return True
+    return any(records.nomination(line.nomination_id).is_closed for line in ties.open_ties(tally))
+
+
+def to_choose(desk: Desk, items: Iterable[Candidate | TallyLine]) -> Options:
+    """List candidates as form options, labelled by unit and award."""
+    return [
+        (one.nomination_id, f"{one.unit_name} – {desk.term('award', one.award_id)}")
+        for one in items
+    ]
+
+
+def tie_offer(desk: Desk, tied: Iterable[TallyLine]) -> Offer:
+    """Offer the tied candidates, so that the chair can tick who is selected."""
+    options = to_choose(desk, tied)
+    return Offer({"nomination_ids": options}, lead=[desk.say("page.ballot.tie_lead")])
+
+
+def again_offer(desk: Desk, tied: Iterable[TallyLine], second: SecondBallot | None) -> Offer:
+    """Build the offer for a second ballot: its candidates, and why the last one was void."""
+    again = to_choose(desk, (one for one in tied if one.result is LineResult.TIE_AGAIN))
+    names = "; ".join(name for _, name in again)
+    why = [desk.retold(second.void)] if second and second.void else []
+    return Offer(lead=[*why, desk.say("page.ballot.again_lead"), names], reveals=True)
+
+
+router = page_router("/ballots")
+
+
+@router.get("/{ballot_id}")
+def show_ballot(ballot_id: str, desk: SignedIn) -> Response:
+    """Show the voting paper if the user has yet to vote, otherwise the turnout or the count."""
+    view = _view(desk, ballot_id)
+    ballot, voter = view.ballot, _find_own_name(desk, view)
+    facts: dict[str, Any] = {
+        "view": view,
+        "ballot": ballot,
+        "secrecy": revealing(len(ballot.roll), [line.rule for line in ballot.rules]),
+        "parts": parts(ballot.slate, ballot.rules),
+        "known": find_profiles(desk.parts.records, ballot.slate),
+        "gone": _find_gone(desk.parts.records, ballot.owner),
+    }
+    if voter is not None:
+        return desk.page(
+            "ballot/paper.html",
+            **facts,
+            voter=voter,
+            own=own_lines(ballot.slate, ballot.rules, voter),
+            choices=list(Choice),
+            numbers=_number(desk.parts.records, ballot),
+        )
+    entries = desk.parts.records.chain(f"ballot:{ballot_id}")
+    return desk.page(
+        "ballot/page.html",
+        **facts,
+        came=outcomes(view.tally),
+        arithmetic=arithmetic(ballot, view.tally) if view.tally else None,
+        entries=entries,
+        receipts=own_receipts(entries, desk.actor, desk.now),
+    )
+
+
+def _view(desk: Desk, ballot_id: str) -> BallotView:
+    return find_ballot_in_sight(desk.parts.records, desk.sight, ballot_id)
+
+
+def _number(records: RegisterQueries, ballot: Ballot) -> Mapping[str, int]:
+    """Return the candidates' numbers: those of the sitting's agenda, or from 1 in a round."""
+    noun, _, owner_id = ballot.owner.partition(":")
+    if noun == "sitting":
+        return records.sitting(owner_id).numbers
+    return {one.nomination_id: number for number, one in enumerate(ballot.slate, 1)}
+
+
+@dataclass(frozen=True)
+class Left:
+    """How and when a candidate left the ballot while it was open."""
+
+    way: Aside
+    at: datetime
+
+
+def _find_gone(records: RegisterQueries, owner: str) -> dict[str, Left]:
+    """Find the candidates who were withdrawn or set aside, by nomination id."""
+    noun, _, owner_id = owner.partition(":")
+    if noun == "round":
+        withdrawn = records.round(owner_id).withdrawn
+        return {one.candidate.nomination_id: Left(Aside.WITHDRAWN, one.at) for one in withdrawn}
+    set_aside = records.sitting(owner_id).set_aside
+    return {one.item.nomination_id: Left(one.way, one.at) for one in set_aside}
+
+
+def _find_own_name(desk: Desk, view: BallotView) -> Voter | None:
+    """Return the roll entry for which the user has yet to vote, if any."""
+    if view.stage is not BallotStage.OPEN:
+        return None
+    try:
+        still = replace(view.ballot, roll=view.turnout.awaited)
+        return voter_of(still, desk.actor, desk.now)
+    except NotOnRoll:
+        return None
+
+
+def rest_of(form: Form) -> Choice | None:
+    """Return the choice that the voter applies to all blank lines, if any."""
+    return form.one_of("rest", Choice) if form.text("rest") else None
+
+
+def name_blanks(form: Form, asked: Iterable[PaperPart]) -> FormFaults:
+    """Return an error for each unanswered candidate, so that the page can link to it."""
+    choices = choices_of(form)
+    blank = [one for part in asked for one in part.candidates if part.is_blank(one, choices)]
+    return FormFaults(
+        [
+            FormFault("unanswered", f"{CHOICE_FIELD}{one.nomination_id}", name=one.unit_name)
+            for one in blank
+        ]
+    )
+
+
+@router.post("/{ballot_id}/papers")
+@answers_form(show_ballot, "/ballots/{ballot_id}")
+async def cast_paper(ballot_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+    """Cast a vote; the choices are stored only in the ballot box.
+
+    The confirmation step runs in the browser, so the choices are sent only once.
+    """
+    if form.text("unread"):
+        raise FormFault("paper_unread")
+    try:
+        return await desk.parts.acts.cast(
+            desk.actor, form.key, ballot_id, choices_of(form), rest_of(form)
+        )
+    except PaperIncomplete:
+        ballot = (await run_in_threadpool(_view, desk, ballot_id)).ballot
+        raise name_blanks(form, parts(ballot.slate, ballot.rules)) from None
+
+
+# --- the turnout ---------------------------------------------------------------------------------
+
+REFRESH_SECONDS = 15
+
+
+@router.get("/{ballot_id}/turnout")
+def show_turnout(ballot_id: str, desk: SignedIn) -> Response:
+    """Show who has yet to vote; the page reloads itself while the ballot is open."""
+    view = _view(desk, ballot_id)
+    return desk.page(
+        "ballot/turnout.html",
+        view=view,
+        ballot=view.ballot,
+        seconds=REFRESH_SECONDS,
+        refresh=REFRESH_SECONDS if view.stage is BallotStage.OPEN else 0,
+    )
+
+
+# --- the count -----------------------------------------------------------------------------------
+
+MOST = 200
+"""The most papers and hashes shown on the page; the download has all of them."""
+
+
+@router.get("/{ballot_id}/count")
+def show_count(ballot_id: str, desk: SignedIn, paper: str = "") -> Response:
+    """Recount and show the published result; `paper` is a receipt's hash to look up."""
+    view = _view(desk, ballot_id)
+    try:
+        published = desk.parts.database.box.published(ballot_id)
+    except Unknown:  # counted before papers were encrypted: only totals were stored
+        return desk.page("ballot/count.html", ballot=view.ballot, published=None)
+    ballot, wording, paper = published.ballot, desk.parts.wording, paper.strip()
+    found = examine(published)
+    return desk.page(
+        "ballot/count.html",
+        ballot=ballot,
+        published=published,
+        parts=parts(ballot.slate, ballot.rules),
+        came=outcomes(published.tally),
+        sum=count_file.sum_of(count_file.to_text(published)),
+        findings=[(one.holds, finding_said(wording, desk.language, one)) for one in found.findings],
+        wrong=found.wrong,
+        arithmetic={
+            line.nomination_id: arithmetic_said(wording, desk.language, ballot, line)
+            for line in published.tally.lines
+        },
+        quotas=[line for line in ballot.rules if line.rule.quota is not None],
+        asked=paper,
+        stands=receipt_stands(published, paper),
+        most=MOST,
+    )
+
+
+receipts_router = page_router()
+
+RECEIPTS_SHOWN = 100
+
+
+@receipts_router.get("/receipts")
+def list_receipts(desk: SignedIn) -> Response:
+    """List the user's own voting receipts, newest first."""
+    records = desk.parts.records
+    found = receipts_for(records, desk.actor, desk.now)
+    newest, older = found[:RECEIPTS_SHOWN], found[RECEIPTS_SHOWN:]
+    ballots = {one.ballot_id: records.ballot(one.ballot_id) for one in newest}
+    return desk.page("ballot/receipts.html", receipts=newest, ballots=ballots, older=older)

@@ -1,0 +1,238 @@
+"""The row-by-row editor of a bloc's score table, prefilled from an earlier year."""
+
+from collections import Counter
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
+from dataclasses import astuple, replace
+from decimal import Decimal
+
+from starlette.concurrency import run_in_threadpool
+from starlette.datastructures import FormData
+from starlette.responses import JSONResponse, Response
+
+from api.pages.base.context import Desk, SignedIn
+from api.pages.base.form_handling import answers_form
+from api.pages.base.forms import (
+    PASTED,
+    AnyReceipt,
+    Form,
+    FormFault,
+    Refusal,
+    count_of,
+    points_of,
+    score_of,
+)
+from api.pages.base.import_steps import tell_passed
+from api.pages.rounds import rounds
+from api.services.visibility import may_read_round
+from api.web.middleware.body_limit import MOST_FIELDS, takes_files
+from api.web.routing import page_router
+from suyton.domain.round.bloc_round import BlocRound, RoundAct
+from suyton.domain.round.score_table import Criterion, CriterionKind, ScoreTable
+from suyton.domain.round.sheets import AdoptScoreTable
+from suyton.spreadsheets.criteria_lists import (
+    CriteriaList,
+    TypedCriterion,
+    read_criteria,
+    read_pasted,
+)
+from suyton.spreadsheets.table_finding import PassedRow
+from suyton.spreadsheets.workbook import FileUnusable
+from suyton.wording import LANGUAGES
+
+_MARKED = frozenset({"x", "có", "yes"})
+"""Cell values which mean that the criterion requires evidence."""
+
+Kinds = dict[str, CriterionKind]
+
+
+def read_criterion(row: TypedCriterion, kinds: Kinds) -> Criterion:
+    """Parse a typed criterion. Raises FormFault if it is invalid."""
+    if not row.name or row.kind.lower() not in kinds:
+        given = " | ".join(cell for cell in astuple(row) if cell)
+        raise FormFault("criterion_unreadable", given=given)
+    maximum = points_of(row.maximum, row.code or row.name)
+    kind, needs_proof = kinds[row.kind.lower()], row.evidence.lower() in _MARKED
+    return Criterion(row.code, row.name, row.group, maximum, kind, needs_proof)
+
+
+def check_codes(criteria: Sequence[Criterion]) -> None:
+    """Raise FormFault, naming the rows, if criteria share a code."""
+    for code, times in Counter(one.code for one in criteria).items():
+        if code and times > 1:
+            rows = (str(nth) for nth, one in enumerate(criteria, start=1) if one.code == code)
+            raise FormFault("code_twice", code=code, rows=", ".join(rows))
+
+
+def kinds_by_name(labels: Iterable[tuple[str, str]]) -> Kinds:
+    """Index the kinds of criterion by code and label, such as ``bonus`` and ``Điểm thưởng``."""
+    known = {kind.value: kind for kind in CriterionKind}
+    return known | {label.lower(): CriterionKind(code) for code, label in labels}
+
+
+def typed_rows(form: Form) -> list[TypedCriterion]:
+    """Read the editor's rows, skipping blank ones."""
+    numbers = sorted(one for one in map(count_of, form.starting("name:")) if one is not None)
+    names = TypedCriterion.__dataclass_fields__
+    rows = [
+        TypedCriterion(*(form.text(f"{name}:{number}") for name in names)) for number in numbers
+    ]
+    return [row for row in rows if not row.is_blank]
+
+
+def read_rows(desk: Desk, form: Form) -> CriteriaList:
+    """Read the uploaded file if there is one, else the editor's rows and then pasted rows.
+
+    Raises FormFault.
+    """
+    try:
+        for _, upload in form.uploads:
+            return read_criteria(upload.file)
+        pasted = read_pasted("".join(form.many(PASTED)))
+    except FileUnusable as fault:
+        cause = desk.say(f"cell_fault.{fault.code}", **fault.facts)
+        raise FormFault("table_unreadable", cause=cause) from None
+    return replace(pasted, rows=(*typed_rows(form), *pasted.rows))
+
+
+def rows_of(table: ScoreTable | None) -> list[TypedCriterion]:
+    """Convert a score table into editor rows."""
+    return [
+        TypedCriterion(
+            one.code,
+            one.group,
+            one.name,
+            f"{one.maximum.normalize():f}",
+            one.kind.value,
+            "x" * one.evidence,
+        )
+        for one in (table.criteria if table else ())
+    ]
+
+
+def move_row(rows: Sequence[TypedCriterion], how: str, place: int) -> list[TypedCriterion]:
+    """Apply a row button (remove, below, up or down), and return the new rows."""
+    rows = list(rows)
+    if not 0 <= place < len(rows):
+        return rows
+    if how == "remove":
+        del rows[place]
+    elif how == "below":
+        rows.insert(place + 1, TypedCriterion(group=rows[place].group))
+    elif how in {"up", "down"}:
+        rows.insert(max(0, place + (1 if how == "down" else -1)), rows.pop(place))
+    return rows
+
+
+router = page_router("/rounds/{round_id}/score-table")
+
+
+@router.get("")
+def show_score_table(round_id: str, desk: SignedIn) -> Response:
+    """Show the current score table, editable for users who may adopt another."""
+    return render_table(desk, round_id)
+
+
+def render_table(
+    desk: Desk, round_id: str, rows: Sequence[TypedCriterion] = (), passed: Sequence[PassedRow] = ()
+) -> Response:
+    """Render the editor with ``rows``, else with this year's table or an earlier one."""
+    round_ = desk.find_round(round_id)
+    head = rounds.head_of(desk, round_)
+    earlier = _of_an_earlier_year(desk, round_)
+    begun = rows_of(round_.table or (earlier.table if earlier else None))
+    if desk.refusal and not rows:
+        begun = typed_rows(desk.sent)
+    return desk.page(
+        "round/score_table.html",
+        **head,
+        table=round_.table,
+        rows=[*(rows or begun), TypedCriterion()],
+        total=_total(desk, rows or begun),
+        most=rulebook.score_maximum.value if (rulebook := rounds.rulebook_of(desk, round_)) else "",
+        earlier=earlier,
+        may_review=earlier and may_read_round(desk.sight, earlier),
+        passed=[*tell_passed(desk, passed)],
+        kinds=desk.worded("criterion_kind", CriterionKind),
+        adopting=RoundAct.ADOPT_SCORE_TABLE in head["acts"],
+        voided=any(line.self_score is not None for line in round_.scores),
+    )
+
+
+def _total(desk: Desk, rows: Iterable[TypedCriterion]) -> Decimal:
+    """Add up the maxima of the valid rows, excluding bonuses."""
+    criteria, kinds = [], _kinds(desk)
+    for row in rows:
+        with suppress(FormFault):
+            criteria.append(read_criterion(row, kinds))
+    return ScoreTable(tuple(criteria)).total_maximum
+
+
+@router.post("/sum")
+async def sum_score_table(round_id: str, desk: SignedIn) -> Response:
+    """Return the total of the typed maxima as JSON, without saving anything."""
+    async with desk.request.form(max_fields=MOST_FIELDS) as fields:
+        total = await run_in_threadpool(lambda: _total(desk, typed_rows(Form(fields))))
+        return JSONResponse({"total": desk.number(total), "faults": {}})
+
+
+def _of_an_earlier_year(desk: Desk, round_: BlocRound) -> BlocRound | None:
+    """Return the bloc's latest earlier round that has a score table."""
+    every = desk.parts.records.rounds(bloc_id=round_.bloc_id).items
+    before = [one for one in every if one.year < round_.year and one.table is not None]
+    return max(before, key=lambda one: one.year, default=None)
+
+
+@router.get("/rows")
+def redirect_to_score_table(round_id: str, desk: SignedIn) -> Response:
+    """Redirect a GET of the editor's form URL to the score table."""
+    return desk.go_on(f"/rounds/{round_id}/score-table")
+
+
+@router.post("/rows")
+@takes_files
+async def change_rows(round_id: str, desk: SignedIn) -> Response:
+    """Add, remove or move a row, or load rows from a file, without saving anything."""
+    async with desk.request.form() as fields:
+        return await run_in_threadpool(_change_rows, desk, round_id, Form(fields))
+
+
+def _change_rows(desk: Desk, round_id: str, form: Form) -> Response:
+    how, _, index = form.text("row").partition(":")
+    place = count_of(index)
+    try:
+        read = read_rows(desk, form)
+    except FormFault as fault:
+        desk.refusal = Refusal(desk.say_fault(fault), form, 422)
+        return render_table(desk, round_id)
+    rows = move_row(read.rows, how, -1 if place is None else place)
+    # The pasted text has become rows, and must not be added again.
+    others = [(name, value) for name, value in form.fields.multi_items() if name != PASTED]
+    desk.refusal = Refusal("", Form(FormData(others)), 200)
+    return render_table(desk, round_id, rows, read.passed)
+
+
+@router.post("")
+@answers_form(render_table, "/rounds/{round_id}/score-table")
+async def adopt_typed_table(round_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+    """Adopt the typed score table, or a new version of it."""
+    if form.text("paper:criteria_list"):  # this button submits only the file's name
+        raise FormFault("table_unread")
+    kinds = _kinds(desk)
+    criteria = tuple(read_criterion(row, kinds) for row in read_rows(desk, form).rows)
+    check_codes(criteria)
+    bonus = score_of(form.text("bonus_maximum") or "0")
+    request = AdoptScoreTable(
+        desk.actor, criteria, form.whole("decimals"), bonus, form.text("reason")
+    )
+    return await desk.parts.acts.do(round_id, form.key, request)
+
+
+def _kinds(desk: Desk) -> Kinds:
+    """Index the kinds of criterion by their labels in every language, for pasted tables."""
+    say = desk.parts.wording.term
+    return kinds_by_name(
+        (kind.value, say(language, "criterion_kind", kind.value))
+        for kind in CriterionKind
+        for language in LANGUAGES
+    )
