@@ -9,7 +9,7 @@ from typing import TypeVar
 from temporalio import activity
 
 BEAT = timedelta(seconds=10)
-"""The heartbeat interval; see the heartbeat timeouts in `workflows/options.py`."""
+"""The heartbeat interval; see the heartbeat timeouts in `workflows/base/options.py`."""
 
 Done = TypeVar("Done")
 

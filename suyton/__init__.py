@@ -1,1 +1,5 @@
-"""The service's domain and rules, and its adapters (database, documents, e-mail, webhooks)."""
+"""Suy Tôn's domain rules, adapters, command line and client."""
+
+from suyton import moved_modules
+
+moved_modules.install()

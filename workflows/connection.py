@@ -17,7 +17,7 @@ from suyton.payloads.keys import PayloadKeys
 from suyton.payloads.rules_by_sum import RunQuery, naming_rules
 from suyton.ports import RulebookArchive
 from suyton.settings import Settings
-from workflows.addresses import TASK_QUEUE
+from workflows.base.ids import TASK_QUEUE
 
 IMPATIENT = RetryConfig(max_elapsed_time_millis=3_000)
 """A user is waiting behind most calls, so fail soon when Temporal is unavailable."""

@@ -4,12 +4,12 @@ from temporalio import workflow
 
 from activities.letters import LetterActivities
 from suyton.domain.calendar import HANOI
-from workflows import options
+from workflows.base import options
 
 
 @workflow.defn
 class LettersWorkflow:
-    """Sends the morning e-mails, or the immediate ones. Scheduled in `workflows/namespace.py`."""
+    """Sends the morning e-mails, or the immediate ones. Scheduled in `workflows/schedules.py`."""
 
     @workflow.run
     async def run(self, at_once: bool = False) -> int:

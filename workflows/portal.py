@@ -3,12 +3,12 @@
 from temporalio import workflow
 
 from activities.portal import PortalActivities
-from workflows import options
+from workflows.base import options
 
 
 @workflow.defn
 class PortalWorkflow:
-    """Reports the audit entries added since the last run. Scheduled in `workflows/namespace.py`.
+    """Reports the audit entries added since the last run. Scheduled in `workflows/schedules.py`.
 
     It returns the audit log position that it reached, and the next run starts from that last
     completion result. While the portal is unavailable this run waits and no other starts, so

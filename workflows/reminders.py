@@ -3,12 +3,12 @@
 from temporalio import workflow
 
 from activities.reminders import ReminderActivities
-from workflows import options
+from workflows.base import options
 
 
 @workflow.defn
 class RemindersWorkflow:
-    """Creates one morning's reminders. Scheduled in `workflows/namespace.py`."""
+    """Creates one morning's reminders. Scheduled in `workflows/schedules.py`."""
 
     @workflow.run
     async def run(self) -> None:

@@ -3,7 +3,7 @@
 from temporalio import workflow
 
 from activities.subscriptions import SubscriptionActivities
-from workflows import options
+from workflows.base import options
 
 
 @workflow.defn

@@ -4,12 +4,12 @@ from temporalio import workflow
 
 from activities.verification import VerificationActivities
 from suyton.domain.audit import Verification
-from workflows import options
+from workflows.base import options
 
 
 @workflow.defn
 class VerificationWorkflow:
-    """Verifies the whole audit log once. Scheduled in `workflows/namespace.py`."""
+    """Verifies the whole audit log once. Scheduled in `workflows/schedules.py`."""
 
     @workflow.run
     async def run(self) -> Verification:

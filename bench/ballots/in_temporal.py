@@ -7,9 +7,9 @@ from temporalio import activity, workflow
 
 from suyton.domain.ballot.ballot import Ballot, Tally
 from suyton.domain.errors import DomainError
-from workflows.ballot import BallotWatch
+from workflows.base.activity_calls import wait_until
+from workflows.base.ballot import BallotWatch
 from workflows.messages import VotesCast
-from workflows.writing import wait_until
 
 
 @workflow.defn

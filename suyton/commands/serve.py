@@ -44,7 +44,7 @@ from suyton.webhooks import Webhooks
 from suyton.wording import Language, Wording
 from worker import build_worker
 from workflows.connection import connect
-from workflows.namespace import prepare as prepare_namespace
+from workflows.schedules import prepare as prepare_namespace
 
 WORKER_STOPS_WITHIN_SECONDS = 8
 

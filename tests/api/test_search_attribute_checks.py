@@ -8,8 +8,8 @@ from temporalio.service import RPCError, RPCStatusCode
 from api.schemas.examples import NOMINATION
 from api.services.temporal.starts import RECHECK_SECONDS, Starts
 from tests.fixtures.province import rule_packs
+from workflows.base.search_attributes import ALL
 from workflows.messages import NominationCase
-from workflows.search_attributes import ALL
 
 
 @dataclass

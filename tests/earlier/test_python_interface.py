@@ -3,10 +3,16 @@
 ``python-2.txt`` lists it by module as of the second release. Never change or remove a line.
 """
 
+import re
+import subprocess
+import sys
 from importlib import import_module
 from pathlib import Path
 
 import pytest
+
+from suyton.moved_modules import MOVED
+from tests.architecture.source import EVERYTHING, sources
 
 RELEASED = Path(__file__).with_name("python-2.txt").read_text("utf-8").splitlines()
 
@@ -16,3 +22,18 @@ def test_every_released_name_is_imported_from_its_released_module(line):
     path, _, names = line.partition(":")
     module = import_module(path)
     assert [name for name in names.split() if not hasattr(module, name)] == []
+
+
+@pytest.mark.parametrize("former", MOVED)
+def test_a_former_path_gives_the_same_module_as_the_current_one(former):
+    assert import_module(former) is import_module(MOVED[former])
+
+
+def test_a_former_path_works_as_the_first_import_of_a_program():
+    former = next(path for path in MOVED if path.startswith("workflows."))
+    subprocess.run([sys.executable, "-c", f"import {former}"], check=True)
+
+
+def test_our_own_code_imports_no_former_path():
+    former = re.compile(rf"^\s*(?:from|import) (?:{'|'.join(map(re.escape, MOVED))})\b", re.M)
+    assert [source.path for source in sources(*EVERYTHING) if former.search(source.text)] == []

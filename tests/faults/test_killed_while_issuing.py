@@ -18,7 +18,7 @@ from tests.fixtures.province import PASSWORD, rule_packs
 from tests.support.desk import keep_dossier
 from tests.support.machine import Machine
 from tests.support.office import Office
-from workflows.addresses import TASK_QUEUE
+from workflows.base.ids import TASK_QUEUE
 from workflows.connection import connect
 
 COMES_WITHIN_SECONDS = 60

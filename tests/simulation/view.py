@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 from suyton.domain.authority import Actor
 from suyton.persistence.tables.book import EntryRow, NoticeRow, TaskRow
 from tests.simulation.world import BLOC, OUTSIDER, PROVINCE, UNITS, World
-from workflows.addresses import is_workflow
+from workflows.base.ids import is_workflow
 
 
 @dataclass(frozen=True)

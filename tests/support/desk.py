@@ -40,7 +40,7 @@ from tests.fixtures.province import rule_packs
 from tests.support.acting import act_of
 from tests.support.people import CHAIRMAN, person
 from tests.support.waiting import until
-from workflows import addresses
+from workflows.base import ids
 from workflows.messages import NominationCase
 
 UNITS = ("ban-dan-toc", "so-van-hoa", "so-lao-dong", "so-giao-duc", "so-khoa-hoc")
@@ -135,7 +135,7 @@ class Desk:
 
     async def act(self, workflow_id: str, request: Request[Any], *, key: str = "") -> Receipt:
         """Send one request; raises the DomainError with which it was refused."""
-        key = addresses.update_id(request.actor.account_id, key or f"key-{next(self._keys):05}")
+        key = ids.update_id(request.actor.account_id, key or f"key-{next(self._keys):05}")
         handle = self.client.get_workflow_handle(workflow_id)
         try:
             receipt: Receipt = await handle.execute_update(
@@ -163,7 +163,7 @@ class Desk:
     async def forget(self, known: Any, request: Request[Any]) -> Any:
         """Write an act on a case into the register alone, as its workflow does before it dies and
         forgets; the act's key is ``forgotten``. What the register answers."""
-        key = addresses.update_id(request.actor.account_id, "forgotten")
+        key = ids.update_id(request.actor.account_id, "forgotten")
         step = request.step(known, act_of(request, await self.now(), key), self.rulebook)
         sheets = {"sheets": step.sheets} if isinstance(step, ScoredStep) else {}
         noun = known.chain.partition(":")[0]
@@ -186,7 +186,7 @@ class Desk:
                 name_of(type(request)),
                 request,
                 start_workflow_operation=start,
-                id=addresses.update_id(request.actor.account_id, key),
+                id=ids.update_id(request.actor.account_id, key),
                 result_type=Receipt,
             )
         except WorkflowUpdateFailedError as failure:

@@ -4,7 +4,7 @@ from dataclasses import dataclass, field
 
 from temporalio import workflow
 
-from workflows import signals
+from workflows.base import signals
 
 NAMES, BATCH = 5, 2
 
@@ -17,9 +17,9 @@ class HeldSignals:
     acts: set[str] = field(default_factory=set)
 
     def install(self, monkeypatch):
-        monkeypatch.setattr("workflows.outbox.SHORT_LIST", BATCH)
+        monkeypatch.setattr("workflows.base.outbox.SHORT_LIST", BATCH)
         monkeypatch.setattr("suyton.domain.placing.SHORT_LIST", BATCH)
-        monkeypatch.setattr("workflows.outbox.SIGNALS_AT_ONCE", BATCH)
+        monkeypatch.setattr("workflows.base.outbox.SIGNALS_AT_ONCE", BATCH)
         for name in ("tell_nominations", "tell_or_reopen"):
             monkeypatch.setattr(signals, name, self._held(getattr(signals, name)))
 

@@ -60,15 +60,15 @@ from tests.unit.domain.cases import (
     sitting,
     someone,
 )
-from workflows import notices
-from workflows.notices import (
+from workflows.base import notices
+from workflows.base.notices import (
     Acted,
     DecisionNotices,
     NominationNotices,
     RoundNotices,
     SittingNotices,
 )
-from workflows.patches import WRITES_LESS
+from workflows.base.patches import WRITES_LESS
 
 WORDING = Wording.load()
 SOMETHING = "so-y-te"

@@ -9,7 +9,7 @@ from suyton.domain.errors import CaseChanged
 from suyton.domain.nomination.requests import Refuse, TakeBack
 from suyton.domain.round.requests import TakeBackRoundAct
 from suyton.domain.sitting.requests import TakeBackSittingAct
-from workflows import options
+from workflows.base import options
 
 
 async def check_undo(office, chain, undo, actor, seen):

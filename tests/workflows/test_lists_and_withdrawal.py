@@ -19,7 +19,7 @@ from tests.fixtures.offices import office_on
 from tests.support.desk import UNITS
 from tests.support.office import Office
 from tests.support.waiting import until
-from workflows.addresses import update_id
+from workflows.base.ids import update_id
 
 
 async def withdraw(office: Office, nomination: str, key: str = "withdraw") -> str:

@@ -13,9 +13,9 @@ from tests.api.callers import in_days, program
 from tests.fixtures.service import running
 from tests.fixtures.temporal import running_dev_server
 from tests.support.waiting import until
-from workflows.addresses import round_workflow_id
-from workflows.namespace import prepare
-from workflows.search_attributes import ABOUT
+from workflows.base.ids import round_workflow_id
+from workflows.base.search_attributes import ABOUT
+from workflows.schedules import prepare
 
 
 @pytest.mark.timeout(60)

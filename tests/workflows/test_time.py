@@ -20,7 +20,7 @@ from tests.fixtures.offices import office_on
 from tests.support.desk import FIRST, UNITS
 from tests.support.office import Office
 from tests.support.people import person
-from workflows import addresses
+from workflows.base import ids
 
 
 async def told(office: Office, role: Role, scope_id: str) -> Counter[str]:
@@ -109,7 +109,7 @@ async def test_a_long_case_goes_on_as_new_and_knows_its_receipts(dev_server, sql
         first = await office.report("the-report")
         await office.reaches(nomination, "in_appraisal")
         back = ReturnForSupplement(office.standing, "Thiếu")
-        chain = addresses.nomination_workflow_id(nomination)
+        chain = ids.nomination_workflow_id(nomination)
         receipt = await office.act(chain, back, key="back")
         for number in range(6):
             again = Resubmit(office.officer(FIRST), remark="Đã đủ")
@@ -125,7 +125,7 @@ async def test_a_long_case_goes_on_as_new_and_knows_its_receipts(dev_server, sql
 
 async def test_a_refused_act_leaves_nothing_in_the_history(office):
     nomination = await office.bring_one("in_bloc")
-    chain = addresses.nomination_workflow_id(nomination)
+    chain = ids.nomination_workflow_id(nomination)
     handle = office.client.get_workflow_handle(chain)
     before = [event.event_id for event in (await handle.fetch_history()).events]
     stranger = person("stranger", (Role.UNIT_OFFICER, UNITS[2]))
@@ -153,7 +153,7 @@ async def test_a_refused_start_leaves_nothing_and_ends(time_skipping, sqlite_dat
         with pytest.raises(Exception, match="stranger"):
             await office.propose("stranger")
         await time_skipping.sleep(timedelta(minutes=2))
-        chain = addresses.nomination_workflow_id(office.of("stranger"))
+        chain = ids.nomination_workflow_id(office.of("stranger"))
         status = (await office.client.get_workflow_handle(chain).describe()).status
         assert status is WorkflowExecutionStatus.COMPLETED
         assert sqlite_database.records.chain(chain) == ()

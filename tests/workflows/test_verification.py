@@ -13,8 +13,8 @@ from tests.persistence import samples
 from tests.support.plain_papers import HeldFiles, plain_paperwork
 from tests.support.waiting import until
 from worker import build_worker
-from workflows.addresses import VERIFICATION
-from workflows.namespace import prepare
+from workflows.base.ids import VERIFICATION
+from workflows.schedules import prepare
 
 
 def two_cases_one_changed(database: Database) -> str:

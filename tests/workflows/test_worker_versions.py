@@ -16,7 +16,7 @@ from tests.fixtures.temporal import running_dev_server
 from tests.support.plain_papers import plain_paperwork
 from tests.support.waiting import until
 from worker import build_worker
-from workflows.addresses import DEPLOYMENT, TASK_QUEUE
+from workflows.base.ids import DEPLOYMENT, TASK_QUEUE
 from workflows.connection import workers
 
 

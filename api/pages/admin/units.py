@@ -34,7 +34,7 @@ from suyton.domain.units.changes import (
 from suyton.domain.units.kinds import guess_kind
 from suyton.domain.units.organisation import BlocYear, UnitEnding, UnitHistory, UnitName
 from suyton.persistence.lists import NominationFilter
-from workflows.addresses import update_id
+from workflows.base.ids import update_id
 
 assignments_router = page_router("/assignments")
 

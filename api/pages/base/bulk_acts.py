@@ -38,7 +38,7 @@ from suyton.domain.nomination.appraisal import decisive_findings
 from suyton.domain.nomination.nomination import PROCEDURE, Nomination
 from suyton.domain.record.record import Answer
 from suyton.domain.request import Request
-from workflows.addresses import update_id
+from workflows.base.ids import update_id
 
 router = page_router("/many")
 

@@ -37,7 +37,7 @@ from suyton.domain.audit import Entry
 from suyton.domain.documents import DocumentReference, is_scan
 from suyton.domain.errors import DomainError, DossierIncomplete, KeyNeeded
 from suyton.persistence.form_drafts import FormDraft
-from workflows.addresses import update_id
+from workflows.base.ids import update_id
 
 Done = TypeVar("Done")
 """An act's result: a receipt, which the next page shows, or any other value."""

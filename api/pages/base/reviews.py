@@ -10,7 +10,7 @@ from starlette.concurrency import run_in_threadpool
 from api.pages.base.context import Desk
 from api.pages.base.forms import ConfirmationNeeded, Form, FormFault, Review
 from suyton.domain.errors import DomainError
-from workflows.addresses import update_id
+from workflows.base.ids import update_id
 
 
 async def check_reviewed(

@@ -27,7 +27,7 @@ from suyton.domain.decision.requests import (
 )
 from suyton.domain.documents import DocumentReference
 from suyton.domain.request import name_of
-from workflows.addresses import update_id
+from workflows.base.ids import update_id
 
 ENTRY_FORMS: dict[str, type[IssueOnPaper | CorrectEntry]] = {
     name_of(kind): kind for kind in (IssueOnPaper, CorrectEntry)

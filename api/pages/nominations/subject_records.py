@@ -58,7 +58,7 @@ from suyton.domain.record.record import (
 )
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import CommendationKind, Ratio, SubjectKind
-from workflows.addresses import update_id
+from workflows.base.ids import update_id
 
 
 @dataclass(frozen=True)

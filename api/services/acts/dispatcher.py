@@ -105,7 +105,7 @@ from suyton.payloads.cipher import Secrets
 from suyton.persistence.database import Database
 from suyton.ports import Paperwork, Rulebooks
 from suyton.webhooks import with_fresh_key
-from workflows.addresses import update_id
+from workflows.base.ids import update_id
 
 WORKFLOW_NOUNS = frozenset({"nomination", "round", "sitting", "decision"})
 _ENTERING = (Role.RECORDS_CLERK, Role.STANDING_OFFICER)

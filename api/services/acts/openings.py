@@ -72,7 +72,7 @@ from suyton.papers.merits import merit_of
 from suyton.papers.office import IssuingOffice
 from suyton.persistence.database import Database
 from suyton.ports import Rulebooks
-from workflows.addresses import update_id
+from workflows.base.ids import update_id
 from workflows.messages import AnyCase, DecisionCase, NominationCase, RoundCase, SittingCase
 
 

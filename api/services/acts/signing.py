@@ -34,7 +34,7 @@ from suyton.domain.rules.terms import BaseWage
 from suyton.persistence.signing import ReadPapers
 from suyton.ports import Certificates, Paperwork, SigningWish
 from suyton.ports.documents import SEAL, SIGNATURE
-from workflows.addresses import update_id
+from workflows.base.ids import update_id
 
 PDF = "application/pdf"
 

@@ -36,7 +36,7 @@ from suyton.persistence.laid_drafts import LaidDrafts
 from suyton.persistence.personal import Personal
 from suyton.persistence.register_queries import RegisterQueries
 from suyton.persistence.subscriptions import Subscriptions
-from workflows.addresses import TASK_QUEUE, update_id
+from workflows.base.ids import TASK_QUEUE, update_id
 from workflows.connection import RPC_LIMIT
 from workflows.messages import VotersLeft, VotesCast
 

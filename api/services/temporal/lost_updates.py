@@ -19,7 +19,7 @@ from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import PROCESS
 from suyton.persistence.register_queries import HistoryFilter, RegisterQueries
 from suyton.persistence.transactions import read_all
-from workflows.addresses import is_workflow
+from workflows.base.ids import is_workflow
 from workflows.connection import RPC_LIMIT
 from workflows.messages import UnknownAct
 

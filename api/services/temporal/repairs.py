@@ -31,7 +31,8 @@ from suyton.domain.nomination.nomination import NominationStage
 from suyton.persistence.book import receipt_of
 from suyton.persistence.database import Database
 from suyton.ports import Rulebooks
-from workflows.addresses import TASK_QUEUE, is_workflow
+from workflows.base.ids import TASK_QUEUE, is_workflow
+from workflows.base.options import RECEIPTS_KEPT
 from workflows.connection import RPC_LIMIT
 from workflows.messages import (
     RoundCase,
@@ -39,7 +40,6 @@ from workflows.messages import (
     Unheard,
     WorkerProgress,
 )
-from workflows.options import RECEIPTS_KEPT
 
 AT_ONCE = 16
 """Cases compared concurrently; a worker may have to replay each one's history."""

@@ -29,7 +29,7 @@ from suyton.domain.placing import may_follow_placing
 from suyton.domain.request import Request, name_of
 from suyton.monitoring.metrics import ACTS_WAITING
 from suyton.persistence.register_queries import RegisterQueries
-from workflows.addresses import asked_again, update_id
+from workflows.base.ids import asked_again, update_id
 from workflows.connection import RPC_LIMIT
 
 UNHEARD = frozenset({"AcceptedUpdateCompletedWorkflow", "UnprocessedUpdate"})

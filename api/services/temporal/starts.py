@@ -21,7 +21,9 @@ from suyton.domain.round.plan import rules_of_year
 from suyton.domain.sitting.state import Sitting
 from suyton.persistence.register_queries import RegisterQueries, StoredCase
 from suyton.ports import Rulebooks
-from workflows.addresses import TASK_QUEUE
+from workflows.base.ids import TASK_QUEUE
+from workflows.base.search_attributes import ALL as SEARCH_ATTRIBUTES
+from workflows.base.search_attributes import search_attributes_of
 from workflows.connection import RPC_LIMIT
 from workflows.messages import (
     AnyCase,
@@ -31,8 +33,6 @@ from workflows.messages import (
     SittingCase,
     title_of,
 )
-from workflows.search_attributes import ALL as SEARCH_ATTRIBUTES
-from workflows.search_attributes import search_attributes_of
 
 UNKNOWN = {RPCStatusCode.INVALID_ARGUMENT, RPCStatusCode.UNIMPLEMENTED}
 """The namespace lacks the search attribute, or a test server has no search at all."""

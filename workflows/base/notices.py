@@ -40,8 +40,8 @@ from suyton.domain.sitting import requests as on_sitting
 from suyton.domain.sitting.state import Sitting, SittingAct, SittingStage
 from suyton.domain.sitting.voice import list_unreturned
 from suyton.ports import Notice
-from workflows.patches import WRITES_LESS, has_earlier_patch
-from workflows.writing import call_activity
+from workflows.base.activity_calls import call_activity
+from workflows.base.patches import WRITES_LESS, has_earlier_patch
 
 TOLD_OF_SCORES = "tell-units-of-scores-that-others-changed"
 """Patch id. Rounds started under version 1.0 did not notify units of changed scores."""

@@ -11,7 +11,7 @@ from activities.failures import refusal_in, to_failure
 from activities.register import StepWithNotices
 from suyton.domain.procedure import Step
 from suyton.ports import Notice
-from workflows import options
+from workflows.base import options
 
 R = TypeVar("R")
 

@@ -16,10 +16,10 @@ from suyton.domain.nomination import incidents
 from suyton.domain.nomination.bodies import BodyAct, Done
 from suyton.domain.nomination.nomination import Nomination, NominationStage
 from suyton.domain.rules.rulebook import Rulebook
-from workflows import addresses, options
+from workflows.base import ids, options
+from workflows.base.activity_calls import call_activity
+from workflows.base.search_attributes import search_attributes_of_child
 from workflows.messages import NominationCase, NominationWithdrawn, Unheard
-from workflows.search_attributes import search_attributes_of_child
-from workflows.writing import call_activity
 
 READS_IN_PARTS = "read-long-lists-in-parts"
 """Patch id. Before it, a list was one activity result, which Temporal rejected from about 790
@@ -45,7 +45,7 @@ async def tell_nominations(acts: Iterable[Done]) -> tuple[str, ...]:
     """Signal acts to nominations concurrently; return the ids of those that have ended."""
     acts = tuple(acts)
     arrived = await asyncio.gather(
-        *(_signal(addresses.nomination_workflow_id(one), "hear", act) for one, act in acts)
+        *(_signal(ids.nomination_workflow_id(one), "hear", act) for one, act in acts)
     )
     return tuple(
         one for (one, _), has_arrived in zip(acts, arrived, strict=True) if not has_arrived
@@ -96,10 +96,7 @@ async def ask_again(nominations: Iterable[str], by: str) -> None:
     """Signal nominations to resend their requests to a list that was restarted."""
     restarted = Unheard(by)
     await asyncio.gather(
-        *(
-            _signal(addresses.nomination_workflow_id(one), "say_again", restarted)
-            for one in nominations
-        )
+        *(_signal(ids.nomination_workflow_id(one), "say_again", restarted) for one in nominations)
     )
 
 
@@ -118,9 +115,9 @@ def withdrawal_message(nomination: Nomination, key: str = "") -> NominationWithd
 def holder(nomination: Nomination, stage: NominationStage) -> str | None:
     """Return the workflow id of the list that holds a nomination at this stage, if any."""
     return {
-        NominationStage.IN_BALLOT: addresses.round_workflow_id(nomination.round_id),
-        NominationStage.IN_COUNCIL: addresses.sitting_workflow_id(nomination.sitting_id),
-        NominationStage.IN_SIGNING: addresses.decision_workflow_id(nomination.decision_id),
+        NominationStage.IN_BALLOT: ids.round_workflow_id(nomination.round_id),
+        NominationStage.IN_COUNCIL: ids.sitting_workflow_id(nomination.sitting_id),
+        NominationStage.IN_SIGNING: ids.decision_workflow_id(nomination.decision_id),
     }.get(stage)
 
 
@@ -139,14 +136,14 @@ async def decline(nomination: Nomination, act: BodyAct) -> None:
 
 async def ask_to_strike(decision_id: str, wish: NominationWithdrawn) -> None:
     """Ask a decision to strike a nomination; it replies by `answer_struck` or `answer_signed`."""
-    await _signal(addresses.decision_workflow_id(decision_id), "nomination_withdrawn", wish)
+    await _signal(ids.decision_workflow_id(decision_id), "nomination_withdrawn", wish)
 
 
 async def answer_struck(wish: NominationWithdrawn) -> None:
     """Signal a nomination that the decision no longer names it."""
-    await _signal(addresses.nomination_workflow_id(wish.nomination_id), "hear_struck", wish)
+    await _signal(ids.nomination_workflow_id(wish.nomination_id), "hear_struck", wish)
 
 
 async def answer_signed(wish: NominationWithdrawn) -> None:
     """Signal a nomination that it is too late to leave: the decision is signed."""
-    await _signal(addresses.nomination_workflow_id(wish.nomination_id), "hear_signed", wish)
+    await _signal(ids.nomination_workflow_id(wish.nomination_id), "hear_signed", wish)

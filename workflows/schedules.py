@@ -20,18 +20,11 @@ from temporalio.client import (
     ScheduleUpdateInput,
 )
 
-from workflows.addresses import (
-    LETTERS,
-    LETTERS_AT_ONCE,
-    PORTAL,
-    REMINDERS,
-    TASK_QUEUE,
-    VERIFICATION,
-)
+from workflows.base.ids import LETTERS, LETTERS_AT_ONCE, PORTAL, REMINDERS, TASK_QUEUE, VERIFICATION
+from workflows.base.search_attributes import ALL as SEARCH_ATTRIBUTES
 from workflows.letters import LettersWorkflow
 from workflows.portal import PortalWorkflow
 from workflows.reminders import RemindersWorkflow
-from workflows.search_attributes import ALL as SEARCH_ATTRIBUTES
 from workflows.verification import VerificationWorkflow
 
 NIGHTLY = Schedule(

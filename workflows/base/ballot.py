@@ -15,9 +15,9 @@ from activities.ballots import BallotActivities, BallotCount, BoxAct, RollChange
 from activities.failures import refusal_in
 from suyton.domain.ballot.ballot import Ballot, Choice, Tally, Turnout
 from suyton.domain.errors import BallotKeyMissing, DomainError, PaperUnreadable, TooManyVotes
+from workflows.base.activity_calls import call_activity
+from workflows.base.options import COUNT_AGAIN_AFTER, COUNT_WITHIN
 from workflows.messages import VotesCast
-from workflows.options import COUNT_AGAIN_AFTER, COUNT_WITHIN
-from workflows.writing import call_activity
 
 MARKS_WITHDRAWN = "mark-what-is-withdrawn-during-a-vote"
 """Patch id. Before it, ballot papers and minutes did not show that a candidate had withdrawn."""

@@ -26,14 +26,14 @@ from suyton.domain.request import Request, name_of
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.task import Task
 from suyton.ports import Notice
-from workflows import options, signals
-from workflows.addresses import key_of
+from workflows.base import options, signals
+from workflows.base.activity_calls import Deadline, DueAt, Tell, wait_until
+from workflows.base.ids import key_of
+from workflows.base.notices import Acted, Cause, Notices
+from workflows.base.outbox import ANSWERS_FIRST, Outbox
+from workflows.base.patches import WRITES_LESS, has_earlier_patch
+from workflows.base.search_attributes import show_stage
 from workflows.messages import CaseStatus, NominationWithdrawn, Unheard, UnknownAct, WorkerProgress
-from workflows.notices import Acted, Cause, Notices
-from workflows.outbox import ANSWERS_FIRST, Outbox
-from workflows.patches import WRITES_LESS, has_earlier_patch
-from workflows.search_attributes import show_stage
-from workflows.writing import Deadline, DueAt, Tell, wait_until
 
 
 class ClosableCase(Case, Protocol):

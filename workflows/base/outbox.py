@@ -8,7 +8,7 @@ from temporalio import workflow
 
 from suyton.domain.nomination.bodies import Done
 from suyton.domain.placing import SHORT_LIST
-from workflows.options import SIGNALS_AT_ONCE
+from workflows.base.options import SIGNALS_AT_ONCE
 
 ANSWERS_FIRST = "answer-before-signalling-a-long-list"
 """Patch id. Before it, an update returned only after every nomination had been signalled."""

@@ -1,0 +1,1 @@
+"""What the workflows share: recording acts, signals, notices, ids and timeouts."""
