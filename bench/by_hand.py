@@ -10,7 +10,7 @@ from bench.measuring import temporary_home
 from bench.year.blanks import MERIT
 from bench.year.registers import open_register
 from bench.year.registrar import Registrar
-from suyton.domain.nomination.nomination import NominationAct as Do
+from suyton.domain.nomination.procedure import NominationAct as Do
 
 LEADER = "truong-khoi"
 

@@ -24,7 +24,7 @@ from suyton.demo.player import Player, case_of, from_now
 from suyton.demo.site import Site
 from suyton.demo.story_file import SittingScript
 from suyton.domain.nomination import nomination
-from suyton.domain.nomination.nomination import NominationAct, NominationStage
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import Act
 from suyton.domain.rules.terms import SubjectKind
 from suyton.persistence.database import Database

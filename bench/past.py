@@ -21,7 +21,8 @@ from bench.year.blanks import FLAG, blank_nomination
 from bench.year.registrar import PAPER
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.calendar import end_of
-from suyton.domain.nomination.nomination import NominationAct, NominationStage, step
+from suyton.domain.nomination.nomination import step
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import Act
 from suyton.persistence.database import Database
 from suyton.persistence.lists import Facet, NominationFilter

@@ -11,7 +11,7 @@ from api.web.openapi import operation
 from api.web.routing import json_router
 from suyton.domain.calendar import end_of
 from suyton.domain.exemplar.exemplar import ExemplarCounts
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.timeliness import KindTime, StageTime
 from suyton.domain.rules.terms import CommendationKind
 from suyton.persistence.lists import NominationFilter

@@ -21,7 +21,7 @@ from api.schemas.fields import (
     example,
 )
 from suyton.domain.ballot.ballot import Choice
-from suyton.domain.nomination.nomination import Candidature
+from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.nomination.particulars import Honorific, Particulars
 from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
 

@@ -23,7 +23,7 @@ from bench.year.blanks import MERIT
 from suyton.commands.production import rulebooks_of
 from suyton.demo.site import Site
 from suyton.domain.documents import DocumentReference
-from suyton.domain.nomination.nomination import Candidature, route_of
+from suyton.domain.nomination.candidature import Candidature, route_of
 from suyton.domain.nomination.requests import Propose
 from suyton.domain.rules.terms import CommendationKind
 from suyton.payloads.keys import keys_of

@@ -5,7 +5,8 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from suyton.domain.decision.decision import Decision, DecisionStage
-from suyton.domain.nomination.nomination import Nomination, NominationStage, nomination_id
+from suyton.domain.nomination.nomination import Nomination, nomination_id
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.round.bloc_round import BlocRound, RoundStage, round_id
 from suyton.domain.round.score_table import ScoreLine
 from suyton.domain.rules.rulebook import Rulebook

@@ -25,8 +25,9 @@ from suyton.domain.exemplar.requests import (
     WriteExemplar,
 )
 from suyton.domain.movement.movement import JoinMovement, LaunchMovement
-from suyton.domain.nomination.nomination import Nomination, NominationAct, NominationStage
+from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.notices import list_notice_facts
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.record.record import Fact, Initiative, Rating, RatingLevel, Share
 from suyton.domain.round import bloc_round
 from suyton.domain.round.requests import Register, SubmitSelfScore

@@ -26,7 +26,8 @@ from suyton.domain.decision.requests import Draft, DrawnPaper, Issue, Number, Pr
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination.limits import clock_after
-from suyton.domain.nomination.nomination import Nomination, NominationAct, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import Act, CaseT, Change, Step
 from suyton.domain.request import Request
 from suyton.domain.round import bloc_round

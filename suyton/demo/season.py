@@ -24,7 +24,7 @@ from suyton.demo.site import Site
 from suyton.demo.staff import HABITS, LISTS, Staff
 from suyton.demo.subjects import read_subjects
 from suyton.domain.errors import EnteredUntold
-from suyton.domain.nomination.nomination import CLOSED
+from suyton.domain.nomination.procedure import CLOSED
 from suyton.wording import Language, Wording
 
 HANDS = 8

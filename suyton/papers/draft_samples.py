@@ -7,7 +7,8 @@ from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import Decision, DecisionStage, Recipient
 from suyton.domain.documents import DocumentKind, DocumentReference
-from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.units.organisation import Unit

@@ -24,12 +24,8 @@ from suyton.domain.decision.decision import SIGNED, Decision, DecisionKind, Deci
 from suyton.domain.decision.issue import day_of
 from suyton.domain.invariants import VIOLATION_ACCEPTED, Invariant, Violation
 from suyton.domain.nomination.appraisal import honour_id
-from suyton.domain.nomination.nomination import (
-    Nomination,
-    NominationAct,
-    NominationStage,
-    tags_of,
-)
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationAct, NominationStage, tags_of
 from suyton.domain.person import ABSENCE, APPOINTED, chain_of
 from suyton.domain.record.keeping import RecordedFact, Subject
 from suyton.domain.round import bloc_round

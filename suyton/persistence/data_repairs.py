@@ -26,7 +26,8 @@ from suyton.domain.invariants import (
     Invariant,
     Violation,
 )
-from suyton.domain.nomination import appraisal, nomination
+from suyton.domain.nomination import appraisal
+from suyton.domain.nomination import tasks as nomination_tasks
 from suyton.domain.nomination.bodies import apply_body_act
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.notices import list_notice_facts
@@ -210,7 +211,7 @@ def _derive_tasks(session: Session, noun: str, id_: str) -> tuple[Task, ...]:
         return bloc_round.awaited_tasks(session.get_one(RoundRow, id_).state)
     if noun == "sitting":
         return sitting.awaited_tasks(session.get_one(SittingRow, id_).state)
-    return nomination.awaited_tasks(session.get_one(NominationRow, id_).state)
+    return nomination_tasks.awaited_tasks(session.get_one(NominationRow, id_).state)
 
 
 def _derive_notices(session: Session, noun: str, id_: str) -> Iterator[Notice]:

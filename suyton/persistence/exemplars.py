@@ -31,7 +31,8 @@ from suyton.domain.exemplar.requests import (
     WriteExemplar,
 )
 from suyton.domain.exemplar.suggestions import ExemplarSuggestion, suggest_exemplar
-from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Act, Step
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.persistence.book import (

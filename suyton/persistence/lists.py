@@ -19,7 +19,8 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import DecisionStage
 from suyton.domain.errors import Unknown
 from suyton.domain.names import fold_for_search
-from suyton.domain.nomination.nomination import CLOSED, Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import CLOSED, NominationStage
 from suyton.domain.round.bloc_round import year_and_bloc
 from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
 from suyton.domain.units.organisation import UnitHistories

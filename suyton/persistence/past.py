@@ -30,8 +30,9 @@ from sqlalchemy.sql.functions import FunctionElement
 
 from suyton.domain.audit import Entry
 from suyton.domain.calendar import HANOI, end_of
-from suyton.domain.nomination.nomination import CLOSED, Nomination
+from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.past import PROPOSED, without_what_came_since
+from suyton.domain.nomination.procedure import CLOSED
 from suyton.persistence.book import read_chain
 from suyton.persistence.tables.bodies import MovementRow
 from suyton.persistence.tables.book import ChainRow

@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 from suyton.domain.decision import outcomes as decision_outcomes
 from suyton.domain.decision.decision import Decision, DecisionStage
 from suyton.domain.nomination.bodies import LISTED, Done
-from suyton.domain.nomination.nomination import PROCEDURE, NominationStage
+from suyton.domain.nomination.procedure import PROCEDURE, NominationStage
 from suyton.domain.placing import BEFORE_PLACING, PlacingProgress
 from suyton.domain.round.bloc_round import BlocRound, RoundStage, left_to_vote_on
 from suyton.domain.sitting import outcomes as sitting_outcomes

@@ -5,7 +5,8 @@ from collections.abc import Collection, Iterator
 from sqlalchemy import exists, select
 from sqlalchemy.orm import Session
 
-from suyton.domain.nomination.nomination import Nomination, NominationAct, tags_of
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationAct, tags_of
 from suyton.domain.record import naming
 from suyton.domain.record.naming import RecordNames
 from suyton.persistence.tables.book import EntryRow

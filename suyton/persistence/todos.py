@@ -10,7 +10,7 @@ from sqlalchemy import ColumnElement, Select, and_, case, func, select, text
 from sqlalchemy.orm import Session
 
 from suyton.domain.authority import Actor, Role
-from suyton.domain.nomination.nomination import NominationAct
+from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.rules.terms import CommendationKind
 from suyton.domain.task import Task
 from suyton.persistence.lists import LINE, CaseLine, CaseOrder, line_of

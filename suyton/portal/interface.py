@@ -19,7 +19,8 @@ from suyton.data_file import Section
 from suyton.domain.audit import Entry, SealedEntry
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
-from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.person import midnight
 from suyton.domain.rules.terms import SubjectKind
 from suyton.ports import PortalAway

@@ -8,7 +8,8 @@ from pathlib import Path
 
 from suyton.data_file import Section
 from suyton.domain.calendar import HANOI
-from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.terms import END_OF, Citation
 from suyton.rules.provision import read_citation
 

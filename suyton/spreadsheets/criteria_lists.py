@@ -15,9 +15,10 @@ from typing import BinaryIO
 
 from suyton.domain.names import fold_for_search
 from suyton.domain.round.score_table import CriterionKind
+from suyton.spreadsheets.cells import FileUnusable
 from suyton.spreadsheets.choice_lists import plain
 from suyton.spreadsheets.table_finding import Heading, PassedRow, TableRow, find_table
-from suyton.spreadsheets.workbook import FileUnusable, pages_of
+from suyton.spreadsheets.workbook import pages_of
 
 
 @dataclass(frozen=True)

@@ -4,7 +4,7 @@ import re
 from datetime import date, datetime, time
 from decimal import Decimal
 
-from suyton.spreadsheets.workbook import SeenCell
+from suyton.spreadsheets.cells import SeenCell
 
 GENERAL = "General"
 _LITERAL = re.compile(r'"[^"]*"|\\.|\[[^\]]*\]')

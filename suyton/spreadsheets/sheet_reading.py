@@ -15,9 +15,10 @@ from suyton.domain.errors import SheetFileFaulty
 from suyton.domain.round import score_table
 from suyton.domain.round.score_table import SheetLine
 from suyton.spreadsheets import sheet_writing as columns
+from suyton.spreadsheets.cells import Cell, FileUnusable, Row, WorksheetPage
 from suyton.spreadsheets.sheet_writing import FIRST, SheetToFill, tag_of
 from suyton.spreadsheets.table_finding import is_total
-from suyton.spreadsheets.workbook import Cell, FileUnusable, Row, WorksheetPage, pages_of, place
+from suyton.spreadsheets.workbook import pages_of, place
 
 
 @dataclass(frozen=True)

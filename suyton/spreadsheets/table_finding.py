@@ -10,8 +10,9 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from suyton.domain.names import fold_for_search
+from suyton.spreadsheets.cells import Cell, FileUnusable, Row, WorksheetPage
 from suyton.spreadsheets.old_letters import guess_drawn
-from suyton.spreadsheets.workbook import Cell, FileUnusable, Row, WorksheetPage, place
+from suyton.spreadsheets.workbook import place
 
 HEADINGS_WITHIN = 30
 """How many non-empty rows at the top of a worksheet are searched for headings."""

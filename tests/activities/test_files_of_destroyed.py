@@ -11,7 +11,8 @@ from api.services.background.service_health import ServiceHealth
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import StoreAway
 from suyton.domain.nomination import nomination
-from suyton.domain.nomination.nomination import Nomination, NominationAct, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import DestroyDossier
 from suyton.domain.procedure import Act
 from suyton.persistence.database import Database

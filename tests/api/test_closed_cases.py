@@ -8,7 +8,7 @@ import pytest
 
 from bench.year.registers import LOG_KEYS
 from bench.year.registrar import Registrar
-from suyton.domain.nomination.nomination import NominationAct
+from suyton.domain.nomination.procedure import NominationAct
 from suyton.evidence.case_file import examine
 from suyton.persistence.lists import NominationFilter
 from tests.api.callers import FLAG, code, in_days, program

@@ -18,7 +18,7 @@ from suyton.domain.decision.requests import (
     StrikeRecipient,
 )
 from suyton.domain.errors import Unknown
-from suyton.domain.nomination.nomination import NominationAct, NominationStage
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.persistence.register_queries import DecisionFilter
 from tests.api.callers import program
 from tests.e2e.signing_in import sign_in

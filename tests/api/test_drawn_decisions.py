@@ -26,7 +26,8 @@ from suyton.documents.offices import unheard
 from suyton.domain.authority import Role
 from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage
 from suyton.domain.errors import NotAuthorised, NotDrawn, Unknown
-from suyton.domain.nomination.nomination import CLOSED, Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import CLOSED, NominationStage
 from suyton.domain.units.organisation import Unit
 from suyton.persistence.database import Database
 from suyton.persistence.lists import EVERYTHING, Sight

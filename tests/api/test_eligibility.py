@@ -5,7 +5,7 @@ import pytest
 
 from api.services.queries.finding_text import used_said, word_facts
 from bench.year.blanks import pack_of
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.persistence.database import Database
 from suyton.wording import LANGUAGES, Wording
 from tests.api.callers import MERIT, Json, code, program

@@ -10,7 +10,8 @@ from openpyxl import load_workbook
 
 from bench.year.registers import LOG_KEYS
 from bench.year.registrar import Registrar
-from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.evidence.case_file import examine
 from suyton.persistence.database import Database
 from tests.api.callers import code, program

@@ -8,7 +8,7 @@ import pytest
 from api.services.temporal import placing, sender
 from api.web.auth.identity import LANGUAGE_COOKIE
 from bench.long_lists import enter_appraised
-from suyton.domain.nomination.nomination import NominationAct
+from suyton.domain.nomination.procedure import NominationAct
 from tests.api.callers import MERIT, code, fresh_key, in_days, program
 from tests.e2e.signing_in import sign_in
 from tests.fixtures.service import running

@@ -12,7 +12,8 @@ from suyton.demo.province import BAC_KAN, load
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.errors import NotAuthorised
-from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.openings import Granting, YearWithScores
 from suyton.persistence.database import Database
 from tests.api.caught import caught

@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from api.services.acts.proposal_defaults import whom
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import proposed_before
 from suyton.domain.round.bloc_round import RoundStage
 from suyton.domain.rules.terms import SubjectKind

@@ -10,7 +10,7 @@ import pytest
 from api.services.files import FileSight
 from suyton.domain.authority import Actor, Role
 from suyton.domain.nomination.incidents import Consultation
-from suyton.domain.nomination.nomination import NominationAct, NominationStage
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.record.record import Rating, RatingLevel
 from tests.api.callers import Json, Program, code, program
 from tests.e2e.page_reading import send

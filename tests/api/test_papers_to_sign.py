@@ -10,7 +10,7 @@ import docx
 import pytest
 
 from suyton.domain.authority import Role
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.record.record import Discipline
 from tests.api.callers import API, MERIT, code, fresh_key, program
 from tests.e2e.page_reading import open_page, read_page

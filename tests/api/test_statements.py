@@ -6,7 +6,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from api.web.auth.identity import SESSION_COOKIE
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import CaseT, Step
 from suyton.persistence.database import Database
 from tests.fixtures.province import rule_packs, settle

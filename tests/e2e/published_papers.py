@@ -7,7 +7,7 @@ from bench.year.blanks import MERIT
 from bench.year.registrar import Registrar
 from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.nomination.incidents import CancellationGround
-from suyton.domain.nomination.nomination import NominationAct
+from suyton.domain.nomination.procedure import NominationAct
 from suyton.ports import DocumentStore
 
 

@@ -6,7 +6,8 @@ import pytest
 
 from bench.year.blanks import FLAG, MERIT
 from bench.year.registrar import Registrar
-from suyton.domain.nomination.nomination import CLOSED, Nomination, NominationAct, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import CLOSED, NominationAct, NominationStage
 from suyton.domain.nomination.requests import AnswerComplaint, Complain
 from suyton.domain.rules.terms import Station
 from suyton.domain.units.organisation import BlocYear

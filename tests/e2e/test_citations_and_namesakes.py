@@ -12,8 +12,8 @@ from suyton.domain.authority import Appointment, Role
 from suyton.domain.decision.decision import CorrectedDetails, recipients_of
 from suyton.domain.decision.requests import Draft, WordMerit
 from suyton.domain.nomination.incidents import CancellationGround
-from suyton.domain.nomination.nomination import NominationAct, NominationStage
 from suyton.domain.nomination.particulars import Particulars
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.openings import Cancellation, Correction
 from suyton.domain.procedure import Step
 from suyton.domain.rules.terms import SubjectKind

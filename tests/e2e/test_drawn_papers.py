@@ -12,7 +12,7 @@ from api.services.papers.sources import DOCX, PDF
 from bench.year.registrar import Registrar
 from suyton.domain.authority import PROCESS
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
-from suyton.domain.nomination.nomination import NominationAct
+from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.sitting import sitting
 from suyton.persistence.lists import Sight
 from suyton.wording import Wording

@@ -14,7 +14,7 @@ from api.web.auth.identity import LANGUAGE_COOKIE
 from bench.year.populated import AWAITED, AWARDED, BY_TABLE, LEADER, MODEL
 from suyton.demo.exemplar_story import METHOD, NAMED, PERSON
 from suyton.domain.exemplar.exemplar import exemplar_id
-from suyton.domain.nomination.nomination import NominationAct, NominationStage
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import DestroyDossier
 from suyton.domain.round.score_table import Criterion
 from suyton.domain.round.sheets import AdoptScoreTable

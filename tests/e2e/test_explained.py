@@ -3,7 +3,7 @@
 import pytest
 
 from bench.year.blanks import FLAG, MERIT
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.wording import Wording
 from tests.e2e.page_reading import read_page
 from tests.e2e.signing_in import sign_in

@@ -6,7 +6,8 @@ from datetime import UTC, date, datetime
 
 from api.pages.nominations import nomination_list
 from bench.year.populated import AWARDED
-from suyton.domain.nomination.nomination import Hold, HoldCause, NominationAct, NominationStage
+from suyton.domain.nomination.nomination import Hold, HoldCause
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.timeliness import StageTime, time_awards
 from suyton.domain.rules.terms import CommendationKind, Station
 from tests.api.callers import program

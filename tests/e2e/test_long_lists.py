@@ -9,7 +9,7 @@ from api.pages.base.bulk_acts import many_address
 from bench.year.blanks import FLAG
 from suyton.domain.audit import Entry
 from suyton.domain.authority import PROCESS, Role
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
 from suyton.domain.sitting.state import SittingStage
 from tests.e2e.page_reading import open_page

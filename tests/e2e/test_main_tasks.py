@@ -14,7 +14,7 @@ import pytest
 from playwright.async_api import Locator
 
 from suyton.domain.calendar import HANOI
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.units.organisation import BlocYear
 from tests.api.callers import MERIT, Json, Program, fresh_key, in_days, program
 from tests.e2e.hands import Hand, hand, pdf

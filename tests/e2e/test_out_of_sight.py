@@ -22,7 +22,7 @@ from bench.year.registrar import MINUTES, Registrar
 from suyton.demo import province
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
-from suyton.domain.nomination.nomination import NominationAct
+from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import CloseHold, OpenHold
 from suyton.domain.procedure import Change
 from suyton.domain.request import name_of

@@ -5,7 +5,7 @@ import io
 import pypdf
 
 from bench.year.blanks import FLAG, MERIT
-from suyton.domain.nomination.nomination import NominationAct
+from suyton.domain.nomination.procedure import NominationAct
 from tests.e2e.signing_in import open_as, sign_in
 
 AWARDED = f"2023.vhxh.ban-dan-toc.{FLAG}"

@@ -11,7 +11,7 @@ from fastapi import FastAPI
 from openpyxl import load_workbook
 from openpyxl.worksheet.worksheet import Worksheet
 
-from suyton.domain.nomination.nomination import Candidature
+from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.nomination.particulars import Honorific, Particulars
 from suyton.domain.nomination.requests import Propose
 from tests.e2e.files import saved

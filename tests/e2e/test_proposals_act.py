@@ -6,8 +6,9 @@ from typing import Any
 import httpx
 import pytest
 
-from suyton.domain.nomination.nomination import Candidature, NominationStage
+from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.nomination.particulars import Honorific, Particulars
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.terms import SubjectKind
 from tests.e2e.page_reading import FormRead, open_page, read_page, send, without_papers
 from tests.e2e.signing_in import open_as, sign_in

@@ -6,7 +6,7 @@ import pytest
 from fastapi import FastAPI
 from playwright.async_api import Browser, Page, expect
 
-from suyton.domain.nomination.nomination import NominationAct
+from suyton.domain.nomination.procedure import NominationAct
 from tests.e2e.page_reading import read_page, send
 from tests.e2e.signing_in import enter, open_as, sign_in
 from tests.fixtures.browser import served, window

@@ -8,7 +8,7 @@ from suyton.domain.authority import PROCESS
 from suyton.domain.ballot.ballot import Choice, LineResult, count
 from suyton.domain.decision import decision
 from suyton.domain.nomination import incidents
-from suyton.domain.nomination.nomination import NominationAct
+from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import AnswerComplaint, Complain
 from suyton.domain.round import ballot as round_ballot
 from suyton.domain.round import bloc_round

@@ -13,7 +13,7 @@ from bench.year.registers import QUICK_HASHER
 from suyton.__main__ import run
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination import nomination
-from suyton.domain.nomination.nomination import NominationAct
+from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.procedure import Act
 from suyton.evidence.case_file import NoCaseFile, examine, pack
 from suyton.persistence.database import Database

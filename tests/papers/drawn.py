@@ -7,7 +7,7 @@ from bench.year.blanks import blank_nomination
 from suyton.domain.audit import Entry
 from suyton.domain.ballot.ballot import LineResult
 from suyton.domain.documents import DocumentKind as Kind
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
 from suyton.domain.sitting.minutes import LineMinutes
 from suyton.domain.yearly_table import Sort

@@ -7,7 +7,7 @@ from decimal import Decimal
 from bench.year.blanks import FLAG, MERIT, blank_nomination, blank_round
 from suyton.domain.ballot.ballot import Candidate, Choice, LineResult, Tally, TallyLine
 from suyton.domain.documents import DocumentReference
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.record.record import (
     Attestation,
     Discipline,

@@ -22,7 +22,8 @@ from suyton.domain.decision.decision import Decision, Recipient
 from suyton.domain.decision.requests import Draft, DrawnPaper, Issue, Number, Prepare, Sign
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination import nomination
-from suyton.domain.nomination.nomination import Clock, Nomination, NominationAct, NominationStage
+from suyton.domain.nomination.nomination import Clock, Nomination
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import Act, CaseT, Step
 from suyton.domain.request import Request
 from suyton.domain.round.bloc_round import BlocRound

@@ -14,8 +14,8 @@ from suyton.domain.decision.decision import DecisionStage
 from suyton.domain.errors import Unknown
 from suyton.domain.movement.movement import LaunchMovement, ReviewMovement
 from suyton.domain.nomination.nomination import Clock, Nomination
-from suyton.domain.nomination.nomination import NominationAct as Do
-from suyton.domain.nomination.nomination import NominationStage as Stage
+from suyton.domain.nomination.procedure import NominationAct as Do
+from suyton.domain.nomination.procedure import NominationStage as Stage
 from suyton.domain.procedure import Act
 from suyton.domain.sitting.requests import Cancel
 from suyton.persistence.database import Database

@@ -6,7 +6,7 @@ import pytest
 from sqlalchemy.exc import DatabaseError
 
 from suyton.domain.audit import GENESIS
-from suyton.domain.nomination.nomination import NominationAct
+from suyton.domain.nomination.procedure import NominationAct
 from suyton.persistence.database import Database
 from tests.persistence import samples
 from tests.persistence.plain_sql import run_sql

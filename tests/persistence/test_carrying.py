@@ -6,7 +6,8 @@ import pytest
 
 from suyton.domain.errors import NotAuthorised, RecordStays, WrongStage
 from suyton.domain.nomination.appraisal import question_of
-from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.record.record import Honour, Initiative, MemberHonours
 from suyton.domain.rules.terms import SubjectKind
 from suyton.persistence.database import Database

@@ -9,7 +9,8 @@ from suyton.domain.decision.requests import SendBack
 from suyton.domain.errors import ActedOnSince, CaseHeld, NominationNotReady, Unknown
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
-from suyton.domain.nomination.nomination import Nomination, NominationAct, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import (
     CloseHold,
     OnNomination,

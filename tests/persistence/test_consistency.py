@@ -12,7 +12,8 @@ from suyton.domain.consistency import remedies
 from suyton.domain.decision.decision import ISSUED_ON_PAPER, DecisionKind, DecisionStage
 from suyton.domain.decision.requests import Draft
 from suyton.domain.invariants import Invariant
-from suyton.domain.nomination.nomination import NominationStage, without_people
+from suyton.domain.nomination.nomination import without_people
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.person import ABSENCE, APPOINTED
 from suyton.domain.record.keeping import FactStanding
 from suyton.domain.sitting.state import ItemVote, Opinion, SittingStage

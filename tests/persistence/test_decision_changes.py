@@ -9,7 +9,7 @@ from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStag
 from suyton.domain.decision.requests import Draft, ReleaseNumber
 from suyton.domain.errors import AlreadyCancelled, DossierDestroyed, Unknown
 from suyton.domain.nomination.incidents import CancellationGround
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
 from suyton.persistence.database import Database
 from tests.persistence import samples

@@ -12,7 +12,7 @@ from suyton.domain.authority import Role
 from suyton.domain.errors import DossierDestroyed, KeptForGood, StillKept, Unknown
 from suyton.domain.many import ManyActs
 from suyton.domain.nomination import nomination
-from suyton.domain.nomination.nomination import NominationAct, NominationStage
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import Complain, DestroyDossier, KeepDossier
 from suyton.domain.procedure import Act
 from suyton.domain.record.record import Discipline

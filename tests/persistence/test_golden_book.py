@@ -12,7 +12,7 @@ from suyton.domain.decision.changes import apply_changes
 from suyton.domain.decision.decision import GOLDEN_BOOK, DecisionStage
 from suyton.domain.decision.requests import Number, count_from
 from suyton.domain.errors import NumberTaken
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
 from suyton.persistence import register
 from tests.persistence import samples

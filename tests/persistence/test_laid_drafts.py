@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from suyton.domain.authority import Role
 from suyton.domain.decision.certificates import seal_of
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Act
 from suyton.persistence.accounts import Account
 from suyton.persistence.database import Database

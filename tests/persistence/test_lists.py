@@ -6,7 +6,7 @@ from functools import partial
 import pytest
 
 from suyton.domain.alphabet import place_in_alphabet
-from suyton.domain.nomination.nomination import NominationAct, NominationStage
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.rules.terms import SubjectKind
 from suyton.persistence.database import Database
 from suyton.persistence.lists import (

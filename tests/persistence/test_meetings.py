@@ -11,7 +11,8 @@ from suyton.domain.decision.decision import Decision, DecisionStage
 from suyton.domain.decision.requests import Number, Renumber, SendBack
 from suyton.domain.errors import NoLiveAssignment, NumberMissing, NumberTaken
 from suyton.domain.nomination.incidents import HoldCause
-from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Act, Step
 from suyton.domain.rules.terms import VoteBy
 from suyton.domain.sitting.requests import Postpone

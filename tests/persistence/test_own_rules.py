@@ -9,7 +9,8 @@ import pytest
 from bench.year.blanks import MERIT, pack_of
 from suyton.__main__ import run
 from suyton.domain.errors import RulesMissing, StaleRevision
-from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.own import OwnRules
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Ratio

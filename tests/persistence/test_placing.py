@@ -9,7 +9,7 @@ from bench.year.registrar import MINUTES, Registrar
 from suyton.domain.authority import PROCESS
 from suyton.domain.decision import outcomes
 from suyton.domain.nomination.bodies import apply_body_act
-from suyton.domain.nomination.nomination import NominationAct
+from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.procedure import Act
 from suyton.domain.round.requests import ReportRound
 from suyton.domain.sitting import outcomes as sitting_outcomes

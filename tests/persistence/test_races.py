@@ -8,7 +8,7 @@ from suyton.domain.ballot.ballot import Choice, Choices
 from suyton.domain.decision.decision import Decision
 from suyton.domain.errors import AlreadyVoted, NominationNotReady, StaleRevision
 from suyton.domain.nomination import nomination
-from suyton.domain.nomination.nomination import NominationAct, NominationStage
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import Step
 from suyton.persistence.database import Database
 from tests.persistence import samples

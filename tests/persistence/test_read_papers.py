@@ -6,7 +6,7 @@ import pytest
 
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import ReadOtherwise
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from tests.persistence import samples
 
 WHO = "pho-chu-tich"

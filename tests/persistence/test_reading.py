@@ -6,7 +6,7 @@ import pytest
 
 from suyton.domain.decision.decision import Decision, DecisionStage
 from suyton.domain.errors import Unknown
-from suyton.domain.nomination.nomination import NominationAct, NominationStage
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.sitting.state import Sitting
 from suyton.persistence.database import Database
 from suyton.persistence.lists import NominationFilter, Sight

@@ -1,6 +1,7 @@
 """Reasons that a person gave lately are offered again."""
 
-from suyton.domain.nomination.nomination import Clock, NominationAct
+from suyton.domain.nomination.nomination import Clock
+from suyton.domain.nomination.procedure import NominationAct
 from tests.persistence import samples
 from tests.persistence.samples import LEADER, act, later
 

@@ -8,7 +8,7 @@ from suyton.domain.authority import PROCESS, Role
 from suyton.domain.ballot.ballot import Meeting
 from suyton.domain.errors import IdempotencyKeyReused, StaleRevision, Unknown
 from suyton.domain.nomination import nomination
-from suyton.domain.nomination.nomination import NominationAct, NominationStage
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import Act
 from suyton.domain.round.requests import ExtendScoring
 from suyton.persistence.register_queries import HistoryFilter

@@ -3,7 +3,7 @@
 from dataclasses import replace
 from itertools import count
 
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
 from suyton.domain.round.bloc_round import BlocRound, RoundStage
 from suyton.domain.rules.terms import VoteBy

@@ -12,7 +12,8 @@ from bench.year.blanks import pack_of
 from suyton.commands import production, serve
 from suyton.documents.store import FolderStore
 from suyton.domain.errors import RulesMissing
-from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, Ratio
 from suyton.persistence.database import Database

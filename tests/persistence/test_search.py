@@ -5,7 +5,7 @@ from datetime import date
 
 import pytest
 
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.units.organisation import Bloc, Province, Unit, UnitEnding, UnitName
 from suyton.persistence.accounts import Account
 from suyton.persistence.database import Database

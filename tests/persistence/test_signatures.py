@@ -12,7 +12,7 @@ from suyton.domain.decision.decision import (
     ISSUED_ON_PAPER,
     SIGNED_FILE_HANDED_IN,
 )
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.persistence.book import NOBODY, append_entry, lock_chain
 from suyton.persistence.lists import EVERYTHING, Sight
 from suyton.persistence.register_queries import HistoryFilter

@@ -8,7 +8,7 @@ from suyton.domain.decision.decision import recipients_of
 from suyton.domain.decision.issue import name_recipients
 from suyton.domain.errors import DomainError
 from suyton.domain.invariants import Invariant
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from tests.persistence import samples
 from tests.persistence.samples import NOW
 from tests.persistence.wrong_data import PERSON, Awards

@@ -7,7 +7,7 @@ import pytest
 
 from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.errors import DocumentNotPrepared
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
 from suyton.persistence.database import Database
 from tests.persistence import samples

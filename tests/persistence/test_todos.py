@@ -6,7 +6,7 @@ import pytest
 
 from suyton.domain.authority import Role
 from suyton.domain.nomination.incidents import Consultation
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.persistence.database import Database
 from suyton.persistence.lists import CaseOrder
 from suyton.persistence.todos import TodoSort

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from bench.year.registers import LOG_KEYS
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.persistence.database import Database
 from suyton.transparency.notes import LOG, Checkpoint, SigningKey, hash_lines
 from suyton.transparency.proofs import Proof

@@ -17,7 +17,7 @@ from suyton.domain.errors import (
     Unknown,
     WrongStage,
 )
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.units.organisation import Bloc, BlocYear, Province, Unit, UnitEnding, UnitName
 from suyton.persistence.accounts import Account
 from suyton.persistence.database import Database

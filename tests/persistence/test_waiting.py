@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from suyton.domain.authority import Appointment, Role
-from suyton.domain.nomination.nomination import NominationAct
+from suyton.domain.nomination.procedure import NominationAct
 from suyton.ports import Notice
 from tests.persistence import samples
 from tests.persistence.samples import LONG_AGO, NOW, act, later, officer, someone

@@ -8,7 +8,7 @@ import pytest
 from suyton.domain.authority import PROCESS, Role
 from suyton.domain.errors import Unrecordable
 from suyton.domain.nomination import nomination
-from suyton.domain.nomination.nomination import NominationAct, NominationStage
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.round.requests import SubmitSelfScore
 from suyton.ports import Notice
 from tests.persistence import samples

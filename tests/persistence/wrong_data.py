@@ -24,8 +24,9 @@ from suyton.domain.decision.requests import Draft, IssueOnPaper
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.bodies import Done, apply_body_act
 from suyton.domain.nomination.incidents import CancellationGround
-from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.notices import list_notice_facts
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Act
 from suyton.domain.rules.terms import SubjectKind
 from suyton.persistence.book import NOBODY, append_entry, lock_chain

@@ -14,7 +14,7 @@ from api.services.visibility import sight_of
 from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.invariants import Invariant
-from suyton.domain.nomination.nomination import CLOSED
+from suyton.domain.nomination.procedure import CLOSED
 from tests.simulation.ledger import Award, Ledger
 from tests.simulation.moves import MOVES, ROWS, STARTED_BY, UNDOS
 from tests.simulation.view import View

@@ -24,7 +24,7 @@ from suyton.domain.exemplar.exemplar import ExemplarAct, Uptake, UptakeStanding
 from suyton.domain.exemplar.following import step_by_process
 from suyton.domain.nomination.bodies import AFTER_THE_DECISION, UNDOING_AN_ENTRY, BodyAct
 from suyton.domain.nomination.incidents import Complaint, Consultation
-from suyton.domain.nomination.nomination import NominationAct, NominationStage
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import REQUESTS as ON_NOMINATIONS
 from suyton.domain.nomination.requests import Consult
 from suyton.domain.person import Person, PersonStage

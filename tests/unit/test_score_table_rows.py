@@ -15,8 +15,8 @@ from api.pages.rounds.score_tables import (
 )
 from bench.year.sheets import TABLE
 from suyton.domain.round.score_table import Criterion, CriterionKind
+from suyton.spreadsheets.cells import FileUnusable
 from suyton.spreadsheets.criteria_lists import TypedCriterion, read_criteria, read_pasted
-from suyton.spreadsheets.workbook import FileUnusable
 from tests.spreadsheets.test_lists_of_offices import table
 
 KINDS = kinds_by_name([("bonus", "Điểm thưởng")])

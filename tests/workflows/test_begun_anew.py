@@ -26,7 +26,8 @@ from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.decision.requests import Prepare
 from suyton.domain.errors import Unavailable
-from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.round.requests import OpenBallot
 from suyton.domain.sitting.requests import SetAsideItem
 from suyton.domain.sitting.state import Aside

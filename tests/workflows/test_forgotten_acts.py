@@ -11,7 +11,7 @@ import pytest
 
 from suyton.domain.errors import AlreadySigned, WrongStage
 from suyton.domain.nomination.bodies import BodyAct
-from suyton.domain.nomination.nomination import NominationAct
+from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import PassAppraisal, Propose, ReturnForSupplement, Withdraw
 from suyton.domain.round.requests import OpenBallot
 from suyton.ports.documents import SIGNATURE

@@ -7,7 +7,7 @@ import pytest
 from api.services.temporal.repairs import Gap
 from suyton.domain.decision.requests import TakeBackDraft
 from suyton.domain.errors import AlreadySigned
-from suyton.domain.nomination.nomination import NominationAct
+from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.placing import PlacingProgress
 from suyton.domain.rules.terms import Station
 from suyton.domain.sitting.requests import Cancel, Postpone

@@ -10,7 +10,7 @@ from temporalio.testing import WorkflowEnvironment
 from temporalio.worker import Replayer, UnsandboxedWorkflowRunner
 
 from api.schemas.examples import NOMINATION
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.payloads.cipher import PayloadUnreadable
 from suyton.payloads.codec import encrypting
 from suyton.payloads.converter import DATA_CONVERTER

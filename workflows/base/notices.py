@@ -21,15 +21,11 @@ from suyton.domain.decision import requests as on_decision
 from suyton.domain.decision.decision import Decision
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination.bodies import AFTER_THE_DECISION, UNDOING_AN_ENTRY, BodyAct
-from suyton.domain.nomination.nomination import (
-    Nomination,
-    NominationAct,
-    awaited_tasks,
-    has_new_outcome,
-    scopes,
-)
+from suyton.domain.nomination.nomination import Nomination, has_new_outcome, scopes
 from suyton.domain.nomination.notices import list_notice_facts
+from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import TakeBack, who_heard
+from suyton.domain.nomination.tasks import awaited_tasks
 from suyton.domain.procedure import CaseT
 from suyton.domain.request import Request
 from suyton.domain.round import requests as on_round

@@ -14,7 +14,8 @@ from temporalio.exceptions import ApplicationError, WorkflowAlreadyStartedError
 from activities.register import RegisterActivities
 from suyton.domain.nomination import incidents
 from suyton.domain.nomination.bodies import BodyAct, Done
-from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.rulebook import Rulebook
 from workflows.base import ids, options
 from workflows.base.activity_calls import call_activity

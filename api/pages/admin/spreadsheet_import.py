@@ -44,9 +44,9 @@ from suyton.domain.documents import DocumentReference
 from suyton.domain.many import ManyActs
 from suyton.domain.units.changes import KEEPERS
 from suyton.spreadsheets import choice_lists
+from suyton.spreadsheets.cells import FileUnusable
 from suyton.spreadsheets.choice_lists import Column, FilledList, ListEntry
 from suyton.spreadsheets.sheet_reading import CellFault
-from suyton.spreadsheets.workbook import FileUnusable
 from suyton.wording import LANGUAGES
 
 router = page_router("/lists")

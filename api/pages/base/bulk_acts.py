@@ -35,7 +35,8 @@ from suyton.domain.event import TO_UNDO
 from suyton.domain.many import ManyActs
 from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.appraisal import decisive_findings
-from suyton.domain.nomination.nomination import PROCEDURE, Nomination
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import PROCEDURE
 from suyton.domain.record.record import Answer
 from suyton.domain.request import Request
 from workflows.base.ids import update_id

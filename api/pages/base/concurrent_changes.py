@@ -10,7 +10,7 @@ from datetime import datetime
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Actor, Role
 from suyton.domain.decision.decision import PROCEDURE as OF_DECISIONS
-from suyton.domain.nomination.nomination import PROCEDURE as OF_NOMINATIONS
+from suyton.domain.nomination.procedure import PROCEDURE as OF_NOMINATIONS
 from suyton.domain.round.bloc_round import PROCEDURE as OF_ROUNDS
 from suyton.domain.sitting.state import PROCEDURE as OF_SITTINGS
 

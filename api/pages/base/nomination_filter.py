@@ -12,7 +12,8 @@ from api.schemas.fields import MOST_NAMES, SEARCH_LETTERS
 from api.web.templating import Names
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI, end_of, is_over
-from suyton.domain.nomination.nomination import CLOSED, Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import CLOSED, NominationStage
 from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
 from suyton.domain.yearly_table import MovementSort, TableLine, YearlyTable, period_of
 from suyton.persistence.lists import CaseLine, CaseOrder, NominationFilter, Sight

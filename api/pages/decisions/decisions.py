@@ -82,7 +82,7 @@ from suyton.domain.decision.decision import (
 )
 from suyton.domain.decision.issue import PaperStage, papers_of
 from suyton.domain.errors import DomainError, NotAScan
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.openings import Cancellation, Correction, Granting
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import NEVER_THE_UNIT

@@ -5,7 +5,8 @@ from collections.abc import Mapping
 from api.pages.base.bulk_acts import many_address
 from api.pages.base.context import Desk
 from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage
-from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import RecordHigherDecision, open_requests
 from suyton.domain.request import name_of
 

@@ -11,7 +11,7 @@ from api.pages.base.exports import FileKind, as_file, cut_short
 from api.pages.base.nomination_filter import STATIONS, SortOrder, TableFigure, cell_of, order_of
 from api.web.routing import page_router
 from suyton.domain.authority import Role
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.terms import CommendationKind
 from suyton.persistence.lists import CaseLine, CaseOrder, Facet, NominationFilter, urgent_first
 from suyton.persistence.transactions import Page, read_pages

@@ -54,11 +54,9 @@ from suyton.domain.nomination.explanation import (
 )
 from suyton.domain.nomination.explanation import StationStanding as Stand
 from suyton.domain.nomination.incidents import HoldCause, Outcome
-from suyton.domain.nomination.nomination import (
-    Nomination,
-    NominationStage,
-    awaited_tasks,
-)
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.tasks import awaited_tasks
 from suyton.domain.record.record import Answer
 from suyton.domain.request import Request
 from suyton.domain.round.bloc_round import BlocRound, RoundAct, RoundStage

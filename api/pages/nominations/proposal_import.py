@@ -35,7 +35,7 @@ from suyton.domain.errors import AlreadyProposed, DomainError, Unknown
 from suyton.domain.many import ManyActs
 from suyton.domain.names import spell_alike
 from suyton.domain.nomination.appraisal import decisive_findings
-from suyton.domain.nomination.nomination import Candidature
+from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.nomination.particulars import (
     OF_PEOPLE,
     Honorific,
@@ -49,10 +49,10 @@ from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
 from suyton.domain.short_forms import guess_occupation
 from suyton.spreadsheets import choice_lists
+from suyton.spreadsheets.cells import FileUnusable
 from suyton.spreadsheets.choice_lists import Column, ListEntry
 from suyton.spreadsheets.sheet_reading import CellFault
 from suyton.spreadsheets.table_finding import PassedRow
-from suyton.spreadsheets.workbook import FileUnusable
 from suyton.wording import LANGUAGES, Language
 
 router = page_router("/proposals/list")

@@ -45,15 +45,14 @@ from suyton.domain.decision.issue import prize_of
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import DomainError, DossierIncomplete, PrizeUncertain
 from suyton.domain.names import is_same, without_mark
-from suyton.domain.nomination.nomination import (
+from suyton.domain.nomination.candidature import (
     Achievement,
     Candidature,
     check_dated,
-    check_dossier,
-    nomination_id,
     route_of,
     with_achievement,
 )
+from suyton.domain.nomination.nomination import check_dossier, nomination_id
 from suyton.domain.nomination.particulars import (
     Honorific,
     Particulars,

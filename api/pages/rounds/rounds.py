@@ -40,7 +40,8 @@ from suyton.domain.errors import DomainError
 from suyton.domain.nomination import incidents
 from suyton.domain.nomination.explanation import vote_rules
 from suyton.domain.nomination.limits import ExplanationLine
-from suyton.domain.nomination.nomination import Nomination, NominationAct, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import may_take_back
 from suyton.domain.round import requests as of_round
 from suyton.domain.round import score_table

@@ -30,6 +30,7 @@ from api.web.routing import page_router
 from suyton.domain.round.bloc_round import BlocRound, RoundAct
 from suyton.domain.round.score_table import Criterion, CriterionKind, ScoreTable
 from suyton.domain.round.sheets import AdoptScoreTable
+from suyton.spreadsheets.cells import FileUnusable
 from suyton.spreadsheets.criteria_lists import (
     CriteriaList,
     TypedCriterion,
@@ -37,7 +38,6 @@ from suyton.spreadsheets.criteria_lists import (
     read_pasted,
 )
 from suyton.spreadsheets.table_finding import PassedRow
-from suyton.spreadsheets.workbook import FileUnusable
 from suyton.wording import LANGUAGES
 
 _MARKED = frozenset({"x", "có", "yes"})

@@ -38,15 +38,14 @@ from suyton.domain.errors import (
     Unknown,
     WrongStage,
 )
-from suyton.domain.nomination.nomination import (
+from suyton.domain.nomination.candidature import (
     Candidature,
-    Nomination,
-    NominationStage,
     check_dated,
-    check_dossier,
     route_of,
     with_achievement,
 )
+from suyton.domain.nomination.nomination import Nomination, check_dossier
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import Propose, proposed_before
 from suyton.domain.openings import (
     Cancellation,

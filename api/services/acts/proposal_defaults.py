@@ -8,7 +8,7 @@ from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.errors import BlocTakesNone, UnitNeeded
 from suyton.domain.names import is_same
-from suyton.domain.nomination.nomination import Candidature, as_usual, begins_in_bloc
+from suyton.domain.nomination.candidature import Candidature, as_usual, begins_in_bloc
 from suyton.domain.record.carrying import new_subject_id
 from suyton.domain.round.bloc_round import TAKES_NOMINATIONS
 from suyton.persistence.database import Database

@@ -23,8 +23,10 @@ from suyton.documents.uploads.taking import Uploads
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import DomainError, NotFound, NothingChanged, Unavailable, Unknown
-from suyton.domain.nomination.nomination import Candidature, Nomination, NominationStage
+from suyton.domain.nomination.candidature import Candidature
+from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.past import PROPOSED
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import Resubmit
 from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.units.organisation import Unit

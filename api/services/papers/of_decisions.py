@@ -36,7 +36,8 @@ from suyton.domain.decision.issue import (
 from suyton.domain.decision.signing_mode import SigningWays
 from suyton.domain.documents import DocumentKind, DraftPaper
 from suyton.domain.errors import NotDrawn, PrizeUncertain
-from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting.minutes import LineMinutes, minutes_of, minutes_of_round
 from suyton.papers.certificate import certificates_of

@@ -13,7 +13,8 @@ from api.services.visibility import (
 )
 from suyton.documents.rendering import Content
 from suyton.domain.documents import DocumentKind
-from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.units.organisation import Unit
 from suyton.papers.achievement_report import UnitScore, achievement_report
 from suyton.papers.submission_letter import proposed_at, submission_letter

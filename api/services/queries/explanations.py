@@ -10,7 +10,8 @@ from suyton.domain.errors import RulesMissing
 from suyton.domain.nomination.appraisal import Judgement, judge_nomination, question_of
 from suyton.domain.nomination.explanation import Explanation, explain, last_at_station
 from suyton.domain.nomination.limits import ExplanationLine, clocks, task_source
-from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.record.record import Answer, Finding
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.rulebook import Rulebook

@@ -27,7 +27,7 @@ from api.services.temporal.errors import NotRunning, absences, missing_workflow
 from api.services.temporal.starts import Starts, WorkflowStart, start_from
 from suyton.domain.ballot.ballot import Candidate
 from suyton.domain.errors import DomainError, EngineAway, Unavailable, Unknown
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.persistence.book import receipt_of
 from suyton.persistence.database import Database
 from suyton.ports import Rulebooks

@@ -25,7 +25,8 @@ from suyton.domain.decision.outcomes import when_renumbered
 from suyton.domain.decision.prints import ChangedPart, PrintContent, list_changes, print_content
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.nomination.bodies import BodyAct
-from suyton.domain.nomination.nomination import CANCELLED_STAGES, Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationStage
 from suyton.domain.rules.terms import BaseWage
 from suyton.domain.task import Task
 

@@ -8,12 +8,9 @@ from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.consistency import remedies
 from suyton.domain.invariants import Invariant, Violation
-from suyton.domain.nomination.nomination import (
-    PROCEDURE,
-    Nomination,
-    NominationStage,
-    awaited_tasks,
-)
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import PROCEDURE, NominationStage
+from suyton.domain.nomination.tasks import awaited_tasks
 from suyton.domain.task import Task
 
 _S = NominationStage

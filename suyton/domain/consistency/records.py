@@ -10,7 +10,8 @@ from suyton.domain.consistency.nominations import decided_on
 from suyton.domain.decision.decision import Decision, DecisionStage
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.nomination.appraisal import honour_id, honour_of
-from suyton.domain.nomination.nomination import CANCELLED_STAGES, Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationStage
 from suyton.domain.record.keeping import FactStanding, RecordedFact, Subject
 from suyton.domain.record.naming import RecordNames
 from suyton.domain.record.record import Honour

@@ -18,7 +18,8 @@ from suyton.domain.decision.decision import (
 )
 from suyton.domain.decision.issue import with_signer
 from suyton.domain.nomination.limits import signing_due
-from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.rulebook import Rulebook
 
 STAGE_AFTER_ISSUE = {

@@ -8,7 +8,7 @@ from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStag
 from suyton.domain.decision.issue import day_of
 from suyton.domain.nomination.bodies import BodyAct, Done
 from suyton.domain.nomination.incidents import Outcome
-from suyton.domain.nomination.nomination import NominationAct
+from suyton.domain.nomination.procedure import NominationAct
 
 ON_ISSUE = {
     DecisionKind.GRANT: NominationAct.AWARD,

@@ -17,7 +17,8 @@ from suyton.domain.authority import Assignment
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import Decision, Recipient
 from suyton.domain.decision.issue import LENGTH, shown_code
-from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
 
 CHANGES_NAMED = 10
 """An error lists this many differences and only counts the others."""

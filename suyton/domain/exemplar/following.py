@@ -21,7 +21,8 @@ from suyton.domain.exemplar.exemplar import (
     exemplar_id,
 )
 from suyton.domain.names import is_same
-from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Act, Step, make_step
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.score_table import ranks

@@ -13,10 +13,10 @@ from datetime import date, datetime, timedelta
 from suyton.domain import errors
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.incidents import Outcome, RefusalGround
-from suyton.domain.nomination.nomination import (
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import (
     CANCELLED_STAGES,
     CLOSED,
-    Nomination,
     NominationAct,
     NominationStage,
     tags_of,

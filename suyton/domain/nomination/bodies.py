@@ -20,14 +20,8 @@ from suyton.domain.nomination.incidents import (
     Recovery,
 )
 from suyton.domain.nomination.limits import clock_after
-from suyton.domain.nomination.nomination import (
-    OFF_THE_AGENDA,
-    Nomination,
-    NominationAct,
-    NominationStage,
-    check_not_held,
-    step,
-)
+from suyton.domain.nomination.nomination import Nomination, check_not_held, step
+from suyton.domain.nomination.procedure import OFF_THE_AGENDA, NominationAct, NominationStage
 from suyton.domain.procedure import Act, Change, Step
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import Silence

@@ -21,7 +21,8 @@ from suyton.domain.nomination.limits import (
     limit_for,
     task_source,
 )
-from suyton.domain.nomination.nomination import DECIDED, Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import DECIDED, NominationStage
 from suyton.domain.record.eligibility import judge
 from suyton.domain.record.record import Claim, SubjectRecord, Verdict
 from suyton.domain.rules.rulebook import AwardRule, BallotRule, CandidateRule, Rulebook

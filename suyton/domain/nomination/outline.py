@@ -11,7 +11,8 @@ from dataclasses import replace
 from suyton.domain.audit import SealedEntry
 from suyton.domain.nomination.disclosure import ReadBy, leave_out
 from suyton.domain.nomination.incidents import HoldCause, Outcome
-from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.record.record import RecordedHold
 
 _S = NominationStage

@@ -17,17 +17,19 @@ from suyton.domain.nomination.incidents import (
 )
 from suyton.domain.nomination.nomination import (
     ADDS_PAPERS,
-    CANCELLED_STAGES,
-    PROCEDURE,
     Nomination,
-    NominationAct,
-    NominationStage,
     returned_from,
     sets_result,
-    tags_of,
     with_papers,
 )
 from suyton.domain.nomination.particulars import Particulars
+from suyton.domain.nomination.procedure import (
+    CANCELLED_STAGES,
+    PROCEDURE,
+    NominationAct,
+    NominationStage,
+    tags_of,
+)
 
 _A = NominationAct
 PROPOSED = tags_of(_A.PROPOSE)

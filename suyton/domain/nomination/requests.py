@@ -35,11 +35,8 @@ from suyton.domain.nomination.limits import (
     stop_clock,
 )
 from suyton.domain.nomination.nomination import (
-    PROCEDURE,
     STOPPED_BY_HOLD,
     Nomination,
-    NominationAct,
-    NominationStage,
     answerer_of,
     check_dossier,
     is_refused_for_papers,
@@ -47,10 +44,10 @@ from suyton.domain.nomination.nomination import (
     stage_after,
     stage_reopened,
     step,
-    tags_of,
     without_people,
 )
 from suyton.domain.nomination.particulars import Honorific, Particulars
+from suyton.domain.nomination.procedure import PROCEDURE, NominationAct, NominationStage, tags_of
 from suyton.domain.procedure import Act, Change, Scopes, Step, may_take_back, step_back
 from suyton.domain.request import File, Files, LookedUp, Reason, Remark, Request, Text
 from suyton.domain.rules.rulebook import Rulebook

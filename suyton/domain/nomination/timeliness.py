@@ -8,7 +8,8 @@ from statistics import median_high
 
 from suyton.domain.calendar import HANOI, working_days_between
 from suyton.domain.nomination.limits import end_of_limit, limit_of_stay
-from suyton.domain.nomination.nomination import CLOSED, Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import CLOSED, NominationStage
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind
 

@@ -13,7 +13,9 @@ from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStag
 from suyton.domain.decision.issue import PaperStage
 from suyton.domain.decision.prints import PrintContent
 from suyton.domain.names import fold_for_search
-from suyton.domain.nomination.nomination import Nomination, NominationStage, awaited_tasks
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.tasks import awaited_tasks
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.score_table import ScoreTable, SheetKind, SheetLine
 from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind

@@ -9,9 +9,7 @@ from xml.etree.ElementTree import Element
 
 from defusedxml import ElementTree
 
-from suyton.spreadsheets.formats.xlsx import UNPACKED_AT_MOST
-from suyton.spreadsheets.seen_values import read_value
-from suyton.spreadsheets.workbook import (
+from suyton.spreadsheets.cells import (
     COLUMNS_READ,
     ROWS_READ,
     FileUnusable,
@@ -19,6 +17,8 @@ from suyton.spreadsheets.workbook import (
     Merged,
     SeenCell,
 )
+from suyton.spreadsheets.formats.xlsx import UNPACKED_AT_MOST
+from suyton.spreadsheets.seen_values import read_value
 
 _OFFICE, _TABLE, _TEXT = (
     f"{{urn:oasis:names:tc:opendocument:xmlns:{one}:1.0}}" for one in ("office", "table", "text")

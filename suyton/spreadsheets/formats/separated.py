@@ -5,7 +5,7 @@ import re
 from collections.abc import Iterator
 from io import StringIO
 
-from suyton.spreadsheets.workbook import FileUnusable, FoundSheet, SeenCell
+from suyton.spreadsheets.cells import FileUnusable, FoundSheet, SeenCell
 
 SEPARATORS = ";,\t"
 _ENCODINGS = ("utf-8-sig", "cp1258")

@@ -8,9 +8,9 @@ from xlrd.biffh import XLRDError, error_text_from_code
 from xlrd.book import Book
 from xlrd.sheet import Cell
 
+from suyton.spreadsheets.cells import FileUnusable, FoundSheet, SeenCell
 from suyton.spreadsheets.old_letters import read_as_drawn
 from suyton.spreadsheets.seen_values import read_value
-from suyton.spreadsheets.workbook import FileUnusable, FoundSheet, SeenCell
 
 
 def read_xls(data: bytes) -> Iterator[FoundSheet]:

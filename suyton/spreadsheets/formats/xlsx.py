@@ -12,9 +12,9 @@ from openpyxl.utils.escape import unescape
 from openpyxl.worksheet._read_only import ReadOnlyWorksheet
 from openpyxl.worksheet.worksheet import Worksheet
 
+from suyton.spreadsheets.cells import COLUMNS_READ, FileUnusable, FoundSheet, Merged, SeenCell
 from suyton.spreadsheets.old_letters import read_as_drawn
 from suyton.spreadsheets.seen_values import read_value
-from suyton.spreadsheets.workbook import COLUMNS_READ, FileUnusable, FoundSheet, Merged, SeenCell
 
 UNPACKED_AT_MOST = 32 * 1024 * 1024
 """Limit on the uncompressed size without images. zipfile enforces each part's declared size."""

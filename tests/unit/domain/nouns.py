@@ -14,7 +14,8 @@ from suyton.domain.exemplar.exemplar import ExemplarAct, ExemplarStage
 from suyton.domain.movement import movement
 from suyton.domain.movement.movement import MovementAct, MovementStage
 from suyton.domain.nomination import nomination
-from suyton.domain.nomination.nomination import NominationAct, NominationStage
+from suyton.domain.nomination import procedure as nomination_procedure
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.person import PROCEDURE as OF_PEOPLE
 from suyton.domain.person import PersonAct, PersonStage
 from suyton.domain.procedure import Procedure, Scopes
@@ -53,7 +54,9 @@ KEEPERS = unit_changes.scopes(cases.BODY, cases.PROVINCE)
 BODY_AND_UNIT = {Role.STANDING_OFFICER: cases.BODY, Role.UNIT_OFFICER: UNIT}
 
 NOUNS = {
-    "nomination": Noun(nomination.PROCEDURE, NominationAct, NominationStage, AT_NOMINATION),
+    "nomination": Noun(
+        nomination_procedure.PROCEDURE, NominationAct, NominationStage, AT_NOMINATION
+    ),
     "round": Noun(bloc_round.PROCEDURE, RoundAct, RoundStage, AT_ROUND),
     "sitting": Noun(PROCEDURE, SittingAct, SittingStage, scopes(cases.sitting())),
     "decision": Noun(decision.PROCEDURE, DecisionAct, DecisionStage, AT_DECISION),

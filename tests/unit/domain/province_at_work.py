@@ -61,8 +61,9 @@ from suyton.domain.nomination.incidents import (
     HoldCause,
     HoldConclusion,
 )
-from suyton.domain.nomination.nomination import Nomination, NominationStage
-from suyton.domain.nomination.nomination import awaited_tasks as case_tasks
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.tasks import awaited_tasks as case_tasks
 from suyton.domain.procedure import Act, CaseT, Step
 from suyton.domain.request import Request
 from suyton.domain.round import ballot as round_ballot

@@ -11,8 +11,9 @@ from suyton.domain.decision.decision import DecisionKind, DecisionStage
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination import requests as on_case
 from suyton.domain.nomination.disclosure import Past, disclosures
-from suyton.domain.nomination.nomination import CANCELLED_STAGES, Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.past import without_what_came_since
+from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationStage
 from suyton.domain.rules.terms import Silence, SubjectKind
 from tests.unit.domain import test_no_dead_end as walk
 from tests.unit.domain.cases import NOW, UNIT, someone

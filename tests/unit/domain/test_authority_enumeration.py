@@ -10,7 +10,8 @@ import pytest
 from suyton.domain.authority import BLOC_ROLES, PROCESS, Actor, Appointment, Role
 from suyton.domain.errors import NotAuthorised, ReasonMissing, WrongStage
 from suyton.domain.nomination import nomination
-from suyton.domain.nomination.nomination import NominationAct, NominationStage
+from suyton.domain.nomination import procedure as nomination_procedure
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import Refuse
 from tests.support.rows import each_of
 from tests.unit.domain import cases
@@ -154,7 +155,9 @@ def test_an_officer_with_several_roles_acts_in_the_one_that_fits_the_stage():
         (NominationStage.IN_BLOC, Role.BLOC_LEADER),
         (NominationStage.IN_APPRAISAL, Role.STANDING_OFFICER),
     ):
-        permit = nomination.PROCEDURE.permit(NominationAct.RETURN, stage, both, scopes, NOW, "why")
+        permit = nomination_procedure.PROCEDURE.permit(
+            NominationAct.RETURN, stage, both, scopes, NOW, "why"
+        )
         assert permit.capacity.role is role
 
 

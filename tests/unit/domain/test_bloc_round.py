@@ -8,7 +8,7 @@ import pytest
 from suyton.domain import errors
 from suyton.domain.authority import PROCESS, Actor, Role
 from suyton.domain.ballot.ballot import Tally
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
 from suyton.domain.round import ballot as round_ballot
 from suyton.domain.round import bloc_round as year

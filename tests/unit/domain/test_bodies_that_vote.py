@@ -8,7 +8,7 @@ from suyton.domain.authority import PROCESS, Role
 from suyton.domain.ballot.ballot import Tally
 from suyton.domain.decision import decision
 from suyton.domain.errors import NoSeats, NotForThisBody, ReasonMissing
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.round import bloc_round as year
 from suyton.domain.round.bloc_round import RoundAct, RoundStage
 from suyton.domain.round.requests import OpenBallot, ReportRound

@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 
 from suyton.domain import errors
-from suyton.domain.nomination.nomination import (
+from suyton.domain.nomination.candidature import (
     Achievement,
     Candidature,
     as_usual,

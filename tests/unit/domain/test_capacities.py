@@ -7,7 +7,7 @@ import pytest
 
 from suyton.domain import errors
 from suyton.domain.authority import Actor, Appointment, Role
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import ReturnForSupplement
 from suyton.domain.round.bloc_round import RoundStage
 from suyton.domain.round.requests import AdoptScores, OpenRound

@@ -2,7 +2,7 @@
 
 from suyton.domain.authority import Role
 from suyton.domain.decision import decision
-from suyton.domain.nomination import nomination
+from suyton.domain.nomination import procedure as nomination_procedure
 from suyton.domain.nomination.causes import BEHIND, READ
 from suyton.domain.round import bloc_round
 from suyton.domain.sitting import state
@@ -12,7 +12,9 @@ NOBODY_S_ACT = {"agency:consultation:silent", "bloc:nomination:unslated"}
 
 
 def test_somebody_can_be_named_for_all_that_another_body_does():
-    entered = {row.tag for row in nomination.PROCEDURE.transitions if Role.PROCESS in row.roles}
+    entered = {
+        row.tag for row in nomination_procedure.PROCEDURE.transitions if Role.PROCESS in row.roles
+    }
     assert {*BEHIND} == entered - NOBODY_S_ACT
 
 

@@ -9,12 +9,9 @@ from suyton.domain.errors import NotAuthorised, WrongStage
 from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.bodies import BodyAct, apply_body_act
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion, RefusalGround
-from suyton.domain.nomination.nomination import (
-    Nomination,
-    NominationAct,
-    NominationStage,
-    awaited_tasks,
-)
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.nomination.tasks import awaited_tasks
 from tests.unit.domain.cases import DAY, NOW, act, done, nomination, paper, rulebook, someone
 
 S = NominationStage

@@ -17,7 +17,8 @@ from api.routes.act_endpoints import Operation, as_domain, body_of
 from suyton.domain.authority import PROCESS, Role
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination.bodies import BodyAct, apply_body_act
-from suyton.domain.nomination.nomination import Nomination, NominationAct, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import PassAppraisal, Propose
 from suyton.domain.request import Request, name_of
 from suyton.domain.rules.rulebook import Rulebook

@@ -18,7 +18,9 @@ from suyton.domain.nomination.explanation import (
     stations_left,
 )
 from suyton.domain.nomination.incidents import AgencyAnswer, Consultation, Hold, HoldCause, Lateness
-from suyton.domain.nomination.nomination import Nomination, NominationStage, awaited_tasks
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.tasks import awaited_tasks
 from suyton.domain.rules.terms import (
     END_OF,
     Citation,

@@ -10,8 +10,10 @@ from suyton.domain.ballot.ballot import Candidate, Choice, count
 from suyton.domain.errors import WrongStage
 from suyton.domain.nomination.bodies import BodyAct, Done, apply_body_act
 from suyton.domain.nomination.incidents import HoldCause
-from suyton.domain.nomination.nomination import Nomination, NominationStage, awaited_tasks
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import AnswerComplaint, Complain, OpenHold
+from suyton.domain.nomination.tasks import awaited_tasks
 from suyton.domain.round import ballot as round_ballot
 from suyton.domain.round import bloc_round as year
 from suyton.domain.round import outcomes

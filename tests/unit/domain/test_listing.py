@@ -6,7 +6,7 @@ import pytest
 
 from suyton.domain.decision.decision import candidate, check_one_award, check_one_pack, check_ready
 from suyton.domain.errors import MixedAwards, MixedRules, NominationNotReady
-from suyton.domain.nomination.nomination import NominationStage
+from suyton.domain.nomination.procedure import NominationStage
 from tests.unit.domain.cases import FLAG, MERIT, nomination
 
 READY = nomination(NominationStage.AWAITING_COUNCIL)

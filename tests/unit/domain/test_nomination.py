@@ -6,17 +6,10 @@ import pytest
 
 from suyton.domain.authority import PROCESS, Actor, Role
 from suyton.domain.errors import DossierIncomplete, NotAuthorised, WrongStage
-from suyton.domain.nomination.nomination import (
-    CLOSED,
-    Nomination,
-    NominationAct,
-    NominationStage,
-    awaited_tasks,
-    check_dossier,
-    nomination_id,
-    step,
-)
+from suyton.domain.nomination.nomination import Nomination, check_dossier, nomination_id, step
+from suyton.domain.nomination.procedure import CLOSED, NominationAct, NominationStage
 from suyton.domain.nomination.requests import Propose
+from suyton.domain.nomination.tasks import awaited_tasks
 from suyton.domain.procedure import Act, Change
 from suyton.domain.rules.terms import Ground
 from tests.unit.domain.cases import (

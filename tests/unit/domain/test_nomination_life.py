@@ -6,14 +6,9 @@ from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, ru
 
 from suyton.domain.authority import PROCESS, Actor, Role
 from suyton.domain.errors import DomainError
-from suyton.domain.nomination.nomination import (
-    CLOSED,
-    Nomination,
-    NominationAct,
-    NominationStage,
-    awaited_tasks,
-    step,
-)
+from suyton.domain.nomination.nomination import Nomination, step
+from suyton.domain.nomination.procedure import CLOSED, NominationAct, NominationStage
+from suyton.domain.nomination.tasks import awaited_tasks
 from suyton.domain.procedure import Act
 from tests.unit.domain.authority_table import TABLES
 from tests.unit.domain.cases import HOUR, NOW, UNIT, nomination, someone

@@ -9,8 +9,8 @@ from suyton.domain.authority import Role
 from suyton.domain.errors import ObjectionOpen, PublicationNeeded, PublicationRuns, Unknown
 from suyton.domain.nomination.bodies import register_arrival
 from suyton.domain.nomination.incidents import Publication
-from suyton.domain.nomination.nomination import NominationStage
 from suyton.domain.nomination.outline import as_told
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import (
     AnswerObjection,
     InviteObjections,

@@ -9,7 +9,8 @@ from suyton.domain.authority import PROCESS
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
 from suyton.domain.nomination.bodies import Done, apply_body_act
 from suyton.domain.nomination.incidents import Hold, HoldCause, Outcome
-from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
 from suyton.domain.round import outcomes as round_outcomes
 from suyton.domain.round.bloc_round import RoundStage

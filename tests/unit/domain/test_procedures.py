@@ -11,7 +11,7 @@ from suyton.domain.decision.certificates import CertificateStage
 from suyton.domain.decision.decision import DecisionStage
 from suyton.domain.exemplar.exemplar import ExemplarStage
 from suyton.domain.movement.movement import MovementStage
-from suyton.domain.nomination.nomination import (
+from suyton.domain.nomination.procedure import (
     ANSWERED_ABOVE,
     CLOSED,
     NominationAct,

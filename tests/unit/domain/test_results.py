@@ -6,7 +6,8 @@ from suyton.domain.authority import PROCESS, Role
 from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.bodies import note_silence
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
-from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
 from tests.unit.domain.cases import AGENCY, act, done, nomination, rulebook, someone
 
 OFFICE, UNIT = someone(Role.STANDING_OFFICER), someone(Role.UNIT_OFFICER)

@@ -9,14 +9,8 @@ from hypothesis import strategies as st
 from suyton.domain.authority import PROCESS, Role
 from suyton.domain.errors import CaseHeld
 from suyton.domain.nomination.incidents import Hold, HoldCause, HoldConclusion
-from suyton.domain.nomination.nomination import (
-    CLOSED,
-    STOPPED_BY_HOLD,
-    Nomination,
-    NominationAct,
-    NominationStage,
-    step,
-)
+from suyton.domain.nomination.nomination import STOPPED_BY_HOLD, Nomination, step
+from suyton.domain.nomination.procedure import CLOSED, NominationAct, NominationStage
 from suyton.domain.procedure import Act
 from suyton.domain.rules.terms import Station
 from tests.unit.domain.cases import NOW, nomination, someone

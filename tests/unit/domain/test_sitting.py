@@ -7,7 +7,8 @@ import pytest
 from suyton.domain import errors
 from suyton.domain.authority import PROCESS, Role
 from suyton.domain.ballot.ballot import Choice, Tally, count
-from suyton.domain.nomination.nomination import Nomination, NominationStage
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
 from suyton.domain.rules.terms import Ratio, Station
 from suyton.domain.sitting import ballot as sitting_ballot

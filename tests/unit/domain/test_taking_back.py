@@ -8,7 +8,8 @@ from suyton.domain.authority import Role
 from suyton.domain.errors import ActedOnSince
 from suyton.domain.exemplar import exemplar
 from suyton.domain.exemplar.exemplar import ExemplarAct
-from suyton.domain.nomination.nomination import PROCEDURE, NominationAct, NominationStage, step
+from suyton.domain.nomination.nomination import step
+from suyton.domain.nomination.procedure import PROCEDURE, NominationAct, NominationStage
 from suyton.domain.nomination.requests import TakeBack
 from suyton.domain.procedure import Act
 from suyton.domain.round import bloc_round

@@ -15,7 +15,7 @@ from suyton.domain.nomination.appraisal import (
     starts_using,
     uses_of,
 )
-from suyton.domain.nomination.nomination import CLOSED, NominationStage
+from suyton.domain.nomination.procedure import CLOSED, NominationStage
 from tests.unit.domain import cases
 
 CASE = replace(cases.nomination(), achievement_id="lu-2023", initiatives=("sk-2", "sk-1", "sk-2"))

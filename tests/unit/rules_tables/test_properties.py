@@ -13,15 +13,13 @@ from suyton.domain.authority import PROCESS, Role
 from suyton.domain.ballot.ballot import LineResult, Tally
 from suyton.domain.errors import CaseHeld, DomainError
 from suyton.domain.nomination.incidents import Hold, HoldCause
-from suyton.domain.nomination.nomination import (
+from suyton.domain.nomination.nomination import STOPPED_BY_HOLD, Nomination, step
+from suyton.domain.nomination.procedure import (
     CLOSED,
     ENTRY,
     PROCEDURE,
-    STOPPED_BY_HOLD,
-    Nomination,
     NominationAct,
     NominationStage,
-    step,
 )
 from suyton.domain.procedure import Act
 from suyton.domain.record.eligibility import judge

@@ -1,0 +1,230 @@
+"""Routes for signing certificates and trusted authorities."""
+
+from functools import partial
+
+from fastapi import Request, Response
+from starlette.concurrency import run_in_threadpool
+
+from api.routes.decisions import SIGNING_FAULTS
+from api.schemas import examples
+from api.schemas.answers import (
+    Listed,
+)
+from api.schemas.certificates import (
+    BindingReceipt,
+    CertificateProblem,
+    CertificateShown,
+    RevocationFetching,
+)
+from api.schemas.request_bodies import (
+    Explained,
+    NewCertificate,
+    Signature,
+)
+from api.services.papers.sources import PDF, as_file
+from api.services.visibility import check_sight, own_certificate
+from api.web.auth.identity import Key, SignedIn, language_of
+from api.web.container import Parts, TheParts
+from api.web.files import file_form, the_file
+from api.web.middleware.body_limit import takes_files
+from api.web.openapi import entering, fetching, listing, operation
+from api.web.routing import json_router
+from suyton.documents.signing.trust import Authority
+from suyton.domain.audit import Receipt
+from suyton.domain.authority import Role
+from suyton.domain.decision.certificates import BoundCertificate
+
+certificates_router = json_router("/certificates", tags=["certificates"])
+
+_CERTIFICATE = f"certificate:{examples.CERTIFICATE.certificate.fingerprint}"
+_certificate_receipt = partial(examples.example_receipt, _CERTIFICATE)
+
+
+def _describe_problem(
+    request: Request, parts: Parts, bound: BoundCertificate
+) -> CertificateProblem | None:
+    problem = parts.condition.find_problem(bound.certificate) if bound.unbound_at is None else None
+    if problem is None:
+        return None
+    detail = parts.wording.say(language_of(request), f"error.{problem.code}", **problem.facts)
+    return CertificateProblem(problem.code, detail, problem.facts)
+
+
+@certificates_router.get("", **listing("Who signs with which certificate", examples.CERTIFICATE))
+def certificates(request: Request, caller: SignedIn, parts: TheParts) -> Listed[CertificateShown]:
+    """List the province's certificates, including ended ones, for its administrator.
+
+    `problem` says why one that is in use cannot sign now.
+    """
+    found = caller.actor.scopes(Role.ADMINISTRATOR, caller.at)
+    every = (bound for one in found for bound in parts.database.certificates.all_bound(one))
+    return Listed(
+        items=[
+            CertificateShown(**vars(one), problem=_describe_problem(request, parts, one))
+            for one in every
+        ]
+    )
+
+
+@certificates_router.post(
+    "",
+    **entering(
+        "Link a signing certificate to its holder",
+        _certificate_receipt("administrator:certificate:bound", "bound"),
+        "certificate_taken",
+        "certificate_unreadable",
+        *("certificate_expired", "certificate_revoked", "certificate_untrusted"),
+        status=201,
+    ),
+)
+async def bind(
+    wanted: NewCertificate,
+    request: Request,
+    caller: SignedIn,
+    key: Key,
+    response: Response,
+    parts: TheParts,
+) -> BindingReceipt:
+    """Link a certificate, as the province's administrator.
+
+    One that could never sign is refused. One that lacks its authority or a revocation list is
+    linked, and `problem` names the cause.
+    """
+    bind_, content = parts.acts.bind_certificate, wanted.certificate.encode()
+    receipt = await bind_(caller.actor, key, wanted.holder, content, "PEM")
+    response.headers["Location"] = "/api/v1/certificates"
+    listed = await run_in_threadpool(certificates, request, caller, parts)
+    (bound,) = (one for one in listed.items if receipt.chain.endswith(one.certificate.fingerprint))
+    return BindingReceipt(**vars(receipt), problem=bound.problem)
+
+
+@certificates_router.post(
+    "/{fingerprint}/end",
+    **entering(
+        "Stop using a signing certificate",
+        _certificate_receipt("administrator:certificate:unbound", "unbound"),
+        "reason_missing",
+        "wrong_stage",
+    ),
+)
+def unbind(
+    fingerprint: str, wanted: Explained, caller: SignedIn, key: Key, parts: TheParts
+) -> Receipt:
+    """Unlink a certificate, as the administrator. Earlier signatures stay valid."""
+    return parts.acts.end_certificate(caller.actor, key, fingerprint, wanted.reason)
+
+
+@certificates_router.get(
+    "/{fingerprint}/test-page", **fetching("The page on which a certificate is tried", "unknown")
+)
+def test_page(fingerprint: str, caller: SignedIn, parts: TheParts) -> Response:
+    """Download the test page, as the certificate's holder or, for the seal, the records clerk.
+
+    It has a decision's signature and seal fields, but no legal effect.
+    """
+    own = own_certificate(parts.database.certificates, caller.actor, fingerprint, caller.at)
+    return as_file(parts.papers.papers.lay_test(own), PDF, "trang-thu-ky.pdf")
+
+
+@certificates_router.post(
+    "/{fingerprint}/test",
+    **entering(
+        "Try a certificate on the test page",
+        _certificate_receipt("signer:certificate:tried", "bound"),
+        *SIGNING_FAULTS,
+    ),
+)
+async def try_certificate(
+    fingerprint: str, wanted: Signature, caller: SignedIn, key: Key, parts: TheParts
+) -> Receipt:
+    """Sign the test page like a decision, as the holder. The page is verified, not stored."""
+    signing, actor, certificates = parts.acts.signing, caller.actor, parts.database.certificates
+    own = await run_in_threadpool(own_certificate, certificates, actor, fingerprint, caller.at)
+    if wanted.document is None:
+        return await signing.try_signing(actor, key, own, wanted.opened_by)
+    sha256 = wanted.document.sha256
+    with await run_in_threadpool(parts.sight.opened, actor, sha256, caller.at) as content:
+        signed = await run_in_threadpool(content.read)
+    return await signing.tried_outside(actor, key, own, signed)
+
+
+_AUTHORITY = {
+    "name": "Cơ quan chứng thực số chuyên dùng Chính phủ",
+    "valid_to": "2034-05-01T00:00:00Z",
+    "revocations_from": "2026-12-20T00:00:00Z",
+    "revocations_to": "2026-12-27T00:00:00Z",
+    "certified_by": "",
+    "ocsp_to": None,
+    "fetched_at": None,
+}
+_FETCHING = {
+    "is_fetching": True,
+    "sources": [
+        {
+            "id": examples.HASH,
+            "kind": "crl",
+            "address": "http://ca.example.vn/ca.crl",
+            "authority": _AUTHORITY["name"],
+            "tried_at": "2026-12-21T02:00:00Z",
+            "failure": "http_status",
+            "http_status": 404,
+            "succeeded_at": "2026-12-20T09:00:00Z",
+        }
+    ],
+}
+
+
+@certificates_router.get(
+    "/revocation-fetching",
+    **operation("Whether revocation data is fetched, and with what result", _FETCHING, "unknown"),
+)
+def revocation_fetching(caller: SignedIn, parts: TheParts) -> RevocationFetching:
+    """List each source URL with its last attempt and last success. For administrators."""
+    own, store = caller.actor.scopes(Role.ADMINISTRATOR, caller.at), parts.database.revocations
+    check_sight(bool(own), "certificate", "")
+    return RevocationFetching(
+        any(one in own for one in store.fetching_provinces()), store.sources()
+    )
+
+
+@certificates_router.get(
+    "/authorities",
+    **listing("Whose certificates are trusted, and until when", _AUTHORITY, "unknown"),
+)
+def authorities(caller: SignedIn, parts: TheParts) -> Listed[Authority]:
+    """List the trusted authorities, uploaded or installed on the server. For administrators.
+
+    An authority's signatures are rejected if its revocation list is missing or expired.
+    """
+    check_sight(bool(caller.actor.scopes(Role.ADMINISTRATOR, caller.at)), "certificate", "")
+    return Listed(items=list(parts.condition.authorities()))
+
+
+@certificates_router.post(
+    "/authorities",
+    **entering(
+        "Trust an authority, or enter its list of revoked certificates",
+        examples.example_receipt(
+            f"province:{examples.PROVINCE.id}", "administrator:authority:entered", "standing"
+        ),
+        "authority_unreadable",
+        "revocations_older",
+        "store_away",
+        "store_full",
+        "request_invalid",
+        "request_too_large",
+        status=201,
+    ),
+    openapi_extra=file_form(),
+)
+@takes_files
+async def enter_authority(
+    request: Request, caller: SignedIn, key: Key, response: Response, parts: TheParts
+) -> Receipt:
+    """Upload a PEM or DER file, as the administrator. A revocation list replaces the last one."""
+    async with request.form() as fields:
+        file = the_file(fields)
+        content = await file.read()
+    entered = await parts.acts.enter_authority(caller.actor, key, content, file.filename or "")
+    response.headers["Location"] = "/api/v1/certificates/authorities"
+    return entered

@@ -1,0 +1,203 @@
+"""Who is proposed for which award, and the route that follows from it."""
+
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass, field, replace
+from datetime import date
+
+from suyton.domain import errors
+from suyton.domain.names import code_of
+from suyton.domain.nomination.nomination import nomination_id
+from suyton.domain.nomination.particulars import Particulars
+from suyton.domain.rules.rulebook import AwardRule
+from suyton.domain.rules.terms import (
+    NEVER_THE_UNIT,
+    CommendationKind,
+    Occupation,
+    Station,
+    SubjectKind,
+    is_within,
+)
+
+
+@dataclass(frozen=True)
+class Candidature:
+    """What a unit proposes. By default, the unit itself for its merit of the year."""
+
+    unit_id: str
+    award_id: str
+    year: int
+    round_id: str = ""
+    """The bloc's round, where the route begins in a bloc."""
+    kind: CommendationKind = CommendationKind.MERIT
+    subject_kind: SubjectKind = SubjectKind.COLLECTIVE
+    subject_id: str = ""
+    subject_name: str = ""
+    occupation: Occupation | None = None
+    ground_id: str = ""
+    achievement_id: str = ""
+    initiatives: tuple[str, ...] = ()
+    achieved_from: date | None = None
+    achieved_to: date | None = None
+    achievement_name: str = ""
+    particulars: Particulars = field(default_factory=Particulars)
+
+    @property
+    def nomination_id(self) -> str:
+        """The id: unique per subject, award and round or, outside a bloc, year and achievement."""
+        whole = nomination_id(
+            self.round_id or str(self.year), self.unit_id, self.award_id, self.subject_id
+        )
+        apart = self.achievement_id if not self.round_id else ""
+        return f"{whole}.{apart}" if apart else whole
+
+    @property
+    def period(self) -> tuple[date, date]:
+        """The first and last day of the achievement.
+
+        It defaults to the emulation year. A sudden deed with one date lasts that day.
+        """
+        day = self.achieved_from or self.achieved_to
+        if self.kind is CommendationKind.SUDDEN and day:
+            return day, self.achieved_to or day
+        first = self.achieved_from or date(self.year, 1, 1)
+        return first, self.achieved_to or date(self.year, 12, 31)
+
+
+@dataclass(frozen=True)
+class Achievement:
+    """A deed that was proposed before, or a movement, with its id and name."""
+
+    id: str
+    name: str
+    first: date | None = None
+    """The first day of a movement."""
+    last: date | None = None
+
+    @property
+    def called(self) -> str:
+        return self.name or self.id
+
+
+def with_achievement(candidature: Candidature, known: Iterable[Achievement]) -> Candidature:
+    """Match the candidature's achievement to a known one, or derive a new id from its name.
+
+    Users cannot invent ids, because two ids would let one deed be rewarded twice. Raises
+    AchievementUnknown or NoAchievementYet for an id that is not on record.
+    """
+    by_id = {one.id: one for one in known}
+    name, code = candidature.achievement_name, candidature.achievement_id
+    if name:
+        code = code_of(name)
+        code = next((one.id for one in by_id.values() if code_of(one.called) == code), code)
+    elif code and code not in by_id:
+        if not by_id:
+            raise errors.NoAchievementYet(achievement=code)
+        names = "; ".join(one.called for one in by_id.values())
+        raise errors.AchievementUnknown(achievement=code, known=names)
+    deed = by_id.get(code, Achievement(code, name))
+    return replace(
+        candidature,
+        achievement_id=code,
+        achievement_name=deed.called,
+        achieved_from=candidature.achieved_from or deed.first,
+        achieved_to=candidature.achieved_to or deed.last,
+    )
+
+
+def check_dated(candidature: Candidature, today: date) -> None:
+    """Validate the candidature's year and period.
+
+    Raises:
+        YearMissing: there is neither a year nor a round.
+        YearAhead: the year has not begun.
+        PeriodReversed: the last day is before the first.
+        AchievementAhead: it has not begun, or is a sudden deed that has not ended, or merit that
+            reaches into a later year. The rest of this year, or of a movement, may be to come.
+    """
+    if not candidature.round_id and candidature.year < 1:
+        raise errors.YearMissing()
+    if not candidature.round_id and candidature.year > today.year:
+        raise errors.YearAhead(year=candidature.year)
+    first, last = candidature.period
+    if last < first:
+        raise errors.PeriodReversed(first=first.isoformat(), last=last.isoformat())
+    end_of_year = date(max(today.year, candidature.year), 12, 31)
+    ends_by = {CommendationKind.SUDDEN: today, CommendationKind.MERIT: end_of_year}
+    for day, latest in (
+        (candidature.achieved_from, today),
+        (candidature.achieved_to, ends_by.get(candidature.kind, date.max)),
+    ):
+        if day and day > latest:
+            raise errors.AchievementAhead(day=day.isoformat())
+
+
+def as_usual(candidature: Candidature, rule: AwardRule, unsaid: Collection[str]) -> Candidature:
+    """Fill in an omitted ``kind`` or ``subject_kind`` if the award allows only one value."""
+    kinds = [kind for kind in CommendationKind if rule.ways(kind)]
+    if "kind" in unsaid and len(kinds) == 1:
+        candidature = replace(candidature, kind=kinds[0])
+    subjects = rule.subjects_for(candidature.kind)
+    if "subject_kind" in unsaid and len(subjects) == 1:
+        candidature = replace(candidature, subject_kind=subjects[0])
+    return candidature
+
+
+def begins_in_bloc(candidature: Candidature, rule: AwardRule) -> bool:
+    """Return whether the route begins in a bloc's round. Raises RouteUnknown, UnitsAlone."""
+    within = is_within(candidature.subject_kind, candidature.subject_id, candidature.unit_id)
+    return rule.route(candidature.kind, within=within)[0] is Station.BLOC
+
+
+def route_of(candidature: Candidature, rule: AwardRule) -> tuple[Station, ...]:
+    """Validate the candidature against the award's rule, and return its route.
+
+    Raises:
+        RouteUnknown, UnitsAlone: the award is not given for this kind of commendation, or only to
+            units.
+        SubjectNotAllowed: the award is not for this kind of subject.
+        ParticularUnfit, StateOrderUnknown: see :meth:`Particulars.check`.
+        SubjectNameless: a subject other than the unit lacks its id or name.
+        GroundUnknown: the award has no such ground.
+        GroundForOthers: the ground is for other subjects or another kind of commendation.
+        RoundNeeded: the route begins in a bloc, but no round is given.
+        NoRoundNeeded: a round is given, but the route does not begin in a bloc.
+        AchievementNameless: a sudden achievement has no name, so it could be rewarded twice.
+    """
+    subjects = rule.subjects_for(candidature.kind)
+    if candidature.subject_kind not in subjects:
+        allowed = ", ".join(kind.value for kind in subjects)
+        raise errors.SubjectNotAllowed(subject=candidature.subject_kind.value, allowed=allowed)
+    candidature.particulars.check(candidature.subject_kind, rule)
+    if _names_nobody(candidature):
+        raise errors.SubjectNameless(subject=candidature.subject_id)
+    within = is_within(candidature.subject_kind, candidature.subject_id, candidature.unit_id)
+    route = rule.route(candidature.kind, within=within)
+    if candidature.ground_id:
+        _check_ground(candidature, rule)
+    facts = {"award": rule.id, "kind": candidature.kind.value, "first": route[0].value}
+    if route[0] is Station.BLOC and not candidature.round_id:
+        raise errors.RoundNeeded(**facts)
+    if route[0] is not Station.BLOC and candidature.round_id:
+        raise errors.NoRoundNeeded(**facts)
+    if candidature.kind is CommendationKind.SUDDEN and not candidature.achievement_id:
+        raise errors.AchievementNameless()
+    return route
+
+
+def _check_ground(candidature: Candidature, rule: AwardRule) -> None:
+    ground = next((one for one in rule.grounds if one.id == candidature.ground_id), None)
+    if ground is None:
+        allowed = ", ".join(one.id for one in rule.grounds)
+        raise errors.GroundUnknown(ground=candidature.ground_id, allowed=allowed)
+    if candidature.subject_kind not in ground.subjects or candidature.kind not in ground.kinds:
+        raise errors.GroundForOthers(
+            ground=ground.id,
+            subjects=", ".join(ground.subjects),
+            kinds=", ".join(ground.kinds),
+        )
+
+
+def _names_nobody(candidature: Candidature) -> bool:
+    """Return whether a subject other than the unit itself lacks its id or name."""
+    is_another = candidature.subject_kind in NEVER_THE_UNIT or candidature.subject_id
+    return bool(is_another and not (candidature.subject_id and candidature.subject_name))

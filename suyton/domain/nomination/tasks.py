@@ -1,0 +1,99 @@
+"""Derive from a nomination's state who must act next."""
+
+from collections.abc import Iterator
+from datetime import datetime
+
+from suyton.domain.authority import Role
+from suyton.domain.nomination.incidents import (
+    AgencyAnswer,
+)
+from suyton.domain.nomination.nomination import Nomination, scopes
+from suyton.domain.nomination.procedure import APPRAISED, NominationAct, NominationStage
+from suyton.domain.task import Task
+
+_S = NominationStage
+
+
+_A = NominationAct
+
+
+_AWAITED: dict[NominationStage, tuple[NominationAct, Role]] = {
+    _S.AWAITING_FRESH_BALLOT: (_A.PLACE_ON_FRESH_BALLOT, Role.BLOC_LEADER),
+    _S.AWAITING_UNIT_DECISION: (_A.RECORD_UNIT_DECISION, Role.UNIT_OFFICER),
+    _S.IN_APPRAISAL: (_A.PASS_APPRAISAL, Role.STANDING_OFFICER),
+    _S.AWAITING_COUNCIL: (_A.PLACE_ON_AGENDA, Role.STANDING_OFFICER),
+    _S.AWAITING_DECISION: (_A.PLACE_ON_DECISION, Role.STANDING_OFFICER),
+    _S.RETURNED: (_A.RESUBMIT, Role.UNIT_OFFICER),
+    _S.IN_RECOVERY: (_A.RECORD_RECOVERY, Role.STANDING_OFFICER),
+}
+
+
+_WITH_THE_UNIT = {NominationStage.AWAITING_UNIT_DECISION, NominationStage.RETURNED}
+
+
+def awaited_tasks(nomination: Nomination) -> tuple[Task, ...]:
+    """List the open tasks: the next step, agencies' opinions and answers to complaints."""
+    return (*_next_step(nomination), *_opinions(nomination), *_answer(nomination))
+
+
+def _next_step(nomination: Nomination) -> Iterator[Task]:
+    if nomination.open_holds and not nomination.is_closed:
+        # The case is blocked until the standing body closes the hold.
+        act, role = NominationAct.CLOSE_HOLD, Role.STANDING_OFFICER
+    elif nomination.is_held and nomination.stage in APPRAISED:
+        # Fault was found, so the case can only be refused, unless the unit withdraws it.
+        act, role = NominationAct.REFUSE, Role.STANDING_OFFICER
+    elif nomination.is_held and nomination.stage in _WITH_THE_UNIT:
+        act, role = NominationAct.WITHDRAW, Role.UNIT_OFFICER
+    elif nomination.stage in _AWAITED:
+        act, role = _AWAITED[nomination.stage]
+    else:
+        return
+    yield _make_task(nomination, act, role, nomination.stage_since, nomination.due_at)
+
+
+def _opinions(nomination: Nomination) -> Iterator[Task]:
+    """Yield the tasks of consulted agencies.
+
+    After an agency's deadline the standing body gets a task too, since it may go on without the
+    opinion.
+    """
+    if nomination.is_closed:
+        return
+    answer = NominationAct.ANSWER_CONSULTATION, Role.AGENCY_OFFICER
+    go_on = NominationAct.CLOSE_CONSULTATION, Role.STANDING_OFFICER
+    for consultation in nomination.open_consultations:
+        for act, role in (
+            (answer, go_on) if consultation.answer is AgencyAnswer.SILENT else (answer,)
+        ):
+            yield _make_task(
+                nomination,
+                act,
+                role,
+                consultation.asked_at,
+                consultation.due_at,
+                consultation.agency_id,
+            )
+
+
+def _answer(nomination: Nomination) -> Iterator[Task]:
+    """Yield the tasks to answer a complaint, and to correct an award after an upheld one."""
+    if complaint := nomination.open_complaint:
+        role = complaint.answerer
+        yield _make_task(nomination, _A.ANSWER_COMPLAINT, role, complaint.at, complaint.due_at)
+    is_awarded_here = nomination.stage is _S.AWARDED and not nomination.is_decided_above
+    owed = (one.answered_at for one in nomination.complaints if one.upheld and not one.is_settled)
+    if is_awarded_here and (since := next(owed, None)):
+        yield _make_task(nomination, _A.CORRECT, Role.STANDING_OFFICER, since)
+
+
+def _make_task(
+    nomination: Nomination,
+    act: NominationAct,
+    role: Role,
+    since: datetime,
+    until: datetime | None = None,
+    agency_id: str = "",
+) -> Task:
+    scope_id, title = scopes(nomination, agency_id)[role], nomination.honoured_name
+    return Task(nomination.chain, act.value, role, scope_id, since, until, title=title)
