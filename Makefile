@@ -72,7 +72,7 @@ provide: ## Install PostgreSQL and Chromium where that can be done (root on Debi
 .venv/runtime: .venv/python requirements.lock pyproject.toml
 	$(call install,--require-hashes -r requirements.lock)
 	$(call install,--no-build-isolation -e .)
-	@$(BIN)/python -m suyton.temporal_server
+	@$(BIN)/python -m suyton.cli.temporal_server
 	@touch $@
 
 .venv/test: .venv/runtime requirements-test.lock

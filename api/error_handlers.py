@@ -29,8 +29,8 @@ from api.web.middleware.body_limit import BodyRefused
 from api.web.middleware.request_metrics import note_refusal
 from api.web.middleware.security_headers import SafeHeaders
 from api.web.openapi import PROBLEM_TYPE, problem_document
+from suyton.adapters.monitoring.logs import request_id
 from suyton.domain.errors import DomainError, TemplateFailed, WordTemplateFaulty, WordTemplateUnfit
-from suyton.monitoring.logs import request_id
 
 FOR_PROGRAMS = ("/api/", "/health/", "/codec/")
 

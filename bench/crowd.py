@@ -12,12 +12,12 @@ from sqlalchemy import Connection, Engine, text
 from bench.postgres_cluster import Cluster
 from bench.year.populated import populate
 from bench.year.registers import open_register
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.tables.bodies import AccountRow, UnitRow
+from suyton.adapters.persistence.transactions import Transactions
 from suyton.demo.dossiers import people
 from suyton.domain.alphabet import place_in_alphabet
 from suyton.domain.names import fold_for_search
-from suyton.persistence.database import Database
-from suyton.persistence.tables.bodies import AccountRow, UnitRow
-from suyton.persistence.transactions import Transactions
 
 FIRST_YEAR = 2017
 YEARS = 10

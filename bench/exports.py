@@ -16,8 +16,8 @@ from bench.pages import AUDITOR, UNIT, settings_without_engine, sign_in
 from bench.world import serving
 from bench.year.populated import populate
 from bench.year.registers import open_register
-from suyton.persistence.database import Database
-from suyton.persistence.tables.cases import NominationRow
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.tables.cases import NominationRow
 
 NOMINATIONS = 6_000
 EXPORTS = 10

@@ -14,16 +14,16 @@ from typing import TypeVar
 
 from bench.measuring import temporary_home
 from bench.papers import AIM_RECIPIENTS, OFFICE, RULES, decision_for, peak_mb
+from suyton.adapters.documents.rendering import TypstRenderer
+from suyton.adapters.documents.signing.appearance import Appearances
+from suyton.adapters.documents.signing.certificates import read_certificate
+from suyton.adapters.documents.signing.checker import PadesChecker
+from suyton.adapters.documents.signing.keys import KeyRing
+from suyton.adapters.documents.signing.number_fields import NumberFields
+from suyton.adapters.documents.signing.signer import PadesSigner
+from suyton.adapters.documents.signing.trust import TrustFolder
+from suyton.adapters.documents.store import FolderStore
 from suyton.demo.keys import PASSWORD, certificate_file, make_demonstration
-from suyton.documents.rendering import TypstRenderer
-from suyton.documents.signing.appearance import Appearances
-from suyton.documents.signing.certificates import read_certificate
-from suyton.documents.signing.checker import PadesChecker
-from suyton.documents.signing.keys import KeyRing
-from suyton.documents.signing.number_fields import NumberFields
-from suyton.documents.signing.signer import PadesSigner
-from suyton.documents.signing.trust import TrustFolder
-from suyton.documents.store import FolderStore
 from suyton.domain.decision.certificates import seal_of
 from suyton.papers.decision import content_of
 from suyton.ports.documents import SEAL, SIGNATURE, SigningWish

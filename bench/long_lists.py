@@ -17,6 +17,10 @@ from bench.bare import Workload
 from bench.load import PASSWORD, units_of
 from bench.measuring import MACHINE, temporary_home
 from bench.year.blanks import MERIT, blank_nomination, pack_of
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.adapters.rules import RulePacks
+from suyton.adapters.rules.keeping import KeptRulebooks
 from suyton.client import Json
 from suyton.demo import council_story
 from suyton.demo.council_story import COUNCIL, RECORDS_CLERK, SECRETARY, STANDING_OFFICER
@@ -27,11 +31,7 @@ from suyton.domain.nomination import nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import Act
 from suyton.domain.rules.terms import SubjectKind
-from suyton.persistence.database import Database
-from suyton.persistence.tables.book import EntryRow
 from suyton.ports import Rulebooks
-from suyton.rules import RulePacks
-from suyton.rules.keeping import KeptRulebooks
 from workflows.connection import connect
 
 SHAPE = Workload(blocs=1, units=10, members=15)

@@ -10,11 +10,11 @@ from statistics import median
 
 from bench.measuring import PYTHON
 from bench.year.blanks import MERIT, blank_decision
-from suyton.documents.offices import read_office
-from suyton.documents.rendering import TypstRenderer
+from suyton.adapters.documents.offices import read_office
+from suyton.adapters.documents.rendering import TypstRenderer
+from suyton.adapters.rules import RulePacks
 from suyton.domain.decision.decision import Decision, DecisionStage, Recipient
 from suyton.papers.decision import content_of
-from suyton.rules import RulePacks
 
 SIZES = (1, 40, 400, 2_000)
 AIM_RECIPIENTS, AIM_MS, AIM_MB = 400, 1_000, 200

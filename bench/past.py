@@ -19,14 +19,14 @@ from bench.pages import start_processor_clock
 from bench.postgres_cluster import QUICK, running_cluster
 from bench.year.blanks import FLAG, blank_nomination
 from bench.year.registrar import PAPER
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.nomination_queries import Facet, NominationFilter
+from suyton.adapters.persistence.register_queries import DecisionFilter, HistoryFilter
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.calendar import end_of
 from suyton.domain.nomination.nomination import step
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import Act
-from suyton.persistence.database import Database
-from suyton.persistence.lists import Facet, NominationFilter
-from suyton.persistence.register_queries import DecisionFilter, HistoryFilter
 
 ENTRIES = 3_000_000
 TIMES = 5

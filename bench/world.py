@@ -25,12 +25,12 @@ from bench.counts import count_writes, fetch_metrics
 from bench.load import PROVINCE, province_toml
 from bench.measuring import temporary_home
 from bench.process_tree import processor_seconds
+from suyton.adapters.documents.offices import OFFICES
+from suyton.adapters.persistence.database import Database
+from suyton.cli.temporal_server import TemporalServer
 from suyton.demo import province, signing
 from suyton.demo.province_file import read_province
-from suyton.documents.offices import OFFICES
-from suyton.persistence.database import Database
 from suyton.process import HOME, free_port
-from suyton.temporal_server import TemporalServer
 
 READY_WITHIN_SECONDS = 300
 STOPS_WITHIN_SECONDS = 15

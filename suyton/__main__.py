@@ -285,7 +285,7 @@ def _serving(args: argparse.Namespace) -> int:
     # Before the imports: the first ones after an installation take seconds.
     print(Wording.load().say(args.lang, "console.starting"), flush=True)  # noqa: T201
 
-    from suyton.commands.serve import ServeOptions, serve
+    from suyton.cli.serve import ServeOptions, serve
 
     return serve(
         ServeOptions(
@@ -309,7 +309,7 @@ def _playing(args: argparse.Namespace) -> int:
 
 
 def _reading_rules(args: argparse.Namespace) -> int:
-    from suyton.commands.rules import rules
+    from suyton.cli.rules import rules
 
     return rules(args)
 
@@ -318,15 +318,15 @@ def _verifying(args: argparse.Namespace) -> int:
     """Verify the whole audit log, the invariants, or one self-contained file."""
     match args.what:
         case "case":
-            from suyton.commands.cases import verify_case
+            from suyton.cli.cases import verify_case
 
             return verify_case(args)
         case "count":
-            from suyton.commands.counts import verify_count
+            from suyton.cli.counts import verify_count
 
             return verify_count(args)
         case "paper":
-            from suyton.commands.paper_proof import verify_paper
+            from suyton.cli.paper_proof import verify_paper
 
             return verify_paper(args)
         case "invariants":
@@ -345,8 +345,8 @@ def _repairing(args: argparse.Namespace) -> int:
 
 
 def _on_invariants(args: argparse.Namespace) -> int:
-    from suyton.commands import invariants
-    from suyton.commands.production import run_on_database
+    from suyton.cli import invariants
+    from suyton.cli.production import run_on_database
 
     run = partial(run_on_database, os.environ, args.var)
     match args.what:
@@ -358,25 +358,25 @@ def _on_invariants(args: argparse.Namespace) -> int:
 
 
 def _binding(args: argparse.Namespace) -> int:
-    from suyton.commands.certificates import certificate
+    from suyton.cli.certificates import certificate
 
     return certificate(args, os.environ)
 
 
 def _witnessing(args: argparse.Namespace) -> int:
-    from suyton.commands.witness import new_log_key, witness
+    from suyton.cli.witness import new_log_key, witness
 
     return witness(args) if args.command == "witness" else new_log_key(args.file, args.name)
 
 
 def _from_elsewhere(args: argparse.Namespace) -> int:
-    from suyton.client.commands import client
+    from suyton.cli.client import client
 
     return client(args, os.environ)
 
 
 def _checking_worker(_args: argparse.Namespace) -> int:
-    from suyton.commands.check_worker import check_worker
+    from suyton.cli.check_worker import check_worker
 
     return check_worker(os.environ)
 
@@ -388,7 +388,7 @@ def _working(_args: argparse.Namespace) -> int:
 
 
 def _in_production(args: argparse.Namespace) -> int:
-    from suyton.commands import production as commands
+    from suyton.cli import production as commands
 
     match args.command:
         case "story":
@@ -400,7 +400,7 @@ def _in_production(args: argparse.Namespace) -> int:
         case "province":
             return commands.load_province(os.environ, args.file)
         case "payload-keys" if args.action == "check":
-            from suyton.commands.key_usage import check_keys
+            from suyton.cli.key_usage import check_keys
 
             return check_keys(os.environ)
         case "payload-keys":
@@ -412,8 +412,8 @@ def _in_production(args: argparse.Namespace) -> int:
 
 def _keep(args: argparse.Namespace) -> int:
     """Run `backup`, `restore` or `repair`."""
-    from suyton.commands.backup import Stores, backup, check, restore
-    from suyton.commands.repair import repair
+    from suyton.cli.backup import Stores, backup, check, restore
+    from suyton.cli.repair import repair
     from suyton.settings import SettingsFault
 
     try:

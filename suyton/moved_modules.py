@@ -12,6 +12,15 @@ from importlib.util import find_spec
 from types import ModuleType
 
 MOVED = {
+    "suyton.client.commands": "suyton.cli.client",
+    "suyton.documents": "suyton.adapters.documents",
+    "suyton.payloads": "suyton.adapters.payloads",
+    "suyton.persistence": "suyton.adapters.persistence",
+    "suyton.portal": "suyton.adapters.portal",
+    "suyton.rules": "suyton.adapters.rules",
+    "suyton.webhooks": "suyton.adapters.webhooks",
+    "suyton.post": "suyton.adapters.email",
+    "suyton.sealing": "suyton.adapters.ballot_encryption",
     "workflows.addresses": "workflows.base.ids",
     "workflows.ballot": "workflows.base.ballot",
     "workflows.namespace": "workflows.schedules",

@@ -11,10 +11,10 @@ from temporalio.client import Client, Interceptor
 from temporalio.runtime import Runtime
 from temporalio.service import RetryConfig, RPCError, TLSConfig
 
-from suyton.payloads.codec import encrypting
-from suyton.payloads.converter import DATA_CONVERTER
-from suyton.payloads.keys import PayloadKeys
-from suyton.payloads.rules_by_sum import RunQuery, naming_rules
+from suyton.adapters.payloads.codec import encrypting
+from suyton.adapters.payloads.converter import DATA_CONVERTER
+from suyton.adapters.payloads.keys import PayloadKeys
+from suyton.adapters.payloads.rules_by_hash import RunQuery, naming_rules
 from suyton.ports import RulebookArchive
 from suyton.settings import Settings
 from workflows.base.ids import TASK_QUEUE
@@ -48,7 +48,7 @@ async def connect(
         keys: encrypt all payloads. All processes of a province need the same keys.
         rules: stores the rules that payloads refer to by hash. Needed to start or run cases.
         run_query: runs the database queries for `rules`.
-        runtime: the SDK's metrics and logging (see `suyton.monitoring`).
+        runtime: the SDK's metrics and logging (see `suyton.adapters.monitoring`).
         interceptors: for tracing.
 
     Raises:

@@ -13,8 +13,8 @@ from api.web.auth.identity import SignedIn, change_password
 from api.web.container import TheParts
 from api.web.openapi import listing, operation
 from api.web.routing import json_router
+from suyton.adapters.persistence.register_queries import require_found
 from suyton.domain.person import PROCEDURE, Person
-from suyton.persistence.register_queries import require_found
 
 router = json_router("/people", tags=["people"])
 

@@ -29,7 +29,7 @@ from api.web.files import file_form, the_file
 from api.web.middleware.body_limit import takes_files
 from api.web.openapi import entering, fetching, listing, operation
 from api.web.routing import json_router
-from suyton.documents.signing.trust import Authority
+from suyton.adapters.documents.signing.trust import Authority
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role
 from suyton.domain.decision.certificates import BoundCertificate

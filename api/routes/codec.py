@@ -20,10 +20,10 @@ from api.errors import ApiFault
 from api.services.visibility import may_read_histories
 from api.web.auth.identity import Asking
 from api.web.container import TheParts
+from suyton.adapters.payloads.cipher import PayloadUnreadable
 from suyton.domain.ballot.ballot import TELLS_VOTE
 from suyton.domain.sitting.requests import REQUESTS
 from suyton.domain.sitting.state import Opinion
-from suyton.payloads.cipher import PayloadUnreadable
 
 PREFIX = "/codec"
 

@@ -25,10 +25,10 @@ from api.web.auth.identity import SignedIn, admit_person, finish_session, start_
 from api.web.container import Parts, TheParts, parts_of
 from api.web.openapi import listing, operation
 from api.web.routing import json_router
+from suyton.adapters.persistence.accounts import Account, TokenInfo
+from suyton.adapters.persistence.register_queries import HistoryFilter
 from suyton.domain.audit import SealedEntry
 from suyton.domain.errors import KeyNeeded
-from suyton.persistence.accounts import Account, TokenInfo
-from suyton.persistence.register_queries import HistoryFilter
 from suyton.ports import Notice
 
 router = json_router(tags=["sign-in"])

@@ -11,9 +11,9 @@ from starlette.concurrency import run_in_threadpool
 from api.services.visibility import province_for, sight_of
 from api.web.auth.identity import SignedIn, address_of
 from api.web.container import TheParts
+from suyton.adapters.persistence.nomination_queries import Sight
+from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.calendar import is_over
-from suyton.persistence.lists import Sight
-from suyton.persistence.register_queries import RegisterQueries
 
 LIMIT = 50
 MOST = 200

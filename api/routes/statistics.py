@@ -9,13 +9,13 @@ from api.web.container import TheParts
 from api.web.exemplars import count_exemplars
 from api.web.openapi import operation
 from api.web.routing import json_router
+from suyton.adapters.persistence.nomination_queries import NominationFilter
+from suyton.adapters.persistence.statistics import Figures, Timeliness
 from suyton.domain.calendar import end_of
 from suyton.domain.exemplar.exemplar import ExemplarCounts
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.timeliness import KindTime, StageTime
 from suyton.domain.rules.terms import CommendationKind
-from suyton.persistence.lists import NominationFilter
-from suyton.persistence.statistics import Figures, Timeliness
 
 router = json_router("/statistics", tags=["statistics"])
 

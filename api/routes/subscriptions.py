@@ -11,10 +11,10 @@ from api.web.auth.identity import SignedIn
 from api.web.container import TheParts
 from api.web.openapi import listing, operation
 from api.web.routing import json_router
+from suyton.adapters.persistence.subscriptions import Unsent
+from suyton.adapters.webhooks import shared_secrets
 from suyton.domain.authority import Role
 from suyton.domain.subscription import PROCEDURE
-from suyton.persistence.subscriptions import Unsent
-from suyton.webhooks import shared_secrets
 
 router = json_router("/subscriptions", tags=["events"])
 

@@ -16,11 +16,11 @@ from api.services.visibility import find_decision, find_round, find_sitting, own
 from api.web.container import TheParts
 from api.web.openapi import operation
 from api.web.routing import json_router
+from suyton.adapters.persistence.nomination_queries import Sight
+from suyton.adapters.persistence.register_queries import RegisterQueries, StoredCase
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role
 from suyton.domain.task import Task
-from suyton.persistence.lists import Sight
-from suyton.persistence.register_queries import RegisterQueries, StoredCase
 from workflows.connection import RPC_LIMIT
 from workflows.messages import CaseStatus
 

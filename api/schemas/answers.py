@@ -9,6 +9,9 @@ from pydantic import BaseModel, Field, SecretStr
 
 from api.schemas.fields import Day, Id, Line, Name, RequestBody, Text, copy_fields, example
 from api.services.queries.explanations import DeadlineSources
+from suyton.adapters.persistence.register_queries import BallotView
+from suyton.adapters.persistence.transactions import Page
+from suyton.adapters.webhooks import public_keys
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import AwardBallotRule, BallotStage, Candidate, Tally, Turnout
 from suyton.domain.ballot.published import Arithmetic, Revealing, arithmetic, revealing
@@ -23,9 +26,6 @@ from suyton.domain.subscription import Subscription, SubscriptionStage
 from suyton.domain.task import Task
 from suyton.domain.units.organisation import Bloc, BlocYear, UnitEnding, UnitHistories, UnitName
 from suyton.domain.units.own_papers import OwnOffice
-from suyton.persistence.register_queries import BallotView
-from suyton.persistence.transactions import Page
-from suyton.webhooks import public_keys
 
 T = TypeVar("T")
 

@@ -6,8 +6,8 @@ from typing import Annotated
 from pydantic import BaseModel, Field
 
 from api.schemas.fields import Line, Name, RequestBody, Slug, copy_fields, example
+from suyton.adapters.persistence.accounts import Account, Link, TokenInfo
 from suyton.domain.authority import Appointment
-from suyton.persistence.accounts import Account, Link, TokenInfo
 
 Password = Annotated[str, Field(max_length=1000)]
 

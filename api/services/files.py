@@ -23,10 +23,15 @@ from api.services.visibility import (
     seen_nomination,
     sight_of,
 )
-from suyton.documents.confined import AT_ONCE
-from suyton.documents.signing.apart import ConfinedExaminer
-from suyton.documents.uploads.scans import Scan, Scans
-from suyton.documents.uploads.taking import Uploads
+from suyton.adapters.documents.sandbox import AT_ONCE
+from suyton.adapters.documents.signing.sandboxed_checker import ConfinedExaminer
+from suyton.adapters.documents.uploads.intake import Uploads
+from suyton.adapters.documents.uploads.scans import Scan, Scans
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.documents import HandedIn
+from suyton.adapters.persistence.nomination_queries import Sight
+from suyton.adapters.persistence.register_queries import HistoryFilter, RegisterQueries
+from suyton.adapters.persistence.transactions import read_all
 from suyton.domain.authority import Actor, Role
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.issue import (
@@ -44,11 +49,6 @@ from suyton.domain.errors import (
     DocumentNotPrepared,
     FileTooLarge,
 )
-from suyton.persistence.database import Database
-from suyton.persistence.documents import HandedIn
-from suyton.persistence.lists import Sight
-from suyton.persistence.register_queries import HistoryFilter, RegisterQueries
-from suyton.persistence.transactions import read_all
 from suyton.ports import DocumentStore
 from suyton.transparency.proofs import LoggedEntry, Proof
 from suyton.transparency.tree import ProofFault

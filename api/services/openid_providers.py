@@ -11,7 +11,7 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any
 
-from suyton.data_file import Section
+from suyton.adapters.toml_reader import Section
 
 
 @dataclass(frozen=True)

@@ -11,6 +11,17 @@ from dataclasses import replace
 from datetime import UTC, date, datetime
 from functools import partial
 
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.nomination_queries import Sight
+from suyton.adapters.persistence.personal import Personal
+from suyton.adapters.persistence.register_queries import (
+    BallotView,
+    HistoryFilter,
+    RegisterQueries,
+    require_found,
+)
+from suyton.adapters.persistence.signing import SigningBatches
+from suyton.adapters.persistence.transactions import read_all
 from suyton.domain.authority import BLOC_ROLES, Actor, Role
 from suyton.domain.ballot.ballot import BallotReceipt
 from suyton.domain.ballot.published import CAST_TAG, own_receipts
@@ -30,17 +41,6 @@ from suyton.domain.sitting.items import open_vote
 from suyton.domain.sitting.state import Sitting, SittingStage
 from suyton.domain.subscription import Subscription
 from suyton.domain.units.organisation import Province, UnitHistories
-from suyton.persistence.database import Database
-from suyton.persistence.lists import Sight
-from suyton.persistence.personal import Personal
-from suyton.persistence.register_queries import (
-    BallotView,
-    HistoryFilter,
-    RegisterQueries,
-    require_found,
-)
-from suyton.persistence.signing import SigningBatches
-from suyton.persistence.transactions import read_all
 from suyton.ports import Certificates, SubjectFile, SubjectRecords
 
 AT_THE_CENTRE = (

@@ -14,13 +14,13 @@ from api.services.queries.retention import Dossier, awaiting, lacks, since, titl
 from api.services.rate_limits import ExportPlaces
 from api.web.case_files import case_file, file_name
 from api.web.container import Parts
+from suyton.adapters.evidence.bag import bag
+from suyton.adapters.spreadsheets.list_writing import workbook
+from suyton.adapters.spreadsheets.sheet_writing import Value
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import Decision
 from suyton.domain.documents import DocumentReference, kept_name
 from suyton.domain.errors import NothingToHandOver
-from suyton.evidence.bag import bag
-from suyton.spreadsheets.list_writing import workbook
-from suyton.spreadsheets.sheet_writing import Value
 
 
 def pack_year(parts: Parts, province_id: str, year: int, at: datetime) -> StreamingResponse:

@@ -11,6 +11,9 @@ from api.services.queries.finding_text import actor_said
 from api.services.visibility import check_sight, seen_nomination
 from api.web.container import Parts
 from api.web.files import stream_file
+from suyton.adapters.ballot_encryption import count_file
+from suyton.adapters.evidence.case_file import pack
+from suyton.adapters.persistence.nomination_queries import Sight
 from suyton.domain.audit import SealedEntry
 from suyton.domain.ballot.ballot import BallotStage
 from suyton.domain.decision.decision import Decision
@@ -21,10 +24,7 @@ from suyton.domain.documents import (
     kept_name,
 )
 from suyton.domain.nomination.nomination import Nomination
-from suyton.evidence.case_file import pack
 from suyton.papers.case_history import case_history
-from suyton.persistence.lists import Sight
-from suyton.sealing import count_file
 
 
 def of_nomination(parts: Parts, sight: Sight, nomination_id: str) -> StreamingResponse:

@@ -9,13 +9,13 @@ from starlette.responses import Response
 from api.services.visibility import check_sight, may_read
 from api.web.container import Parts
 from api.web.files import stream_file
-from suyton.documents.uploads.kinds import kind_of
+from suyton.adapters.documents.uploads.kinds import kind_of
+from suyton.adapters.persistence.nomination_queries import Sight
+from suyton.adapters.persistence.register_queries import require_found
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import MEDIA_TYPES, DocumentReference, name_to_give
 from suyton.domain.exemplar.exemplar import Exemplar, ExemplarCounts, ExemplarStage, count_year
 from suyton.domain.exemplar.showing import ShownExemplar, show_exemplar
-from suyton.persistence.lists import Sight
-from suyton.persistence.register_queries import require_found
 
 PUBLIC = Sight(everything=False)
 

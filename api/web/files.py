@@ -9,12 +9,12 @@ from starlette.responses import Response, StreamingResponse
 
 from api.errors import ApiFault
 from api.services.files import CHUNK_BYTES
-from suyton.documents.uploads.kinds import kind_of
+from suyton.adapters.documents.uploads.kinds import kind_of
+from suyton.adapters.persistence.register_queries import RegisterQueries
+from suyton.adapters.spreadsheets.sheet_writing import SheetToFill, write
 from suyton.domain.documents import MEDIA_TYPES
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.scores import table_of
-from suyton.persistence.register_queries import RegisterQueries
-from suyton.spreadsheets.sheet_writing import SheetToFill, write
 from suyton.wording import Language, Wording
 
 REQUIRED = "Field required"

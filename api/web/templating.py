@@ -15,14 +15,14 @@ from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from jinja2.bccache import Bucket, FileSystemBytecodeCache
 
 from api.services.queries.explanations import DeadlineSources
+from suyton.adapters.persistence.accounts import Accounts
+from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.authority import BLOC_ROLES, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentReference
 from suyton.domain.rules.terms import Citation
 from suyton.domain.task import Task
 from suyton.domain.units.organisation import Bloc, Province, UnitHistories
-from suyton.persistence.accounts import Accounts
-from suyton.persistence.register_queries import RegisterQueries
 
 TEMPLATES = Path(__file__).parents[1] / "templates"
 STATIC = Path(__file__).parents[1] / "static"

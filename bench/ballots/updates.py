@@ -19,7 +19,7 @@ from temporalio.worker import UnsandboxedWorkflowRunner, Worker
 from bench.ballots.in_temporal import VoteActivities, VotesAsUpdates
 from bench.ballots.slates import new_ballot, paper
 from bench.world import running_temporal
-from suyton.persistence.database import Database
+from suyton.adapters.persistence.database import Database
 from workflows.connection import connect
 
 QUEUE = "suyton-bench-votes"

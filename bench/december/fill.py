@@ -20,14 +20,14 @@ from bench.load import PASSWORD, units_of
 from bench.signing import KINDS
 from bench.world import running_service
 from bench.year.blanks import MERIT
-from suyton.commands.production import rulebooks_of
+from suyton.adapters.payloads.keys import keys_of
+from suyton.adapters.persistence.database import Database
+from suyton.cli.production import rulebooks_of
 from suyton.demo.site import Site
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.candidature import Candidature, route_of
 from suyton.domain.nomination.requests import Propose
 from suyton.domain.rules.terms import CommendationKind
-from suyton.payloads.keys import keys_of
-from suyton.persistence.database import Database
 from suyton.settings import Settings
 from workflows.connection import connect_by
 from workflows.messages import NominationCase

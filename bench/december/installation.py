@@ -10,8 +10,8 @@ from bench.bare import Workload
 from bench.postgres_cluster import Cluster
 from bench.world import prepare, settings
 from bench.year.registers import QUICK_HASHER
-from suyton.payloads.keys import new_file
-from suyton.persistence.database import Database
+from suyton.adapters.payloads.keys import new_file
+from suyton.adapters.persistence.database import Database
 from suyton.process import free_port
 
 SHAPE = Workload(blocs=17, units=30, members=15)

@@ -29,11 +29,11 @@ from bench.measuring import MACHINE, at_least, row, seconds_of, temporary_home
 from bench.postgres_cluster import DURABLE, QUICK, lack_of_cluster
 from bench.process_tree import processor_seconds
 from bench.world import World, running_service
+from suyton.adapters.payloads.keys import PayloadKeys
 from suyton.demo import bloc_story, council_story
 from suyton.demo.player import Player
 from suyton.demo.site import Site
 from suyton.demo.story_file import RoundScript
-from suyton.payloads.keys import PayloadKeys
 from suyton.process import CannotStart, Instance
 from workflows.connection import connect
 

@@ -9,6 +9,11 @@ from decimal import Decimal
 from bench.year.blanks import FLAG, MERIT
 from bench.year.registrar import MINUTES, PAPER, Registrar
 from bench.year.sheets import TABLE, lines, own
+from suyton.adapters.payloads.cipher import Secrets
+from suyton.adapters.persistence.accounts import Account
+from suyton.adapters.persistence.audit_order import OrderedLine
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.webhooks import with_fresh_key
 from suyton.demo.province import BAC_KAN
 from suyton.demo.province_file import read_province
 from suyton.domain.authority import PROCESS, Appointment, Role
@@ -38,11 +43,6 @@ from suyton.domain.sitting import items
 from suyton.domain.sitting.requests import CloseItem, OpenItem
 from suyton.domain.subscription import ChangeKey, Subscribe, SubscriptionAct
 from suyton.domain.units.organisation import BlocYear
-from suyton.payloads.cipher import Secrets
-from suyton.persistence.accounts import Account
-from suyton.persistence.book_order import OrderedLine
-from suyton.persistence.database import Database
-from suyton.webhooks import with_fresh_key
 
 LEADER_OF_TIED = "van-phong"
 """Whoever leads the bloc whose ballot ended in a tie."""

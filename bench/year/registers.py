@@ -4,8 +4,8 @@ from pathlib import Path
 
 from argon2 import PasswordHasher
 
-from suyton.persistence.database import Database
-from suyton.sealing.key_folder import FolderKeys
+from suyton.adapters.ballot_encryption.key_folder import FolderKeys
+from suyton.adapters.persistence.database import Database
 from suyton.transparency.notes import LOG, SigningKey
 from suyton.transparency.witnesses import LogKeys
 

@@ -8,6 +8,8 @@ from itertools import count as counting
 from typing import Any, Self
 
 from bench.year.blanks import blank_decision, blank_nomination, blank_round, blank_sitting, pack_of
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.rules import RulePacks
 from suyton.demo import province
 from suyton.domain.authority import PROCESS, Actor, Role
 from suyton.domain.ballot import ballot
@@ -46,9 +48,7 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting.requests import Convene, GiveOpinion, RecordPresence
 from suyton.domain.sitting.sitting import conclude_sitting
 from suyton.domain.sitting.state import Sitting
-from suyton.persistence.database import Database
 from suyton.ports import Notice
-from suyton.rules import RulePacks
 
 PAPER = DocumentReference("ab" * 32, 123456, "application/pdf", "Tờ trình.pdf", "submission_letter")
 FILE = DocumentReference("f" * 64, 10, "application/pdf", "quyet-dinh.pdf", "prepared")

@@ -19,8 +19,8 @@ from cryptography.hazmat.primitives.serialization import pkcs12
 from cryptography.x509.oid import NameOID
 from PIL import Image, ImageDraw, ImageFont
 
-from suyton.documents.faces import COMES_ALONG
-from suyton.documents.signing.trust import CRLS, ROOTS
+from suyton.adapters.documents.faces import COMES_ALONG
+from suyton.adapters.documents.signing.trust import CRLS, ROOTS
 from suyton.domain.decision.certificates import SEAL
 
 MARK = "BẢN MINH HỌA - KHÔNG CÓ GIÁ TRỊ PHÁP LÝ"

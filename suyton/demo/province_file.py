@@ -5,7 +5,8 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, time
 from pathlib import Path
 
-from suyton.data_file import Section
+from suyton.adapters.persistence.accounts import Account
+from suyton.adapters.toml_reader import Section
 from suyton.domain.authority import Appointment, Assignment, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.rules.terms import UnitKind
@@ -20,7 +21,6 @@ from suyton.domain.units.organisation import (
     Unit,
     UnitName,
 )
-from suyton.persistence.accounts import Account
 
 GIVEN_ROLES = tuple(role.value for role in Role if role is not Role.PROCESS)
 

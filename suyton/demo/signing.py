@@ -3,12 +3,12 @@
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
+from suyton.adapters.documents.signing.certificates import read_certificate
+from suyton.adapters.persistence.accounts import Accounts
 from suyton.demo.keys import certificate_file, make_demonstration
 from suyton.demo.province_file import ProvinceFile
-from suyton.documents.signing.certificates import read_certificate
 from suyton.domain.authority import Role
 from suyton.domain.decision.certificates import BoundCertificate, seal_of
-from suyton.persistence.accounts import Accounts
 from suyton.ports import Certificates
 
 

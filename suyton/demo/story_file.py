@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from decimal import Decimal, InvalidOperation
 from pathlib import Path
 
-from suyton.data_file import Section
+from suyton.adapters.toml_reader import Section
 
 
 @dataclass(frozen=True)

@@ -6,11 +6,11 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from pathlib import Path
 
-from suyton.data_file import Section
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.toml_reader import Section
 from suyton.demo.province_file import ProvinceFile
 from suyton.domain.authority import Role
 from suyton.domain.record.record import Attestation, Fact, Rating, RatingLevel
-from suyton.persistence.database import Database
 from suyton.ports import DocumentStore
 
 BAC_KAN_RECORDS = Path(__file__).with_name("bac_kan_records.toml")

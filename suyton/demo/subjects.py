@@ -7,7 +7,7 @@ from functools import cache
 from pathlib import Path
 from random import Random
 
-from suyton.data_file import Section
+from suyton.adapters.toml_reader import Section
 
 FILE = Path(__file__).with_name("subjects.toml")
 SPAN = re.compile(r"\{(\d+)-(\d+)\}")

@@ -5,9 +5,9 @@ from datetime import UTC, date, datetime, time
 from functools import cache
 from pathlib import Path
 
+from suyton.adapters.documents.offices import read_office
+from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.demo.province_file import ProvinceFile
-from suyton.documents.offices import read_office
-from suyton.documents.rendering import TypstRenderer
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentKind

@@ -1,7 +1,7 @@
 """The tables on emulation and commendation that a province sends to the ministry every December.
 
 Each row and column is a filter on honours or movements, so every number can be traced to what it
-counts. The tables are defined in ``suyton/rules/yearly_tables.toml``.
+counts. The tables are defined in ``suyton/adapters/rules/yearly_tables.toml``.
 """
 
 from collections.abc import Mapping

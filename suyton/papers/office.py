@@ -1,6 +1,6 @@
 """The office details printed in the letterhead and footer of a province's papers.
 
-:mod:`suyton.documents.offices` loads them. Their layout follows Decree 30/2020/NĐ-CP Annex I.
+:mod:`suyton.adapters.documents.offices` loads them. Their layout follows Decree 30/2020/NĐ-CP Annex I.
 """
 
 import re

@@ -7,9 +7,9 @@ from temporalio.exceptions import ApplicationError
 
 from activities.ballots import BallotActivities, BallotCount
 from activities.failures import refusal_in
+from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import BallotStage, Choice
 from suyton.domain.errors import TooManyVotes, WrongStage
-from suyton.persistence.database import Database
 from tests.persistence import samples
 from tests.persistence.samples import NOW, officer
 

@@ -6,11 +6,11 @@ from dataclasses import replace
 import pytest
 
 from activities.ballots import BallotActivities, BallotCount, BoxAct
+from suyton.adapters.ballot_encryption.sealed_box import seal
+from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import BallotStage, Choice, Choices
 from suyton.domain.errors import BallotKeyMissing, PaperUnreadable, WrongStage
-from suyton.persistence.database import Database
 from suyton.ports import OpenedBox
-from suyton.sealing.sealed_box import seal
 from tests.persistence import samples
 from tests.persistence.samples import NOW, officer
 
@@ -97,7 +97,7 @@ def test_with_another_key_nothing_is_counted(closed, ballot_keys):
 def test_a_sealed_text_that_is_no_paper_stops_the_count(closed, ballot_keys, monkeypatch):
     public = ballot_keys.make(BALLOT.id)
     monkeypatch.setattr(
-        "suyton.persistence.ballot_box.papers_in",
+        "suyton.adapters.persistence.ballot_box.papers_in",
         lambda *_: {"ab" * 32: seal(public, b"no paper")},
     )
     with pytest.raises(PaperUnreadable):

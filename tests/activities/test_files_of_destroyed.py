@@ -8,6 +8,7 @@ import pytest
 
 from activities.documents import DocumentActivities
 from api.services.background.service_health import ServiceHealth
+from suyton.adapters.persistence.database import Database
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import StoreAway
 from suyton.domain.nomination import nomination
@@ -15,7 +16,6 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import DestroyDossier
 from suyton.domain.procedure import Act
-from suyton.persistence.database import Database
 from tests.fixtures.service import NO_SERVER, settings_for
 from tests.persistence import samples
 from tests.persistence.samples import NOW, done

@@ -9,10 +9,10 @@ from api.services.acts.openings import CaseOpener
 from api.services.files import FileSight
 from api.services.temporal.sender import ActSender, SentAct
 from api.services.temporal.starts import WorkflowStart
-from suyton.documents.offices import IssuingOffices
-from suyton.documents.rendering import TypstRenderer
+from suyton.adapters.documents.offices import IssuingOffices
+from suyton.adapters.documents.rendering import TypstRenderer
+from suyton.adapters.persistence.database import Database
 from suyton.domain.audit import Receipt
-from suyton.persistence.database import Database
 from tests.fixtures.province import rule_packs
 from tests.support.plain_papers import HeldFiles
 

@@ -5,11 +5,11 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from pypdfium2 import PdfDocument
 
+from suyton.adapters.persistence.accounts import Account
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.procedure import Act
 from suyton.domain.units.organisation import Province
-from suyton.persistence.accounts import Account
 from tests.api.callers import API, code, fresh_key, in_days, program
 from tests.documents.uploads.test_scans import photo
 from tests.e2e.page_reading import send

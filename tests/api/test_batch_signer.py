@@ -12,10 +12,10 @@ from pydantic import SecretStr
 from api.services.acts.signing import SigningActs
 from api.services.background import tasks
 from api.services.background.tasks import BatchSigner
+from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.decision.signing import BatchAct, BatchStanding, ItemStanding, SigningBatch
 from suyton.domain.errors import EngineAway, WrongSecret, WrongStage
-from suyton.persistence.database import Database
 from tests.fixtures.province import settle
 from tests.support.dumps import rows
 from tests.support.in_process import build_app

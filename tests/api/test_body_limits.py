@@ -15,7 +15,7 @@ import pytest
 from api.services.files import LIMIT_MB as CHECKED_FILE_MB
 from api.services.rate_limits import PublicLimits, RateLimit
 from api.web.middleware.body_limit import BYTES_PER_MB, UNREAD_BYTES, allowance
-from suyton.persistence.database import Database
+from suyton.adapters.persistence.database import Database
 from tests.api.callers import API, program
 from tests.fixtures.browser import served
 from tests.fixtures.province import settle

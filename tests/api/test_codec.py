@@ -12,13 +12,13 @@ import pytest
 from google.protobuf.json_format import MessageToDict
 from temporalio.api.common.v1 import Payload, Payloads
 
+from suyton.adapters.payloads.codec import AesGcmCodec
+from suyton.adapters.payloads.keys import PayloadKeys, new_file
+from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import TELLS_VOTE, Choice
 from suyton.domain.documents import DocumentReference
 from suyton.domain.sitting.requests import REQUESTS, GiveOpinion, RecordOpinion
 from suyton.domain.sitting.state import Opinion
-from suyton.payloads.codec import AesGcmCodec
-from suyton.payloads.keys import PayloadKeys, new_file
-from suyton.persistence.database import Database
 from tests.api.callers import Json, code, program
 from tests.fixtures.province import PASSWORD, settle
 from tests.fixtures.service import NO_SERVER, application, settings_for

@@ -11,10 +11,10 @@ import httpx
 from sqlalchemy import event, text
 
 from api.services.background import service_health
-from suyton.commands.check_worker import is_at_work
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.portal import PortalBacklogItem
+from suyton.cli.check_worker import is_at_work
 from suyton.domain.decision.certificates import BoundCertificate, seal_of
-from suyton.persistence.database import Database
-from suyton.persistence.portal import PortalBacklogItem
 from suyton.settings import Settings
 from tests.fixtures.province import actor, settle
 from tests.fixtures.service import NO_SERVER, application, running, settings_for

@@ -7,6 +7,7 @@ import pytest
 
 from api.services.files import FileSight
 from api.services.visibility import find_decision, sight_of
+from suyton.adapters.persistence.register_queries import DecisionFilter
 from suyton.domain.authority import PROCESS
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import strike_nomination
@@ -19,7 +20,6 @@ from suyton.domain.decision.requests import (
 )
 from suyton.domain.errors import Unknown
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
-from suyton.persistence.register_queries import DecisionFilter
 from tests.api.callers import program
 from tests.e2e.signing_in import sign_in
 from tests.fixtures.province import rule_packs

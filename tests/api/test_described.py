@@ -6,8 +6,8 @@ import jsonschema
 import pytest
 
 from api.errors import FAULTS, REFUSALS
+from suyton.adapters.persistence.database import Database
 from suyton.domain.event import TYPES
-from suyton.persistence.database import Database
 from tests.api.callers import API, Json
 from tests.fixtures.service import settings_for
 from tests.support.in_process import build_app, visit

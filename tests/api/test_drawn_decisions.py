@@ -22,16 +22,16 @@ from api.services.papers.of_decisions import (
 )
 from api.services.papers.of_nominations import NominationPaper
 from api.services.papers.sources import PaperSources, Reader
-from suyton.documents.offices import unheard
+from suyton.adapters.documents.offices import unheard
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.nomination_queries import EVERYTHING, Sight
+from suyton.adapters.rules import RulePacks
 from suyton.domain.authority import Role
 from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage
 from suyton.domain.errors import NotAuthorised, NotDrawn, Unknown
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CLOSED, NominationStage
 from suyton.domain.units.organisation import Unit
-from suyton.persistence.database import Database
-from suyton.persistence.lists import EVERYTHING, Sight
-from suyton.rules import RulePacks
 from tests.api.callers import MERIT, code, program
 from tests.e2e.files import text_of
 from tests.e2e.signing_in import open_as

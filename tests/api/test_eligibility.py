@@ -5,8 +5,8 @@ import pytest
 
 from api.services.queries.finding_text import used_said, word_facts
 from bench.year.blanks import pack_of
+from suyton.adapters.persistence.database import Database
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.persistence.database import Database
 from suyton.wording import LANGUAGES, Wording
 from tests.api.callers import MERIT, Json, code, program
 from tests.fixtures.province import rule_packs

@@ -9,8 +9,8 @@ import httpx
 import pytest
 
 from api.services.background.live_updates import MOST_PAGES
-from suyton.persistence import book_order
-from suyton.persistence.database import Database
+from suyton.adapters.persistence import audit_order
+from suyton.adapters.persistence.database import Database
 from tests.api.callers import API, Json, Program, code, program
 from tests.fixtures.browser import served
 from tests.fixtures.province import settle
@@ -48,7 +48,7 @@ async def test_a_follower_from_nothing_has_all_that_the_register_has(auditor, sq
 async def test_what_is_out_of_sight_is_passed_over_like_in_the_history(
     without_engine, sqlite_database, monkeypatch
 ):
-    monkeypatch.setattr(book_order, "AT_ONCE", 1)
+    monkeypatch.setattr(audit_order, "AT_ONCE", 1)
     for unit in UNITS:
         samples.propose(sqlite_database, unit)
     caller = await program(without_engine, UNITS[1])

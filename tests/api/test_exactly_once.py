@@ -10,10 +10,10 @@ import httpx
 import pytest
 
 from api.services.acts.dispatcher import Acts
+from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import BallotReceipt, Choice
 from suyton.domain.round.bloc_round import round_id
 from suyton.domain.units.organisation import BlocYear
-from suyton.persistence.database import Database
 from tests.api.callers import API, FLAG, Json, Program, code, fresh_key, in_days, program
 from tests.fixtures.browser import served
 from tests.support.hall import Hall, open_hall

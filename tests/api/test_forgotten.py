@@ -14,10 +14,10 @@ from temporalio.worker import Worker
 
 from api.services.temporal.errors import absences
 from api.services.temporal.lost_updates import LOOKS_BACK, SETTLED_AFTER, ForgottenActs
+from suyton.adapters.persistence.register_queries import HistoryFilter, RegisterQueries
+from suyton.adapters.persistence.transactions import Page
 from suyton.domain.audit import Entry, SealedEntry
 from suyton.domain.authority import PROCESS
-from suyton.persistence.register_queries import HistoryFilter, RegisterQueries
-from suyton.persistence.transactions import Page
 from workflows.messages import UnknownAct
 
 NOW = datetime(2023, 12, 1, 8, tzinfo=UTC)

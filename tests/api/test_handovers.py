@@ -10,10 +10,10 @@ from openpyxl import load_workbook
 
 from bench.year.registers import LOG_KEYS
 from bench.year.registrar import Registrar
+from suyton.adapters.evidence.case_file import examine
+from suyton.adapters.persistence.database import Database
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.evidence.case_file import examine
-from suyton.persistence.database import Database
 from tests.api.callers import code, program
 from tests.fixtures.province import rule_packs
 from tests.persistence import samples

@@ -8,8 +8,8 @@ from pathlib import Path
 import httpx
 import pytest
 
-from suyton.persistence.accounts import Accounts
-from suyton.persistence.database import Database
+from suyton.adapters.persistence.accounts import Accounts
+from suyton.adapters.persistence.database import Database
 from tests.api.callers import API
 from tests.fixtures.province import PASSWORD, settle
 from tests.fixtures.service import NO_SERVER, application, settings_for

@@ -8,9 +8,9 @@ from typing import cast
 
 from api.services.background import live_updates
 from api.services.background.live_updates import ChangeWatcher, LiveUpdate
+from suyton.adapters.persistence.change_queries import ChangeQueries
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.task import Task
-from suyton.persistence.change_queries import ChangeQueries
 
 NOW = datetime(2023, 12, 1, tzinfo=UTC)
 OFFICER = Actor("a-1", "Lan", (Appointment(Role.STANDING_OFFICER, "so-noi-vu", NOW),))

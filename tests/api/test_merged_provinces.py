@@ -7,7 +7,8 @@ import pytest
 
 from api.services.visibility import sight_of
 from bench.year.blanks import pack_of
-from suyton.data_file import DataFileFault
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.toml_reader import DataFileFault
 from suyton.demo.province import BAC_KAN, load
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
@@ -15,7 +16,6 @@ from suyton.domain.errors import NotAuthorised
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.openings import Granting, YearWithScores
-from suyton.persistence.database import Database
 from tests.api.caught import caught
 from tests.fixtures.province import rule_packs
 from tests.persistence import samples

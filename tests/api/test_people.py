@@ -5,7 +5,7 @@ from datetime import UTC, datetime, timedelta
 import httpx
 import pytest
 
-from suyton.commands.production import renew_access
+from suyton.cli.production import renew_access
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.names import code_of

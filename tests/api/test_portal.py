@@ -8,10 +8,10 @@ from pathlib import Path
 import pytest
 
 from api.services.background.portal_intake import PortalIntake
-from suyton.data_file import DataFileFault
+from suyton.adapters.portal.interface import SOURCE, Access
+from suyton.adapters.portal.telling import PublicServicePortal
+from suyton.adapters.toml_reader import DataFileFault
 from suyton.domain.units.organisation import Unit
-from suyton.portal.interface import SOURCE, Access
-from suyton.portal.telling import PublicServicePortal
 from suyton.ports import PortalAway
 from tests.api.callers import API, KINDS, program
 from tests.fixtures.browser import served
@@ -73,7 +73,7 @@ async def test_the_portal_hears_of_each_move_of_its_own_dossiers_and_of_ours(
     small = SmallPortal()
     async with served(small.app) as address:
         portal = PublicServicePortal(service.database, access(tmp_path, address))
-        monkeypatch.setattr("suyton.portal.telling.AGAIN_AFTER", timedelta())
+        monkeypatch.setattr("suyton.adapters.portal.telling.AGAIN_AFTER", timedelta())
         small.stumbles_over = NUMBER
         place = await told(portal)
         assert place == service.database.order.last(), "one that is refused holds up no other"

@@ -12,10 +12,10 @@ from sqlalchemy import text
 
 from api.routes import act_table
 from api.routes.act_endpoints import OpeningOperation, Operation
+from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.request import name_of
-from suyton.persistence.database import Database
 from tests.api.callers import API, Json, Program, code, fresh_key, program
 from tests.fixtures.province import PASSWORD
 from tests.persistence import samples

@@ -6,9 +6,9 @@ from io import BytesIO
 import pytest
 from docx import Document
 
+from suyton.adapters.persistence.signing import Series, give_number
+from suyton.adapters.persistence.transactions import Transactions
 from suyton.domain.calendar import HANOI
-from suyton.persistence.signing import Series, give_number
-from suyton.persistence.transactions import Transactions
 from tests.api.callers import Json, code, program
 from tests.support.in_process import build_app, visit
 

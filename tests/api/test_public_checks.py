@@ -4,8 +4,8 @@ import asyncio
 import threading
 from pathlib import Path
 
-from suyton.documents.confined import AT_ONCE
-from suyton.documents.signing.apart import ConfinedExaminer
+from suyton.adapters.documents.sandbox import AT_ONCE
+from suyton.adapters.documents.signing.sandboxed_checker import ConfinedExaminer
 from suyton.domain.decision.signing import Examination
 from tests.api.callers import API, code
 from tests.api.test_sign_in import someone_at

@@ -5,10 +5,10 @@ from pathlib import Path
 import httpx
 import pytest
 
+from suyton.adapters.ballot_encryption import count_file
+from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import Choice, count
 from suyton.domain.ballot.published import PublishedCount
-from suyton.persistence.database import Database
-from suyton.sealing import count_file
 from tests.api.callers import code, program
 from tests.support.hall import Hall, open_hall
 from tests.support.in_process import visit

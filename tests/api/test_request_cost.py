@@ -10,7 +10,7 @@ import pytest
 from anyio import to_thread
 from sqlalchemy import event
 
-from suyton.monitoring.logs import request_id
+from suyton.adapters.monitoring.logs import request_id
 from tests.api.callers import program
 from tests.fixtures.service import running
 from tests.fixtures.temporal import running_dev_server
@@ -37,7 +37,7 @@ async def service(tmp_path):
 @pytest.fixture
 def cost(service, monkeypatch):
     """Give the statements and the trips of the request that got this answer."""
-    monkeypatch.setattr("suyton.rules.keeping.SECONDS", 3600)
+    monkeypatch.setattr("suyton.adapters.rules.keeping.SECONDS", 3600)
     monkeypatch.setattr("api.web.auth.identity.NOTED_EVERY", timedelta(days=1))
     counts, run_sync, engine = defaultdict(Counter), to_thread.run_sync, service.database.engine
 

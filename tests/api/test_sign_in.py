@@ -7,7 +7,7 @@ from collections import Counter
 import httpx
 import pytest
 
-from suyton.persistence.accounts import Accounts
+from suyton.adapters.persistence.accounts import Accounts
 from tests.api.callers import API, Program, code, fresh_key, in_days, program
 from tests.fixtures.province import PASSWORD
 

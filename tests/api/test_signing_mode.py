@@ -8,12 +8,12 @@ from datetime import UTC, date, datetime
 import httpx
 import pytest
 
-from suyton.documents.configured import store_of
-from suyton.documents.paperwork import paperwork_of
+from suyton.adapters.documents.configured import store_of
+from suyton.adapters.documents.paperwork import paperwork_of
+from suyton.adapters.email import OfficePost
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.certificates import seal_of
 from suyton.domain.letters import MailWish
-from suyton.post import OfficePost
 from tests.api.callers import MERIT, code, fresh_key, program
 from tests.e2e.page_reading import read_page, send
 from tests.e2e.signing_in import open_as

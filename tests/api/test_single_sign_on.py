@@ -12,7 +12,7 @@ import httpx
 import pytest
 
 from api.web.auth import openid
-from suyton.persistence.database import Database
+from suyton.adapters.persistence.database import Database
 from suyton.process import free_port
 from tests.fixtures.province import settle
 from tests.support.in_process import build_app, visit

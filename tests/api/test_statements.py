@@ -6,9 +6,9 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from api.web.auth.identity import SESSION_COOKIE
+from suyton.adapters.persistence.database import Database
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import CaseT, Step
-from suyton.persistence.database import Database
 from tests.fixtures.province import rule_packs, settle
 from tests.persistence import samples
 from tests.support.in_process import build_app, visit
@@ -59,7 +59,7 @@ async def test_a_list_of_thirty_takes_no_more_statements_than_one_of_one(
     sqlite_database, tmp_path, login, monkeypatch
 ):
     # A province's own rules are read anew after some seconds, which a busy machine takes here.
-    monkeypatch.setattr("suyton.rules.keeping.SECONDS", 3600)
+    monkeypatch.setattr("suyton.adapters.rules.keeping.SECONDS", 3600)
     settle(sqlite_database)
     now = datetime.now(UTC)
     secret, _ = sqlite_database.accounts.open_session(login, now, now + timedelta(hours=1))

@@ -2,7 +2,7 @@
 
 from datetime import UTC, datetime
 
-from suyton.persistence.book_order import OrderedLine
+from suyton.adapters.persistence.audit_order import OrderedLine
 from tests.api.callers import code, fresh_key
 from tests.fixtures.province import PASSWORD
 

@@ -9,13 +9,13 @@ import pytest
 from temporalio.testing import WorkflowEnvironment
 
 from api.app import create_app
-from suyton.documents.paperwork import paperwork_of
-from suyton.documents.store import FolderStore
+from suyton.adapters.documents.paperwork import paperwork_of
+from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.persistence.database import Database
 from suyton.domain.decision.certificates import BoundCertificate, seal_of
 from suyton.domain.decision.decision import Decision, DecisionStage
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import StoreFull
-from suyton.persistence.database import Database
 from tests.api.callers import Json, Program, code, fresh_key, program
 from tests.fixtures.offices import office_on
 from tests.fixtures.province import rule_packs, settle

@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 
 from bench.year.registers import LOG_KEYS
-from suyton.commands.witness import serving
-from suyton.persistence.database import Database
+from suyton.adapters.persistence.database import Database
+from suyton.cli.witness import serving
 from suyton.transparency import witnesses as asking
 from suyton.transparency.notes import Checkpoint
 from suyton.transparency.tiles import path_of, read_path

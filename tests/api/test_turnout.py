@@ -10,9 +10,9 @@ from temporalio.client import Client, RPCError
 from temporalio.service import RPCStatusCode
 
 from api.services.background.tasks import DepartureWatch, TurnoutRelay
+from suyton.adapters.persistence.ballot_box import TurnoutOutbox, TurnoutWord
+from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.ballot.ballot import Turnout
-from suyton.persistence.ballot_box import TurnoutOutbox, TurnoutWord
-from suyton.persistence.register_queries import RegisterQueries
 from workflows.messages import VotersLeft
 
 

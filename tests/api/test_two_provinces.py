@@ -7,8 +7,8 @@ import httpx
 import pytest
 
 from api.services.visibility import sight_of
+from suyton.adapters.persistence.database import Database
 from suyton.demo import province
-from suyton.persistence.database import Database
 from tests.api.callers import Program, code, program
 
 NEW = {

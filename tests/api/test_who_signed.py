@@ -10,7 +10,7 @@ import pytest
 from pypdfium2 import PdfDocument
 
 from suyton.__main__ import run
-from suyton.commands.terminal import Terminal
+from suyton.cli.terminal import Terminal
 from suyton.domain.calendar import HANOI
 from tests.api.callers import MERIT, Program, program
 from tests.e2e.page_reading import open_page, read_page

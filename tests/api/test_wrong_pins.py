@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from api.services.acts.signing import WRONG_SECRETS, SigningActs
+from suyton.adapters.persistence.database import Database
 from suyton.domain.errors import DomainError
-from suyton.persistence.database import Database
 from tests.fixtures.province import settle
 from tests.support.in_process import build_app
 from tests.support.plain_papers import SECRET, bind_plain

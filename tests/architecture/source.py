@@ -10,7 +10,7 @@ ROOT = Path(__file__).resolve().parents[2]
 PRODUCT = ("workflows", "activities", "api", "suyton", "worker.py")
 """What is installed; tests and bench only help to make it."""
 EVERYTHING = (*PRODUCT, "tests", "bench")
-MIGRATIONS = "suyton/persistence/migrations/"
+MIGRATIONS = "suyton/adapters/persistence/migrations/"
 """Alembic writes these; a released one is never edited, so style does not apply."""
 
 

@@ -16,8 +16,8 @@ import yaml
 from uvicorn.middleware.proxy_headers import ProxyHeadersMiddleware
 
 from suyton.__main__ import _parser
+from suyton.cli.temporal_server import find_program
 from suyton.settings import Settings, name_of
-from suyton.temporal_server import find_program
 
 HOME = Path(__file__).parents[2]
 SCHEMA = json.loads(

@@ -150,7 +150,7 @@ def test_no_rule_is_written_in_code():
     found = [
         source.place(node)
         for source in sources(*PRODUCT)
-        if not source.path.startswith("suyton/rules/")
+        if not source.path.startswith("suyton/adapters/rules/")
         for node in source.walk()
         if isinstance(node, ast.Call)
         and called(node) in RULES_OF_THE_PACKS
@@ -165,4 +165,4 @@ def test_no_rule_is_written_in_code():
 def test_only_the_rules_know_the_package_of_holidays():
     """A case counts by the days that its rulebook carries, never by a package that may change."""
     users = {source.path for source in sources(*PRODUCT) if "holidays" in modules_imported(source)}
-    assert users == {"suyton/rules/working_calendar.py"}
+    assert users == {"suyton/adapters/rules/working_calendar.py"}

@@ -8,16 +8,16 @@ import pytest
 from argon2 import PasswordHasher
 
 from bench.year.registers import QUICK_HASHER
-from suyton.commands import production
-from suyton.data_file import DataFileFault
+from suyton.adapters.documents.offices import OFFICES
+from suyton.adapters.persistence import passwords
+from suyton.adapters.persistence.accounts import Account
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.toml_reader import DataFileFault
+from suyton.cli import production
 from suyton.demo.province import BAC_KAN, DEMONSTRATIONS, load
 from suyton.demo.province_file import read_province
-from suyton.documents.offices import OFFICES
 from suyton.domain.authority import Role
 from suyton.domain.person import Relieve
-from suyton.persistence import passwords
-from suyton.persistence.accounts import Account
-from suyton.persistence.database import Database
 from tests.fixtures.province import PASSWORD, actor, province_file, rule_packs
 
 NOW = datetime(2024, 1, 5, 3, tzinfo=UTC)

@@ -4,7 +4,7 @@ from collections import Counter
 
 import pytest
 
-from suyton.data_file import DataFileFault
+from suyton.adapters.toml_reader import DataFileFault
 from suyton.demo.bloc_story import DOSSIER, nomination_id, paper_of
 from suyton.demo.council_story import choices_of
 from suyton.demo.second_round import CULTURE, ECONOMY, INTERNAL_AFFAIRS

@@ -8,6 +8,7 @@ from typing import Any
 
 import pytest
 
+from suyton.adapters.persistence.database import Database
 from suyton.client import Json
 from suyton.demo.council_story import STANDING_OFFICER
 from suyton.demo.player import Player
@@ -19,7 +20,6 @@ from suyton.demo.story import STORIES, play
 from suyton.demo.story_file import Story, read_story
 from suyton.demo.tour import Stopped, Tour
 from suyton.demo.verdict import differences
-from suyton.persistence.database import Database
 from tests.fixtures.province import PASSWORD
 from tests.fixtures.service import running
 from tests.fixtures.temporal import running_dev_server

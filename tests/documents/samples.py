@@ -2,7 +2,7 @@
 
 from functools import cache
 
-from suyton.documents.rendering import Content, Rendered, TypstRenderer
+from suyton.adapters.documents.rendering import Content, Rendered, TypstRenderer
 from suyton.domain.documents import DocumentKind
 from tests.papers.drawn import DRAWN
 from tests.papers.earlier import EARLIER

@@ -12,9 +12,9 @@ import boto3
 import pytest
 from moto.server import ThreadedMotoServer
 
-from suyton.documents.configured import store_of
-from suyton.documents.s3_store import S3Store
-from suyton.documents.store import FolderStore
+from suyton.adapters.documents.configured import store_of
+from suyton.adapters.documents.s3_store import S3Store
+from suyton.adapters.documents.store import FolderStore
 from suyton.domain.errors import DocumentDamaged, DocumentMissing, FileTooLarge, StoreAway
 from suyton.ports import DocumentStore
 from suyton.settings import Settings

@@ -7,8 +7,8 @@ import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives.serialization import pkcs12
 
+from suyton.adapters.documents.signing.certificates import read_certificate
 from suyton.demo.keys import MARK, PASSWORD, certificate_file, key_file, make_demonstration
-from suyton.documents.signing.certificates import read_certificate
 from suyton.domain.errors import CertificateUnreadable
 
 HOLDERS = {"pho-chu-tich": "Phó Chủ tịch", "seal:bac-kan": "Ủy ban nhân dân tỉnh Bắc Kạn"}

@@ -10,7 +10,7 @@ import docx
 import pytest
 from docx.oxml.parser import parse_xml
 
-from suyton.documents.drafts.docx_drafts import BUILT_IN, DocxDrafts
+from suyton.adapters.documents.drafts.docx_drafts import BUILT_IN, DocxDrafts
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import FileTooHard, TemplateFailed

@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from suyton.documents import confined
-from suyton.documents.signing.apart import ConfinedExaminer
+from suyton.adapters.documents import sandbox
+from suyton.adapters.documents.signing.sandboxed_checker import ConfinedExaminer
 from suyton.domain.errors import CheckerBusy, FileTooHard
 
 
@@ -23,14 +23,14 @@ def test_what_is_no_pdf_is_a_finding(file):
 def test_a_file_that_takes_too_long_is_given_up_and_the_next_is_heard(file):
     # No process of Python is ready this soon: it is ended while it reads.
     hurried = ConfinedExaminer(None, seconds=0)
-    for _ in range(confined.AT_ONCE + 1):
+    for _ in range(sandbox.AT_ONCE + 1):
         with pytest.raises(FileTooHard):
             hurried.examine(file)
     assert not ConfinedExaminer(None).examine(file).readable
 
 
 def test_a_file_that_needs_too_much_memory_is_given_up(file, monkeypatch):
-    monkeypatch.setattr(confined, "MEMORY_MB", 40)
+    monkeypatch.setattr(sandbox, "MEMORY_MB", 40)
     with file.open("r+b") as opened:
         opened.truncate(100_000_000)
     with pytest.raises(FileTooHard):
@@ -39,7 +39,7 @@ def test_a_file_that_needs_too_much_memory_is_given_up(file, monkeypatch):
 
 def test_whoever_comes_while_all_places_are_taken_is_told_so(file, monkeypatch):
     busy = ConfinedExaminer(None, seconds=1)
-    for _ in range(confined.AT_ONCE):
+    for _ in range(sandbox.AT_ONCE):
         busy._confined._places.acquire()
     with pytest.raises(CheckerBusy):
         busy.examine(file)

@@ -8,8 +8,8 @@ import pypdf
 import pytest
 from fontTools.ttLib import TTFont
 
-from suyton.documents.faces import COMES_ALONG, TIMES, faces
-from suyton.documents.rendering import TypstRenderer
+from suyton.adapters.documents.faces import COMES_ALONG, TIMES, faces
+from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.domain.documents import DocumentKind
 from tests.papers.samples import AT, GRANT, said
 

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.documents.paperwork import paperwork_of
-from suyton.documents.store import FolderStore
+from suyton.adapters.documents.paperwork import paperwork_of
+from suyton.adapters.documents.store import FolderStore
 from suyton.domain.errors import TemplateFailed
 from tests.fixtures.province import rule_packs
 from tests.fixtures.service import settings_for

@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 from PIL import Image
 
-from suyton.documents.confined import AT_ONCE, MOST_WAITING, ConfinedProcess
-from suyton.documents.store import FolderStore
-from suyton.documents.uploads.leafing import Leafing
+from suyton.adapters.documents.sandbox import AT_ONCE, MOST_WAITING, ConfinedProcess
+from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.documents.uploads.previews import Leafing
 from suyton.domain.errors import CheckerBusy, FileTooHard
 
 SHEET = (620, 877)

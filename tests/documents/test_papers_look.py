@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from suyton.documents.templates_folder import BUILT_IN
+from suyton.adapters.documents.templates_folder import BUILT_IN
 from suyton.domain.decision.decision import LETTERS_OF_A_MERIT
 from suyton.domain.documents import DocumentKind
 from suyton.papers.certificate import certificates_of

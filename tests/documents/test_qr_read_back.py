@@ -7,7 +7,7 @@ import pypdfium2
 import pytest
 import zxingcpp
 
-from suyton.documents.decision_papers import DrawnDecisions
+from suyton.adapters.documents.decision_papers import DrawnDecisions
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.issue import verify_address
 from suyton.domain.documents import DocumentKind

@@ -8,8 +8,8 @@ from typing import Any
 import pypdf
 import pytest
 
-from suyton.documents.rendering import Rendered, TypstRenderer
-from suyton.documents.templates_folder import BUILT_IN
+from suyton.adapters.documents.rendering import Rendered, TypstRenderer
+from suyton.adapters.documents.templates_folder import BUILT_IN
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import SignUnprintable, TemplateFailed
 from tests.documents.samples import draw

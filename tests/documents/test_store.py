@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from suyton.documents.store import FolderStore
+from suyton.adapters.documents.store import FolderStore
 from suyton.domain.errors import DocumentDamaged, DocumentMissing, FileTooLarge, StoreFull
 
 MEGABYTE = 1024 * 1024

@@ -7,10 +7,10 @@ import pytest
 
 from api.services.visibility import receipts_for
 from bench.year.registrar import Registrar
+from suyton.adapters.ballot_encryption import count_file
+from suyton.adapters.persistence.transactions import Page
 from suyton.domain.audit import SealedEntry
 from suyton.domain.ballot.published import CAST_TAG, examine, receipt_of
-from suyton.persistence.transactions import Page
-from suyton.sealing import count_file
 from tests.e2e.page_reading import open_page
 from tests.e2e.signing_in import open_as, sign_in
 

@@ -3,10 +3,10 @@
 from dataclasses import replace
 from datetime import UTC, datetime
 
+from suyton.adapters.persistence.accounts import Account
 from suyton.domain.authority import PROCESS, Appointment, Role
 from suyton.domain.decision.decision import DecisionKind, strike_nomination
 from suyton.domain.decision.requests import SendBack, StrikeRecipient
-from suyton.persistence.accounts import Account
 from tests.e2e.page_reading import send
 from tests.e2e.signing_in import open_as, sign_in
 

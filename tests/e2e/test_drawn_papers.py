@@ -10,11 +10,11 @@ from api.services.papers import of_meetings
 from api.services.papers.of_meetings import SittingPaper
 from api.services.papers.sources import DOCX, PDF
 from bench.year.registrar import Registrar
+from suyton.adapters.persistence.nomination_queries import Sight
 from suyton.domain.authority import PROCESS
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.sitting import sitting
-from suyton.persistence.lists import Sight
 from suyton.wording import Wording
 from tests.e2e.files import text_of
 from tests.e2e.page_reading import open_page

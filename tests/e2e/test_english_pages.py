@@ -8,7 +8,7 @@ from html.parser import HTMLParser
 import pytest
 from sqlalchemy import MetaData, select
 
-from suyton.persistence.database import Database
+from suyton.adapters.persistence.database import Database
 from suyton.wording.retelling import known_again
 from tests.e2e.page_reading import VOID
 from tests.e2e.signing_in import sign_in

@@ -3,7 +3,7 @@
 import pytest
 
 from api.pages.base.forms import LETTERS_KEPT
-from suyton.persistence.personal import MOST_LINKS
+from suyton.adapters.persistence.personal import MOST_LINKS
 from tests.e2e.page_reading import csrf_of, open_page
 from tests.e2e.signing_in import sign_in
 

@@ -9,7 +9,7 @@ from openpyxl import load_workbook
 from playwright.async_api import Page
 
 from api.pages.admin.people_import import SEATS
-from suyton.persistence.database import Database
+from suyton.adapters.persistence.database import Database
 from tests.e2e.files import saved
 from tests.e2e.hands import Hand, in_days
 from tests.fixtures.browser import window

@@ -10,7 +10,7 @@ from temporalio.client import Client
 
 from api.app import create_app
 from bench.year.registrar import Registrar
-from suyton.documents.store import FolderStore
+from suyton.adapters.documents.store import FolderStore
 from suyton.settings import Settings
 from tests.e2e.page_reading import read_page
 from tests.e2e.signing_in import sign_in

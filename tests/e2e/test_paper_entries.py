@@ -8,7 +8,7 @@ import pytest
 from pypdf import PdfWriter
 from sqlalchemy import update
 
-from suyton.persistence.tables.cases import DecisionRow
+from suyton.adapters.persistence.tables.cases import DecisionRow
 from tests.api.callers import API, MERIT, code, program
 from tests.e2e.files import text_of
 from tests.e2e.page_reading import open_page, read_page, send

@@ -8,8 +8,8 @@ import pytest
 from playwright.async_api import Browser, CDPSession, Page
 from sqlalchemy import text
 
+from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Role
-from suyton.persistence.database import Database
 from tests.e2e.signing_in import send_password
 from tests.fixtures.browser import served, window
 from tests.fixtures.province import PASSWORD, settle

@@ -5,11 +5,11 @@ from datetime import datetime, timedelta
 import pytest
 
 from bench.year.registrar import Registrar
+from suyton.adapters.persistence.tables.records import SubjectRow
+from suyton.adapters.persistence.transactions import Transactions
 from suyton.domain.calendar import HANOI
 from suyton.domain.record.record import Fact, Honour, Rating, RatingLevel
 from suyton.domain.rules.terms import SubjectKind
-from suyton.persistence.tables.records import SubjectRow
-from suyton.persistence.transactions import Transactions
 from tests.api.callers import MERIT, program
 from tests.api.test_units import MERGER
 from tests.e2e.page_reading import open_page

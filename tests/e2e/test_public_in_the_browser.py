@@ -9,7 +9,7 @@ import pytest
 from fastapi import FastAPI
 from playwright.async_api import Browser, FilePayload, Page
 
-from suyton.documents.configured import store_of
+from suyton.adapters.documents.configured import store_of
 from suyton.wording import Language, Wording
 from tests.documents.signing.desk import Desk
 from tests.e2e import filling

@@ -16,9 +16,9 @@ import httpx
 import pytest
 from pypdf import PdfReader
 
+from suyton.adapters.persistence.database import Database
 from suyton.domain.calendar import HANOI, day_in_words
 from suyton.domain.decision.certificates import seal_of
-from suyton.persistence.database import Database
 from suyton.ports.documents import DATE, NUMBER, SEAL, SIGNATURE
 from tests.api.callers import API, MERIT, Json, Program, code, fresh_key, in_days, program
 from tests.e2e.page_reading import read_page

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 from playwright.async_api import Browser, Page
 
-from suyton.persistence.database import Database
+from suyton.adapters.persistence.database import Database
 from tests.e2e.signing_in import enter
 from tests.fixtures.browser import served, window
 from tests.support.hall import Hall, open_hall

@@ -7,13 +7,13 @@ import pytest
 from sqlalchemy import update
 
 from bench.year.populated import AWARDED
+from suyton.adapters.persistence.nomination_queries import NominationFilter
+from suyton.adapters.persistence.tables.cases import DecisionRow
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.citing import follow_grant
 from suyton.domain.decision.decision import CorrectedDetails, DecisionKind, recipients_of_change
 from suyton.domain.errors import NameUnchanged
 from suyton.domain.units.organisation import UnitEnding
-from suyton.persistence.lists import NominationFilter
-from suyton.persistence.tables.cases import DecisionRow
 from tests.api.callers import program
 from tests.e2e.page_reading import open_page
 from tests.e2e.signing_in import open_as

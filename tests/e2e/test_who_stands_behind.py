@@ -4,7 +4,7 @@ import httpx
 import pytest
 
 from bench.year.blanks import FLAG, MERIT
-from suyton.persistence.register_queries import HistoryFilter
+from suyton.adapters.persistence.register_queries import HistoryFilter
 from tests.api.callers import Json, program
 from tests.e2e.page_reading import open_page
 from tests.e2e.signing_in import sign_in

@@ -23,6 +23,9 @@ from api.services.temporal.sender import ActSender, SentAct
 from api.services.temporal.starts import WorkflowStart
 from api.web.auth.identity import Caller
 from bench.year.registrar import Registrar
+from suyton.adapters.payloads.converter import DATA_CONVERTER
+from suyton.adapters.persistence.accounts import Account
+from suyton.adapters.persistence.nomination_queries import NominationFilter
 from suyton.domain.audit import Entry, Receipt
 from suyton.domain.authority import PROCESS, Role
 from suyton.domain.decision.decision import Decision
@@ -55,9 +58,6 @@ from suyton.domain.round.score_table import Criterion, ScoreLine, ScoreTable
 from suyton.domain.round.sheets import AdoptSheets, CrossCheckSheet, SubmitSelfSheet
 from suyton.domain.sitting.requests import GiveOpinion
 from suyton.domain.sitting.state import Sitting
-from suyton.payloads.converter import DATA_CONVERTER
-from suyton.persistence.accounts import Account
-from suyton.persistence.lists import NominationFilter
 from tests.api.callers import API, Json, fresh_key
 from tests.e2e.filling import filled
 from tests.e2e.forms_asked import FORMS
@@ -145,7 +145,9 @@ def at_once(populated: Registrar, monkeypatch: pytest.MonkeyPatch) -> None:
         doing = request.to_act(sending.id, populated.now)
         populated.kept(request.step(case, doing, populated.rulebook))
         with monkeypatch.context() as putting_back:  # an item that was set aside is still held
-            putting_back.setattr("suyton.persistence.register.reserve_nominations", lambda *_: None)
+            putting_back.setattr(
+                "suyton.adapters.persistence.register.reserve_nominations", lambda *_: None
+            )
             put(populated, case)
         receipt = populated.database.records.receipt(sending.chain, sending.id)
         assert receipt is not None

@@ -7,9 +7,9 @@ from io import BytesIO
 import pytest
 from openpyxl import load_workbook
 
+from suyton.adapters.rules.yearly_tables import yearly_tables
 from suyton.domain.calendar import HANOI
 from suyton.domain.yearly_table import Length, length_of
-from suyton.rules.yearly_tables import yearly_tables
 from tests.e2e.page_reading import open_page
 from tests.e2e.signing_in import sign_in
 from tests.fixtures.province import rule_packs

@@ -15,9 +15,9 @@ import psycopg
 import pytest
 from psycopg import sql
 
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.migrating import migrate
 from suyton.client import Suyton
-from suyton.persistence.database import Database
-from suyton.persistence.migrating import migrate
 from suyton.process import free_port
 from tests.fixtures.database import new_postgres_database
 from tests.fixtures.province import PASSWORD

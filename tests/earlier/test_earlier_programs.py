@@ -12,7 +12,7 @@ from typing import Any
 
 import httpx
 
-from suyton.persistence.database import Database
+from suyton.adapters.persistence.database import Database
 from tests.api.callers import API
 from tests.fixtures.service import NO_SERVER, application, settings_for
 from workflows.connection import connect

@@ -11,12 +11,12 @@ import pytest
 
 from bench.year.registers import QUICK_HASHER
 from suyton.__main__ import run
+from suyton.adapters.evidence.case_file import NoCaseFile, examine, pack
+from suyton.adapters.persistence.database import Database
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.procedure import Act
-from suyton.evidence.case_file import NoCaseFile, examine, pack
-from suyton.persistence.database import Database
 from suyton.transparency.notes import LOG, SigningKey
 from suyton.transparency.witnesses import LogKeys
 from tests.persistence import samples

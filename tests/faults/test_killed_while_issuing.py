@@ -9,11 +9,11 @@ import asyncio
 import pytest
 from temporalio.testing import WorkflowEnvironment
 
+from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.persistence.database import Database
 from suyton.client import Json
 from suyton.demo.council_story import KEY_PASSWORD
 from suyton.demo.site import Site, SiteUser
-from suyton.documents.store import FolderStore
-from suyton.persistence.database import Database
 from tests.fixtures.province import PASSWORD, rule_packs
 from tests.support.desk import keep_dossier
 from tests.support.machine import Machine

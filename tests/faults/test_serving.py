@@ -13,7 +13,7 @@ import pytest
 
 from bench.process_tree import children_of, is_alive
 from bench.world import settings
-from suyton import temporal_server
+from suyton.cli import temporal_server
 from suyton.process import CannotStart, check_port, free_port, hold_port, language_of_console
 from tests.support.processes import Processes, answers, processes, suyton
 from workflows.connection import connect

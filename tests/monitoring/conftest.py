@@ -14,9 +14,9 @@ from temporalio.common import RetryPolicy
 from temporalio.service import RPCError
 from temporalio.worker import UnsandboxedWorkflowRunner, Worker
 
-from suyton.monitoring.monitor import watch_process
-from suyton.monitoring.traces import Traces
-from suyton.persistence.database import Database
+from suyton.adapters.monitoring.monitor import watch_process
+from suyton.adapters.monitoring.traces import Traces
+from suyton.adapters.persistence.database import Database
 from suyton.process import free_port
 from tests.api.callers import in_days, program
 from tests.fixtures.service import running, settings_for

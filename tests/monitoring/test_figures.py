@@ -12,8 +12,8 @@ import pytest
 import yaml
 from prometheus_client.parser import text_string_to_metric_families
 
-from suyton.monitoring.metrics import serve_metrics
-from suyton.persistence.database import Database
+from suyton.adapters.monitoring.metrics import serve_metrics
+from suyton.adapters.persistence.database import Database
 from suyton.process import CannotStart, free_port
 from tests.architecture.source import ROOT
 

@@ -10,7 +10,7 @@ from pathlib import Path
 import httpx
 import pytest
 
-from suyton.monitoring.logs import SAID_AGAIN_AFTER_SECONDS, start_logging
+from suyton.adapters.monitoring.logs import SAID_AGAIN_AFTER_SECONDS, start_logging
 from suyton.process import CannotStart, check_port
 from tests.api.callers import in_days, program
 from tests.fixtures.browser import served

@@ -7,7 +7,7 @@ from opentelemetry.sdk.trace import ReadableSpan
 from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanExporter
 from opentelemetry.trace import SpanContext
 
-from suyton.monitoring.traces import RedactingExporter
+from suyton.adapters.monitoring.traces import RedactingExporter
 from tests.fixtures.province import PASSWORD, province_file
 from tests.monitoring.conftest import REASON, SOUGHT
 
@@ -54,7 +54,7 @@ def test_a_trace_names_nobody_and_repeats_nothing_that_was_said(watched):
 def test_nothing_that_makes_traces_is_imported_while_they_are_off():
     """It would cost each process time to start and memory."""
     asked = (
-        "import sys, worker, api.app, suyton.monitoring.monitor;"
+        "import sys, worker, api.app, suyton.adapters.monitoring.monitor;"
         "makers = 'sdk', 'exporter', 'instrumentation';"
         "sys.exit(' '.join(one for one in makers if f'opentelemetry.{one}' in sys.modules))"
     )

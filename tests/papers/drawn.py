@@ -4,6 +4,7 @@ from dataclasses import replace
 from functools import partial
 
 from bench.year.blanks import blank_nomination
+from suyton.adapters.rules.yearly_tables import yearly_tables
 from suyton.domain.audit import Entry
 from suyton.domain.ballot.ballot import LineResult
 from suyton.domain.documents import DocumentKind as Kind
@@ -18,7 +19,6 @@ from suyton.papers.money_table import money_table_of
 from suyton.papers.notices import notice_of_award, notice_of_non_award
 from suyton.papers.phrases import Content
 from suyton.papers.yearly_table import yearly_table_of
-from suyton.rules.yearly_tables import yearly_tables
 from suyton.wording import Wording
 from tests.papers.samples import (
     ADDRESS,

@@ -3,7 +3,8 @@
 from dataclasses import replace
 from datetime import UTC, date, datetime
 
-from suyton.documents.offices import read_office
+from suyton.adapters.documents.offices import read_office
+from suyton.adapters.rules import RulePacks
 from suyton.domain.authority import Role
 from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage, Recipient
 from suyton.domain.nomination.incidents import CancellationGround
@@ -11,7 +12,6 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import SubjectKind
 from suyton.papers.decision import content_of
 from suyton.papers.phrases import Content
-from suyton.rules import RulePacks
 
 AT = datetime(2024, 1, 5, 1, 30, tzinfo=UTC)
 ON = date(2024, 1, 5)

@@ -7,12 +7,12 @@ from unittest.mock import patch
 from uuid import uuid4
 
 import activities.subscriptions
+from suyton.adapters.payloads.cipher import Secrets
+from suyton.adapters.persistence.accounts import Account
+from suyton.adapters.webhooks import with_fresh_key
 from suyton.domain.calendar import HANOI
 from suyton.domain.letters import MailWish
 from suyton.domain.subscription import EndSubscription, Subscribe
-from suyton.payloads.cipher import Secrets
-from suyton.persistence.accounts import Account
-from suyton.webhooks import with_fresh_key
 from tests.persistence.test_own_rules import DAY, PROVINCE, set_by
 from tests.support.desk import FIRST
 from tests.support.office import Office

@@ -3,9 +3,9 @@
 from datetime import timedelta
 from pathlib import Path as File
 
+from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.domain.ballot.ballot import BallotStage
 from suyton.domain.rules.terms import TieRule, VoteBy
-from suyton.sealing.key_folder import FolderKeys
 from tests.paths import over_time
 from tests.paths.tie import tie_in_bloc
 from tests.support.office import Office

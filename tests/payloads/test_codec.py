@@ -8,9 +8,9 @@ from temporalio.api.failure.v1 import Failure
 from temporalio.converter import DataConverter
 from temporalio.exceptions import ApplicationError
 
-from suyton.payloads.cipher import PayloadUnreadable
-from suyton.payloads.codec import KEY_ID, AesGcmCodec, encrypting
-from suyton.payloads.keys import PayloadKeys, add_key, new_file, promote_key
+from suyton.adapters.payloads.cipher import PayloadUnreadable
+from suyton.adapters.payloads.codec import KEY_ID, AesGcmCodec, encrypting
+from suyton.adapters.payloads.keys import PayloadKeys, add_key, new_file, promote_key
 
 KEYS = PayloadKeys({"k1": b"1" * 32, "k2": b"2" * 32})
 SECRET = Payload(metadata={"encoding": b"json/plain"}, data="Ban Dân tộc".encode())

@@ -5,8 +5,8 @@ from unittest.mock import patch
 
 from pydantic import TypeAdapter
 
+from suyton.adapters.payloads.converter import DATA_CONVERTER, SharedReaders
 from suyton.domain.round.score_table import FinalScore
-from suyton.payloads.converter import DATA_CONVERTER, SharedReaders
 
 SCORE = FinalScore("unit-1", Decimal("97.50"), "theo kết luận của hội nghị")
 

@@ -8,8 +8,8 @@ from sqlalchemy import event
 from sqlalchemy.exc import OperationalError
 
 from api.schemas.examples import NOMINATION
-from suyton.payloads.converter import DATA_CONVERTER
-from suyton.payloads.rules_by_sum import naming_rules
+from suyton.adapters.payloads.converter import DATA_CONVERTER
+from suyton.adapters.payloads.rules_by_hash import naming_rules
 from tests.fixtures.province import rule_packs
 from worker import wait_for_database
 from workflows.messages import NominationCase

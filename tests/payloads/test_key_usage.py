@@ -6,12 +6,12 @@ from datetime import UTC, datetime
 import pytest
 from temporalio.client import Schedule, ScheduleActionStartWorkflow, ScheduleSpec
 
-from suyton.commands.key_usage import check_keys
+from suyton.adapters.payloads.cipher import Secrets
+from suyton.adapters.payloads.keys import PayloadKeys, add_key, new_file, promote_key
+from suyton.adapters.webhooks import with_fresh_key
+from suyton.cli.key_usage import check_keys
 from suyton.domain.authority import Role
 from suyton.domain.subscription import Subscribe
-from suyton.payloads.cipher import Secrets
-from suyton.payloads.keys import PayloadKeys, add_key, new_file, promote_key
-from suyton.webhooks import with_fresh_key
 from tests.fixtures.province import rule_packs, settle
 from tests.fixtures.service import NO_SERVER
 from tests.fixtures.temporal import running_dev_server

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from suyton.payloads.keys import (
+from suyton.adapters.payloads.keys import (
     KEY_BYTES,
     KeysFault,
     PayloadKeys,

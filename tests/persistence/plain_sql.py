@@ -4,7 +4,7 @@ from typing import Any
 
 from sqlalchemy import text
 
-from suyton.persistence.database import Database
+from suyton.adapters.persistence.database import Database
 
 
 def run_sql(database: Database, statement: str, **values: object) -> None:

@@ -6,6 +6,7 @@ from decimal import Decimal
 from typing import Any
 
 from bench.year.blanks import FLAG, blank_decision, blank_nomination, blank_round, blank_sitting
+from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import PROCESS, Actor, Appointment, Assignment, Role
 from suyton.domain.ballot.ballot import (
     AwardBallotRule,
@@ -34,7 +35,6 @@ from suyton.domain.rules.terms import Citation, PaperForm, Ratio
 from suyton.domain.sitting.requests import Convene
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.units.organisation import BlocYear, Council, Seat
-from suyton.persistence.database import Database
 from tests.support.acting import act_of
 from tests.unit.domain.cases import rulebook
 

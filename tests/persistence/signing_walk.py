@@ -2,9 +2,9 @@
 
 from datetime import datetime
 
+from suyton.adapters.persistence.database import Database
 from suyton.domain.decision.decision import Decision
 from suyton.domain.procedure import Step
-from suyton.persistence.database import Database
 from tests.persistence import samples
 from tests.persistence.samples import NOW
 

@@ -7,10 +7,10 @@ import pytest
 from argon2 import PasswordHasher
 from sqlalchemy import text
 
+from suyton.adapters.persistence.accounts import Account
+from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.errors import Unknown
-from suyton.persistence.accounts import Account
-from suyton.persistence.database import Database
 from tests.persistence.plain_sql import read_column
 from tests.persistence.samples import (
     LONG_AGO,

@@ -8,6 +8,9 @@ from random import Random
 
 import pytest
 
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.nomination_queries import CaseOrder, Facet, NominationFilter, Sight
+from suyton.adapters.persistence.register_queries import DecisionFilter, RegisterQueries
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import DecisionStage
@@ -18,9 +21,6 @@ from suyton.domain.nomination.procedure import NominationAct as Do
 from suyton.domain.nomination.procedure import NominationStage as Stage
 from suyton.domain.procedure import Act
 from suyton.domain.sitting.requests import Cancel
-from suyton.persistence.database import Database
-from suyton.persistence.lists import CaseOrder, Facet, NominationFilter, Sight
-from suyton.persistence.register_queries import DecisionFilter, RegisterQueries
 from tests.fixtures.province import rule_packs
 from tests.persistence import samples
 from tests.persistence.plain_sql import run_sql

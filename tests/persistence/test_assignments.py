@@ -5,10 +5,10 @@ from datetime import datetime
 
 import pytest
 
+from suyton.adapters.persistence.accounts import Account
 from suyton.domain.authority import PROCESS, Actor, Role
 from suyton.domain.errors import IdempotencyKeyReused, NotAuthorised, Unknown, WrongStage
 from suyton.domain.procedure import Act
-from suyton.persistence.accounts import Account
 from tests.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, SIGNER, later, someone
 
 SOON_OVER = replace(ASSIGNMENT, valid_to=later(hours=1))

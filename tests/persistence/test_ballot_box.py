@@ -4,6 +4,9 @@ from dataclasses import replace
 
 import pytest
 
+from suyton.adapters.ballot_encryption import count_file
+from suyton.adapters.persistence.accounts import Account
+from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import PROCESS, Actor, Appointment, Role
 from suyton.domain.ballot.ballot import Ballot, BallotStage, Choice, Choices, Turnout, Voter, count
 from suyton.domain.ballot.published import PublishedCount, PublishedPaper
@@ -22,9 +25,6 @@ from suyton.domain.errors import (
     WrongStage,
 )
 from suyton.domain.rules.terms import PaperForm, Recusal, TieRule
-from suyton.persistence.accounts import Account
-from suyton.persistence.database import Database
-from suyton.sealing import count_file
 from tests.persistence import samples
 from tests.persistence.samples import NOW, RULE, later, officer, someone
 

@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 from sqlalchemy.exc import DatabaseError
 
+from suyton.adapters.persistence.database import Database
 from suyton.domain.audit import GENESIS
 from suyton.domain.nomination.procedure import NominationAct
-from suyton.persistence.database import Database
 from tests.persistence import samples
 from tests.persistence.plain_sql import run_sql
 from tests.persistence.samples import act

@@ -2,9 +2,9 @@
 
 from datetime import date
 
+from suyton.adapters.persistence.accounts import Account
 from suyton.domain.authority import Role
 from suyton.domain.units.organisation import UnitEnding
-from suyton.persistence.accounts import Account
 from tests.fixtures.province import settle
 from tests.persistence.samples import NOW, later, someone
 from tests.support.statements import sent_to

@@ -4,13 +4,13 @@ from typing import Any
 
 import pytest
 
+from suyton.adapters.persistence.database import Database
 from suyton.domain.errors import NotAuthorised, RecordStays, WrongStage
 from suyton.domain.nomination.appraisal import question_of
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.record.record import Honour, Initiative, MemberHonours
 from suyton.domain.rules.terms import SubjectKind
-from suyton.persistence.database import Database
 from tests.fixtures.province import settle
 from tests.persistence.samples import NOW, STANDING, officer, store
 from tests.persistence.test_honouring import UNIT

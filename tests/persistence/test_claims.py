@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import pytest
 
+from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import PROCESS, Role
 from suyton.domain.decision.requests import SendBack
 from suyton.domain.errors import ActedOnSince, CaseHeld, NominationNotReady, Unknown
@@ -22,7 +23,6 @@ from suyton.domain.nomination.requests import (
 )
 from suyton.domain.procedure import Act, LastAct
 from suyton.domain.sitting.requests import Cancel
-from suyton.persistence.database import Database
 from tests.persistence import samples
 from tests.persistence.samples import NOW, SIGNER, STANDING, act, done
 

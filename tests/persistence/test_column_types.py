@@ -6,8 +6,8 @@ import pytest
 from sqlalchemy import Column, Integer, MetaData, Table, insert, select
 from sqlalchemy.exc import StatementError
 
-from suyton.persistence.database import Database
-from suyton.persistence.tables.base import UtcDateTime
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.tables.base import UtcDateTime
 
 TABLE = Table(
     "sample",

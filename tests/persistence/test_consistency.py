@@ -6,6 +6,12 @@ from datetime import UTC, date, datetime, timedelta
 import pytest
 from sqlalchemy import delete, event, update
 
+from suyton.adapters.persistence import consistency
+from suyton.adapters.persistence.accounts import Account
+from suyton.adapters.persistence.data_repairs import BrokenChain
+from suyton.adapters.persistence.tables.audit_log import NoticeRow, TaskRow
+from suyton.adapters.persistence.tables.ballots import RollRow
+from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.consistency import remedies
@@ -17,12 +23,6 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.person import ABSENCE, APPOINTED
 from suyton.domain.record.keeping import FactStanding
 from suyton.domain.sitting.state import ItemVote, Opinion, SittingStage
-from suyton.persistence import consistency
-from suyton.persistence.accounts import Account
-from suyton.persistence.data_repairs import BrokenChain
-from suyton.persistence.tables.ballots import RollRow
-from suyton.persistence.tables.book import NoticeRow, TaskRow
-from suyton.persistence.tables.records import FactRow, SubjectRow
 from tests.persistence import samples
 from tests.persistence.samples import NOW, STANDING
 from tests.persistence.wrong_data import PERSON, TODAY, Awards

@@ -5,13 +5,13 @@ from functools import partial
 
 import pytest
 
+from suyton.adapters.persistence.database import Database
 from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage
 from suyton.domain.decision.requests import Draft, ReleaseNumber
 from suyton.domain.errors import AlreadyCancelled, DossierDestroyed, Unknown
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
-from suyton.persistence.database import Database
 from tests.persistence import samples
 from tests.persistence.racing import race
 from tests.persistence.samples import ASSIGNMENT, CHAIRMAN, STANDING, done

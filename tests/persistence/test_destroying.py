@@ -8,6 +8,8 @@ import pytest
 from sqlalchemy import inspect, text
 from sqlalchemy.exc import DatabaseError
 
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.rules.retention import retention
 from suyton.domain.authority import Role
 from suyton.domain.errors import DossierDestroyed, KeptForGood, StillKept, Unknown
 from suyton.domain.many import ManyActs
@@ -16,8 +18,6 @@ from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import Complain, DestroyDossier, KeepDossier
 from suyton.domain.procedure import Act
 from suyton.domain.record.record import Discipline
-from suyton.persistence.database import Database
-from suyton.rules.retention import retention
 from tests.persistence import samples
 from tests.persistence.plain_sql import run_sql
 from tests.persistence.samples import NOW, done

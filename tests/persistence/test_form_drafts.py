@@ -2,8 +2,8 @@
 
 from datetime import UTC, datetime, timedelta
 
+from suyton.adapters.persistence.form_drafts import KEPT, MOST, FormDraft
 from suyton.domain.documents import DocumentReference
-from suyton.persistence.form_drafts import KEPT, MOST, FormDraft
 
 NOW = datetime(2026, 12, 17, 10, tzinfo=UTC)
 PAPER = DocumentReference("ab" * 32, 12, "application/pdf", "báo cáo.pdf", "achievement_report")

@@ -6,6 +6,7 @@ from functools import partial
 
 import pytest
 
+from suyton.adapters.persistence import register
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.changes import apply_changes
@@ -14,7 +15,6 @@ from suyton.domain.decision.requests import Number, count_from
 from suyton.domain.errors import NumberTaken
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
-from suyton.persistence import register
 from tests.persistence import samples
 from tests.persistence.racing import race
 from tests.persistence.samples import ASSIGNMENT, CHAIRMAN, CLERK, LONG_AGO, NOW, done

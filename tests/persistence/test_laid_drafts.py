@@ -2,12 +2,12 @@
 
 from dataclasses import replace
 
+from suyton.adapters.persistence.accounts import Account
+from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Role
 from suyton.domain.decision.certificates import seal_of
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Act
-from suyton.persistence.accounts import Account
-from suyton.persistence.database import Database
 from tests.persistence import samples
 from tests.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, SIGNER, STANDING, later
 from tests.support.people import ADMINISTRATOR

@@ -5,18 +5,18 @@ from functools import partial
 
 import pytest
 
-from suyton.domain.alphabet import place_in_alphabet
-from suyton.domain.nomination.procedure import NominationAct, NominationStage
-from suyton.domain.rules.terms import SubjectKind
-from suyton.persistence.database import Database
-from suyton.persistence.lists import (
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.nomination_queries import (
     EVERYTHING,
     CaseOrder,
     Facet,
     NominationFilter,
     StageCount,
 )
-from suyton.persistence.transactions import read_pages
+from suyton.adapters.persistence.transactions import read_pages
+from suyton.domain.alphabet import place_in_alphabet
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.rules.terms import SubjectKind
 from tests.persistence import samples
 from tests.persistence.plain_sql import run_sql
 from tests.persistence.samples import NOW, STANDING, act, later, officer

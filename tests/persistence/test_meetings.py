@@ -6,6 +6,8 @@ from datetime import UTC, date, datetime
 import pytest
 from sqlalchemy.orm import Session
 
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.tables.bodies import OwnPapersRow
 from suyton.domain.ballot.ballot import Choice, Meeting
 from suyton.domain.decision.decision import Decision, DecisionStage
 from suyton.domain.decision.requests import Number, Renumber, SendBack
@@ -28,8 +30,6 @@ from suyton.domain.sitting.state import (
 )
 from suyton.domain.units.organisation import Seat
 from suyton.domain.units.own_papers import OwnPapers
-from suyton.persistence.database import Database
-from suyton.persistence.tables.bodies import OwnPapersRow
 from tests.persistence import samples
 from tests.persistence.samples import (
     ASSIGNMENT,

@@ -12,16 +12,16 @@ from alembic.migration import MigrationContext
 from alembic.operations import Operations
 from sqlalchemy import MetaData, Table, insert, inspect, text, update
 
+from suyton.adapters.persistence.case_writer import CaseWriter
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.migrating import migrate
+from suyton.adapters.persistence.migrations.list_columns import add_list_column
+from suyton.adapters.persistence.nomination_queries import EVERYTHING, NominationFilter
+from suyton.adapters.persistence.tables import Base
+from suyton.adapters.persistence.tables.base import type_adapter_for
+from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.nomination import Nomination
-from suyton.persistence.case_writer import CaseWriter
-from suyton.persistence.database import Database
-from suyton.persistence.lists import EVERYTHING, NominationFilter
-from suyton.persistence.migrating import migrate
-from suyton.persistence.migrations.list_columns import add_list_column
-from suyton.persistence.tables import Base
-from suyton.persistence.tables.base import type_adapter_for
-from suyton.persistence.tables.cases import NominationRow
 from suyton.process import CannotStart
 from tests.fixtures.database import new_postgres_database
 from tests.persistence import samples

@@ -7,7 +7,7 @@ from functools import partial
 import pytest
 from sqlalchemy.exc import DatabaseError
 
-from suyton.persistence.database import Database
+from suyton.adapters.persistence.database import Database
 from tests.persistence import samples
 from tests.persistence.plain_sql import run_sql
 from tests.persistence.racing import race

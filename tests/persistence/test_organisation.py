@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
+from suyton.adapters.persistence.database import Database
 from suyton.domain.units.organisation import Bloc, BlocYear, Council, Province, Seat, Unit
-from suyton.persistence.database import Database
 
 PROVINCE = Province("bac-kan", "Bắc Kạn", "so-noi-vu", "Sở Nội vụ", "hoi-dong-tdkt")
 UNITS = (Unit("ban-dan-toc", "Ban Dân tộc", "BDT"), Unit("so-y-te", "Sở Y tế"))

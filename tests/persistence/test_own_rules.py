@@ -8,6 +8,9 @@ import pytest
 
 from bench.year.blanks import MERIT, pack_of
 from suyton.__main__ import run
+from suyton.adapters.persistence.accounts import Account
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.rules.keeping import KeptRulebooks, keep_rulebooks
 from suyton.domain.errors import RulesMissing, StaleRevision
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
@@ -23,9 +26,6 @@ from suyton.domain.units.centre import (
     TakeBackRule,
 )
 from suyton.domain.units.organisation import Council, Province
-from suyton.persistence.accounts import Account
-from suyton.persistence.database import Database
-from suyton.rules.keeping import KeptRulebooks, keep_rulebooks
 from tests.fixtures.province import rule_packs
 from tests.persistence.samples import NOW, store
 from tests.persistence.test_certificates import ADMINISTRATOR

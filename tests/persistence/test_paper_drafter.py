@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
+from suyton.adapters.persistence.accounts import Account
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.requests import Draft, HandInSigned, IssueOnPaper, Reassign
 from suyton.domain.errors import DomainError, DrafterCannotIssue
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.persistence.accounts import Account
 from suyton.wording import Wording
 from tests.persistence import samples
 from tests.persistence.samples import ASSIGNMENT, CHAIRMAN, CLERK, NOW, PAPER, SIGNER, STANDING

@@ -10,12 +10,12 @@ from itertools import product
 import pytest
 
 from activities.ballots import BallotActivities, BallotCount
+from suyton.adapters.ballot_encryption.key_folder import FolderKeys
+from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import AwardBallotRule, BallotReceipt, Choice, Choices
 from suyton.domain.ballot.published import CAST_TAG, PublishedCount, examine
 from suyton.domain.errors import AlreadyVoted, BallotClosed
 from suyton.domain.rules.terms import Ratio
-from suyton.persistence.database import Database
-from suyton.sealing.key_folder import FolderKeys
 from tests.persistence import samples
 from tests.persistence.racing import race
 from tests.persistence.samples import NOW, officer

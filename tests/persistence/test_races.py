@@ -4,13 +4,13 @@ from functools import partial
 
 import pytest
 
+from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import Choice, Choices
 from suyton.domain.decision.decision import Decision
 from suyton.domain.errors import AlreadyVoted, NominationNotReady, StaleRevision
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import Step
-from suyton.persistence.database import Database
 from tests.persistence import samples
 from tests.persistence.racing import race
 from tests.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, act, officer

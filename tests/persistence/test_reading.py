@@ -4,14 +4,14 @@ from functools import partial
 
 import pytest
 
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.nomination_queries import NominationFilter, Sight
+from suyton.adapters.persistence.register_queries import DecisionFilter, DecisionLine, HistoryFilter
+from suyton.adapters.persistence.transactions import Page, read_pages
 from suyton.domain.decision.decision import Decision, DecisionStage
 from suyton.domain.errors import Unknown
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.sitting.state import Sitting
-from suyton.persistence.database import Database
-from suyton.persistence.lists import NominationFilter, Sight
-from suyton.persistence.register_queries import DecisionFilter, DecisionLine, HistoryFilter
-from suyton.persistence.transactions import Page, read_pages
 from tests.persistence import samples
 from tests.persistence.samples import act, later, officer
 from tests.persistence.signing_walk import to_be_signed

@@ -15,5 +15,5 @@ def test_short_reasons_are_looked_for_among_the_latest_acts_alone(database, monk
     asked = LEADER.account_id, [database.records.chain(case.chain)[-1].entry.tag]
     assert database.personal.reasons_given(*asked) == ("Thiếu chữ ký", "Thiếu biên bản")
     assert database.personal.reasons_given(LEADER.account_id, ["another:act"]) == ()
-    monkeypatch.setattr("suyton.persistence.personal.LOOKED_THROUGH", 3)
+    monkeypatch.setattr("suyton.adapters.persistence.personal.LOOKED_THROUGH", 3)
     assert database.personal.reasons_given(*asked) == ("Thiếu chữ ký",)

@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import pytest
 
+from suyton.adapters.persistence.register_queries import HistoryFilter
 from suyton.domain.authority import PROCESS, Role
 from suyton.domain.ballot.ballot import Meeting
 from suyton.domain.errors import IdempotencyKeyReused, StaleRevision, Unknown
@@ -11,7 +12,6 @@ from suyton.domain.nomination import nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import Act
 from suyton.domain.round.requests import ExtendScoring
-from suyton.persistence.register_queries import HistoryFilter
 from tests.persistence import samples
 from tests.persistence.samples import LEADER, NOW, act, done, later
 

@@ -3,12 +3,12 @@
 from dataclasses import replace
 from itertools import count
 
+from suyton.adapters.persistence.database import Database
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
 from suyton.domain.round.bloc_round import BlocRound, RoundStage
 from suyton.domain.rules.terms import VoteBy
 from suyton.domain.sitting.state import ItemVote, SittingStage
-from suyton.persistence.database import Database
 from tests.persistence.samples import (
     NOW,
     at_stage,

@@ -8,9 +8,9 @@ import psycopg
 import pytest
 from sqlalchemy import make_url
 
-from suyton.commands.backup import Stores, backup, check, restore
-from suyton.persistence.copying import describe
-from suyton.persistence.database import Database
+from suyton.adapters.persistence.backup import describe
+from suyton.adapters.persistence.database import Database
+from suyton.cli.backup import Stores, backup, check, restore
 from suyton.process import CannotStart
 from tests.fixtures.database import new_postgres_database
 from tests.persistence import samples

@@ -7,19 +7,19 @@ from shutil import copytree
 
 import pytest
 
-import suyton.rules
+import suyton.adapters.rules
 from bench.year.blanks import pack_of
-from suyton.commands import production, serve
-from suyton.documents.store import FolderStore
+from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.rules import RulePacks
+from suyton.adapters.rules.keeping import KeptRulebooks, keep_rulebooks
+from suyton.cli import production, serve
 from suyton.domain.errors import RulesMissing
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, Ratio
-from suyton.persistence.database import Database
 from suyton.process import CannotStart
-from suyton.rules import RulePacks
-from suyton.rules.keeping import KeptRulebooks, keep_rulebooks
 from tests.fixtures.province import rule_packs
 from tests.persistence.samples import FLAG, NOW, opened_round, store
 
@@ -28,7 +28,7 @@ HEAD = "packs/2024-01/pack.toml"
 
 @pytest.fixture
 def home(tmp_path: Path) -> Path:
-    return copytree(Path(suyton.rules.__file__).parent, tmp_path / "rules")
+    return copytree(Path(suyton.adapters.rules.__file__).parent, tmp_path / "rules")
 
 
 def _write(home: Path, file: str, old: str, new: str) -> None:

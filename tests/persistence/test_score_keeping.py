@@ -7,12 +7,12 @@ import pytest
 from sqlalchemy import delete, select, update
 
 from bench.year.sheets import TABLE, lines, own
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.tables.cases import ScoreSheetRow, ScoreTableRow
 from suyton.domain.authority import Role
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.score_table import FinalSheet, ScoreTable
 from suyton.domain.round.sheets import AdoptSheets, ScoredStep, SubmitSelfSheet
-from suyton.persistence.database import Database
-from suyton.persistence.tables.cases import ScoreSheetRow, ScoreTableRow
 from tests.persistence import samples
 from tests.persistence.samples import LEADER, NOW, done
 from tests.support.acting import act_of, adopting

@@ -5,14 +5,14 @@ from datetime import date
 
 import pytest
 
+from suyton.adapters.persistence.accounts import Account
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.mapping import to_row
+from suyton.adapters.persistence.nomination_queries import EVERYTHING, Sight
+from suyton.adapters.persistence.tables.bodies import UnitNameRow
+from suyton.adapters.persistence.transactions import Transactions
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.units.organisation import Bloc, Province, Unit, UnitEnding, UnitName
-from suyton.persistence.accounts import Account
-from suyton.persistence.database import Database
-from suyton.persistence.lists import EVERYTHING, Sight
-from suyton.persistence.mapping import to_row
-from suyton.persistence.tables.bodies import UnitNameRow
-from suyton.persistence.transactions import Transactions
 from tests.persistence import samples
 
 

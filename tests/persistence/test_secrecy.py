@@ -11,9 +11,9 @@ from sqlalchemy import inspect, text
 from sqlalchemy.exc import OperationalError
 
 from activities.ballots import BallotActivities, BallotCount
+from suyton.adapters.ballot_encryption.sealed_box import sum_of
+from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import Ballot, BallotReceipt, Choice, Choices, Voter
-from suyton.persistence.database import Database
-from suyton.sealing.sealed_box import sum_of
 from tests.persistence import samples
 from tests.persistence.plain_sql import read_column
 from tests.persistence.samples import NOW, officer

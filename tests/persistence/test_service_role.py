@@ -6,10 +6,10 @@ import pytest
 from psycopg.errors import InsufficientPrivilege
 from sqlalchemy.exc import ProgrammingError
 
-from suyton.commands.backup import Stores, backup, restore
-from suyton.persistence.database import Database
-from suyton.persistence.migrating import let_serve
-from suyton.sealing.key_folder import FolderKeys
+from suyton.adapters.ballot_encryption.key_folder import FolderKeys
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.migrating import let_serve
+from suyton.cli.backup import Stores, backup, restore
 from tests.persistence import samples
 from tests.persistence.plain_sql import run_sql
 from tests.persistence.test_past_kept import fill, found

@@ -4,6 +4,10 @@ from datetime import datetime, timedelta
 
 import pytest
 
+from suyton.adapters.persistence.audit_log import NOBODY, append_entry, lock_chain
+from suyton.adapters.persistence.nomination_queries import EVERYTHING, Sight
+from suyton.adapters.persistence.register_queries import HistoryFilter
+from suyton.adapters.persistence.transactions import Transactions
 from suyton.domain.audit import Entry
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import (
@@ -13,10 +17,6 @@ from suyton.domain.decision.decision import (
     SIGNED_FILE_HANDED_IN,
 )
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.persistence.book import NOBODY, append_entry, lock_chain
-from suyton.persistence.lists import EVERYTHING, Sight
-from suyton.persistence.register_queries import HistoryFilter
-from suyton.persistence.transactions import Transactions
 from tests.persistence import samples
 from tests.persistence.samples import NOW
 

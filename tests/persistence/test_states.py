@@ -12,8 +12,8 @@ from typing import Any, get_args, get_origin, get_type_hints
 import pytest
 from sqlalchemy import Column, MetaData, Table, insert, select, text
 
-from suyton.persistence.tables import Base
-from suyton.persistence.tables.base import StateRow, Structured, type_adapter_for
+from suyton.adapters.persistence.tables import Base
+from suyton.adapters.persistence.tables.base import StateRow, Structured, type_adapter_for
 from tests.persistence import samples
 
 SAMPLES = {

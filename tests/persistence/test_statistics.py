@@ -2,9 +2,9 @@
 
 from datetime import UTC, date, datetime, timedelta
 
+from suyton.adapters.persistence.nomination_queries import NominationFilter, Sight
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
-from suyton.persistence.lists import NominationFilter, Sight
 from tests.persistence import samples
 from tests.persistence.samples import NOW, act, later
 

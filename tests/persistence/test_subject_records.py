@@ -2,6 +2,7 @@
 
 import pytest
 
+from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Role
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import (
@@ -13,7 +14,6 @@ from suyton.domain.errors import (
 )
 from suyton.domain.record.record import Rating, RatingLevel
 from suyton.domain.units.organisation import Province, Unit
-from suyton.persistence.database import Database
 from tests.persistence.samples import NOW, STANDING, later, officer, someone
 
 UNIT = "ban-dan-toc"

@@ -6,10 +6,10 @@ from functools import partial
 import pytest
 from sqlalchemy import select
 
+from suyton.adapters.persistence.signing import Series, give_number
+from suyton.adapters.persistence.tables.cases import DecisionNumberRow, NumberGivenRow
+from suyton.adapters.persistence.transactions import Transactions, make_engine
 from suyton.domain.errors import StaleRevision
-from suyton.persistence.signing import Series, give_number
-from suyton.persistence.tables.cases import DecisionNumberRow, NumberGivenRow
-from suyton.persistence.transactions import Transactions, make_engine
 from tests.persistence.racing import race
 from tests.support.not_run import needs_postgresql
 

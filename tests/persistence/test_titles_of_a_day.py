@@ -5,11 +5,11 @@ from datetime import timedelta
 
 import pytest
 
+from suyton.adapters.persistence.database import Database
 from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.errors import DocumentNotPrepared
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
-from suyton.persistence.database import Database
 from tests.persistence import samples
 from tests.persistence.samples import CHAIRMAN, LONG_AGO, NOW
 from tests.persistence.signing_walk import to_be_numbered, to_be_signed

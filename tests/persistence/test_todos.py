@@ -4,12 +4,12 @@ from datetime import timedelta
 
 import pytest
 
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.nomination_queries import CaseOrder
+from suyton.adapters.persistence.todos import TodoSort
 from suyton.domain.authority import Role
 from suyton.domain.nomination.incidents import Consultation
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.persistence.database import Database
-from suyton.persistence.lists import CaseOrder
-from suyton.persistence.todos import TodoSort
 from tests.persistence import samples
 from tests.persistence.samples import FLAG, NOW, STANDING, later, someone
 

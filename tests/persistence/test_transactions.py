@@ -9,12 +9,12 @@ from sqlalchemy import bindparam, cast, select, text
 from sqlalchemy.exc import DBAPIError
 from sqlalchemy.types import Integer, String
 
+from suyton.adapters.persistence.accounts import Account
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.tables.base import UtcDateTime
+from suyton.adapters.persistence.tables.bodies import UnitRow
+from suyton.adapters.persistence.transactions import Transactions
 from suyton.domain.errors import Unrecordable
-from suyton.persistence.accounts import Account
-from suyton.persistence.database import Database
-from suyton.persistence.tables.base import UtcDateTime
-from suyton.persistence.tables.bodies import UnitRow
-from suyton.persistence.transactions import Transactions
 from tests.support.not_run import needs_postgresql
 
 BEYOND = datetime.fromisoformat("9999-12-31T23:59:59-12:00")

@@ -5,8 +5,8 @@ from pathlib import Path
 import pytest
 
 from bench.year.registers import LOG_KEYS
+from suyton.adapters.persistence.database import Database
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.persistence.database import Database
 from suyton.transparency.notes import LOG, Checkpoint, SigningKey, hash_lines
 from suyton.transparency.proofs import Proof
 from suyton.transparency.tree import TILE, ProofFault, check_consistency

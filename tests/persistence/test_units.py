@@ -6,6 +6,8 @@ from functools import partial
 
 import pytest
 
+from suyton.adapters.persistence.accounts import Account
+from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.decision.decision import Decision, DecisionStage
 from suyton.domain.errors import (
@@ -19,8 +21,6 @@ from suyton.domain.errors import (
 )
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.units.organisation import Bloc, BlocYear, Province, Unit, UnitEnding, UnitName
-from suyton.persistence.accounts import Account
-from suyton.persistence.database import Database
 from tests.persistence import samples
 from tests.persistence.racing import race
 from tests.persistence.samples import CHAIRMAN, LONG_AGO, NOW, STANDING, later

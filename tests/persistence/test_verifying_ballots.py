@@ -3,9 +3,9 @@
 import pytest
 
 from activities.ballots import BallotActivities, BallotCount
+from suyton.adapters.ballot_encryption.sealed_box import seal, sum_of
+from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import Choice, Choices
-from suyton.persistence.database import Database
-from suyton.sealing.sealed_box import seal, sum_of
 from tests.persistence import samples
 from tests.persistence.plain_sql import run_sql
 from tests.persistence.samples import NOW, officer

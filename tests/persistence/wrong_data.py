@@ -9,6 +9,14 @@ from uuid import uuid4
 from sqlalchemy.orm import Session
 
 from bench.year.blanks import MERIT, pack_of
+from suyton.adapters.persistence.audit_log import NOBODY, append_entry, lock_chain
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.tables.cases import (
+    DecisionRow,
+    NominationRow,
+    RoundRow,
+    SittingRow,
+)
 from suyton.domain.audit import Entry
 from suyton.domain.authority import PROCESS, Actor, Role
 from suyton.domain.calendar import HANOI
@@ -29,9 +37,6 @@ from suyton.domain.nomination.notices import list_notice_facts
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Act
 from suyton.domain.rules.terms import SubjectKind
-from suyton.persistence.book import NOBODY, append_entry, lock_chain
-from suyton.persistence.database import Database
-from suyton.persistence.tables.cases import DecisionRow, NominationRow, RoundRow, SittingRow
 from suyton.ports import Notice
 from tests.fixtures.province import rule_packs
 from tests.persistence import samples

@@ -5,7 +5,7 @@ import os
 import pytest
 
 import worker
-from suyton.sealing.configured import BallotKeysFault, ballot_keys_of
+from suyton.adapters.ballot_encryption.configured import BallotKeysFault, ballot_keys_of
 from suyton.settings import Settings
 
 NEEDED = {

@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
+from suyton.adapters.ballot_encryption.key_folder import FolderKeys
+from suyton.adapters.ballot_encryption.no_keys import KeysOutOfReach, NoKeys
+from suyton.adapters.ballot_encryption.sealed_box import KeyPair, new_key, seal, sum_of, unseal
 from suyton.domain.errors import BallotKeyMissing, PaperUnreadable
-from suyton.sealing.key_folder import FolderKeys
-from suyton.sealing.no_keys import KeysOutOfReach, NoKeys
-from suyton.sealing.sealed_box import KeyPair, new_key, seal, sum_of, unseal
 from tests.persistence.racing import race
 
 BALLOT = "2023.vhxh.b1"

@@ -6,9 +6,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from suyton.adapters.ballot_encryption import paper
 from suyton.domain.ballot.ballot import Choice, Voter
 from suyton.domain.ballot.published import PublishedPaper
-from suyton.sealing import paper
 from tests.persistence import samples
 
 BALLOT = samples.unit_ballot()

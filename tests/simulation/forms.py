@@ -11,7 +11,7 @@ from typing import Annotated, Any, Union, get_args, get_origin
 
 from pydantic import AwareDatetime
 
-from suyton.documents.drafts.docx_drafts import BUILT_IN
+from suyton.adapters.documents.drafts.docx_drafts import BUILT_IN
 from suyton.domain.authority import Role
 from suyton.domain.rules.terms import CommendationKind
 from suyton.domain.sitting.voice import list_unreturned

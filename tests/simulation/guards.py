@@ -95,7 +95,7 @@ class Guard:
 GUARDS = {
     Invariant.ONE_VOICE: Guard("suyton.domain.sitting.voice._find_items_cast", changing_attendance),
     Invariant.TWO_ACCOUNTS: Guard(
-        "suyton.persistence.paper_entries._check_not_drafter", drafter_issues
+        "suyton.adapters.persistence.paper_entries._check_not_drafter", drafter_issues
     ),
     Invariant.CONFIRM_WHAT_YOU_SAW: Guard(
         "suyton.domain.request.Request.check_revision", undo_after_a_colleague
@@ -113,13 +113,15 @@ GUARDS = {
         "suyton.domain.decision.prints.check_unchanged", draft_changes_after_the_print
     ),
     Invariant.UNIQUE_NUMBERS: Guard(
-        "suyton.persistence.signing.give_number", one_number_twice, lambda *given: given[-1]
+        "suyton.adapters.persistence.signing.give_number",
+        one_number_twice,
+        lambda *given: given[-1],
     ),
     Invariant.NO_DEAD_END: Guard(
         "suyton.domain.nomination.nomination._answer", complaint_about_a_refusal
     ),
     Invariant.OUTCOME_ANNOUNCED: Guard(
-        "suyton.persistence.member_notices._list_recipients", sitting_is_cancelled
+        "suyton.adapters.persistence.member_notices._list_recipients", sitting_is_cancelled
     ),
     Invariant.VISIBILITY: Guard(
         "api.services.visibility.may_read", outsider_reads_a_refusal, lambda *_: True

@@ -6,8 +6,8 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from suyton.adapters.persistence.tables.audit_log import EntryRow, NoticeRow, TaskRow
 from suyton.domain.authority import Actor
-from suyton.persistence.tables.book import EntryRow, NoticeRow, TaskRow
 from tests.simulation.world import BLOC, OUTSIDER, PROVINCE, UNITS, World
 from workflows.base.ids import is_workflow
 

@@ -4,8 +4,8 @@ from io import BytesIO
 
 import pytest
 
-from suyton.spreadsheets import choice_lists
-from suyton.spreadsheets.choice_lists import RENAMED, Column
+from suyton.adapters.spreadsheets import choice_lists
+from suyton.adapters.spreadsheets.choice_lists import RENAMED, Column
 from suyton.wording import LANGUAGES, Wording
 
 WORDING = Wording.load()

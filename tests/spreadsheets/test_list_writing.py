@@ -5,7 +5,7 @@ from io import BytesIO
 
 from openpyxl import load_workbook
 
-from suyton.spreadsheets.list_writing import write_text, write_workbook
+from suyton.adapters.spreadsheets.list_writing import write_text, write_workbook
 
 MOMENT = datetime(2026, 12, 24, 15, 26)  # noqa: DTZ001 (as the clock on the wall shows it)
 ROW = (MOMENT, date(2026, 12, 24), "00123", "=1+1")

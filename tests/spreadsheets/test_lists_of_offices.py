@@ -11,10 +11,10 @@ from openpyxl import Workbook
 from openpyxl.styles import Font
 from openpyxl.worksheet.worksheet import Worksheet
 
+from suyton.adapters.spreadsheets.cells import FileUnusable
+from suyton.adapters.spreadsheets.choice_lists import Column, FilledList, read_list
+from suyton.adapters.spreadsheets.old_letters import read_as_drawn
 from suyton.domain.short_forms import guess_occupation
-from suyton.spreadsheets.cells import FileUnusable
-from suyton.spreadsheets.choice_lists import Column, FilledList, read_list
-from suyton.spreadsheets.old_letters import read_as_drawn
 
 PEOPLE = [
     Column("name", "Họ tên", is_needed=True, also_headed=("Họ và tên",)),

@@ -12,15 +12,15 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from openpyxl import Workbook, load_workbook
 
+from suyton.adapters.spreadsheets import sheet_reading, sheet_writing
+from suyton.adapters.spreadsheets.cells import ROWS_READ, FileUnusable
+from suyton.adapters.spreadsheets.formats.xlsx import UNPACKED_AT_MOST
+from suyton.adapters.spreadsheets.sheet_writing import SheetToFill
+from suyton.adapters.spreadsheets.workbook import BYTES_AT_MOST, pages_of
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import SheetFileFaulty
 from suyton.domain.round import score_table
 from suyton.domain.round.score_table import SheetLine
-from suyton.spreadsheets import sheet_reading, sheet_writing
-from suyton.spreadsheets.cells import ROWS_READ, FileUnusable
-from suyton.spreadsheets.formats.xlsx import UNPACKED_AT_MOST
-from suyton.spreadsheets.sheet_writing import SheetToFill
-from suyton.spreadsheets.workbook import BYTES_AT_MOST, pages_of
 from suyton.wording import Wording
 from tests.documents.uploads.files import packed, unpacked
 from tests.unit.domain.score_tables import TABLE, sheet

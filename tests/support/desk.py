@@ -25,6 +25,7 @@ from activities.failures import refusal_in
 from api.services.temporal.errors import ASKED_WRONGLY
 from api.services.temporal.repairs import Repairs
 from bench.year.blanks import MERIT
+from suyton.adapters.persistence.database import Database
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor, Role
 from suyton.domain.documents import DocumentReference
@@ -34,7 +35,6 @@ from suyton.domain.request import Request, name_of
 from suyton.domain.round.sheets import ScoredStep
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Citation
-from suyton.persistence.database import Database
 from suyton.ports.register import DocumentStore
 from tests.fixtures.province import rule_packs
 from tests.support.acting import act_of

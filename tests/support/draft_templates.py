@@ -15,7 +15,7 @@ from docx.oxml import OxmlElement
 from docx.oxml.ns import qn
 from docx.shared import Mm, Pt
 
-from suyton.documents.drafts.docx_drafts import BUILT_IN
+from suyton.adapters.documents.drafts.docx_drafts import BUILT_IN
 from suyton.domain.documents import DocumentKind
 
 LEFT, CENTRE, BOTH = (

@@ -14,10 +14,10 @@ from sqlalchemy import Engine, inspect, text
 from temporalio.api.common.v1 import Payload
 from temporalio.client import Client
 
+from suyton.adapters.ballot_encryption import paper
+from suyton.adapters.payloads.codec import AesGcmCodec
 from suyton.domain.ballot.ballot import Choices
 from suyton.domain.ballot.published import PublishedPaper
-from suyton.payloads.codec import AesGcmCodec
-from suyton.sealing import paper
 
 Lines = list[bytes]
 

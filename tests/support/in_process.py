@@ -6,7 +6,7 @@ from typing import Any
 import httpx
 from fastapi import FastAPI
 
-from suyton.persistence.database import Database
+from suyton.adapters.persistence.database import Database
 from suyton.ports import DecisionPapers
 from tests.fixtures.service import NO_SERVER, application, settings_for
 from workflows.connection import connect

@@ -2,8 +2,8 @@
 
 from datetime import UTC, datetime, timedelta
 
+from suyton.adapters.persistence.database import Database
 from suyton.domain.invariants import Violation
-from suyton.persistence.database import Database
 from tests.fixtures.province import rule_packs
 from tests.support.waiting import until
 

@@ -3,13 +3,13 @@
 from functools import cache
 
 from api.services.papers.sources import PaperSources
-from suyton.documents.decision_papers import DrawnDecisions
-from suyton.documents.drafts.docx_drafts import DocxDrafts
-from suyton.documents.offices import Heading, IssuingOffices, unheard
-from suyton.documents.rendering import TypstRenderer
-from suyton.documents.signing.appearance import Appearances
-from suyton.documents.signing.number_fields import NumberFields
-from suyton.persistence.database import Database
+from suyton.adapters.documents.decision_papers import DrawnDecisions
+from suyton.adapters.documents.drafts.docx_drafts import DocxDrafts
+from suyton.adapters.documents.offices import Heading, IssuingOffices, unheard
+from suyton.adapters.documents.rendering import TypstRenderer
+from suyton.adapters.documents.signing.appearance import Appearances
+from suyton.adapters.documents.signing.number_fields import NumberFields
+from suyton.adapters.persistence.database import Database
 from suyton.ports import Rulebooks
 from suyton.wording import Wording
 from tests.fixtures.province import rule_packs

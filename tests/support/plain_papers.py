@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta
 from typing import BinaryIO
 
+from suyton.adapters.persistence.database import Database
 from suyton.domain.decision.certificates import BoundCertificate, Certificate, seal_of
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.signing import Examination, SignatureFacts
@@ -26,7 +27,6 @@ from suyton.domain.errors import (
     WrongSecret,
 )
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.persistence.database import Database
 from suyton.ports import DocumentStore, Paperwork, SigningWish
 from tests.support.people import ADMINISTRATOR, LONG_AGO
 

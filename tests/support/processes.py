@@ -14,7 +14,7 @@ from pathlib import Path
 
 import httpx
 
-from suyton.temporal_server import find_program
+from suyton.cli.temporal_server import find_program
 
 HOME = Path(__file__).parents[2]
 START_SECONDS = 90

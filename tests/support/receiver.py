@@ -9,8 +9,8 @@ from standardwebhooks import Webhook, WebhookAsymmetric, WebhookVerificationErro
 from starlette.requests import Request
 from starlette.responses import Response
 
+from suyton.adapters.webhooks import public_keys
 from suyton.domain.subscription import Subscription
-from suyton.webhooks import public_keys
 
 Json = dict[str, Any]
 

@@ -9,7 +9,7 @@ from typing import Any
 
 from fastapi import FastAPI, HTTPException
 
-from suyton.persistence.book_order import BookOrder
+from suyton.adapters.persistence.audit_order import BookOrder
 from tests.support.plain_papers import pdf
 
 Json = dict[str, Any]

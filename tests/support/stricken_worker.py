@@ -14,12 +14,12 @@ from pathlib import Path
 from typing import Any
 
 import worker
+from suyton.adapters.ballot_encryption import count_file
+from suyton.adapters.persistence.ballot_box import SqlBallotBox
+from suyton.adapters.persistence.register import SqlRegister
 from suyton.domain.decision.decision import Decision
 from suyton.domain.procedure import Step
-from suyton.persistence.ballot_box import SqlBallotBox
-from suyton.persistence.register import SqlRegister
 from suyton.ports import RecordedDecision
-from suyton.sealing import count_file
 
 POINTS: dict[str, tuple[Any, str]] = {
     "opened": (SqlBallotBox, "papers"),

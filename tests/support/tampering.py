@@ -7,11 +7,10 @@ from typing import Any
 from sqlalchemy import Connection, delete, select, text
 from sqlalchemy.orm import Session
 
-from suyton.domain.audit import GENESIS, seal, told_apart
-from suyton.persistence.book import sealed_from
-from suyton.persistence.database import Database
-from suyton.persistence.tables import Base
-from suyton.persistence.tables.book import (
+from suyton.adapters.persistence.audit_log import sealed_from
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.tables import Base
+from suyton.adapters.persistence.tables.audit_log import (
     ChainRow,
     CheckpointRow,
     EntryRow,
@@ -19,6 +18,7 @@ from suyton.persistence.tables.book import (
     PlaceRow,
     TileRow,
 )
+from suyton.domain.audit import GENESIS, seal, told_apart
 
 GUARDED = ("audit_entries", "audit_marks", "audit_places")
 Copy = dict[str, list[dict[str, Any]]]

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from suyton.rules import DataFileFault, RulePacks
+from suyton.adapters.rules import DataFileFault, RulePacks
 
 
 @dataclass(frozen=True)

@@ -11,8 +11,8 @@ from sqlalchemy import text
 
 from api.services.temporal.repairs import CaseGap, Gap
 from suyton.__main__ import run
-from suyton.commands.repair import report_gaps
-from suyton.documents.store import FolderStore
+from suyton.adapters.documents.store import FolderStore
+from suyton.cli.repair import report_gaps
 from suyton.process import Instance
 
 DATABASES = ("temporal.db", "suyton.db")

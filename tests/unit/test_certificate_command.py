@@ -6,9 +6,9 @@ import pytest
 
 from bench.year.registers import QUICK_HASHER
 from suyton.__main__ import run
+from suyton.adapters.persistence.database import Database
 from suyton.demo import province
 from suyton.demo.keys import certificate_file, make_demonstration
-from suyton.persistence.database import Database
 from tests.support.pki import VALID_FROM, Authority, lay_trust
 
 WHO = ["--by", "quan-tri"]

@@ -8,7 +8,7 @@ from tests.support.slow_tests import KEPT, SLOW, is_slow
 
 def test_try_adds_changed_tests_and_importers_and_ignores_similar_names():
     changed = [
-        "suyton/sealing/key_folder.py",
+        "suyton/adapters/ballot_encryption/key_folder.py",
         "tests/unit/test_forms.py",
         "tests/unit/test_deleted.py",
         "api/routes/act_table.py",

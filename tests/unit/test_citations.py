@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from suyton.rules import RulePacks
+from suyton.adapters.rules import RulePacks
 from suyton.wording import Wording
 
 WORDING = Wording.load()

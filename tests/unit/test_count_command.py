@@ -13,8 +13,8 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from suyton.__main__ import run
+from suyton.adapters.ballot_encryption.count_file import CountFileFault, from_text, to_text
 from suyton.domain.ballot.published import PublishedCount, examine
-from suyton.sealing.count_file import CountFileFault, from_text, to_text
 from suyton.wording import LANGUAGES
 from tests.support.counts import published, sealed_sum, with_votes
 from tests.support.processes import suyton

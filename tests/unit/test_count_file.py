@@ -7,9 +7,15 @@ from typing import Any
 
 import pytest
 
+from suyton.adapters.ballot_encryption.count_file import (
+    CountFileFault,
+    from_bytes,
+    from_text,
+    sum_of,
+    to_text,
+)
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.ballot.published import PublishedPaper
-from suyton.sealing.count_file import CountFileFault, from_bytes, from_text, sum_of, to_text
 from tests.support.counts import HEALTH, published
 
 COUNT = published()

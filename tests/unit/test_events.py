@@ -11,7 +11,7 @@ import suyton.domain
 from suyton.domain.event import PROCEDURES, TYPES, schema_of
 from suyton.domain.procedure import Procedure
 
-PERSISTENCE = Path(__file__).parents[2] / "suyton" / "persistence"
+PERSISTENCE = Path(__file__).parents[2] / "suyton" / "adapters" / "persistence"
 KINDS = [kind for kinds in TYPES.values() for kind in kinds]
 
 

@@ -7,8 +7,8 @@ import pytest
 from sqlalchemy import update
 
 from suyton.__main__ import run
+from suyton.adapters.persistence.tables.records import FactRow
 from suyton.domain.record.keeping import FactStanding
-from suyton.persistence.tables.records import FactRow
 from tests.fixtures.province import settle
 from tests.persistence.wrong_data import PERSON, Awards
 from tests.support.tampering import tamper
@@ -27,7 +27,9 @@ def suyton(sqlite_url, tmp_path, monkeypatch, capsys):
     monkeypatch.setenv("SUYTON_DATABASE_URL", sqlite_url)
     monkeypatch.setenv("SUYTON_STORE_DIR", str(tmp_path))
     # The scans of these decisions are in no store.
-    monkeypatch.setattr("suyton.persistence.verification._examining", lambda _: lambda _: "")
+    monkeypatch.setattr(
+        "suyton.adapters.persistence.audit_verification._examining", lambda _: lambda _: ""
+    )
 
     def command(*words):
         status, printed = run(list(words)), capsys.readouterr()

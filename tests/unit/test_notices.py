@@ -13,6 +13,17 @@ from temporalio import workflow
 
 from activities.register import RegisterActivities
 from api.schemas.examples import EXEMPLAR, MOVEMENT
+from suyton.adapters.persistence import assignments
+from suyton.adapters.persistence.exemplars import list_notices, list_reminders
+from suyton.adapters.persistence.member_notices import list_member_notices
+from suyton.adapters.persistence.movements import invitations
+from suyton.adapters.persistence.signer_notices import list_signer_notices
+from suyton.adapters.persistence.stalled_drafts import make_print_notice, make_return_notice
+from suyton.adapters.persistence.substitute_notices import (
+    list_absence_notices,
+    make_acted_for_notice,
+)
+from suyton.adapters.persistence.undo_notices import make_undo_notice
 from suyton.domain.authority import PROCESS, PaperAssignment, Role
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine, Turnout, Voter
 from suyton.domain.decision.assignment import ENDED, ENTERED, revoke_assignment
@@ -36,14 +47,6 @@ from suyton.domain.round.sheets import AdoptScoreTable
 from suyton.domain.sitting.requests import REQUESTS as ON_SITTINGS
 from suyton.domain.sitting.requests import AddItems, Cancel
 from suyton.domain.sitting.state import Opinion, SittingStage
-from suyton.persistence import assignments
-from suyton.persistence.exemplars import list_notices, list_reminders
-from suyton.persistence.laid_drafts import make_print_notice, make_return_notice
-from suyton.persistence.member_notices import list_member_notices
-from suyton.persistence.movements import invitations
-from suyton.persistence.signer_notices import list_signer_notices
-from suyton.persistence.substitute_notices import list_absence_notices, make_acted_for_notice
-from suyton.persistence.undo_notices import make_undo_notice
 from suyton.ports import Notice
 from suyton.wording import LANGUAGES, Wording
 from tests.unit.domain import cases

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from suyton.data_file import DataFileFault
-from suyton.documents.offices import OFFICES, IssuingOffices, read_office
+from suyton.adapters.documents.offices import OFFICES, IssuingOffices, read_office
+from suyton.adapters.toml_reader import DataFileFault
 from suyton.domain.errors import (
     BasesMissing,
     PeriodReversed,

@@ -7,7 +7,7 @@ from typing import Any
 import anyio
 import pytest
 
-from suyton.public_sender import PublicSender, is_public
+from suyton.adapters.outbound_http import PublicSender, is_public
 
 
 @pytest.mark.parametrize(

@@ -6,6 +6,15 @@ from datetime import date
 import pytest
 
 from bench.year.blanks import FLAG, MERIT
+from suyton.adapters.rules import RulePacks
+from suyton.adapters.rules.own import (
+    SETTABLE,
+    awards_with,
+    path_of,
+    suppose_rule,
+    ways,
+    write_as_typed,
+)
 from suyton.domain.calendar import is_working_day
 from suyton.domain.decision.issue import prize_of
 from suyton.domain.errors import (
@@ -21,15 +30,6 @@ from suyton.domain.rules.own import OwnDay, OwnRule, OwnRules
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Citation, PaperForm, Ratio, SubjectKind, TieRule
 from suyton.domain.units.centre import SetRule
-from suyton.rules import RulePacks
-from suyton.rules.own import (
-    SETTABLE,
-    awards_with,
-    path_of,
-    suppose_rule,
-    ways,
-    write_as_typed,
-)
 from suyton.wording import LANGUAGES, Wording
 from tests.persistence.samples import STANDING
 

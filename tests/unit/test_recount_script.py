@@ -13,13 +13,13 @@ from hypothesis import given
 from hypothesis import strategies as st
 from pydantic import TypeAdapter
 
+from suyton.adapters.ballot_encryption.count_file import from_text, to_text
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import AwardBallotRule, Candidate, Choice, Voter, own_lines
 from suyton.domain.ballot.published import PublishedCount, PublishedPaper, examine
 from suyton.domain.ballot.published import publish_count as lay_open
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import Citation, Ratio, Recusal, TieRule
-from suyton.sealing.count_file import from_text, to_text
 from tests.support.counts import ballot, published, sealed_sum, with_votes
 
 DOCS = Path(__file__).parents[2] / "docs"

@@ -6,12 +6,12 @@ from datetime import UTC, date, datetime
 import pytest
 
 from bench.year.blanks import FLAG
+from suyton.adapters.rules import RulePacks
 from suyton.domain.calendar import HANOI, is_working_day, working_days_after
 from suyton.domain.errors import RulesMissing
 from suyton.domain.rules.rulebook import CandidateRule
 from suyton.domain.rules.terms import CommendationKind, Ratio
 from suyton.ports import Rulebooks
-from suyton.rules import RulePacks
 
 CERTIFICATE = "provincial_certificate_of_merit"
 

@@ -6,6 +6,9 @@ from decimal import Decimal
 
 import pytest
 
+from suyton.adapters.rules.fingerprint import fingerprint
+from suyton.adapters.rules.pack import AwardName, Pack
+from suyton.adapters.rules.provision import Provision
 from suyton.domain.rules.terms import (
     BaseWage,
     Citation,
@@ -20,9 +23,6 @@ from suyton.domain.rules.terms import (
     Station,
     SubjectKind,
 )
-from suyton.rules.fingerprint import fingerprint
-from suyton.rules.pack import AwardName, Pack
-from suyton.rules.provision import Provision
 
 SOURCE = Citation("Luật, Điều 1", False)
 CONDITION = Condition("rated", Measure.RATING, SOURCE, ("good",))

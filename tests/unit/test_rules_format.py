@@ -4,6 +4,7 @@ from datetime import date
 
 import pytest
 
+from suyton.adapters.rules import RulePacks
 from suyton.domain.authority import Role
 from suyton.domain.errors import RulesMissing
 from suyton.domain.rules.terms import (
@@ -19,7 +20,6 @@ from suyton.domain.rules.terms import (
     Unreturned,
     VotingForms,
 )
-from suyton.rules import RulePacks
 
 FLAG, CERTIFICATE = "provincial_emulation_flag", "provincial_certificate_of_merit"
 MERIT_OF_FLAG = f"[award.{FLAG}.route.merit]\nstations = "

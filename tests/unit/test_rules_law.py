@@ -2,8 +2,8 @@
 
 import re
 
-from suyton.rules.pack import Pack
-from suyton.rules.quotation import quote_source
+from suyton.adapters.rules.pack import Pack
+from suyton.adapters.rules.quotation import quote_source
 from tests.fixtures.province import rule_packs
 from tests.support.rows import each_of
 

@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
+from suyton.adapters.rules import RulePacks
 from suyton.domain.errors import Unknown
 from suyton.domain.rules.edition import Stated, differences, edition_of
-from suyton.rules import RulePacks
 from suyton.wording import LANGUAGES, Wording
 from tests.fixtures.province import rule_packs
 

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from suyton.rules import DataFileFault, RulePacks
+from suyton.adapters.rules import DataFileFault, RulePacks
 
 PACK = "packs/2024-01/pack.toml"
 OVERLAY = "overlays/bac-kan.toml"

@@ -14,9 +14,9 @@ from api.pages.rounds.score_tables import (
     rows_of,
 )
 from bench.year.sheets import TABLE
+from suyton.adapters.spreadsheets.cells import FileUnusable
+from suyton.adapters.spreadsheets.criteria_lists import TypedCriterion, read_criteria, read_pasted
 from suyton.domain.round.score_table import Criterion, CriterionKind
-from suyton.spreadsheets.cells import FileUnusable
-from suyton.spreadsheets.criteria_lists import TypedCriterion, read_criteria, read_pasted
 from tests.spreadsheets.test_lists_of_offices import table
 
 KINDS = kinds_by_name([("bonus", "Điểm thưởng")])

@@ -6,9 +6,9 @@ from types import SimpleNamespace
 
 import pytest
 
-from suyton import temporal_server
+from suyton.cli import temporal_server
+from suyton.cli.temporal_server import VERSION, find_program
 from suyton.process import CannotStart
-from suyton.temporal_server import VERSION, find_program
 
 MICROMAMBA = """#!/bin/sh
 [ "$8" = "temporalio-cli=%s" ] && mkdir -p "$5/bin" && echo conda >"$5/bin/temporal"

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from suyton.__main__ import run
-from suyton.persistence.database import Database
+from suyton.adapters.persistence.database import Database
 from tests.persistence import samples
 from tests.support.tampering import tamper
 

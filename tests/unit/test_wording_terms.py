@@ -109,9 +109,12 @@ def said(language: Language) -> dict[str, str]:
         if not key.startswith(UNDERSTOOD)
     }
     if language == "vi":
-        papers = [*PACKAGE.glob("documents/templates/*.typ"), *PACKAGE.glob("papers/**/*.*")]
+        papers = [
+            *PACKAGE.glob("adapters/documents/templates/*.typ"),
+            *PACKAGE.glob("papers/**/*.*"),
+        ]
         found |= {one.name: one.read_text("utf-8") for one in papers if one.suffix != ".pyc"}
-        drafts = PACKAGE.glob("documents/drafts/*.docx")
+        drafts = PACKAGE.glob("adapters/documents/drafts/*.docx")
         found |= {one.name: _text_of(one) for one in drafts}
     return {place: text.casefold() for place, text in found.items()}
 

@@ -7,8 +7,11 @@ from shutil import copytree
 
 import pytest
 
-import suyton.rules
+import suyton.adapters.rules
 from bench.year.blanks import MERIT
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.rules import RulePacks
+from suyton.adapters.rules.keeping import KeptRulebooks, keep_rulebooks
 from suyton.domain.authority import Assignment, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import Decision
@@ -19,9 +22,6 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.requests import Propose
 from suyton.domain.rules.terms import CommendationKind
 from suyton.domain.units.organisation import UnitName
-from suyton.persistence.database import Database
-from suyton.rules import RulePacks
-from suyton.rules.keeping import KeptRulebooks, keep_rulebooks
 from tests.fixtures.offices import office_on
 from tests.paths.unit import settle
 from tests.support.desk import FIRST, SECOND
@@ -144,7 +144,7 @@ async def test_a_case_keeps_its_rules_while_law_name_wage_and_signer_change(
         settle(office)
         begun = await office.now()
         change = max(in_hanoi(begun), date(2026, 10, 1)) + timedelta(days=30)
-        home = copytree(Path(suyton.rules.__file__).parent, tmp_path / "rules")
+        home = copytree(Path(suyton.adapters.rules.__file__).parent, tmp_path / "rules")
         old = await proposed(office, FIRST, opened(home, sqlite_database))
         assert (old.stage, old.pack_id.partition(".")[0]) == ("in_appraisal", "2026-10")
 

@@ -22,6 +22,8 @@ from temporalio.testing import WorkflowEnvironment
 from api.services.background.tasks import patiently
 from api.services.temporal.repairs import CaseGap, Gap
 from api.services.temporal.sender import ActSender, SentAct
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.decision.requests import Prepare
@@ -31,8 +33,6 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.round.requests import OpenBallot
 from suyton.domain.sitting.requests import SetAsideItem
 from suyton.domain.sitting.state import Aside
-from suyton.persistence.database import Database
-from suyton.persistence.tables.cases import NominationRow
 from suyton.process import free_port
 from tests.fixtures.offices import office_on
 from tests.fixtures.temporal import running_dev_server

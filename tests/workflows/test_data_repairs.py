@@ -3,7 +3,7 @@
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
-from suyton.commands.repair import find_unheard
+from suyton.cli.repair import find_unheard
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import DecisionKind
 from suyton.domain.decision.requests import IssueOnPaper

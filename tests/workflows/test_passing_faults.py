@@ -9,10 +9,10 @@ import pytest
 from temporalio.client import WorkflowExecutionStatus
 
 from activities.documents import DocumentActivities
-from suyton.documents.store import FolderStore
+from suyton.adapters.ballot_encryption.key_folder import FolderKeys
+from suyton.adapters.documents.store import FolderStore
 from suyton.domain.decision.decision import DecisionStage
 from suyton.domain.errors import BallotKeyMissing, DocumentDamaged, StoreFull
-from suyton.sealing.key_folder import FolderKeys
 from tests.fixtures.offices import office_on
 from tests.support.waiting import until
 from tests.workflows.test_real_papers import desk  # noqa: F401

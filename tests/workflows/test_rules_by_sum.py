@@ -10,14 +10,14 @@ from temporalio.testing import WorkflowEnvironment
 from temporalio.worker import Replayer, UnsandboxedWorkflowRunner
 
 from api.schemas.examples import NOMINATION
+from suyton.adapters.payloads.cipher import PayloadUnreadable
+from suyton.adapters.payloads.codec import encrypting
+from suyton.adapters.payloads.converter import DATA_CONVERTER
+from suyton.adapters.payloads.keys import PayloadKeys
+from suyton.adapters.payloads.rules_by_hash import naming_rules
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.tables.rules import CarriedRulesRow
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.payloads.cipher import PayloadUnreadable
-from suyton.payloads.codec import encrypting
-from suyton.payloads.converter import DATA_CONVERTER
-from suyton.payloads.keys import PayloadKeys
-from suyton.payloads.rules_by_sum import naming_rules
-from suyton.persistence.database import Database
-from suyton.persistence.tables.rules import CarriedRulesRow
 from tests.fixtures.offices import at_work, close, office_of, office_on
 from tests.fixtures.province import rule_packs
 from tests.support.desk import UNITS

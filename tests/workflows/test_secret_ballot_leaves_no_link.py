@@ -18,16 +18,16 @@ from temporalio.contrib.pydantic import pydantic_data_converter
 from temporalio.testing import WorkflowEnvironment
 
 from bench.year.registers import QUICK_HASHER
+from suyton.adapters.ballot_encryption import count_file, paper
+from suyton.adapters.ballot_encryption.key_folder import FolderKeys
+from suyton.adapters.monitoring.logs import PlainFormatter
+from suyton.adapters.monitoring.traces import Traces
+from suyton.adapters.payloads.codec import AesGcmCodec, encrypting
+from suyton.adapters.payloads.keys import PayloadKeys
+from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import Choice, Choices
 from suyton.domain.ballot.published import PublishedPaper, examine
 from suyton.domain.units.organisation import Bloc, BlocYear
-from suyton.monitoring.logs import PlainFormatter
-from suyton.monitoring.traces import Traces
-from suyton.payloads.codec import AesGcmCodec, encrypting
-from suyton.payloads.keys import PayloadKeys
-from suyton.persistence.database import Database
-from suyton.sealing import count_file, paper
-from suyton.sealing.key_folder import FolderKeys
 from tests.api.callers import code, program
 from tests.fixtures.browser import served
 from tests.fixtures.offices import office_on

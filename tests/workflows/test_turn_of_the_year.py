@@ -2,13 +2,13 @@
 
 from datetime import UTC, datetime, time, timedelta
 
+from suyton.adapters.persistence.nomination_queries import NominationFilter
+from suyton.adapters.persistence.register_queries import DecisionFilter
 from suyton.domain.calendar import HANOI, day_in_words, end_of
 from suyton.domain.decision.issue import day_of, signed_on
 from suyton.domain.yearly_table import period_of
 from suyton.papers.certificate import certificates_of
 from suyton.papers.money_table import money_table_of
-from suyton.persistence.lists import NominationFilter
-from suyton.persistence.register_queries import DecisionFilter
 from tests.fixtures.offices import office_on
 from tests.papers.samples import OFFICE
 from tests.support.office import Office

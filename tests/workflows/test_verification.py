@@ -7,7 +7,7 @@ from sqlalchemy import text
 from temporalio.testing import ActivityEnvironment
 
 from activities.verification import VerificationActivities
-from suyton.persistence.database import Database
+from suyton.adapters.persistence.database import Database
 from tests.fixtures.temporal import running_dev_server
 from tests.persistence import samples
 from tests.support.plain_papers import HeldFiles, plain_paperwork

@@ -13,17 +13,17 @@ from temporalio.client import WorkflowHandle
 from temporalio.service import RPCError
 from temporalio.testing import WorkflowEnvironment
 
-from suyton import public_sender
+from suyton.adapters import outbound_http
+from suyton.adapters.outbound_http import PublicSender
+from suyton.adapters.payloads.cipher import Secrets
+from suyton.adapters.payloads.keys import PayloadKeys
+from suyton.adapters.persistence import subscriptions
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.subscriptions import Unsent
+from suyton.adapters.webhooks import Webhooks, shared_secrets, with_fresh_key
 from suyton.domain.authority import Role
 from suyton.domain.subscription import ChangeKey, OnSubscription, SendAgain, Subscribe, Subscription
-from suyton.payloads.cipher import Secrets
-from suyton.payloads.keys import PayloadKeys
-from suyton.persistence import subscriptions
-from suyton.persistence.database import Database
-from suyton.persistence.subscriptions import Unsent
 from suyton.ports import SendResult
-from suyton.public_sender import PublicSender
-from suyton.webhooks import Webhooks, shared_secrets, with_fresh_key
 from tests.fixtures.browser import served
 from tests.fixtures.province import rule_packs, settle
 from tests.persistence import samples
@@ -152,12 +152,12 @@ async def test_a_receiver_that_is_slow_or_away_misses_nothing(subscribed, soon, 
     receiver = subscribed.receiver
     receiver.learn(subscribed.now)
     await receiver.has(subscribed.case.chain, 1)
-    monkeypatch.setattr(public_sender, "PATIENCE_SECONDS", 1)
+    monkeypatch.setattr(outbound_http, "PATIENCE_SECONDS", 1)
     receiver.pause = 3
     late = subscribed.happens("so-y-te")
     assert (await subscribed.refused()).answer == "slow"
     receiver.pause = 0
-    monkeypatch.setattr(public_sender, "PATIENCE_SECONDS", 20)
+    monkeypatch.setattr(outbound_http, "PATIENCE_SECONDS", 20)
     await receiver.has(late, 2)
     receiver.check_order()
 

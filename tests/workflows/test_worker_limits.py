@@ -5,8 +5,8 @@ import threading
 
 import pytest
 
+from suyton.adapters.persistence.register import SqlRegister
 from suyton.domain.rules.terms import Station
-from suyton.persistence.register import SqlRegister
 from tests.fixtures.offices import office_on
 from tests.support.waiting import until
 from worker import WORKFLOW_TASKS

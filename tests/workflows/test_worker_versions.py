@@ -10,7 +10,7 @@ from temporalio.client import Client, RPCError
 from temporalio.testing import WorkflowEnvironment
 from temporalio.worker import Worker
 
-from suyton.persistence.database import Database
+from suyton.adapters.persistence.database import Database
 from tests.fixtures.offices import office_of
 from tests.fixtures.temporal import running_dev_server
 from tests.support.plain_papers import plain_paperwork

@@ -36,6 +36,9 @@ from api.services.visibility import check_sight, check_staffed
 from api.web.auth.identity import change_password, own_secret
 from api.web.routing import page_router
 from api.web.templating import case_address
+from suyton.adapters.persistence.accounts import Link
+from suyton.adapters.persistence.register_queries import HistoryFilter
+from suyton.adapters.persistence.transactions import read_pages
 from suyton.domain.alphabet import place_in_alphabet
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.errors import PasswordKnown, PasswordShort
@@ -60,9 +63,6 @@ from suyton.domain.person import (
     offices,
 )
 from suyton.domain.request import name_of
-from suyton.persistence.accounts import Link
-from suyton.persistence.register_queries import HistoryFilter
-from suyton.persistence.transactions import read_pages
 
 router = page_router("/people")
 

@@ -15,7 +15,7 @@ from api.pages.base.forms import Form, FormFault, local_path, secret_of
 from api.web.auth import passkeys
 from api.web.auth.identity import admit_person, own_secret
 from api.web.routing import page_router
-from suyton.persistence.accounts import Account
+from suyton.adapters.persistence.accounts import Account
 
 router = page_router()
 

@@ -24,7 +24,7 @@ from api.web.auth.identity import (
 from api.web.middleware.body_limit import BYTES_PER_MB, WITHOUT_FILES_MB
 from api.web.routing import page_router
 from api.web.templating import STATIC, static_version
-from suyton.persistence.accounts import Account, SignInSession
+from suyton.adapters.persistence.accounts import Account, SignInSession
 from suyton.wording import LANGUAGES
 
 router = page_router()

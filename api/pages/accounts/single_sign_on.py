@@ -15,9 +15,9 @@ from api.pages.base.forms import Refusal, local_path, sent_form
 from api.services.openid_providers import Attempt, Provider
 from api.web.auth.identity import cookie_name
 from api.web.routing import page_router
+from suyton.adapters.persistence.accounts import Account
 from suyton.domain.authority import PROCESS
 from suyton.domain.person import Appoint, Relieve
-from suyton.persistence.accounts import Account
 
 router = page_router("/sign-in")
 

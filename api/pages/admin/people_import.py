@@ -9,12 +9,12 @@ from api.pages.base.context import Desk
 from api.pages.base.forms import Form
 from api.pages.base.import_steps import ListOutcome, ListStep, find_capitals, find_unprintable
 from api.pages.nominations.proposal_import import NAMES
+from suyton.adapters.spreadsheets.choice_lists import Column, ListEntry
+from suyton.adapters.spreadsheets.sheet_reading import CellFault
 from suyton.domain.authority import Role
 from suyton.domain.names import code_of, is_same
 from suyton.domain.person import LOGIN, AdmitPerson, Appoint, Office, Person
 from suyton.domain.units.centre import NEEDED
-from suyton.spreadsheets.choice_lists import Column, ListEntry
-from suyton.spreadsheets.sheet_reading import CellFault
 from suyton.wording import Language
 
 SEATS = 9

@@ -29,6 +29,7 @@ from api.services.papers.samples import sample_draft, sample_paper, samples, tem
 from api.services.queries.retention import awaiting, lacks, since, title, until
 from api.web.archive_package import pack_year
 from api.web.routing import page_router
+from suyton.adapters.rules.retention import retention
 from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.documents import DocumentKind, DraftPaper
 from suyton.domain.request import name_of
@@ -46,7 +47,6 @@ from suyton.domain.units.centre import (
 from suyton.domain.units.own_papers import OwnOffice
 from suyton.papers.draft_samples import SAMPLED
 from suyton.papers.office import Basis
-from suyton.rules.retention import retention
 
 router = page_router("/provinces")
 

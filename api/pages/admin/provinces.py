@@ -20,6 +20,7 @@ from api.pages.base.forms import AnyReceipt, Form
 from api.pages.rounds.blocs import year_to_plan
 from api.services.visibility import check_centre, check_sight
 from api.web.routing import page_router
+from suyton.adapters.persistence.register_queries import HistoryFilter
 from suyton.domain.authority import Role
 from suyton.domain.decision.certificates import BoundCertificate
 from suyton.domain.decision.decision import format_number
@@ -40,7 +41,6 @@ from suyton.domain.units.centre import (
 )
 from suyton.domain.units.organisation import Province
 from suyton.domain.units.own_papers import OwnOffice
-from suyton.persistence.register_queries import HistoryFilter
 
 router = page_router("/provinces")
 

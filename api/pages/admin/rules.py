@@ -17,6 +17,19 @@ from api.pages.base.forms import AnyReceipt, Form, Review
 from api.pages.base.reviews import check_reviewed
 from api.schemas.answers import AwardShown
 from api.web.routing import page_router
+from suyton.adapters.rules.own import (
+    SETTABLE,
+    Settable,
+    Shape,
+    awards_with,
+    papers,
+    path_of,
+    settable,
+    state_own,
+    suppose_rule,
+    ways,
+    write_as_typed,
+)
 from suyton.domain.authority import Role
 from suyton.domain.calendar import is_working_day
 from suyton.domain.request import name_of
@@ -29,19 +42,6 @@ from suyton.domain.units.centre import (
     SetRule,
     TakeBackDay,
     TakeBackRule,
-)
-from suyton.rules.own import (
-    SETTABLE,
-    Settable,
-    Shape,
-    awards_with,
-    papers,
-    path_of,
-    settable,
-    state_own,
-    suppose_rule,
-    ways,
-    write_as_typed,
 )
 
 router = page_router("/rules")

@@ -38,15 +38,15 @@ from api.services.papers.sources import as_file
 from api.web.files import MEDIA_TYPE
 from api.web.middleware.body_limit import takes_files
 from api.web.routing import page_router
+from suyton.adapters.spreadsheets import choice_lists
+from suyton.adapters.spreadsheets.cells import FileUnusable
+from suyton.adapters.spreadsheets.choice_lists import Column, FilledList, ListEntry
+from suyton.adapters.spreadsheets.sheet_reading import CellFault
 from suyton.domain import person
 from suyton.domain.authority import Role
 from suyton.domain.documents import DocumentReference
 from suyton.domain.many import ManyActs
 from suyton.domain.units.changes import KEEPERS
-from suyton.spreadsheets import choice_lists
-from suyton.spreadsheets.cells import FileUnusable
-from suyton.spreadsheets.choice_lists import Column, FilledList, ListEntry
-from suyton.spreadsheets.sheet_reading import CellFault
 from suyton.wording import LANGUAGES
 
 router = page_router("/lists")

@@ -11,9 +11,9 @@ from api.pages.base.form_handling import answers_form
 from api.pages.base.forms import AnyReceipt, Form
 from api.services.visibility import own_subscription
 from api.web.routing import page_router
+from suyton.adapters.webhooks import public_keys, shared_secrets
 from suyton.domain.authority import Role
 from suyton.domain.subscription import PROCEDURE, REQUESTS, Subscribe
-from suyton.webhooks import public_keys, shared_secrets
 
 router = page_router("/subscriptions")
 

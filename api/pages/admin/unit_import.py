@@ -16,12 +16,12 @@ from api.pages.base.import_steps import (
     find_unprintable,
 )
 from api.pages.rounds.blocs import year_to_plan
+from suyton.adapters.spreadsheets.choice_lists import Column, ListEntry
+from suyton.adapters.spreadsheets.sheet_reading import CellFault
 from suyton.domain.names import KnownNames
 from suyton.domain.rules.terms import UnitKind
 from suyton.domain.units.kinds import guess_kind
 from suyton.domain.units.organisation import BlocYear, Unit, UnitHistory
-from suyton.spreadsheets.choice_lists import Column, ListEntry
-from suyton.spreadsheets.sheet_reading import CellFault
 from suyton.wording import Language
 
 LEADER, DEPUTY = "leader", "deputy"

@@ -17,6 +17,7 @@ from api.services.queries.history_search import says
 from api.services.visibility import may_read
 from api.web.middleware.body_limit import takes_files
 from api.web.routing import page_router
+from suyton.adapters.persistence.nomination_queries import NominationFilter
 from suyton.domain.alphabet import place_in_alphabet
 from suyton.domain.authority import PaperAssignment, Role
 from suyton.domain.decision import assignment as assigning
@@ -33,7 +34,6 @@ from suyton.domain.units.changes import (
 )
 from suyton.domain.units.kinds import guess_kind
 from suyton.domain.units.organisation import BlocYear, UnitEnding, UnitHistory, UnitName
-from suyton.persistence.lists import NominationFilter
 from workflows.base.ids import update_id
 
 assignments_router = page_router("/assignments")

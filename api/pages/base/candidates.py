@@ -6,12 +6,12 @@ from dataclasses import dataclass
 from decimal import Decimal
 from itertools import groupby
 
+from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.ballot.ballot import Candidate, Choice, Tally, TallyLine
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.score_table import ranks
 from suyton.domain.sitting.state import Opinion
-from suyton.persistence.register_queries import RegisterQueries
 
 
 @dataclass(frozen=True)

@@ -6,8 +6,8 @@ from functools import cached_property
 from api.pages.base.formatting import Words
 from api.pages.base.forms import year_of
 from api.services.visibility import may_read
+from suyton.adapters.persistence.nomination_queries import Sight
 from suyton.domain.decision.decision import DecisionKind
-from suyton.persistence.lists import Sight
 
 _DECISIONS = {
     (False, True): "page.history.decision",

@@ -50,6 +50,11 @@ from api.web.auth.passkeys import needs_proof
 from api.web.container import Parts, parts_of
 from api.web.exemplars import find_exemplar
 from api.web.templating import Names, case_address, case_at
+from suyton.adapters.persistence.form_drafts import FormDraft
+from suyton.adapters.persistence.nomination_queries import NominationFilter, Sight
+from suyton.adapters.persistence.personal import KeptLink, Sidebar
+from suyton.adapters.persistence.register_queries import RegisterQueries
+from suyton.adapters.spreadsheets.workbook import TABLE_ENDINGS
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.decision.decision import Decision
@@ -63,12 +68,7 @@ from suyton.domain.rules.edition import Edition
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.task import Task
 from suyton.domain.units.organisation import Province
-from suyton.persistence.form_drafts import FormDraft
-from suyton.persistence.lists import NominationFilter, Sight
-from suyton.persistence.personal import KeptLink, Sidebar
-from suyton.persistence.register_queries import RegisterQueries
 from suyton.ports import RulesInForce
-from suyton.spreadsheets.workbook import TABLE_ENDINGS
 from suyton.wording import Language
 
 NOBODY = Actor("", "")

@@ -11,7 +11,7 @@ from api.pages.base.context import Desk, open_desk
 from api.schemas.fields import SEARCH_LETTERS
 from api.web.auth.identity import language_of
 from api.web.container import parts_of
-from suyton.persistence.search import Found
+from suyton.adapters.persistence.search import Found
 
 AWAY = 429
 """From this HTTP status on, the service is busy or unavailable: the page makes no queries."""

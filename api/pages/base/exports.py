@@ -10,8 +10,8 @@ from starlette.responses import Response
 
 from api.pages.base.context import Desk
 from api.web.files import MEDIA_TYPE, stream_file
-from suyton.spreadsheets import list_writing
-from suyton.spreadsheets.sheet_writing import Value
+from suyton.adapters.spreadsheets import list_writing
+from suyton.adapters.spreadsheets.sheet_writing import Value
 
 SEPARATOR = "separator"
 """The query parameter that selects `;`, which Excel expects under Vietnamese settings.

@@ -33,10 +33,10 @@ from api.pages.base.forms import (
     sent_form,
 )
 from api.web.middleware.request_metrics import note_refusal
+from suyton.adapters.persistence.form_drafts import FormDraft
 from suyton.domain.audit import Entry
 from suyton.domain.documents import DocumentReference, is_scan
 from suyton.domain.errors import DomainError, DossierIncomplete, KeyNeeded
-from suyton.persistence.form_drafts import FormDraft
 from workflows.base.ids import update_id
 
 Done = TypeVar("Done")

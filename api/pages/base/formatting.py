@@ -12,6 +12,7 @@ from api.services.queries.case_names import name_cases
 from api.services.queries.finding_text import actor_said, change_said, word_facts
 from api.web.container import Parts
 from api.web.templating import Names
+from suyton.adapters.persistence.register_queries import DecisionLine
 from suyton.domain.alphabet import place_in_alphabet
 from suyton.domain.audit import ASKED, IN_PLACE_OF, Cause, Entry, SealedEntry, SignatureStatus
 from suyton.domain.authority import Actor, Appointment, Role
@@ -26,7 +27,6 @@ from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import Ground
 from suyton.domain.sitting.minutes import LineMinutes
 from suyton.domain.yearly_table import TableLine, YearlyTable
-from suyton.persistence.register_queries import DecisionLine
 from suyton.ports import Notice
 from suyton.wording import Language
 from suyton.wording.figures import shown_day, shown_near_day, shown_number, shown_time

@@ -8,12 +8,12 @@ from typing import Any
 from api.pages.base.context import Desk
 from api.pages.base.forms import Form
 from api.pages.base.grouping import group_by
+from suyton.adapters.spreadsheets.choice_lists import ListEntry
+from suyton.adapters.spreadsheets.sheet_reading import CellFault
+from suyton.adapters.spreadsheets.table_finding import PassedRow
 from suyton.domain.audit import Receipt, sum_of
 from suyton.domain.errors import NameHasLineBreak, SignUnprintable
 from suyton.domain.names import KnownNames, write_small
-from suyton.spreadsheets.choice_lists import ListEntry
-from suyton.spreadsheets.sheet_reading import CellFault
-from suyton.spreadsheets.table_finding import PassedRow
 
 
 @dataclass(frozen=True)

@@ -5,8 +5,8 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from api.services.visibility import KEEPERS
+from suyton.adapters.persistence.personal import KeptLink
 from suyton.domain.authority import BLOC_ROLES, Actor, Role
-from suyton.persistence.personal import KeptLink
 
 
 @dataclass(frozen=True)

@@ -10,15 +10,20 @@ from starlette.datastructures import QueryParams
 from api.pages.base.forms import find_choice, year_of
 from api.schemas.fields import MOST_NAMES, SEARCH_LETTERS
 from api.web.templating import Names
+from suyton.adapters.persistence.nomination_queries import (
+    CaseLine,
+    CaseOrder,
+    NominationFilter,
+    Sight,
+)
+from suyton.adapters.persistence.transactions import Page
+from suyton.adapters.rules.yearly_tables import yearly_tables
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI, end_of, is_over
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CLOSED, NominationStage
 from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
 from suyton.domain.yearly_table import MovementSort, TableLine, YearlyTable, period_of
-from suyton.persistence.lists import CaseLine, CaseOrder, NominationFilter, Sight
-from suyton.persistence.transactions import Page
-from suyton.rules.yearly_tables import yearly_tables
 
 _S = NominationStage
 

@@ -66,7 +66,16 @@ from api.services.queries.retention import find_archived
 from api.services.visibility import may_read
 from api.web.middleware.body_limit import takes_files
 from api.web.routing import page_router
-from suyton.documents.uploads.leafing import PICTURED
+from suyton.adapters.documents.uploads.previews import PICTURED
+from suyton.adapters.persistence.nomination_queries import (
+    CaseLine,
+    CaseOrder,
+    NominationFilter,
+    urgent_first,
+)
+from suyton.adapters.persistence.register_queries import DecisionFilter
+from suyton.adapters.persistence.transactions import read_pages
+from suyton.adapters.spreadsheets.sheet_writing import Value
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision import requests as of_decision
@@ -92,10 +101,6 @@ from suyton.papers.decision import (
     subject_of_correction,
     subject_of_grant,
 )
-from suyton.persistence.lists import CaseLine, CaseOrder, NominationFilter, urgent_first
-from suyton.persistence.register_queries import DecisionFilter
-from suyton.persistence.transactions import read_pages
-from suyton.spreadsheets.sheet_writing import Value
 
 router = page_router("/decisions")
 NAME_FIELD = "name:"

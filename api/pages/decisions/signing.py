@@ -24,6 +24,7 @@ from api.pages.decisions.signing_options import find_signing_options
 from api.services.papers.of_decisions import with_expected_prizes
 from api.services.visibility import check_sight, may_read_decision, own_batch, own_certificates
 from api.web.routing import page_router
+from suyton.adapters.persistence.todos import Todo
 from suyton.domain.authority import Assignment, Role
 from suyton.domain.decision.certificates import seal_of
 from suyton.domain.decision.decision import Decision, DecisionStage
@@ -37,7 +38,6 @@ from suyton.domain.decision.signing import (
 )
 from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.task import Task
-from suyton.persistence.todos import Todo
 
 router = page_router("/signing")
 

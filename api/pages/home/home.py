@@ -26,6 +26,16 @@ from api.services.papers.of_decisions import with_expected_prizes
 from api.services.queries.explanations import judged_now
 from api.services.visibility import check_sight, may_read, may_read_nomination
 from api.web.routing import page_router
+from suyton.adapters.persistence.nomination_queries import (
+    CaseLine,
+    CaseOrder,
+    NominationFilter,
+    StageCount,
+    urgent_first,
+)
+from suyton.adapters.persistence.register_queries import DecisionFilter, DecisionLine
+from suyton.adapters.persistence.todos import Todo, TodoSort
+from suyton.adapters.spreadsheets.sheet_writing import Value
 from suyton.domain.alphabet import place_in_alphabet
 from suyton.domain.authority import BLOC_ROLES, Role, bloc_of, bloc_year_scope
 from suyton.domain.calendar import HANOI
@@ -40,10 +50,6 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.record.record import Answer
 from suyton.domain.round.bloc_round import BlocRound, round_id
 from suyton.domain.task import Task
-from suyton.persistence.lists import CaseLine, CaseOrder, NominationFilter, StageCount, urgent_first
-from suyton.persistence.register_queries import DecisionFilter, DecisionLine
-from suyton.persistence.todos import Todo, TodoSort
-from suyton.spreadsheets.sheet_writing import Value
 
 router = page_router()
 

@@ -6,7 +6,7 @@ from api.pages.base.context import SignedIn
 from api.pages.base.form_handling import answers_form
 from api.pages.base.forms import LETTERS_OF_A_PLACE, Form, FormFault, local_path
 from api.web.routing import page_router
-from suyton.persistence.personal import MOST_LINKS
+from suyton.adapters.persistence.personal import MOST_LINKS
 
 router = page_router()
 

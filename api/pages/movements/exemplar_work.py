@@ -22,6 +22,7 @@ from api.pages.base.forms import AnyReceipt, Form, year_of
 from api.services.visibility import check_sight, may_read, seen_nomination
 from api.web.exemplars import find_exemplar, list_own_exemplars, with_own_uptakes
 from api.web.routing import page_router
+from suyton.adapters.persistence.register_queries import HistoryFilter
 from suyton.domain.authority import Role
 from suyton.domain.errors import ConsentWithdrawn
 from suyton.domain.exemplar import requests as of_exemplar
@@ -33,7 +34,6 @@ from suyton.domain.exemplar.exemplar import (
     UptakeStanding,
 )
 from suyton.domain.exemplar.showing import show_exemplar
-from suyton.persistence.register_queries import HistoryFilter
 
 router = page_router("/exemplars")
 

@@ -27,6 +27,8 @@ from api.pages.reports.yearly_tables import launched_in
 from api.pages.rounds.aims import aims_of, registering
 from api.web.middleware.body_limit import takes_files
 from api.web.routing import page_router
+from suyton.adapters.persistence.nomination_queries import NominationFilter
+from suyton.adapters.persistence.transactions import read_all
 from suyton.domain.authority import Role
 from suyton.domain.movement.movement import (
     PROCEDURE,
@@ -39,8 +41,6 @@ from suyton.domain.movement.movement import (
 )
 from suyton.domain.rules.terms import CommendationKind
 from suyton.domain.yearly_table import sort_of
-from suyton.persistence.lists import NominationFilter
-from suyton.persistence.transactions import read_all
 
 router = page_router("/movements")
 

@@ -10,12 +10,18 @@ from api.pages.base.context import Desk, SignedIn
 from api.pages.base.exports import FileKind, as_file, cut_short
 from api.pages.base.nomination_filter import STATIONS, SortOrder, TableFigure, cell_of, order_of
 from api.web.routing import page_router
+from suyton.adapters.persistence.nomination_queries import (
+    CaseLine,
+    CaseOrder,
+    Facet,
+    NominationFilter,
+    urgent_first,
+)
+from suyton.adapters.persistence.transactions import Page, read_pages
+from suyton.adapters.spreadsheets.sheet_writing import Value
 from suyton.domain.authority import Role
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.terms import CommendationKind
-from suyton.persistence.lists import CaseLine, CaseOrder, Facet, NominationFilter, urgent_first
-from suyton.persistence.transactions import Page, read_pages
-from suyton.spreadsheets.sheet_writing import Value
 
 ROWS = 100
 

@@ -38,7 +38,8 @@ from api.services.queries.retention import Archived, find_archived, lacks
 from api.services.visibility import check_sight, may_read, may_read_round, seen_nomination
 from api.web.routing import page_router
 from api.web.templating import Awaited, case_address, gather_tasks, paper_address
-from suyton.documents.uploads.leafing import PICTURED
+from suyton.adapters.documents.uploads.previews import PICTURED
+from suyton.adapters.rules.retention import retention
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Role
 from suyton.domain.documents import MEDIA_TYPES, DocumentKind, DocumentReference
@@ -73,7 +74,6 @@ from suyton.domain.sitting.minutes import (
 from suyton.domain.sitting.sitting import COUNTED
 from suyton.domain.sitting.state import Sitting, SittingStage
 from suyton.domain.task import Task
-from suyton.rules.retention import retention
 
 router = page_router("/nominations/{nomination_id}")
 

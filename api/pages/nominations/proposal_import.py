@@ -29,6 +29,11 @@ from api.services.queries.finding_text import finding_said, word_facts
 from api.web.files import MEDIA_TYPE
 from api.web.middleware.body_limit import takes_files
 from api.web.routing import page_router
+from suyton.adapters.spreadsheets import choice_lists
+from suyton.adapters.spreadsheets.cells import FileUnusable
+from suyton.adapters.spreadsheets.choice_lists import Column, ListEntry
+from suyton.adapters.spreadsheets.sheet_reading import CellFault
+from suyton.adapters.spreadsheets.table_finding import PassedRow
 from suyton.domain.audit import Receipt, sum_of
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import AlreadyProposed, DomainError, Unknown
@@ -48,11 +53,6 @@ from suyton.domain.record.record import Answer
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
 from suyton.domain.short_forms import guess_occupation
-from suyton.spreadsheets import choice_lists
-from suyton.spreadsheets.cells import FileUnusable
-from suyton.spreadsheets.choice_lists import Column, ListEntry
-from suyton.spreadsheets.sheet_reading import CellFault
-from suyton.spreadsheets.table_finding import PassedRow
 from suyton.wording import LANGUAGES, Language
 
 router = page_router("/proposals/list")

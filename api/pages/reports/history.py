@@ -20,14 +20,14 @@ from api.pages.base.forms import year_of
 from api.schemas.fields import SEARCH_LETTERS
 from api.services.queries.history_search import Names, ParsedQuestion, understood
 from api.web.routing import page_router
+from suyton.adapters.persistence.register_queries import HistoryFilter
+from suyton.adapters.persistence.transactions import read_pages
+from suyton.adapters.spreadsheets.sheet_writing import Value
 from suyton.domain.audit import SealedEntry, SignatureStatus, says_what_was_sealed, seal
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision import assignment as assigning
 from suyton.domain.decision.signatures import SIGNATURE_TAGS
 from suyton.domain.short_forms import ALSO_CALLED
-from suyton.persistence.register_queries import HistoryFilter
-from suyton.persistence.transactions import read_pages
-from suyton.spreadsheets.sheet_writing import Value
 
 router = page_router()
 

@@ -8,8 +8,8 @@ from api.pages.base.context import Desk, SignedIn
 from api.pages.base.exports import FileKind, as_file
 from api.services.queries.honours import find_honoured
 from api.web.routing import page_router
+from suyton.adapters.spreadsheets.sheet_writing import Value
 from suyton.domain.record.honoured import YearsHonoured
-from suyton.spreadsheets.sheet_writing import Value
 
 router = page_router("/honours")
 

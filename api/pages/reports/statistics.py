@@ -19,10 +19,10 @@ from api.pages.base.nomination_filter import STATIONS_HERE
 from api.pages.reports.yearly_tables import province_of
 from api.web.exemplars import count_exemplars
 from api.web.routing import page_router
+from suyton.adapters.persistence.nomination_queries import NominationFilter
+from suyton.adapters.persistence.statistics import Figures, Honoured, OpenCases, Pace
+from suyton.adapters.spreadsheets.sheet_writing import Value
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
-from suyton.persistence.lists import NominationFilter
-from suyton.persistence.statistics import Figures, Honoured, OpenCases, Pace
-from suyton.spreadsheets.sheet_writing import Value
 
 router = page_router()
 

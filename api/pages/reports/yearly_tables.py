@@ -12,6 +12,10 @@ from api.pages.base.nomination_filter import TableFigure
 from api.services.papers.sources import as_file
 from api.web.files import MEDIA_TYPE
 from api.web.routing import page_router
+from suyton.adapters.persistence.nomination_queries import NominationFilter
+from suyton.adapters.persistence.statistics import HONOURED
+from suyton.adapters.rules.yearly_tables import yearly_tables
+from suyton.adapters.spreadsheets.list_writing import workbook
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import Unknown
@@ -20,10 +24,6 @@ from suyton.domain.round.bloc_round import BlocRound, round_id
 from suyton.domain.units.organisation import Province
 from suyton.domain.yearly_table import Counted, TableLine, YearlyTable, period_of, sort_of
 from suyton.papers.yearly_table import yearly_table_of
-from suyton.persistence.lists import NominationFilter
-from suyton.persistence.statistics import HONOURED
-from suyton.rules.yearly_tables import yearly_tables
-from suyton.spreadsheets.list_writing import workbook
 
 router = page_router("/statistics/tables")
 

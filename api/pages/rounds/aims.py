@@ -5,8 +5,8 @@ from dataclasses import dataclass, replace
 
 from api.pages.base.act_forms import Offer, in_the_name_of
 from api.pages.base.context import Desk
+from suyton.adapters.persistence.nomination_queries import CaseLine
 from suyton.domain.round.plan import Registration
-from suyton.persistence.lists import CaseLine
 
 
 @dataclass(frozen=True)

@@ -16,6 +16,8 @@ from api.pages.base.formatting import Options
 from api.pages.base.forms import CHOICE_FIELD, AnyReceipt, Form, FormFault, FormFaults
 from api.services.visibility import find_ballot_in_sight, receipts_for
 from api.web.routing import page_router
+from suyton.adapters.ballot_encryption import count_file
+from suyton.adapters.persistence.register_queries import BallotView, RegisterQueries
 from suyton.domain.ballot import ties
 from suyton.domain.ballot.ballot import (
     Ballot,
@@ -44,8 +46,6 @@ from suyton.domain.errors import NotOnRoll, PaperIncomplete, Unknown
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.rules.rulebook import AwardRule, BallotRule
 from suyton.domain.sitting.state import Aside
-from suyton.persistence.register_queries import BallotView, RegisterQueries
-from suyton.sealing import count_file
 from suyton.wording.counts import arithmetic_said, finding_said
 
 

@@ -9,10 +9,10 @@ from api.pages.base.context import Desk, SignedIn
 from api.pages.base.forms import Form, sent_form
 from api.pages.rounds import rounds, score_tables
 from api.web.routing import page_router
+from suyton.adapters.spreadsheets.criteria_lists import TypedCriterion
 from suyton.domain.round import bloc_round
 from suyton.domain.round.bloc_round import BlocRound, RoundAct
 from suyton.domain.round.criteria_review import CriterionAdvice, weigh_criteria
-from suyton.spreadsheets.criteria_lists import TypedCriterion
 
 router = page_router("/rounds/{round_id}/criteria")
 

@@ -29,6 +29,8 @@ from api.pages.rounds.ballots import again_offer, before_the_vote, may_choose, t
 from api.services.papers.of_meetings import RoundPaper, round_papers
 from api.services.queries.explanations import find_rulebook
 from api.web.routing import page_router
+from suyton.adapters.persistence.nomination_queries import NominationFilter
+from suyton.adapters.persistence.transactions import read_all
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Role, bloc_year_scope
 from suyton.domain.ballot import ties
@@ -60,8 +62,6 @@ from suyton.domain.round.scores import may_check
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.sitting.minutes import minutes_of_round
 from suyton.domain.units.kinds import is_for
-from suyton.persistence.lists import NominationFilter
-from suyton.persistence.transactions import read_all
 
 router = page_router("/rounds")
 

@@ -27,17 +27,17 @@ from api.pages.rounds import rounds
 from api.services.visibility import may_read_round
 from api.web.middleware.body_limit import MOST_FIELDS, takes_files
 from api.web.routing import page_router
-from suyton.domain.round.bloc_round import BlocRound, RoundAct
-from suyton.domain.round.score_table import Criterion, CriterionKind, ScoreTable
-from suyton.domain.round.sheets import AdoptScoreTable
-from suyton.spreadsheets.cells import FileUnusable
-from suyton.spreadsheets.criteria_lists import (
+from suyton.adapters.spreadsheets.cells import FileUnusable
+from suyton.adapters.spreadsheets.criteria_lists import (
     CriteriaList,
     TypedCriterion,
     read_criteria,
     read_pasted,
 )
-from suyton.spreadsheets.table_finding import PassedRow
+from suyton.adapters.spreadsheets.table_finding import PassedRow
+from suyton.domain.round.bloc_round import BlocRound, RoundAct
+from suyton.domain.round.score_table import Criterion, CriterionKind, ScoreTable
+from suyton.domain.round.sheets import AdoptScoreTable
 from suyton.wording import LANGUAGES
 
 _MARKED = frozenset({"x", "có", "yes"})

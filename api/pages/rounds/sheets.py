@@ -18,6 +18,7 @@ from api.web import files as web_files
 from api.web.exemplars import list_earned_proofs
 from api.web.middleware.body_limit import MOST_FIELDS, takes_files
 from api.web.routing import page_router
+from suyton.adapters.spreadsheets import sheet_reading
 from suyton.domain import errors
 from suyton.domain.documents import DocumentReference
 from suyton.domain.round import score_table
@@ -25,7 +26,6 @@ from suyton.domain.round.bloc_round import BlocRound, RoundAct
 from suyton.domain.round.score_table import ZERO, ScoreLine, ScoreTable, SheetLine
 from suyton.domain.round.scores import may_check, table_of
 from suyton.domain.round.sheets import CrossCheckSheet, SubmitSelfSheet
-from suyton.spreadsheets import sheet_reading
 
 files_router = page_router("/rounds/{round_id}/sheets/{unit_id}")
 

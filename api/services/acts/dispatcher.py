@@ -33,10 +33,13 @@ from api.services.visibility import (
     seen_nomination,
     sight_of,
 )
-from suyton.documents.signing.appearance import Appearances
-from suyton.documents.signing.binding import CertificateBinder
-from suyton.documents.signing.certificates import certificate_in
-from suyton.documents.signing.trust import describe_authority
+from suyton.adapters.documents.signing.appearance import Appearances
+from suyton.adapters.documents.signing.binding import CertificateBinder
+from suyton.adapters.documents.signing.certificates import certificate_in
+from suyton.adapters.documents.signing.trust import describe_authority
+from suyton.adapters.payloads.cipher import Secrets
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.webhooks import with_fresh_key
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import PROCESS, Actor, Assignment, PaperAssignment, Role
 from suyton.domain.ballot.ballot import BallotReceipt, Choice, Choices
@@ -101,10 +104,7 @@ from suyton.domain.units.centre import (
 )
 from suyton.domain.units.kinds import check_is_for
 from suyton.domain.units.organisation import Bloc, Unit, UnitEnding, UnitName
-from suyton.payloads.cipher import Secrets
-from suyton.persistence.database import Database
 from suyton.ports import Paperwork, Rulebooks
-from suyton.webhooks import with_fresh_key
 from workflows.base.ids import update_id
 
 WORKFLOW_NOUNS = frozenset({"nomination", "round", "sitting", "decision"})

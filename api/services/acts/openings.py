@@ -19,6 +19,7 @@ from api.services.files import FileSight
 from api.services.temporal.sender import ActSender, SentAct
 from api.services.temporal.starts import WorkflowStart
 from api.services.visibility import colleague
+from suyton.adapters.persistence.database import Database
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
@@ -69,7 +70,6 @@ from suyton.domain.units.kinds import check_is_for
 from suyton.domain.units.organisation import Province
 from suyton.papers.merits import merit_of
 from suyton.papers.office import IssuingOffice
-from suyton.persistence.database import Database
 from suyton.ports import Rulebooks
 from workflows.base.ids import update_id
 from workflows.messages import AnyCase, DecisionCase, NominationCase, RoundCase, SittingCase

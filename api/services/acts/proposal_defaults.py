@@ -4,6 +4,7 @@ from collections.abc import Collection
 from dataclasses import replace
 from datetime import UTC, datetime
 
+from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.errors import BlocTakesNone, UnitNeeded
@@ -11,7 +12,6 @@ from suyton.domain.names import is_same
 from suyton.domain.nomination.candidature import Candidature, as_usual, begins_in_bloc
 from suyton.domain.record.carrying import new_subject_id
 from suyton.domain.round.bloc_round import TAKES_NOMINATIONS
-from suyton.persistence.database import Database
 from suyton.ports import Rulebooks
 
 

@@ -14,6 +14,7 @@ from starlette.concurrency import run_in_threadpool
 
 from api.services.rate_limits import RateLimit
 from api.services.temporal.sender import ActSender, SentAct
+from suyton.adapters.persistence.signing import ReadPapers
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.decision.certificates import BoundCertificate, seal_of
@@ -31,7 +32,6 @@ from suyton.domain.errors import (
     WrongStage,
 )
 from suyton.domain.rules.terms import BaseWage
-from suyton.persistence.signing import ReadPapers
 from suyton.ports import Certificates, Paperwork, SigningWish
 from suyton.ports.documents import SEAL, SIGNATURE
 from workflows.base.ids import update_id

@@ -14,10 +14,10 @@ from datetime import UTC, datetime
 from starlette.concurrency import run_in_threadpool
 
 from api.errors import ApiFault
+from suyton.adapters.persistence.audit_order import BookOrder
+from suyton.adapters.persistence.change_queries import ChangeQueries
 from suyton.domain.authority import Actor
 from suyton.domain.task import Task
-from suyton.persistence.book_order import BookOrder
-from suyton.persistence.change_queries import ChangeQueries
 
 PAUSE_SECONDS = 1.0
 PATIENCE_SECONDS = 300.0

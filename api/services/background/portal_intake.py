@@ -19,7 +19,10 @@ from api.services.files import take_in
 from api.services.periodic_task import Chore
 from api.services.queries.case_names import name_cases
 from api.services.queries.finding_text import word_facts
-from suyton.documents.uploads.taking import Uploads
+from suyton.adapters.documents.uploads.intake import Uploads
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.register_queries import HistoryFilter
+from suyton.adapters.portal.interface import SOURCE, Access, Filed, PortalLine, number_in
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import DomainError, NotFound, NothingChanged, Unavailable, Unknown
@@ -30,9 +33,6 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import Resubmit
 from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.units.organisation import Unit
-from suyton.persistence.database import Database
-from suyton.persistence.register_queries import HistoryFilter
-from suyton.portal.interface import SOURCE, Access, Filed, PortalLine, number_in
 from suyton.ports import PortalAway
 from suyton.wording import Wording
 

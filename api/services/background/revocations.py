@@ -5,9 +5,9 @@ from datetime import UTC, datetime
 from starlette.concurrency import run_in_threadpool
 
 from api.services.periodic_task import Chore
-from suyton.documents.signing.fetching import RevocationFetcher
-from suyton.documents.signing.trust import TrustFolder
-from suyton.persistence.database import Database
+from suyton.adapters.documents.signing.fetching import RevocationFetcher
+from suyton.adapters.documents.signing.trust import TrustFolder
+from suyton.adapters.persistence.database import Database
 
 
 class RevocationRefresher(Chore):

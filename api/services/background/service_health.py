@@ -18,14 +18,14 @@ from sqlalchemy.exc import SQLAlchemyError
 from starlette.concurrency import run_in_threadpool
 from temporalio.client import Client
 
-from suyton.documents.laid_files import nothing_laid
-from suyton.documents.signing.binding import find_problem
-from suyton.documents.signing.certificates import is_by_known_authority
-from suyton.documents.signing.trust import Authority, TrustFolder
+from suyton.adapters.documents.laid_files import nothing_laid
+from suyton.adapters.documents.signing.binding import find_problem
+from suyton.adapters.documents.signing.certificates import is_by_known_authority
+from suyton.adapters.documents.signing.trust import Authority, TrustFolder
+from suyton.adapters.monitoring.metrics import TROUBLE
+from suyton.adapters.persistence.database import Database
 from suyton.domain.decision.certificates import Certificate
 from suyton.domain.errors import CertificateExpired, CertificateUntrusted, DomainError
-from suyton.monitoring.metrics import TROUBLE
-from suyton.persistence.database import Database
 from suyton.settings import Settings
 from workflows.connection import AWAY, workers
 

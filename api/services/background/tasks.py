@@ -24,18 +24,18 @@ from api.services.periodic_task import Chore, WorkInHand
 from api.services.temporal.errors import send_signal
 from api.services.temporal.repairs import BringBack
 from api.services.visibility import refusal_as_told
+from suyton.adapters.persistence.ballot_box import TurnoutOutbox, TurnoutWord
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.personal import Personal
+from suyton.adapters.persistence.register_queries import RegisterQueries
+from suyton.adapters.persistence.stalled_drafts import LaidDrafts
+from suyton.adapters.persistence.subscriptions import Subscriptions
 from suyton.domain.authority import Actor
 from suyton.domain.decision import signing as signing_batch
 from suyton.domain.decision.decision import PROCEDURE as DECISIONS
 from suyton.domain.decision.signing import BatchAct, SigningBatch
 from suyton.domain.errors import DomainError, EngineAway, Unsettled
 from suyton.domain.many import ManyActs
-from suyton.persistence.ballot_box import TurnoutOutbox, TurnoutWord
-from suyton.persistence.database import Database
-from suyton.persistence.laid_drafts import LaidDrafts
-from suyton.persistence.personal import Personal
-from suyton.persistence.register_queries import RegisterQueries
-from suyton.persistence.subscriptions import Subscriptions
 from workflows.base.ids import TASK_QUEUE, update_id
 from workflows.connection import RPC_LIMIT
 from workflows.messages import VotersLeft, VotesCast

@@ -18,7 +18,9 @@ from api.services.papers.sources import (
 )
 from api.services.queries.explanations import find_rulebook
 from api.services.visibility import find_decision, may_read, seen_nomination
-from suyton.documents.rendering import Content
+from suyton.adapters.documents.rendering import Content
+from suyton.adapters.persistence.nomination_queries import Sight
+from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.changes import apply_changes
 from suyton.domain.decision.citing import follow_grant
@@ -45,8 +47,6 @@ from suyton.papers.decision import KINDS, content_of
 from suyton.papers.flag_order import flag_order_of
 from suyton.papers.money_table import money_table_of
 from suyton.papers.notices import notice_of_award, notice_of_non_award
-from suyton.persistence.lists import Sight
-from suyton.persistence.register_queries import RegisterQueries
 
 
 def decision_draft(sources: PaperSources, decision_id: str, sight: Sight) -> Response:

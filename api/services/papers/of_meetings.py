@@ -8,6 +8,7 @@ from starlette.responses import Response
 from api.services.papers.sources import PaperSources, check_paper_exists
 from api.services.queries.explanations import find_rulebook
 from api.services.visibility import find_round, find_sitting
+from suyton.adapters.persistence.nomination_queries import Sight
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import BallotStage, LineResult
 from suyton.domain.documents import DocumentKind
@@ -18,7 +19,6 @@ from suyton.papers.bloc_minutes import bloc_minutes
 from suyton.papers.council_minutes import council_minutes
 from suyton.papers.submission_to_chairman import SubmittedCase, submission_to_chairman
 from suyton.papers.vote_count import vote_count_of_round, vote_count_of_sitting
-from suyton.persistence.lists import Sight
 
 
 class RoundPaper(StrEnum):

@@ -11,14 +11,14 @@ from api.services.visibility import (
     read_nominee_record,
     seen_nomination,
 )
-from suyton.documents.rendering import Content
+from suyton.adapters.documents.rendering import Content
+from suyton.adapters.persistence.nomination_queries import Sight
 from suyton.domain.documents import DocumentKind
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.units.organisation import Unit
 from suyton.papers.achievement_report import UnitScore, achievement_report
 from suyton.papers.submission_letter import proposed_at, submission_letter
-from suyton.persistence.lists import Sight
 
 
 class NominationPaper(StrEnum):

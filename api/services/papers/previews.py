@@ -6,7 +6,7 @@ from hashlib import sha256
 
 from starlette.responses import Response
 
-from suyton.documents.page_pictures import PageWords, picture, words
+from suyton.adapters.documents.page_pictures import PageWords, picture, words
 from suyton.domain.errors import Unknown
 
 

@@ -6,8 +6,8 @@ from datetime import date, datetime
 from starlette.responses import Response
 
 from api.services.papers.sources import DOCX, FILE_NAMES, PaperSources, as_file, check_paper_exists
-from suyton.documents.offices import drawn_samples
-from suyton.documents.rendering import Content
+from suyton.adapters.documents.offices import drawn_samples
+from suyton.adapters.documents.rendering import Content
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentKind, DocumentReference, DraftPaper
 from suyton.domain.units.own_papers import OwnOffice

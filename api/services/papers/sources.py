@@ -8,9 +8,14 @@ from enum import StrEnum
 
 from starlette.responses import Response
 
-from suyton.documents.drafts.docx_drafts import DocxDrafts
-from suyton.documents.offices import IssuingOffices
-from suyton.documents.rendering import Content, TypstRenderer
+from suyton.adapters.documents.drafts.docx_drafts import DocxDrafts
+from suyton.adapters.documents.offices import IssuingOffices
+from suyton.adapters.documents.rendering import Content, TypstRenderer
+from suyton.adapters.persistence.accounts import Accounts
+from suyton.adapters.persistence.nomination_queries import Sight
+from suyton.adapters.persistence.paper_entries import PaperEntries
+from suyton.adapters.persistence.personal import Personal
+from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import Decision, Recipient
@@ -24,11 +29,6 @@ from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.papers.award_names import whole_award
 from suyton.papers.office import IssuingOffice
-from suyton.persistence.accounts import Accounts
-from suyton.persistence.lists import Sight
-from suyton.persistence.paper_entries import PaperEntries
-from suyton.persistence.personal import Personal
-from suyton.persistence.register_queries import RegisterQueries
 from suyton.ports import DecisionPapers, DocumentStore, Rulebooks, SubjectRecords
 from suyton.wording import Wording
 

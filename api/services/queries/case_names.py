@@ -5,10 +5,10 @@ from contextlib import suppress
 from datetime import datetime
 
 from api.services.visibility import check_staffed, may_read, sight_of
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.nomination_queries import Sight
 from suyton.domain.authority import Actor
 from suyton.domain.errors import Unknown
-from suyton.persistence.database import Database
-from suyton.persistence.lists import Sight
 from suyton.wording import Language, Wording
 
 CODED = frozenset({"nomination", "round", "holder", "subject"})

@@ -6,6 +6,8 @@ from datetime import datetime
 
 from api.services.queries.finding_text import change_said, finding_said
 from api.services.visibility import record_as_told
+from suyton.adapters.persistence.nomination_queries import Sight
+from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.errors import RulesMissing
 from suyton.domain.nomination.appraisal import Judgement, judge_nomination, question_of
 from suyton.domain.nomination.explanation import Explanation, explain, last_at_station
@@ -18,8 +20,6 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Citation
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.task import Task
-from suyton.persistence.lists import Sight
-from suyton.persistence.register_queries import RegisterQueries
 from suyton.ports import Rulebooks, SubjectRecords
 from suyton.wording import Language, Wording
 

@@ -4,6 +4,8 @@ from collections.abc import Collection
 from datetime import date, datetime
 
 from api.services.visibility import looked_through
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.nomination_queries import Sight
 from suyton.domain.alphabet import place_in_alphabet
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
@@ -11,8 +13,6 @@ from suyton.domain.record.honoured import YearsHonoured, follow_mergers, list_ho
 from suyton.domain.record.record import SubjectRecord
 from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.units.organisation import UnitHistories
-from suyton.persistence.database import Database
-from suyton.persistence.lists import Sight
 
 
 def find_honoured(

@@ -5,11 +5,11 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.register_queries import HistoryFilter
 from suyton.domain.audit import SealedEntry
 from suyton.domain.ballot.published import CAST_TAG
 from suyton.domain.event import TO_UNDO
-from suyton.persistence.database import Database
-from suyton.persistence.register_queries import HistoryFilter
 
 AS_FAR_BACK = timedelta(days=7)
 AT_MOST = 200

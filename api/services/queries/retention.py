@@ -5,17 +5,17 @@ from dataclasses import dataclass
 from datetime import date
 from functools import partial
 
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.nomination_queries import NominationFilter
+from suyton.adapters.persistence.register_queries import DecisionFilter
+from suyton.adapters.persistence.transactions import read_all
+from suyton.adapters.rules.retention import GRANTED, retention
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import Decision, DecisionStage
 from suyton.domain.decision.issue import day_of
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.units.centre import Handover
-from suyton.persistence.database import Database
-from suyton.persistence.lists import NominationFilter
-from suyton.persistence.register_queries import DecisionFilter
-from suyton.persistence.transactions import read_all
 from suyton.ports import Rulebooks
-from suyton.rules.retention import GRANTED, retention
 
 Dossier = Nomination | Decision
 

@@ -15,10 +15,10 @@ from temporalio.client import (
 from api.services.periodic_task import Chore
 from api.services.temporal.errors import NotRunning, cancellable, missing_workflow, send_signal
 from api.services.temporal.repairs import BringBack
+from suyton.adapters.persistence.register_queries import HistoryFilter, RegisterQueries
+from suyton.adapters.persistence.transactions import read_all
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import PROCESS
-from suyton.persistence.register_queries import HistoryFilter, RegisterQueries
-from suyton.persistence.transactions import read_all
 from workflows.base.ids import is_workflow
 from workflows.connection import RPC_LIMIT
 from workflows.messages import UnknownAct

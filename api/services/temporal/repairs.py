@@ -25,11 +25,11 @@ from temporalio.service import RPCStatusCode
 
 from api.services.temporal.errors import NotRunning, absences, missing_workflow
 from api.services.temporal.starts import Starts, WorkflowStart, start_from
+from suyton.adapters.persistence.audit_log import receipt_of
+from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import Candidate
 from suyton.domain.errors import DomainError, EngineAway, Unavailable, Unknown
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.persistence.book import receipt_of
-from suyton.persistence.database import Database
 from suyton.ports import Rulebooks
 from workflows.base.ids import TASK_QUEUE, is_workflow
 from workflows.base.options import RECEIPTS_KEPT

@@ -16,6 +16,8 @@ from api.services.temporal.errors import NotRunning, absences
 from api.services.temporal.placing import wait_until_placed
 from api.services.temporal.repairs import Obstacle, Repairs
 from api.services.temporal.starts import Starts, WorkflowStart
+from suyton.adapters.monitoring.metrics import ACTS_WAITING
+from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.audit import Receipt
 from suyton.domain.errors import (
     DomainError,
@@ -27,8 +29,6 @@ from suyton.domain.errors import (
 )
 from suyton.domain.placing import may_follow_placing
 from suyton.domain.request import Request, name_of
-from suyton.monitoring.metrics import ACTS_WAITING
-from suyton.persistence.register_queries import RegisterQueries
 from workflows.base.ids import asked_again, update_id
 from workflows.connection import RPC_LIMIT
 

@@ -14,12 +14,12 @@ from temporalio.common import (
 )
 from temporalio.service import RPCStatusCode
 
+from suyton.adapters.persistence.register_queries import RegisterQueries, StoredCase
 from suyton.domain.decision.decision import Decision
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.plan import rules_of_year
 from suyton.domain.sitting.state import Sitting
-from suyton.persistence.register_queries import RegisterQueries, StoredCase
 from suyton.ports import Rulebooks
 from workflows.base.ids import TASK_QUEUE
 from workflows.base.search_attributes import ALL as SEARCH_ATTRIBUTES

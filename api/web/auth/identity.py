@@ -17,11 +17,11 @@ from api.services.visibility import sight_of
 from api.web.auth.passkeys import needs_proof
 from api.web.container import READING, Parts, parts_of
 from api.web.openapi import KEY, KEY_LENGTH
+from suyton.adapters.persistence.accounts import NOTED_EVERY, Account, SignInSession
+from suyton.adapters.persistence.callers import Identity
+from suyton.adapters.persistence.nomination_queries import Sight
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
-from suyton.persistence.accounts import NOTED_EVERY, Account, SignInSession
-from suyton.persistence.callers import Identity
-from suyton.persistence.lists import Sight
 from suyton.settings import Settings
 from suyton.wording import LANGUAGES, Language
 

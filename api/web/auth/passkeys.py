@@ -10,11 +10,11 @@ from urllib.parse import urlsplit
 
 from api.errors import ApiFault
 from api.web.container import Parts
+from suyton.adapters.persistence.accounts import Account, sha256
+from suyton.adapters.persistence.callers import Identity
+from suyton.adapters.persistence.passkeys import Passkey
 from suyton.domain.authority import Actor
 from suyton.domain.units.centre import is_keyed
-from suyton.persistence.accounts import Account, sha256
-from suyton.persistence.callers import Identity
-from suyton.persistence.passkeys import Passkey
 
 PROOF_LASTS = timedelta(minutes=30)
 LOOPBACK = frozenset({"127.0.0.1", "::1"})

@@ -7,8 +7,8 @@ from uuid import uuid4
 from starlette.requests import Request
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
-from suyton.monitoring.logs import request_id
-from suyton.monitoring.metrics import REFUSALS, REQUESTS
+from suyton.adapters.monitoring.logs import request_id
+from suyton.adapters.monitoring.metrics import REFUSALS, REQUESTS
 
 METHODS = frozenset({"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"})
 CASES = ("nomination", "round", "sitting", "decision")

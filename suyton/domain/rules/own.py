@@ -1,7 +1,7 @@
 """A province's overrides of the rule packs: its own rules, days off and working days.
 
 Each change makes a new edition, and all editions are stored. Values are parsed and validated as
-strictly as in a pack file (:mod:`suyton.rules.own`).
+strictly as in a pack file (:mod:`suyton.adapters.rules.own`).
 """
 
 from collections.abc import Iterable

@@ -10,13 +10,13 @@ from unittest.mock import patch
 import pytest
 from pyhanko.sign.fields import FieldMDPAction, FieldMDPSpec
 
-from suyton.documents.rendering import Rendered, TypstRenderer
-from suyton.documents.signing.appearance import Appearances
-from suyton.documents.signing.checker import PadesChecker
-from suyton.documents.signing.keys import KeyRing
-from suyton.documents.signing.number_fields import FILLED_IN, LOCKS, NumberFields
-from suyton.documents.signing.signer import PadesSigner
-from suyton.documents.signing.trust import TrustFolder
+from suyton.adapters.documents.rendering import Rendered, TypstRenderer
+from suyton.adapters.documents.signing.appearance import Appearances
+from suyton.adapters.documents.signing.checker import PadesChecker
+from suyton.adapters.documents.signing.keys import KeyRing
+from suyton.adapters.documents.signing.number_fields import FILLED_IN, LOCKS, NumberFields
+from suyton.adapters.documents.signing.signer import PadesSigner
+from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.domain.decision.signing import SignatureFacts
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import DomainError

@@ -8,9 +8,9 @@ import pytest
 from PIL import Image
 from pypdf import PdfReader
 
+from suyton.adapters.documents.rendering import Place
+from suyton.adapters.documents.signing.number_fields import ANNEX_NUMBER
 from suyton.demo.keys import demonstration_seal, demonstration_signature
-from suyton.documents.rendering import Place
-from suyton.documents.signing.number_fields import ANNEX_NUMBER
 from suyton.ports.documents import SEAL, SIGNATURE
 from tests.documents.samples import draw
 from tests.documents.signing.desk import (

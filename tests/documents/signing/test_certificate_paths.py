@@ -5,8 +5,8 @@ from datetime import timedelta
 import pytest
 from asn1crypto import algos, crl, x509
 
-from suyton.documents.signing.certificates import require_good
-from suyton.documents.signing.trust import TrustFolder
+from suyton.adapters.documents.signing.certificates import require_good
+from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.domain.errors import CertificateUntrusted
 from suyton.wording import LANGUAGES, Wording
 from tests.documents.signing.desk import AT, CHAIRMAN, SECRET, refused

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from suyton.documents.signing.configured import signing_of
+from suyton.adapters.documents.signing.configured import signing_of
 from suyton.settings import Settings, SettingsFault
 from tests.documents.signing.desk import AT, CHAIRMAN, SECRET, refused
 

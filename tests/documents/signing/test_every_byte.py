@@ -15,7 +15,7 @@ import pytest
 from asn1crypto.parser import peek
 from cryptography.hazmat.primitives.serialization import Encoding
 
-from suyton.documents.signing import checker
+from suyton.adapters.documents.signing import checker
 from suyton.domain.decision.signing import Examination
 from tests.documents.signing.desk import Desk
 

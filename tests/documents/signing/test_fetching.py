@@ -9,13 +9,13 @@ import pytest
 from asn1crypto import x509
 from pyhanko.pdf_utils.reader import PdfFileReader
 
-from suyton.documents.signing import fetching
-from suyton.documents.signing.apart import ConfinedExaminer
-from suyton.documents.signing.certificates import require_good
-from suyton.documents.signing.checker import PadesChecker
-from suyton.documents.signing.fetching import RevocationFetcher
-from suyton.documents.signing.signer import Level
-from suyton.documents.signing.trust import TrustFolder
+from suyton.adapters.documents.signing import fetching
+from suyton.adapters.documents.signing.certificates import require_good
+from suyton.adapters.documents.signing.checker import PadesChecker
+from suyton.adapters.documents.signing.fetching import RevocationFetcher
+from suyton.adapters.documents.signing.sandboxed_checker import ConfinedExaminer
+from suyton.adapters.documents.signing.signer import Level
+from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.domain.errors import DomainError
 from suyton.ports.documents import SIGNATURE, SigningWish
 from tests.documents.signing.desk import AT, CHAIRMAN, SECRET

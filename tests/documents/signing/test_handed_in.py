@@ -2,13 +2,13 @@
 
 from io import BytesIO
 
-from suyton.documents.decision_papers import DrawnDecisions
-from suyton.documents.laid_files import LaidFiles
-from suyton.documents.offices import IssuingOffices
-from suyton.documents.signing.checker import PadesChecker
-from suyton.documents.signing.signer import PadesSigner
-from suyton.documents.signing.trust import TrustFolder, describe_authority
-from suyton.documents.store import FolderStore
+from suyton.adapters.documents.decision_papers import DrawnDecisions
+from suyton.adapters.documents.laid_files import LaidFiles
+from suyton.adapters.documents.offices import IssuingOffices
+from suyton.adapters.documents.signing.checker import PadesChecker
+from suyton.adapters.documents.signing.signer import PadesSigner
+from suyton.adapters.documents.signing.trust import TrustFolder, describe_authority
+from suyton.adapters.documents.store import FolderStore
 from suyton.domain.decision.certificates import BoundCertificate
 from suyton.domain.documents import DocumentReference
 from suyton.ports.documents import SEAL, SIGNATURE, SigningWish

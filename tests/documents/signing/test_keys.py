@@ -7,7 +7,7 @@ from datetime import UTC, datetime
 
 import pytest
 
-from suyton.documents.signing.keys import KeyRing
+from suyton.adapters.documents.signing.keys import KeyRing
 from suyton.domain.errors import DomainError, WrongSecret
 from tests.documents.signing.desk import AT, CHAIRMAN, OFFICE, ON_TOKEN, SECRET, Desk, refused
 from tests.support.not_run import needs_softhsm

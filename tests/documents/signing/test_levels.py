@@ -6,9 +6,9 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from pyhanko.sign.timestamps.requests_client import RequestsHTTPTimeStamper
 
-from suyton.documents.signing.checker import PadesChecker
-from suyton.documents.signing.signer import Level, PadesSigner
-from suyton.documents.signing.trust import TrustFolder
+from suyton.adapters.documents.signing.checker import PadesChecker
+from suyton.adapters.documents.signing.signer import Level, PadesSigner
+from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.domain.decision.certificates import Certificate
 from suyton.ports.documents import SEAL, SIGNATURE, SigningWish
 from tests.documents.signing.desk import (

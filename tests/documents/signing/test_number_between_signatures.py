@@ -7,7 +7,7 @@ from io import BytesIO
 
 from pypdf import PdfReader
 
-from suyton.documents.rendering import Place
+from suyton.adapters.documents.rendering import Place
 from suyton.ports.documents import SEAL, SIGNATURE
 from tests.documents.signing.desk import (
     CHAIRMAN,

@@ -11,10 +11,10 @@ from pyhanko.sign.fields import MDPPerm, SigFieldSpec, SigSeedSubFilter, append_
 from pyhanko.sign.signers import PdfSignatureMetadata, PdfSigner
 from pypdf import PdfReader, PdfWriter
 
-from suyton.documents.rendering import Place
-from suyton.documents.signing import keys
-from suyton.documents.signing.number_fields import box_of
-from suyton.documents.signing.revision import Revision
+from suyton.adapters.documents.rendering import Place
+from suyton.adapters.documents.signing import keys
+from suyton.adapters.documents.signing.number_fields import box_of
+from suyton.adapters.documents.signing.revision import Revision
 from suyton.ports.documents import SEAL, SIGNATURE
 from tests.documents.signing.desk import (
     CHAIRMAN,

@@ -11,8 +11,8 @@ import pytest
 from pyhanko.pdf_utils.reader import PdfFileReader
 from pyhanko.sign.validation import async_validate_pdf_signature
 
-from suyton.documents.signing.allowed_additions import POLICY
-from suyton.documents.signing.signer import Level, PadesSigner
+from suyton.adapters.documents.signing.allowed_additions import POLICY
+from suyton.adapters.documents.signing.signer import Level, PadesSigner
 from suyton.ports.documents import SEAL, SIGNATURE, SigningWish
 from tests.documents.signing.desk import (
     APPEARANCES,

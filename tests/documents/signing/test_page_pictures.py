@@ -5,7 +5,7 @@ from io import BytesIO
 import pytest
 from PIL import Image
 
-from suyton.documents.page_pictures import picture, words
+from suyton.adapters.documents.page_pictures import picture, words
 from tests.documents.signing.desk import DATED, NUMBER_GIVEN, refused
 
 

@@ -5,9 +5,9 @@ import os
 import pytest
 from pyhanko_certvalidator.revinfo import validate_crl
 
-from suyton.documents.signing import revocation_lists
-from suyton.documents.signing.apart import ConfinedExaminer
-from suyton.documents.signing.trust import TrustFolder
+from suyton.adapters.documents.signing import revocation_lists
+from suyton.adapters.documents.signing.sandboxed_checker import ConfinedExaminer
+from suyton.adapters.documents.signing.trust import TrustFolder
 from tests.support.pki import VALID_FROM
 
 

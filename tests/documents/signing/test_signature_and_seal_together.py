@@ -9,9 +9,9 @@ from pyhanko.pdf_utils.generic import DictionaryObject, NameObject
 from pyhanko.pdf_utils.reader import PdfFileReader
 from pyhanko.sign.fields import MDPPerm, SigFieldSpec, append_signature_field
 
-from suyton.documents.rendering import Place
-from suyton.documents.signing.number_fields import box_of
-from suyton.documents.signing.revision import Revision
+from suyton.adapters.documents.rendering import Place
+from suyton.adapters.documents.signing.number_fields import box_of
+from suyton.adapters.documents.signing.revision import Revision
 from suyton.domain.errors import EarlierSignatureInvalid
 from suyton.ports.documents import DATE, SEAL, SIGNATURE, SigningWish
 from tests.documents.signing.desk import (

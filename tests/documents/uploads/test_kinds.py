@@ -7,7 +7,7 @@ import zipfile
 
 import pytest
 
-from suyton.documents.uploads.kinds import OLE, kind_of, kind_of_package
+from suyton.adapters.documents.uploads.kinds import OLE, kind_of, kind_of_package
 from suyton.wording import LANGUAGES, Wording
 from tests.documents.uploads.files import ILL, MACROS, TEXT, WELL, changed, kept, packed, unpacked
 

@@ -4,8 +4,8 @@ from io import BytesIO
 
 from PIL import Image
 
-from suyton.documents.store import FolderStore
-from suyton.documents.uploads.leafing import Leafing
+from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.documents.uploads.previews import Leafing
 
 
 def test_a_photo_of_200_megapixels_is_shown_smaller(tmp_path):

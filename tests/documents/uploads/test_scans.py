@@ -7,7 +7,7 @@ import pytest
 import segno
 from PIL import Image
 
-from suyton.documents.uploads.scans import Scans
+from suyton.adapters.documents.uploads.scans import Scans
 from suyton.domain.errors import NotAScan, ScanInParts
 from tests.support.plain_papers import HeldFiles, pdf
 

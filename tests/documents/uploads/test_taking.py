@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 from pypdf import PdfWriter
 
-from suyton.documents.store import FolderStore
-from suyton.documents.uploads.taking import Uploads
+from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.documents.uploads.intake import Uploads
 from suyton.domain.documents import ALLOWED, MEDIA_TYPES, UploadRule
 from suyton.domain.errors import FileKindRefused, FileMisnamed
 from tests.documents.uploads.files import ILL, MACROS, WELL

@@ -12,9 +12,9 @@ from pathlib import Path
 
 import pytest
 
-from suyton.documents.store import FolderStore
-from suyton.documents.uploads.taking import Uploads
-from suyton.documents.uploads.virus_scan import ClamdScanner
+from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.documents.uploads.intake import Uploads
+from suyton.adapters.documents.uploads.virus_scan import ClamdScanner
 from suyton.domain.documents import UploadRule
 from suyton.domain.errors import FileInfected, ScannerAway
 from tests.support.small_servers import answering

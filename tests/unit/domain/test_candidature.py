@@ -6,6 +6,7 @@ from datetime import date
 
 import pytest
 
+from suyton.adapters.rules import RulePacks
 from suyton.domain import errors
 from suyton.domain.nomination.candidature import (
     Achievement,
@@ -16,7 +17,6 @@ from suyton.domain.nomination.candidature import (
     with_achievement,
 )
 from suyton.domain.rules.terms import CommendationKind, Station, SubjectKind
-from suyton.rules import RulePacks
 
 PACKS = RulePacks.load()
 MERIT = PACKS.for_year(2024).award("provincial_certificate_of_merit")

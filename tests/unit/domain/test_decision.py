@@ -7,6 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from suyton.adapters.rules import RulePacks
 from suyton.domain import errors
 from suyton.domain.authority import PROCESS, Assignment, Role
 from suyton.domain.calendar import HANOI
@@ -17,7 +18,6 @@ from suyton.domain.decision.decision import (
     awaited_tasks,
     strike_nomination,
 )
-from suyton.rules import RulePacks
 from tests.unit.domain.cases import DAY, NOW, PROVINCE, act, assignment, decision, done, someone
 from tests.unit.domain.papers import (
     NUMBERED_FILE,

@@ -3,6 +3,7 @@
 from dataclasses import fields, replace
 from datetime import date
 
+from suyton.adapters.persistence.tables.cases import StoodRow
 from suyton.domain.authority import Role
 from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.disclosure import Past, ReadBy, disclosures, leave_out
@@ -11,7 +12,6 @@ from suyton.domain.nomination.nomination import Nomination, without_people
 from suyton.domain.nomination.outline import outline_of
 from suyton.domain.nomination.past import without_what_came_since
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.persistence.tables.cases import StoodRow
 from tests.unit.domain.cases import AGENCY, DAY, NOW, done, nomination, paper, someone
 
 OFFICE, UNIT = someone(Role.STANDING_OFFICER), someone(Role.UNIT_OFFICER)

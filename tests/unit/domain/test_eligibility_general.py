@@ -5,6 +5,7 @@ from datetime import date
 
 import pytest
 
+from suyton.adapters.rules import RulePacks
 from suyton.domain.errors import AwardUnknown
 from suyton.domain.record.eligibility import GENERAL, judge
 from suyton.domain.record.record import (
@@ -16,7 +17,6 @@ from suyton.domain.record.record import (
     RecordedHold,
 )
 from suyton.domain.rules.terms import GeneralRuleId, Measure
-from suyton.rules import RulePacks
 from tests.unit.domain.eligibility_cases import (
     CANNOT_TELL,
     COLLECTIVE,

@@ -14,6 +14,7 @@ import pytest
 
 from api.routes import act_table
 from api.routes.act_endpoints import Operation, as_domain, body_of
+from suyton.adapters.rules import RulePacks
 from suyton.domain.authority import PROCESS, Role
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination.bodies import BodyAct, apply_body_act
@@ -22,7 +23,6 @@ from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import PassAppraisal, Propose
 from suyton.domain.request import Request, name_of
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.rules import RulePacks
 from tests.support.people import Anyone
 from tests.unit.domain import cases
 from tests.unit.domain.cases import act, done

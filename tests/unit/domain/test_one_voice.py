@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import pytest
 
+from suyton.adapters.persistence.member_notices import list_member_notices
 from suyton.domain import errors
 from suyton.domain.authority import PROCESS
 from suyton.domain.ballot.ballot import Choice, Turnout, Voter
@@ -21,7 +22,6 @@ from suyton.domain.sitting.requests import (
 )
 from suyton.domain.sitting.sitting import awaited_tasks
 from suyton.domain.sitting.state import Aside, Sitting, StandIn
-from suyton.persistence.member_notices import list_member_notices
 from tests.unit.domain.cases import NOW, act, done, member, paper, rulebook
 from tests.unit.domain.sitting_cases import EVERY_YES, SECRETARY, VOTING, members
 

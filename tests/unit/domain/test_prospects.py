@@ -5,9 +5,9 @@ from datetime import date
 
 import pytest
 
+from suyton.adapters.rules import RulePacks
 from suyton.domain.record.prospects import prospects
 from suyton.domain.record.record import Discipline, Honour, SubjectRecord
-from suyton.rules import RulePacks
 from tests.unit.domain.eligibility_cases import COLLECTIVE, EXCELLENT, initiative, rated, record
 
 RULES = RulePacks.load().for_year(2024)

@@ -29,6 +29,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
+from suyton.adapters.rules import RulePacks
 from suyton.domain.record.record import (
     Attestation,
     Claim,
@@ -43,7 +44,6 @@ from suyton.domain.record.record import (
 )
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, Ratio, SubjectKind
-from suyton.rules import RulePacks
 
 HERE = Path(__file__).parent
 SINCE_2024 = "2024-01 2025-07 2026-10"

@@ -9,6 +9,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from suyton.adapters.rules import RulePacks
 from suyton.domain.authority import PROCESS, Role
 from suyton.domain.ballot.ballot import LineResult, Tally
 from suyton.domain.errors import CaseHeld, DomainError
@@ -26,7 +27,6 @@ from suyton.domain.record.eligibility import judge
 from suyton.domain.record.record import Answer, Honour, Rating, RatingLevel, RecordedHold
 from suyton.domain.rules.rulebook import AwardRule, BallotRule
 from suyton.domain.rules.terms import END_OF, Measure, Ratio, Station, SubjectKind
-from suyton.rules import RulePacks
 from tests.support.rows import each_of
 from tests.unit.domain.cases import FLAG, NOW, ballot, candidate, nomination, someone, tally_of
 from tests.unit.rules_tables.table import YEAR, awards, book, claim_of, record_of, rows

@@ -1,0 +1,40 @@
+"""Builds the ballot key store from the settings, and tests its folder at startup."""
+
+import os
+import secrets
+
+from suyton.adapters.ballot_encryption.key_folder import FolderKeys
+from suyton.settings import Settings, SettingsFault
+
+
+class BallotKeysFault(SettingsFault):
+    """A worker cannot store ballot keys. The message says how to fix that."""
+
+
+def ballot_keys_of(settings: Settings) -> FolderKeys:
+    """Return a worker's ballot key store, after testing its folder.
+
+    Raises:
+        BallotKeysFault: the setting is missing, or the folder is not writable or lacks hard links.
+    """
+    folder = settings.ballot_keys_dir
+    if folder is None:
+        raise BallotKeysFault(
+            "SUYTON_BALLOT_KEYS_DIR is missing: a worker keeps the keys of open ballots there. "
+            "Set it to a folder that every worker shares, outside every backup."
+        )
+    try:
+        folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+        probe, link = (folder / f".{secrets.token_hex(8)}.{end}" for end in ("new", "link"))
+        probe.touch(mode=0o600, exist_ok=False)
+        try:
+            os.link(probe, link)
+            link.unlink()
+        finally:
+            probe.unlink()
+    except OSError as fault:
+        raise BallotKeysFault(
+            f"SUYTON_BALLOT_KEYS_DIR: keys cannot be kept in {folder} ({fault.strerror}). Make it "
+            "writable for the worker, on a file system with hard links."
+        ) from fault
+    return FolderKeys(folder)

@@ -1,0 +1,61 @@
+"""Renders a decision's PDF with empty form fields, and later fills in its number and date."""
+
+from collections.abc import Callable
+from datetime import date, datetime
+
+from suyton.adapters.documents.rendering import TypstRenderer
+from suyton.adapters.documents.signing.number_fields import NumberFields
+from suyton.domain.calendar import HANOI, day_in_words
+from suyton.domain.decision.certificates import BoundCertificate
+from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.issue import verify_address
+from suyton.domain.documents import DocumentKind
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.papers.decision import content_of
+from suyton.papers.office import IssuingOffice
+
+BY_HAND = "\u00a0" * 7
+"""Blank space for a few handwritten digits."""
+
+
+class DrawnDecisions:
+    """Implements the DecisionPapers port with Typst and PDF form fields."""
+
+    def __init__(
+        self,
+        renderer: TypstRenderer,
+        fields: NumberFields,
+        offices: Callable[[str], IssuingOffice],
+        public_url: str,
+    ) -> None:
+        """Take a lookup of offices by province id, and the base URL for verification links."""
+        self._renderer = renderer
+        self._fields = fields
+        self._offices = offices
+        self._public_url = public_url
+
+    def prepare(
+        self, decision: Decision, rulebook: Rulebook, refers_on: date | None, at: datetime
+    ) -> bytes:
+        kind, content = content_of(
+            decision,
+            self._offices(decision.province_id),
+            rulebook,
+            at.astimezone(HANOI).date(),
+            address=verify_address(self._public_url, decision.code),
+            refers_on=refers_on,
+        )
+        return self._fields.lay(self._renderer.render(kind, content, at))
+
+    def lay_test(self, bound: BoundCertificate) -> bytes:
+        content = {"title": "Trang thử ký số", "name": bound.certificate.subject}
+        rendered = self._renderer.render(DocumentKind.SIGNING_TEST, content, bound.bound_at)
+        return self._fields.lay(rendered)
+
+    def fill(self, decision: Decision, signed: bytes, proof: str = "") -> bytes:
+        place = self._offices(decision.province_id).place
+        on = decision.dated_on
+        dated = f"{place}, {day_in_words(on) if on else BY_HAND.join(('ngày', 'tháng', 'năm', ''))}"
+        return self._fields.fill(
+            signed, decision.number or f"{BY_HAND}/{decision.symbol}", dated, proof
+        )

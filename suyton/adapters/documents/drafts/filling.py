@@ -1,0 +1,140 @@
+"""The subprocess that renders one Word template with docxtpl (Jinja2).
+
+Jinja2's sandbox gives the template its fields and no access to Python. An unknown field is an
+error, never a blank. Other people open the result, so it must not refer to anything that Word would
+fetch or run automatically.
+"""
+
+import io
+import json
+import re
+import sys
+import unicodedata
+from base64 import b64decode
+from traceback import walk_tb
+from types import TracebackType
+from typing import Any
+
+from docx.oxml.ns import qn
+from docx.oxml.parser import parse_xml
+from docxtpl import DocxTemplate
+from jinja2 import StrictUndefined, TemplateSyntaxError, UndefinedError
+from jinja2.sandbox import ImmutableSandboxedEnvironment
+
+from suyton.adapters.documents.drafts.standing_alone import COUNTED, let_stand_alone
+from suyton.adapters.documents.sandbox import confine
+
+SHOWN_OF_A_PARAGRAPH = 120
+
+_TAG = re.compile(r"<[^>]+>")
+_NOT_TEXT = re.compile(r"[\x00-\x08\x0b-\x1f\x7f]")
+"""Control characters that XML forbids, or that docxtpl reads as a page or paragraph break."""
+
+PARTS = re.compile(
+    "officeDocument|styles|stylesWithEffects|settings|webSettings|fontTable|font|theme|numbering"
+    "|header|footer|footnotes|endnotes|image|hyperlink|customXml|customXmlProps|thumbnail"
+    "|(core|extended|custom)-properties"
+)
+"""The relationship types allowed in a draft: nothing executable and no embedded document."""
+ELSEWHERE = re.compile(r"\s*(\w+:)?[/\\]{2}|\s*file:", re.IGNORECASE)
+
+
+class ExternalReference(Exception):
+    """The draft refers to something that Word would fetch or run."""
+
+
+def main() -> None:
+    """Write the draft to stdout, or else the template's error and its paragraph as JSON."""
+    confine()
+    given = json.load(sys.stdin)
+    sys.stdout.buffer.write(_fill_template(b64decode(given["template"]), given["content"]))
+
+
+def _fill_template(template: bytes, content: Any) -> bytes:
+    draft = DocxTemplate(io.BytesIO(template))
+    try:
+        draft.init_docx()
+        let_stand_alone(draft.docx.part.package)
+        sandbox = ImmutableSandboxedEnvironment(undefined=StrictUndefined, autoescape=True)
+        draft.render(_clean(content), sandbox)
+        _check_stands_alone(draft)
+        written = io.BytesIO()
+        draft.save(written)
+    except Exception as fault:
+        # Report every error to the office, which has to fix its own template.
+        return json.dumps(_failure(draft, fault)).encode()
+    return written.getvalue()
+
+
+def _check_stands_alone(draft: DocxTemplate) -> None:
+    """Raise ExternalReference if Word would fetch or run anything; hyperlinks are allowed.
+
+    The rendered draft is checked, because a template could assemble such a reference from pieces.
+    """
+    package = draft.docx.part.package
+    for one in package.iter_rels():
+        kind = one.reltype.rpartition("/")[2]
+        if not PARTS.fullmatch(kind) or (one.is_external and kind != "hyperlink"):
+            raise ExternalReference(f"“{kind}” is not used here")
+    for part in package.iter_parts():
+        if not part.partname.endswith(".xml"):
+            continue
+        for element in parse_xml(part.blob).iter():
+            field = element.text if element.tag == qn("w:instrText") else element.get(qn("w:instr"))
+            if field and not COUNTED.fullmatch(field):
+                raise ExternalReference(f"the field “{field.strip()}” is not used here")
+            for name, value in element.items():
+                if name.rpartition("}")[2] in {"src", "href"} and ELSEWHERE.match(value):
+                    raise ExternalReference(f"“{value}” is not fetched from here")
+
+
+def _clean(value: Any) -> Any:
+    """Normalize all text in the content to NFC and strip control characters."""
+    if isinstance(value, str):
+        return _NOT_TEXT.sub("", unicodedata.normalize("NFC", value))
+    if isinstance(value, dict):
+        return {name: _clean(one) for name, one in value.items()}
+    if isinstance(value, list):
+        return [_clean(one) for one in value]
+    return value
+
+
+def _failure(draft: DocxTemplate, fault: Exception) -> dict[str, object]:
+    """Describe the error and its paragraph. docxtpl puts each paragraph on its own line."""
+    line = getattr(fault, "lineno", None) or _line_in_template(fault.__traceback__)
+    paragraphs = _paragraphs(draft)
+    if not 0 < line <= len(paragraphs):
+        return {"line": 0, **_name_problem(fault)}
+    words = paragraphs[line - 1][:SHOWN_OF_A_PARAGRAPH]
+    number = sum(bool(one) for one in paragraphs[:line])
+    return {"line": number, "words": words, **_name_problem(fault)}
+
+
+def _name_problem(fault: Exception) -> dict[str, str]:
+    """Return the error's cause (a wording key under ``template_problem``) and its detail."""
+    message = str(fault) or type(fault).__name__
+    if isinstance(fault, UndefinedError):
+        return {"cause": "field_unknown", "problem": re.findall(r"'([^']*)'", message)[-1]}
+    kinds = {TemplateSyntaxError: "tag_wrong", ExternalReference: "reaches_out"}
+    cause = next((name for kind, name in kinds.items() if isinstance(fault, kind)), "other")
+    return {"cause": cause, "problem": message}
+
+
+def _line_in_template(trace: TracebackType | None) -> int:
+    """Return the template line number from Jinja2's traceback, or 0 if there is none."""
+    lines = [line for frame, line in walk_tb(trace) if frame.f_code.co_filename == "<template>"]
+    return lines[-1] if lines else 0
+
+
+def _paragraphs(draft: DocxTemplate) -> list[str]:
+    """Return the text of each line passed to Jinja2, without XML tags."""
+    part = getattr(draft, "current_rendering_part", None)
+    if part is None:
+        return []
+    source = draft.patch_xml(draft.get_part_xml(part))
+    lines = re.sub(r"<w:p([ >])", r"\n<w:p\1", source).splitlines()
+    return [_TAG.sub("", one).strip() for one in lines]
+
+
+if __name__ == "__main__":
+    main()

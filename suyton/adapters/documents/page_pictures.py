@@ -1,0 +1,130 @@
+"""Page previews of PDFs: a PNG image and the text of each page.
+
+PDFium runs in the calling process, so the service may pass only PDFs that it rendered itself. For
+untrusted uploads, see ``uploads/leafing.py``.
+"""
+
+import threading
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+from dataclasses import dataclass
+from functools import lru_cache
+from hashlib import sha256
+from io import BytesIO
+from typing import Any
+
+import pypdfium2
+from PIL import Image
+
+from suyton.adapters.documents.box import Box
+from suyton.domain.errors import DocumentDamaged
+
+DOTS_PER_POINT = 2
+"""Sharp on a 2x display."""
+COLOURS = 32
+"""Enough for text, a seal and a signature, at a third of the file size."""
+EDGE = 28
+"""The margin left around the content, in points (one centimetre)."""
+PAPERS_KEPT = 64
+NEARLY_WHITE = 250
+"""Grey levels above this (of 255) are invisible on paper."""
+
+_ONE_AT_A_TIME = threading.Lock()
+"""PDFium is not thread-safe."""
+
+
+@dataclass(frozen=True)
+class PageWords:
+    """The text of one page, with one line per paragraph, and the page's size in points."""
+
+    text: str
+    width: int
+    height: int
+
+
+@lru_cache(PAPERS_KEPT)
+def words(pdf: bytes, most: int | None = None) -> tuple[PageWords, ...]:
+    """Extract the text of all pages, or of the first ``most``, for screen readers."""
+    with _open_pdf(pdf) as document:
+        return tuple(_words(_flat(document, number)) for number in range(len(document))[:most])
+
+
+@lru_cache(PAPERS_KEPT)
+def picture(pdf: bytes, page: int) -> bytes | None:
+    """Render a page (counted from 1) as PNG, or return None if there is no such page."""
+    with _open_pdf(pdf) as document:
+        if not 1 <= page <= len(document):
+            return None
+        image: Image.Image = _flat(document, page - 1).render(scale=DOTS_PER_POINT).to_pil()
+    png = BytesIO()
+    quantized = image.convert("RGB").quantize(COLOURS, method=Image.Quantize.FASTOCTREE)
+    quantized.save(png, "PNG")
+    return png.getvalue()
+
+
+def is_blank(pdf: bytes, page: int, box: Box, besides: Box | None = None) -> bool:
+    """Return whether ``box`` is blank, ignoring the area ``besides``. Pages count from 0."""
+    with _open_pdf(pdf) as document:
+        height = document[page].get_height()
+        image: Image.Image = document[page].render(scale=DOTS_PER_POINT, grayscale=True).to_pil()
+
+    def to_pixels(box: Box) -> tuple[int, int, int, int]:
+        sides = box.left, height - box.top, box.right, height - box.bottom
+        left, top, right, bottom = (max(0, round(side * DOTS_PER_POINT)) for side in sides)
+        return left, top, right, bottom
+
+    if besides is not None:
+        image.paste(255, to_pixels(besides))
+    return min(image.crop(to_pixels(box)).tobytes(), default=255) > NEARLY_WHITE
+
+
+def can_open(pdf: bytes) -> bool:
+    """Return whether PDFium can open the file and finds a page in it."""
+    try:
+        with _open_pdf(pdf) as document:
+            return len(document) > 0
+    except DocumentDamaged:
+        return False
+
+
+@contextmanager
+def _open_pdf(pdf: bytes) -> Iterator[Any]:
+    """Open a PDF under the PDFium lock. Raises DocumentDamaged if it is not a PDF."""
+    with _ONE_AT_A_TIME:
+        try:
+            document = pypdfium2.PdfDocument(pdf)
+        except pypdfium2.PdfiumError as fault:
+            raise DocumentDamaged(sha256=sha256(pdf).hexdigest()) from fault
+        try:
+            document.init_forms()
+            yield document
+        finally:
+            document.close()
+
+
+def _flat(document: Any, number: int) -> Any:
+    """Return the page with its form fields flattened and its margins cropped.
+
+    Flattening shows the number, date and signatures; cropping makes the text as large as possible.
+    """
+    if document.formenv:
+        with closing(document[number]) as page:
+            page.flatten()
+    with closing(document[number]) as page:
+        bounds = [one.get_bounds() for one in page.get_objects(max_depth=1)] or [
+            page.get_mediabox()
+        ]
+        left, bottom, right, top = page.get_mediabox()
+        page.set_cropbox(
+            max(left, min(one[0] for one in bounds) - EDGE),
+            max(bottom, min(one[1] for one in bounds) - EDGE),
+            min(right, max(one[2] for one in bounds) + EDGE),
+            min(top, max(one[3] for one in bounds) + EDGE),
+        )
+    return document[number]
+
+
+def _words(page: Any) -> PageWords:
+    # A wrapped line ends with a space, so join it to the next.
+    lines = page.get_textpage().get_text_range().replace("\r\n", "\n").replace(" \n", " ")
+    return PageWords(lines.strip(), round(page.get_width()), round(page.get_height()))

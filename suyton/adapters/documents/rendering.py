@@ -1,0 +1,175 @@
+"""Renders papers to PDF with Typst, from one template per kind and JSON content."""
+
+import json
+import re
+import threading
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from datetime import datetime
+from functools import lru_cache
+from pathlib import Path
+from typing import Any
+
+import segno
+import typst
+
+from suyton.adapters.documents.faces import faces
+from suyton.adapters.documents.paper_text import printable
+from suyton.adapters.documents.templates_folder import TemplatesFolder
+from suyton.domain.calendar import HANOI
+from suyton.domain.documents import DocumentKind
+from suyton.domain.errors import DomainError, NameHasLineBreak, SignUnprintable, TemplateFailed
+
+Content = Mapping[str, object]
+"""A paper's JSON-serializable data: strings, integers, lists and mappings."""
+
+
+@dataclass(frozen=True)
+class Place:
+    """A rectangle on a page: pages from 1, millimetres from the page's left and top edge."""
+
+    page: int
+    left: float
+    top: float
+    width: float
+    height: float
+
+
+@dataclass(frozen=True)
+class Rendered:
+    """A rendered PDF and the positions of its form fields, by name."""
+
+    pdf: bytes
+    places: Mapping[str, Place] = field(default_factory=dict)
+
+
+BLANK, SIGNS = "blank.typ", "signs.typ"
+BLANKS_AFTER_EACH = 4
+"""Blank pages compiled after each paper, to evict Typst's cache sooner.
+
+Typst caches results for ten compilations, which is 250 MB for ten lists of 400 names. A blank page
+counts as one and takes 0.1 ms. Four of them halve the memory and do not slow the next paper
+(measured with ``python -m bench papers``).
+"""
+
+DRAWN_KEPT = 32
+"""Size of the cache of rendered papers. A preview requests the paper once per page."""
+
+STANDARDS: list[Any] = ["a-2a", "ua-1"]
+"""PDF/A for archiving (ISO 19005-2, level A) and PDF/UA for screen readers (ISO 14289-1)."""
+
+_EVERY_FACE_HAS = re.compile(
+    r"[ \t\r\n!-~\u00a0-\u017f\u01a0\u01a1\u01af\u01b0\u1ea0-\u1ef9–—‘’“”…•]*"
+)
+"""Ordinary Vietnamese text, which every font covers. Only other text needs a trial render."""
+
+_FAULT = re.compile(r"^error: (?P<problem>.+?)\n\s*┌─ (?P<file>.+?):(?P<line>\d+):\d+", re.M | re.S)
+
+_WITHOUT_SHAPE = re.compile(r'the text `"(?P<sign>.+)"` could not be displayed')
+
+
+class TypstRenderer:
+    """Renders papers from Typst templates. Thread-safe: a lock serializes rendering.
+
+    ``system_fonts`` allows Times New Roman where it is installed. Without it, every machine renders
+    identically with the bundled font.
+    """
+
+    def __init__(self, province_dir: Path | None = None, *, system_fonts: bool = True) -> None:
+        """Load templates and fonts. Raises TemplateFailed if ``province_dir`` is unusable."""
+        self._folder = TemplatesFolder(province_dir)
+        self._faces = faces(self._folder.font_dirs, system_fonts=system_fonts)
+        no_faces = typst.Fonts(include_system_fonts=False, include_embedded_fonts=False)
+        self._blank = typst.Compiler(
+            self._folder.root / BLANK, root=self._folder.root, font_paths=no_faces
+        )
+        self._signs = typst.Compiler(
+            self._folder.root / SIGNS, root=self._folder.root, font_paths=self._faces
+        )
+        self._compilers: dict[DocumentKind, typst.Compiler] = {}
+        self._one_at_a_time = threading.Lock()
+        self._drawn = lru_cache(DRAWN_KEPT)(self._draw)
+
+    def is_own(self, kind: DocumentKind) -> bool:
+        """Return whether the operator's folder overrides the template of this kind."""
+        return self._folder.has_own(kind)
+
+    def render(self, kind: DocumentKind, content: Content, at: datetime) -> Rendered:
+        """Render a paper as PDF/A. The same kind, content and time give the same bytes.
+
+        Raises:
+            TemplateFailed: the template has an error; names the template, line and field.
+            SignUnprintable: no available font has one of the text's characters.
+        """
+        return self._drawn(kind, _json_of(content), at)
+
+    def check_signs(self, text: str) -> None:
+        """Raise SignUnprintable if no available font has one of the text's characters."""
+        if _EVERY_FACE_HAS.fullmatch(text):
+            return
+        content_json = _json_of({"title": SIGNS, "text": text})
+        with self._one_at_a_time:
+            try:
+                self._signs.compile(
+                    format="pdf", sys_inputs={"content": content_json}, pdf_standards=STANDARDS
+                )
+            except typst.TypstError as error:
+                raise _failure(SIGNS, error) from error
+
+    def check_name(self, name: str) -> None:
+        """Check that a name prints on one line. Raises NameHasLineBreak, SignUnprintable."""
+        if "".join(name.splitlines()) != name:
+            raise NameHasLineBreak()
+        self.check_signs(name)
+
+    def _draw(self, kind: DocumentKind, content_json: str, at: datetime) -> Rendered:
+        with self._one_at_a_time:
+            compiler = self._compiler(kind)
+            try:
+                pdf = compiler.compile(
+                    format="pdf",
+                    sys_inputs={"content": content_json},
+                    pdf_standards=STANDARDS,
+                    timestamp=at.astimezone(HANOI).replace(microsecond=0),
+                )
+                places = json.loads(compiler.query("<place>", field="value"))
+            except typst.TypstError as error:
+                raise _failure(f"{kind.value}.typ", error) from error
+            finally:
+                self._forget()
+        assert isinstance(pdf, bytes)  # noqa: S101 (no output was named, and a PDF is one file)
+        # Later revisions must start after a newline (ISO 19005-2, 6.1.9).
+        return Rendered(pdf + b"\n", {place.pop("name"): Place(**place) for place in places})
+
+    def _forget(self) -> None:
+        for _ in range(BLANKS_AFTER_EACH):
+            self._blank.compile(format="svg")
+
+    def _compiler(self, kind: DocumentKind) -> typst.Compiler:
+        if kind not in self._compilers:
+            self._compilers[kind] = typst.Compiler(
+                self._folder.template(kind), root=self._folder.root, font_paths=self._faces
+            )
+        return self._compilers[kind]
+
+
+def _json_of(content: Content) -> str:
+    """Serialize the cleaned content, adding a QR code (ISO/IEC 18004) of the verification URL."""
+    verification = content.get("verification")
+    if isinstance(verification, dict):
+        url = str(verification.get("qr_url", verification["address"]))
+        picture = segno.make(url, error="m", micro=False).svg_inline(border=0)
+        content = {**content, "verification": {**verification, "picture": picture}}
+    return json.dumps(printable(content), ensure_ascii=False)
+
+
+def _failure(template: str, error: typst.TypstError) -> DomainError:
+    """Convert a Typst error to TemplateFailed, or to SignUnprintable for a missing glyph."""
+    if unprintable := _WITHOUT_SHAPE.search(error.message):
+        return SignUnprintable(sign=unprintable["sign"])
+    found = _FAULT.search(error.diagnostic)
+    if found is None:
+        return TemplateFailed(template=template, line=0, problem=error.message)
+    return TemplateFailed(
+        template=Path(found["file"]).name, line=found["line"], problem=found["problem"]
+    )

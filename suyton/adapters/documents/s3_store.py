@@ -1,0 +1,125 @@
+"""Stores documents by SHA-256 in an S3-compatible bucket."""
+
+import tempfile
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import IO, BinaryIO, cast
+from urllib.parse import urlsplit
+
+import boto3
+from boto3.exceptions import Boto3Error
+from botocore.config import Config
+from botocore.exceptions import BotoCoreError, ClientError
+from s3transfer.exceptions import RetriesExceededError
+
+from suyton.adapters.documents.store import copy_and_sum, is_sha256, sum_of
+from suyton.domain.documents import DocumentReference, clean_name
+from suyton.domain.errors import DocumentDamaged, DocumentMissing, StoreAway
+
+IN_MEMORY_BYTES = 1024 * 1024
+"""Larger files are spooled to disk while they are hashed."""
+
+MISSING = frozenset({"404", "NoSuchKey", "NotFound"})
+AWAY = (BotoCoreError, Boto3Error, RetriesExceededError)
+"""Errors that mean the bucket is unreachable or the transfer was interrupted."""
+
+CLIENT = Config(
+    connect_timeout=5,
+    read_timeout=30,
+    retries={"max_attempts": 4, "mode": "standard"},
+    # Some S3-compatible services reject boto3's checksums. The key is a hash, and `open` verifies
+    # it.
+    request_checksum_calculation="when_required",
+    response_checksum_validation="when_required",
+)
+
+
+class S3Store:
+    """Implements the DocumentStore port on a bucket. S3 never exposes a partial object."""
+
+    def __init__(self, url: str, limit_mb: int, *, endpoint: str = "", region: str = "") -> None:
+        """Create a client for ``url`` (``s3://bucket/prefix``), at ``endpoint`` if not on AWS.
+
+        boto3 finds the credentials itself (environment, file or role); they are not in our
+        settings.
+        """
+        parts = urlsplit(url)
+        self._bucket = parts.netloc
+        self._prefix = parts.path.strip("/")
+        self._limit_mb = limit_mb
+        self._client = boto3.client(
+            "s3", endpoint_url=endpoint or None, region_name=region or None, config=CLIENT
+        )
+
+    def put(self, content: BinaryIO, media_type: str, name: str, kind: str) -> DocumentReference:
+        """Store a stream under its hash. Storing the same bytes again repairs a damaged object.
+
+        Raises:
+            FileTooLarge: the stream exceeds the limit; nothing was sent.
+            StoreAway: the bucket is unavailable; retrying is safe.
+        """
+        with tempfile.SpooledTemporaryFile(IN_MEMORY_BYTES) as spooled:
+            sha256, size = copy_and_sum(content, spooled, self._limit_mb)
+            spooled.seek(0)
+            try:
+                self._client.upload_fileobj(
+                    spooled,
+                    self._bucket,
+                    self._key(sha256),
+                    ExtraArgs={"ContentType": media_type},
+                )
+            except (*AWAY, ClientError) as fault:
+                raise StoreAway() from fault
+        return DocumentReference(sha256, size, media_type, clean_name(name), kind)
+
+    def open(self, sha256: str) -> BinaryIO:
+        """Download a document and verify its hash before returning it.
+
+        Raises DocumentMissing, DocumentDamaged, StoreAway.
+        """
+        spooled: IO[bytes] = tempfile.SpooledTemporaryFile(IN_MEMORY_BYTES)  # noqa: SIM115 (it is given on)
+        try:
+            with _asking_for(sha256):
+                self._client.download_fileobj(self._bucket, self._key(sha256), spooled)
+            if sum_of(spooled) != sha256:
+                raise DocumentDamaged(sha256=sha256)
+        except BaseException:
+            spooled.close()
+            raise
+        spooled.seek(0)
+        return cast(BinaryIO, spooled)
+
+    def has(self, sha256: str) -> bool:
+        """Return whether a document is stored. Raises StoreAway."""
+        try:
+            with _asking_for(sha256):
+                self._client.head_object(Bucket=self._bucket, Key=self._key(sha256))
+        except DocumentMissing:
+            return False
+        return True
+
+    def remove(self, sha256: str) -> None:
+        """Delete a document if it exists. Raises StoreAway."""
+        try:
+            self._client.delete_object(Bucket=self._bucket, Key=self._key(sha256))
+        except (ClientError, *AWAY) as fault:
+            raise StoreAway() from fault
+
+    def _key(self, sha256: str) -> str:
+        own = f"{sha256[:2]}/{sha256}"
+        return f"{self._prefix}/{own}" if self._prefix else own
+
+
+@contextmanager
+def _asking_for(sha256: str) -> Iterator[None]:
+    """Convert an invalid hash or a boto3 error to DocumentMissing or StoreAway."""
+    if not is_sha256(sha256):
+        raise DocumentMissing(sha256=sha256)
+    try:
+        yield
+    except ClientError as fault:
+        if fault.response.get("Error", {}).get("Code") in MISSING:
+            raise DocumentMissing(sha256=sha256) from None
+        raise StoreAway() from fault
+    except AWAY as fault:
+        raise StoreAway() from fault

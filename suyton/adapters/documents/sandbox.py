@@ -1,0 +1,74 @@
+"""Runs parsers of untrusted files in a subprocess with time and memory limits.
+
+A crafted PDF can take hours or gigabytes. Then only the subprocess is killed, not the service.
+"""
+
+import os
+import resource
+import subprocess
+import sys
+import threading
+from pathlib import Path
+
+from suyton.domain.errors import CheckerBusy, FileTooHard
+
+SECONDS = 20
+MEMORY_MB = 1024
+AT_ONCE = 2
+"""Concurrent subprocesses. Each uses a CPU, so more would only slow one another down."""
+MOST_WAITING = 10
+"""Maximum queue length. Each waiting caller blocks one of the service's forty threads."""
+
+
+class ConfinedProcess:
+    """Runs a module of this package on an untrusted file, in a sandboxed subprocess."""
+
+    def __init__(self, *, seconds: int = SECONDS) -> None:
+        self._seconds = seconds
+        self._places = threading.BoundedSemaphore(AT_ONCE)
+        self._inside = threading.BoundedSemaphore(AT_ONCE + MOST_WAITING)
+
+    def run(self, module: str, *arguments: str, given: bytes = b"") -> bytes:
+        """Run ``module`` with ``given`` as its stdin, and return its stdout.
+
+        The module must call :func:`confine` first.
+
+        Raises:
+            FileTooHard: the subprocess failed, or exceeded its time or memory limit.
+            CheckerBusy: the queue is full, or no slot became free in time.
+        """
+        if not self._inside.acquire(blocking=False):
+            raise CheckerBusy()
+        try:
+            return self._run(module, *arguments, given=given)
+        finally:
+            self._inside.release()
+
+    def _run(self, module: str, *arguments: str, given: bytes) -> bytes:
+        if not self._places.acquire(timeout=self._seconds):
+            raise CheckerBusy()
+        limits = str(self._seconds), str(MEMORY_MB)
+        try:
+            return subprocess.run(  # noqa: S603 (our own module; what it is told is ours too)
+                [sys.executable, "-m", module, *limits, *arguments],
+                input=given,
+                capture_output=True,
+                check=True,
+                timeout=self._seconds,
+                cwd=Path(__file__).parents[3],
+                env={"PATH": os.environ.get("PATH", "")},
+            ).stdout
+        except subprocess.SubprocessError as fault:
+            raise FileTooHard() from fault
+        finally:
+            self._places.release()
+
+
+def confine() -> list[str]:
+    """Apply the resource limits from the command line, and return the other arguments."""
+    seconds, memory_mb, *arguments = sys.argv[1:]
+    memory = int(memory_mb) * 1024 * 1024
+    resource.setrlimit(resource.RLIMIT_AS, (memory, memory))
+    resource.setrlimit(resource.RLIMIT_CPU, (int(seconds), int(seconds)))
+    resource.setrlimit(resource.RLIMIT_FSIZE, (0, 0))
+    return arguments

@@ -1,0 +1,70 @@
+"""Validates a certificate's path and binds it to its holder, for pages, the API and the CLI."""
+
+import asyncio
+from contextlib import suppress
+from datetime import UTC, datetime
+
+from suyton.adapters.documents.signing.certificates import (
+    dump_certificates,
+    load_certificates,
+    make_untrusted,
+    require_good,
+)
+from suyton.adapters.documents.signing.fetching import RevocationFetcher
+from suyton.adapters.documents.signing.trust import TrustFolder
+from suyton.domain.audit import Receipt
+from suyton.domain.authority import Actor
+from suyton.domain.decision.certificates import BoundCertificate, bound_now, check_bindable
+from suyton.domain.errors import DomainError
+from suyton.domain.procedure import Act
+from suyton.ports import Certificates
+from suyton.ports.documents import RevocationStore
+
+
+class CertificateBinder:
+    def __init__(
+        self, trust: TrustFolder, certificates: Certificates, revocations: RevocationStore
+    ) -> None:
+        self._trust = trust
+        self._certificates = certificates
+        self._revocations = revocations
+        self._fetcher = RevocationFetcher(trust, revocations)
+
+    async def bind(
+        self, bound: BoundCertificate, content: bytes, actor: Actor, key: str
+    ) -> Receipt:
+        """Bind the certificate in the file ``content``, unless it could never sign.
+
+        A certificate that only lacks a trusted authority or a revocation list is bound;
+        :func:`find_problem` explains why it cannot sign yet.
+
+        Raises CertificateExpired, CertificateRevoked, CertificateUntrusted, and the errors of the
+        port's ``bind``.
+        """
+        at, file = bound.bound_at, dump_certificates(load_certificates(content))
+        bound_now(bound, Act(key, actor, at))  # Check permission before any network request.
+        known = await asyncio.to_thread(self._certificates.all_bound, bound.province_id)
+        # A repeated request gets its receipt, even if the certificate was revoked since.
+        if all(one.certificate != bound.certificate for one in known):
+            if bound.province_id in await asyncio.to_thread(self._revocations.fetching_provinces):
+                with suppress(ValueError, OSError):  # find_problem names an unreadable folder
+                    await self._fetcher.refresh([file])
+            problem = await asyncio.to_thread(find_problem, file, self._trust)
+            check_bindable(bound, problem)
+        return await asyncio.to_thread(self._certificates.bind, bound, actor, key, at, file)
+
+
+def find_problem(file: bytes, trust: TrustFolder) -> DomainError | None:
+    """Return the refusal that a signature with the certificate in ``file`` would get now."""
+    certificate, *others = load_certificates(file)
+    try:
+        trusted = trust.now()
+    except (ValueError, OSError):
+        return make_untrusted(certificate, "folder_unreadable", certificate.issuer)
+    try:
+        require_good(certificate, trusted, datetime.now(UTC), others)
+    except DomainError as problem:
+        return problem
+    except (ValueError, TypeError):  # a malformed extension
+        return make_untrusted(certificate, "path_invalid", certificate.issuer)
+    return None

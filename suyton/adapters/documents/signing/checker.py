@@ -1,0 +1,169 @@
+"""Verifies the signatures of PDFs: implements the SignatureChecker port.
+
+A certificate is validated as of the signing time, taken from a time stamp or else from the signer's
+clock. That clock can be set back, so the certificate of a new signature without a time stamp must
+also be valid now.
+"""
+
+import hashlib
+import logging
+from collections.abc import Callable
+from dataclasses import replace
+from datetime import UTC, datetime
+from io import BytesIO
+
+from pyhanko.pdf_utils.misc import PdfError
+from pyhanko.pdf_utils.reader import PdfFileReader
+from pyhanko.sign.validation import EmbeddedPdfSignature
+
+from suyton.adapters.documents.page_pictures import can_open
+from suyton.adapters.documents.signing.certificates import fingerprint_of, require_good
+from suyton.adapters.documents.signing.evidence import SignatureEvidence, SignedFile
+from suyton.adapters.documents.signing.number_fields import proof_in
+from suyton.adapters.documents.signing.one_added import the_one_added
+from suyton.adapters.documents.signing.trust import Trusted, TrustFolder, name_of
+from suyton.domain.decision.signing import Examination, SignatureFacts
+from suyton.domain.errors import DocumentAltered, DomainError, WeakDigest, WrongCertificate
+
+MOST_SIGNATURES = 30
+"""The limit per file. Each takes up to a second to verify, and a paper has two."""
+
+_log = logging.getLogger(__name__)
+
+
+def _now() -> datetime:
+    return datetime.now(UTC)
+
+
+class PadesChecker:
+    """Verifies PAdES signatures. Do not call it from an event loop: it runs its own."""
+
+    def __init__(self, trust: TrustFolder, clock: Callable[[], datetime] = _now) -> None:
+        self._trust = trust
+        self._clock = clock
+
+    def check_added(
+        self, before: bytes, after: bytes, field_name: str, fingerprints: tuple[str, ...]
+    ) -> SignatureFacts:
+        """Verify and return the one signature that ``after`` adds to ``before``; see the port."""
+        trusted = self._trust.now()
+        try:
+            file, signature = the_one_added(before, after, field_name)
+            evidence = file.evidence(signature, trusted)
+        except DomainError:
+            raise
+        except Exception as error:
+            # A crafted file can make the parser raise anything. It is then not the prepared file.
+            _log.info("a file offered as signed cannot be read: %s", type(error).__name__)
+            raise DocumentAltered() from None
+        _require_sound(evidence)
+        # Bytes after the last signature are not displayed, but they are not part of the paper.
+        if not file.is_whole():
+            raise DocumentAltered()
+        if fingerprint_of(evidence.certificate) not in fingerprints:
+            raise WrongCertificate(subject=name_of(evidence.certificate.subject))
+        now = self._clock()
+        _require_good(evidence, trusted, evidence.signed_at or now)
+        if not evidence.stamped:
+            _require_good(evidence, trusted, now)
+        # Never accept a file that the public verification would reject.
+        found = self.examine(after)
+        if not found.whole or any(one.fault == DocumentAltered.code for one in found.signatures):
+            raise DocumentAltered()
+        found.check_signatures()
+        return _facts(evidence, fault="")
+
+    def examine(self, pdf: bytes) -> Examination:
+        """Report the verification results of every signature; see the port."""
+        sha256 = hashlib.sha256(pdf).hexdigest()
+        try:
+            file = SignedFile(pdf, PdfFileReader(BytesIO(pdf)))
+            signatures = file.signatures
+            if len(signatures) > MOST_SIGNATURES:
+                return Examination(sha256, readable=False)
+            found = tuple(self._examined(file, one) for one in signatures)
+            whole, proof = file.is_whole(), proof_in(file.reader) if found else ""
+            return Examination(sha256, True, found, whole, proof)
+        except Exception as error:
+            # The input is untrusted, so a broken file is a result, not an error.
+            _log.info("a file cannot be examined: %s", type(error).__name__)
+            return Examination(sha256, readable=_is_unsigned_pdf(pdf))
+
+    def _examined(self, file: SignedFile, signature: EmbeddedPdfSignature) -> SignatureFacts:
+        trusted = self._trust.now()
+        try:
+            evidence = file.evidence(signature, trusted)
+        except (PdfError, ValueError, TypeError, KeyError):
+            return _unreadable(signature.field_name)
+        error_code = distrust = _distrust(evidence, trusted)
+        try:
+            _require_sound(evidence)
+        except DomainError as error:
+            error_code = error.code
+        return replace(
+            _facts(evidence, distrust, fault=error_code), sha256=file.sum_with(signature)
+        )
+
+
+def _require_sound(evidence: SignatureEvidence) -> None:
+    """Raise unless the signature is valid and covers this file. Trust is not checked."""
+    if evidence.weak_digest:
+        raise WeakDigest(algorithm=evidence.weak_digest)
+    if not (evidence.intact and evidence.valid and evidence.covers_file):
+        raise DocumentAltered()
+
+
+def _distrust(evidence: SignatureEvidence, trusted: Trusted) -> str:
+    """Return the error code for why the certificate is untrusted, or "" if it is trusted."""
+    if evidence.signed_at is None:
+        return DocumentAltered.code
+    try:
+        _require_good(evidence, trusted, evidence.signed_at)
+    except DomainError as error:
+        return error.code
+    return ""
+
+
+def _require_good(evidence: SignatureEvidence, trusted: Trusted, at: datetime) -> None:
+    require_good(evidence.certificate, trusted, at, evidence.others, evidence.crls)
+
+
+def _facts(evidence: SignatureEvidence, distrust: str = "", *, fault: str) -> SignatureFacts:
+    return SignatureFacts(
+        field=evidence.field,
+        subject=name_of(evidence.certificate.subject),
+        fingerprint=fingerprint_of(evidence.certificate),
+        intact=evidence.intact,
+        valid=evidence.valid and not evidence.weak_digest,
+        trusted=not distrust,
+        covers_file=evidence.covers_file,
+        signed_at=evidence.signed_at,
+        time_attested=evidence.stamped,
+        level=evidence.level,
+        fault=fault,
+    )
+
+
+def _is_unsigned_pdf(pdf: bytes) -> bool:
+    """Return whether a PDF viewer can open the file and it has no signature.
+
+    Scanners write files that the strict parser for signatures rejects.
+    """
+    return b"/ByteRange" not in pdf and can_open(pdf)
+
+
+def _unreadable(field: str) -> SignatureFacts:
+    """Return the results for a signature that is too broken to identify its signer."""
+    return SignatureFacts(
+        field,
+        subject="",
+        fingerprint="",
+        intact=False,
+        valid=False,
+        trusted=False,
+        covers_file=False,
+        signed_at=None,
+        time_attested=False,
+        level="B-B",
+        fault=DocumentAltered.code,
+    )

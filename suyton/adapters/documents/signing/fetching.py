@@ -1,0 +1,234 @@
+"""Fetches, verifies and stores revocation lists (CRLs) and OCSP responses (RFC 6960).
+
+Only this module fetches revocation data, and only from URLs in certificates that an administrator
+entered and that chain to a trusted root. Signature verification reads the stored results.
+"""
+
+import asyncio
+import logging
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from datetime import UTC, datetime
+from hashlib import sha256
+
+import httpx
+from asn1crypto import ocsp, x509
+from cryptography.exceptions import InvalidSignature
+from pyhanko_certvalidator.errors import OCSPValidationError, RevokedError
+from pyhanko_certvalidator.fetchers.common_utils import format_ocsp_request
+from pyhanko_certvalidator.path import ValidationPath
+from pyhanko_certvalidator.policy_decl import FRESHNESS_FALLBACK_VALIDITY_DEFAULT
+from pyhanko_certvalidator.revinfo.validate_ocsp import verify_ocsp_response
+
+from suyton.adapters.documents.signing.certificates import (
+    find_paths,
+    fingerprint_of,
+    load_certificates,
+)
+from suyton.adapters.documents.signing.revocation_lists import read_list
+from suyton.adapters.documents.signing.trust import (
+    SignatureVerifier,
+    Trusted,
+    TrustFolder,
+    name_of,
+    split_ders,
+)
+from suyton.domain.decision.revocation import FetchFailure, RevocationSource, SourceKind
+from suyton.domain.errors import CertificateUntrusted
+from suyton.ports.documents import RevocationStore
+
+TIMEOUT_SECONDS = {SourceKind.CRL: 30.0, SourceKind.OCSP: 10.0}
+"""For the whole answer, however slowly it arrives."""
+MAX_BYTES = {SourceKind.CRL: 20 * 2**20, SourceKind.OCSP: 2**16}
+MAX_PARALLEL = 8
+
+_log = logging.getLogger("suyton.revocations")
+
+
+class _FetchFailed(Exception):
+    def __init__(self, failure: FetchFailure, http_status: int | None = None) -> None:
+        self.failure, self.http_status = failure, http_status
+
+
+@dataclass(frozen=True)
+class _Target:
+    """A source, with the certificate that names it."""
+
+    source: RevocationSource
+    certificate: x509.Certificate
+    issuer: x509.Certificate
+    path: ValidationPath
+
+
+class RevocationFetcher:
+    """Fetches revocation data. Running in several processes at worst repeats a request."""
+
+    def __init__(self, trust: TrustFolder, store: RevocationStore) -> None:
+        self._trust = trust
+        self._store = store
+
+    async def refresh(self, files: Iterable[bytes], *, everything: bool = False) -> None:
+        """Fetch revocation data for the entered authorities and the certificates in ``files``.
+
+        Only sources that are due are fetched, unless ``everything`` is set. A failure is stored
+        with its source, not raised.
+        """
+        trusted = await asyncio.to_thread(self._trust.now)
+        now = datetime.now(UTC)
+        chains = [*([one] for one in trusted.intermediates), *map(load_certificates, files)]
+        targets: dict[str, _Target] = {}
+        for certificate, *others in chains:
+            with suppress(CertificateUntrusted, ValueError, TypeError):
+                paths = await find_paths(certificate, trusted, now, others)
+                targets |= {one.source.id: one for one in _list_targets(paths[0])}
+        known = {one.id: one for one in await asyncio.to_thread(self._store.sources)}
+        slots = asyncio.Semaphore(MAX_PARALLEL)
+
+        async def refresh_if_due(target: _Target) -> None:
+            source = known.get(target.source.id, target.source)
+            if everything or source.is_due(now):
+                async with slots:
+                    await self._refresh_one(replace(target, source=source), trusted)
+
+        await asyncio.gather(*map(refresh_if_due, targets.values()))
+
+    async def _refresh_one(self, target: _Target, trusted: Trusted) -> None:
+        try:
+            verified, content = await _fetch(target, trusted)
+        except _FetchFailed as error:
+            _log.warning("revocations.failed %s %s", target.source.address, error.failure)
+            failed = replace(
+                target.source,
+                tried_at=datetime.now(UTC),
+                failure=error.failure,
+                http_status=error.http_status,
+            )
+            await asyncio.to_thread(self._store.save_failure, failed)
+        else:
+            await asyncio.to_thread(self._store.save_answer, verified, content)
+
+
+def _list_targets(path: ValidationPath) -> Iterator[_Target]:
+    issuer, *chain = path.iter_certs(include_root=True)
+    for certificate in chain:
+        for source in _list_sources(certificate, issuer):
+            if source.address.lower().startswith(("http://", "https://")):
+                yield _Target(source, certificate, issuer, path)
+        issuer = certificate
+
+
+def _list_sources(
+    certificate: x509.Certificate, issuer: x509.Certificate
+) -> Iterator[RevocationSource]:
+    authority, fingerprint = name_of(issuer.subject), fingerprint_of(certificate)
+    for point in (*certificate.crl_distribution_points, *certificate.delta_crl_distribution_points):
+        for name in point["distribution_point"].chosen:
+            if name.name == "uniform_resource_identifier":
+                id_ = _make_id(SourceKind.CRL, name.native, fingerprint_of(issuer))
+                yield RevocationSource(id_, SourceKind.CRL, name.native, authority)
+    for address in certificate.ocsp_urls:
+        id_, subject = _make_id(SourceKind.OCSP, address, fingerprint), name_of(certificate.subject)
+        yield RevocationSource(id_, SourceKind.OCSP, address, authority, subject, fingerprint)
+
+
+def _make_id(*parts: str) -> str:
+    return sha256(" ".join(parts).encode()).hexdigest()
+
+
+async def _fetch(target: _Target, trusted: Trusted) -> tuple[RevocationSource, bytes]:
+    """Return the source with its new, verified answer, and the answer as DER."""
+    before = target.source
+    try:
+        if before.kind is SourceKind.CRL:
+            content = split_ders(await _download(before))[0]
+            found = await asyncio.to_thread(_verify_list, target, content)
+        else:
+            authority = target.path.find_issuing_authority(target.certificate)
+            request = format_ocsp_request(
+                target.certificate, authority, certid_hash_algo="sha1", request_nonces=False
+            )
+            content = await _download(before, request.dump())
+            found = await _verify_answer(target, content, trusted)
+    except (ValueError, TypeError, LookupError):
+        raise _FetchFailed(FetchFailure.UNREADABLE) from None
+    if before.issued_at and found.issued_at and found.issued_at < before.issued_at:
+        raise _FetchFailed(FetchFailure.OUTDATED)  # an old answer must not undo a revocation
+    now, digest = datetime.now(UTC), sha256(content).hexdigest()
+    done = replace(found, tried_at=now, succeeded_at=now, failure=None, http_status=None)
+    return replace(done, sha256=digest), content
+
+
+async def _download(source: RevocationSource, ocsp_request: bytes | None = None) -> bytes:
+    """Download from the source's own URL, without following redirects or decompressing."""
+    method, headers = "GET", {"Accept-Encoding": "identity"}
+    if ocsp_request is not None:
+        method, headers = "POST", headers | {"Content-Type": "application/ocsp-request"}
+    content = bytearray()
+    try:
+        async with (
+            asyncio.timeout(TIMEOUT_SECONDS[source.kind]),
+            httpx.AsyncClient(timeout=None) as client,  # noqa: S113 (the line above limits it)
+            client.stream(method, source.address, headers=headers, content=ocsp_request) as answer,
+        ):
+            if answer.status_code != httpx.codes.OK:
+                raise _FetchFailed(FetchFailure.HTTP_STATUS, answer.status_code)
+            async for chunk in answer.aiter_raw():
+                content += chunk
+                if len(content) > MAX_BYTES[source.kind]:
+                    raise _FetchFailed(FetchFailure.TOO_LARGE)
+    except TimeoutError:
+        raise _FetchFailed(FetchFailure.TIMEOUT) from None
+    except (httpx.HTTPError, httpx.InvalidURL):
+        raise _FetchFailed(FetchFailure.UNREACHABLE) from None
+    return bytes(content)
+
+
+def _verify_list(target: _Target, content: bytes) -> RevocationSource:
+    found = read_list(content)
+    whole, key = found.load(), target.issuer.public_key
+    try:
+        SignatureVerifier().validate_signature(
+            whole.signature, found.signed_bytes, key, whole["signature_algorithm"]
+        )
+    except InvalidSignature:
+        raise _FetchFailed(FetchFailure.NOT_SIGNED) from None
+    valid_to = _require_current(found.this_update, found.next_update)
+    return replace(target.source, issued_at=found.this_update, valid_to=valid_to)
+
+
+async def _verify_answer(target: _Target, content: bytes, trusted: Trusted) -> RevocationSource:
+    """Verify now: a responder's certificate is short-lived, and may be newer than a signature."""
+    response = ocsp.OCSPResponse.load(content, strict=True)
+    if response["response_status"].native != "successful":
+        raise _FetchFailed(FetchFailure.NO_STATUS)
+    basic = response.basic_ocsp_response
+    (answer,) = basic["tbs_response_data"]["responses"]
+    status = answer["cert_status"]
+    if status.name == "unknown":
+        raise _FetchFailed(FetchFailure.NO_STATUS)
+    issued_at = answer["this_update"].native
+    valid_to = _require_current(issued_at, answer["next_update"].native)
+    # pyHanko recognizes the authority by serial number and signature, without comparing keys.
+    issuer = target.issuer
+    if any(
+        one.issuer_serial == issuer.issuer_serial and one.sha256 != issuer.sha256
+        for one in basic["certs"] or ()
+    ):
+        raise _FetchFailed(FetchFailure.NOT_SIGNED)
+    revoked_at = None
+    try:
+        context = trusted.ocsp_context(datetime.now(UTC), issuer, response)
+        await verify_ocsp_response(target.certificate, target.path, context)
+    except RevokedError as error:
+        revoked_at = error.revocation_dt
+    except OCSPValidationError:
+        raise _FetchFailed(FetchFailure.NOT_SIGNED) from None
+    return replace(target.source, issued_at=issued_at, valid_to=valid_to, revoked_at=revoked_at)
+
+
+def _require_current(this_update: datetime, next_update: datetime | None) -> datetime:
+    valid_to = next_update or this_update + FRESHNESS_FALLBACK_VALIDITY_DEFAULT
+    if valid_to < datetime.now(UTC):
+        raise _FetchFailed(FetchFailure.OUTDATED)
+    return valid_to

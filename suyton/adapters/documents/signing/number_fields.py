@@ -1,0 +1,205 @@
+"""PDF form fields for a paper's number and date, which are filled in after the person signs.
+
+Filling in an empty form field leaves a signature valid (ISO 32000-1, 12.7), so the number can be
+assigned between signature and seal (docs/why/documents-and-signatures.md). The seal's field locks
+all others. The person's field locks none: a lock that exempts only named fields would also forbid
+the field that a clerk's own software adds for the seal.
+"""
+
+from pyhanko.pdf_utils.generic import (
+    ArrayObject,
+    DictionaryObject,
+    FloatObject,
+    IndirectObject,
+    NameObject,
+    NumberObject,
+    TextStringObject,
+)
+from pyhanko.pdf_utils.reader import PdfFileReader
+from pyhanko.sign.fields import (
+    FieldMDPAction,
+    FieldMDPSpec,
+    SigFieldSpec,
+    append_signature_field,
+    enumerate_sig_fields,
+)
+
+from suyton.adapters.documents.rendering import Place, Rendered
+from suyton.adapters.documents.signing.appearance import Appearances, Size, into
+from suyton.adapters.documents.signing.field_tags import tag
+from suyton.adapters.documents.signing.revision import Revision
+from suyton.ports.documents import (
+    ANNEX_DATE,
+    ANNEX_NUMBER,
+    DATE,
+    NUMBER,
+    PROOF,
+    SEAL,
+    SIGNATURE,
+)
+
+POINTS_PER_MM = 72 / 25.4
+HAS_SIGNATURES, APPEND_ONLY = 1, 2
+"""Form flags (ISO 32000-1, 12.7.2): signatures exist, and the file may only be appended to."""
+
+PRINTED, READ_ONLY = 4, 1
+"""The annotation flag that PDF/A requires, and the field flag that prevents typing."""
+MANY_LINES = 1 << 12
+"""The multiline flag of a text field (ISO 32000-1, 12.7.4.3)."""
+
+FILLED_IN = (NUMBER, DATE, ANNEX_NUMBER, ANNEX_DATE, PROOF)
+"""The fields that get their value between signature and seal."""
+
+SPOKEN = {
+    NUMBER: "Số và ký hiệu văn bản",
+    DATE: "Địa danh và thời gian ban hành văn bản",
+    ANNEX_NUMBER: "Số và ký hiệu văn bản mà phụ lục kèm theo",
+    ANNEX_DATE: "Thời gian ban hành văn bản mà phụ lục kèm theo",
+    SIGNATURE: "Chữ ký số của người có thẩm quyền",
+    SEAL: "Chữ ký số của cơ quan, tổ chức",
+}
+"""Field labels for screen readers, as Decree 30, Annex I names these parts of a paper."""
+
+LOCKS: dict[str, FieldMDPSpec | None] = {SIGNATURE: None, SEAL: FieldMDPSpec(FieldMDPAction.ALL)}
+"""The prepared signature fields, and what a signature in each of them locks."""
+
+
+class NumberFields:
+    """Adds empty form fields to a paper, and fills in its number and date when it is issued."""
+
+    def __init__(self, appearances: Appearances) -> None:
+        self._appearances = appearances
+
+    def lay(self, paper: Rendered) -> bytes:
+        """Return the PDF with empty text fields and signature fields added."""
+        revision = Revision(paper.pdf)
+        form = DictionaryObject({NameObject("/Fields"): ArrayObject()})
+        form[NameObject("/DA")] = TextStringObject("/TiRo 13 Tf 0 g")
+        # Set the flags now, so that no signature has to modify the form.
+        form[NameObject("/SigFlags")] = NumberObject(HAS_SIGNATURES | APPEND_ONLY)
+        revision.root[NameObject("/AcroForm")] = revision.add_object(form)
+        revision.update_root()
+        for name, place in paper.places.items():
+            if name in LOCKS:
+                _lay_signature(revision, name, place)
+            else:
+                self._lay_text(revision, name, place)
+        _lay_proof(revision)
+        return revision.written()
+
+    def fill(self, signed: bytes, number: str, dated: str, proof: str = "") -> bytes:
+        """Fill in the number, date and proof in a new revision that keeps signatures valid.
+
+        ``number`` is like ``2051/QĐ-UBND``, and ``dated`` like ``Bắc Kạn, ngày 05 tháng 01 năm
+        2024``. Papers prepared before the transparency log existed have no field for ``proof``. The
+        same input gives the same bytes.
+        """
+        revision = Revision(signed)
+        day = dated.rpartition(", ")[2]
+        values = {NUMBER: number, DATE: dated, ANNEX_NUMBER: number, ANNEX_DATE: day}
+        if proof:
+            values[PROOF] = proof
+        for reference in revision.root["/AcroForm"]["/Fields"]:
+            field = reference.get_object()
+            text = values.get(str(field.get("/T")))
+            if text is not None:
+                field[NameObject("/V")] = TextStringObject(text)
+                if "/Rect" in field:
+                    self._show(revision, field, text)
+                revision.mark_update(reference)
+        return revision.written()
+
+    def _lay_text(self, revision: Revision, name: str, place: Place) -> None:
+        page, _ = revision.find_page_for_modification(place.page - 1)
+        field = DictionaryObject(
+            {
+                NameObject("/FT"): NameObject("/Tx"),
+                NameObject("/T"): TextStringObject(name),
+                NameObject("/TU"): TextStringObject(SPOKEN.get(name, name)),
+                NameObject("/Ff"): NumberObject(READ_ONLY),
+                NameObject("/DA"): TextStringObject("/TiRo 13 Tf 0 g"),
+                NameObject("/Type"): NameObject("/Annot"),
+                NameObject("/Subtype"): NameObject("/Widget"),
+                NameObject("/F"): NumberObject(PRINTED),
+                NameObject("/P"): page,
+                NameObject("/Rect"): ArrayObject(
+                    FloatObject(f"{side:.3f}") for side in box_of(revision, place)
+                ),
+            }
+        )
+        reference = revision.add_object(field)
+        self._show(revision, field, "")
+        revision.root["/AcroForm"]["/Fields"].append(reference)
+        revision.register_annotation(page, reference)
+        tag(revision, reference)
+
+    def _show(self, revision: Revision, field: DictionaryObject, text: str) -> None:
+        is_number = str(field["/T"]) == NUMBER
+        appearance = self._appearances.line(
+            text, size_of(field), italic=not is_number, side="left" if is_number else "center"
+        )
+        field[NameObject("/AP")] = DictionaryObject({NameObject("/N"): into(revision, appearance)})
+
+
+def _lay_proof(revision: Revision) -> None:
+    """Add the proof field without a widget, so that screen readers do not spell it out."""
+    field = DictionaryObject(
+        {
+            NameObject("/FT"): NameObject("/Tx"),
+            NameObject("/T"): TextStringObject(PROOF),
+            NameObject("/Ff"): NumberObject(READ_ONLY | MANY_LINES),
+        }
+    )
+    revision.root["/AcroForm"]["/Fields"].append(revision.add_object(field))
+
+
+def proof_in(reader: PdfFileReader) -> str:
+    """Return the transparency log proof stored in the PDF's form, or "" if there is none."""
+    for reference in reader.root["/AcroForm"]["/Fields"]:
+        field = reference.get_object()
+        if field.get("/T") == PROOF and "/V" in field:
+            return str(field["/V"])
+    return ""
+
+
+def _lay_signature(revision: Revision, name: str, place: Place) -> None:
+    spec = SigFieldSpec(
+        name,
+        on_page=place.page - 1,
+        box=box_of(revision, place),  # type: ignore[arg-type]  # fractions of a point are allowed
+        field_mdp_spec=LOCKS[name],
+        readable_field_name=SPOKEN[name],
+    )
+    append_signature_field(revision, spec)
+    (_, _, reference) = next(enumerate_sig_fields(revision, with_name=name))
+    reference.get_object()[NameObject("/F")] = NumberObject(PRINTED)
+    tag(revision, reference)
+
+
+def box_of(revision: Revision, place: Place) -> tuple[float, float, float, float]:
+    """Convert a position to PDF coordinates: points from the page's left and bottom edge."""
+    page, _ = revision.find_page_for_modification(place.page - 1)
+    left_edge, _, _, top_edge = (float(side) for side in _media_box(page))
+    left = left_edge + place.left * POINTS_PER_MM
+    top = top_edge - place.top * POINTS_PER_MM
+    return (
+        left,
+        top - place.height * POINTS_PER_MM,
+        left + place.width * POINTS_PER_MM,
+        top,
+    )
+
+
+def _media_box(page: IndirectObject) -> ArrayObject:
+    found = page.get_object()
+    while "/MediaBox" not in found:
+        found = found["/Parent"]
+    box = found["/MediaBox"]
+    assert isinstance(box, ArrayObject)  # noqa: S101 (ISO 32000-1, 7.7.3.3)
+    return box
+
+
+def size_of(field: DictionaryObject) -> Size:
+    """Return a field's width and height in millimetres."""
+    left, bottom, right, top = (float(side) for side in field["/Rect"])
+    return round((right - left) / POINTS_PER_MM, 2), round((top - bottom) / POINTS_PER_MM, 2)

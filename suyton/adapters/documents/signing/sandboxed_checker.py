@@ -1,0 +1,65 @@
+"""Verifies the signatures of an untrusted PDF in a sandboxed subprocess."""
+
+import pickle
+from collections.abc import Callable
+from io import BytesIO
+from pathlib import Path
+from typing import Any
+
+from asn1crypto.core import Asn1Value
+from pydantic import TypeAdapter
+
+from suyton.adapters.documents.laid_files import nothing_laid
+from suyton.adapters.documents.sandbox import SECONDS, ConfinedProcess
+from suyton.adapters.documents.signing.trust import Trusted, TrustFolder
+from suyton.domain.decision.signing import Examination
+from suyton.domain.errors import FileTooHard
+from suyton.ports.documents import RevocationStore
+
+EXAMINATION = TypeAdapter(Examination)
+
+
+class _DerPickler(pickle.Pickler):
+    """Writes ASN.1 values as DER: asn1crypto's objects do not work in another process."""
+
+    def reducer_override(self, obj: Any) -> Any:
+        return (type(obj).load, (obj.dump(),)) if isinstance(obj, Asn1Value) else NotImplemented
+
+
+class ConfinedExaminer:
+    def __init__(
+        self,
+        trust: Path | None,
+        laid: Callable[[], Path | None] = nothing_laid,
+        fetched: RevocationStore | None = None,
+        *,
+        seconds: int = SECONDS,
+    ) -> None:
+        """Take ``trust``, ``laid`` and ``fetched`` as :class:`TrustFolder` does."""
+        self._trust = TrustFolder(trust, laid, fetched)
+        self._pickled: tuple[Trusted, bytes] | None = None
+        self._confined = ConfinedProcess(seconds=seconds)
+
+    def examine(self, file: Path) -> Examination:
+        """Run :meth:`SignatureChecker.examine` in the subprocess.
+
+        Raises FileTooHard or CheckerBusy, as :meth:`ConfinedProcess.run` does.
+        """
+        module = "suyton.adapters.documents.signing.check_process"
+        found = self._confined.run(module, str(file), given=self._pickle_trust())
+        try:
+            return EXAMINATION.validate_json(found)
+        except ValueError as fault:
+            raise FileTooHard() from fault
+
+    def _pickle_trust(self) -> bytes:
+        """Serialize the parsed lists, so that the process need not parse them again."""
+        try:
+            trusted = self._trust.now()
+        except (ValueError, OSError):
+            trusted = Trusted()  # the service status names the unreadable file
+        if self._pickled is None or self._pickled[0] is not trusted:
+            out = BytesIO()
+            _DerPickler(out).dump(trusted)
+            self._pickled = trusted, out.getvalue()
+        return self._pickled[1]

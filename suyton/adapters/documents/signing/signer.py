@@ -1,0 +1,194 @@
+"""Signs PDFs according to PAdES (ETSI EN 319 142-1), with keys from the key ring."""
+
+import asyncio
+import secrets
+from collections.abc import Iterator
+from contextlib import contextmanager
+from datetime import datetime
+from enum import StrEnum
+from io import BytesIO
+
+from asn1crypto import x509
+from pyhanko.pdf_utils.generic import DictionaryObject, NameObject
+from pyhanko.pdf_utils.misc import PdfError
+from pyhanko.sign import Signer as Key
+from pyhanko.sign.fields import SigSeedSubFilter, enumerate_sig_fields
+from pyhanko.sign.signers import PdfSignatureMetadata, PdfSigner
+from pyhanko.sign.signers.pdf_byterange import BuildProps
+from pyhanko.sign.signers.pdf_cms import PdfCMSSignedAttributes
+from pyhanko.sign.signers.pdf_signer import DSSContentSettings, SigDSSPlacementPreference
+from pyhanko.sign.timestamps import TimeStamper
+from pyhanko.sign.timestamps.common_utils import TimestampRequestError
+from pyhanko.stamp import NoOpStampStyle
+
+from suyton.adapters.documents.signing.appearance import Appearances, into
+from suyton.adapters.documents.signing.certificates import (
+    belongs_to,
+    describe_certificate,
+    require_good,
+)
+from suyton.adapters.documents.signing.keys import KeyRing
+from suyton.adapters.documents.signing.number_fields import size_of
+from suyton.adapters.documents.signing.revision import Revision
+from suyton.adapters.documents.signing.revocation import require_unrevoked
+from suyton.adapters.documents.signing.trust import TrustFolder, name_of
+from suyton.domain.decision.certificates import Certificate
+from suyton.domain.errors import DocumentAltered, KeyMissing, TimeStampAbsent
+from suyton.ports.documents import SEAL, SigningWish
+
+
+class Level(StrEnum):
+    """The PAdES baseline level (ETSI EN 319 142-1, 6)."""
+
+    BASIC = "b-b"
+    TIME = "b-t"
+    """A time-stamp authority attests the time."""
+    LONG_TERM = "b-lt"
+    """The certificates' validation data is embedded in the file."""
+    ARCHIVE = "b-lta"
+    """A document time stamp also covers the validation data."""
+
+
+# Validation data goes into the signed revision, so that the signature covers the whole file.
+# Per-signature entries (VRI) could only be added after it.
+_PROOFS = DSSContentSettings(
+    include_vri=False, placement=SigDSSPlacementPreference.TOGETHER_WITH_SIGNATURE
+)
+
+
+class PadesSigner:
+    """Implements the Signer port. Do not call it from an event loop: it runs its own."""
+
+    def __init__(
+        self,
+        keys: KeyRing,
+        trust: TrustFolder,
+        appearances: Appearances,
+        *,
+        level: Level = Level.BASIC,
+        time_stamper: TimeStamper | None = None,
+    ) -> None:
+        """Raise ValueError if the level needs a time-stamp authority and none is given."""
+        if level is not Level.BASIC and time_stamper is None:
+            raise ValueError(f"signatures of level {level} need a time-stamp authority")
+        self._keys = keys
+        self._trust = trust
+        self._appearances = appearances
+        self._level = level
+        self._time_stamper = time_stamper if level is not Level.BASIC else None
+        self._room: dict[bytes, int] = {}
+        """Caches the bytes to reserve for a signature, with a margin, by certificate hash."""
+
+    def ready(self, holder: str, secret: str, at: datetime) -> Certificate:
+        """Check that the holder can sign, and return the certificate; see the port.
+
+        The key signs a few random bytes as a test. Otherwise a key that does not match its
+        certificate would be noticed only after a number was assigned.
+
+        Raises, besides the port's errors:
+            PictureDamaged, PictureTooLarge: the holder's image cannot be rendered.
+            TimeStampAbsent: the time-stamp authority is unavailable.
+        """
+        with self._keys.open(holder, secret) as key:
+            self._require_good(key, at)
+            if picture := self._keys.picture(holder):
+                self._appearances.check_picture(picture)
+            trial = secrets.token_bytes(32)
+            signature = asyncio.run(key.async_sign_raw(trial, "sha256"))
+            if not belongs_to(_certificate_of(key), trial, signature):
+                raise KeyMissing(holder=holder)
+            if self._time_stamper is not None:
+                with _time_stamps_from(self._time_stamper):
+                    asyncio.run(self._time_stamper.async_timestamp(bytes(32), "sha256"))
+            return describe_certificate(_certificate_of(key))
+
+    def sign(self, pdf: bytes, wish: SigningWish, secret: str) -> bytes:
+        """Return the PDF with one more signature; see the port.
+
+        Raises, besides the port's errors:
+            DocumentAltered: the file has no such empty field.
+            TimeStampAbsent: the time-stamp authority is unavailable.
+        """
+        with self._keys.open(wish.holder, secret) as key:
+            self._require_good(key, wish.at)
+            revision = self._shown(pdf, wish, name_of(_certificate_of(key).subject))
+            with _time_stamps_from(self._time_stamper):
+                return asyncio.run(self._signed(revision, wish, key))
+
+    def _require_good(self, key: Key, at: datetime) -> None:
+        require_good(_certificate_of(key), self._trust.now(), at, key.cert_registry)
+
+    def _shown(self, pdf: bytes, wish: SigningWish, name: str) -> Revision:
+        """Start the revision to be signed, with the signature's appearance in its field."""
+        try:
+            revision = Revision(pdf)
+            empty = enumerate_sig_fields(revision, filled_status=False, with_name=wish.field_name)
+            _, _, reference = next(empty)
+        except (PdfError, StopIteration):
+            raise DocumentAltered() from None
+        field = reference.get_object()
+        is_seal = wish.field_name == SEAL
+        render = self._appearances.seal if is_seal else self._appearances.signature
+        appearance = render(self._keys.picture(wish.holder), name, wish.at, size_of(field))
+        field[NameObject("/AP")] = DictionaryObject({NameObject("/N"): into(revision, appearance)})
+        revision.mark_update(reference)
+        return revision
+
+    async def _signed(self, revision: Revision, wish: SigningWish, key: Key) -> bytes:
+        """Sign as ``PdfSigner.sign_pdf`` does, but with the given signing time."""
+        signer = PdfSigner(
+            self._metadata(wish, key),
+            key,
+            timestamper=self._time_stamper,
+            stamp_style=NoOpStampStyle(),
+        )
+        session = signer.init_signing_session(revision, existing_fields_only=True)
+        session.system_time = wish.at
+        validation = await session.perform_presign_validation(revision)
+        for path in (validation and validation.ts_validation_paths) or ():
+            await require_unrevoked(path, self._trust.now(), wish.at)
+        certificate = _certificate_of(key).sha256
+        if certificate not in self._room:  # estimated with a throwaway signature
+            size = await session.estimate_signature_container_size(validation)
+            self._room[certificate] = size
+        to_sign = session.prepare_tbs_document(validation, self._room[certificate])
+        out = BytesIO()
+        digest, _ = to_sign.digest_tbs_document(output=out)
+        done = await to_sign.perform_signature(
+            digest.document_digest, PdfCMSSignedAttributes(signing_time=wish.at)
+        )
+        await done.post_signature_processing(out)
+        return out.getvalue()
+
+    def _metadata(self, wish: SigningWish, key: Key) -> PdfSignatureMetadata:
+        is_long_term = self._level in (Level.LONG_TERM, Level.ARCHIVE)
+        return PdfSignatureMetadata(
+            field_name=wish.field_name,
+            md_algorithm="sha256",
+            reason=wish.reason or None,
+            subfilter=SigSeedSubFilter.PADES,
+            app_build_props=BuildProps("Suy Tôn"),
+            embed_validation_info=is_long_term,
+            use_pades_lta=self._level is Level.ARCHIVE,
+            validation_context=(
+                self._trust.now().embedding_context(wish.at, key.cert_registry)
+                if is_long_term
+                else None
+            ),
+            signer_key_usage=set(),  # already checked; either of two usages will do
+            dss_settings=_PROOFS,
+        )
+
+
+def _certificate_of(key: Key) -> x509.Certificate:
+    """Return the key's certificate, which keys from the key ring always have."""
+    return key.signing_cert
+
+
+@contextmanager
+def _time_stamps_from(time_stamper: TimeStamper | None) -> Iterator[None]:
+    """Convert a failed time-stamp request to TimeStampAbsent."""
+    try:
+        yield
+    except TimestampRequestError:
+        raise TimeStampAbsent(address=getattr(time_stamper, "url", "")) from None

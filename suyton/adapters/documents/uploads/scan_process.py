@@ -1,0 +1,56 @@
+"""The sandboxed process behind ``scans.py``. It reads files from standard input.
+
+``convert SIZE...`` prints the PDF made of photos of these sizes. ``inspect`` prints as JSON what a
+PDF shows. Both print nothing for a file that cannot be read.
+"""
+
+import json
+import sys
+
+import pypdfium2
+import zxingcpp
+from pypdfium2.raw import FPDF_PAGEOBJ_IMAGE
+
+from suyton.adapters.documents.sandbox import confine
+from suyton.adapters.documents.uploads.photos import LONGEST_SIDE, photos_to_pdf
+
+PAGES_INSPECTED = 3
+
+
+def main() -> None:
+    """Run the command that the arguments name."""
+    command, *sizes = confine()
+    files = sys.stdin.buffer
+    try:
+        if command == "convert":
+            answer = photos_to_pdf(files.read(int(size)) for size in sizes)
+        else:
+            answer = _inspect(files.read())
+    except (OSError, SyntaxError, ValueError, pypdfium2.PdfiumError):  # Pillow raises the first 3
+        answer = b""
+    sys.stdout.buffer.write(answer)
+
+
+def _inspect(pdf: bytes) -> bytes:
+    with pypdfium2.PdfDocument(pdf) as document:
+        if not len(document):
+            return b""
+        pages = [document[index] for index in range(min(len(document), PAGES_INSPECTED))]
+        pictures = (
+            page.render(scale=LONGEST_SIDE / max(page.get_size()), grayscale=True).to_pil()
+            for page in pages
+        )
+        found = {
+            "text": " ".join(page.get_textpage().get_text_range() for page in pages),
+            "has_image": any(
+                True for page in document for _ in page.get_objects([FPDF_PAGEOBJ_IMAGE])
+            ),
+            "qr_codes": [
+                code.text for picture in pictures for code in zxingcpp.read_barcodes(picture)
+            ],
+        }
+    return json.dumps(found).encode()
+
+
+if __name__ == "__main__":
+    main()

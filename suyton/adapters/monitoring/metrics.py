@@ -1,0 +1,133 @@
+"""Prometheus metrics, served on their own port if an address is configured.
+
+No label holds user input, or identifies a person or a case.
+"""
+
+import time
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import contextmanager
+from datetime import UTC, datetime
+from urllib.request import urlopen
+
+from prometheus_client import REGISTRY, CollectorRegistry, Counter, Gauge, Histogram
+from prometheus_client import start_http_server as serve
+from prometheus_client.core import GaugeMetricFamily, Metric
+from prometheus_client.parser import text_string_to_metric_families
+from sqlalchemy.exc import SQLAlchemyError
+from temporalio.runtime import PrometheusConfig
+
+from suyton.adapters.persistence.database import Database
+from suyton.process import check_port, free_port
+
+REQUESTS = Histogram(
+    "suyton_request_seconds",
+    "From a request to the beginning of its answer.",
+    ["method", "route", "status"],
+    buckets=(0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10),
+)
+REFUSALS = Counter("suyton_refusals", "Requests that were refused or failed, by code.", ["code"])
+for _code in ("internal_error", "engine_away"):
+    REFUSALS.labels(_code)  # start at zero, or the first increase would not show
+TROUBLE = Gauge("suyton_trouble", "1 while /health/ready names it.", ["kind"])
+ACTS_WAITING = Gauge(
+    "suyton_acts_waiting_for_engine", "Acts that this process has sent to the engine, unanswered."
+)
+
+COUNTED_AGAIN_AFTER_SECONDS = 10
+"""How long the database metrics are cached, however often they are scraped."""
+
+
+@contextmanager
+def serve_metrics(address: str, database: Database) -> Iterator[PrometheusConfig | None]:
+    """Serve this process's metrics at `host:port`, unless the address is empty.
+
+    Yields the configuration with which the Temporal SDK adds its own metrics.
+
+    Raises:
+        CannotStart: the port is in use.
+    """
+    if not address:
+        yield None
+        return
+    host, _, port = address.rpartition(":")
+    check_port(host, int(port))
+    of_sdk = f"127.0.0.1:{free_port()}"
+    everything = CollectorRegistry()
+    for one in (REGISTRY, RegisterMetrics(database), TemporalMetrics(of_sdk)):
+        everything.register(one)
+    server, thread = serve(int(port), host, everything)
+    try:
+        # Use the names and units of Temporal's documentation.
+        yield PrometheusConfig(
+            of_sdk, counters_total_suffix=True, unit_suffix=True, durations_as_seconds=True
+        )
+    finally:
+        server.shutdown()
+        server.server_close()
+        thread.join()
+
+
+class RegisterMetrics:
+    """Collects metrics from the database: connections, open cases, tasks and backlogs."""
+
+    def __init__(self, database: Database) -> None:
+        self._database = database
+        self._counted: list[Metric] = []
+        self._counted_at = float("-inf")
+
+    def collect(self) -> Iterable[Metric]:
+        """Return the metrics, cached for `COUNTED_AGAIN_AFTER_SECONDS`."""
+        if time.monotonic() - self._counted_at > COUNTED_AGAIN_AFTER_SECONDS:
+            self._counted = [*self._connections(), *self._cases()]
+            self._counted_at = time.monotonic()
+        return self._counted
+
+    def _connections(self) -> Iterator[Metric]:
+        prefix = "Connections to the register that this process "
+        yield _gauge(
+            "connections_in_use", f"{prefix}uses.", {(): self._database.connections_in_use}
+        )
+        yield _gauge("connections_allowed", f"{prefix}may use.", {(): self._database.connections})
+
+    def _cases(self) -> Iterator[Metric]:
+        answers = "Whether the register answers this process."
+        try:
+            found = self._database.records.on_hand(datetime.now(UTC))
+        except SQLAlchemyError:
+            yield _gauge("register_up", answers, {(): 0})
+            return
+        yield _gauge("register_up", answers, {(): 1})
+        yield _gauge("cases", "Cases that are not over.", found.cases, "noun", "stage")
+        yield _gauge("overdue_cases", "Cases that wait past a limit.", found.overdue, "noun")
+        yield _gauge("waiting_tasks", "What waits for people.", found.tasks, "role")
+        untold = "Sealed papers of which the engine has not been told."
+        yield _gauge("untold_papers", untold, {(): found.untold_papers})
+        undelivered = "What others have not taken yet; letters that were refused today."
+        yield _gauge("undelivered", undelivered, found.undelivered, "to")
+        last = found.backed_up_at
+        at: dict[tuple[str, ...], float] = {(): last.timestamp()} if last else {}
+        yield _gauge("last_backup_timestamp_seconds", "When `suyton backup` was last done.", at)
+
+
+def _gauge(
+    name: str, description: str, values: Mapping[tuple[str, ...], float], *labels: str
+) -> GaugeMetricFamily:
+    family = GaugeMetricFamily(f"suyton_{name}", description, labels=labels)
+    for of, value in values.items():
+        family.add_metric(of, value)
+    return family
+
+
+class TemporalMetrics:
+    """Collects the Temporal SDK's metrics from its own server on localhost."""
+
+    def __init__(self, address: str) -> None:
+        self._address = address
+
+    def collect(self) -> Iterable[Metric]:
+        """Scrape the SDK's metrics; none while its server is down, as before the first connection."""
+        try:
+            with urlopen(f"http://{self._address}/metrics", timeout=2) as answer:
+                return list(text_string_to_metric_families(answer.read().decode()))
+        except OSError:
+            return []

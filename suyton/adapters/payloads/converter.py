@@ -1,0 +1,54 @@
+"""The Temporal data converter: dataclasses to JSON and back, with cached Pydantic adapters.
+
+The SDK creates a converter for every workflow run, and each would rebuild its type adapters: 17 ms
+for a nomination's input alone. They depend only on the type, so the process shares them.
+"""
+
+from dataclasses import replace
+from typing import Any
+from weakref import WeakValueDictionary
+
+from temporalio.api.common.v1 import Payload
+from temporalio.contrib.pydantic import PydanticJSONPlainPayloadConverter
+from temporalio.converter import (
+    CompositePayloadConverter,
+    DataConverter,
+    DefaultPayloadConverter,
+    JSONPlainPayloadConverter,
+)
+
+from suyton.adapters.payloads.rules_by_hash import RULES_SUM
+from suyton.domain.rules.rulebook import Rulebook
+
+
+class SharedRules(PydanticJSONPlainPayloadConverter):
+    """Makes cases with the same rules share one `Rulebook` object, through a weak cache."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._held: WeakValueDictionary[bytes, Rulebook] = WeakValueDictionary()
+
+    def from_payload(self, payload: Payload, type_hint: type | None = None) -> Any:
+        message = super().from_payload(payload, type_hint)
+        if RULES_SUM not in payload.metadata or isinstance(message, dict):
+            return message
+        shared = self._held.setdefault(payload.metadata[RULES_SUM], message.rulebook)
+        return replace(message, rulebook=shared)
+
+
+_JSON = SharedRules()
+
+
+class SharedReaders(CompositePayloadConverter):
+    """The SDK's Pydantic converter, with its type adapters shared between workflow runs."""
+
+    def __init__(self) -> None:
+        super().__init__(
+            *(
+                _JSON if isinstance(converter, JSONPlainPayloadConverter) else converter
+                for converter in DefaultPayloadConverter.default_encoding_payload_converters
+            )
+        )
+
+
+DATA_CONVERTER = DataConverter(payload_converter_class=SharedReaders)

@@ -1,0 +1,98 @@
+"""Replace the rules in a payload by their SHA-256 hash (the claim check pattern).
+
+The database stores each set of rules once. This is invisible to workflows. Older payloads with the
+rules inline are read unchanged.
+"""
+
+import asyncio
+import hashlib
+from collections.abc import Awaitable, Callable, Sequence
+from dataclasses import replace
+from functools import lru_cache, partial
+
+from pydantic_core import from_json, to_json
+from temporalio.api.common.v1 import Payload
+from temporalio.converter import DataConverter, PayloadCodec
+
+from suyton.adapters.payloads.cipher import PayloadUnreadable
+from suyton.ports import RulebookArchive
+
+FIELD = "rulebook"
+"""The field in which a message carries its rules."""
+RULES_SUM = "rules-sha256"
+"""The metadata key of a payload whose rules were replaced by their hash."""
+MOST_HELD = 128
+"""How many sets of rules are cached in memory, each of 30 to 120 kB."""
+
+RunQuery = Callable[[Callable[[], Payload]], Awaitable[Payload]]
+"""Runs a conversion that needs the database, outside the event loop."""
+
+
+class RulesBySum(PayloadCodec):
+    """Replaces rules by their hash before `next_codec` encodes, and restores them after decoding."""
+
+    def __init__(
+        self,
+        archive: RulebookArchive,
+        next_codec: PayloadCodec | None = None,
+        run_query: RunQuery = asyncio.to_thread,
+    ) -> None:
+        self._run = run_query
+        self._archive = archive
+        self._next = next_codec
+        self._rules_named = lru_cache(MOST_HELD)(self._read_rules)
+
+    async def encode(self, payloads: Sequence[Payload]) -> list[Payload]:
+        """Store the rules in the database and replace them by their hash, then run the next codec."""
+        named = [
+            await self._run(partial(self._take_rules_out, one)) if _may_hold_rules(one) else one
+            for one in payloads
+        ]
+        return await self._next.encode(named) if self._next else named
+
+    async def decode(self, payloads: Sequence[Payload]) -> list[Payload]:
+        """Run the next codec, then restore the rules; raises PayloadUnreadable."""
+        named = await self._next.decode(payloads) if self._next else payloads
+        return [
+            await self._run(partial(self._put_rules_back, one))
+            if RULES_SUM in one.metadata
+            else one
+            for one in named
+        ]
+
+    def _take_rules_out(self, payload: Payload) -> Payload:
+        message = from_json(payload.data)
+        if not isinstance(message, dict) or not isinstance(message.get(FIELD), dict):
+            return payload
+        rules = to_json(message[FIELD])
+        sha256 = hashlib.sha256(rules).hexdigest()
+        # Not cached: a restored database may have lost the rules that this process stored.
+        self._archive.keep_carried(sha256, rules.decode())
+        metadata = {**payload.metadata, RULES_SUM: sha256.encode()}
+        return Payload(metadata=metadata, data=to_json(message | {FIELD: sha256}))
+
+    def _put_rules_back(self, payload: Payload) -> Payload:
+        rules = self._rules_named(payload.metadata[RULES_SUM].decode("ascii", "replace"))
+        whole = from_json(payload.data) | {FIELD: from_json(rules)}
+        return Payload(metadata=payload.metadata, data=to_json(whole))
+
+    def _read_rules(self, sha256: str) -> bytes:
+        rules = (self._archive.carried(sha256) or "").encode()
+        if hashlib.sha256(rules).hexdigest() != sha256:
+            raise PayloadUnreadable(
+                f"A case names the rules {sha256}, which the database has lost or changed. Restore "
+                "it, or start the case again: suyton repair --by-register"
+            )
+        return rules
+
+
+def _may_hold_rules(payload: Payload) -> bool:
+    is_json = payload.metadata.get("encoding") == b"json/plain"
+    return is_json and f'"{FIELD}":{{'.encode() in payload.data
+
+
+def naming_rules(
+    converter: DataConverter, archive: RulebookArchive, run_query: RunQuery = asyncio.to_thread
+) -> DataConverter:
+    """Return the converter with rules replaced by their hash before its own codec runs."""
+    return replace(converter, payload_codec=RulesBySum(archive, converter.payload_codec, run_query))

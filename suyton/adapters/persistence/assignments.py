@@ -1,0 +1,63 @@
+"""Revocations and notices for signing authority that the office enters from paper."""
+
+from collections.abc import Iterator
+
+from sqlalchemy import literal, select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.mapping import from_row
+from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.adapters.persistence.tables.bodies import AssignmentRow
+from suyton.domain.authority import Assignment, Role
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision.assignment import ENDED, ENTERED, REVOKED, Revocation
+from suyton.domain.procedure import Step
+from suyton.ports import Notice
+
+_NOTICES = {ENTERED: "assignment_entered", ENDED: "assignment_ended"}
+
+
+def lock_signers_assignments(session: Session, assignment_id: str) -> dict[str, AssignmentRow]:
+    """Lock an assignment and all others of its signer in its province, and return them by id."""
+    signer = select(AssignmentRow.signer_id, AssignmentRow.province_id).filter_by(id=assignment_id)
+    if (found := session.execute(signer).first()) is None:
+        return {}
+    rows = select(AssignmentRow).filter_by(signer_id=found.signer_id, province_id=found.province_id)
+    return {
+        row.id: row for row in session.scalars(rows.order_by(AssignmentRow.id).with_for_update())
+    }
+
+
+def find_revocations(session: Session, signer_id: str, province_id: str) -> list[Revocation]:
+    """Find what the Chairman has revoked of this person's authority, the latest first."""
+    found = (
+        select(AssignmentRow, EntryRow.at)
+        .join(EntryRow, EntryRow.chain == literal("assignment:").concat(AssignmentRow.id))
+        .where(AssignmentRow.signer_id == signer_id, AssignmentRow.province_id == province_id)
+        .where(EntryRow.tag == REVOKED)
+        .order_by(EntryRow.at.desc())
+    )
+    return [
+        Revocation(from_row(row, Assignment), at.astimezone(HANOI).date())
+        for row, at in session.execute(found)
+    ]
+
+
+def list_notices(step: Step[Assignment], signer_name: str) -> Iterator[Notice]:
+    """Yield notices to the Chairman and the signer of what the office did in his name."""
+    assignment, entry = step.state, step.entry
+    if entry.tag not in _NOTICES:
+        return
+    facts = {name: entry.facts[name] for name in ("number", "valid_from", "valid_to")}
+    facts |= {"by": entry.account_name, "signer": signer_name, "reason": entry.reason}
+    for role, account_id in ((Role.CHAIRMAN, ""), (Role.VICE_CHAIRMAN, assignment.signer_id)):
+        yield Notice(
+            key=f"{entry.chain}:{entry.key}:{role.value}",
+            role=role,
+            scope_id=assignment.province_id,
+            subject=entry.chain,
+            code=_NOTICES[entry.tag],
+            at=entry.at,
+            account_id=account_id,
+            facts=facts,
+        )

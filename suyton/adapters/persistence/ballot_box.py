@@ -1,0 +1,633 @@
+"""The ballot box in the database.
+
+Casting and closing take the same row lock, so no paper can arrive after the close.
+"""
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime
+from random import SystemRandom
+
+from sqlalchemy import Text, bindparam, delete, func, insert, select, update
+from sqlalchemy.orm import Session
+
+from suyton.adapters.ballot_encryption import count_file, paper
+from suyton.adapters.ballot_encryption.sealed_box import seal, sum_of
+from suyton.adapters.persistence.audit_log import (
+    ChainHead,
+    Concern,
+    append_entry,
+    append_entry_at,
+    drop_task,
+    find_entry,
+    lock_chain,
+    move_tasks,
+    replace_tasks,
+)
+from suyton.adapters.persistence.mapping import turnout_from
+from suyton.adapters.persistence.tables.audit_log import ChainRow
+from suyton.adapters.persistence.tables.ballots import (
+    BallotRow,
+    CountRow,
+    PaperRow,
+    RollRow,
+    TurnoutRow,
+)
+from suyton.adapters.persistence.tables.cases import RoundRow
+from suyton.adapters.persistence.transactions import Queries, Transactions
+from suyton.domain.audit import IN_PLACE_OF, Entry, SealedEntry
+from suyton.domain.authority import PROCESS, Actor, Role
+from suyton.domain.ballot.ballot import (
+    Ballot,
+    BallotReceipt,
+    BallotStage,
+    Choice,
+    Choices,
+    Tally,
+    Turnout,
+    Voter,
+    complete_paper,
+    own_lines,
+    voter_of,
+)
+from suyton.domain.ballot.published import (
+    CAST_TAG,
+    PAPER_FACT,
+    PUBLISHED_FACT,
+    PublishedCount,
+    PublishedPaper,
+    receipt_of,
+)
+from suyton.domain.errors import (
+    ActedOnSince,
+    AlreadyVoted,
+    BallotClosed,
+    BallotNotOpen,
+    IdempotencyKeyReused,
+    PaperUnreadable,
+    Unknown,
+    WrongStage,
+)
+from suyton.domain.task import Task
+from suyton.ports import BallotKeys, OpenedBox
+
+
+@dataclass(frozen=True)
+class TurnoutWord:
+    """One outbox row: the turnout that is to be signalled to a workflow."""
+
+    id: int
+    workflow_id: str
+    turnout: Turnout
+
+
+_OPEN, _CLOSED, _COUNTED, _VOID = (stage.value for stage in BallotStage)
+
+
+class SqlBallotBox:
+    """The BallotBox port on SQLAlchemy."""
+
+    def __init__(self, transactions: Transactions, keys: BallotKeys) -> None:
+        self._transactions = transactions
+        self._keys = keys
+        self._boxes = OpenBoxes()
+
+    def open(self, ballot: Ballot, act_key: str, at: datetime) -> None:
+        with self._transactions.write() as session:
+            # Lock the chain's head, since the ballot's row does not exist yet.
+            head = lock_chain(session, ballot_chain(ballot.id))
+            if session.get(BallotRow, ballot.id) is not None:
+                return
+            row = BallotRow(
+                state=replace(ballot, roll=()),
+                stage=BallotStage.OPEN,
+                public_key=self._keys.make(ballot.id).hex(),
+                paper_bytes=paper.size_for(ballot),
+                roll=[
+                    RollRow(voter_id=one.id, position=place, name=one.name, has_voted=False)
+                    for place, one in enumerate(ballot.roll)
+                ],
+            )
+            session.add(row)
+            replace_tasks(session, ballot_chain(ballot.id), voting_tasks(ballot))
+            facts = {
+                "electorate": str(ballot.electorate),
+                "roll": str(len(ballot.roll)),
+                "closes_at": ballot.closes_at.isoformat(),
+            }
+            entry = _entry(ballot.id, "opened", act_key, at, ("", _OPEN), facts)
+            append_entry(session, head, entry, owners_concern(session, ballot.owner))
+
+    def extend(self, ballot_id: str, closes_at: datetime, act_key: str, at: datetime) -> None:
+        with self._transactions.write() as session:
+            row = _lock_ballot(session, ballot_id)
+            facts = {"until": closes_at.isoformat()}
+            entry = _entry(ballot_id, "extended", act_key, at, (_OPEN, _OPEN), facts)
+            if find_entry(session, entry.chain, entry.key) is not None:
+                return
+            if row.stage is not BallotStage.OPEN:
+                raise BallotClosed(ballot=ballot_id)
+            row.state = replace(row.state, closes_at=closes_at)
+            move_tasks(session, entry.chain, closes_at)
+            _append(session, row, entry)
+
+    def change_roll(self, ballot: Ballot, act_key: str, at: datetime) -> None:
+        with self._transactions.write() as session:
+            row = _lock_ballot(session, ballot.id)
+            new_roll = {one.id: one for one in ballot.roll}
+            old_ids = {one.voter_id for one in row.roll}
+            left = [one for one in row.roll if one.voter_id not in new_roll]
+            joined = [one for one in ballot.roll if one.id not in old_ids]
+            facts = {
+                "came": ", ".join(one.name for one in joined),
+                "left": ", ".join(one.name for one in left),
+            }
+            entry = _entry(ballot.id, "roll_changed", act_key, at, (_OPEN, _OPEN), facts)
+            if (not joined and not left) or find_entry(session, entry.chain, entry.key) is not None:
+                return
+            if row.stage is not BallotStage.OPEN:
+                raise BallotClosed(ballot=ballot.id)
+            for one in left:
+                if one.has_voted:
+                    raise AlreadyVoted(voter=one.name)
+                row.roll.remove(one)
+            last = max((one.position for one in row.roll), default=0)
+            row.roll += [
+                RollRow(voter_id=one.id, position=place, name=one.name, has_voted=False)
+                for place, one in enumerate(joined, last + 1)
+            ]
+            # In a non-secret ballot a paper holds its voter's name, and a new one may be longer.
+            row.paper_bytes = max(row.paper_bytes, paper.size_for(ballot))
+            awaited = tuple(new_roll[one.voter_id] for one in row.roll if not one.has_voted)
+            replace_tasks(session, entry.chain, voting_tasks(replace(ballot, roll=awaited)))
+            _append(session, row, entry)
+
+    def call_off(self, ballot_id: str, act_key: str, at: datetime) -> None:
+        with self._transactions.write() as session:
+            row = _lock_ballot(session, ballot_id)
+            if row.stage is not BallotStage.VOID:
+                if row.stage is not BallotStage.OPEN or turnout_from(row).cast:
+                    raise ActedOnSince()
+                row.stage = BallotStage.VOID
+                entry = _entry(ballot_id, "called_off", act_key, at, (_OPEN, _VOID), {})
+                replace_tasks(session, entry.chain, ())
+                _append(session, row, entry)
+        self._keys.destroy(ballot_id)
+
+    def cast(
+        self,
+        ballot_id: str,
+        actor: Actor,
+        choices: Choices,
+        key: str,
+        at: datetime,
+        rest: Choice | None = None,
+    ) -> BallotReceipt:
+        with self._transactions.write() as session:
+            box = self._boxes.locked(session, ballot_id)
+            ballot = box.ballot
+            if (before := find_entry(session, box.head.chain, key)) is not None:
+                return receipt_again(before, actor)
+            voter = voter_for(session, ballot, actor, at)
+            check_open(box, at)
+            mark_voter(session, ballot_id, voter)
+            own = own_lines(ballot.slate, ballot.rules, voter)
+            completed = complete_paper(ballot.slate, ballot.rules, choices, own, rest)
+            paper_hash = put_paper_in(session, box, voter, completed)
+            drop_voter_task(session, ballot, voter)
+            tell_turnout(session, ballot)
+            entry = cast_entry(box, voter, actor, key, at, paper=paper_hash)
+            cast = append_entry_at(session, box.head, entry, voters_concern(box, voter))
+            return receipt_of(cast)
+
+    def close(self, ballot_id: str, act_key: str, at: datetime) -> Turnout:
+        with self._transactions.write() as session:
+            row = _lock_ballot(session, ballot_id)
+            turnout = turnout_from(row)
+            if row.stage is not BallotStage.OPEN:
+                return turnout
+            row.stage = BallotStage.CLOSED
+            lay_papers_anew(session, ballot_id)
+            replace_tasks(session, ballot_chain(ballot_id), ())
+            facts = {"cast": str(turnout.cast), "roll": str(turnout.roll)}
+            entry = _entry(ballot_id, "closed", act_key, at, (_OPEN, _CLOSED), facts)
+            _append(session, row, entry)
+            return turnout
+
+    def papers(self, ballot_id: str) -> OpenedBox:
+        with self._transactions.read() as session:
+            row = _require_ballot(session.get(BallotRow, ballot_id), ballot_id)
+            _check_closed(row)
+            encrypted = papers_in(session, ballot_id)
+        decrypted = [
+            _published_paper(ballot_id, text)
+            for text in self._keys.unseal(ballot_id, [*encrypted.values()])
+        ]
+        SystemRandom().shuffle(decrypted)
+        return OpenedBox(tuple(encrypted), tuple(decrypted))
+
+    def record_count(self, published: PublishedCount, act_key: str, at: datetime) -> None:
+        tally = published.tally
+        with self._transactions.write() as session:
+            row = _lock_ballot(session, tally.ballot_id)
+            if row.stage is BallotStage.COUNTED:
+                return
+            _check_closed(row)
+            text = count_file.to_text(published)
+            row.stage, row.tally = BallotStage.COUNTED, tally
+            session.add(CountRow(ballot_id=row.id, published=text))
+            take_papers_out(session, row.id)
+            facts = {"cast": str(tally.cast), "quorum": str(tally.quorum_needed)} | tally.facts()
+            facts |= {PUBLISHED_FACT: count_file.sum_of(text)}
+            entry = _entry(row.id, "counted", act_key, at, (_CLOSED, _COUNTED), facts)
+            _append(session, row, entry)
+
+    def record_missed_quorum(self, tally: Tally, act_key: str, at: datetime) -> None:
+        with self._transactions.write() as session:
+            row = _lock_ballot(session, tally.ballot_id)
+            if row.tally is not None:
+                return
+            _check_closed(row)
+            row.stage, row.tally = BallotStage.VOID, tally
+            take_papers_out(session, row.id)
+            facts = {"cast": str(tally.cast), "quorum": str(tally.quorum_needed)}
+            _append(session, row, _entry(row.id, "unopened", act_key, at, (_CLOSED, _VOID), facts))
+
+    def list_voters(self, ballot_id: str) -> tuple[str, ...]:
+        with self._transactions.read() as session:
+            row = _require_ballot(session.get(BallotRow, ballot_id), ballot_id)
+            return tuple(one.voter_id for one in row.roll if one.has_voted)
+
+    def tally(self, ballot_id: str) -> Tally | None:
+        with self._transactions.read() as session:
+            return _require_ballot(session.get(BallotRow, ballot_id), ballot_id).tally
+
+    def drop_key(self, ballot_id: str) -> None:
+        if self.tally(ballot_id) is None:
+            raise WrongStage(stage=_CLOSED, act="record_count", allowed=_COUNTED)
+        self._keys.destroy(ballot_id)
+
+    def void(self, ballot_id: str, act_key: str, at: datetime) -> Tally | None:
+        with self._transactions.write() as session:
+            row = _lock_ballot(session, ballot_id)
+            tally = row.tally
+            if tally is None and row.stage is not BallotStage.VOID:
+                _check_closed(row)
+                row.stage = BallotStage.VOID
+                take_papers_out(session, ballot_id)
+                entry = _entry(ballot_id, "voided", act_key, at, (_CLOSED, _VOID), {})
+                _append(session, row, entry)
+        self._keys.destroy(ballot_id)
+        return tally
+
+    def published(self, ballot_id: str) -> PublishedCount:
+        with self._transactions.read() as session:
+            row = _require_ballot(session.get(BallotRow, ballot_id), ballot_id)
+            if row.stage is not BallotStage.COUNTED:
+                raise WrongStage(stage=row.stage, act="read_count", allowed=BallotStage.COUNTED)
+            kept = session.get(CountRow, ballot_id)
+            if kept is None:  # counted before papers were encrypted
+                raise Unknown(noun="published_count", id=ballot_id)
+            return count_file.from_text(kept.published)
+
+    def turnout(self, ballot_id: str) -> Turnout:
+        with self._transactions.read() as session:
+            return turnout_from(_require_ballot(session.get(BallotRow, ballot_id), ballot_id))
+
+
+def _check_closed(row: BallotRow) -> None:
+    if row.stage is not BallotStage.CLOSED:
+        raise WrongStage(stage=row.stage, act="record_count", allowed=BallotStage.CLOSED)
+
+
+def _published_paper(ballot_id: str, content: bytes) -> PublishedPaper:
+    try:
+        return paper.read_paper(content)
+    except ValueError as fault:
+        raise PaperUnreadable(ballot=ballot_id, papers=1) from fault
+
+
+def _lock_ballot(session: Session, ballot_id: str) -> BallotRow:
+    return _require_ballot(session.get(BallotRow, ballot_id, with_for_update=True), ballot_id)
+
+
+def _require_ballot(row: BallotRow | None, ballot_id: str) -> BallotRow:
+    if row is None:
+        raise Unknown(noun="ballot", id=ballot_id)
+    return row
+
+
+def _append(session: Session, row: BallotRow, entry: Entry) -> None:
+    """Append an audit entry to the chain of a ballot whose row is already locked."""
+    head = lock_chain(session, entry.chain)
+    append_entry(session, head, entry, owners_concern(session, row.owner))
+
+
+def _entry(
+    ballot_id: str,
+    act: str,
+    act_key: str,
+    at: datetime,
+    stages: tuple[str, str],
+    facts: dict[str, str],
+) -> Entry:
+    """Build an audit entry by the process. The owner's chain says who asked for it, and why."""
+    stage_from, stage_to = stages
+    return Entry(
+        chain=ballot_chain(ballot_id),
+        key=f"{PROCESS.account_id}:{act}:{act_key}",
+        tag=f"process:ballot:{act}",
+        at=at,
+        account_id=PROCESS.account_id,
+        account_name=PROCESS.name,
+        role=Role.PROCESS.value,
+        scope_id="",
+        stage_from=stage_from,
+        stage_to=stage_to,
+        facts=facts,
+    )
+
+
+MOST_KEPT = 256
+"""How many ballots one process caches; more are hardly ever open at a time."""
+
+_LOCK = (
+    select(
+        BallotRow.closes_at,
+        BallotRow.stage,
+        BallotRow.public_key,
+        BallotRow.paper_bytes,
+        ChainRow.length,
+        ChainRow.hash,
+    )
+    .join(ChainRow, ChainRow.chain == bindparam("chain"))
+    .where(BallotRow.id == bindparam("ballot"))
+    .with_for_update()
+)
+
+
+@dataclass(frozen=True)
+class OpenBox:
+    """A ballot whose row and chain head are locked. ``ballot`` has an empty roll."""
+
+    ballot: Ballot
+    stage: BallotStage
+    public_key: bytes
+    paper_bytes: int
+    head: ChainHead
+    bloc_id: str | None
+
+
+class OpenBoxes:
+    """Locks ballot boxes, and caches their immutable parts."""
+
+    def __init__(self) -> None:
+        self._kept: dict[str, tuple[Ballot, str | None]] = {}
+
+    def locked(self, session: Session, ballot_id: str) -> OpenBox:
+        """Lock the box until the transaction ends, and return it. Raises Unknown."""
+        chain = ballot_chain(ballot_id)
+        found = session.connection().execute(_LOCK, {"ballot": ballot_id, "chain": chain}).first()
+        if found is None:
+            raise Unknown(noun="ballot", id=ballot_id)
+        if ballot_id not in self._kept:
+            if len(self._kept) >= MOST_KEPT:
+                self._kept.clear()
+            self._kept[ballot_id] = _opened_with(session, ballot_id)
+        ballot, bloc_id = self._kept[ballot_id]
+        return OpenBox(
+            replace(ballot, closes_at=found.closes_at),
+            found.stage,
+            bytes.fromhex(found.public_key),
+            found.paper_bytes,
+            ChainHead(chain, found.length, found.hash),
+            bloc_id,
+        )
+
+
+def bloc_of(session: Session, owner: str) -> str | None:
+    """Return the id of the bloc whose round owns a ballot, or None for a sitting's ballot."""
+    noun, _, owner_id = owner.partition(":")
+    if noun != "round":
+        return None
+    return session.scalar(select(RoundRow.bloc_id).where(RoundRow.id == owner_id))
+
+
+def _opened_with(session: Session, ballot_id: str) -> tuple[Ballot, str | None]:
+    ballot = session.scalars(select(BallotRow.state).where(BallotRow.id == ballot_id)).one()
+    return ballot, bloc_of(session, ballot.owner)
+
+
+CAST = "cast"
+"""The act that a voter's task names."""
+
+
+# Built once: building a statement costs more than running it.
+_MARK = (
+    update(RollRow)
+    .where(
+        RollRow.ballot_id == bindparam("ballot"),
+        RollRow.voter_id == bindparam("voter"),
+        RollRow.has_voted.is_(False),
+    )
+    .values(has_voted=True)
+)
+_LINES = (
+    select(RollRow.voter_id, RollRow.name)
+    .where(
+        RollRow.ballot_id == bindparam("ballot"),
+        RollRow.voter_id.in_(bindparam("names", expanding=True)),
+    )
+    .order_by(RollRow.has_voted, RollRow.position)
+)
+_TELL_TURNOUT = insert(TurnoutRow).from_select(
+    ["workflow_id", "ballot_id", "cast", "roll"],
+    select(
+        bindparam("workflow", type_=Text()),
+        bindparam("ballot", type_=Text()),
+        func.count().filter(RollRow.has_voted),
+        func.count(),
+    ).where(RollRow.ballot_id == bindparam("ballot", type_=Text())),
+)
+
+
+def ballot_chain(ballot_id: str) -> str:
+    """Return the name of a ballot's audit chain, which is also the subject of its tasks."""
+    return f"ballot:{ballot_id}"
+
+
+def voting_tasks(ballot: Ballot) -> tuple[Task, ...]:
+    """Build one task for each voter on the roll."""
+    return tuple(
+        Task(
+            subject=ballot_chain(ballot.id),
+            act=CAST,
+            role=ballot.voter_role,
+            scope_id=_scope(ballot.voter_role, voter.id, ballot.owner),
+            since=ballot.opens_at,
+            until=ballot.closes_at,
+            account_id=_account(ballot.voter_role, voter.id),
+            title=ballot.title,
+        )
+        for voter in ballot.roll
+    )
+
+
+def _scope(role: Role, voter_id: str, owner: str) -> str:
+    """Return the scope of a voter's role: their unit, or else the ballot's owner.
+
+    A ballot does not know its council.
+    """
+    return voter_id if role is Role.UNIT_OFFICER else owner
+
+
+def _account(role: Role, voter_id: str) -> str:
+    """Return the account of a voter's task; empty for a unit, for which any officer may vote."""
+    return "" if role is Role.UNIT_OFFICER else voter_id
+
+
+def voter_for(session: Session, ballot: Ballot, actor: Actor, at: datetime) -> Voter:
+    """Find the voter on the roll for whom the actor may cast now. Raises NotOnRoll.
+
+    Only rows that could be the actor's are read. An officer of two units on the roll votes for the
+    one that has not voted yet.
+    """
+    names = {actor.account_id, *actor.scopes(Role.UNIT_OFFICER, at)}
+    lines = session.connection().execute(_LINES, {"ballot": ballot.id, "names": tuple(names)})
+    roll = tuple(Voter(line.voter_id, line.name) for line in lines)
+    return voter_of(replace(ballot, roll=roll), actor, at)
+
+
+def check_open(box: OpenBox, at: datetime) -> None:
+    """Raise BallotNotOpen or BallotClosed unless the box accepts papers at ``at``.
+
+    The process may close it before its closing time.
+    """
+    if at < box.ballot.opens_at:
+        raise BallotNotOpen(ballot=box.ballot.id)
+    if box.stage is not BallotStage.OPEN or at >= box.ballot.closes_at:
+        raise BallotClosed(ballot=box.ballot.id)
+
+
+def mark_voter(session: Session, ballot_id: str, voter: Voter) -> None:
+    """Mark the voter on the roll; raises AlreadyVoted."""
+    marked = session.connection().execute(_MARK, {"ballot": ballot_id, "voter": voter.id})
+    if marked.rowcount != 1:
+        raise AlreadyVoted(voter=voter.name)
+
+
+def drop_voter_task(session: Session, ballot: Ballot, voter: Voter) -> None:
+    scope_id = _scope(ballot.voter_role, voter.id, ballot.owner)
+    drop_task(session, ballot_chain(ballot.id), scope_id, _account(ballot.voter_role, voter.id))
+
+
+def tell_turnout(session: Session, ballot: Ballot) -> None:
+    """Queue the current turnout in the outbox for the ballot's workflow."""
+    params = {"ballot": ballot.id, "workflow": ballot.workflow_id}
+    session.connection().execute(_TELL_TURNOUT, params)
+
+
+def cast_entry(
+    box: OpenBox, voter: Voter, actor: Actor, key: str, at: datetime, *, paper: str
+) -> Entry:
+    """Build the audit entry of a cast: the voter and the encrypted paper's hash, no choices."""
+    held = actor.held(box.ballot.voter_role, voter.id, at)
+    stood_in = {IN_PLACE_OF: held.in_place_of} if held and held.in_place_of else {}
+    return Entry(
+        chain=box.head.chain,
+        key=key,
+        tag=CAST_TAG,
+        at=at,
+        account_id=actor.account_id,
+        account_name=actor.name,
+        role=box.ballot.voter_role.value,
+        scope_id=_scope(box.ballot.voter_role, voter.id, box.ballot.owner),
+        stage_from=box.stage.value,
+        stage_to=box.stage.value,
+        on_behalf_of=voter.id,
+        facts={"voter": voter.id, "voter_name": voter.name, PAPER_FACT: paper} | stood_in,
+    )
+
+
+def receipt_again(before: SealedEntry, actor: Actor) -> BallotReceipt:
+    """Return the receipt of an earlier cast.
+
+    Raises IdempotencyKeyReused if the key belongs to another actor or act.
+    """
+    if before.entry.tag != CAST_TAG or before.entry.account_id != actor.account_id:
+        raise IdempotencyKeyReused(key=before.entry.key)
+    return receipt_of(before)
+
+
+def owners_concern(session: Session, owner: str) -> Concern:
+    """Return the filter columns for an audit entry by the process: the round's bloc."""
+    return Concern(bloc_id=bloc_of(session, owner))
+
+
+def voters_concern(box: OpenBox, voter: Voter) -> Concern:
+    """Return the filter columns for a voter's audit entry: the bloc and the voting unit."""
+    unit_id = voter.id if box.ballot.voter_role is Role.UNIT_OFFICER else None
+    return Concern(unit_id=unit_id, bloc_id=box.bloc_id)
+
+
+_PENDING = select(TurnoutRow.__table__).order_by(TurnoutRow.id).limit(bindparam("limit"))
+
+
+class TurnoutOutbox(Queries):
+    """Turnout counts, without names, that the relay has yet to signal to workflows."""
+
+    def pending(self, limit: int) -> tuple[TurnoutWord, ...]:
+        rows = self._fetch(_PENDING, limit=limit)
+        return tuple(
+            TurnoutWord(row.id, row.workflow_id, Turnout(row.ballot_id, row.cast, row.roll))
+            for row in rows
+        )
+
+    def sent(self, ids: Sequence[int]) -> None:
+        with self._transactions.write() as session:
+            session.execute(delete(TurnoutRow).where(TurnoutRow.id.in_(ids)))
+
+
+# Built once: building a statement costs more than running it.
+_PUT_IN = insert(PaperRow)
+
+
+def put_paper_in(session: Session, box: OpenBox, voter: Voter, choices: Choices) -> str:
+    """Encrypt and store a ballot paper, and return its hash, which is its id.
+
+    In a non-secret ballot the paper holds its voter's name. It too is decrypted only at the count,
+    so nobody learns a partial result.
+    """
+    secret = box.ballot.secret
+    named = PublishedPaper(choices) if secret else PublishedPaper(choices, voter.id, voter.name)
+    encrypted = seal(box.public_key, paper.write_paper(named, box.paper_bytes))
+    key = sum_of(encrypted)
+    values = {"id": key, "ballot_id": box.ballot.id, "sealed": encrypted}
+    session.connection().execute(_PUT_IN, values)
+    return key
+
+
+def lay_papers_anew(session: Session, ballot_id: str) -> None:
+    """Reinsert the papers in the order of their hashes, which nobody can choose.
+
+    A database stores rows in insertion order, which would match the audit entries that name the
+    voters.
+    """
+    papers = list(papers_in(session, ballot_id).items())
+    take_papers_out(session, ballot_id)
+    if papers:
+        session.execute(
+            insert(PaperRow),
+            [{"id": key, "ballot_id": ballot_id, "sealed": sealed} for key, sealed in papers],
+        )
+
+
+def papers_in(session: Session, ballot_id: str) -> dict[str, bytes]:
+    """Return the encrypted papers by hash, in the order of the hashes."""
+    query = select(PaperRow).where(PaperRow.ballot_id == ballot_id).order_by(PaperRow.id)
+    return {row.id: row.sealed for row in session.scalars(query)}
+
+
+def take_papers_out(session: Session, ballot_id: str) -> None:
+    """Delete all papers of a ballot."""
+    session.execute(delete(PaperRow).where(PaperRow.ballot_id == ballot_id))

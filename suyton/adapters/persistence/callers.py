@@ -1,0 +1,152 @@
+"""Authenticates a caller: one query from a token or session to all their permissions.
+
+Nothing here is cached, so a permission that is withdrawn ends with the next request.
+"""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, fields, replace
+from datetime import datetime, timedelta
+from itertools import accumulate, pairwise
+from typing import Any, TypeVar
+
+from sqlalchemy import ColumnElement, Row, Select, and_, bindparam, exists, or_, select, true
+
+from suyton.adapters.persistence.accounts import (
+    APPOINTMENT_ORDER,
+    IDLE,
+    Account,
+    SignInSession,
+    TokenInfo,
+    derive_appointments,
+    is_live_session,
+    sha256,
+    with_what_follows,
+)
+from suyton.adapters.persistence.mapping import list_columns
+from suyton.adapters.persistence.tables.bodies import (
+    AccountRow,
+    AppointmentRow,
+    BlocYearRow,
+    PasskeyRow,
+    ProvinceRow,
+    SessionRow,
+    TokenRow,
+    UnitEndingRow,
+)
+from suyton.adapters.persistence.transactions import Queries
+from suyton.domain.authority import Actor, Appointment, Role
+from suyton.domain.units.organisation import BlocYear, Province
+
+PartT = TypeVar("PartT")
+
+
+@dataclass(frozen=True)
+class Identity:
+    """An open account with its appointments, and the token or session that it authenticated with."""
+
+    account: Account
+    actor: Actor
+    has_key: bool
+    """Whether the account has a passkey."""
+    provinces: Mapping[str, Province]
+    """All provinces by id: they decide who needs a passkey, and what the caller may read."""
+    token: TokenInfo | None = None
+    session: SignInSession | None = None
+
+
+_PARTS = (
+    (Account, AccountRow),
+    (Appointment, AppointmentRow),
+    (BlocYear, BlocYearRow),
+    (Province, ProvinceRow),
+)
+_COLUMNS = [column for kind, row in _PARTS for column in list_columns(kind, row)]
+_ENDS = [*accumulate((len(fields(kind)) for kind, _ in _PARTS), initial=0)]
+_PLACES: dict[type, slice] = {
+    kind: slice(*ends) for (kind, _), ends in zip(_PARTS, pairwise(_ENDS), strict=True)
+}
+_CREDENTIAL = slice(len(_COLUMNS), -2)
+"""The slice of a result row that holds the columns of its token or session."""
+
+
+def _select_caller(
+    credential: type[TokenRow | SessionRow], columns: Sequence[Any], *live: ColumnElement[bool]
+) -> Select[*tuple[Any, ...]]:
+    """Select a row for each appointment, year in which its unit leads a bloc, and province."""
+    scope = AppointmentRow.scope_id
+    leads = or_(BlocYearRow.leader_unit_id == scope, BlocYearRow.deputy_unit_id == scope)
+    return (
+        select(
+            *_COLUMNS,
+            *columns,
+            exists().where(PasskeyRow.account_id == AccountRow.id).label("has_key"),
+            exists().where(UnitEndingRow.successor_id == scope).label("is_successor"),
+        )
+        .select_from(credential)
+        .join(AccountRow, AccountRow.id == credential.account_id)
+        .outerjoin(AppointmentRow, AppointmentRow.account_id == AccountRow.id)
+        .outerjoin(BlocYearRow, and_(AppointmentRow.role == Role.UNIT_OFFICER, leads))
+        .outerjoin(ProvinceRow, true())
+        .where(credential.secret_sha256 == bindparam("sum"), AccountRow.open_at(bindparam("at")))
+        .where(*live)
+        .order_by(*APPOINTMENT_ORDER, ProvinceRow.id)
+    )
+
+
+_BY_TOKEN = _select_caller(
+    TokenRow,
+    list_columns(TokenInfo, TokenRow),
+    or_(TokenRow.expires_at.is_(None), TokenRow.expires_at > bindparam("at")),
+)
+_BY_SESSION = _select_caller(
+    SessionRow,
+    (
+        SessionRow.csrf,
+        SessionRow.expires_at,
+        SessionRow.used_at,
+        SessionRow.proved_at,
+        SessionRow.awaits_key,
+    ),
+    *is_live_session(bindparam("at"), bindparam("used_since")),
+)
+
+Rows = Sequence[Row[*tuple[Any, ...]]]
+
+
+class Callers(Queries):
+    """Identifies whoever sends a request."""
+
+    def by_token(self, secret: str, at: datetime) -> Identity | None:
+        """Find the owner of an API token, or None if it is not valid."""
+        rows = self._fetch(_BY_TOKEN, sum=sha256(secret), at=at)
+        if not rows:
+            return None
+        return replace(self._identify(rows), token=TokenInfo(*rows[0][_CREDENTIAL]))
+
+    def by_session(self, secret: str, at: datetime, idle: timedelta = IDLE) -> Identity | None:
+        """Find the user of a session, or None if it has expired or was left idle."""
+        rows = self._fetch(_BY_SESSION, sum=sha256(secret), at=at, used_since=at - idle)
+        if not rows:
+            return None
+        found = self._identify(rows)
+        session = SignInSession(found.account, *rows[0][_CREDENTIAL])
+        return replace(found, session=replace(session, has_key=found.has_key))
+
+    def _identify(self, rows: Rows) -> Identity:
+        (account,) = _collect(rows, Account)
+        appointed = _collect(rows, Appointment)
+        provinces = {one.id: one for one in _collect(rows, Province)}
+        if any(row.is_successor for row in rows):
+            # Other units were merged into theirs, perhaps indirectly, which takes more queries.
+            with self._transactions.read() as session:
+                held = with_what_follows(session, appointed, lambda: provinces)
+        else:
+            years = sorted(_collect(rows, BlocYear), key=lambda one: (one.bloc_id, one.year))
+            held = derive_appointments(appointed, lambda: provinces, dict, lambda _: years)
+        return Identity(account, Actor(account.id, account.name, held), rows[0].has_key, provinces)
+
+
+def _collect(rows: Rows, kind: type[PartT]) -> tuple[PartT, ...]:
+    """Build each distinct value of this kind, in the order of the rows."""
+    distinct = dict.fromkeys(row[_PLACES[kind]] for row in rows)
+    return tuple(kind(*values) for values in distinct if values[0] is not None)

@@ -1,0 +1,172 @@
+"""The Database object: built once at startup, it holds every database adapter."""
+
+from datetime import datetime
+from types import TracebackType
+from typing import Self
+
+from argon2 import PasswordHasher
+from sqlalchemy import Engine, QueuePool
+
+from suyton.adapters.ballot_encryption.no_keys import NoKeys
+from suyton.adapters.persistence.accounts import Accounts
+from suyton.adapters.persistence.as_of import read_what_lacks
+from suyton.adapters.persistence.audit_marks import Marks
+from suyton.adapters.persistence.audit_order import BookOrder
+from suyton.adapters.persistence.audit_verification_runs import SqlVerifications
+from suyton.adapters.persistence.ballot_box import SqlBallotBox, TurnoutOutbox
+from suyton.adapters.persistence.callers import Callers
+from suyton.adapters.persistence.case_progress import ProgressQueries
+from suyton.adapters.persistence.centres import Centres
+from suyton.adapters.persistence.change_queries import ChangeQueries
+from suyton.adapters.persistence.consistency import ConsistencyChecks
+from suyton.adapters.persistence.data_repairs import DataRepairs
+from suyton.adapters.persistence.documents import HandedIn
+from suyton.adapters.persistence.exemplars import Exemplars
+from suyton.adapters.persistence.form_drafts import FormDrafts
+from suyton.adapters.persistence.letters import Letters
+from suyton.adapters.persistence.movements import Movements
+from suyton.adapters.persistence.paper_entries import PaperEntries
+from suyton.adapters.persistence.passkeys import Passkeys
+from suyton.adapters.persistence.people import People
+from suyton.adapters.persistence.personal import Personal
+from suyton.adapters.persistence.portal import PortalBacklog
+from suyton.adapters.persistence.register import SqlRegister
+from suyton.adapters.persistence.register_queries import RegisterQueries
+from suyton.adapters.persistence.revocations import SqlRevocationStore
+from suyton.adapters.persistence.rulebooks import SqlRulebookArchive
+from suyton.adapters.persistence.signing import ReadPapers, SigningBatches, SqlCertificates
+from suyton.adapters.persistence.stalled_drafts import LaidDrafts
+from suyton.adapters.persistence.subject_records import SqlSubjectRecords
+from suyton.adapters.persistence.subscriptions import Subscriptions
+from suyton.adapters.persistence.tables.audit_log import BackupRow
+from suyton.adapters.persistence.transactions import (
+    CONNECTIONS,
+    WAIT_SECONDS,
+    Transactions,
+    make_engine,
+)
+from suyton.adapters.persistence.transparency_log import TransparencyLog
+from suyton.adapters.persistence.units import Organisation, Units
+from suyton.ports import (
+    BallotBox,
+    BallotKeys,
+    CaseRegister,
+    Certificates,
+    RulebookArchive,
+    SubjectRecords,
+)
+from suyton.ports.documents import RevocationStore
+from suyton.transparency.witnesses import LogKeys
+
+
+class Database:
+    """All ports that need the database, over one pool of connections."""
+
+    def __init__(
+        self,
+        engine: Engine,
+        hasher: PasswordHasher | None = None,
+        ballot_keys: BallotKeys | None = None,
+        connections: int = CONNECTIONS,
+        log_keys: LogKeys | None = None,
+    ) -> None:
+        transactions = self._transactions = Transactions(engine)
+        self.engine = engine
+        self.connections = connections
+        self.one_moment = transactions.one_moment
+        self.outside_moment = transactions.outside_moment
+        self.ballot_keys: BallotKeys = ballot_keys or NoKeys()
+        self.register: CaseRegister = SqlRegister(transactions)
+        self.box: BallotBox = SqlBallotBox(transactions, self.ballot_keys)
+        self.outbox: TurnoutOutbox = TurnoutOutbox(transactions)
+        self.records: RegisterQueries = RegisterQueries(transactions)
+        self.marks: Marks = Marks(transactions)
+        self.order: BookOrder = BookOrder(transactions)
+        self.log: TransparencyLog = TransparencyLog(transactions, self.order, log_keys)
+        self.verifications: SqlVerifications = SqlVerifications(
+            transactions, self.records, self.marks, self.log
+        )
+        self.consistency: ConsistencyChecks = ConsistencyChecks(transactions)
+        self.data_repairs: DataRepairs = DataRepairs(transactions, self.register)
+        self.registered: ProgressQueries = ProgressQueries(transactions)
+        self.subject_records: SubjectRecords = SqlSubjectRecords(transactions)
+        self.accounts: Accounts = Accounts(transactions, hasher)
+        self.callers: Callers = Callers(transactions)
+        self.passkeys: Passkeys = Passkeys(transactions)
+        self.people: People = People(transactions)
+        self.centres: Centres = Centres(transactions)
+        self.organisation: Organisation = Organisation(transactions)
+        self.rulebooks: RulebookArchive = SqlRulebookArchive(transactions)
+        self.certificates: Certificates = SqlCertificates(transactions)
+        self.revocations: RevocationStore = SqlRevocationStore(transactions)
+        self.signing_batches: SigningBatches = SigningBatches(transactions)
+        self.read_papers: ReadPapers = ReadPapers(transactions)
+        self.paper_entries: PaperEntries = PaperEntries(transactions)
+        self.laid_drafts: LaidDrafts = LaidDrafts(transactions)
+        self.handed_in: HandedIn = HandedIn(transactions)
+        self.form_drafts: FormDrafts = FormDrafts(transactions)
+        self.units: Units = Units(transactions)
+        self.letters: Letters = Letters(transactions)
+        self.movements: Movements = Movements(transactions)
+        self.exemplars: Exemplars = Exemplars(transactions)
+        self.subscriptions: Subscriptions = Subscriptions(transactions)
+        self.untold: PortalBacklog = PortalBacklog(transactions)
+        self.personal: Personal = Personal(transactions)
+        self.watching: ChangeQueries = ChangeQueries(transactions)
+
+    @classmethod
+    def connect(
+        cls,
+        url: str,
+        *,
+        hasher: PasswordHasher | None = None,
+        ballot_keys: BallotKeys | None = None,
+        log_keys: LogKeys | None = None,
+        connections: int = CONNECTIONS,
+        wait_seconds: int = WAIT_SECONDS,
+    ) -> Self:
+        """Create a Database for a SQLAlchemy URL (``sqlite:///...`` or ``postgresql://...``).
+
+        No connection is opened until the first query. ``hasher`` sets the cost of password hashing;
+        None means argon2's recommended one. Without ``ballot_keys``, ballot papers can be encrypted
+        but not decrypted: only a worker has the keys. Without ``log_keys``, the transparency log
+        signs nothing. The pool holds at most ``connections``, and a caller waits up to
+        ``wait_seconds`` for one.
+        """
+        engine = make_engine(url, connections, wait_seconds)
+        return cls(engine, hasher, ballot_keys, connections, log_keys)
+
+    def migrate(self) -> None:
+        """Migrate the schema and backfill derived data. Idempotent."""
+        # Imported late: Alembic is large, and no worker needs it.
+        from suyton.adapters.persistence.migrating import draw_what_lags, migrate
+
+        migrate(self.engine)
+        draw_what_lags(self._transactions)
+        read_what_lacks(self._transactions)
+
+    def note_backup(self, at: datetime) -> None:
+        """Record that a full backup was taken."""
+        with self._transactions.write() as session:
+            session.add(BackupRow(taken_at=at))
+
+    @property
+    def connections_in_use(self) -> int:
+        """The number of connections checked out of the pool."""
+        pool = self.engine.pool
+        return pool.checkedout() if isinstance(pool, QueuePool) else 0
+
+    def close(self) -> None:
+        """Close all pooled connections."""
+        self.engine.dispose()
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(
+        self,
+        kind: type[BaseException] | None,
+        fault: BaseException | None,
+        trace: TracebackType | None,
+    ) -> None:
+        self.close()

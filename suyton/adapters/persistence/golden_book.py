@@ -1,0 +1,158 @@
+"""Golden-book numbers: one series for each province and year, one number for each certificate."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import asdict, replace
+from datetime import date
+from itertools import count, islice
+
+from sqlalchemy import delete, insert, or_, select, update
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit_log import insert_unless_there
+from suyton.adapters.persistence.signing import Series, last_number
+from suyton.adapters.persistence.tables.cases import DecisionNumberRow, DecisionRow, NumberGivenRow
+from suyton.domain.decision.decision import (
+    GOLDEN_BOOK,
+    Decision,
+    DecisionKind,
+    DecisionStage,
+    format_number,
+)
+from suyton.domain.decision.issue import day_of
+from suyton.domain.errors import DomainError, NumberTaken
+from suyton.domain.procedure import Step
+
+
+def update_golden_book(
+    session: Session, step: Step[Decision], before: Decision | None
+) -> Step[Decision]:
+    """Assign or free golden-book numbers when a decision gains or loses its number.
+
+    A decision that is dated into another year moves to that year's series. Return the step with the
+    numbers that were given.
+
+    Raises:
+        NumberTaken: the first number that the clerk typed belongs to another certificate.
+    """
+    decision = step.state
+    old, new = _series_of(before), _series_of(decision)
+    if old == new:
+        return step
+    if before is not None and old is not None:
+        _release(session, old, before)
+    if new is None:
+        return step
+    last = _lock(session, new)
+    if old is None:
+        numbers = _choose_numbers(session, new, decision, last)
+    else:
+        numbers = _choose_numbers_in_other_year(session, new, decision, last)
+    # Papers are often entered after later ones, so an entry never moves the series back.
+    _set_last(session, new, max(last, numbers[-1]) if decision.is_on_paper else numbers[-1])
+    given = dict(zip((one.nomination_id for one in decision.standing), numbers, strict=True))
+    rows = [
+        {**asdict(new), "number": number, "decision_id": _holder(decision, nomination_id)}
+        for nomination_id, number in given.items()
+    ]
+    session.execute(insert(NumberGivenRow), rows)
+    recipients = tuple(
+        replace(one, golden_number=given.get(one.nomination_id, 0)) for one in decision.recipients
+    )
+    span = " - ".join(map(str, dict.fromkeys((numbers[0], numbers[-1]))))
+    entry = replace(step.entry, facts={**step.entry.facts, "golden_number": span})
+    return Step(replace(decision, recipients=recipients), entry)
+
+
+def next_golden_number(session: Session, series: Series) -> int:
+    """Return the number that the next certificate would get."""
+    last = last_number(session, series)
+    return next(_free_numbers(session, series, _past_unlisted(session, series, last) + 1))
+
+
+def _series_of(decision: Decision | None) -> Series | None:
+    """Return the series in which a decision holds numbers, or None if it holds none."""
+    if decision is None or decision.kind is not DecisionKind.GRANT or not decision.stage.has_number:
+        return None
+    return Series(decision.province_id, day_of(decision).year, GOLDEN_BOOK)
+
+
+def _holder(decision: Decision, nomination_id: str) -> str:
+    return f"{decision.id}:{nomination_id}"
+
+
+def _choose_numbers(
+    session: Session, series: Series, decision: Decision, last: int
+) -> Sequence[int]:
+    """Count on from the number that the clerk typed for the first name, or else from ``last``."""
+    typed = decision.standing[0].golden_number
+    numbers = [*islice(_free_numbers(session, series, typed or last + 1), decision.names)]
+    if typed and numbers[0] != typed:
+        refusal: DomainError = NumberTaken(number=format_number(typed, series.symbol))
+        refusal.concerns = ("golden_number",)
+        raise refusal
+    return numbers
+
+
+def _choose_numbers_in_other_year(
+    session: Session, series: Series, decision: Decision, last: int
+) -> Sequence[int]:
+    """Keep the numbers that the certificates bore if all are past ``last`` and free."""
+    borne = [one.golden_number or place for place, one in enumerate(decision.standing, 1)]
+    if min(borne) > last and not _find_taken(session, series, last + 1).intersection(borne):
+        return borne
+    return [*islice(_free_numbers(session, series, last + 1), decision.names)]
+
+
+def _free_numbers(session: Session, series: Series, first: int) -> Iterator[int]:
+    taken = _find_taken(session, series, first)
+    return (number for number in count(first) if number not in taken)
+
+
+def _find_taken(session: Session, series: Series, first: int) -> set[int]:
+    given = select(NumberGivenRow.number).filter_by(**asdict(series))
+    return {*session.scalars(given.where(NumberGivenRow.number >= first))}
+
+
+def _lock(session: Session, series: Series) -> int:
+    """Lock the series until the transaction ends, and return its last number."""
+    insert_unless_there(session, DecisionNumberRow, **asdict(series), last=0)
+    locking = update(DecisionNumberRow).filter_by(**asdict(series))
+    locking = locking.values(last=DecisionNumberRow.last)
+    last = session.execute(locking.returning(DecisionNumberRow.last)).scalar_one()
+    return _past_unlisted(session, series, last)
+
+
+def _past_unlisted(session: Session, series: Series, last: int) -> int:
+    """Raise ``last`` to the highest number on a certificate that is not in the series.
+
+    Earlier versions stored no number unless the clerk typed one, and such a decision's
+    certificates count from 1.
+    """
+    row = DecisionRow
+    in_year = row.dated_on.between(date(series.year, 1, 1), date(series.year, 12, 31))
+    longer = select(row.state).where(
+        row.province_id == series.province_id,
+        row.kind == DecisionKind.GRANT,
+        row.stage.in_([stage for stage in DecisionStage if stage.has_number]),
+        or_(in_year, row.dated_on.is_(None)),
+        row.names > last,
+    )
+    unlisted = (one for one in session.scalars(longer) if not one.standing[0].golden_number)
+    return max((one.names for one in unlisted if _series_of(one) == series), default=last)
+
+
+def _release(session: Session, series: Series, decision: Decision) -> None:
+    """Free a decision's numbers. If they were the last ones given, the series goes back."""
+    numbers = [one.golden_number for one in decision.standing if one.golden_number]
+    last = _lock(session, series)
+    # Earlier versions entered a number under the nomination's id alone.
+    ids = [one.nomination_id for one in decision.standing]
+    holders = [*ids, *(_holder(decision, one) for one in ids)]
+    held = NumberGivenRow.number.in_(numbers) & NumberGivenRow.decision_id.in_(holders)
+    session.execute(delete(NumberGivenRow).filter_by(**asdict(series)).where(held))
+    if last in numbers:
+        _set_last(session, series, min(numbers) - 1)
+
+
+def _set_last(session: Session, series: Series, last: int) -> None:
+    session.execute(update(DecisionNumberRow).filter_by(**asdict(series)).values(last=last))

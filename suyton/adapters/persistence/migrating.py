@@ -1,0 +1,141 @@
+"""Migrate the schema, check its revision, and grant the service's database role.
+
+A new column that is derived from a case's state is empty in old rows, and the previous version
+keeps leaving it stale until it is stopped. So such columns are not filled by one migration, but
+derived again for all stale rows on every migration run.
+"""
+
+from functools import cache
+from pathlib import Path
+
+import psycopg
+from alembic import command
+from alembic.config import Config
+from alembic.runtime.migration import MigrationContext
+from alembic.script import ScriptDirectory
+from alembic.util import CommandError
+from psycopg import sql
+from sqlalchemy import Connection, Engine, inspect, make_url, select
+from sqlalchemy.orm import undefer
+
+from suyton.adapters.persistence.tables.cases import (
+    CaseRow,
+    DecisionRow,
+    NominationRow,
+    RoundRow,
+    SittingRow,
+)
+from suyton.adapters.persistence.transactions import Transactions, take_turns
+from suyton.process import CannotStart
+
+MIGRATIONS = Path(__file__).parent / "migrations"
+
+_LOCK = 0x5375596F746F6E
+"""The advisory lock that keeps two services from migrating at once; any fixed number will do."""
+
+
+OF_BEFORE = "council_seats"
+"""A table that only versions before 1.0 had. Their revision numbers collide with ours."""
+
+AT_ONCE = 500
+"""How many cases are backfilled in one transaction."""
+
+
+def migrate(engine: Engine, revision: str = "head") -> None:
+    """Run all pending migrations in one transaction.
+
+    Raises:
+        CannotStart: the database has an unknown revision, or is from before version 1.0.
+    """
+    with engine.begin() as connection:
+        take_turns(connection, _LOCK)
+        if inspect(connection).has_table(OF_BEFORE):
+            raise CannotStart(
+                "The database is from before version 1.0, and stays as it is: this version cannot "
+                "open it. Begin with an empty database or another folder (--var)."
+            )
+        config = _config()
+        config.attributes["connection"] = connection
+        try:
+            command.upgrade(config, revision)
+        except CommandError as fault:
+            raise CannotStart(
+                f"The database was made by another version of Suy Tôn ({fault}). "
+                "Use that version or a newer one, or begin with an empty database."
+            ) from fault
+
+
+_GRANTS = """
+GRANT USAGE ON SCHEMA public TO {role};
+GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO {role};
+GRANT USAGE, SELECT ON ALL SEQUENCES IN SCHEMA public TO {role};
+REVOKE UPDATE, DELETE ON audit_entries, audit_marks, log_tiles, log_checkpoints FROM {role};
+REVOKE UPDATE, DELETE ON handovers, own_rules, rulebooks, rule_editions, carried_rules FROM {role};
+GRANT UPDATE (salt, account_name, reason, facts, attachments) ON audit_entries TO {role};
+REVOKE DELETE ON audit_chains, audit_places FROM {role};
+REVOKE INSERT, UPDATE, DELETE ON alembic_version FROM {role};
+"""
+
+
+def let_serve(engine: Engine, address: str) -> None:
+    """Grant the PostgreSQL role in this URL the service's privileges, creating it if needed.
+
+    It owns no table, so it can neither disable nor drop the triggers that guard the audit log.
+    """
+    url = make_url(address)
+    name, password = url.username or "", str(url.password or "")
+    with engine.begin() as connection:
+        take_turns(connection, _LOCK)
+        driver = connection.connection.driver_connection
+        assert isinstance(driver, psycopg.Connection)  # noqa: S101 (only PostgreSQL has roles)
+        if not driver.execute("SELECT FROM pg_roles WHERE rolname = %s", [name]).fetchall():
+            # Hashed here, so that the password cannot appear in the server's log.
+            hashed = driver.pgconn.encrypt_password(
+                password.encode(), name.encode(), b"scram-sha-256"
+            )
+            making = sql.SQL("CREATE ROLE {} LOGIN PASSWORD {}")
+            driver.execute(making.format(sql.Identifier(name), hashed.decode()))
+        driver.execute(sql.SQL(_GRANTS).format(role=sql.Identifier(name)))
+
+
+def draw_what_lags(transactions: Transactions) -> None:
+    """Recompute the derived columns of cases that an older version wrote.
+
+    It works in small transactions, so that users are not blocked.
+    """
+    for kind in (NominationRow, RoundRow, SittingRow, DecisionRow):
+        while _drew_some(transactions, kind):
+            pass
+
+
+def _drew_some(transactions: Transactions, kind: type[CaseRow]) -> bool:
+    lagging = (
+        select(kind)
+        .where(kind.drawn_revision != kind.revision)
+        .options(undefer(kind.state))
+        .limit(AT_ONCE)
+        .with_for_update()
+    )
+    with transactions.write() as session:
+        rows = session.scalars(lagging).all()
+        for row in rows:
+            row.draw("state", row.state)
+        return bool(rows)
+
+
+def is_at_head(connection: Connection) -> bool:
+    """Return whether the database is at exactly the revision that this code expects."""
+    return MigrationContext.configure(connection).get_current_revision() == head_revision()
+
+
+@cache
+def head_revision() -> str | None:
+    """Return the newest revision in the code."""
+    return ScriptDirectory.from_config(_config()).get_current_head()
+
+
+def _config() -> Config:
+    config = Config()
+    # Alembic reads the option through ConfigParser, to which a single % means interpolation.
+    config.set_main_option("script_location", str(MIGRATIONS).replace("%", "%%"))
+    return config

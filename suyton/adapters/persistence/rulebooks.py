@@ -1,0 +1,77 @@
+"""The rules that provinces set for themselves, and all rules that cases were opened under."""
+
+from collections.abc import Iterable
+from datetime import datetime
+
+from sqlalchemy import bindparam, select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit_log import insert_unless_there
+from suyton.adapters.persistence.tables.cases import NominationRow, RoundRow
+from suyton.adapters.persistence.tables.rules import (
+    CarriedRulesRow,
+    OwnRulesRow,
+    RulebookRow,
+    RuleEditionRow,
+)
+from suyton.adapters.persistence.transactions import Queries
+from suyton.domain.rules.edition import Edition
+from suyton.domain.rules.own import OwnRules
+from suyton.domain.rules.rulebook import Rulebook
+
+_IS_CARRIED = select(CarriedRulesRow.sha256).where(CarriedRulesRow.sha256 == bindparam("sha256"))
+
+
+def own_rules(session: Session, province_id: str) -> OwnRules:
+    """Return the newest edition of a province's own rules; an empty one if it has none."""
+    newest = (
+        select(OwnRulesRow.content)
+        .where(OwnRulesRow.province_id == province_id)
+        .order_by(OwnRulesRow.edition.desc())
+        .limit(1)
+    )
+    return session.scalar(newest) or OwnRules()
+
+
+class SqlRulebookArchive(Queries):
+    """The RulebookArchive port on SQLAlchemy."""
+
+    def own(self, province_id: str) -> OwnRules:
+        with self._transactions.read() as session:
+            return own_rules(session, province_id)
+
+    def keep(
+        self, rulebooks: Iterable[Rulebook], at: datetime, editions: Iterable[Edition] = ()
+    ) -> None:
+        with self._transactions.write() as session:
+            for rulebook in rulebooks:
+                key = {"edition": rulebook.pack_id, "sha256": rulebook.pack_sha256}
+                insert_unless_there(session, RulebookRow, **key, content=rulebook, kept_at=at)
+            for one in editions:
+                key = {"id": one.id, "sha256": one.sha256}
+                insert_unless_there(session, RuleEditionRow, **key, content=one, kept_at=at)
+
+    def kept(self, edition: str, sha256: str) -> Rulebook | None:
+        with self._transactions.read() as session:
+            row = session.get(RulebookRow, (edition, sha256))
+            return row.content if row else None
+
+    def keep_carried(self, sha256: str, content: str) -> None:
+        if not self._fetch(_IS_CARRIED, sha256=sha256):
+            with self._transactions.write() as session:
+                insert_unless_there(session, CarriedRulesRow, sha256=sha256, content=content)
+
+    def carried(self, sha256: str) -> str | None:
+        return self._find(select(CarriedRulesRow.content).filter_by(sha256=sha256))
+
+    def edition(self, edition_id: str) -> Edition | None:
+        named = select(RuleEditionRow.content).where(RuleEditionRow.id == edition_id)
+        return self._find(named.order_by(RuleEditionRow.kept_at.desc()).limit(1))
+
+    def in_use(self) -> frozenset[tuple[str, str]]:
+        with self._transactions.read() as session:
+            found: set[tuple[str, str]] = set()
+            for row in (NominationRow, RoundRow):
+                used = session.execute(select(row.pack_id, row.pack_sha256).distinct())
+                found |= {(edition, sha256) for edition, sha256 in used}
+            return frozenset(found)

@@ -1,0 +1,68 @@
+"""Stores, reads and verifies the score sheets and adopted score tables of rounds."""
+
+from collections.abc import Mapping, Sequence
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit_log import insert_unless_there, note_uses
+from suyton.adapters.persistence.mapping import from_row, to_columns, to_row
+from suyton.adapters.persistence.tables.cases import ScoreSheetRow, ScoreTableRow
+from suyton.domain.audit import BrokenLink, Entry, SealedEntry
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.score_table import ScoreSheet
+
+
+def keep_table(session: Session, round_: BlocRound) -> None:
+    """Store the round's score table, if it has one, keeping the earlier versions."""
+    table = round_.table
+    if table and not session.get(ScoreTableRow, (round_.id, table.version)):
+        row = to_row(table, ScoreTableRow, round_id=round_.id, sha256=table.sha256, content=table)
+        session.add(row)
+
+
+def keep_sheets(session: Session, round_id: str, sheets: Sequence[ScoreSheet]) -> None:
+    """Store score sheets under their SHA-256 hash, skipping those that exist."""
+    for sheet in sheets:
+        values = to_columns(sheet, ScoreSheetRow) | {"sha256": sheet.sha256}
+        insert_unless_there(session, ScoreSheetRow, round_id=round_id, **values)
+        for line in sheet.lines:
+            note_uses(session, f"round:{round_id}", line.evidence)
+
+
+def sheets_of(session: Session, round_: BlocRound) -> Mapping[str, ScoreSheet]:
+    """Return a round's current score sheets, by SHA-256 hash."""
+    standing = {
+        kept.sha256
+        for line in round_.scores
+        for kept in (line.self_sheet, line.cross_sheet, line.final_sheet)
+        if kept is not None
+    }
+    rows = session.scalars(
+        select(ScoreSheetRow).where(
+            ScoreSheetRow.round_id == round_.id, ScoreSheetRow.sha256.in_(standing)
+        )
+    )
+    return {row.sha256: from_row(row, ScoreSheet) for row in rows}
+
+
+def broken_sheet(session: Session, chain: str, entries: Sequence[SealedEntry]) -> BrokenLink | None:
+    """Find a round's first audit entry that refers to a missing or altered score sheet."""
+    noun, _, round_id = chain.partition(":")
+    if noun != "round":
+        return None
+    rows = session.scalars(select(ScoreSheetRow).where(ScoreSheetRow.round_id == round_id))
+    whole = {row.sha256 for row in rows if from_row(row, ScoreSheet).sha256 == row.sha256}
+    for sealed in entries:
+        if not _list_sheets(sealed.entry) <= whole:
+            return BrokenLink(chain, sealed.sequence, "a sheet that it names is gone or altered")
+    return None
+
+
+def _list_sheets(entry: Entry) -> set[str]:
+    """Return the sheet hashes in an entry: one unit's, or all that the conference adopted."""
+    return {
+        sha256
+        for name, sha256 in entry.facts.items()
+        if name == "sheet_sha256" or name.endswith(":sheet")
+    }

@@ -1,0 +1,61 @@
+"""SQL conditions that find signatures in the audit log by their signer, not by the entry's actor."""
+
+from datetime import datetime
+
+from sqlalchemy import JSON, ColumnElement, and_, case, func, or_, select, type_coerce
+from sqlalchemy.orm import aliased
+
+from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.adapters.persistence.tables.cases import DecisionRow
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision.signatures import (
+    ENTERED_BY_OFFICE,
+    ON_PAPER,
+    SIGNATURE_TAGS,
+    SIGNED,
+    SUPERSEDING,
+)
+
+_FACTS = type_coerce(EntryRow.facts, JSON)
+_PRESENT_SIGNER = (
+    select(type_coerce(DecisionRow.state, JSON)["signer_id"].as_string())
+    .where(DecisionRow.id == func.substr(EntryRow.chain, len("decision:") + 1))
+    .correlate(EntryRow)
+    .scalar_subquery()
+)
+
+SIGNER_ID = case(
+    (EntryRow.tag == SIGNED, EntryRow.account_id),
+    (
+        EntryRow.tag.in_(ENTERED_BY_OFFICE),
+        func.coalesce(_FACTS["signer_id"].as_string(), _PRESENT_SIGNER),
+    ),
+)
+"""The signer's account id.
+
+Older entries by the office have only a name, so the decision's present signer is used for them.
+"""
+
+
+def is_current_signature() -> ColumnElement[bool]:
+    """Build the condition for signature entries that were neither corrected nor annulled."""
+    later = aliased(EntryRow)
+    superseding = select(later.id).where(
+        later.chain == EntryRow.chain,
+        later.sequence > EntryRow.sequence,
+        later.tag.in_(SUPERSEDING),
+    )
+    return and_(EntryRow.tag.in_(SIGNATURE_TAGS), ~superseding.exists())
+
+
+def signed_between(since: datetime | None, before: datetime | None) -> list[ColumnElement[bool]]:
+    """Build the conditions for a period. A paper counts on its own date, whenever it was entered."""
+    on_paper, dated_on = EntryRow.tag.in_(ON_PAPER), _FACTS["dated_on"].as_string()
+    wheres = []
+    if since is not None:
+        first = since.astimezone(HANOI).date().isoformat()
+        wheres += [EntryRow.at >= since, or_(~on_paper, dated_on >= first)]
+    if before is not None:
+        following = before.astimezone(HANOI).date().isoformat()
+        wheres.append(or_(EntryRow.at < before, and_(on_paper, dated_on < following)))
+    return wheres

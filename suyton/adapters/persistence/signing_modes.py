@@ -1,0 +1,72 @@
+"""Reads what decides how a draft is signed: the province's signing mode, and who has a certificate."""
+
+from dataclasses import dataclass, replace
+from datetime import datetime
+
+from sqlalchemy import and_, literal, or_, select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.adapters.persistence.tables.bodies import OwnPapersRow
+from suyton.adapters.persistence.tables.signing import CertificateRow
+from suyton.domain.decision.certificates import seal_of
+from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.signing_mode import SigningMode, SigningPolicy, SigningWays
+from suyton.domain.units.centre import SIGNING_MODE_CHOSEN
+
+
+@dataclass(frozen=True)
+class SigningSetup:
+    """How one province can sign at one time."""
+
+    province_id: str
+    policy: SigningPolicy
+    holders: frozenset[str]
+    """The accounts and the seal whose certificate is bound and not expired."""
+
+    def ways_for(self, signer_id: str, drafted_at: datetime) -> SigningWays:
+        """Return the ways open to a draft for this signer."""
+        return replace(
+            self.policy.ways_for(drafted_at),
+            signer_has_certificate=signer_id in self.holders,
+            seal_has_certificate=seal_of(self.province_id) in self.holders,
+        )
+
+
+def read_signing_setup(session: Session, at: datetime, province_id: str) -> SigningSetup:
+    """Read the current mode and the certificates that are valid at ``at``, in one query."""
+    province = select(literal(province_id).label("id")).subquery()
+    is_valid = and_(
+        CertificateRow.province_id == province.c.id,
+        CertificateRow.bound_at <= at,
+        or_(CertificateRow.unbound_at.is_(None), CertificateRow.unbound_at > at),
+        CertificateRow.valid_to > at,
+    )
+    rows = session.execute(
+        select(OwnPapersRow.said, CertificateRow.holder)
+        .select_from(province)
+        .outerjoin(OwnPapersRow, OwnPapersRow.province_id == province.c.id)
+        .outerjoin(CertificateRow, is_valid)
+    ).all()
+    policy = rows[0].said.signing if rows[0].said else SigningPolicy()
+    return SigningSetup(province_id, policy, frozenset(row.holder for row in rows if row.holder))
+
+
+def find_ways(session: Session, draft: Decision, at: datetime) -> SigningWays:
+    """Return the ways open to a draft under the current mode."""
+    setup = read_signing_setup(session, at, draft.province_id)
+    return setup.ways_for(draft.signer_id, draft.stage_since)
+
+
+def find_past_ways(session: Session, draft: Decision, at: datetime) -> SigningWays:
+    """Return the ways that were open to a draft at ``at``, by the choices in the audit log."""
+    choices = select(EntryRow.facts, EntryRow.at).where(
+        EntryRow.chain == f"province:{draft.province_id}",
+        EntryRow.tag == SIGNING_MODE_CHOSEN,
+        EntryRow.at <= at,
+    )
+    policy = SigningPolicy()
+    for facts, chosen_at in session.execute(choices.order_by(EntryRow.sequence)):
+        policy = policy.choose(SigningMode(facts["signing_mode"]), chosen_at)
+    setup = replace(read_signing_setup(session, at, draft.province_id), policy=policy)
+    return setup.ways_for(draft.signer_id, draft.stage_since)

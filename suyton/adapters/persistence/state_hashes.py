@@ -1,0 +1,145 @@
+"""State hashes for the audit log: one hash over the rows of a chain's subject.
+
+The rows are read back in their stored form, both when an entry is written and when the log is
+verified. So an untouched state keeps its hash, whatever fields its class gains later.
+"""
+
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from sqlalchemy import (
+    JSON,
+    BindParameter,
+    ColumnElement,
+    Select,
+    bindparam,
+    literal,
+    select,
+    type_coerce,
+)
+from sqlalchemy.orm import InstrumentedAttribute, Session
+
+from suyton.adapters.persistence.tables.ballots import BallotRow
+from suyton.adapters.persistence.tables.base import Structured
+from suyton.adapters.persistence.tables.bodies import (
+    AccountRow,
+    AppointmentRow,
+    AssignmentRow,
+    ExemplarRow,
+    HandoverRow,
+    MovementRow,
+    OwnPapersRow,
+    UnitEndingRow,
+    UnitNameRow,
+)
+from suyton.adapters.persistence.tables.cases import (
+    DecisionRow,
+    NominationRow,
+    RoundRow,
+    SittingRow,
+)
+from suyton.adapters.persistence.tables.records import ClosedYearRow, FactRow
+from suyton.adapters.persistence.tables.rules import OwnRulesRow
+from suyton.adapters.persistence.tables.signing import CertificateRow
+from suyton.adapters.persistence.tables.subscriptions import SubscriptionRow
+from suyton.domain.audit import canonical_sum
+
+Column = InstrumentedAttribute[Any]
+
+_KEPT: dict[str, dict[Column, tuple[Column, ...]]] = {
+    "nomination": {NominationRow.id: (NominationRow.state,)},
+    "round": {RoundRow.id: (RoundRow.state,)},
+    "sitting": {SittingRow.id: (SittingRow.state,)},
+    "decision": {DecisionRow.id: (DecisionRow.state,)},
+    "ballot": {BallotRow.id: ()},
+    "subject": {FactRow.subject_id: (), ClosedYearRow.subject_id: ()},
+    "unit": {UnitNameRow.unit_id: (), UnitEndingRow.unit_id: ()},
+    "assignment": {AssignmentRow.id: ()},
+    "movement": {MovementRow.id: (MovementRow.state,)},
+    "exemplar": {ExemplarRow.id: (ExemplarRow.state,)},
+    "certificate": {CertificateRow.fingerprint: ()},
+    "subscription": {SubscriptionRow.id: (SubscriptionRow.state,)},
+    "province": {
+        OwnRulesRow.province_id: (),
+        OwnPapersRow.province_id: (),
+        HandoverRow.province_id: (),
+    },
+    "account": {
+        AccountRow.id: (
+            AccountRow.login,
+            AccountRow.name,
+            AccountRow.active,
+            AccountRow.closes_at,
+        ),
+        AppointmentRow.account_id: (),
+    },
+}
+"""For each kind of chain: the column with its subject's id, and the columns that are hashed.
+
+An empty tuple means all columns. A bloc's leaders and an absent person's substitutes are not
+hashed, since the entries themselves name them.
+"""
+
+
+def _rows(noun: str, key: Column, hashed: tuple[Column, ...]) -> Select[Any]:
+    columns = [column.expression for column in hashed] or key.class_.__table__.columns
+    chain = literal(f"{noun}:").concat(key).label("of_chain")
+    subjects: BindParameter[str] = bindparam("subjects", expanding=True)
+    rows = select(chain, *map(_as_kept, columns)).where(key.in_(subjects))
+    return rows.where(AppointmentRow.in_place_of == "") if key.class_ is AppointmentRow else rows
+
+
+def _as_kept(column: ColumnElement[Any]) -> ColumnElement[Any]:
+    """Select a structured column as its raw JSON, and any other column as it is."""
+    is_value = isinstance(column.type, Structured)
+    return type_coerce(column, JSON).label(column.key) if is_value else column
+
+
+# Built once: building a statement costs more than running it.
+_ROWS = {
+    noun: tuple(_rows(noun, *kept) for kept in tables.items()) for noun, tables in _KEPT.items()
+}
+
+SUBJECTS = (
+    *(
+        select(literal(f"{noun}:").concat(key).label("chain"))
+        for noun, tables in _KEPT.items()
+        for key in tables
+        if noun != "account"  # a seeded account has no chain before its first act
+    ),
+    select(literal("account:").concat(AppointmentRow.in_place_of).label("chain")).where(
+        AppointmentRow.in_place_of != ""
+    ),
+)
+"""Queries for the chains that must exist because their subjects do."""
+
+
+def state_sums(session: Session, chains: Iterable[str]) -> dict[str, str]:
+    """Hash the current rows of each chain's subject. Chains without rows are left out."""
+    found: dict[str, list[Mapping[str, Any]]] = {}
+    for noun, subjects in subjects_of(chains).items():
+        for statement in _ROWS.get(noun, ()):
+            for row in session.execute(statement, {"subjects": subjects}).mappings():
+                # Empty values are left out, so that adding a column does not change the hash.
+                values = {name: value for name, value in row.items() if value}
+                found.setdefault(values.pop("of_chain"), []).append(values)
+    return {chain: sum_over(rows) for chain, rows in found.items()}
+
+
+def sum_of_state(state_json: object) -> str:
+    """Return the hash that :func:`state_sums` computes for a case stored as this JSON."""
+    return sum_over([{"state": state_json}])
+
+
+def sum_over(rows: Iterable[Mapping[str, Any]]) -> str:
+    """Hash the rows of one subject, regardless of their order."""
+    return canonical_sum(sorted(map(canonical_sum, rows)))
+
+
+def subjects_of(chains: Iterable[str]) -> dict[str, list[str]]:
+    """Group the ids in these chain names (``noun:id``) by noun."""
+    found: dict[str, list[str]] = {}
+    for chain in chains:
+        noun, _, subject = chain.partition(":")
+        found.setdefault(noun, []).append(subject)
+    return found

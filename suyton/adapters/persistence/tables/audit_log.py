@@ -1,0 +1,209 @@
+"""Tables for the audit log, which triggers protect from changes, and for tasks and notices."""
+
+from datetime import datetime
+
+from sqlalchemy import Index, UniqueConstraint
+from sqlalchemy.orm import Mapped, mapped_column
+
+from suyton.adapters.persistence.tables.base import (
+    BIG_ID,
+    Base,
+    EnumText,
+    Json,
+    Structured,
+    only_where,
+)
+from suyton.domain.audit import BrokenLink
+from suyton.domain.authority import Role
+from suyton.domain.documents import DocumentReference
+from suyton.domain.invariants import Violation
+
+
+class ChainRow(Base):
+    """The head of an audit chain. Its row lock serialises the chain's writers."""
+
+    __tablename__ = "audit_chains"
+
+    chain: Mapped[str] = mapped_column(primary_key=True)
+    length: Mapped[int]
+    hash: Mapped[str]
+
+
+FOR_ANOTHER = "on_behalf_of NOT IN ('', scope_id, account_id)"
+"""The condition for acts on behalf of anyone but the actor or their own unit or body.
+
+A partial index needs exactly this text, so it is defined once.
+"""
+
+
+class EntryRow(Base):
+    """One hash-chained audit entry.
+
+    ``noun``, ``unit_id``, ``bloc_id`` and ``award_id`` are not hashed: they are copied from the
+    chain's subject when the entry is written, and only serve filters.
+    """
+
+    __tablename__ = "audit_entries"
+    __table_args__ = (
+        UniqueConstraint("chain", "sequence"),
+        UniqueConstraint("chain", "key"),
+        Index(None, "at", "id"),
+        Index(None, "unit_id", "at"),
+        Index(None, "bloc_id", "at"),
+        Index(None, "account_id", "at"),
+        Index(None, "award_id", "at"),
+        Index(None, "noun", "at"),
+        Index(None, "role", "at"),
+        Index(None, "stage_to", "at"),
+        Index(None, "tag", "at"),
+        Index("ix_audit_entries_for_another", "at", **only_where(FOR_ANOTHER)),
+    )
+
+    id: Mapped[int] = mapped_column(BIG_ID, primary_key=True)
+    chain: Mapped[str]
+    sequence: Mapped[int]
+    key: Mapped[str]
+    tag: Mapped[str]
+    at: Mapped[datetime]
+    account_id: Mapped[str]
+    account_name: Mapped[str]
+    role: Mapped[str]
+    scope_id: Mapped[str]
+    stage_from: Mapped[str]
+    stage_to: Mapped[str]
+    reason: Mapped[str]
+    on_behalf_of: Mapped[str]
+    attachments: Mapped[tuple[DocumentReference, ...]] = mapped_column(
+        Structured(tuple[DocumentReference, ...])
+    )
+    facts: Mapped[Json]
+    state_sum: Mapped[str]
+    salt: Mapped[str]
+    told_sum: Mapped[str]
+    previous_hash: Mapped[str]
+    hash: Mapped[str]
+    noun: Mapped[str]
+    unit_id: Mapped[str | None]
+    bloc_id: Mapped[str | None]
+    award_id: Mapped[str | None]
+
+
+class PlaceRow(Base):
+    """An entry's position in the global order of the audit log; NULL until it is assigned."""
+
+    __tablename__ = "audit_places"
+    __table_args__ = (Index("ix_audit_places_awaited", "entry_id", **only_where("place IS NULL")),)
+
+    entry_id: Mapped[int] = mapped_column(BIG_ID, primary_key=True, autoincrement=False)
+    place: Mapped[int | None] = mapped_column(BIG_ID, unique=True)
+
+
+class RestoreRow(Base):
+    """A restore from backup, after which public positions skip those that were already used."""
+
+    __tablename__ = "audit_restores"
+
+    place: Mapped[int] = mapped_column(BIG_ID, primary_key=True, autoincrement=False)
+    """The last position in the restored database."""
+    skipped: Mapped[int] = mapped_column(BIG_ID)
+    """The offset added to every later position, so that no public one means two entries."""
+
+
+class TileRow(Base):
+    """The hash of a full tile of the transparency log. It never changes."""
+
+    __tablename__ = "log_tiles"
+
+    level: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
+    number: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
+    """From 0, among the tiles of its level."""
+    hash: Mapped[bytes]
+
+
+class CheckpointRow(Base):
+    """A signed checkpoint of the transparency log, with its witnesses' signatures."""
+
+    __tablename__ = "log_checkpoints"
+
+    origin: Mapped[str] = mapped_column(primary_key=True)
+    """The name of the log. A new one is begun when the old one cannot be continued."""
+    size: Mapped[int] = mapped_column(BIG_ID, primary_key=True, autoincrement=False)
+    at: Mapped[datetime]
+    key: Mapped[str]
+    """The public key that it is signed with."""
+    note: Mapped[str]
+
+
+class VerificationRow(Base):
+    """The result of one verification of the whole audit log."""
+
+    __tablename__ = "verifications"
+
+    id: Mapped[str] = mapped_column(primary_key=True)
+    began_at: Mapped[datetime]
+    ended_at: Mapped[datetime] = mapped_column(index=True)
+    chains: Mapped[int]
+    broken: Mapped[int]
+    links: Mapped[tuple[BrokenLink, ...]] = mapped_column(Structured(tuple[BrokenLink, ...]))
+    book_sum: Mapped[str]
+    undestroyed: Mapped[tuple[str, ...]] = mapped_column(Structured(tuple[str, ...]))
+    violated: Mapped[int]
+    violations: Mapped[tuple[Violation, ...]] = mapped_column(Structured(tuple[Violation, ...]))
+
+
+class BackupRow(Base):
+    """The time of a completed ``suyton backup``."""
+
+    __tablename__ = "backups"
+
+    taken_at: Mapped[datetime] = mapped_column(primary_key=True)
+
+
+class MarkRow(Base):
+    """A chain's head at a verification. Like audit entries, marks are append-only."""
+
+    __tablename__ = "audit_marks"
+    __table_args__ = (UniqueConstraint("chain", "length"),)
+
+    id: Mapped[int] = mapped_column(BIG_ID, primary_key=True)
+    chain: Mapped[str]
+    length: Mapped[int]
+    hash: Mapped[str]
+
+
+class TaskRow(Base):
+    __tablename__ = "tasks"
+    __table_args__ = (
+        Index(None, "subject"),
+        Index(None, "account_id"),
+        Index(None, "role", "scope_id"),
+    )
+
+    id: Mapped[int] = mapped_column(BIG_ID, primary_key=True)
+    subject: Mapped[str]
+    act: Mapped[str]
+    role: Mapped[Role] = mapped_column(EnumText(Role))
+    scope_id: Mapped[str]
+    since: Mapped[datetime]
+    until: Mapped[datetime | None]
+    account_id: Mapped[str]
+    title: Mapped[str]
+
+
+class NoticeRow(Base):
+    __tablename__ = "notices"
+    __table_args__ = (
+        Index(None, "account_id"),
+        Index(None, "role", "scope_id"),
+        Index(None, "subject"),
+    )
+
+    id: Mapped[int] = mapped_column(BIG_ID, primary_key=True)
+    key: Mapped[str] = mapped_column(unique=True)
+    role: Mapped[Role] = mapped_column(EnumText(Role))
+    scope_id: Mapped[str]
+    subject: Mapped[str]
+    code: Mapped[str]
+    at: Mapped[datetime]
+    account_id: Mapped[str]
+    facts: Mapped[Json]

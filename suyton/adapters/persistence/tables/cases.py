@@ -1,0 +1,357 @@
+"""Tables for nominations, rounds, sittings and decisions: the state, and columns for lists."""
+
+from abc import abstractmethod
+from datetime import date, datetime
+from typing import Any
+
+from sqlalchemy import BigInteger, ForeignKey, Index
+from sqlalchemy.orm import Mapped, mapped_column, validates
+
+from suyton.adapters.persistence.tables.base import (
+    Base,
+    DeadlineDateTime,
+    EnumText,
+    StateRow,
+    Structured,
+    kept_as_value,
+    only_where,
+)
+from suyton.domain.alphabet import place_in_alphabet
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage
+from suyton.domain.decision.issue import PaperStage
+from suyton.domain.decision.prints import PrintContent
+from suyton.domain.names import fold_for_search
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.tasks import awaited_tasks
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.score_table import ScoreTable, SheetKind, SheetLine
+from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
+from suyton.domain.sitting.state import Sitting
+
+
+class CaseRow(StateRow):
+    """What all four kinds of case have in common."""
+
+    __abstract__ = True
+
+    revision: Mapped[int]
+    drawn_revision: Mapped[int]
+    """The revision that the columns were derived from.
+
+    A version that knows fewer columns leaves it stale, and the next migration run derives them
+    again.
+    """
+    is_closed: Mapped[bool]
+    search_text: Mapped[str]
+    """The searchable words, each after a space, without case and diacritics.
+
+    They are folded in Python, since the databases fold differently.
+    """
+    state: Mapped[Any] = kept_as_value(object)
+
+    @validates("state")
+    def draw(self, _name: str, state: Any) -> Any:
+        super().draw(_name, state)
+        self.drawn_revision = state.revision
+        self.search_text = fold_for_search(" ".join(("", *self.said(state))))
+        return state
+
+    @abstractmethod
+    def said(self, state: Any) -> tuple[str, ...]:
+        """Return the texts that a search finds the case by."""
+
+
+class StandingOfNomination:
+    """The list columns of a nomination that have a daily history."""
+
+    round_id: Mapped[str]
+    bloc_id: Mapped[str]
+    unit_id: Mapped[str]
+    award_id: Mapped[str]
+    kind: Mapped[CommendationKind] = mapped_column(EnumText(CommendationKind))
+    subject_kind: Mapped[SubjectKind] = mapped_column(EnumText(SubjectKind))
+    occupation: Mapped[Occupation | None] = mapped_column(EnumText(Occupation))
+    year: Mapped[int]
+    stage: Mapped[NominationStage] = mapped_column(EnumText(NominationStage))
+    stage_since: Mapped[datetime]
+    due_at: Mapped[datetime | None] = mapped_column(DeadlineDateTime(), nullable=False)
+    """The earliest deadline of its tasks."""
+    proposed_at: Mapped[datetime]
+    decided_at: Mapped[datetime | None]
+    is_closed: Mapped[bool]
+    is_held: Mapped[bool]
+    sitting_id: Mapped[str]
+    decision_id: Mapped[str]
+    decision_number: Mapped[str]
+    outcome: Mapped[str]
+
+
+class NominationRow(StandingOfNomination, CaseRow):
+    __tablename__ = "nominations"
+    __table_args__ = (
+        Index(None, "year", "id"),
+        Index(None, "round_id"),
+        Index(None, "proposed_at", "id"),
+        # A filtered list nearly always shows the newest first.
+        Index(None, "year", "proposed_at"),
+        Index(None, "unit_id", "proposed_at"),
+        Index(None, "bloc_id", "proposed_at"),
+        Index(None, "stage", "proposed_at"),
+        Index(None, "due_at", "id"),
+        Index(None, "stage_since", "id"),
+        Index(None, "sort_name", "id"),
+        Index("ix_nominations_open", "stage", "due_at", **only_where("NOT is_closed")),
+        Index(None, "decided_at"),
+        Index("ix_nominations_occupation", "year", **only_where("occupation IS NOT NULL")),
+    )
+
+    unit_name: Mapped[str]
+    honoured_name: Mapped[str]
+    title: Mapped[str]
+    sort_name: Mapped[str]
+    """The alphabetical sort key of the honoured name."""
+    pack_id: Mapped[str]
+    pack_sha256: Mapped[str]
+    reason: Mapped[str]
+    state: Mapped[Nomination] = kept_as_value(Nomination)
+
+    @validates("state")
+    def draw(self, _name: str, state: Nomination) -> Nomination:
+        super().draw(_name, state)
+        limits = [task.until for task in awaited_tasks(state) if task.until is not None]
+        self.due_at = min(limits, default=None)
+        self.proposed_at = state.proposed_at or state.stage_since
+        is_person = state.subject_kind is SubjectKind.INDIVIDUAL
+        self.sort_name = place_in_alphabet(state.honoured_name, is_person=is_person)
+        return state
+
+    def said(self, state: Nomination) -> tuple[str, ...]:
+        names = (state.unit_name, state.subject_name)
+        return (*names, state.id, state.summary, state.decision_number)
+
+
+class StoodRow(StandingOfNomination, Base):
+    """A nomination's list columns at the end of each day in the range [``since``, ``until``).
+
+    A trigger writes it with each audit entry (``migrations/list_columns.py``).
+    """
+
+    __tablename__ = "nominations_stood"
+    __table_args__ = (
+        Index(None, "proposed_at", "nomination_id"),
+        Index(None, "year", "proposed_at"),
+        Index(None, "unit_id", "proposed_at"),
+        Index(
+            "ix_nominations_stood_closed",
+            *("year", "bloc_id", "unit_id", "award_id", "kind", "subject_kind", "occupation"),
+            *("stage", "since", "until", "proposed_at", "nomination_id"),
+            **only_where("is_closed"),
+        ),
+    )
+
+    nomination_id: Mapped[str] = mapped_column(primary_key=True)
+    since: Mapped[date] = mapped_column(primary_key=True)
+    until: Mapped[date]
+    """The year 9999 for the current period."""
+
+
+class StoodWholeRow(Base):
+    """A snapshot of a round, sitting, decision or movement at the end of a day with an act.
+
+    A trigger writes it with each audit entry (migration 0025).
+    """
+
+    __tablename__ = "cases_stood"
+
+    chain: Mapped[str] = mapped_column(primary_key=True)
+    since: Mapped[date] = mapped_column(primary_key=True)
+    state: Mapped[Any] = kept_as_value(object)
+
+
+class StateBeforeRow(Base):
+    """The state of a case before its last act that can be undone."""
+
+    __tablename__ = "states_before"
+
+    chain: Mapped[str] = mapped_column(primary_key=True)
+    revision: Mapped[int]
+    state: Mapped[Any] = kept_as_value(object)
+
+
+class NominationCountRow(Base):
+    """The precomputed number of nominations in each category.
+
+    Triggers maintain it (migration 0002): counting ten years of cases for every list would take
+    longer than the rest of the page.
+    """
+
+    __tablename__ = "nomination_counts"
+
+    year: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
+    bloc_id: Mapped[str] = mapped_column(primary_key=True)
+    unit_id: Mapped[str] = mapped_column(primary_key=True)
+    award_id: Mapped[str] = mapped_column(primary_key=True)
+    kind: Mapped[CommendationKind] = mapped_column(EnumText(CommendationKind), primary_key=True)
+    subject_kind: Mapped[SubjectKind] = mapped_column(EnumText(SubjectKind), primary_key=True)
+    stage: Mapped[NominationStage] = mapped_column(EnumText(NominationStage), primary_key=True)
+    cases: Mapped[int]
+
+
+class RoundRow(CaseRow):
+    __tablename__ = "rounds"
+    __table_args__ = (Index(None, "year", "id"), Index(None, "bloc_id"))
+
+    bloc_id: Mapped[str]
+    bloc_name: Mapped[str]
+    year: Mapped[int]
+    pack_id: Mapped[str]
+    pack_sha256: Mapped[str]
+    state: Mapped[BlocRound] = kept_as_value(BlocRound)
+
+    def said(self, state: BlocRound) -> tuple[str, ...]:
+        return (state.bloc_name, str(state.year), state.id)
+
+
+class SittingRow(CaseRow):
+    __tablename__ = "sittings"
+    __table_args__ = (Index(None, "convened_at", "id"),)
+
+    council_name: Mapped[str]
+    province_id: Mapped[str]
+    meets_at: Mapped[datetime]
+    convened_at: Mapped[datetime]
+    """When it was first recorded; it never changes, so lists can be paged by it."""
+    state: Mapped[Sitting] = kept_as_value(Sitting)
+
+    def said(self, state: Sitting) -> tuple[str, ...]:
+        day = state.meets_at.astimezone(HANOI)
+        return (state.council_name, f"{day:%d/%m/%Y}", state.id)
+
+
+class DecisionRow(CaseRow):
+    __tablename__ = "decisions"
+    __table_args__ = (
+        Index(None, "drafted_at", "id"),
+        Index(None, "award_id", "drafted_at", "id"),
+        Index(None, "stage", "drafted_at", "id"),
+        Index(None, "refers_to"),
+        Index(None, "published_at", "id"),
+        Index("ix_decisions_code", "code", unique=True, **only_where("code <> ''")),
+    )
+
+    title: Mapped[str]
+    number: Mapped[str]
+    stage: Mapped[DecisionStage] = mapped_column(EnumText(DecisionStage))
+    province_id: Mapped[str]
+    award_id: Mapped[str]
+    refers_to: Mapped[str]
+    code: Mapped[str]
+    published_at: Mapped[datetime | None]
+    drafted_at: Mapped[datetime]
+    """When it was first recorded; it never changes, so lists can be paged by it."""
+    kind: Mapped[DecisionKind] = mapped_column(EnumText(DecisionKind))
+    honoured_name: Mapped[str]
+    names: Mapped[int]
+    signer_name: Mapped[str]
+    stage_since: Mapped[datetime]
+    due_at: Mapped[datetime | None]
+    dated_on: Mapped[date | None]
+    total_vnd: Mapped[int] = mapped_column(BigInteger)
+    state: Mapped[Decision] = kept_as_value(Decision)
+
+    def said(self, state: Decision) -> tuple[str, ...]:
+        return (state.number, state.title, state.id)
+
+
+class ReservationRow(Base):
+    """The reservation of a nomination by a sitting's agenda or a decision's draft."""
+
+    __tablename__ = "claims"
+    __table_args__ = (Index(None, "holder"),)
+
+    nomination_id: Mapped[str] = mapped_column(primary_key=True)
+    noun: Mapped[str] = mapped_column(primary_key=True)
+    """``sitting`` or ``decision``: what kind of list it is on."""
+    holder: Mapped[str]
+    """The chain of the sitting or decision."""
+
+
+class DecisionNumberRow(Base):
+    """The last number of a series in a calendar year. Its row lock prevents duplicates."""
+
+    __tablename__ = "decision_numbers"
+
+    province_id: Mapped[str] = mapped_column(primary_key=True)
+    year: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
+    symbol: Mapped[str] = mapped_column(primary_key=True)
+    """The suffix of the number, such as ``QĐ-UBND``, or the golden book; each has its own series.
+    """
+    last: Mapped[int]
+
+
+class NumberGivenRow(Base):
+    """A number and its holder, both unique.
+
+    The holder is a decision or, in the golden book, a decision and a nomination.
+    """
+
+    __tablename__ = "numbers_given"
+
+    province_id: Mapped[str] = mapped_column(primary_key=True)
+    year: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
+    symbol: Mapped[str] = mapped_column(primary_key=True)
+    number: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
+    decision_id: Mapped[str] = mapped_column(unique=True)
+
+
+class DecisionFileRow(Base):
+    """The SHA-256 hash of a decision's file, and the stage that the file belongs to."""
+
+    __tablename__ = "decision_files"
+
+    sha256: Mapped[str] = mapped_column(primary_key=True)
+    decision_id: Mapped[str] = mapped_column(
+        ForeignKey("decisions.id", ondelete="CASCADE"), primary_key=True
+    )
+    stage: Mapped[PaperStage] = mapped_column(EnumText(PaperStage))
+
+
+class DecisionPrintRow(Base):
+    """What one version of a draft said when it was printed for signing by hand."""
+
+    __tablename__ = "decision_prints"
+
+    decision_id: Mapped[str] = mapped_column(
+        ForeignKey("decisions.id", ondelete="CASCADE"), primary_key=True
+    )
+    version: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
+    content: Mapped[PrintContent] = mapped_column(Structured(PrintContent))
+    printed_at: Mapped[datetime]
+    shows_version: Mapped[bool]
+
+
+class ScoreTableRow(Base):
+    __tablename__ = "round_score_tables"
+
+    round_id: Mapped[str] = mapped_column(
+        ForeignKey("rounds.id", ondelete="CASCADE"), primary_key=True
+    )
+    version: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
+    sha256: Mapped[str]
+    content: Mapped[ScoreTable] = mapped_column(Structured(ScoreTable))
+
+
+class ScoreSheetRow(Base):
+    __tablename__ = "round_score_sheets"
+
+    round_id: Mapped[str] = mapped_column(
+        ForeignKey("rounds.id", ondelete="CASCADE"), primary_key=True
+    )
+    sha256: Mapped[str] = mapped_column(primary_key=True)
+    kind: Mapped[SheetKind] = mapped_column(EnumText(SheetKind))
+    unit_id: Mapped[str]
+    by_unit_id: Mapped[str]
+    table_version: Mapped[int]
+    lines: Mapped[tuple[SheetLine, ...]] = mapped_column(Structured(tuple[SheetLine, ...]))

@@ -1,0 +1,51 @@
+"""Tables for uploads, references to files, and form drafts."""
+
+from datetime import datetime
+
+from sqlalchemy import BigInteger, Index
+from sqlalchemy.orm import Mapped, mapped_column
+
+from suyton.adapters.persistence.tables.base import Base, Structured
+from suyton.domain.documents import DocumentReference
+
+Typed = tuple[tuple[str, str], ...]
+"""Names and texts of a form's fields, in its order."""
+
+
+class HandedInRow(Base):
+    """A file that an account uploaded, with the name that it had then."""
+
+    __tablename__ = "documents_handed_in"
+    __table_args__ = (Index(None, "account_id", "at"),)
+
+    sha256: Mapped[str] = mapped_column(primary_key=True)
+    account_id: Mapped[str] = mapped_column(primary_key=True)
+    name: Mapped[str]
+    at: Mapped[datetime]
+    size: Mapped[int] = mapped_column(BigInteger)
+    """In bytes."""
+
+
+class DocumentUseRow(Base):
+    """A reference to a file from an audit chain, by an entry or by an entry's score sheet."""
+
+    __tablename__ = "document_uses"
+
+    sha256: Mapped[str] = mapped_column(primary_key=True)
+    chain: Mapped[str] = mapped_column(primary_key=True)
+
+
+class FormDraftRow(Base):
+    """What an account has typed into one form of one page, and the files it chose there."""
+
+    __tablename__ = "form_drafts"
+
+    account_id: Mapped[str] = mapped_column(primary_key=True)
+    place: Mapped[str] = mapped_column(primary_key=True)
+    act: Mapped[str] = mapped_column(primary_key=True)
+    title: Mapped[str]
+    typed: Mapped[Typed] = mapped_column(Structured(Typed))
+    papers: Mapped[tuple[DocumentReference, ...]] = mapped_column(
+        Structured(tuple[DocumentReference, ...])
+    )
+    saved_at: Mapped[datetime] = mapped_column(index=True)

@@ -1,0 +1,71 @@
+"""Tables for the records of persons, households and collectives, and what cases use up."""
+
+from datetime import datetime
+
+from sqlalchemy import Index
+from sqlalchemy.orm import Mapped, mapped_column
+
+from suyton.adapters.persistence.tables.base import Base, EnumText, Json
+from suyton.domain.record.keeping import FactStanding
+from suyton.domain.record.record import FactKind
+from suyton.domain.rules.terms import SubjectKind
+
+
+class SubjectRow(Base):
+    """The owner of a record. A unit is added with its first fact, a person with a nomination."""
+
+    __tablename__ = "subjects"
+    __table_args__ = (Index(None, "unit_id"),)
+
+    id: Mapped[str] = mapped_column(primary_key=True)
+    kind: Mapped[SubjectKind] = mapped_column(EnumText(SubjectKind))
+    name: Mapped[str]
+    unit_id: Mapped[str]
+    standing_body_id: Mapped[str]
+    earlier_id: Mapped[str] = mapped_column(server_default="")
+
+
+class FactRow(Base):
+    """One fact. The columns serve queries; the details are in ``content``."""
+
+    __tablename__ = "facts"
+    __table_args__ = (Index(None, "subject_id", "year"),)
+
+    id: Mapped[str] = mapped_column(primary_key=True)
+    subject_id: Mapped[str]
+    kind: Mapped[FactKind] = mapped_column(EnumText(FactKind))
+    year: Mapped[int]
+    content: Mapped[Json]
+    """The fact's own dataclass, by ``kind``."""
+    standing: Mapped[FactStanding] = mapped_column(EnumText(FactStanding))
+    declared_by: Mapped[str]
+    declared_at: Mapped[datetime]
+    confirmed_by: Mapped[str]
+    evidence: Mapped[str]
+    source: Mapped[str]
+
+
+class ClosedYearRow(Base):
+    """A year for which a subject's record is complete."""
+
+    __tablename__ = "closed_years"
+
+    subject_id: Mapped[str] = mapped_column(primary_key=True)
+    year: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
+    closed_by: Mapped[str]
+
+
+class UseRow(Base):
+    """An achievement or initiative that a live case has claimed.
+
+    The primary key limits it to one case. If several may share it, ``what`` also holds its key, and
+    ``key`` is the case's id.
+    """
+
+    __tablename__ = "uses"
+    __table_args__ = (Index(None, "nomination_id"),)
+
+    what: Mapped[str] = mapped_column(primary_key=True)
+    """``achievement``, ``year`` or ``initiative``."""
+    key: Mapped[str] = mapped_column(primary_key=True)
+    nomination_id: Mapped[str]

@@ -1,0 +1,96 @@
+"""Tables for certificates, revocation data, signing batches and papers read."""
+
+from datetime import datetime
+
+from sqlalchemy import ForeignKey, Index
+from sqlalchemy.orm import Mapped, mapped_column
+
+from suyton.adapters.persistence.tables.base import Base, EnumText, Json
+from suyton.domain.decision.revocation import FetchFailure, SourceKind
+from suyton.domain.decision.signing import BatchAct, ItemStanding
+
+
+class CertificateRow(Base):
+    __tablename__ = "certificates"
+    __table_args__ = (Index(None, "holder"), Index(None, "province_id"))
+
+    fingerprint: Mapped[str] = mapped_column(primary_key=True)
+    holder: Mapped[str]
+    province_id: Mapped[str]
+    subject: Mapped[str]
+    issuer: Mapped[str]
+    serial: Mapped[str]
+    valid_from: Mapped[datetime]
+    valid_to: Mapped[datetime]
+    bound_at: Mapped[datetime]
+    unbound_at: Mapped[datetime | None]
+    tried_at: Mapped[datetime | None]
+
+
+class CertificateFileRow(Base):
+    """A bound certificate as PEM, followed by the authorities that came in the same file."""
+
+    __tablename__ = "certificate_files"
+
+    fingerprint: Mapped[str] = mapped_column(primary_key=True)
+    content: Mapped[bytes]
+
+
+class RevocationSourceRow(Base):
+    __tablename__ = "revocation_sources"
+
+    id: Mapped[str] = mapped_column(primary_key=True)
+    kind: Mapped[SourceKind] = mapped_column(EnumText(SourceKind))
+    address: Mapped[str]
+    authority: Mapped[str]
+    subject: Mapped[str]
+    fingerprint: Mapped[str]
+    tried_at: Mapped[datetime | None]
+    failure: Mapped[FetchFailure | None] = mapped_column(EnumText(FetchFailure))
+    http_status: Mapped[int | None]
+    succeeded_at: Mapped[datetime | None]
+    sha256: Mapped[str]
+    issued_at: Mapped[datetime | None]
+    valid_to: Mapped[datetime | None]
+    revoked_at: Mapped[datetime | None]
+    content: Mapped[bytes | None] = mapped_column(deferred=True)
+
+
+class SigningBatchRow(Base):
+    __tablename__ = "signing_batches"
+    __table_args__ = (Index(None, "account_id", "begun_at"),)
+
+    id: Mapped[str] = mapped_column(primary_key=True)
+    account_id: Mapped[str]
+    act: Mapped[BatchAct] = mapped_column(EnumText(BatchAct))
+    publish: Mapped[bool]
+    begun_at: Mapped[datetime]
+    beat_at: Mapped[datetime]
+    stop_asked: Mapped[bool]
+    """The only column that is written from outside the batch's own process."""
+    ended_at: Mapped[datetime | None]
+
+
+class SigningBatchItemRow(Base):
+    __tablename__ = "signing_batch_items"
+
+    batch_id: Mapped[str] = mapped_column(
+        ForeignKey("signing_batches.id", ondelete="CASCADE"), primary_key=True
+    )
+    position: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
+    decision_id: Mapped[str]
+    standing: Mapped[ItemStanding] = mapped_column(EnumText(ItemStanding))
+    error: Mapped[str]
+    facts: Mapped[Json]
+
+
+class ReadPaperRow(Base):
+    """A paper that a user has opened on the signing page."""
+
+    __tablename__ = "read_papers"
+
+    account_id: Mapped[str] = mapped_column(primary_key=True)
+    decision_id: Mapped[str] = mapped_column(primary_key=True)
+    words: Mapped[str]
+    sha256: Mapped[str]
+    is_left: Mapped[bool]

@@ -1,0 +1,53 @@
+"""Tables for webhook subscriptions, undelivered events and the portal's backlog."""
+
+from datetime import datetime
+
+from sqlalchemy import ForeignKey
+from sqlalchemy.orm import Mapped, mapped_column
+
+from suyton.adapters.persistence.tables.base import BIG_ID, Base, Json, StateRow, kept_as_value
+from suyton.domain.subscription import Subscription
+
+
+class SubscriptionRow(StateRow):
+    """A webhook subscription. Its delivery columns are outside ``state``, and are not hashed."""
+
+    __tablename__ = "subscriptions"
+
+    province_id: Mapped[str]
+    state: Mapped[Subscription] = kept_as_value(Subscription)
+    is_closed: Mapped[bool]
+    reached: Mapped[int] = mapped_column(BIG_ID, default=0)
+    signing_keys: Mapped[Json] = mapped_column(default=dict)
+    """The encrypted private signing keys, by public key."""
+    rests_until: Mapped[datetime | None] = mapped_column(default=None)
+    """The receiver has asked that nothing be sent before this time."""
+
+
+class UnsentRow(Base):
+    """An undelivered event: it failed, or is queued behind another of the same case."""
+
+    __tablename__ = "unsent_events"
+
+    subscription_id: Mapped[str] = mapped_column(ForeignKey("subscriptions.id"), primary_key=True)
+    place: Mapped[int] = mapped_column(BIG_ID, primary_key=True, autoincrement=False)
+    """0 for the challenge that checks whether the receiver has the key."""
+    tag: Mapped[str]
+    at: Mapped[datetime]
+    chain: Mapped[str]
+    tries: Mapped[int]
+    due_at: Mapped[datetime | None]
+    """When it is retried; NULL once all attempts have failed."""
+    answer: Mapped[str]
+    """The result of the last attempt: an HTTP status, or a word for why there was none."""
+
+
+class UntoldRow(Base):
+    """A dossier whose updates after ``place`` the public-service portal has not accepted."""
+
+    __tablename__ = "portal_untold"
+
+    chain: Mapped[str] = mapped_column(primary_key=True)
+    place: Mapped[int] = mapped_column(BIG_ID)
+    reason: Mapped[str]
+    due_at: Mapped[datetime]

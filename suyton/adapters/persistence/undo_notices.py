@@ -1,0 +1,38 @@
+"""The notice to somebody whose act a colleague has undone, written in the undo's transaction."""
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit_log import insert_notice
+from suyton.adapters.persistence.mapping import from_row
+from suyton.adapters.persistence.tables.audit_log import EntryRow
+from suyton.domain.audit import Entry
+from suyton.domain.authority import Role
+from suyton.domain.event import TO_UNDO, UNDO_TAGS
+from suyton.domain.procedure import CaseT, Step
+from suyton.ports import Notice
+
+
+def notify_of_undo(session: Session, step: Step[CaseT], title: str) -> None:
+    """Notify the author of the act that this step undoes, unless they undo it themselves."""
+    undo = step.entry
+    if undo.tag not in UNDO_TAGS:
+        return
+    undoable = select(EntryRow).where(EntryRow.chain == undo.chain, EntryRow.tag.in_(TO_UNDO))
+    row = session.scalar(undoable.order_by(EntryRow.sequence.desc()).limit(1))
+    if row is not None and row.account_id != undo.account_id:
+        insert_notice(session, make_undo_notice(from_row(row, Entry), undo, title))
+
+
+def make_undo_notice(done: Entry, undo: Entry, title: str) -> Notice:
+    """Build the notice to the author of ``done``."""
+    return Notice(
+        key=f"{undo.chain}:undone:{undo.key}",
+        role=Role(done.role),
+        scope_id=done.scope_id,
+        subject=undo.chain,
+        code="your_act_undone",
+        at=undo.at,
+        account_id=done.account_id,
+        facts={"title": title, "tag": done.tag, "by": undo.account_name},
+    )

@@ -1,0 +1,36 @@
+"""Reads the history of units: their names over time, and their mergers or dissolutions."""
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.mapping import list_columns
+from suyton.adapters.persistence.tables.bodies import UnitEndingRow, UnitNameRow, UnitRow
+from suyton.domain.units.organisation import UnitEnding, UnitHistories, UnitHistory, UnitName
+
+# Nearly every page names units, so these are built once and create no ORM objects.
+_UNITS = select(UnitRow.id, UnitRow.name, UnitRow.short_name, UnitRow.kind).order_by(UnitRow.id)
+_NAMES = select(UnitNameRow.unit_id, *list_columns(UnitName, UnitNameRow)).order_by(
+    UnitNameRow.valid_from
+)
+_ENDINGS = select(UnitEndingRow.unit_id, *list_columns(UnitEnding, UnitEndingRow))
+
+
+def histories(session: Session) -> UnitHistories:
+    """Read every unit with its names and its ending; a province has a few hundred."""
+    names: dict[str, list[UnitName]] = {}
+    for unit_id, *name in session.execute(_NAMES):
+        names.setdefault(unit_id, []).append(UnitName(*name))
+    endings, units = endings_by_unit(session), session.execute(_UNITS)
+    return UnitHistories(
+        {
+            unit_id: UnitHistory(
+                unit_id, name, tuple(names.get(unit_id, ())), endings.get(unit_id), short_name, kind
+            )
+            for unit_id, name, short_name, kind in units
+        }
+    )
+
+
+def endings_by_unit(session: Session) -> dict[str, UnitEnding]:
+    """Read all recorded endings by unit id, future ones included."""
+    return {unit_id: UnitEnding(*ending) for unit_id, *ending in session.execute(_ENDINGS)}

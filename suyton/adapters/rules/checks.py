@@ -1,0 +1,225 @@
+"""Validates a complete pack, after its files, base pack and overlay have been merged."""
+
+from itertools import pairwise
+from typing import cast
+
+from suyton.adapters.rules.assembling import provision_of
+from suyton.adapters.rules.pack import Overlay, Pack
+from suyton.adapters.rules.provision import Provision
+from suyton.adapters.rules.tables import BALLOT_KEYS, BODIES, CORE_LIMITS, PLAIN_KEYS
+from suyton.adapters.toml_reader import DataFileFault
+from suyton.domain.rules.terms import (
+    Condition,
+    EqualScores,
+    Ground,
+    PaperForm,
+    Prize,
+    Ratio,
+    Recusal,
+    Route,
+    route_fault,
+)
+
+BALLOT_NEEDS = ("threshold", "quorum", "secret", "quota")
+
+
+def check_apart(packs: tuple[Pack, ...]) -> None:
+    """Raise DataFileFault, naming both packs, if two packs begin on the same day."""
+    order = sorted(packs, key=lambda pack: pack.valid_from)
+    for earlier, later in pairwise(order):
+        if later.valid_from == earlier.valid_from:
+            problem = f"is {later.valid_from}, when pack {earlier.id} begins"
+            raise DataFileFault(later.file, "pack.valid_from", problem, "another day")
+
+
+BINDING = ("Luật ", "Nghị định ")
+"""Citation prefixes of the laws and decrees that a province may not relax."""
+
+
+class AsksLess(DataFileFault):
+    """A province's rule at ``key`` is weaker than the provision ``law``."""
+
+    def __init__(self, file: str, key: str, law: Provision, pack: Pack) -> None:
+        self.law = law
+        problem = f"asks for less than {law.citation.source}, by which pack {pack.id} goes"
+        allowed = f"at least {law.value}" if isinstance(law.value, Ratio) else "what it says"
+        super().__init__(file, key, problem, allowed)
+
+
+class Unfounded(DataFileFault):
+    """The provision at ``key`` conflicts with its sibling ``needs``, on which it depends."""
+
+    def __init__(self, file: str, key: str, problem: str, allowed: str, needs: str) -> None:
+        self.needs = needs
+        super().__init__(file, key, problem, allowed)
+
+
+Papers = tuple[str, ...]
+
+
+def check_not_below(pack: Pack, overlay: Overlay) -> None:
+    """Raise AsksLess if the overlay relaxes a binding rule. It may only be stricter."""
+    for path, ours in overlay.provisions.items():
+        if law := more_by_law(pack, path, ours.value):
+            raise AsksLess(overlay.file, path, law, pack)
+
+
+def more_by_law(pack: Pack, path: str, ours: object) -> Provision | None:
+    """Return the State's binding provision at this path if it is stricter than ``ours``."""
+    _, award_id, key = path.split(".", 2) if path.startswith("award.") else ("", "", path)
+    law = provision_of(pack, award_id, key) if award_id else pack.provisions.get(path)
+    if law is None or not law.citation.source.startswith(BINDING):
+        return None
+    if key.endswith("dossier"):
+        return law if set(cast(Papers, law.value)) - set(cast(Papers, ours)) else None
+    return law if _asks_less(ours, law.value) else None
+
+
+def _asks_less(ours: object, law: object) -> bool:
+    match ours, law:
+        case bool(), bool():
+            return law and not ours
+        case Prize(), Prize():
+            return ours.multiple < law.multiple
+        case Ratio(), Ratio():
+            return ours.least_of(_MANY) < law.least_of(_MANY)
+        case Condition(), Condition():
+            share = (ours.at_least, law.at_least)
+            return (
+                (ours.measure, ours.any_of) != (law.measure, law.any_of)
+                or (ours.years < law.years or ours.count < law.count)
+                or (None not in share and _asks_less(*share))
+            )
+    return False
+
+
+_MANY = 10**6
+"""An electorate large enough that any two realistic shares need different vote counts."""
+
+
+def check_whole(pack: Pack) -> None:
+    """Check that the pack is complete and consistent enough to build a rulebook.
+
+    Raises:
+        DataFileFault: for the first provision that is missing, belongs to an unknown award or
+            ground, conflicts with another, or is an invalid route.
+    """
+    for name in CORE_LIMITS:
+        if f"limit.{name}" not in pack.provisions:
+            _missing(pack, f"limit.{name}", "a table with value and citation")
+    for award in pack.awards:
+        for key in (*PLAIN_KEYS, *(f"{body}.{name}" for body in BODIES for name in BALLOT_NEEDS)):
+            if provision_of(pack, award.id, key) is None:
+                _missing(pack, f"award.{award.id}.{key}", "a table with value and citation")
+        _check_routes(pack, award.id)
+        _check_recusal(pack, award.id)
+        for body in BODIES:
+            _check_paper(pack, award.id, body)
+            _check_second_ballots(pack, award.id, body)
+            _check_secrecy(pack, award.id, body)
+    _check_equal_scores(pack)
+    _check_rooted(pack)
+
+
+def _check_routes(pack: Pack, award_id: str) -> None:
+    """Check that each route ends at the award's decider, and each ground has a route."""
+    base = f"award.{award_id}"
+    decided_by = provision_of(pack, award_id, "decided_by")
+    routes = {
+        path: found for path, found in pack.provisions.items() if path.startswith(f"{base}.route.")
+    }
+    if not routes:
+        _missing(pack, f"{base}.route", "a route for each kind of commendation, such as merit")
+    kinds = set()
+    for path, found in routes.items():
+        assert isinstance(found.value, Route)  # noqa: S101 (the reader made it so)
+        kinds.add(found.value.kind)
+        if fault := route_fault(found.value.stations, str(decided_by.value if decided_by else "")):
+            allowed = "bloc, appraisal, standing_committee or council, then the end; or its own end"
+            raise DataFileFault(found.file, f"{path}.stations", fault, allowed)
+    for path, found in pack.provisions.items():
+        if path.startswith(f"{base}.ground.") and isinstance(found.value, Ground):
+            for kind in found.value.kinds:
+                if kind not in kinds:
+                    problem = f"names {kind.value}, for which the award has no route"
+                    raise DataFileFault(
+                        found.file, f"{path}.kinds", problem, ", ".join(sorted(kinds))
+                    )
+
+
+def _check_paper(pack: Pack, award_id: str, body: str) -> None:
+    """Check that the limits on marks fit the ballot paper's form and its quota."""
+    found = {key: provision_of(pack, award_id, f"{body}.{key}") for key in BALLOT_KEYS}
+    values = {key: one.value for key, one in found.items() if one}
+    chosen = values.get("form") is PaperForm.CHOOSE
+    base = f"award.{award_id}.{body}"
+    if chosen and values["quota"] is None and "choose_at_most" not in values:
+        _missing(pack, f"{base}.choose_at_most", "how many may be chosen, or a quota")
+    is_default = (
+        f"{base}.choose_at_most" not in pack.provisions and f"{base}.form" in pack.provisions
+    )
+    if (figure := found["choose_at_most"]) and not chosen and not is_default:
+        problem = "stands where candidates are not chosen"
+        allowed = 'it with form "choose"'
+        raise Unfounded(figure.file, f"{base}.choose_at_most", problem, allowed, "form")
+    if (caps := found["caps_yes"]) and caps.value and (chosen or values["quota"] is None):
+        problem = "caps by a quota that is not there, or a form that is capped already"
+        needs = "form" if chosen else "quota"
+        raise Unfounded(caps.file, f"{base}.caps_yes", problem, 'a quota, and form "each"', needs)
+
+
+def _check_second_ballots(pack: Pack, award_id: str, body: str) -> None:
+    """Check that second ballots come with a quota, without which there are no ties."""
+    found = provision_of(pack, award_id, f"{body}.second_ballots")
+    quota = provision_of(pack, award_id, f"{body}.quota")
+    if found and (quota is None or quota.value is None):
+        key = f"award.{award_id}.{body}.second_ballots"
+        raise Unfounded(found.file, key, "stands where no quota makes a tie", "a quota", "quota")
+
+
+def _check_secrecy(pack: Pack, award_id: str, body: str) -> None:
+    """Check that ``secrecy_least`` is set only for a secret vote."""
+    found = provision_of(pack, award_id, f"{body}.secrecy_least")
+    secret = provision_of(pack, award_id, f"{body}.secret")
+    if found and not (secret and secret.value):
+        key = f"award.{award_id}.{body}.secrecy_least"
+        raise Unfounded(found.file, key, "stands where the vote is open", "a secret vote", "secret")
+
+
+def _check_recusal(pack: Pack, award_id: str) -> None:
+    """Check that the council's ballot has no recusal: its members' units are not known."""
+    found = provision_of(pack, award_id, "council_ballot.recusal")
+    if found and found.value is not Recusal.NONE:
+        key = f"award.{award_id}.council_ballot.recusal"
+        raise DataFileFault(found.file, key, "cannot be applied to persons", '"none"')
+
+
+def _check_equal_scores(pack: Pack) -> None:
+    """Check that a criteria group is named if ties in scores are broken by one."""
+    rule = pack.provisions.get("policy.equal_scores")
+    if rule is None or rule.value is not EqualScores.GROUP:
+        return
+    if "policy.equal_scores_group" not in pack.provisions:
+        allowed = "the group's name in the bloc's table"
+        raise DataFileFault(rule.file, "policy.equal_scores_group", "is missing", allowed)
+
+
+def _check_rooted(pack: Pack) -> None:
+    """Check that each provision's award is named, and each condition's ground exists."""
+    named = {award.id for award in pack.awards}
+    for path, found in pack.provisions.items():
+        parts = path.split(".")
+        if parts[0] == "award" and parts[1] not in named:
+            raise DataFileFault(
+                found.file, f"award.{parts[1]}.name_vi", "is missing", "a text that is not blank"
+            )
+        if "condition" in parts:
+            ground = ".".join(parts[: parts.index("condition")])
+            if ground not in pack.provisions:
+                raise DataFileFault(
+                    found.file, f"{ground}.name_vi", "is missing", "a ground with its conditions"
+                )
+
+
+def _missing(pack: Pack, path: str, allowed: str) -> None:
+    raise DataFileFault(pack.file, path, "is missing", allowed)

@@ -1,0 +1,87 @@
+"""The hash that identifies the content of a rule pack."""
+
+import json
+from dataclasses import MISSING, Field, fields, is_dataclass
+from hashlib import sha256
+
+from suyton.adapters.rules.pack import Pack
+from suyton.adapters.rules.provision import Provision
+from suyton.adapters.rules.tables import LAST_YEAR_UNTIL
+from suyton.domain.rules.edition import Origin
+from suyton.domain.rules.terms import BaseWage
+
+FROM_THE_BEGINNING = {
+    "AwardName": {"id", "name_vi", "name_en", "citation", "phrase", "category"},
+    "Condition": {
+        *("id", "measure", "citation", "any_of", "years", "count", "at_least", "evidence"),
+    },
+    "CutOff": {"month", "day", "years_later", "citation"},
+    "Ground": {
+        *("id", "name_vi", "name_en", "citation", "kinds", "subjects", "conditions", "evidence"),
+    },
+    "Prize": {"subject", "multiple", "citation"},
+    "Route": {"kind", "stations", "citation", "dossier"},
+}
+"""The fields that have always been hashed.
+
+A field added later is omitted while it has its default value; otherwise an upgrade would change the
+hash of every pack.
+"""
+
+
+OF_THE_OFFICE = {LAST_YEAR_UNTIL, "limit.issue_limit_working_days"}
+"""Paths that only organize an office's work and do not affect how a case is judged."""
+
+
+def fingerprint(pack: Pack) -> str:
+    """Return the hex SHA-256 of :func:`text_of`."""
+    return sum_of(text_of(pack))
+
+
+def sum_of(text: str) -> str:
+    """Return the hex SHA-256 of a text."""
+    return sha256(text.encode()).hexdigest()
+
+
+def text_of(pack: Pack) -> str:
+    """Serialize the rules that judge a case as canonical JSON, without notes or file names.
+
+    The calendar is left out: new public holidays are announced every year, and a case carries the
+    days off that it was opened with.
+    """
+    rules = {
+        "pack": [pack.id, pack.valid_from, pack.because],
+        "awards": pack.awards,
+        "provisions": {
+            path: (found.value, found.citation, found.phrase)
+            for path, found in pack.provisions.items()
+            if judges(path, found)
+        },
+    }
+    return json.dumps(rules, sort_keys=True, ensure_ascii=False, default=_plain)
+
+
+def judges(path: str, found: Provision) -> bool:
+    """Return whether a provision affects how cases are judged, and so is hashed.
+
+    A base wage entered by a province does not: it applies by date, whatever the case's edition.
+    """
+    is_entered = isinstance(found.value, BaseWage) and found.origin is Origin.PAGE
+    return path not in OF_THE_OFFICE and not is_entered
+
+
+def _plain(value: object) -> object:
+    if not is_dataclass(value):
+        return str(value)
+    always = FROM_THE_BEGINNING.get(type(value).__name__, set())
+    return {
+        one.name: getattr(value, one.name)
+        for one in fields(value)
+        if one.name in always or getattr(value, one.name) != _default(one)
+    }
+
+
+def _default(one: "Field[object]") -> object:
+    if one.default_factory is not MISSING:
+        return one.default_factory()
+    return one.default

@@ -1,0 +1,160 @@
+"""Describes provisions for display, as a wording code with its parameters.
+
+Pages, the JSON API and ``suyton rules`` all display provisions through this module.
+"""
+
+from suyton.adapters.rules.fingerprint import sum_of, text_of
+from suyton.adapters.rules.pack import Pack
+from suyton.adapters.rules.provision import Provision
+from suyton.adapters.rules.tables import CALENDAR_LIMITS
+from suyton.domain.record.record import RatingLevel
+from suyton.domain.rules.edition import Edition, Origin, Stated
+from suyton.domain.rules.terms import (
+    BaseWage,
+    Condition,
+    CutOff,
+    GeneralRule,
+    Ground,
+    Measure,
+    Prize,
+    Route,
+)
+
+Facts = dict[str, str]
+CLASSES = ("first", "second", "third")
+"""The classes of a state order, as the parameters of its prize name them."""
+
+
+def edition(pack: Pack) -> Edition:
+    """Describe a pack and all its provisions for display."""
+    its_own, text = own(pack), text_of(pack)
+    return Edition(
+        id=pack.edition,
+        title=pack.title,
+        valid_from=pack.valid_from,
+        because=pack.because,
+        sha256=sum_of(text),
+        based_on=pack.based_on,
+        award_ids=tuple(award.id for award in pack.awards),
+        provisions=tuple(
+            state_provision(path, found, its_own=path in its_own)
+            for path, found in pack.provisions.items()
+        ),
+        text=text,
+    )
+
+
+def state_provision(path: str, provision: Provision, *, its_own: bool = True) -> Stated:
+    """Describe one provision as a wording code with its parameters."""
+    value = provision.value
+    code, facts = _say_value(path, value)
+    return Stated(
+        path=path,
+        code=code,
+        facts=tuple(facts.items()),
+        papers=_papers(value),
+        source=provision.citation.source,
+        confirmed=provision.citation.confirmed,
+        phrase=provision.phrase,
+        note=provision.note,
+        its_own=its_own,
+        name_vi=value.name_vi if isinstance(value, Ground) else "",
+        name_en=value.name_en if isinstance(value, Ground) else "",
+        origin=provision.origin,
+    )
+
+
+def own(pack: Pack) -> dict[str, Provision]:
+    """Return the pack's and the province's own provisions, without inherited ones."""
+    return {
+        path: found
+        for path, found in pack.provisions.items()
+        if found.origin is not Origin.STATE or found.file.partition("/")[0] == pack.id
+    }
+
+
+def routes(pack: Pack, award_id: str) -> tuple[tuple[str, tuple[str, ...]], ...]:
+    """List an award's routes as pairs of name and stations."""
+    prefix = f"award.{award_id}.route."
+    return tuple(
+        (path.removeprefix(prefix), found.value.stations)
+        for path, found in pack.provisions.items()
+        if path.startswith(prefix) and isinstance(found.value, Route)
+    )
+
+
+def _say_value(path: str, value: object) -> tuple[str, Facts]:
+    match value:
+        case Route():
+            return "route", {"stations": ", ".join(value.stations)}
+        case Condition():
+            return f"condition.{value.measure}", _condition_facts(value)
+        case Ground():
+            return "ground", {
+                "kinds": ", ".join(value.kinds),
+                "subjects": ", ".join(value.subjects),
+            }
+        case Prize(by_class=classes) if classes:
+            every = dict(zip(CLASSES, map(str, classes), strict=True))
+            return "prize_by_class", {"multiple": str(value.multiple)} | every
+        case Prize():
+            return "prize", {"multiple": str(value.multiple)}
+        case BaseWage():
+            return "base_wage", {"vnd": str(value.vnd), "since": value.valid_from.isoformat()}
+        case GeneralRule(except_between=awards) if awards:
+            return "general_except_between", {"awards": ", ".join(awards)}
+        case GeneralRule():
+            return "general_in_part", {"months": str(value.months_left)}
+        case CutOff():
+            code = "cut_off_later" if value.years_later else "cut_off"
+            day = {"day": f"{value.day:02}/{value.month:02}"}
+            return code, day | ({"years": str(value.years_later)} if value.years_later else {})
+    return _plain(path, value)
+
+
+def _plain(path: str, value: object) -> tuple[str, Facts]:
+    """Describe a simple value. Its code is its path's last part, or common to its table."""
+    head, key = path.partition(".")[0], path.rpartition(".")[2]
+    if head == "general":
+        between = {"awards": ", ".join(value)} if isinstance(value, tuple) else {}
+        return ("general_between" if between else "general"), between
+    if head == "limit":
+        code = "days" if key in CALENDAR_LIMITS else "working_days"
+        return ("score" if key == "score_maximum" else code), {"value": str(value)}
+    if value is None:
+        return "unlimited", {}
+    if key == "caps_yes":
+        return ("caps_yes" if value else "caps_not"), {}
+    if isinstance(value, bool):
+        return ("secret" if value else "open"), {}
+    return key, {"value": ", ".join(value) if isinstance(value, tuple) else str(value)}
+
+
+def _papers(value: object) -> tuple[str, ...]:
+    match value:
+        case Route():
+            return value.dossier
+        case Condition() | Ground():
+            return value.evidence
+    return ()
+
+
+def _condition_facts(condition: Condition) -> Facts:
+    accepted, years, count = ", ".join(condition.any_of), str(condition.years), str(condition.count)
+    match condition.measure:
+        case Measure.RATING | Measure.HONOUR:
+            return {"accepted": accepted, "years": years}
+        case Measure.RATING_OR_HONOUR:
+            levels = [one for one in condition.any_of if one in set(RatingLevel)]
+            awards = [one for one in condition.any_of if one not in levels]
+            return {"levels": ", ".join(levels), "awards": ", ".join(awards), "years": years}
+        case Measure.INITIATIVE | Measure.MEMBER_HONOUR:
+            return {"accepted": accepted, "count": count}
+        case Measure.SHARE:
+            return {"accepted": accepted, "at_least": str(condition.at_least)}
+        case Measure.NO_DISCIPLINE | Measure.ATTESTED:
+            return {"accepted": accepted}
+        case Measure.LEADS_BLOC:
+            return {}
+        case Measure.MOVEMENT_YEARS:
+            return {"count": count}

@@ -1,0 +1,97 @@
+"""Exports a list as XLSX or CSV."""
+
+import csv
+import time
+from collections.abc import Iterable, Iterator, Sequence
+from io import BytesIO, TextIOWrapper
+from itertools import chain, islice
+from typing import BinaryIO
+
+from openpyxl import Workbook
+from openpyxl.cell import Cell, WriteOnlyCell
+from openpyxl.styles import Font
+from openpyxl.utils import get_column_letter
+from openpyxl.worksheet.properties import PageSetupProperties
+from openpyxl.worksheet.worksheet import Worksheet
+
+from suyton.adapters.spreadsheets.sheet_writing import Value, write_cell
+
+WIDEST = 60
+MEASURED = 200
+"""The number of rows used to measure column widths."""
+
+
+def workbook(title: str, headings: Sequence[str], rows: Iterable[Sequence[Value]]) -> bytes:
+    """Return a short list as the bytes of an XLSX file."""
+    out = BytesIO()
+    write_workbook(out, title, headings, rows)
+    return out.getvalue()
+
+
+def write_workbook(
+    out: BinaryIO, title: str, headings: Sequence[str], rows: Iterable[Sequence[Value]]
+) -> None:
+    """Write one worksheet with a frozen header row, filters, and typed dates and numbers.
+
+    Rows are streamed, so memory use does not grow with the list.
+    """
+    written = Workbook(write_only=True)
+    page: Worksheet = written.create_sheet(title)
+    rest = iter(rows)
+    first = list(islice(rest, MEASURED))
+    for number, column in enumerate(zip(headings, *first, strict=True), start=1):
+        width = max(len(str(value)) for value in column)
+        page.column_dimensions[get_column_letter(number)].width = min(WIDEST, width + 3)
+    page.freeze_panes = "A2"
+    page.print_title_rows = "1:1"
+    page.page_setup.orientation = "landscape"
+    page.page_setup.fitToHeight = 0  # as many pages as it takes, each as wide as the list
+    page.sheet_properties.pageSetUpPr = PageSetupProperties(fitToPage=True)
+    cells = [_cell(page, heading) for heading in headings]
+    for cell in cells:
+        if cell:
+            cell.font = Font(bold=True)
+    page.append(cells)
+    last = 1
+    for row in _yielding(chain(first, rest)):
+        page.append([_cell(page, value) for value in row])
+        last += 1
+    page.auto_filter.ref = f"A1:{get_column_letter(len(headings))}{last}"
+    written.save(out)
+
+
+def write_text(
+    out: BinaryIO,
+    title: str,
+    headings: Sequence[str],
+    rows: Iterable[Sequence[Value]],
+    separator: str = ",",
+) -> None:
+    """Write CSV in UTF-8 with a BOM, which spreadsheets need. ``title`` is ignored."""
+    text = TextIOWrapper(out, "utf-8-sig", newline="", write_through=True)
+    lines = csv.writer(text, delimiter=separator)
+    lines.writerow(headings)
+    lines.writerows([_plain(value) for value in row] for row in _yielding(rows))
+    text.detach()
+
+
+def _yielding(rows: Iterable[Sequence[Value]]) -> Iterator[Sequence[Value]]:
+    """Yield the rows, releasing the GIL after each so that other requests are not delayed."""
+    for row in rows:
+        yield row
+        time.sleep(0)
+
+
+def _cell(page: Worksheet, value: Value) -> Cell | None:
+    if value is None or value == "":
+        return None
+    cell: Cell = WriteOnlyCell(page)
+    write_cell(cell, value)
+    return cell
+
+
+def _plain(value: Value) -> str:
+    """Format a value, prefixing a quote to text that a spreadsheet would run as a formula."""
+    text = "" if value is None else str(value)
+    is_formula = isinstance(value, str) and text.startswith(tuple("=+-@\t\r＝＋－＠"))
+    return f"'{text}" if is_formula else text

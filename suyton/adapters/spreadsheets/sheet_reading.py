@@ -1,0 +1,215 @@
+"""Parses a filled score sheet strictly, reporting every error with its cell.
+
+Extra rows above, columns to the left, totals, notes and signatures are ignored.
+"""
+
+import json
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import asdict, dataclass, field, replace
+from decimal import Decimal, InvalidOperation
+from typing import BinaryIO
+
+from suyton.adapters.spreadsheets import sheet_writing as columns
+from suyton.adapters.spreadsheets.cells import Cell, FileUnusable, Row, WorksheetPage
+from suyton.adapters.spreadsheets.sheet_writing import FIRST, SheetToFill, tag_of
+from suyton.adapters.spreadsheets.table_finding import is_total
+from suyton.adapters.spreadsheets.workbook import pages_of, place
+from suyton.domain.documents import DocumentReference
+from suyton.domain.errors import SheetFileFaulty
+from suyton.domain.round import score_table
+from suyton.domain.round.score_table import SheetLine
+
+
+@dataclass(frozen=True)
+class CellFault:
+    """An error in a spreadsheet: its location, wording key and parameters."""
+
+    place: str
+    """Such as ``Phiếu chấm!E5``; empty for the file as a whole."""
+    sentence: str
+    facts: Mapping[str, str]
+
+
+_SHA256 = re.compile(r"[0-9a-f]{64}")
+LAST_COLUMN = 6
+
+
+@dataclass
+class SheetReading:
+    """The lines, cell references and errors collected while parsing a score sheet."""
+
+    sheet: SheetToFill
+    lines: list[SheetLine] = field(default_factory=list)
+    places: dict[str, str] = field(default_factory=dict)
+    """The cell of a criterion's points, by its code."""
+    faults: list[CellFault] = field(default_factory=list)
+
+    def fault(self, where: str, code: str, **facts: str) -> None:
+        self.faults.append(CellFault(where, f"cell_fault.{code}", facts))
+
+
+FAULTS_TOLD = 100
+"""The most errors reported for one file. A file with more is not a filled score sheet."""
+
+
+def read_sheet(content: BinaryIO, sheet: SheetToFill) -> tuple[SheetLine, ...]:
+    """Parse the score sheet's lines. Raises SheetFileFaulty with the file's errors."""
+    found = _read_lines(content, sheet)
+    if found.faults:
+        reported = [asdict(error) for error in found.faults[:FAULTS_TOLD]]
+        raise SheetFileFaulty(
+            count=len(found.faults), cells=json.dumps(reported, ensure_ascii=False)
+        )
+    return tuple(found.lines)
+
+
+def _read_lines(content: BinaryIO, sheet: SheetToFill) -> SheetReading:
+    """Collect the lines and errors. The lines are valid only if there are no errors."""
+    found = SheetReading(sheet)
+    try:
+        pages = pages_of(content)
+    except FileUnusable as unusable:
+        found.fault("", unusable.code, **unusable.facts)
+        return found
+    if not pages:
+        found.fault("", "no_workbook")
+        return found
+    criteria, *others = _skip_covers([_strip(page) for page in pages])
+    tag = criteria.rows.get(1, {}).get(2)
+    if tag is None or tag.text.strip() != tag_of(sheet):
+        given, where = (tag.text, tag.place) if tag else ("", criteria.place(2, 1))
+        found.fault(where, "other_sheet", given=given, wanted=tag_of(sheet))
+        return found
+    _read_criteria(criteria, found)
+    for page in others:
+        _read_evidence(page, found)
+    _judge(criteria, found)
+    return found
+
+
+_TAG = re.compile(r"[\w.-]+/[\w.-]+/\d+")
+
+
+@dataclass(frozen=True)
+class SheetPage:
+    """A worksheet without the rows and columns that were inserted before the score sheet."""
+
+    title: str
+    rows: Mapping[int, Row]
+    down: int = 0
+    right: int = 0
+
+    def place(self, column: int, row: int) -> str:
+        """Return a cell's reference in the original file."""
+        return place(self.title, column + self.right, row + self.down)
+
+
+def _skip_covers(pages: list[SheetPage]) -> list[SheetPage]:
+    """Skip worksheets before the first tagged one. The last worksheet is the evidence."""
+    tags = (_text(page.rows.get(1, {}).get(2)) for page in pages[:-1])
+    return pages[next((nth for nth, tag in enumerate(tags) if _TAG.fullmatch(tag)), 0) :]
+
+
+def _strip(page: WorksheetPage) -> SheetPage:
+    """Find the tag, which the template has in B1, and shift the cells to match."""
+    for top, row in page.rows.items():
+        for left, cell in row.items():
+            if top < FIRST + 10 and left > 1 and _TAG.fullmatch(cell.text.strip()):
+                rows = {
+                    number - top + 1: {at - left + 2: one for at, one in cells.items()}
+                    for number, cells in page.rows.items()
+                }
+                return SheetPage(page.title, rows, top - 1, left - 2)
+    return SheetPage(page.title, page.rows)
+
+
+def _read_criteria(page: SheetPage, found: SheetReading) -> None:
+    codes = {one.code for one in found.sheet.table.criteria}
+    for number, row in _below_the_head(page, found):
+        code, cell = _code(row.get(columns.CODE)), row.get(columns.POINTS)
+        if is_total(row) or (cell is None and code not in codes):
+            continue  # a group, a note, a signature
+        if not code:
+            found.fault(page.place(columns.CODE, number), "code_missing")
+            continue
+        where = page.place(columns.POINTS, number)
+        found.places.setdefault(code, where)
+        if cell is None:
+            if columns.REASON in row:
+                found.fault(where, "points_missing")
+            continue
+        points = _number(cell)
+        if points is None:
+            found.fault(where, "no_number", given=cell.text)
+            points = Decimal(0)
+        found.lines.append(SheetLine(code, points, _text(row.get(columns.REASON))))
+
+
+def _read_evidence(page: SheetPage, found: SheetReading) -> None:
+    papers: dict[str, list[DocumentReference]] = {}
+    for number, row in _below_the_head(page, found):
+        code, sha256 = _code(row.get(columns.CODE)), _text(row.get(columns.SHA256))
+        size = _number(row.get(columns.SIZE))
+        if code not in found.places:
+            found.fault(page.place(columns.CODE, number), "code_missing")
+        elif not _SHA256.fullmatch(sha256):
+            found.fault(page.place(columns.SHA256, number), "no_sha256", given=sha256)
+        elif size is None or size != int(size) or size < 0:
+            found.fault(page.place(columns.SIZE, number), "no_number", given=str(size or ""))
+        else:
+            paper = DocumentReference(
+                sha256,
+                int(size),
+                _text(row.get(columns.MEDIA_TYPE)),
+                _text(row.get(columns.FILE_NAME)),
+                _text(row.get(columns.PAPER_KIND)) or "evidence",
+            )
+            papers.setdefault(code, []).append(paper)
+    found.lines = [replace(line, evidence=tuple(papers.get(line.code, ()))) for line in found.lines]
+
+
+def _below_the_head(page: SheetPage, found: SheetReading) -> Iterator[tuple[int, Row]]:
+    """Yield the data rows within the known columns, recording unreadable cells as errors."""
+    for number, row in page.rows.items():
+        if number < FIRST:
+            continue
+        cells = {column: cell for column, cell in row.items() if 0 < column <= LAST_COLUMN}
+        for cell in cells.values():
+            if cell.fault:
+                found.fault(cell.place, cell.fault, given=cell.text)
+        if readable := {column: cell for column, cell in cells.items() if not cell.fault}:
+            yield number, readable
+
+
+def _judge(page: SheetPage, found: SheetReading) -> None:
+    """Validate the lines against the score table, recording errors at the points cells."""
+    known = {fault.place for fault in found.faults}
+    for refusal in score_table.faults(found.sheet.table, found.lines):
+        where = found.places.get(refusal.facts["criterion"], page.title)
+        # An unreadable cell has already been reported.
+        if where not in known:
+            found.faults.append(CellFault(where, f"error.{refusal.code}", refusal.facts))
+
+
+def _text(cell: Cell | None) -> str:
+    return cell.text.strip() if cell else ""
+
+
+def _code(cell: Cell | None) -> str:
+    """Return a criterion's code, even if the spreadsheet turned “1.1” into a number."""
+    return str(cell.number) if cell and cell.number is not None else _text(cell)
+
+
+def _number(cell: Cell | None) -> Decimal | None:
+    """Parse a numeric cell or text with a decimal comma or point; else return None."""
+    if cell is None or cell.number is not None:
+        return cell.number if cell else None
+    try:
+        number = Decimal(_POINTS.sub("", cell.text).strip().replace(",", "."))
+    except InvalidOperation:
+        return None
+    return number if number.is_finite() else None
+
+
+_POINTS = re.compile(r"\s*(điểm|đ|points?)\s*$", re.IGNORECASE)

@@ -1,0 +1,93 @@
+"""``suyton verify invariants``, ``suyton repair data`` and ``suyton repair accept``.
+
+Each returns its exit status, and needs the database alone.
+"""
+
+import sys
+from collections.abc import Iterable
+from datetime import UTC, datetime, timedelta
+from typing import TextIO
+
+from suyton.adapters.persistence.consistency import SETTLING
+from suyton.adapters.persistence.data_repairs import BrokenChain
+from suyton.adapters.persistence.database import Database
+from suyton.cli.terminal import printable
+from suyton.domain.consistency import remedies
+from suyton.domain.errors import DomainError
+from suyton.domain.invariants import Violation
+from suyton.wording import Wording
+
+
+def verify_invariants(database: Database, *, at_once: bool = False) -> int:
+    """List the violations; 1 if there are any. ``at_once`` includes cases that just changed."""
+    if report_violations(
+        database.consistency.find_violations(timedelta() if at_once else SETTLING)
+    ):
+        return 1
+    _say("✓ All invariants hold.")
+    return 0
+
+
+def report_violations(violations: Iterable[Violation], file: TextIO | None = None) -> int:
+    """Print each violation with its code and its repair, and return how many there are."""
+    count = 0
+    for violation in violations:
+        count += 1
+        _say(f"! [{violation.code}] {violation}.", file)
+    if count:
+        _say(f"Violations of invariants: {count}. See docs/invariants.md.", file)
+    return count
+
+
+def repair_data(database: Database) -> int:
+    """Repair what can be derived, and list the rest; 1 while violations are left."""
+    tried: set[str] = set()
+    while True:  # a repaired number can call for a notice
+        left = [*database.consistency.find_violations()]
+        new = [one for one in left if one.repair == remedies.REPAIR_DATA and one.code not in tried]
+        if not new:
+            break
+        for violation in new:
+            tried.add(violation.code)
+            _repair(database, violation)
+    _say(f"Repaired: {len(tried - {one.code for one in left})}.")
+    return int(bool(report_violations(left)))
+
+
+def _repair(database: Database, violation: Violation) -> None:
+    try:
+        database.data_repairs.repair(violation, datetime.now(UTC))
+    except (BrokenChain, DomainError) as refusal:
+        _say(f"✗ {violation.subject}: {_explain(refusal)}")
+    else:
+        _say(f"✓ {violation.subject}: {violation.detail}.")
+
+
+def accept_violation(database: Database, code: str, reason: str) -> int:
+    """Record that a violation was reviewed, so that it is no longer listed; 2 if it cannot be."""
+    found = next((one for one in database.consistency.find_violations() if one.code == code), None)
+    if found is None:
+        return _refuse(f"No violation has the code {code}. `suyton verify invariants` lists them.")
+    if not reason.strip():
+        return _refuse("--reason is empty. Say who reviewed the violation, and with what result.")
+    try:
+        database.data_repairs.accept(found, reason.strip(), datetime.now(UTC))
+    except (BrokenChain, DomainError) as refusal:
+        return _refuse(_explain(refusal))
+    _say(f"Accepted: {found.subject}: {found.detail}.")
+    return 0
+
+
+def _explain(refusal: BrokenChain | DomainError) -> str:
+    if isinstance(refusal, BrokenChain):
+        return f"The audit log of {refusal} is not intact. Run `suyton verify`."
+    return Wording.load().say("en", f"error.{refusal.code}", **refusal.facts)
+
+
+def _refuse(line: str) -> int:
+    _say(line, sys.stderr)
+    return 2
+
+
+def _say(line: str, file: TextIO | None = None) -> None:
+    (file or sys.stdout).write(f"{printable(line)}\n")

@@ -1,0 +1,359 @@
+"""``make run``: Temporal's dev server, SQLite, the worker and the API, supervised as one.
+
+This runs the production code on embedded infrastructure. All state is in one folder, so a restart
+resumes with every timer and open task.
+"""
+
+import asyncio
+import contextlib
+import signal
+import sys
+from collections.abc import Callable, Coroutine, Iterator, Mapping
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+
+import uvicorn
+import uvloop
+from temporalio.service import RPCError
+
+from api.app import create_app, warm_up
+from api.services.temporal.repairs import TO_MEND, Repairs
+from suyton.adapters.ballot_encryption.key_folder import FolderKeys
+from suyton.adapters.documents.paperwork import paperwork_of
+from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.email import OfficePost
+from suyton.adapters.monitoring.logs import start_logging
+from suyton.adapters.monitoring.monitor import watch_process
+from suyton.adapters.payloads.keys import KeysFault, PayloadKeys, new_file
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.rules import RulePacks
+from suyton.adapters.rules.keeping import KeptRulebooks, keep_rulebooks
+from suyton.adapters.webhooks import Webhooks
+from suyton.cli.production import how_to_begin
+from suyton.cli.temporal_server import TemporalServer
+from suyton.client import NoAnswer
+from suyton.demo import province, signing, subject_records
+from suyton.demo.province_file import read_province
+from suyton.demo.site import Site
+from suyton.demo.tour import Stopped, Tour, list_pages
+from suyton.process import CannotStart, Instance, check_port
+from suyton.settings import Settings, SettingsFault
+from suyton.transparency.configured import new_key, read_key
+from suyton.transparency.witnesses import LogKeys
+from suyton.wording import Language, Wording
+from worker import build_worker
+from workflows.connection import connect
+from workflows.schedules import prepare as prepare_namespace
+
+WORKER_STOPS_WITHIN_SECONDS = 8
+
+
+@dataclass(frozen=True)
+class ServeOptions:
+    """The options of ``suyton serve``."""
+
+    home: Path
+    host: str
+    port: int
+    play_story: bool
+    metrics_address: str = ""
+    is_empty: bool = False
+    """Whether to start without a province, instead of loading the demo."""
+    province_id: str = "bac-kan"
+    """The demo to load, a key of ``DEMONSTRATIONS``. A folder that has one keeps it."""
+    language: Language = "vi"
+    """The language of console output."""
+
+    @property
+    def base_url(self) -> str:
+        return f"http://{self.host}:{self.port}"
+
+    def say(self, key: str, **facts: object) -> str:
+        """Return the ``console`` message with this key, in the console's language."""
+        return Wording.load().say(self.language, f"console.{key}", **facts)
+
+    def tell(self, key: str, **facts: object) -> None:
+        """Print a console message, and flush it in case the output is piped."""
+        print(self.say(key, **facts), flush=True)  # noqa: T201 (what the command is for)
+
+
+def serve(options: ServeOptions) -> int:
+    """Run the embedded service until Ctrl-C, and return the exit status."""
+    try:
+        check_port(options.host, options.port)
+        with Instance.claim(options.home) as instance:
+            return uvloop.run(_serve(options, instance))
+    except CannotStart as fault:
+        sys.stderr.write(f"{fault.said(options.language)}\n")
+        return 1
+
+
+async def _serve(options: ServeOptions, instance: Instance) -> int:
+    start_logging("INFO", instance.home / "log" / "suyton.log")
+    stop = _stop_on_signals()
+    async with contextlib.AsyncExitStack() as stack:
+        keys_of_ballots = FolderKeys(instance.ballot_keys)
+        database = Database.connect(
+            instance.database_url,
+            ballot_keys=keys_of_ballots,
+            log_keys=_log_keys(instance, options),
+        )
+        stack.callback(database.close)
+        store = FolderStore(instance.store, limit_mb=50)
+        demo_id = "" if options.is_empty else options.province_id
+        rulebooks = await asyncio.to_thread(prepare, database, store, demo_id)
+        demonstration = find_demonstration(database)
+        if demonstration:
+            await asyncio.to_thread(_give_keys, database, instance, demonstration)
+        keys = _payload_keys(instance, database)
+        temporal = TemporalServer(instance.temporal_file, instance.home / "log" / "temporal.log")
+        stack.push_async_callback(temporal.stop)
+        await temporal.start()
+        watching = asyncio.create_task(temporal.watch())
+        stack.callback(watching.cancel)
+        monitor = stack.enter_context(watch_process(database, options.metrics_address))
+        client = await connect(
+            temporal.address, keys=keys, rules=database.rulebooks, runtime=monitor.runtime
+        )
+        await prepare_namespace(client)
+        settings = _settings(options, instance, temporal, _overlay(demonstration))
+        paperwork = paperwork_of(
+            settings,
+            store,
+            database.centres.heading,
+            database.centres.laid_files,
+            database.revocations,
+        )
+        mailer, webhooks = OfficePost.of(settings, database), Webhooks.of(settings, database)
+        worker = build_worker(client, database, paperwork, mailer, webhooks)
+        working = asyncio.create_task(worker.run())
+        stack.push_async_callback(_end_worker, working, worker.shutdown)
+        app = create_app(
+            settings,
+            database=database,
+            paperwork=paperwork,
+            rulebooks=rulebooks,
+            client=client,
+        )
+        server = ApiServer(
+            uvicorn.Config(app, options.host, options.port, log_config=None, access_log=False)
+        )
+        await server.begin()
+        stack.push_async_callback(server.end)
+        warming = asyncio.create_task(warm_up(app))
+        stack.callback(warming.cancel)
+        repairing = asyncio.create_task(_mend(app.state.parts.repairs))
+        stack.callback(repairing.cancel)
+        # Open event streams would keep the server from shutting down.
+        stack.callback(app.state.parts.let_go)
+        pages = _pages(options, temporal, is_encrypted=keys is not None)
+        if demonstration:
+            greet = partial(_demonstrate, options, instance, pages, demonstration, stop.is_set)
+        else:
+            greet = partial(_begin, options, pages, database)
+        return await _serve_until(stop, options, greet, {"worker": working, "api": server.serving})
+
+
+async def _serve_until(
+    stop: asyncio.Event,
+    options: ServeOptions,
+    greet: Callable[[], None],
+    parts: dict[str, "asyncio.Task[None]"],
+) -> int:
+    """Print how to begin, then serve until stopped or until the worker or API fails."""
+    options.tell("ready", address=options.base_url)
+    stopping = asyncio.create_task(stop.wait())
+    playing = asyncio.create_task(asyncio.to_thread(greet))
+    everything = {stopping, *parts.values()}
+    await asyncio.wait({playing, *everything}, return_when=asyncio.FIRST_COMPLETED)
+    await asyncio.wait(everything, return_when=asyncio.FIRST_COMPLETED)
+    for name, part in parts.items():
+        if part.done():
+            sys.stderr.write(f"The {name} ended unexpectedly: {part.exception()}\n")
+            return 1
+    options.tell("ending")
+    return 0
+
+
+async def _mend(repairs: Repairs) -> None:
+    """Restart, in the background, the workflows that Temporal has lost, as after a restore."""
+    with contextlib.suppress(RPCError):
+        found = await repairs.compare()
+        await repairs.mend(one for one in found if one.gap in TO_MEND)
+
+
+def prepare(database: Database, store: FolderStore, wanted: str = "bac-kan") -> KeptRulebooks:
+    """Migrate the embedded service's database and store the rule packs. Raises CannotStart.
+
+    The ``wanted`` demo, if any, is loaded unless the database already has another province.
+    """
+    database.migrate()
+    begun = find_demonstration(database) or ("" if database.records.provinces() else wanted)
+    if begun:
+        loaded = province.load(database, path=province.DEMONSTRATIONS[begun])
+        if begun == "bac-kan":
+            subject_records.load(database, store, loaded)
+    try:
+        packs = RulePacks.load(overlay=_overlay(begun))
+        return keep_rulebooks(packs, database.rulebooks)
+    except CannotStart as fault:
+        raise CannotStart(f"{fault} Or begin a new demonstration: --var ANOTHER_FOLDER.") from fault
+
+
+def find_demonstration(database: Database) -> str:
+    """Return the id of the demo province in the database, or an empty string."""
+    there = (one.id for one in database.records.provinces() if one.id in province.DEMONSTRATIONS)
+    return next(there, "")
+
+
+def _overlay(demonstration: str) -> str:
+    """Return the rule overlay for a demo province; only Bắc Kạn uses one.
+
+    Sơn Hà's overlay shows everything that a province may set, and requires more evidence than its
+    demo units have, so that demo runs on the State's rules.
+    """
+    return demonstration if demonstration == "bac-kan" else ""
+
+
+def _give_keys(database: Database, instance: Instance, demonstration: str) -> None:
+    """Create and bind the demo's signing keys."""
+    signing.give_keys(
+        read_province(province.DEMONSTRATIONS[demonstration]),
+        database.accounts,
+        database.certificates,
+        keys=instance.signing_keys,
+        trust=instance.trust,
+    )
+
+
+def _payload_keys(instance: Instance, database: Database) -> PayloadKeys | None:
+    """Read the payload encryption keys, creating them on the first start.
+
+    The demo gets none, so that its payloads can be read in Temporal's web UI, unless an earlier
+    version has already created the key file.
+    """
+    file = instance.payload_keys
+    try:
+        if not file.exists():
+            if find_demonstration(database):
+                return None
+            new_file(file)
+        return PayloadKeys.read(file)
+    except KeysFault as fault:
+        raise CannotStart(str(fault)) from fault
+
+
+def _log_keys(instance: Instance, options: ServeOptions) -> LogKeys:
+    """Read or create the transparency log's key. The log keeps the name given at creation."""
+    try:
+        if not instance.log_key.exists():
+            new_key(instance.log_key, f"{options.host}:{options.port}/log")
+        return LogKeys(read_key(instance.log_key))
+    except SettingsFault as fault:
+        raise CannotStart(str(fault)) from fault
+
+
+def _settings(
+    options: ServeOptions, instance: Instance, temporal: TemporalServer, overlay: str
+) -> Settings:
+    keys = instance.payload_keys
+    return Settings(
+        database_url=instance.database_url,
+        temporal_address=temporal.address,
+        temporal_ui_url=temporal.page,
+        province_overlay=overlay,
+        store_dir=instance.store,
+        signing_keys_dir=instance.signing_keys,
+        trust_dir=instance.trust,
+        payload_keys_file=keys if keys.exists() else None,
+        public_url=options.base_url,
+        api_host=options.host,
+        api_port=options.port,
+        cookie_secure=False,  # plain HTTP on this machine
+    )
+
+
+def _pages(
+    options: ServeOptions, temporal: TemporalServer, *, is_encrypted: bool
+) -> Mapping[str, str]:
+    """Return the URLs to open in a browser, by their key in ``console.page``."""
+    note = f"  ({options.say('encrypted')})" if is_encrypted else ""
+    return {
+        "product": options.base_url,
+        "api": f"{options.base_url}/api/v1/docs",
+        "temporal": f"{temporal.page}{note}",
+    }
+
+
+def _demonstrate(
+    options: ServeOptions,
+    instance: Instance,
+    pages: Mapping[str, str],
+    demonstration: str,
+    is_stopped: Callable[[], bool],
+) -> None:
+    """Play the 2023 story once, in the Bắc Kạn demo only, and print what to try."""
+    password = read_province(province.DEMONSTRATIONS[demonstration]).initial_password
+    has_story = options.play_story and demonstration == "bac-kan"
+    with contextlib.suppress(Stopped, NoAnswer), Site(options.base_url, password) as site:
+        tour = Tour(site, pages, options.language, is_stopped=is_stopped)
+        if has_story and not instance.story_played.exists() and tour.play():
+            instance.story_played.touch()
+        tour.look_around(has_cases=demonstration == "bac-kan")
+
+
+def _begin(options: ServeOptions, pages: Mapping[str, str], database: Database) -> None:
+    """Print the URLs, and the link for setting up a province."""
+    begin = how_to_begin(database, options.base_url, options.language)
+    lines = (
+        *list_pages(pages, options.say),
+        *(("", begin) if begin else ()),
+        "",
+        options.say("to_end"),
+    )
+    print("\n".join(lines), flush=True)  # noqa: T201
+
+
+def _stop_on_signals() -> asyncio.Event:
+    stop = asyncio.Event()
+    for name in (signal.SIGINT, signal.SIGTERM):
+        asyncio.get_running_loop().add_signal_handler(name, stop.set)
+    return stop
+
+
+async def _end_worker(
+    task: "asyncio.Task[None]", shutdown: Callable[[], Coroutine[None, None, None]]
+) -> None:
+    """Shut the worker down, and cancel it if it does not stop in time."""
+    stopping = asyncio.create_task(shutdown())
+    await asyncio.wait({stopping, task}, timeout=WORKER_STOPS_WITHIN_SECONDS)
+    task.cancel()
+
+
+STOPS_WITHIN_SECONDS = 5
+
+
+class ApiServer(uvicorn.Server):
+    """uvicorn without its own signal handlers: the supervisor decides when to stop."""
+
+    serving: "asyncio.Task[None]"
+
+    @contextlib.contextmanager
+    def capture_signals(self) -> Iterator[None]:
+        """Leave signals to the supervisor."""
+        yield
+
+    async def begin(self) -> None:
+        """Start serving, and return once requests are accepted."""
+        self.serving = asyncio.create_task(self.serve())
+        while not self.started and not self.serving.done():  # noqa: ASYNC110 (uvicorn offers a flag, no event)
+            await asyncio.sleep(0.01)
+
+    async def end(self) -> None:
+        """Finish the requests under way, for some seconds at most."""
+        self.should_exit = True
+        done, _ = await asyncio.wait({self.serving}, timeout=STOPS_WITHIN_SECONDS)
+        if not done:
+            self.force_exit = True
+            self.serving.cancel()
