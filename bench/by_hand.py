@@ -7,10 +7,10 @@ engine that would go on after a crash, no HTTP, and no paper that is drawn or si
 import time
 
 from bench.measuring import temporary_home
-from bench.year.blanks import MERIT
-from bench.year.registers import open_register
-from bench.year.registrar import Registrar
 from suyton.domain.nomination.procedure import NominationAct as Do
+from tests.factories.blanks import MERIT
+from tests.factories.registers import open_register
+from tests.factories.registrar import Registrar
 
 LEADER = "truong-khoi"
 

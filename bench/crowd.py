@@ -10,14 +10,14 @@ import psycopg
 from sqlalchemy import Connection, Engine, text
 
 from bench.postgres_cluster import Cluster
-from bench.year.populated import populate
-from bench.year.registers import open_register
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables.bodies import AccountRow, UnitRow
 from suyton.adapters.persistence.transactions import Transactions
 from suyton.demo.dossiers import people
 from suyton.domain.alphabet import place_in_alphabet
 from suyton.domain.names import fold_for_search
+from tests.factories.populated import populate
+from tests.factories.registers import open_register
 
 FIRST_YEAR = 2017
 YEARS = 10

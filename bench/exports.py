@@ -14,10 +14,10 @@ import httpx
 from bench.measuring import temporary_home
 from bench.pages import AUDITOR, UNIT, settings_without_engine, sign_in
 from bench.world import serving
-from bench.year.populated import populate
-from bench.year.registers import open_register
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables.cases import NominationRow
+from tests.factories.populated import populate
+from tests.factories.registers import open_register
 
 NOMINATIONS = 6_000
 EXPORTS = 10

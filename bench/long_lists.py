@@ -16,7 +16,6 @@ from bench import world
 from bench.bare import Workload
 from bench.load import PASSWORD, units_of
 from bench.measuring import MACHINE, temporary_home
-from bench.year.blanks import MERIT, blank_nomination, pack_of
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.rules import RulePacks
@@ -32,6 +31,7 @@ from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import Act
 from suyton.domain.rules.terms import SubjectKind
 from suyton.ports import Rulebooks
+from tests.factories.blanks import MERIT, blank_nomination, pack_of
 from workflows.connection import connect
 
 SHAPE = Workload(blocs=1, units=10, members=15)

@@ -9,12 +9,12 @@ from pathlib import Path
 from statistics import median
 
 from bench.measuring import PYTHON
-from bench.year.blanks import MERIT, blank_decision
 from suyton.adapters.documents.offices import read_office
 from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.adapters.rules import RulePacks
 from suyton.domain.decision.decision import Decision, DecisionStage, Recipient
 from suyton.papers.decision import content_of
+from tests.factories.blanks import MERIT, blank_decision
 
 SIZES = (1, 40, 400, 2_000)
 AIM_RECIPIENTS, AIM_MS, AIM_MB = 400, 1_000, 200

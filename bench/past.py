@@ -17,8 +17,6 @@ from bench.crowd import ENTRIES_EACH, begin_province, fill
 from bench.measuring import temporary_home
 from bench.pages import start_processor_clock
 from bench.postgres_cluster import QUICK, running_cluster
-from bench.year.blanks import FLAG, blank_nomination
-from bench.year.registrar import PAPER
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.nomination_queries import Facet, NominationFilter
 from suyton.adapters.persistence.register_queries import DecisionFilter, HistoryFilter
@@ -27,6 +25,8 @@ from suyton.domain.calendar import end_of
 from suyton.domain.nomination.nomination import step
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import Act
+from tests.factories.blanks import FLAG, blank_nomination
+from tests.factories.registrar import PAPER
 
 ENTRIES = 3_000_000
 TIMES = 5

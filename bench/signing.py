@@ -9,11 +9,11 @@ from bench.bare import Workload
 from bench.load import PASSWORD, units_of
 from bench.measuring import seconds_of
 from bench.world import running
-from bench.year.blanks import MERIT
 from suyton.client import Json
 from suyton.demo.council_story import KEY_PASSWORD, RECORDS_CLERK, STANDING_OFFICER
 from suyton.demo.player import case_of
 from suyton.demo.site import Site, SiteUser
+from tests.factories.blanks import MERIT
 
 COUNT = 12
 """Decisions on each side; one unit each."""

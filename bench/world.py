@@ -43,7 +43,7 @@ import sys
 from pathlib import Path
 from bench.bare import Workload
 from bench.world import prepare
-from bench.year.registers import QUICK_HASHER
+from tests.factories.registers import QUICK_HASHER
 home, url, *shape = sys.argv[1:]
 prepare(Path(home), Workload(*map(int, shape)), url, QUICK_HASHER)
 """

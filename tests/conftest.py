@@ -28,6 +28,7 @@ FIXTURES = (
     "tests.fixtures.database",
     "tests.fixtures.temporal",
     "tests.fixtures.province",
+    "tests.fixtures.rule_files",
     "tests.fixtures.browser",
     "tests.fixtures.service",
     "tests.fixtures.tokens",

@@ -7,12 +7,12 @@ from temporalio.contrib.pydantic import pydantic_data_converter
 
 from activities.ballots import BallotCount
 from bench.ballots.slates import AWARD, new_ballot, paper
-from bench.year.blanks import blank_sitting
 from suyton.adapters.rules import RulePacks
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Ballot, count
 from suyton.domain.sitting.state import Opinion, Sitting, SittingStage
 from suyton.domain.units.organisation import Council, Seat
+from tests.factories.blanks import blank_sitting
 from workflows.messages import SittingCase
 
 MEMBERS, ABSENT, ITEMS = 15, 5, 300

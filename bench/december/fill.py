@@ -19,7 +19,6 @@ from bench.december.installation import SHAPE, Installation
 from bench.load import PASSWORD, units_of
 from bench.signing import KINDS
 from bench.world import running_service
-from bench.year.blanks import MERIT
 from suyton.adapters.payloads.keys import keys_of
 from suyton.adapters.persistence.database import Database
 from suyton.cli.production import rulebooks_of
@@ -29,6 +28,7 @@ from suyton.domain.nomination.candidature import Candidature, route_of
 from suyton.domain.nomination.requests import Propose
 from suyton.domain.rules.terms import CommendationKind
 from suyton.settings import Settings
+from tests.factories.blanks import MERIT
 from workflows.connection import connect_by
 from workflows.messages import NominationCase
 

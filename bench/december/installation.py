@@ -9,10 +9,10 @@ from pathlib import Path
 from bench.bare import Workload
 from bench.postgres_cluster import Cluster
 from bench.world import prepare, settings
-from bench.year.registers import QUICK_HASHER
 from suyton.adapters.payloads.keys import new_file
 from suyton.adapters.persistence.database import Database
 from suyton.process import free_port
+from tests.factories.registers import QUICK_HASHER
 
 SHAPE = Workload(blocs=17, units=30, members=15)
 KEYS_FILE = "payload.keys"

@@ -10,8 +10,8 @@ from activities.failures import refusal_in
 from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import BallotStage, Choice
 from suyton.domain.errors import TooManyVotes, WrongStage
-from tests.persistence import samples
-from tests.persistence.samples import NOW, officer
+from tests.adapters.persistence import samples
+from tests.adapters.persistence.samples import NOW, officer
 
 BALLOT = samples.unit_ballot()
 PAPER = {one.nomination_id: Choice.NO for one in BALLOT.slate}

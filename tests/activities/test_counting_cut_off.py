@@ -11,8 +11,8 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import BallotStage, Choice, Choices
 from suyton.domain.errors import BallotKeyMissing, PaperUnreadable, WrongStage
 from suyton.ports import OpenedBox
-from tests.persistence import samples
-from tests.persistence.samples import NOW, officer
+from tests.adapters.persistence import samples
+from tests.adapters.persistence.samples import NOW, officer
 
 BALLOT = samples.unit_ballot()
 FIRST, SECOND = (candidate.nomination_id for candidate in BALLOT.slate)

@@ -16,9 +16,9 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import DestroyDossier
 from suyton.domain.procedure import Act
+from tests.adapters.persistence import samples
+from tests.adapters.persistence.samples import NOW, done
 from tests.fixtures.service import NO_SERVER, settings_for
-from tests.persistence import samples
-from tests.persistence.samples import NOW, done
 from tests.support.plain_papers import HeldFiles, plain_paperwork
 from workflows.connection import connect
 

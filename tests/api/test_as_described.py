@@ -13,9 +13,9 @@ import pytest
 from openapi_python_client import generate
 from openapi_python_client.config import Config, ConfigFile, MetaType
 
-from bench.year.registers import LOG_KEYS, QUICK_HASHER
 from suyton.adapters.persistence.database import Database
 from tests.api.callers import API, FLAG, Json, Program, fresh_key, program
+from tests.factories.registers import LOG_KEYS, QUICK_HASHER
 from tests.fixtures.service import NO_SERVER, Service, application
 from tests.support.plain_papers import pdf
 from workflows.connection import connect

@@ -10,10 +10,10 @@ from suyton.domain.authority import Appointment, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.procedure import Act
 from suyton.domain.units.organisation import Province
+from tests.adapters.documents.uploads.test_scans import photo
 from tests.api.callers import API, code, fresh_key, in_days, program
-from tests.documents.uploads.test_scans import photo
-from tests.e2e.page_reading import send
-from tests.e2e.signing_in import open_as
+from tests.pages.page_reading import send
+from tests.pages.signing_in import open_as
 from tests.support.plain_papers import pdf
 
 WANTED = {"signer_id": "pho-chu-tich", "valid_from": in_days(-1), "valid_to": in_days(30)}

@@ -22,7 +22,7 @@ def _pem(issued: Issued) -> str:
 async def test_nobody_is_given_a_key_by_the_administrator_of_another_province(
     without_engine, sqlite_database
 ):
-    province.load(sqlite_database, path=Path("tests/e2e/cao_bang.toml"))
+    province.load(sqlite_database, path=Path("tests/pages/cao_bang.toml"))
     issued = Authority.root("CA thử nghiệm").issue("Khóa của người khác")
     keeper = await program(without_engine, "quan-tri")
     for holder in ("cb-moi-viec", "seal:cao-bang"):

@@ -6,12 +6,12 @@ from zipfile import ZipFile
 
 import pytest
 
-from bench.year.registers import LOG_KEYS
-from bench.year.registrar import Registrar
 from suyton.adapters.evidence.case_file import examine
 from suyton.adapters.persistence.nomination_queries import NominationFilter
 from suyton.domain.nomination.procedure import NominationAct
 from tests.api.callers import FLAG, code, in_days, program
+from tests.factories.registers import LOG_KEYS
+from tests.factories.registrar import Registrar
 from tests.fixtures.province import rule_packs
 from tests.fixtures.service import Service
 

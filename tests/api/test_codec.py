@@ -20,11 +20,11 @@ from suyton.domain.documents import DocumentReference
 from suyton.domain.sitting.requests import REQUESTS, GiveOpinion, RecordOpinion
 from suyton.domain.sitting.state import Opinion
 from tests.api.callers import Json, code, program
+from tests.domain.cases import NOW
+from tests.domain.sitting_cases import SECRETARY
 from tests.fixtures.province import PASSWORD, settle
 from tests.fixtures.service import NO_SERVER, application, settings_for
 from tests.support.in_process import visit
-from tests.unit.domain.cases import NOW
-from tests.unit.domain.sitting_cases import SECRETARY
 from workflows.connection import connect
 
 UI = "http://temporal.test"

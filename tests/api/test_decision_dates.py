@@ -4,8 +4,8 @@ from datetime import datetime, timedelta
 
 from suyton.domain.calendar import HANOI
 from tests.api.callers import code, program
-from tests.e2e.page_reading import open_page
-from tests.e2e.signing_in import sign_in
+from tests.pages.page_reading import open_page
+from tests.pages.signing_in import sign_in
 from tests.support.plain_papers import SECRET
 from tests.support.waiting import until
 

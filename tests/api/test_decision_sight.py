@@ -20,11 +20,19 @@ from suyton.domain.decision.requests import (
 )
 from suyton.domain.errors import Unknown
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from tests.adapters.persistence import samples
+from tests.adapters.persistence.samples import (
+    ASSIGNMENT,
+    CHAIRMAN,
+    CLERK,
+    NOW,
+    PAPER,
+    SIGNER,
+    later,
+)
 from tests.api.callers import program
-from tests.e2e.signing_in import sign_in
 from tests.fixtures.province import rule_packs
-from tests.persistence import samples
-from tests.persistence.samples import ASSIGNMENT, CHAIRMAN, CLERK, NOW, PAPER, SIGNER, later
+from tests.pages.signing_in import sign_in
 from tests.support.plain_papers import HeldFiles
 
 DAY = NOW.astimezone(HANOI).date()

@@ -33,9 +33,9 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CLOSED, NominationStage
 from suyton.domain.units.organisation import Unit
 from tests.api.callers import MERIT, code, program
-from tests.e2e.files import text_of
-from tests.e2e.signing_in import open_as
 from tests.fixtures.service import Service
+from tests.pages.files import text_of
+from tests.pages.signing_in import open_as
 from tests.papers.earlier_states import OF_A_PERSON, ROUND, SITTING
 from tests.papers.samples import CANCEL, CORRECT, FLAG, FORWARD, GRANT, ISSUED, RULES
 from tests.support.paper_sources import paper_sources

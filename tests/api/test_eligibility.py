@@ -4,13 +4,13 @@ import httpx
 import pytest
 
 from api.services.queries.finding_text import used_said, word_facts
-from bench.year.blanks import pack_of
 from suyton.adapters.persistence.database import Database
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.wording import LANGUAGES, Wording
+from tests.adapters.persistence import samples
 from tests.api.callers import MERIT, Json, code, program
+from tests.factories.blanks import pack_of
 from tests.fixtures.province import rule_packs
-from tests.persistence import samples
 
 RATING: Json = {"kind": "rating", "content": {"year": 2023, "level": "excellent"}}
 

@@ -7,9 +7,9 @@ from zipfile import ZipFile
 
 import pytest
 
-from tests.e2e.page_reading import open_page, read_page
-from tests.e2e.signing_in import sign_in
-from tests.spreadsheets.test_lists_of_offices import table, written
+from tests.adapters.spreadsheets.test_lists_of_offices import table, written
+from tests.pages.page_reading import open_page, read_page
+from tests.pages.signing_in import sign_in
 
 HEADS = ["Tên đơn vị", "Khối", "Vai trò trong khối"]
 

@@ -11,10 +11,10 @@ import pytest
 from api.services.background.live_updates import MOST_PAGES
 from suyton.adapters.persistence import audit_order
 from suyton.adapters.persistence.database import Database
+from tests.adapters.persistence import samples
 from tests.api.callers import API, Json, Program, code, program
 from tests.fixtures.browser import served
 from tests.fixtures.province import settle
-from tests.persistence import samples
 from tests.support.in_process import build_app
 
 UNITS = ("so-y-te", "so-tu-phap", "ban-dan-toc")

@@ -7,8 +7,8 @@ from tests.api.callers import code, fresh_key, program
 from tests.api.test_inbox import joined
 from tests.api.test_many_acts import UNITS, proposed
 from tests.api.test_taking_back import stage_of
-from tests.e2e.page_reading import open_page, read_page
-from tests.e2e.signing_in import sign_in
+from tests.pages.page_reading import open_page, read_page
+from tests.pages.signing_in import sign_in
 
 WHY = {"reason": "Kê khai không đúng"}
 PASSED = {"remark": "Đã đối chiếu bản giấy"}

@@ -8,15 +8,15 @@ from zipfile import ZipFile
 import bagit
 from openpyxl import load_workbook
 
-from bench.year.registers import LOG_KEYS
-from bench.year.registrar import Registrar
 from suyton.adapters.evidence.case_file import examine
 from suyton.adapters.persistence.database import Database
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
+from tests.adapters.persistence import samples
 from tests.api.callers import code, program
+from tests.factories.registers import LOG_KEYS
+from tests.factories.registrar import Registrar
 from tests.fixtures.province import rule_packs
-from tests.persistence import samples
 
 STATE_AWARD = "prime_minister_certificate_of_merit"
 ENDED = datetime(2025, 6, 2, 3, tzinfo=UTC)

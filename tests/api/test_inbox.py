@@ -7,8 +7,8 @@ import httpx
 import pytest
 
 from tests.api.callers import API, Json, Program, code, fresh_key, program
-from tests.e2e.signing_in import sign_in
 from tests.fixtures.service import Service
+from tests.pages.signing_in import sign_in
 
 UNIT = "so-tu-phap"
 RATING = {"kind": "rating", "content": {"year": 2024, "level": "excellent"}}

@@ -10,9 +10,9 @@ from api.web.auth.identity import LANGUAGE_COOKIE
 from bench.long_lists import enter_appraised
 from suyton.domain.nomination.procedure import NominationAct
 from tests.api.callers import MERIT, code, fresh_key, in_days, program
-from tests.e2e.signing_in import sign_in
 from tests.fixtures.service import running
 from tests.fixtures.temporal import running_dev_server
+from tests.pages.signing_in import sign_in
 from tests.support.held_signals import BATCH, NAMES, HeldSignals, release
 from tests.support.plain_papers import SECRET
 from tests.support.waiting import until

@@ -3,8 +3,8 @@
 import httpx
 
 from tests.api.callers import program
-from tests.e2e.page_reading import open_page
-from tests.e2e.signing_in import open_as, sign_in
+from tests.pages.page_reading import open_page
+from tests.pages.signing_in import open_as, sign_in
 from tests.support.plain_papers import pdf
 
 UNITS = ("so-khoa-hoc", "bao-hiem")

@@ -6,7 +6,6 @@ from pathlib import Path
 import pytest
 
 from api.services.visibility import sight_of
-from bench.year.blanks import pack_of
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.demo.province import BAC_KAN, load
@@ -16,13 +15,14 @@ from suyton.domain.errors import NotAuthorised
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.openings import Granting, YearWithScores
+from tests.adapters.persistence import samples
 from tests.api.caught import caught
+from tests.factories.blanks import pack_of
 from tests.fixtures.province import rule_packs
-from tests.persistence import samples
 
 MERGED_ON = date(2025, 7, 1)
 AFTER = datetime(2025, 7, 2, 9, tzinfo=HANOI)
-CAO_BANG = Path(__file__).parents[1] / "e2e" / "cao_bang.toml"
+CAO_BANG = Path(__file__).parents[1] / "pages" / "cao_bang.toml"
 EVERYTHING_THERE = "cb-moi-viec"
 """Holds every office of the province that carries on."""
 TITLE = "Tặng Cờ thi đua"

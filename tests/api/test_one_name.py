@@ -8,10 +8,10 @@ from suyton.domain.nomination.requests import proposed_before
 from suyton.domain.round.bloc_round import RoundStage
 from suyton.domain.rules.terms import SubjectKind
 from suyton.wording import Wording
+from tests.adapters.persistence import samples
+from tests.adapters.persistence.samples import store
 from tests.api.callers import code, program
 from tests.fixtures.province import rule_packs, settle
-from tests.persistence import samples
-from tests.persistence.samples import store
 
 UNIT, UNIT_NAME = "ban-dan-toc", "Ban Dân tộc"
 

@@ -12,11 +12,7 @@ from suyton.domain.authority import Actor, Role
 from suyton.domain.nomination.incidents import Consultation
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.record.record import Rating, RatingLevel
-from tests.api.callers import Json, Program, code, program
-from tests.e2e.page_reading import send
-from tests.e2e.signing_in import open_as, sign_in
-from tests.fixtures.province import settle
-from tests.persistence.samples import (
+from tests.adapters.persistence.samples import (
     ASSIGNMENT,
     CHAIRMAN,
     CLERK,
@@ -36,7 +32,11 @@ from tests.persistence.samples import (
     someone,
     store,
 )
-from tests.persistence.signing_walk import to_be_numbered
+from tests.adapters.persistence.signing_walk import to_be_numbered
+from tests.api.callers import Json, Program, code, program
+from tests.fixtures.province import settle
+from tests.pages.page_reading import send
+from tests.pages.signing_in import open_as, sign_in
 from tests.support.plain_papers import HeldFiles, pdf
 
 UNIT = "/subjects/ban-dan-toc"

@@ -12,10 +12,10 @@ import pytest
 from suyton.domain.authority import Role
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.record.record import Discipline
+from tests.adapters.persistence.samples import someone, store
 from tests.api.callers import API, MERIT, code, fresh_key, program
-from tests.e2e.page_reading import open_page, read_page
-from tests.e2e.signing_in import sign_in
-from tests.persistence.samples import someone, store
+from tests.pages.page_reading import open_page, read_page
+from tests.pages.signing_in import sign_in
 from tests.support.plain_papers import pdf
 
 WANTED = {"award_id": MERIT, "unit_id": "so-khoa-hoc", "kind": "sudden", "achievement": "Chở đò"}

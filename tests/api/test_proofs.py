@@ -16,9 +16,9 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.request import name_of
+from tests.adapters.persistence import samples
 from tests.api.callers import API, Json, Program, code, fresh_key, program
 from tests.fixtures.province import PASSWORD
-from tests.persistence import samples
 
 KEEPER = {"login": "quan-tri", "password": PASSWORD}
 NEW = {

@@ -9,8 +9,8 @@ from openpyxl import load_workbook
 
 from suyton.domain.units.organisation import BlocYear
 from tests.api.callers import Json, Program, code, fresh_key, in_days, program
-from tests.e2e.files import saved
 from tests.fixtures.service import Service
+from tests.pages.files import saved
 from tests.support.plain_papers import pdf
 
 ROUND = "/rounds/2023.kinh-te"

@@ -15,11 +15,11 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.decision.certificates import seal_of
 from suyton.domain.letters import MailWish
 from tests.api.callers import MERIT, code, fresh_key, program
-from tests.e2e.page_reading import read_page, send
-from tests.e2e.signing_in import open_as
 from tests.fixtures.province import settle
 from tests.fixtures.service import running, settings_for
 from tests.fixtures.temporal import running_dev_server
+from tests.pages.page_reading import read_page, send
+from tests.pages.signing_in import open_as
 from tests.support.people import ADMINISTRATOR, LONG_AGO
 from tests.support.plain_papers import SECRET, bound_to, pdf
 

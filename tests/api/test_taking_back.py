@@ -4,9 +4,9 @@ import httpx
 
 from tests.api.callers import Json
 from tests.api.test_many_acts import UNITS, proposed
-from tests.e2e.page_reading import open_page, read_page
-from tests.e2e.signing_in import sign_in
 from tests.fixtures.service import Service
+from tests.pages.page_reading import open_page, read_page
+from tests.pages.signing_in import sign_in
 
 
 def stage_of(service: Service, case: str) -> str:

@@ -5,7 +5,6 @@ from pathlib import Path
 
 import pytest
 
-from bench.year.registers import LOG_KEYS
 from suyton.adapters.persistence.database import Database
 from suyton.cli.witness import serving
 from suyton.transparency import witnesses as asking
@@ -14,8 +13,9 @@ from suyton.transparency.tiles import path_of, read_path
 from suyton.transparency.tree import ProofFault, of_leaf
 from suyton.transparency.witnesses import LogKeys, Witness
 from suyton.transparency.witnessing import WitnessBook
+from tests.adapters.persistence import samples
+from tests.factories.registers import LOG_KEYS
 from tests.fixtures.browser import served
-from tests.persistence import samples
 
 LOG = LOG_KEYS.own.verifier
 

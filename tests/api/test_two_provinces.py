@@ -22,7 +22,7 @@ NEIGHBOUR = "cb-moi-viec"
 
 @pytest.fixture
 async def keeper(without_engine: httpx.AsyncClient, sqlite_database: Database) -> Program:
-    province.load(sqlite_database, path=Path("tests/e2e/cao_bang.toml"))
+    province.load(sqlite_database, path=Path("tests/pages/cao_bang.toml"))
     return await program(without_engine, "quan-tri")
 
 

@@ -8,11 +8,11 @@ import pytest
 
 from suyton.domain.calendar import HANOI
 from tests.api.callers import MERIT, Json, Program, code, fresh_key, program
-from tests.e2e.files import text_of
-from tests.e2e.page_reading import FormRead, PageRead, open_page
-from tests.e2e.signing_in import sign_in
 from tests.fixtures.service import running
 from tests.fixtures.temporal import running_dev_server
+from tests.pages.files import text_of
+from tests.pages.page_reading import FormRead, PageRead, open_page
+from tests.pages.signing_in import sign_in
 from tests.support.plain_papers import SECRET
 
 KINDS = ["collective"] * 2 + ["enterprise"] + ["individual"] * 3 + ["household"]

@@ -13,8 +13,8 @@ from suyton.__main__ import run
 from suyton.cli.terminal import Terminal
 from suyton.domain.calendar import HANOI
 from tests.api.callers import MERIT, Program, program
-from tests.e2e.page_reading import open_page, read_page
-from tests.e2e.signing_in import sign_in
+from tests.pages.page_reading import open_page, read_page
+from tests.pages.signing_in import sign_in
 from tests.support.plain_papers import pdf
 from tests.support.waiting import until
 

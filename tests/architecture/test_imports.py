@@ -20,7 +20,7 @@ def test_the_import_contracts_hold(capsys, monkeypatch):
 
 
 def test_product_and_benchmarks_import_only_what_is_installed_to_run():
-    """Neither the tests, nor a package that comes with them alone."""
+    """The benchmarks also use the tests' factories, which are held to the same rule."""
     locked = set(re.findall(r"^[\w-]+", (ROOT / "requirements.lock").read_text("utf-8"), re.M))
     there = {top.removesuffix(".py") for top in (*PRODUCT, "bench")} | sys.stdlib_module_names
     for module, packages in packages_distributions().items():
@@ -28,11 +28,12 @@ def test_product_and_benchmarks_import_only_what_is_installed_to_run():
             there.add(module)
     assert not [
         f"{source.place(node)} {name}"
-        for source in sources(*PRODUCT, "bench")
+        for source in sources(*PRODUCT, "bench", "tests/factories")
         for node in source.walk()
         if isinstance(node, ast.Import | ast.ImportFrom)
         for name in (getattr(node, "module", "") or one.name for one in node.names)
         if name.partition(".")[0] not in there
+        if source.path.startswith(PRODUCT) or not name.startswith("tests.factories")
     ]
 
 

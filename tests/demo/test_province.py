@@ -7,7 +7,6 @@ from typing import Any
 import pytest
 from argon2 import PasswordHasher
 
-from bench.year.registers import QUICK_HASHER
 from suyton.adapters.documents.offices import OFFICES
 from suyton.adapters.persistence import passwords
 from suyton.adapters.persistence.accounts import Account
@@ -18,6 +17,7 @@ from suyton.demo.province import BAC_KAN, DEMONSTRATIONS, load
 from suyton.demo.province_file import read_province
 from suyton.domain.authority import Role
 from suyton.domain.person import Relieve
+from tests.factories.registers import QUICK_HASHER
 from tests.fixtures.province import PASSWORD, actor, province_file, rule_packs
 
 NOW = datetime(2024, 1, 5, 3, tzinfo=UTC)

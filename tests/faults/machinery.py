@@ -16,8 +16,8 @@ import psycopg
 from bench.bare import Workload
 from bench.postgres_cluster import DURABLE, Cluster, running_cluster
 from bench.world import prepare, settings
-from bench.year.registers import QUICK_HASHER
 from suyton.process import free_port
+from tests.factories.registers import QUICK_HASHER
 from tests.faults.lines import Line, Lines
 from tests.faults.plan import PROCESSES, SERVICE, Fault
 from tests.support import binaries

@@ -3,7 +3,6 @@
 from dataclasses import replace
 from functools import partial
 
-from bench.year.blanks import blank_nomination
 from suyton.adapters.rules.yearly_tables import yearly_tables
 from suyton.domain.audit import Entry
 from suyton.domain.ballot.ballot import LineResult
@@ -20,6 +19,7 @@ from suyton.papers.notices import notice_of_award, notice_of_non_award
 from suyton.papers.phrases import Content
 from suyton.papers.yearly_table import yearly_table_of
 from suyton.wording import Wording
+from tests.factories.blanks import blank_nomination
 from tests.papers.samples import (
     ADDRESS,
     AT,

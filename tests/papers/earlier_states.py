@@ -4,7 +4,6 @@ from dataclasses import replace
 from datetime import UTC, date, datetime
 from decimal import Decimal
 
-from bench.year.blanks import FLAG, MERIT, blank_nomination, blank_round
 from suyton.domain.ballot.ballot import Candidate, Choice, LineResult, Tally, TallyLine
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.procedure import NominationStage
@@ -39,6 +38,7 @@ from suyton.domain.sitting.state import (
     TieBreak,
 )
 from suyton.domain.units.organisation import BlocYear, Seat, Unit
+from tests.factories.blanks import FLAG, MERIT, blank_nomination, blank_round
 
 AT = datetime(2023, 12, 27, 7, 30, tzinfo=UTC)
 UNIT = Unit("so-y-te", "Sở Y tế", "Sở Y tế")

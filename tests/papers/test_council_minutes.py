@@ -10,8 +10,8 @@ from suyton.domain.documents import DocumentKind
 from suyton.domain.sitting.course import Course, read_course
 from suyton.papers.council_minutes import council_minutes
 from suyton.papers.vote_count import vote_count_of_sitting
-from tests.documents.samples import draw
-from tests.documents.test_papers_look import by_pypdf, squeezed
+from tests.adapters.documents.samples import draw
+from tests.adapters.documents.test_papers_look import by_pypdf, squeezed
 from tests.papers.earlier import AWARDS
 from tests.papers.earlier_states import AT, SITTING
 from tests.papers.samples import OFFICE

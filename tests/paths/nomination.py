@@ -2,11 +2,11 @@
 
 import asyncio
 
-from bench.year.blanks import FLAG
 from suyton.domain.audit import Receipt
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.errors import AlreadySigned, WrongStage
 from suyton.domain.nomination.requests import Refuse, Resubmit, ReturnForSupplement
+from tests.factories.blanks import FLAG
 from tests.paths import over_time
 from tests.support.desk import DOSSIER, FIRST, SECOND, TWO_DAYS
 from tests.support.office import Office

@@ -13,7 +13,7 @@ from suyton.adapters.webhooks import with_fresh_key
 from suyton.domain.calendar import HANOI
 from suyton.domain.letters import MailWish
 from suyton.domain.subscription import EndSubscription, Subscribe
-from tests.persistence.test_own_rules import DAY, PROVINCE, set_by
+from tests.adapters.persistence.test_own_rules import DAY, PROVINCE, set_by
 from tests.support.desk import FIRST
 from tests.support.office import Office
 from tests.support.people import ADMINISTRATOR

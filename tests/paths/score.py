@@ -6,12 +6,12 @@ from decimal import Decimal
 
 import pytest
 
-from bench.year.blanks import FLAG
-from bench.year.sheets import TABLE, lines, own
 from suyton.domain.errors import CheckedByAnother, CriterionUnexplained, ScoredByTable
 from suyton.domain.round.requests import AssignChecks, SubmitSelfScore, proposed_checks
 from suyton.domain.round.score_table import FinalSheet, ScoreTable, SheetKind, SheetLine
 from suyton.domain.round.sheets import AdoptSheets, CrossCheckSheet, SubmitSelfSheet
+from tests.factories.blanks import FLAG
+from tests.factories.sheets import TABLE, lines, own
 from tests.support.acting import adopting
 from tests.support.desk import FIRST, SECOND
 from tests.support.office import Office

@@ -4,7 +4,6 @@ from datetime import timedelta
 
 import pytest
 
-from bench.year.blanks import MERIT
 from suyton.adapters.persistence.accounts import Account
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.calendar import HANOI
@@ -12,6 +11,7 @@ from suyton.domain.errors import NotAuthorised
 from suyton.domain.nomination.requests import ReturnForSupplement, Withdraw
 from suyton.domain.round.requests import ExtendScoring, ReportRound
 from suyton.domain.units.organisation import BlocYear, Province, Unit, UnitEnding, UnitName
+from tests.factories.blanks import MERIT
 from tests.support.desk import FIRST, SECOND
 from tests.support.office import Office
 from tests.support.people import LONG_AGO

@@ -5,11 +5,11 @@ from datetime import datetime, timedelta
 
 import pytest
 
-from bench.year.blanks import FLAG, MERIT
 from suyton.domain.calendar import HANOI
 from suyton.domain.errors import ReasonMissing, WrongStage
 from suyton.domain.round.bloc_round import check_may_propose
 from suyton.domain.round.requests import LaunchYear, OpenScoring, Register, ReviewYear
+from tests.factories.blanks import FLAG, MERIT
 from tests.paths import over_time
 from tests.support.desk import FIRST, SECOND
 from tests.support.office import Office

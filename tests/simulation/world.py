@@ -19,13 +19,13 @@ from PIL import Image
 from temporalio.client import Client
 
 from api.services.background.tasks import TurnoutRelay, send_signal
-from bench.year.registers import LOG_KEYS, QUICK_HASHER
 from suyton.adapters.ballot_encryption.configured import ballot_keys_of
 from suyton.adapters.documents.configured import store_of
 from suyton.adapters.payloads.converter import DATA_CONVERTER
 from suyton.adapters.payloads.rules_by_hash import naming_rules
 from suyton.adapters.persistence.database import Database
 from suyton.demo import province
+from tests.factories.registers import LOG_KEYS, QUICK_HASHER
 from tests.fixtures.database import new_postgres_database
 from tests.fixtures.province import rule_packs
 from tests.fixtures.service import application, settings_for

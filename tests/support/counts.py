@@ -4,7 +4,6 @@ from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from hashlib import sha256
 
-from bench.year.blanks import FLAG
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import (
     AwardBallotRule,
@@ -18,6 +17,7 @@ from suyton.domain.ballot.ballot import (
 from suyton.domain.ballot.published import PublishedCount, PublishedPaper
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import Citation, Ratio
+from tests.factories.blanks import FLAG
 
 OPENED = datetime(2023, 11, 2, 1, 0, tzinfo=UTC)
 HEALTH, CULTURE = "2023.vhxh.so-y-te.flag", "2023.vhxh.so-vhttdl.flag"

@@ -24,7 +24,6 @@ from temporalio.testing import WorkflowEnvironment
 from activities.failures import refusal_in
 from api.services.temporal.errors import ASKED_WRONGLY
 from api.services.temporal.repairs import Repairs
-from bench.year.blanks import MERIT
 from suyton.adapters.persistence.database import Database
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor, Role
@@ -36,6 +35,7 @@ from suyton.domain.round.sheets import ScoredStep
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Citation
 from suyton.ports.register import DocumentStore
+from tests.factories.blanks import MERIT
 from tests.fixtures.province import rule_packs
 from tests.support.acting import act_of
 from tests.support.people import CHAIRMAN, person

@@ -18,8 +18,8 @@ from PIL import Image
 from playwright.async_api import Browser, async_playwright
 
 from suyton.process import free_port
-from tests.e2e.signing_in import enter
 from tests.fixtures.browser import QUIET
+from tests.pages.signing_in import enter
 from tests.support import binaries
 from tests.support.processes import STOP_SECONDS, Processes, suyton
 

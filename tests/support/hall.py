@@ -6,12 +6,12 @@ from pathlib import Path
 
 from fastapi import FastAPI
 
-from bench.year.blanks import MERIT
-from bench.year.registrar import Registrar
 from suyton.adapters.persistence.database import Database
 from suyton.domain.audit import SealedEntry
 from suyton.domain.ballot.ballot import Ballot
 from suyton.domain.ballot.published import CAST_TAG
+from tests.factories.blanks import MERIT
+from tests.factories.registrar import Registrar
 from tests.fixtures.province import rule_packs, settle
 from tests.support.in_process import build_app
 

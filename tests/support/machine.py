@@ -5,12 +5,12 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from bench.year.registers import QUICK_HASHER
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.migrating import let_serve
 from suyton.demo import province, signing
 from suyton.demo.province_file import read_province
 from suyton.process import free_port
+from tests.factories.registers import QUICK_HASHER
 from tests.support.processes import Processes, answers, processes, suyton, temporal_server
 from tests.support.waiting import PATIENCE_SECONDS
 

@@ -10,7 +10,6 @@ from datetime import timedelta
 from typing import Any
 from uuid import uuid4
 
-from bench.year.blanks import MERIT, blank_decision, blank_sitting
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.ballot.ballot import Choice
@@ -37,6 +36,7 @@ from suyton.domain.sitting.state import Aside, Sitting
 from suyton.domain.units.organisation import Council, Seat
 from suyton.ports import Paperwork
 from suyton.ports.documents import SEAL, SIGNATURE
+from tests.factories.blanks import MERIT, blank_decision, blank_sitting
 from tests.support.bloc_desk import BlocDesk
 from tests.support.people import CLERK, SECRETARY, SIGNER, STANDING, member
 from tests.support.plain_papers import certificate_of, plain_paperwork, signed_by

@@ -18,14 +18,14 @@ PACKAGES = ("workflows", "activities", "api", "suyton", "bench", "tests")
 QUICK_SET = (
     "tests/api/test_described.py",
     "tests/architecture",
-    "tests/e2e/test_out_of_sight.py",
-    "tests/e2e/test_pages_act.py",
-    "tests/e2e/test_pages_render.py",
-    "tests/persistence/test_migrations.py",
+    "tests/pages/test_out_of_sight.py",
+    "tests/pages/test_pages_act.py",
+    "tests/pages/test_pages_render.py",
+    "tests/adapters/persistence/test_migrations.py",
     "tests/replay",
-    "tests/unit/domain",
-    "tests/unit/test_notices.py",
-    "tests/unit/test_wording.py",
+    "tests/domain",
+    "tests/workflows/test_notices.py",
+    "tests/wording/test_wording.py",
     "tests/workflows/test_straight_path.py",
 )
 

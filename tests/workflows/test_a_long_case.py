@@ -8,7 +8,6 @@ from shutil import copytree
 import pytest
 
 import suyton.adapters.rules
-from bench.year.blanks import MERIT
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules import RulePacks
 from suyton.adapters.rules.keeping import KeptRulebooks, keep_rulebooks
@@ -22,6 +21,7 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.requests import Propose
 from suyton.domain.rules.terms import CommendationKind
 from suyton.domain.units.organisation import UnitName
+from tests.factories.blanks import MERIT
 from tests.fixtures.offices import office_on
 from tests.paths.unit import settle
 from tests.support.desk import FIRST, SECOND

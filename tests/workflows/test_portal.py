@@ -8,7 +8,7 @@ from temporalio.client import (
     ScheduleSpec,
 )
 
-from tests.persistence import samples
+from tests.adapters.persistence import samples
 from tests.support.plain_papers import plain_paperwork
 from tests.support.small_portal import PlainPortal
 from tests.support.waiting import until

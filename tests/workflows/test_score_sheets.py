@@ -4,9 +4,9 @@ from decimal import Decimal
 
 from temporalio.contrib.pydantic import pydantic_data_converter
 
-from bench.year.sheets import PROOF, lines, own
 from suyton.domain.round.score_table import Criterion, FinalSheet, ScoreTable, SheetLine
 from suyton.domain.round.sheets import AdoptSheets, SubmitSelfSheet
+from tests.factories.sheets import PROOF, lines, own
 from tests.fixtures.offices import office_on
 from tests.paths.score import adopt_table, check, fill, fill_all
 

@@ -17,7 +17,6 @@ from temporalio.client import Client
 from temporalio.contrib.pydantic import pydantic_data_converter
 from temporalio.testing import WorkflowEnvironment
 
-from bench.year.registers import QUICK_HASHER
 from suyton.adapters.ballot_encryption import count_file, paper
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.monitoring.logs import PlainFormatter
@@ -28,12 +27,13 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import Choice, Choices
 from suyton.domain.ballot.published import PublishedPaper, examine
 from suyton.domain.units.organisation import Bloc, BlocYear
+from tests.adapters.persistence import samples
 from tests.api.callers import code, program
+from tests.factories.registers import QUICK_HASHER
 from tests.fixtures.browser import served
 from tests.fixtures.offices import office_on
 from tests.fixtures.province import settle
 from tests.fixtures.service import application, settings_for
-from tests.persistence import samples
 from tests.support import dumps
 from tests.support.office import Office
 from tests.support.waiting import until

@@ -1,6 +1,6 @@
 """Each workflow of a case tells where it stands, and Temporal's own page says the same."""
 
-from bench.year.blanks import FLAG
+from tests.factories.blanks import FLAG
 from tests.fixtures.offices import office_on
 from tests.support.office import Office
 from workflows.messages import CaseStatus

@@ -1,7 +1,7 @@
 """The way of the 2023 conference, on the real dev server and a real database."""
 
-from bench.year.blanks import FLAG
 from suyton.domain.ballot.ballot import Choice
+from tests.factories.blanks import FLAG
 from tests.fixtures.offices import office_on
 from tests.support.desk import UNITS
 

@@ -8,8 +8,8 @@ from temporalio.testing import ActivityEnvironment
 
 from activities.verification import VerificationActivities
 from suyton.adapters.persistence.database import Database
+from tests.adapters.persistence import samples
 from tests.fixtures.temporal import running_dev_server
-from tests.persistence import samples
 from tests.support.plain_papers import HeldFiles, plain_paperwork
 from tests.support.waiting import until
 from worker import build_worker

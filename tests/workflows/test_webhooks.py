@@ -24,9 +24,9 @@ from suyton.adapters.webhooks import Webhooks, shared_secrets, with_fresh_key
 from suyton.domain.authority import Role
 from suyton.domain.subscription import ChangeKey, OnSubscription, SendAgain, Subscribe, Subscription
 from suyton.ports import SendResult
+from tests.adapters.persistence import samples
 from tests.fixtures.browser import served
 from tests.fixtures.province import rule_packs, settle
-from tests.persistence import samples
 from tests.support.plain_papers import plain_paperwork
 from tests.support.receiver import Receiver
 from tests.support.waiting import until

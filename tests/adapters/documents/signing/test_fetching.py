@@ -1,0 +1,237 @@
+"""Revocation lists and OCSP answers that are fetched from an authority on 127.0.0.1."""
+
+import asyncio
+from dataclasses import replace
+from datetime import UTC, datetime, timedelta
+from io import BytesIO
+
+import pytest
+from asn1crypto import x509
+from pyhanko.pdf_utils.reader import PdfFileReader
+
+from suyton.adapters.documents.signing import fetching
+from suyton.adapters.documents.signing.certificates import require_good
+from suyton.adapters.documents.signing.checker import PadesChecker
+from suyton.adapters.documents.signing.fetching import RevocationFetcher
+from suyton.adapters.documents.signing.sandboxed_checker import ConfinedExaminer
+from suyton.adapters.documents.signing.signer import Level
+from suyton.adapters.documents.signing.trust import TrustFolder
+from suyton.domain.errors import DomainError
+from suyton.ports.documents import SIGNATURE, SigningWish
+from tests.adapters.documents.signing.desk import AT, CHAIRMAN, SECRET
+from tests.adapters.documents.signing.test_levels import signer_of
+from tests.support.online_authority import online_authority
+from tests.support.pki import VALID_FROM, Authority, Issued, altered, government_chain, lay_trust
+from tests.support.time_stamps import time_stamps
+
+HOUR = timedelta(hours=1)
+
+
+class Service:
+    """Trusts these authorities, and has none of their lists."""
+
+    def __init__(self, folder, database, *authorities):
+        self.folder, self.store = lay_trust(folder, *authorities), database.revocations
+        for file in (folder / "crls").iterdir():
+            file.unlink()
+        self.trust = TrustFolder(folder, fetched=self.store)
+
+    def fetch(self, *issued, everything=True):
+        """Return the failure of each kind of source."""
+        fetcher = RevocationFetcher(self.trust, self.store)
+        asyncio.run(fetcher.refresh([one.pem for one in issued], everything=everything))
+        return {one.kind: one.failure for one in self.store.sources()}
+
+    def judge(self, issued, at=None):
+        try:
+            certificate = x509.Certificate.load(issued.der)
+            require_good(certificate, self.trust.now(), at or datetime.now(UTC))
+        except DomainError as error:
+            return error.facts.get("cause", error.code)
+        return "good"
+
+
+@pytest.fixture
+def online():
+    with online_authority() as serving:
+        yield serving
+
+
+@pytest.fixture
+def service(online, sqlite_database, tmp_path):
+    return Service(tmp_path / "entered", sqlite_database, online.authority)
+
+
+@pytest.fixture
+def issued(online):
+    return online.issue("Nông Văn A")
+
+
+@pytest.mark.parametrize(("broken", "working"), [("crl", "ocsp"), ("ocsp", "crl")])
+def test_one_working_source_is_enough(online, database, tmp_path, issued, broken, working):
+    service = Service(tmp_path / "entered", database, online.authority)
+    online.replies[f"/{broken}"] = 404, b""
+    assert service.judge(issued) == "list_missing"
+    assert service.fetch(issued) == {broken: "http_status", working: None}
+    assert service.judge(issued) == "good"
+    assert not any(one.lapses_by(datetime.now(UTC)) for one in service.trust.now().authorities())
+
+    online.authority.revoke(issued, AT)
+    service.fetch(issued)
+    assert service.judge(issued) == "certificate_revoked"
+    assert service.judge(issued, AT - HOUR) == "good", "what was signed before stays valid"
+
+
+@pytest.mark.parametrize("broken", ["/crl", "/ocsp"])
+def test_each_level_of_a_sha1_chain_is_asked_about(sqlite_database, tmp_path, broken):
+    with online_authority(government_chain()[0]) as root:
+        below = Authority(root.issue("CA", kind="rsa", is_ca=True), digest="sha1")
+        with online_authority(below) as online:
+            root.replies[broken] = online.replies[broken] = 404, b""
+            online.delegate()
+            issued = online.issue("Nông Văn A")
+            service = Service(tmp_path / "entered", sqlite_database, root.authority, below)
+            service.fetch(issued)
+            assert service.judge(issued) == "good"
+            root.authority.revoke(below.own, AT)
+            service.fetch(issued)
+            assert service.judge(issued) == "certificate_revoked"
+
+
+def test_a_new_responder_speaks_for_an_old_signature(online, service, issued):
+    online.replies["/crl"] = 404, b""
+    online.delegate(valid_from=datetime.now(UTC) - HOUR)
+    service.fetch(issued)
+    assert service.judge(issued, AT) == "good"
+
+
+def test_an_uploaded_list_revokes_despite_a_good_answer(online, service, issued):
+    service.fetch(issued)
+    online.authority.revoke(issued, VALID_FROM)
+    lay_trust(service.folder, online.authority)
+    assert service.judge(issued) == "certificate_revoked"
+
+
+def test_a_revocation_outlasts_its_answer_and_an_older_list(online, service, issued):
+    lay_trust(service.folder, online.authority)
+    online.replies["/crl"] = 404, b""
+    online.authority.revoke(issued, VALID_FROM)
+    service.fetch(issued)
+    assert service.judge(issued, datetime.now(UTC) + 2 * HOUR) == "certificate_revoked"
+
+
+def test_while_the_server_is_down_the_last_answer_counts_until_it_expires(
+    sqlite_database, tmp_path
+):
+    with online_authority() as online:
+        issued = online.issue("Nông Văn A")
+        service = Service(tmp_path / "entered", sqlite_database, online.authority)
+        online.replies["/crl"] = 404, b""
+        service.fetch(issued)
+    assert service.fetch(issued) == {"crl": "unreachable", "ocsp": "unreachable"}
+    assert [bool(one.succeeded_at) for one in service.store.sources()] == [False, True]
+    assert service.judge(issued) == "good"
+    assert service.judge(issued, datetime.now(UTC) + 2 * HOUR) == "list_missing"
+
+
+@pytest.mark.parametrize(
+    ("reply", "failure"),
+    [
+        (None, "timeout"),
+        ((302, b""), "http_status"),
+        ((200, b""), "unreadable"),
+        ((200, b"<html>Bao tri</html>"), "unreadable"),
+        ((200, bytes(21 * 2**20)), "too_large"),
+    ],
+    ids=["silent", "redirect", "empty", "page", "huge"],
+)
+def test_a_bad_reply_is_recorded_and_not_used(online, service, issued, monkeypatch, reply, failure):
+    if reply is None:
+        monkeypatch.setattr(fetching, "TIMEOUT_SECONDS", {"crl": 0.2, "ocsp": 0.2})
+    online.replies |= {"/crl": reply, "/ocsp": reply}
+    assert service.fetch(issued) == {"crl": failure, "ocsp": failure}
+    assert "/elsewhere" not in online.asked
+    assert service.judge(issued) == "list_missing"
+
+
+def test_what_the_authority_did_not_sign_is_not_used(online, service, issued):
+    namesake = Authority.root("CA trực tuyến")
+    online.replies["/crl"] = 200, namesake.crl()
+    its_key = x509.Certificate.load(namesake.own.der).public_key
+    copy = altered(online.authority.own, subject_public_key_info=its_key)
+    for responder in (namesake.own, issued, Issued(copy.certificate, namesake.own.key)):
+        online.responder = responder
+        assert service.fetch(issued) == {"crl": "not_signed", "ocsp": "not_signed"}
+    assert service.judge(issued) == "list_missing"
+
+
+def test_an_answer_must_be_current_and_know_this_certificate(online, service, issued):
+    online.replies["/crl"] = 200, online.authority.crl(until=AT)
+    for answer, failure in {
+        online.answer(issued, 2 * HOUR): "outdated",
+        online.answer(issued, known=False): "no_status",
+        online.answer(online.issue("Hà Văn B")): "not_signed",
+    }.items():
+        online.replies["/ocsp"] = 200, answer
+        assert service.fetch(issued) == {"crl": "outdated", "ocsp": failure}
+
+
+def test_an_older_answer_does_not_undo_a_revocation(online, service, issued):
+    old = {"/crl": (200, online.authority.crl()), "/ocsp": (200, online.answer(issued, HOUR / 2))}
+    online.authority.revoke(issued, VALID_FROM)
+    service.fetch(issued)
+    online.replies |= old
+    assert service.fetch(issued) == {"crl": "outdated", "ocsp": "outdated"}
+    assert service.judge(issued) == "certificate_revoked"
+
+
+def test_a_source_is_asked_again_only_when_it_is_due(online, service, issued):
+    service.fetch(issued, online.issue("Hà Văn B"), everything=False)
+    service.fetch(issued, everything=False)
+    assert sorted(online.asked) == ["/crl", "/ocsp", "/ocsp"]
+    listed, answer, _ = service.store.sources()
+    soon = datetime.now(UTC) + timedelta(minutes=11)
+    assert (listed.is_due(soon), answer.is_due(soon)) == (False, True)
+    assert listed.is_due(soon + HOUR)
+    assert replace(listed, failure="timeout").is_due(soon)
+
+
+def test_nobody_is_asked_to_upload_a_list_that_is_being_fetched(online, service, issued):
+    now = datetime.now(UTC)
+    daily = online.authority.crl(now - 20 * HOUR, now + 4 * HOUR)
+    online.replies |= {"/crl": (200, daily), "/ocsp": (404, b"")}
+    service.fetch(issued)
+    (authority,) = service.trust.list_authorities()
+    assert (authority.lapses_by(now), authority.lapses_by(now + 3 * HOUR)) == (False, True)
+
+
+def test_addresses_in_a_certificate_of_no_entered_authority_are_never_contacted(service):
+    with online_authority() as namesake:
+        assert service.fetch(namesake.issue("Người lạ")) == {}
+    assert namesake.asked == []
+
+
+def test_a_paper_is_signed_and_checked_by_stored_answers_alone(own_desk, sqlite_database, tmp_path):
+    with online_authority(own_desk.authority) as online:
+        online.replies["/crl"] = 404, b""
+        online.delegate()
+        issued = online.issue("Nông Văn A")
+        stamping = online.issue("TSA", kind="rsa", stamps_time=True)
+        own_desk.keep_key(CHAIRMAN, issued)
+        service = Service(tmp_path / "entered", sqlite_database, own_desk.root, own_desk.authority)
+        own_desk.trust = service.trust
+        service.fetch(issued, stamping)
+        online.asked.clear()
+
+        with time_stamps(stamping, AT) as stamps:
+            signer = signer_of(own_desk, stamps, Level.LONG_TERM)
+            signed = signer.sign(own_desk.paper, SigningWish(CHAIRMAN, SIGNATURE, AT), SECRET)
+        assert PdfFileReader(BytesIO(signed)).root["/DSS"]["/OCSPs"]
+        checker = PadesChecker(service.trust)
+        checker.check_added(own_desk.paper, signed, SIGNATURE, (issued.fingerprint,))
+        (tmp_path / "signed.pdf").write_bytes(signed)
+        for store, fault in ((service.store, ""), (None, "certificate_untrusted")):
+            examiner = ConfinedExaminer(service.folder, fetched=store)
+            (facts,) = examiner.examine(tmp_path / "signed.pdf").signatures
+            assert (facts.fault, facts.time_attested) == (fault, not fault)
+        assert online.asked == []

@@ -1,0 +1,147 @@
+"""Every mix of signature and seal, with iText as the outside software and a SHA-1 chain."""
+
+from dataclasses import dataclass
+from datetime import UTC, datetime
+from functools import cache
+
+import pytest
+
+from suyton.ports.documents import SEAL, SIGNATURE
+from tests.adapters.documents.signing.desk import (
+    CHAIRMAN,
+    DATED,
+    FIELDS,
+    NUMBER_GIVEN,
+    OFFICE,
+    Desk,
+    lay_as_released,
+    refused,
+)
+from tests.adapters.documents.signing.test_other_readers import GOOD, pdfsig
+from tests.support.itext import IText, OwnBox
+from tests.support.not_run import needs_itext, needs_pdfsig
+from tests.support.pki import government_chain, lay_trust
+
+pytestmark = needs_itext
+
+KEY, FIELD, ON_PLACE, ELSEWHERE, INVISIBLE = WAYS = (
+    "key in the service",
+    "prepared field",
+    "own box on the prepared place",
+    "own box elsewhere",
+    "invisible",
+)
+SIGNATURES = [(KEY, 0), *((way, level) for way in WAYS[1:] for level in (0, 2, 3))]
+"""How the person signs, and at which DocMDP level they certify."""
+
+FREE = {SIGNATURE: OwnBox(2, 330, 400, 480, 470), SEAL: OwnBox(2, 200, 380, 300, 480)}
+
+
+@dataclass
+class Office:
+    desk: Desk
+    itext: IText
+
+    def __post_init__(self):
+        root, authority = government_chain()
+        lay_trust(self.desk.folder / "trust", self.desk.root, self.desk.authority, root, authority)
+        self.keys = {
+            SIGNATURE: authority.issue("Nông Văn A", "rsa"),
+            SEAL: authority.issue("Ủy ban nhân dân tỉnh Bắc Kạn", "rsa"),
+        }
+        self.desk.keep_key(CHAIRMAN, self.keys[SIGNATURE])
+        self.desk.keep_key(OFFICE, self.keys[SEAL])
+        self.numbered = cache(self._sign_and_number)
+
+    def sign(self, pdf, field, way, **options):
+        if way == KEY:
+            holder = OFFICE if field == SEAL else CHAIRMAN
+            return self.desk.signed_by(holder, pdf, datetime.now(UTC))
+        place = {FIELD: field, ON_PLACE: OwnBox.on_field(pdf, field), ELSEWHERE: FREE[field]}
+        return self.itext.sign(pdf, self.keys[field], place.get(way), **options)
+
+    def hand_in(self, pdf, field, way, **options):
+        """Sign, and have the file checked as an upload is."""
+        signed = self.sign(pdf, field, way, **options)
+        self.desk.checker.check_added(pdf, signed, field, (self.keys[field].fingerprint,))
+        return signed
+
+    def _sign_and_number(self, paper, way, certify=0):
+        signed = self.hand_in(paper, SIGNATURE, way, certify=certify)
+        return FIELDS.fill(signed, NUMBER_GIVEN, DATED)
+
+    def assert_valid(self, sealed):
+        found = self.desk.checker.examine(sealed)
+        assert found.whole
+        assert [(one.fingerprint, one.fault) for one in found.signatures] == [
+            (key.fingerprint, "") for key in self.keys.values()
+        ]
+
+
+@pytest.fixture(scope="module")
+def office(itext, tmp_path_factory):
+    return Office(Desk(tmp_path_factory.mktemp("itext")), itext)
+
+
+@pytest.mark.parametrize("seal", WAYS)
+@pytest.mark.parametrize(("signature", "certify"), SIGNATURES)
+def test_every_mix_is_accepted_and_publicly_valid(office, signature, certify, seal):
+    numbered = office.numbered(office.desk.paper, signature, certify)
+    office.assert_valid(office.hand_in(numbered, SEAL, seal))
+
+
+@needs_pdfsig
+def test_poppler_agrees_on_the_usual_way(office, tmp_path):
+    sealed = office.hand_in(office.numbered(office.desk.paper, ON_PLACE, 2), SEAL, ON_PLACE)
+    assert list(pdfsig(sealed, tmp_path).values()) == [GOOD, GOOD]
+
+
+@pytest.mark.parametrize("digest", ["SHA-256", "SHA-512"])
+def test_cades_is_accepted_too(office, digest):
+    options = {"standard": "CADES", "digest": digest}
+    signed = office.hand_in(office.desk.paper, SIGNATURE, ON_PLACE, certify=2, **options)
+    numbered = FIELDS.fill(signed, NUMBER_GIVEN, DATED)
+    office.assert_valid(office.hand_in(numbered, SEAL, ON_PLACE, **options))
+
+
+@pytest.mark.parametrize("way", [FIELD, ON_PLACE])
+def test_certifying_at_level_1_is_refused(office, way):
+    paper = office.desk.paper
+    assert refused(lambda: office.hand_in(paper, SIGNATURE, way, certify=1)) == "signature_locks"
+
+
+@pytest.mark.parametrize("certify", [0, 2])
+def test_a_seal_may_not_certify_a_signed_file(office, certify):
+    numbered = office.numbered(office.desk.paper, ON_PLACE, certify)
+    refusal = refused(lambda: office.hand_in(numbered, SEAL, ON_PLACE, certify=2))
+    assert refusal == "certified_too_late"
+
+
+def test_a_seal_may_certify_the_test_page_where_it_is_the_first_signature(office):
+    sealed = office.hand_in(office.desk.paper, SEAL, ON_PLACE, certify=2)
+    assert [one.fault for one in office.desk.checker.examine(sealed).signatures] == [""]
+
+
+@pytest.mark.parametrize("field", [SIGNATURE, SEAL])
+def test_sha1_as_the_digest_of_the_document_is_refused(office, field):
+    paper = office.desk.paper if field == SIGNATURE else office.numbered(office.desk.paper, KEY, 0)
+    assert refused(lambda: office.hand_in(paper, field, ON_PLACE, digest="SHA-1")) == "weak_digest"
+    weak = office.desk.checker.examine(office.sign(paper, field, ON_PLACE, digest="SHA-1"))
+    assert (weak.signatures[-1].fault, weak.signatures[-1].intact) == ("weak_digest", True)
+
+
+def test_a_box_on_the_text_is_refused(office):
+    signed = office.itext.sign(
+        office.desk.paper, office.keys[SIGNATURE], OwnBox(1, 100, 300, 300, 400), certify=2
+    )
+    assert refused(lambda: office.desk.check(signed, office.keys[SIGNATURE])) == "signature_covers"
+
+
+@pytest.mark.parametrize("seal", WAYS)
+@pytest.mark.parametrize(("signature", "certify"), [(KEY, 0), (FIELD, 2), (ON_PLACE, 2)])
+def test_a_paper_of_the_released_version_goes_on(office, signature, certify, seal):
+    numbered = office.numbered(lay_as_released(), signature, certify)
+    if signature in {KEY, FIELD} and seal not in {KEY, FIELD}:
+        assert refused(lambda: office.hand_in(numbered, SEAL, seal)) == "seal_field_required"
+    else:
+        office.assert_valid(office.hand_in(numbered, SEAL, seal))

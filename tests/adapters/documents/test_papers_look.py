@@ -1,0 +1,233 @@
+"""Every paper looks as it did when it was last looked at; what it says can be read back from it."""
+
+import io
+import subprocess
+import unicodedata
+from dataclasses import replace
+
+import pypdf
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from suyton.adapters.documents.templates_folder import BUILT_IN
+from suyton.domain.decision.decision import LETTERS_OF_A_MERIT
+from suyton.domain.documents import DocumentKind
+from suyton.papers.certificate import certificates_of
+from tests.adapters.documents.pictures import (
+    DOTS_ALLOWED,
+    KEPT,
+    assert_looks_as_kept,
+    dots_apart,
+    pages,
+)
+from tests.adapters.documents.samples import draw, sample_pdf
+from tests.papers.drawn import DRAWN
+from tests.papers.samples import (
+    CORRECT,
+    GRANT,
+    ISSUED,
+    OFFICE,
+    ON,
+    RULES,
+    long_grant,
+    said,
+)
+from tests.support.not_run import needs_pdfsig
+
+SYLLABLES = (
+    "Nguyễn Thị Phượng Huyền Đỗ Quốc Khánh Trần Ngọc Ẩn Lưỡng Nghĩa Tuyết Uyên Ưng Ỷ Lan Ông Bà "
+    "Vũ Đức Thắng Hoàng Giáng Hương Quỳnh Như Xuyến Diễm Kiều Bích Ngọ Ửng Ằng Ợt Ễnh"
+)
+SYLLABLE = st.sampled_from(SYLLABLES.split())
+NAMES = st.lists(SYLLABLE, min_size=2, max_size=5).map(" ".join)
+
+
+def squeezed(text: str) -> str:
+    """Without what depends on where a line breaks."""
+    return "".join(text.split())
+
+
+def by_pypdf(pdf: bytes) -> str:
+    return squeezed("".join(page.extract_text() for page in pypdf.PdfReader(io.BytesIO(pdf)).pages))
+
+
+def by_poppler(pdf: bytes) -> str:
+    read = subprocess.run(["pdftotext", "-", "-"], input=pdf, capture_output=True, check=True)
+    return squeezed(read.stdout.decode())
+
+
+each_reader = pytest.mark.parametrize(
+    "read", [by_pypdf, pytest.param(by_poppler, marks=needs_pdfsig)]
+)
+"""pdftotext comes with pdfsig."""
+
+
+@pytest.mark.parametrize("name", DRAWN)
+def test_a_paper_looks_as_it_did_when_it_was_looked_at(name):
+    assert_looks_as_kept(name, sample_pdf(name))
+
+
+def test_one_other_letter_in_a_name_is_seen():
+    other = replace(GRANT, signer_name=GRANT.signer_name.replace("Hạnh", "Hạch"))
+    one, two = (pages(draw(said(decision)).pdf)[-1] for decision in (GRANT, other))
+    assert dots_apart(one, two) > 0
+    moved = pages(draw(said(GRANT) | {"bases": []}).pdf)[-1]
+    assert dots_apart(one, moved) > DOTS_ALLOWED
+
+
+TOLD = {
+    "signing_test": ("không có giá trị", "Vi Thị Hoài An"),
+    "case_history": ("Ban Dân tộc", "Cơ quan thường trực trả lại để bổ sung: Thiếu chữ ký"),
+    "decision": (
+        "CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM",
+        "Về việc tặng Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh năm 2023",
+        "Căn cứ Luật Thi đua, khen thưởng ngày 15 tháng 6 năm 2022;",
+        "Điều 1. Tặng Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh cho 01 tập thể và 01 cá nhân, có tên",
+        "1. Tập thể: - Sở Văn hóa, Thể thao và Du lịch, đã hoàn thành xuất sắc nhiệm vụ 02 năm",
+        "2. Cá nhân: - Bà Nguyễn Thị Phượng Huyền, Sở Y tế, đã lập thành tích xuất sắc đột xuất",
+        "tổng số tiền là 8.100.000 đồng (Bằng chữ: Tám triệu một trăm nghìn đồng)",
+        "- Như Điều 4;",
+        "- Lưu: VT, NC.",
+        "KT. CHỦ TỊCH",
+        "Mã tra cứu: 7K3M9QXT2ABC",
+    ),
+    "decision_with_list": (
+        "cho 45 tập thể đã hoàn thành xuất sắc nhiệm vụ 02 năm liên tục (2022, 2023)",
+        "(có danh sách kèm theo)",
+        "Trường Trung học phổ thông số 1",
+        "Trường Trung học phổ thông số 45",
+        "5.400.000",
+        "Tiền thưởng (đồng)",
+    ),
+    "decision_with_mixed_list": (
+        "cho 09 tập thể và 03 cá nhân",
+        "I. TẬP THỂ",
+        "II. CÁ NHÂN",
+        "Ông Trần Văn 12, Trường Trung học phổ thông số 12",
+    ),
+    "submission_to_government": (
+        "TỜ TRÌNH",
+        "- Chính phủ;",
+        "xét tặng danh hiệu “Cờ thi đua của Chính phủ” cho Sở Văn hóa, Thể thao và Du lịch, đã hoàn",
+        "xem xét, quyết định./.",
+    ),
+    "correction_decision": (
+        "Sửa đổi tên của 01 tập thể",
+        "tại Quyết định số 2051/QĐ-UBND ngày 29 tháng 12 năm 2023",
+        "Sở Văn hóa, Thể thao, Du lịch",
+    ),
+    "cancellation_decision": (
+        "Hủy bỏ Quyết định số 2051/QĐ-UBND ngày 29 tháng 12 năm 2023",
+        "kê khai gian dối thành tích",
+        "số tiền thưởng đã nhận là 5.400.000 đồng",
+    ),
+    "certificate": ("TẶNG BẰNG KHEN", "Quyết định số: 0051/QĐ-UBND"),
+    "certificate_overprint": (
+        "Bà Nguyễn Thị Phượng Huyền",
+        "Đã lập thành tích xuất sắc đột xuất: Dập tắt ổ dịch trong ba ngày",
+        "Bắc Kạn, ngày 05 tháng 01 năm 2024",
+    ),
+    "flag_order_sheet": ("TẶNG SỞ VĂN HÓA, THỂ THAO VÀ DU LỊCH", "Tổng số: 01 cờ."),
+    "money_table": (
+        "Mức lương cơ sở: 1.800.000 đồng",
+        "Sở Y tế",
+        "1,5",
+        "làm tròn lên thành bội số của 10.000 đồng",
+        "Tổng cộng",
+        "8.100.000",
+    ),
+    "yearly_table": ("BIỂU SỐ 0603.N/BNV-TĐKT", "Tổng số", "166", "Hộ gia đình", "15"),
+    "notice_of_award": ("Kính gửi: Sở Y tế.", "Tiền thưởng kèm theo là 2.700.000 đồng"),
+    "notice_of_non_award": (
+        "Kết quả: Hội đồng chưa đủ số phiếu tán thành.",
+        "Số phiếu đồng ý: 9/15 (60,00%); số phiếu cần đạt: 12.",
+    ),
+}
+
+
+@pytest.mark.parametrize("name", DRAWN)
+@each_reader
+def test_what_a_paper_tells_can_be_read_back(name, read):
+    found = read(sample_pdf(name))
+    assert not [words for words in TOLD[name] if squeezed(words) not in found]
+
+
+LONG_NAME = "Trung tâm Kiểm soát bệnh tật và Phòng chống dịch bệnh truyền nhiễm khu vực phía Bắc"
+
+
+@pytest.mark.parametrize(
+    ("decision", "told"),
+    [
+        (
+            replace(GRANT, recipients=GRANT.recipients[1:2], total_vnd=2_700_000),
+            (
+                "cho bà Nguyễn Thị Phượng Huyền, Sở Y tế, đã lập thành tích xuất sắc đột xuất",
+                "Tiền thưởng kèm theo: 2.700.000 đồng (Bằng chữ: Hai triệu bảy trăm nghìn đồng)",
+                "và cá nhân có tên tại Điều 1 chịu trách nhiệm",
+            ),
+        ),
+        (
+            replace(GRANT, recipients=(replace(GRANT.recipients[0], name=LONG_NAME),)),
+            (f"cho {LONG_NAME}, Sở Văn hóa, Thể thao và Du lịch, đã",),
+        ),
+        (
+            long_grant(400),
+            (
+                "cho 400 tập thể đã hoàn thành",
+                "(Bằng chữ: Hai tỷ một trăm sáu mươi triệu đồng)",
+                "và các tập thể có tên tại danh sách kèm theo chịu trách nhiệm",
+            ),
+        ),
+    ],
+    ids=["one", "a long name", "400"],
+)
+def test_a_decision_reads_well_aloud_for_one_and_for_many(decision, told):
+    found = by_pypdf(draw(said(decision)).pdf)
+    assert not [words for words in told if squeezed(words) not in found]
+
+
+def test_what_people_typed_ends_with_one_stop():
+    for typed in ("In thiếu chữ", "In thiếu chữ."):
+        content = said(replace(CORRECT, explanation=typed))
+        found = by_pypdf(draw(content, DocumentKind.CORRECTION_DECISION).pdf)
+        assert "Inthiếuchữ.Điều2" in found
+
+
+@pytest.mark.parametrize("kind", [DocumentKind.CERTIFICATE, DocumentKind.CERTIFICATE_OVERPRINT])
+def test_a_certificate_tells_for_what_each_is_honoured(kind):
+    told, silent, _ = ISSUED.recipients
+    told = replace(told, merit="Đã dẫn đầu phong trào thi đua năm 2023")
+    of_before = replace(silent, merit="")
+    content = certificates_of(replace(ISSUED, recipients=(told, of_before)), OFFICE, RULES, ON)
+    read = pypdf.PdfReader(io.BytesIO(draw(content, kind).pdf))
+    first, second = (squeezed(page.extract_text()) for page in read.pages)
+    assert squeezed("Đã dẫn đầu phong trào thi đua năm 2023") in first
+    assert squeezed("Đã có thành tích xuất sắc trong phong trào thi đua") in second
+
+
+def test_a_name_longer_than_its_line_leaves_room_for_the_next_on_printed_stock():
+    merit = ("Đã hoàn thành xuất sắc nhiệm vụ. " * 9)[:LETTERS_OF_A_MERIT]
+    one = replace(ISSUED.recipients[1], name=LONG_NAME, merit=merit)
+    content = certificates_of(replace(ISSUED, recipients=(one,)), OFFICE, RULES, ON)
+    pdf = draw(content, DocumentKind.CERTIFICATE_OVERPRINT).pdf
+    lines = pypdf.PdfReader(io.BytesIO(pdf)).pages[0].extract_text().splitlines()
+    assert lines[:2] == [LONG_NAME, "Sở Y tế"]
+    assert lines[5].startswith("Quyết định số"), "the merit has three lines"
+
+
+@each_reader
+@settings(max_examples=30)
+@given(names=st.lists(NAMES, min_size=1, max_size=8), taken_apart=st.booleans())
+def test_any_vietnamese_name_is_read_back_as_it_was_given(read, names, taken_apart):
+    typed = [unicodedata.normalize("NFD", name) for name in names] if taken_apart else names
+    recipients = tuple(replace(GRANT.recipients[1], name=name) for name in typed)
+    found = read(draw(said(replace(GRANT, recipients=recipients))).pdf)
+    # Inside a sentence “Ông” and “Bà” begin with a small letter.
+    assert all(squeezed(name)[1:] in found for name in names)
+
+
+def test_every_template_has_a_picture():
+    """A template without a picture would draw a paper that nobody has looked at."""
+    there = {kind.value for kind in DocumentKind if (BUILT_IN / f"{kind.value}.typ").exists()}
+    assert {name for name in there if not (KEPT / f"{name}-1.png").exists()} == set()

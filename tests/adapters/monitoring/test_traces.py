@@ -1,0 +1,73 @@
+"""An act is one trace from its request to its row, and no trace says who did what, or why."""
+
+import subprocess
+import sys
+
+from opentelemetry.sdk.trace import ReadableSpan
+from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanExporter
+from opentelemetry.trace import SpanContext
+
+from suyton.adapters.monitoring.traces import RedactingExporter
+from tests.adapters.monitoring.conftest import REASON, SOUGHT
+from tests.fixtures.province import PASSWORD, province_file
+
+EXTENSION = "POST /api/v1/rounds/{round_id}/scoring-extension"
+WAY = (
+    "INSERT",
+    "RunActivity:record_round",
+    "StartActivity:record_round",
+    "StartWorkflowUpdate:extend_scoring",
+    EXTENSION,
+)
+
+
+def test_an_act_is_one_trace_from_its_request_to_its_row(watched):
+    spans = {span.context.span_id: span for span in watched.spans}
+
+    def way(span: ReadableSpan) -> tuple[str, ...]:
+        above = spans[span.parent.span_id] if span.parent else None
+        name = span.name.split()[0] if "db.system" in (span.attributes or {}) else span.name
+        return (name, *(way(above) if above else ()))
+
+    entries = [
+        way(span)
+        for span in watched.spans
+        if "INSERT INTO audit_entries" in str((span.attributes or {}).get("db.statement"))
+    ]
+    assert WAY in entries
+
+
+def test_a_refused_act_is_no_fault_of_the_service(watched):
+    refused = [span for span in watched.spans if span.name == EXTENSION][1]
+    assert refused.attributes
+    assert refused.attributes["http.status_code"] == 422
+    assert refused.status.is_ok or refused.status.is_unset
+
+
+def test_a_trace_names_nobody_and_repeats_nothing_that_was_said(watched):
+    told = "\n".join(span.to_json(None) for span in watched.spans)
+    people = {officer.account.name for officer in province_file().officers}
+    secrets = {REASON, SOUGHT, PASSWORD, "Bearer", "pho-khoi"} | people
+    assert not [secret for secret in secrets if secret in told]
+
+
+def test_nothing_that_makes_traces_is_imported_while_they_are_off():
+    """It would cost each process time to start and memory."""
+    asked = (
+        "import sys, worker, api.app, suyton.adapters.monitoring.monitor;"
+        "makers = 'sdk', 'exporter', 'instrumentation';"
+        "sys.exit(' '.join(one for one in makers if f'opentelemetry.{one}' in sys.modules))"
+    )
+    ended = subprocess.run((sys.executable, "-c", asked), capture_output=True, text=True)
+    assert ended.stderr.strip() == ""
+
+
+def test_the_newer_names_of_what_a_trace_tells_are_kept_and_no_others():
+    exporter = InMemorySpanExporter()
+    told = {"http.request.method": "POST", "db.query.text": "SELECT 1", "db.system.name": "sqlite"}
+    above = SpanContext(1, 1, is_remote=False)
+    asked = ReadableSpan("SELECT", above, above, attributes={**told, "url.full": SOUGHT})
+    own_round = ReadableSpan("SELECT", above, attributes=told)
+    RedactingExporter(exporter).export([asked, own_round])
+    (span,) = exporter.get_finished_spans()
+    assert span.attributes == told

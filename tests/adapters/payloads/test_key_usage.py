@@ -1,0 +1,79 @@
+"""``suyton payload-keys check`` finds all that an older key has encrypted."""
+
+import asyncio
+from datetime import UTC, datetime
+
+import pytest
+from temporalio.client import Schedule, ScheduleActionStartWorkflow, ScheduleSpec
+
+from suyton.adapters.payloads.cipher import Secrets
+from suyton.adapters.payloads.keys import PayloadKeys, add_key, new_file, promote_key
+from suyton.adapters.webhooks import with_fresh_key
+from suyton.cli.key_usage import check_keys
+from suyton.domain.authority import Role
+from suyton.domain.subscription import Subscribe
+from tests.adapters.persistence import samples
+from tests.fixtures.province import rule_packs, settle
+from tests.fixtures.service import NO_SERVER
+from tests.fixtures.temporal import running_dev_server
+from tests.support.waiting import until
+from workflows.connection import connect
+
+
+def environment(folder, database_url, address):
+    return {
+        "SUYTON_DATABASE_URL": database_url,
+        "SUYTON_TEMPORAL_ADDRESS": address,
+        "SUYTON_STORE_DIR": str(folder),
+        "SUYTON_PAYLOAD_KEYS_FILE": str(folder / "keys"),
+    }
+
+
+def subscribe(database, keys):
+    settle(database)
+    administrator, now = samples.someone("a", (Role.ADMINISTRATOR, "bac-kan")), datetime.now(UTC)
+    asked = with_fresh_key(Subscribe(administrator, "Văn thư", "https://a.test"), Secrets(keys))
+    case = asked.subscription("s-1", "bac-kan", now)
+    database.subscriptions.do(case, asked, "key", now, rule_packs().packs()[-1])
+
+
+@pytest.mark.proof
+async def test_an_older_key_is_needed_while_anything_names_it(
+    sqlite_database, sqlite_url, tmp_path, capsys
+):
+    file = tmp_path / "keys"
+    unused = new_file(file)
+    async with running_dev_server() as server:
+        address = server.client.service_client.config.target_host
+
+        async def check():
+            status = await asyncio.to_thread(check_keys, environment(tmp_path, sqlite_url, address))
+            return status, capsys.readouterr().out
+
+        old = add_key(file)
+        promote_key(file)
+        free = f"Key {unused} can be removed; keep a copy for backups.\n"
+        assert await check() == (0, free)
+
+        client = await connect(address, keys=PayloadKeys.read(file))
+        subscribe(sqlite_database, PayloadKeys.read(file))
+        # This one is started in the clear, and gets the key by a later event.
+        await server.client.start_workflow("Case", id="open", task_queue="none")
+        await client.get_workflow_handle("open").signal("hear", "a name")
+        ended = await client.start_workflow("Case", "a name", id="ended", task_queue="none")
+        await ended.terminate()
+        action = ScheduleActionStartWorkflow("Case", True, id="daily", task_queue="none")
+        await client.create_schedule("daily", Schedule(action, ScheduleSpec()))
+        add_key(file)
+        promote_key(file)
+        uses = "ended workflows: 1, open workflows: 1, schedules: 1, subscriptions: 1"
+        expected = (1, f"Key {old} is still needed ({uses}).\n{free}")
+        await until(check, lambda found: found == expected)
+
+
+def test_no_key_is_called_unused_while_temporal_is_away(sqlite_url, tmp_path, capsys):
+    new_file(tmp_path / "keys")
+    add_key(tmp_path / "keys")
+    assert check_keys(environment(tmp_path, sqlite_url, NO_SERVER)) == 2
+    said = capsys.readouterr()
+    assert (said.out, "Keep every key" in said.err) == ("", True)

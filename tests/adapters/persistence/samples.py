@@ -1,0 +1,249 @@
+"""People, cases and ballots for persistence tests, made by the domain as the workflows make them."""
+
+from dataclasses import replace
+from datetime import UTC, datetime, timedelta
+from decimal import Decimal
+from typing import Any
+
+from suyton.adapters.persistence.database import Database
+from suyton.domain.authority import PROCESS, Actor, Appointment, Assignment, Role
+from suyton.domain.ballot.ballot import (
+    AwardBallotRule,
+    Ballot,
+    Candidate,
+    LineResult,
+    Tally,
+    TallyLine,
+    Voter,
+)
+from suyton.domain.ballot.ties import SecondBallot
+from suyton.domain.decision import issue as decision_issue
+from suyton.domain.decision.decision import Decision, Recipient
+from suyton.domain.decision.requests import Draft, DrawnPaper, Issue, Number, Prepare, Sign
+from suyton.domain.documents import DocumentReference
+from suyton.domain.nomination import nomination
+from suyton.domain.nomination.nomination import Clock, Nomination
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.procedure import Act, CaseT, Step
+from suyton.domain.request import Request
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.requests import ExtendScoring, OpenRound
+from suyton.domain.round.score_table import ScoreLine
+from suyton.domain.rules.rulebook import BallotRule
+from suyton.domain.rules.terms import Citation, PaperForm, Ratio
+from suyton.domain.sitting.requests import Convene
+from suyton.domain.sitting.state import Sitting
+from suyton.domain.units.organisation import BlocYear, Council, Seat
+from tests.domain.cases import rulebook
+from tests.factories.blanks import (
+    FLAG,
+    blank_decision,
+    blank_nomination,
+    blank_round,
+    blank_sitting,
+)
+from tests.support.acting import act_of
+
+NOW = datetime(2023, 11, 2, 3, 4, 5, 678901, tzinfo=UTC)
+LONG_AGO = datetime(2020, 1, 1, tzinfo=UTC)
+PACK = {"pack_id": "2022", "pack_sha256": "cd" * 32, "pack_reason": "Năm 2023"}
+PAPER = DocumentReference("ab" * 32, 1234, "application/pdf", "tờ trình.pdf", "submission_letter")
+
+
+def later(**span: float) -> datetime:
+    return NOW + timedelta(**span)
+
+
+def someone(account_id: str, *held: tuple[Role, str]) -> Actor:
+    appointments = tuple(Appointment(role, scope, LONG_AGO) for role, scope in held)
+    return Actor(account_id, f"Người {account_id}", appointments)
+
+
+def officer(unit_id: str) -> Actor:
+    return someone(unit_id, (Role.UNIT_OFFICER, unit_id))
+
+
+LEADER = someone("truong-khoi", (Role.BLOC_LEADER, "vhxh"))
+STANDING = someone("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu"))
+CHAIRMAN = someone("chu-tich", (Role.CHAIRMAN, "bac-kan"))
+SIGNER = someone("pho-chu-tich", (Role.VICE_CHAIRMAN, "bac-kan"))
+CLERK = someone("van-thu", (Role.RECORDS_CLERK, "bac-kan"))
+ASSIGNMENT = Assignment("a1", "bac-kan", "chu-tich", "pho-chu-tich", LONG_AGO)
+
+
+def act(key: str, actor: Actor, at: datetime = NOW, reason: str = "") -> Act:
+    return Act(key, actor, at, reason)
+
+
+def done(case: CaseT, request: Request[CaseT], key: str, at: datetime = NOW) -> Step[CaseT]:
+    """What a person's request comes to."""
+    return request.step(case, act_of(request, at, key), rulebook())
+
+
+def altered(step: Step[CaseT], **changes: Any) -> Step[CaseT]:
+    """The same step, leaving its case otherwise."""
+    return replace(step, state=replace(step.state, **changes))
+
+
+def dated(step: Step[CaseT], at: datetime) -> Step[CaseT]:
+    """The same step, entered at another moment."""
+    return replace(step, entry=replace(step.entry, at=at))
+
+
+def new_nomination(unit_id: str = "ban-dan-toc", year: int = 2023) -> Nomination:
+    name = "Ban Dân tộc" if unit_id == "ban-dan-toc" else f"Đơn vị {unit_id}"
+    summary = "Dẫn đầu phong trào thi đua"
+    return blank_nomination(
+        f"{year}.vhxh", unit_id, FLAG, NOW, unit_name=name, summary=summary, **PACK
+    )
+
+
+def proposed(unit_id: str = "ban-dan-toc", year: int = 2023, key: str = "k1") -> Step[Nomination]:
+    proposing = Act(key, officer(unit_id), NOW, attachments=(PAPER,))
+    return nomination.step(new_nomination(unit_id, year), NominationAct.PROPOSE, proposing)
+
+
+def at_stage(stage: NominationStage, unit_id: str = "ban-dan-toc") -> Step[Nomination]:
+    """A first step that leaves the nomination at ``stage``, for tests of what comes after."""
+    return altered(proposed(unit_id), stage=stage)
+
+
+def store(
+    database: Database, stage: NominationStage, unit_id: str = "ban-dan-toc", **changes: Any
+) -> Nomination:
+    """A case that stands in the register at a stage, and is otherwise as ``changes`` say."""
+    step = at_stage(stage, unit_id)
+    state = replace(step.state, **changes)
+    database.register.record_nomination(Step(state, replace(step.entry, chain=state.chain)))
+    return state
+
+
+def propose(database: Database, unit_id: str = "ban-dan-toc") -> Nomination:
+    """A case that stands in the register as it was proposed."""
+    return store(database, NominationStage.IN_BLOC, unit_id)
+
+
+def move(
+    database: Database, case: Nomination, what: NominationAct, by: Act, clock: Clock = Clock()
+) -> Nomination:
+    """A case as it stands in the register after one more act."""
+    step = nomination.step(case, what, by, clock=clock)
+    database.register.record_nomination(step)
+    return step.state
+
+
+def send_back(
+    database: Database, case: Nomination, at: datetime = NOW, due_at: datetime | None = None
+) -> Nomination:
+    """The same once its bloc's leader has returned it."""
+    back = act("back", LEADER, at, "Thiếu")
+    return move(database, case, NominationAct.RETURN, back, Clock(due_at))
+
+
+def candidate(nominated: Nomination) -> Candidate:
+    return Candidate(nominated.id, nominated.unit_id, nominated.unit_name, nominated.award_id)
+
+
+def new_round(units: int = 3, year: int = 2023) -> BlocRound:
+    scores = tuple(ScoreLine(f"u{n}", f"Đơn vị {n}") for n in range(units))
+    led = BlocYear("vhxh", year, "u0", "u1", ())
+    return blank_round(led, NOW, bloc_name="Khối Văn hóa - Xã hội", scores=scores, **PACK)
+
+
+def opened_round(year: int = 2023) -> Step[BlocRound]:
+    return done(new_round(year=year), OpenRound(LEADER), "open")
+
+
+def scored(round_: BlocRound, unit_id: str, score: str, key: str) -> Step[BlocRound]:
+    lines = tuple(
+        replace(line, self_score=Decimal(score)) if line.unit_id == unit_id else line
+        for line in round_.scores
+    )
+    step = done(round_, ExtendScoring(LEADER, later(days=20), "Chờ điểm"), key)
+    return altered(step, scores=lines)
+
+
+def new_sitting(items: tuple[Nomination, ...], sitting_id: str = "s-1") -> Sitting:
+    seats = tuple(Seat(f"uv-{n}", f"Ủy viên {n}", "member", n < 2) for n in range(5))
+    name = "Hội đồng Thi đua - Khen thưởng"
+    council = Council("hoi-dong-tdkt", name, "bac-kan", "12/QĐ-UBND", seats)
+    agenda, then = tuple(map(candidate, items)), later(days=3)
+    return blank_sitting(sitting_id, council, NOW, agenda=agenda, meets_at=then, pack_id="2022")
+
+
+def convened(items: tuple[Nomination, ...], sitting_id: str = "s-1") -> Step[Sitting]:
+    return done(new_sitting(items, sitting_id), Convene(STANDING), f"{sitting_id}:convene")
+
+
+def new_decision(items: tuple[Nomination, ...], decision_id: str = "d-1") -> Decision:
+    return blank_decision(
+        decision_id,
+        FLAG,
+        "Quyết định tặng Cờ thi đua",
+        NOW,
+        recipients=tuple(Recipient(item.id, item.unit_id, item.unit_name) for item in items),
+        signer_name=SIGNER.name,
+        due_at=later(days=15),
+    )
+
+
+def drafted(items: tuple[Nomination, ...], decision_id: str = "d-1") -> Step[Decision]:
+    return done(new_decision(items, decision_id), Draft(STANDING), f"{decision_id}:draft")
+
+
+def prepared(
+    laid: Decision, at: datetime = NOW, names: tuple[Recipient, ...] = ()
+) -> Step[Decision]:
+    draft = decision_issue.signing_capacity(laid, ASSIGNMENT, act("", SIGNER, at))
+    drawn = DrawnPaper(draft, names or laid.recipients, PAPER)
+    return done(laid, Prepare(SIGNER, drawn), f"{laid.id}:prepare", at)
+
+
+def signed(ready: Decision, at: datetime = NOW) -> Step[Decision]:
+    signing = Sign(SIGNER, PAPER, ASSIGNMENT, is_looked_up=True)
+    return done(ready, signing, f"{ready.id}:sign", at)
+
+
+def numbered(laid: Decision, at: datetime = NOW) -> Step[Decision]:
+    return done(laid, Number(CLERK), f"{laid.id}:number", at)
+
+
+def filled(laid: Decision) -> Step[Decision]:
+    return decision_issue.enter_numbered_paper(laid, PAPER, act(f"{laid.id}:filled", PROCESS))
+
+
+def issued(laid: Decision) -> Step[Decision]:
+    return done(laid, Issue(CLERK, PAPER), f"{laid.id}:issue")
+
+
+RULE = BallotRule(Ratio(4, 5), Ratio(2, 3), True, 1, Citation("Điều 30", False))
+
+
+def unit_ballot(voters: int = 3, ballot_id: str = "2023.vhxh.b1") -> Ballot:
+    return Ballot(
+        id=ballot_id,
+        owner="round:2023.vhxh",
+        workflow_id="round:2023.vhxh",
+        slate=(candidate(new_nomination()), candidate(new_nomination("so-y-te"))),
+        rules=(AwardBallotRule(FLAG, RULE),),
+        voter_role=Role.UNIT_OFFICER,
+        roll=tuple(Voter(f"u{n}", f"Đơn vị {n}") for n in range(voters)),
+        electorate=voters,
+        opens_at=NOW,
+        closes_at=later(days=2),
+        secret=True,
+        title="Khối Văn hóa - Xã hội",
+    )
+
+
+def tally(ballot_id: str = "2023.vhxh.b1") -> Tally:
+    line = TallyLine(
+        new_nomination().id, "Ban Dân tộc", FLAG, 2, 1, 0, 3, LineResult.BELOW_THRESHOLD
+    )
+    return Tally(ballot_id, 3, 3, 2, True, (line,))
+
+
+def second_ballot() -> SecondBallot:
+    again = replace(RULE, second_ballots=1, form=PaperForm.CHOOSE, choose_at_most=1)
+    slate = unit_ballot().slate
+    return SecondBallot(1, slate, (AwardBallotRule(FLAG, again),), tally())

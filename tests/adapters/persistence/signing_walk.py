@@ -1,0 +1,22 @@
+"""A decision taken step by step to where a test begins, each step recorded."""
+
+from datetime import datetime
+
+from suyton.adapters.persistence.database import Database
+from suyton.domain.decision.decision import Decision
+from suyton.domain.procedure import Step
+from tests.adapters.persistence import samples
+from tests.adapters.persistence.samples import NOW
+
+
+def to_be_signed(database: Database, draft: Step[Decision], at: datetime = NOW) -> Step[Decision]:
+    """Laid before its signer and prepared; the step that signs it."""
+    laid = database.register.record_decision(draft).decision
+    ready = database.register.record_decision(samples.prepared(laid, at)).decision
+    return samples.signed(ready, at)
+
+
+def to_be_numbered(database: Database, draft: Step[Decision], at: datetime = NOW) -> Step[Decision]:
+    """Signed too; the step that gives it its number."""
+    signed = database.register.record_decision(to_be_signed(database, draft, at)).decision
+    return samples.numbered(signed, at)

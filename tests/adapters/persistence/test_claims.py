@@ -1,0 +1,147 @@
+"""A nomination is on one agenda, and in one draft, at a time, until it has heard that it is free."""
+
+from dataclasses import replace
+
+import pytest
+
+from suyton.adapters.persistence.database import Database
+from suyton.domain.authority import PROCESS, Role
+from suyton.domain.decision.requests import SendBack
+from suyton.domain.errors import ActedOnSince, CaseHeld, NominationNotReady, Unknown
+from suyton.domain.nomination import nomination
+from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.nomination.requests import (
+    CloseHold,
+    OnNomination,
+    OpenHold,
+    PassAppraisal,
+    Resubmit,
+    ReturnForSupplement,
+    TakeBack,
+)
+from suyton.domain.procedure import Act, LastAct
+from suyton.domain.sitting.requests import Cancel
+from tests.adapters.persistence import samples
+from tests.adapters.persistence.samples import NOW, SIGNER, STANDING, act, done
+
+
+def _hears(database: Database, before: Nomination, what: NominationAct, key: str) -> Nomination:
+    return samples.move(database, before, what, Act(key, PROCESS, NOW, reason="Theo danh sách"))
+
+
+def test_an_agenda_lists_only_nominations_that_await_the_council(database):
+    early = samples.store(database, NominationStage.IN_APPRAISAL)
+    with pytest.raises(NominationNotReady):
+        database.register.record_sitting(samples.convened((early,)))
+    with pytest.raises(Unknown):
+        database.register.record_sitting(samples.convened((samples.new_nomination("x"),)))
+    assert database.records.chain("sitting:s-1") == ()
+
+
+def test_a_second_agenda_cannot_list_what_the_first_has(database):
+    item = samples.store(database, NominationStage.AWAITING_COUNCIL)
+    receipt = database.register.record_sitting(samples.convened((item,)))
+    with pytest.raises(NominationNotReady):
+        database.register.record_sitting(samples.convened((item,), "s-2"))
+    assert database.register.record_sitting(samples.convened((item,))) == receipt
+
+
+def test_a_cancelled_sitting_frees_a_nomination_once_it_has_heard(database):
+    item = samples.store(database, NominationStage.AWAITING_COUNCIL)
+    step = samples.convened((item,))
+    database.register.record_sitting(step)
+    called_off = done(step.state, Cancel(STANDING, "Bận"), "cancel")
+    database.register.record_sitting(called_off)
+    with pytest.raises(NominationNotReady):
+        database.register.record_sitting(samples.convened((item,), "s-2"))
+    listed = _hears(database, item, NominationAct.PLACE_ON_AGENDA, "w1")
+    free = _hears(database, listed, NominationAct.TAKE_OFF_AGENDA, "w2")
+    database.register.record_sitting(samples.convened((free,), "s-3"))
+
+
+def test_a_sitting_that_ends_lets_go_of_what_has_heard_of_it(database):
+    item = samples.store(database, NominationStage.AWAITING_COUNCIL)
+    step = samples.convened((item,))
+    database.register.record_sitting(step)
+    listed = _hears(database, item, NominationAct.PLACE_ON_AGENDA, "w1")
+    called_off = done(step.state, Cancel(STANDING, "Bận"), "cancel")
+    database.register.record_sitting(called_off)
+    with pytest.raises(NominationNotReady, match="in_council"):
+        database.register.record_sitting(samples.convened((listed,), "s-2"))
+    assert database.registered.unheard_lists() == (step.state.chain,)  # should its word be lost
+    free = _hears(database, listed, NominationAct.TAKE_OFF_AGENDA, "w2")
+    assert database.registered.unheard_lists() == ()
+    database.register.record_sitting(samples.convened((free,), "s-3"))
+
+
+def test_a_draft_sent_back_frees_its_nominations(database):
+    item = samples.store(database, NominationStage.AWAITING_DECISION)
+    step = samples.drafted((item,))
+    database.register.record_decision(step)
+    with pytest.raises(NominationNotReady):
+        database.register.record_decision(samples.drafted((item,), "d-2"))
+    listed = _hears(database, item, NominationAct.PLACE_ON_DECISION, "w1")
+    returned = done(step.state, SendBack(SIGNER, "Sai tên"), "back")
+    database.register.record_decision(returned)
+    free = _hears(database, listed, NominationAct.SEND_BACK, "w2")
+    database.register.record_decision(samples.drafted((free,), "d-2"))
+
+
+def test_a_withdrawn_nomination_is_free_when_it_is_put_forward_again(database):
+    item = samples.store(database, NominationStage.AWAITING_COUNCIL)
+    database.register.record_sitting(samples.convened((item,)))
+    unit = samples.officer(item.unit_id)
+    gone = samples.move(database, item, NominationAct.WITHDRAW, act("out", unit, reason="Xin rút"))
+    back = nomination.step(gone, NominationAct.PROPOSE, act("in", unit))
+    ready = samples.altered(back, stage=NominationStage.AWAITING_COUNCIL)
+    database.register.record_nomination(ready)
+    database.register.record_sitting(samples.convened((ready.state,), "s-2"))
+
+
+NO_FAULT = CloseHold(STANDING, "h1", HoldConclusion.NO_FAULT, "Không có vi phạm")
+
+
+def _after(database: Database, case: Nomination, *requests: OnNomination) -> Nomination:
+    """The nomination once people have done this to it."""
+    for request in requests:
+        step = done(case, request, f"{case.revision + 1}")
+        database.register.record_nomination(step)
+        case = step.state
+    return case
+
+
+def test_what_is_held_is_listed_only_once_its_matter_is_concluded(database):
+    item = samples.store(database, NominationStage.AWAITING_COUNCIL)
+    held = _after(database, item, OpenHold(STANDING, HoldCause.PRESS, "Báo nêu"))
+    with pytest.raises(CaseHeld):
+        database.register.record_sitting(samples.convened((held,)))
+    database.register.record_sitting(samples.convened((_after(database, held, NO_FAULT),)))
+
+
+def test_what_was_held_before_it_heard_of_a_draft_is_free_for_another(database):
+    """It declines the first draft, so that no word of that one will free it."""
+    item = samples.store(database, NominationStage.AWAITING_DECISION)
+    database.register.record_decision(samples.drafted((item,)))
+    free = _after(database, item, OpenHold(STANDING, HoldCause.PRESS, "Báo nêu"), NO_FAULT)
+    database.register.record_decision(samples.drafted((free,), "d-2"))
+
+
+def test_what_was_returned_before_it_heard_of_an_agenda_is_free_for_another(database):
+    item = samples.store(database, NominationStage.AWAITING_COUNCIL)
+    database.register.record_sitting(samples.convened((item,)))
+    unit = samples.officer(item.unit_id)
+    again = ReturnForSupplement(STANDING, "Thiếu báo cáo"), Resubmit(unit), PassAppraisal(STANDING)
+    ready = _after(database, item, *again)
+    database.register.record_sitting(samples.convened((ready,), "s-2"))
+
+
+def test_an_appraisal_cannot_be_undone_once_a_list_has_taken_the_nomination(database):
+    item = samples.store(database, NominationStage.AWAITING_COUNCIL)
+    database.register.record_sitting(samples.convened((item,)))
+    passed = LastAct("pass_appraisal", Role.STANDING_OFFICER, item.standing_body_id)
+    before = replace(item, stage=NominationStage.IN_APPRAISAL, revision=item.revision - 1)
+    undo = done(replace(item, last_act=passed), TakeBack(STANDING, before=before), "undo")
+    with pytest.raises(ActedOnSince):
+        database.register.record_nomination(undo)

@@ -1,0 +1,151 @@
+"""Series of numbers beside one another, and an award that is cancelled once."""
+
+from dataclasses import replace
+from functools import partial
+
+import pytest
+
+from suyton.adapters.persistence.database import Database
+from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage
+from suyton.domain.decision.requests import Draft, ReleaseNumber
+from suyton.domain.errors import AlreadyCancelled, DossierDestroyed, Unknown
+from suyton.domain.nomination.incidents import CancellationGround
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.procedure import Step
+from tests.adapters.persistence import samples
+from tests.adapters.persistence.racing import race
+from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, STANDING, done
+from tests.adapters.persistence.signing_walk import to_be_numbered
+
+
+def _signed(database: Database, place: int, kind: DecisionKind) -> Step[Decision]:
+    """A decision of this kind, signed, and the step that gives it its number."""
+    item = samples.store(database, NominationStage.AWAITING_DECISION, f"unit-{place}")
+    name = f"d-{place}"
+    draft = replace(samples.new_decision((item,), name), kind=kind)
+    return to_be_numbered(database, done(draft, Draft(STANDING), f"{name}:draft"))
+
+
+def test_two_series_are_each_without_a_gap_whoever_numbers_at_once(database):
+    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
+    kinds = (DecisionKind.GRANT, DecisionKind.FORWARD, DecisionKind.GRANT)
+    numberings = [_signed(database, place, kinds[place % 3]) for place in range(24)]
+
+    def number_some(thread: int) -> list[str]:
+        return [
+            database.register.record_decision(step).decision.number
+            for step in numberings[thread::4]
+        ]
+
+    done, faults = race([partial(number_some, thread) for thread in range(4)])
+    assert faults == []
+    numbers = [number.split("/") for some in done for number in some]
+    for symbol, count in (("QĐ-UBND", 16), ("TTr-UBND", 8)):
+        series = sorted(int(number) for number, of in numbers if of == symbol)
+        assert series == list(range(1, count + 1))
+
+
+def _cancelling(
+    database: Database, name: str, kind: DecisionKind, grant_id: str = "d-old"
+) -> Step[Decision]:
+    item = samples.at_stage(NominationStage.AWARDED)
+    draft = replace(
+        samples.new_decision((item.state,), name),
+        kind=kind,
+        refers_to=grant_id,
+        refers_to_number="1/QĐ-UBND",
+        explanation="Kết luận",
+        ground=CancellationGround.FORGED_EVIDENCE,
+    )
+    return to_be_numbered(database, done(draft, Draft(STANDING), f"{name}:draft"))
+
+
+def test_an_award_is_cancelled_once_whoever_numbers_at_once(database):
+    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
+    database.register.record_nomination(samples.at_stage(NominationStage.AWARDED))
+    numberings = [_cancelling(database, f"c-{place}", DecisionKind.CANCEL) for place in range(4)]
+    late = _cancelling(database, "e-1", DecisionKind.CORRECT)
+
+    def number(step: Step[Decision]) -> str:
+        try:
+            return database.register.record_decision(step).decision.number
+        except AlreadyCancelled:
+            return ""
+
+    done, faults = race([partial(number, step) for step in numberings])
+    assert faults == []
+    assert sorted(done) == ["", "", "", "01/QĐ-UBND"], "one is numbered, and no number is lost"
+    with pytest.raises(AlreadyCancelled):
+        database.register.record_decision(late)
+
+
+def test_an_award_stays_cancelled_once_its_cancellation_is_issued(database):
+    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
+    database.register.record_nomination(samples.at_stage(NominationStage.AWARDED))
+    late = _cancelling(database, "c-2", DecisionKind.CANCEL)
+    state = database.register.record_decision(
+        _cancelling(database, "c-1", DecisionKind.CANCEL)
+    ).decision
+    for step in (samples.filled, samples.issued):
+        state = database.register.record_decision(step(state)).decision
+    assert (state.stage, state.number) == (DecisionStage.ISSUED, "01/QĐ-UBND")
+    with pytest.raises(AlreadyCancelled):
+        database.register.record_decision(late)
+    assert database.records.decision("c-2").number == ""
+
+
+def test_a_signed_change_that_another_has_overtaken_awaits_its_signer_and_not_the_clerk(database):
+    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
+    database.register.record_nomination(samples.at_stage(NominationStage.AWARDED))
+    late = _cancelling(database, "c-2", DecisionKind.CANCEL).state
+    assert [task.act for task in database.records.awaited(late.chain)] == ["issue"]
+    database.register.record_decision(_cancelling(database, "c-1", DecisionKind.CANCEL))
+    (task,) = database.records.awaited(late.chain)
+    assert (task.act, task.account_id) == ("send_back", late.signer_id)
+    assert [task.act for task in database.records.awaited("decision:c-1")] == ["issue"]
+
+
+def test_an_unsigned_change_is_to_be_sent_back_while_a_cancellation_has_its_number(database):
+    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
+    database.register.record_nomination(samples.at_stage(NominationStage.AWARDED))
+    record = database.register.record_decision
+    numbering = _cancelling(database, "c-1", DecisionKind.CANCEL)
+    blank = replace(numbering.state, id="c-2", stage=DecisionStage.NEW, revision=0, number="")
+    late = record(done(replace(blank, code="", paper=None), Draft(STANDING), "late")).decision
+
+    def awaited():
+        return {task.act for task in database.records.awaited(late.chain)}
+
+    assert "sign" in awaited()
+    numbered = record(numbering).decision
+    database.laid_drafts.hand_back(samples.NOW)
+    assert awaited() == {"send_back"}
+    record(done(numbered, ReleaseNumber(samples.CLERK, "Nhầm"), "release"))
+    assert "sign" in awaited()
+
+
+def test_what_a_decision_says_and_who_refers_to_it_is_read_back(database):
+    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
+    step = _cancelling(database, "c-1", DecisionKind.CANCEL)
+    (found,) = database.records.changes_of("d-old")
+    assert (found.id, found.kind, found.ground) == ("c-1", step.state.kind, step.state.ground)
+    assert found.explanation == "Kết luận"
+    assert database.records.changes_of("c-1") == ()
+
+
+def test_an_award_granted_again_is_cancelled_by_its_new_grant_only(database):
+    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
+    database.register.record_nomination(samples.at_stage(NominationStage.AWARDED))
+    database.register.record_decision(_cancelling(database, "c-1", DecisionKind.CANCEL))
+    with pytest.raises(AlreadyCancelled):
+        _cancelling(database, "c-2", DecisionKind.CANCEL)
+    with pytest.raises(Unknown):
+        database.records.decision("c-2")
+    of_new_grant = _cancelling(database, "c-3", DecisionKind.CANCEL, "d-new")
+    assert database.register.record_decision(of_new_grant).decision.number == "02/QĐ-UBND"
+
+
+def test_no_change_is_drafted_that_a_destroyed_dossier_could_not_record(database):
+    samples.store(database, NominationStage.AWARDED, destroyed_at=samples.NOW)
+    with pytest.raises(DossierDestroyed):
+        _cancelling(database, "c-1", DecisionKind.CANCEL)

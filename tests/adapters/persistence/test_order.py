@@ -1,0 +1,55 @@
+"""Every entry has a place in one order, without a gap, though nobody waited for it."""
+
+from collections import defaultdict
+from collections.abc import Callable
+from functools import partial
+
+import pytest
+from sqlalchemy.exc import DatabaseError
+
+from suyton.adapters.persistence.database import Database
+from tests.adapters.persistence import samples
+from tests.adapters.persistence.plain_sql import run_sql
+from tests.adapters.persistence.racing import race
+
+UNITS = [f"u{n}" for n in range(6)]
+
+
+def _proposed_and_returned(database: Database, unit_id: str) -> None:
+    samples.send_back(database, samples.propose(database, unit_id))
+
+
+def test_places_have_no_gap_whoever_writes_and_asks_at_once(database):
+    writing: list[Callable[[], object]] = [
+        partial(_proposed_and_returned, database, unit) for unit in UNITS
+    ]
+    asking: list[Callable[[], object]] = [database.order.last] * 3
+    _, faults = race([*writing, *asking])
+    assert faults == []
+    assert database.order.last() == 2 * len(UNITS)
+    placed = database.order.after(0, 100)
+    assert [one.place for one in placed] == list(range(1, 2 * len(UNITS) + 1))
+    sequences = defaultdict(list)
+    for one in placed:
+        sequences[one.sealed.entry.chain].append(one.sealed.sequence)
+    assert list(sequences.values()) == [[1, 2]] * len(UNITS)
+
+
+def test_who_reads_on_finds_what_came_since(database):
+    _proposed_and_returned(database, UNITS[0])
+    seen = database.order.last()
+    assert database.order.after(seen, 10) == ()
+    _proposed_and_returned(database, UNITS[1])
+    assert database.order.last() == seen + 2
+    (first,) = database.order.after(seen, 1)
+    assert (first.place, first.sealed.entry.tag) == (seen + 1, "unit:nomination:proposed")
+
+
+@pytest.mark.parametrize(
+    "change", ["UPDATE audit_places SET place = 9", "DELETE FROM audit_places"]
+)
+def test_a_place_is_given_once(database, change):
+    _proposed_and_returned(database, UNITS[0])
+    database.order.last()
+    with pytest.raises(DatabaseError, match="given once"):
+        run_sql(database, change)

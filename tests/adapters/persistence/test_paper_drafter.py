@@ -1,0 +1,72 @@
+"""One account cannot both draft a decision and sign it, or issue it on paper."""
+
+from dataclasses import replace
+
+import pytest
+
+from suyton.adapters.persistence.accounts import Account
+from suyton.domain.authority import Role
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision.requests import Draft, HandInSigned, IssueOnPaper, Reassign
+from suyton.domain.errors import DomainError, DrafterCannotIssue
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.wording import Wording
+from tests.adapters.persistence import samples
+from tests.adapters.persistence.samples import (
+    ASSIGNMENT,
+    CHAIRMAN,
+    CLERK,
+    NOW,
+    PAPER,
+    SIGNER,
+    STANDING,
+)
+
+SCAN = replace(PAPER, sha256="ef" * 32)
+
+
+def test_the_drafter_is_refused_and_told_who_can_enter_the_paper(database):
+    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", NOW)
+    listed = samples.store(database, NominationStage.AWAITING_DECISION)
+    draft = database.register.record_decision(samples.drafted((listed,))).decision
+    drafter = samples.someone(STANDING.account_id, (Role.RECORDS_CLERK, "bac-kan"))
+    entry = IssueOnPaper(drafter, 7, NOW.astimezone(HANOI).date(), "", PAPER, None, ASSIGNMENT)
+
+    def refusal() -> str:
+        with pytest.raises(DrafterCannotIssue) as refused:
+            database.register.record_decision(samples.done(draft, entry, "enter"))
+        return Wording.load().say("en", "error.drafter_cannot_issue", **refused.value.facts)
+
+    for one, name in ((drafter, "Soạn Thảo"), (CLERK, "Triệu Thị Nga")):
+        database.accounts.save_account(Account(one.account_id, one.account_id, name), None)
+    database.accounts.appoint(drafter.account_id, *drafter.appointments)
+    assert "Ask the administrator" in refusal()
+    database.accounts.appoint(CLERK.account_id, *CLERK.appointments)
+    assert refusal().endswith("enter it: Triệu Thị Nga.")
+
+    by_clerk = samples.done(draft, replace(entry, actor=CLERK), "enter")
+    assert database.register.record_decision(by_clerk).decision.stage == "issued"
+
+
+def test_the_drafter_does_not_sign_and_the_draft_can_go_to_another_signer(database):
+    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", NOW)
+    record = database.register.record_decision
+    both = samples.someone(SIGNER.account_id, (Role.STANDING_OFFICER, "so-noi-vu"))
+    listed = samples.store(database, NominationStage.AWAITING_DECISION)
+    laid = record(samples.done(samples.new_decision((listed,)), Draft(both), "draft")).decision
+    ready = record(samples.prepared(laid)).decision
+
+    def refused(step):
+        with pytest.raises(DomainError) as refusal:
+            record(step)
+        return refusal.value.code
+
+    on_paper = IssueOnPaper(CLERK, 7, NOW.astimezone(HANOI).date(), "", SCAN, None, ASSIGNMENT)
+    for request in (HandInSigned(CLERK, PAPER, ASSIGNMENT, is_looked_up=True), on_paper):
+        assert refused(samples.done(ready, request, "enter")) == "drafter_cannot_sign"
+    assert refused(samples.signed(ready)) == "drafter_cannot_sign"
+
+    away = Reassign(both, CHAIRMAN.account_id, "Người soạn", CHAIRMAN.name, Role.CHAIRMAN)
+    moved = record(samples.done(ready, away, "away")).decision
+    back = Reassign(STANDING, SIGNER.account_id, "Đi vắng", SIGNER.name)
+    assert refused(samples.done(moved, back, "back")) == "drafter_cannot_sign"

@@ -1,0 +1,138 @@
+"""Two at once: one wins, and nothing is lost, doubled or left out."""
+
+from functools import partial
+
+import pytest
+
+from suyton.adapters.persistence.database import Database
+from suyton.domain.ballot.ballot import Choice, Choices
+from suyton.domain.decision.decision import Decision
+from suyton.domain.errors import AlreadyVoted, NominationNotReady, StaleRevision
+from suyton.domain.nomination import nomination
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.procedure import Step
+from tests.adapters.persistence import samples
+from tests.adapters.persistence.racing import race
+from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, act, officer
+from tests.adapters.persistence.signing_walk import to_be_numbered
+
+BALLOT = samples.unit_ballot(voters=30)
+YES: Choices = {candidate.nomination_id: Choice.YES for candidate in BALLOT.slate}
+
+
+def test_of_two_writers_at_one_revision_one_wins(database):
+    steps = [samples.proposed(key=f"k{n}") for n in range(2)]
+    done, faults = race([partial(database.register.record_nomination, step) for step in steps])
+    assert len(done) == 1
+    assert [type(fault) for fault in faults] == [StaleRevision]
+    assert list(database.records.broken_links()) == []
+
+
+def test_of_two_writers_at_a_later_revision_one_wins(database):
+    case = samples.propose(database)
+    acts = (act(f"back-{n}", samples.LEADER, reason="Thiếu") for n in range(6))
+    returns = [nomination.step(case, NominationAct.RETURN, one) for one in acts]
+    done, faults = race([partial(database.register.record_nomination, one) for one in returns])
+    assert len(done) == 1
+    assert [type(fault) for fault in faults] == [StaleRevision] * 5
+    assert len(database.records.chain(case.chain)) == 2
+
+
+def test_two_services_on_one_database_write_in_turn(database, database_url):
+    database.box.open(BALLOT, "open", NOW)
+    with Database.connect(database_url) as other:
+        services = (database, other)
+        casts = [
+            partial(services[place % 2].box.cast, BALLOT.id, officer(voter.id), YES, voter.id, NOW)
+            for place, voter in enumerate(BALLOT.roll)
+        ]
+        done, faults = race(casts)
+    assert faults == []
+    assert sorted(receipt.sequence for receipt in done) == list(range(2, len(BALLOT.roll) + 2))
+    assert list(database.records.broken_links()) == []
+
+
+def test_one_act_delivered_many_times_at_once_gives_one_receipt(database):
+    step = samples.proposed()
+    done, faults = race([partial(database.register.record_nomination, step)] * 8)
+    assert faults == []
+    assert len(set(done)) == 1
+    assert len(database.records.chain(step.state.chain)) == 1
+
+
+def test_fifty_papers_at_once_from_one_unit_are_one_paper(database):
+    database.box.open(BALLOT, "open", NOW)
+    casts = [
+        partial(database.box.cast, BALLOT.id, officer("u1"), YES, f"u1:{n}", NOW) for n in range(50)
+    ]
+    done, faults = race(casts)
+    assert len(done) == 1
+    assert {type(fault) for fault in faults} == {AlreadyVoted}
+    assert len(faults) == 49
+    assert database.box.close(BALLOT.id, "close", NOW).cast == 1
+    assert len(database.box.papers(BALLOT.id).papers) == 1
+
+
+def test_one_paper_sent_many_times_at_once_gives_one_receipt(database):
+    database.box.open(BALLOT, "open", NOW)
+    cast = partial(database.box.cast, BALLOT.id, officer("u1"), YES, "u1:k", NOW)
+    done, faults = race([cast] * 20)
+    assert faults == []
+    assert len(set(done)) == 1
+    assert database.box.turnout(BALLOT.id).cast == 1
+
+
+def test_the_last_word_of_the_outbox_tells_the_whole_turnout(database):
+    database.box.open(BALLOT, "open", NOW)
+    _, faults = race(
+        [
+            partial(database.box.cast, BALLOT.id, officer(voter.id), YES, f"{voter.id}:k", NOW)
+            for voter in BALLOT.roll
+        ]
+    )
+    assert faults == []
+    told = [word.turnout.cast for word in database.outbox.pending(100)]
+    assert told == list(range(1, len(BALLOT.roll) + 1))
+
+
+@pytest.mark.parametrize("noun", ["sitting", "decision"])
+def test_of_two_lists_that_take_up_one_nomination_one_wins(database, noun):
+    register = database.register
+    wanted, listing, record = {
+        "sitting": (NominationStage.AWAITING_COUNCIL, samples.convened, register.record_sitting),
+        "decision": (NominationStage.AWAITING_DECISION, samples.drafted, register.record_decision),
+    }[noun]
+    items = tuple(samples.store(database, wanted, unit_id) for unit_id in ("a", "b", "c"))
+    # The two lists name them in opposite order, which is how two writers come to a deadlock.
+    lists = listing(items, "first"), listing(items[::-1], "second")
+    done, faults = race([partial(record, step) for step in lists])
+    assert len(done) == 1
+    assert [type(fault) for fault in faults] == [NominationNotReady]
+
+
+def _signed(database: Database, place: int) -> Step[Decision]:
+    ready = samples.store(database, NominationStage.AWAITING_DECISION, f"unit-{place}")
+    draft = samples.drafted((ready,), f"d-{place}")
+    return to_be_numbered(database, draft)
+
+
+def test_numbers_are_given_without_a_gap_whoever_numbers_at_once(database):
+    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
+    numberings = [_signed(database, place) for place in range(48)]
+    # Every sixth cannot be recorded: its number, if it got one, must go to the next.
+    for place in range(5, 48, 6):
+        numberings[place] = samples.altered(numberings[place], revision=99)
+
+    def number_some(thread: int) -> list[str]:
+        numbers = []
+        for step in numberings[thread::8]:
+            try:
+                numbers.append(database.register.record_decision(step).decision.number)
+            except StaleRevision:
+                continue
+        return numbers
+
+    done, faults = race([partial(number_some, thread) for thread in range(8)])
+    assert faults == []
+    numbers = [int(number.removesuffix("/QĐ-UBND")) for some in done for number in some]
+    assert sorted(numbers) == list(range(1, 41))

@@ -1,0 +1,230 @@
+"""Lists, filters and pages."""
+
+from functools import partial
+
+import pytest
+
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.nomination_queries import NominationFilter, Sight
+from suyton.adapters.persistence.register_queries import DecisionFilter, DecisionLine, HistoryFilter
+from suyton.adapters.persistence.transactions import Page, read_pages
+from suyton.domain.decision.decision import Decision, DecisionStage
+from suyton.domain.errors import Unknown
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.sitting.state import Sitting
+from tests.adapters.persistence import samples
+from tests.adapters.persistence.samples import act, later, officer
+from tests.adapters.persistence.signing_walk import to_be_signed
+
+
+@pytest.fixture
+def filled(database: Database) -> Database:
+    """Seven nominations of 2023 and three of 2024, in two blocs; one is withdrawn."""
+    for number in range(10):
+        year = 2023 if number < 7 else 2024
+        bloc_id = "vhxh" if number % 2 == 0 else "kinh-te"
+        step = samples.altered(samples.proposed(f"u{number}", year), bloc_id=bloc_id)
+        database.register.record_nomination(step)
+        if number == 3:
+            out = act("out", officer("u3"), later(hours=1), "Xin rút")
+            samples.move(database, step.state, NominationAct.WITHDRAW, out)
+    return database
+
+
+def _units(database: Database, **wanted: object) -> list[str]:
+    found = database.records.nominations(NominationFilter(**wanted))  # type: ignore[arg-type]
+    return [item.unit_id for item in found.items]
+
+
+def test_nominations_are_filtered_by_each_field(filled):
+    assert _units(filled, year=2024) == ["u7", "u8", "u9"]
+    assert _units(filled, round_id="2024.vhxh") == ["u7", "u8", "u9"]
+    assert _units(filled, bloc_id="kinh-te", year=2023) == ["u1", "u3", "u5"]
+    assert _units(filled, unit_id="u5") == ["u5"]
+    assert _units(filled, award_id="another") == []
+    assert _units(filled, stages=(NominationStage.WITHDRAWN,)) == ["u3"]
+
+
+def test_the_latest_year_comes_first(filled):
+    assert _units(filled)[:4] == ["u7", "u8", "u9", "u0"]
+
+
+@pytest.mark.parametrize(
+    "typed", ["Dân tộc", "dân TỘC", "dan toc", "ban dan", "tộc ban", "Ban Dân tộc"]
+)
+def test_a_name_is_found_however_it_is_typed(database, typed):
+    database.register.record_nomination(samples.proposed("ban-dan-toc"))
+    database.register.record_nomination(samples.proposed("so-y-te"))
+    assert _units(database, text=typed) == ["ban-dan-toc"]
+
+
+@pytest.mark.parametrize("typed", ["%", "vhxh_u", "\\", "đơn vị %"])
+def test_signs_that_mean_something_to_sql_mean_themselves(filled, typed):
+    assert _units(filled, text=typed) == []
+    assert len(_units(filled, text="đơn vị")) == 10
+
+
+def test_sight_limits_what_is_read(filled):
+    assert _units(filled, visible_to=Sight(everything=False)) == []
+    assert _units(filled, visible_to=Sight(False, unit_ids=("u1",))) == ["u1"]
+    sight = Sight(False, unit_ids=("u8",), round_ids=("2023.vhxh",))
+    assert _units(filled, visible_to=sight) == ["u8", *(f"u{number}" for number in range(7))]
+    assert len(_units(filled, visible_to=Sight(everything=True))) == 10
+
+
+@pytest.mark.parametrize("limit", [1, 3, 10, 11])
+def test_paging_shows_every_nomination_once(filled, limit):
+    pages = list(read_pages(partial(filled.records.nominations, NominationFilter(), limit=limit)))
+    assert [item.unit_id for page in pages for item in page] == _units(filled)
+    assert len(pages) == -(-10 // limit)
+
+
+def test_nominations_are_found_by_their_ids_in_one_question(filled):
+    listed = filled.records.nominations(NominationFilter(year=2024)).items
+    wanted = [one.id for one in listed]
+    assert filled.records.nominations_by_id([*wanted, "none"]) == {one.id: one for one in listed}
+    assert filled.records.nominations_by_id([]) == {}
+
+
+@pytest.mark.parametrize("cursor", ["x", "é", "WzFd", "WzEsMl0=", "bnVsbA==", "WzIwMjMsIG51bGxd"])
+def test_a_cursor_from_elsewhere_is_unknown(filled, cursor):
+    with pytest.raises(Unknown):
+        filled.records.nominations(NominationFilter(), cursor)
+    with pytest.raises(Unknown):
+        filled.records.history(HistoryFilter(), cursor)
+
+
+def _keys(database: Database, **wanted: object) -> list[tuple[str, str]]:
+    found = database.records.history(HistoryFilter(**wanted))  # type: ignore[arg-type]
+    return [(sealed.entry.account_id, sealed.entry.key) for sealed in found.items]
+
+
+def test_history_is_filtered_by_each_field(filled):
+    chain = samples.new_nomination("u3").chain
+    assert _keys(filled, chain=chain) == [("u3", "k1"), ("u3", "out")]
+    assert _keys(filled, unit_id="u3") == [("u3", "out"), ("u3", "k1")]
+    assert _keys(filled, account_id="u3") == [("u3", "out"), ("u3", "k1")]
+    assert _keys(filled, tag="unit:nomination:withdrawn") == [("u3", "out")]
+    assert _keys(filled, stage="withdrawn") == [("u3", "out")]
+    assert len(_keys(filled, bloc_id="kinh-te")) == 6
+    assert len(_keys(filled, award_id=samples.FLAG)) == 11
+    assert _keys(filled, noun="round") == []
+    assert len(_keys(filled, noun="nomination", before=later(hours=1))) == 10
+    assert _keys(filled, since=later(hours=1)) == [("u3", "out")]
+    assert _keys(filled, since=later(hours=2)) == []
+
+
+def test_the_history_tells_who_acted_for_whom_on_a_units_cases(database):
+    database.accounts.assign(samples.ASSIGNMENT, samples.CHAIRMAN, "assign", samples.LONG_AGO)
+    for unit in ("u1", "u2"):
+        listed = samples.store(
+            database, NominationStage.AWAITING_DECISION, unit, decision_id=f"d-{unit}"
+        )
+        draft = samples.drafted((listed,), f"d-{unit}")
+        database.register.record_decision(to_be_signed(database, draft))
+    signed = _keys(database, for_another=True, cases_of=("u1", 2023))
+    assert signed == [(samples.SIGNER.account_id, "d-u1:sign")]
+    assert len(_keys(database, for_another=True)) == 2
+    assert len(_keys(database, cases_of=("u1", 0))) == 4
+    assert _keys(database, cases_of=("u1", 2022)) == []
+    assert len(_keys(database, role="vice_chairman")) == 4
+    tags = ("signer:decision:signed", "standing:decision:drafted")
+    wanted = HistoryFilter(tags=tags)
+    newest = database.records.history(wanted).items
+    assert len(newest) == 4
+    assert database.records.history(wanted, oldest_first=True).items == newest[::-1]
+
+
+def test_sight_limits_the_history_too(filled):
+    assert _keys(filled, visible_to=Sight(everything=False)) == []
+    assert len(_keys(filled, visible_to=Sight(False, unit_ids=("u3",)))) == 2
+    assert len(_keys(filled, visible_to=Sight(False, round_ids=("2023.vhxh",)))) == 4
+    assert len(_keys(filled, visible_to=Sight(False, round_ids=("2024.vhxh",)))) == 1
+
+
+@pytest.mark.parametrize("chain", ["", samples.new_nomination("u3").chain])
+def test_paging_shows_every_entry_once(filled, chain):
+    wanted = HistoryFilter(chain=chain)
+    pages = read_pages(partial(filled.records.history, wanted, limit=1))
+    shown = [sealed for page in pages for sealed in page]
+    assert tuple(shown) == filled.records.history(wanted).items
+    assert len({sealed.hash for sealed in shown}) == (2 if chain else 11)
+
+
+def test_a_page_is_not_disturbed_by_what_is_added_meanwhile(filled):
+    first = filled.records.history(HistoryFilter(), limit=6)
+    filled.register.record_nomination(samples.proposed("late"))
+    second = filled.records.history(HistoryFilter(), first.next_cursor, 6)
+    keys = [(sealed.entry.account_id, sealed.entry.key) for sealed in (*first.items, *second.items)]
+    assert len(keys) == len(set(keys)) == 11
+
+
+def test_rounds_are_filtered_and_paged(database):
+    for year in (2022, 2023, 2024):
+        database.register.record_round(samples.opened_round(year))
+    first = database.records.rounds(limit=2)
+    assert [found.year for found in first.items] == [2024, 2023]
+    rest = database.records.rounds(cursor=first.next_cursor, limit=2)
+    assert [found.year for found in rest.items] == [2022]
+    assert [found.year for found in database.records.rounds(year=2023).items] == [2023]
+    assert len(database.records.rounds(bloc_id="vhxh").items) == 3
+    assert database.records.rounds(bloc_id="x").items == ()
+
+
+def _ids(page: Page[Sitting] | Page[Decision] | Page[DecisionLine]) -> list[str]:
+    return [item.id for item in page.items]
+
+
+def test_sittings_and_decisions_are_paged_from_the_latest(database):
+    for number in range(3):
+        council = samples.store(database, NominationStage.AWAITING_COUNCIL, f"c{number}")
+        signing = samples.store(database, NominationStage.AWAITING_DECISION, f"d{number}")
+        sitting = samples.convened((council,), f"s-{number}")
+        database.register.record_sitting(samples.dated(sitting, later(minutes=number)))
+        draft = samples.drafted((signing,), f"d-{number}")
+        database.register.record_decision(samples.dated(draft, later(minutes=number)))
+    sittings = database.records.sittings(limit=2)
+    assert _ids(sittings) == ["s-2", "s-1"]
+    assert _ids(database.records.sittings(sittings.next_cursor, 2)) == ["s-0"]
+    decisions = database.records.decisions(limit=2)
+    assert _ids(decisions) == ["d-2", "d-1"]
+    assert _ids(database.records.decisions(decisions.next_cursor, 2)) == ["d-0"]
+    drafted = decisions.items[0]
+    listed = database.records.decision_lines(DecisionFilter())
+    assert _ids(listed) == ["d-2", "d-1", "d-0"]
+    line = listed.items[0]
+    assert (line.honoured_name, line.names) == (drafted.honoured_name, 1)
+    assert (line.stage, line.due_at, line.dated_on) == (drafted.stage, drafted.due_at, None)
+    for wanted, there in (
+        (DecisionFilter(drafted.award_id, drafted.stage, samples.NOW.year), 3),
+        (DecisionFilter(award_id="another_award"), 0),
+        (DecisionFilter(stage=DecisionStage.ISSUED), 0),
+        (DecisionFilter(year=samples.NOW.year - 1), 0),
+        (DecisionFilter(visible_to=Sight(everything=False)), 0),
+    ):
+        assert len(database.records.decisions(wanted=wanted).items) == there, wanted
+
+
+def test_a_missing_subject_is_unknown(database):
+    records = database.records
+    for ask in (
+        records.nomination,
+        records.round,
+        records.ballot,
+        records.sitting,
+        records.decision,
+        records.unit,
+        records.bloc,
+        records.council,
+    ):
+        with pytest.raises(Unknown):
+            ask("x")
+    with pytest.raises(Unknown):
+        records.bloc_year("x", 2023)
+    assert records.receipt("nomination:x", "k") is None
+    assert records.chain("nomination:x") == ()
+
+
+def test_a_database_that_does_not_answer_is_not_ready():
+    with Database.connect("postgresql://nobody@127.0.0.1:1/nothing?connect_timeout=1") as gone:
+        assert not gone.records.is_ready()

@@ -1,0 +1,98 @@
+"""What the register tells whoever compares it with the engine."""
+
+from dataclasses import replace
+from itertools import count
+
+from suyton.adapters.persistence.database import Database
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.procedure import Step
+from suyton.domain.round.bloc_round import BlocRound, RoundStage
+from suyton.domain.rules.terms import VoteBy
+from suyton.domain.sitting.state import ItemVote, SittingStage
+from tests.adapters.persistence.samples import (
+    NOW,
+    at_stage,
+    convened,
+    drafted,
+    later,
+    opened_round,
+    store,
+    unit_ballot,
+)
+
+
+def on(database: Database, changed: BlocRound) -> BlocRound:
+    """The round moves on to this."""
+    after = replace(changed, revision=changed.revision + 1)
+    entry = replace(opened_round().entry, key=f"to-{after.revision}")
+    database.register.record_round(Step(after, entry))
+    return after
+
+
+def test_a_round_that_is_over_still_owes_its_word_to_whoever_waits_in_it(database):
+    waiting = store(database, NominationStage.ACCLAIMED)
+    told = store(database, NominationStage.IN_APPRAISAL, "so-y-te")
+    registered, opened = database.registered, opened_round()
+    database.register.record_round(opened)
+    assert registered.unheard_lists() == ()
+    over = on(database, replace(opened.state, stage=RoundStage.REPORTED))
+    assert registered.unheard_lists() == (over.chain,)
+    assert registered.unheard_lists(waiting.id) == (over.chain,)
+    assert registered.unheard_lists(told.id) == ()
+    assert registered.is_moving(waiting.chain)
+    assert not registered.is_moving(told.chain)
+
+
+def test_a_round_moves_by_itself_once_its_ballot_is_closed_until_it_is_counted(database):
+    opened, ballot = opened_round(), unit_ballot()
+    database.register.record_round(opened)
+    voting = replace(opened.state, stage=RoundStage.BALLOTING, ballot_id=ballot.id)
+    voting = on(database, voting)
+    database.box.open(ballot, "open", NOW)
+    assert not database.registered.is_moving(voting.chain)
+    database.box.close(ballot.id, "close", later(hours=1))
+    assert database.registered.is_moving(voting.chain)
+    on(database, replace(voting, stage=RoundStage.COUNTED))
+    assert not database.registered.is_moving(voting.chain)
+
+
+def test_a_nomination_moves_by_itself_once_a_list_has_taken_it_until_it_hears_so(database):
+    waiting = at_stage(NominationStage.AWAITING_DECISION)
+    database.register.record_nomination(waiting)
+    assert not database.registered.is_moving(waiting.state.chain)
+    database.register.record_decision(drafted((waiting.state,)))
+    assert database.registered.is_moving(waiting.state.chain)
+    heard = replace(waiting.state, stage=NominationStage.IN_SIGNING, revision=2)
+    database.register.record_nomination(Step(heard, replace(waiting.entry, key="heard")))
+    assert not database.registered.is_moving(waiting.state.chain)
+
+
+def test_a_sitting_between_two_items_waits_for_people_and_does_not_move_by_itself(database):
+    listed = tuple(store(database, NominationStage.AWAITING_COUNCIL, one) for one in ("u1", "u2"))
+    step = convened(listed)
+    database.register.record_sitting(step)
+    ballot = replace(unit_ballot(ballot_id="s-1.i1"), owner=step.state.chain)
+    database.box.open(ballot, "open", NOW)
+    database.box.close(ballot.id, "close", later(hours=1))
+    revisions = count(2)
+
+    def is_moving(*votes, absent=0):
+        seats, revision = step.state.seats, next(revisions)
+        state = replace(
+            step.state,
+            stage=SittingStage.VOTING,
+            vote_by=VoteBy.ITEM_BY_ITEM,
+            ballot_id=ballot.id,
+            item_votes=votes,
+            present=tuple(seat.account_id for seat in seats[absent:]),
+            revision=revision,
+        )
+        database.register.record_sitting(Step(state, replace(step.entry, key=f"k{revision}")))
+        return database.registered.is_moving(state.chain)
+
+    first, second = (ItemVote(one.id, ballot.id, NOW, is_closed=True) for one in listed)
+    assert is_moving(replace(first, is_closed=False)), "the end of its vote is about to be written"
+    assert not is_moving(first)
+    assert not is_moving(), "the item was set aside during its vote"
+    assert not is_moving(first, second, absent=1), "a written opinion is awaited"
+    assert is_moving(first, second)

@@ -1,0 +1,100 @@
+"""A register on PostgreSQL, whose owner is no superuser, is put back whole or stays as it is."""
+
+import uuid
+from collections.abc import Iterator
+from pathlib import Path
+
+import psycopg
+import pytest
+from sqlalchemy import make_url
+
+from suyton.adapters.persistence.backup import describe
+from suyton.adapters.persistence.database import Database
+from suyton.cli.backup import Stores, backup, check, restore
+from suyton.process import CannotStart
+from tests.adapters.persistence import samples
+from tests.fixtures.database import new_postgres_database
+from tests.support.not_run import needs_postgresql
+
+pytestmark = needs_postgresql
+
+
+@pytest.fixture
+def stores(postgres_server: str) -> Iterator[Stores]:
+    """An owner and a service role, as docs/operations.md asks for."""
+    owner = f"owner_{uuid.uuid4().hex}"
+    with new_postgres_database(postgres_server) as url:
+        with psycopg.connect(url, autocommit=True) as server:
+            server.execute(f"CREATE ROLE {owner} LOGIN CREATEROLE CREATEDB PASSWORD 'any'")
+            server.execute(f"ALTER DATABASE {make_url(url).database} OWNER TO {owner}")
+        address = make_url(url).set(username=owner, password="any")
+        owners = address.render_as_string(hide_password=False)
+        with Database.connect(owners) as database:
+            database.migrate()
+            database.register.record_round(samples.opened_round(2024))
+        yield Stores({"register": owners}, None)
+
+
+def taken_in(stores: Stores, folder: Path) -> Path:
+    assert backup(stores, folder) == 0
+    [taken] = folder.glob("2*")
+    return taken
+
+
+def enter_more(stores: Stores) -> str:
+    with Database.connect(stores.databases["register"]) as database:
+        database.register.record_round(samples.opened_round(2025))
+    return describe(stores.databases["register"])
+
+
+def test_what_was_there_is_kept_and_can_be_put_back(stores, tmp_path, capsys):
+    address, before = stores.databases["register"], describe(stores.databases["register"])
+    taken = taken_in(stores, tmp_path)
+    after = enter_more(stores)
+    assert restore(stores, taken) == 0
+    assert describe(address) == before
+    assert f"Replaces {after},\nby {before}." in capsys.readouterr().out
+    [kept] = tmp_path.glob("*-before-restore")
+    assert restore(stores, kept) == 0
+    assert describe(address) == after
+
+
+def test_what_is_new_after_a_restore_is_told_past_what_was_lost(stores, tmp_path):
+    def last_told() -> int:
+        with Database.connect(stores.databases["register"]) as database:
+            return database.order.last_told()
+
+    taken = taken_in(stores, tmp_path)
+    enter_more(stores)
+    lost = last_told()
+    assert restore(stores, taken) == 0
+    enter_more(stores)
+    assert last_told() > lost
+
+
+def test_a_backup_that_was_cut_off_changes_nothing(stores, tmp_path):
+    dump = taken_in(stores, tmp_path) / "register"
+    dump.write_bytes(dump.read_bytes()[:60_000])
+    after = enter_more(stores)
+    with pytest.raises(CannotStart, match="end of file"):
+        restore(stores, dump.parent)
+    assert describe(stores.databases["register"]) == after
+
+
+def test_nothing_is_put_back_under_a_service_in_a_role_of_its_own(
+    stores, postgres_server, tmp_path
+):
+    taken = taken_in(stores, tmp_path)
+    name = make_url(stores.databases["register"]).database
+    with (
+        psycopg.connect(f"{postgres_server}/{name}"),
+        pytest.raises(CannotStart, match="1 connections still use"),
+    ):
+        restore(stores, taken)
+
+
+def test_a_backup_is_proved_in_an_empty_database(stores, tmp_path, capsys):
+    taken_in(stores, tmp_path)
+    enter_more(stores)
+    assert check(stores, tmp_path) == 0
+    assert "✓ All" in capsys.readouterr().out

@@ -1,0 +1,70 @@
+"""On PostgreSQL the service works in a role that owns nothing, and cannot touch the book's guards."""
+
+from collections.abc import Iterator
+
+import pytest
+from psycopg.errors import InsufficientPrivilege
+from sqlalchemy.exc import ProgrammingError
+
+from suyton.adapters.ballot_encryption.key_folder import FolderKeys
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.migrating import let_serve
+from suyton.cli.backup import Stores, backup, restore
+from tests.adapters.persistence import samples
+from tests.adapters.persistence.plain_sql import run_sql
+from tests.adapters.persistence.test_past_kept import fill, found
+from tests.support.machine import service_address
+from tests.support.not_run import needs_postgresql
+
+pytestmark = needs_postgresql
+
+
+@pytest.fixture
+def service(postgres_url: str, ballot_keys: FolderKeys) -> Iterator[Database]:
+    """The register as the service's own role sees it."""
+    address = service_address(postgres_url)
+    with Database.connect(postgres_url) as owners:
+        let_serve(owners.engine, address)
+        let_serve(owners.engine, address)  # as every `suyton migrate` does
+    with Database.connect(address, ballot_keys=ballot_keys) as opened:
+        yield opened
+
+
+def test_the_service_can_do_all_its_work(service):
+    assert service.records.is_ready()
+    fill(service)
+    service.marks.set()
+    assert found(service) == []
+
+
+def test_it_works_on_in_a_register_that_was_put_back(service, postgres_url, tmp_path):
+    fill(service)
+    service.close()
+    stores = Stores({"register": postgres_url}, None, service=service_address(postgres_url))
+    assert backup(stores, tmp_path) == 0
+    assert restore(stores, next(tmp_path.glob("2*"))) == 0
+    service.register.record_round(samples.opened_round(2024))
+    assert found(service) == []
+
+
+@pytest.mark.parametrize(
+    "statement",
+    [
+        "ALTER TABLE audit_entries DISABLE TRIGGER USER",
+        "DROP TRIGGER audit_entries_no_change ON audit_entries",
+        "CREATE OR REPLACE FUNCTION audit_entries_append_only() RETURNS trigger LANGUAGE plpgsql "
+        "AS 'BEGIN RETURN NEW; END'",
+        "SET session_replication_role = replica",
+        "UPDATE audit_entries SET hash = ''",
+        "DELETE FROM audit_entries",
+        "TRUNCATE audit_entries",
+        "DELETE FROM audit_marks",
+        "DELETE FROM audit_chains",
+        "UPDATE alembic_version SET version_num = '0001'",
+        "CREATE TABLE own (id int)",
+    ],
+)
+def test_it_is_refused_whatever_would_change_the_past(service, statement):
+    with pytest.raises(ProgrammingError) as refused:
+        run_sql(service, statement)
+    assert isinstance(refused.value.orig, InsufficientPrivilege)

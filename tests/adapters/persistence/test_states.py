@@ -1,0 +1,103 @@
+"""A case is kept as one value: whole, whatever its fields, with the columns that follow from it."""
+
+import json
+from collections.abc import Mapping
+from dataclasses import fields, is_dataclass
+from datetime import UTC, date, datetime
+from decimal import Decimal
+from enum import Enum
+from types import NoneType
+from typing import Any, get_args, get_origin, get_type_hints
+
+import pytest
+from sqlalchemy import Column, MetaData, Table, insert, select, text
+
+from suyton.adapters.persistence.tables import Base
+from suyton.adapters.persistence.tables.base import StateRow, Structured, type_adapter_for
+from tests.adapters.persistence import samples
+
+SAMPLES = {
+    str: "Đơn vị \N{GRINNING FACE}",
+    int: 7,
+    bool: True,
+    Decimal: Decimal("98.50"),
+    date: date(2023, 11, 2),
+    datetime: datetime(2023, 11, 2, 3, 4, 5, 678901, tzinfo=UTC),
+    object: {"stage": "counted", "places": [1, 2.5]},
+}
+KEPT = {
+    str(column.type.kind): column.type.kind
+    for table in Base.metadata.tables.values()
+    for column in table.columns
+    if isinstance(column.type, Structured)
+}
+"""Whatever is kept as a value in any table."""
+
+DRAWN = {"drawn_revision", "search_text"}
+BESIDE = {
+    "nominations": DRAWN | {"sort_name", "due_at"},
+    "rounds": DRAWN,
+    "sittings": DRAWN | {"convened_at"},
+    "decisions": DRAWN | {"drafted_at"},
+    "subscriptions": {"reached", "signing_keys", "rests_until"},
+    "ballots": {"stage", "tally", "public_key", "paper_bytes"},
+}
+"""What a row knows that is not in its state by the same name."""
+
+
+def full(kind: Any) -> Any:
+    """A value of a type with nothing left out, down to the last field."""
+    parts = [part for part in get_args(kind) if part not in {NoneType, Ellipsis}]
+    if get_origin(kind) is tuple:
+        return tuple(full(part) for part in parts)
+    if get_origin(kind) in {dict, Mapping}:
+        return {"b": full(parts[1]), "a": full(parts[1])}
+    if parts:  # a union
+        return full(parts[0])
+    if is_dataclass(kind) and isinstance(kind, type):
+        hints = get_type_hints(kind)
+        return kind(**{field.name: full(hints[field.name]) for field in fields(kind)})
+    return list(kind)[-1] if issubclass(kind, Enum) else SAMPLES[kind]
+
+
+@pytest.mark.parametrize("name", KEPT)
+def test_every_field_of_a_value_comes_back_as_it_was(name, database):
+    kind = KEPT[name]
+    table = Table("sample", MetaData(), Column("value", Structured(kind)), prefixes=["TEMPORARY"])
+    with database.engine.begin() as connection:
+        table.create(connection)
+        connection.execute(insert(table).values(value=full(kind)))
+        back = connection.scalars(select(table.c.value)).one()
+    assert back == full(kind)
+    written = type_adapter_for(kind).dump_json
+    assert sorted(written(back)) == sorted(written(full(kind)))  # 98.50 is not 98.5
+
+
+STATES = sorted(
+    (one.class_ for one in Base.registry.mappers if issubclass(one.class_, StateRow)),
+    key=lambda kind: kind.__name__,  # every process of a test run must know them in one order
+)
+
+
+@pytest.mark.parametrize("row_kind", STATES, ids=lambda kind: kind.__name__)
+def test_the_columns_that_are_asked_follow_from_the_state(row_kind):
+    columns = row_kind.__table__.columns
+    state = full(columns["state"].type.kind)
+    drawn = (
+        {column.name for column in columns} - {"state"} - BESIDE.get(row_kind.__tablename__, set())
+    )
+    row = row_kind(state=state)
+    assert {name: getattr(row, name) for name in drawn} == {
+        name: getattr(state, name) for name in drawn
+    }
+
+
+def test_a_case_of_before_a_field_was_there_has_its_default(database):
+    case = samples.propose(database)
+    with database.engine.begin() as connection:
+        kept = connection.scalar(text("SELECT state FROM nominations"))
+        state = json.loads(kept) if isinstance(kept, str) else kept
+        for later_field in ("holds", "outcome", "route"):
+            del state[later_field]
+        connection.execute(text("UPDATE nominations SET state = :it"), {"it": json.dumps(state)})
+    assert database.records.nomination(case.id) == case

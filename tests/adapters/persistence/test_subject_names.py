@@ -1,0 +1,81 @@
+"""A nomination names the person on its record, and a decision prints the record's name."""
+
+from dataclasses import replace
+
+import pytest
+
+from suyton.domain.decision.decision import recipients_of
+from suyton.domain.decision.issue import name_recipients
+from suyton.domain.errors import DomainError
+from suyton.domain.invariants import Invariant
+from suyton.domain.nomination.procedure import NominationStage
+from tests.adapters.persistence import samples
+from tests.adapters.persistence.samples import NOW
+from tests.adapters.persistence.wrong_data import PERSON, Awards
+from tests.support.invariants import list_violations
+
+MISSPELT, NAME, OTHER = "Lý Đức Tân", "Lý Đức Tâm", "Hà Thị Sáu"
+
+
+@pytest.fixture
+def awards(database):
+    return Awards(database)
+
+
+def found(awards):
+    return [(one.invariant, one.subject) for one in list_violations(awards.database)]
+
+
+def is_accepted(awards, name, **fields):
+    draft = replace(awards.case("n1"), subject_name=name, **{"id": "new"} | fields)
+    try:
+        awards.database.subject_records.check_name(draft)
+    except DomainError:
+        return False
+    return True
+
+
+def draft_of(case, number):
+    blank = samples.new_decision((), f"d-{number}")
+    return replace(blank, award_id=case.award_id, recipients=recipients_of([case]))
+
+
+def test_a_proposal_has_a_name_that_its_record_has_or_had(awards):
+    awards.correct(awards.grant(), NAME)
+    for name in (NAME, MISSPELT, "LÝ  ĐỨC TÂM", "Ông Lý Đức Tâm", "Ly Duc Tam"):
+        assert is_accepted(awards, name), name
+    for name in (OTHER, "Lý Đức Tám", "Lý Đức Tâm (1990)"):
+        assert not is_accepted(awards, name), name
+    assert is_accepted(awards, OTHER, unit_id="so-y-te"), "another unit is not told the name"
+
+
+def test_proposing_again_gives_a_record_another_person_only_if_it_holds_nothing_else(awards):
+    awards.propose(stage=NominationStage.WITHDRAWN)
+    assert is_accepted(awards, OTHER, id="n1")
+    awards.grant("n2")
+    assert not is_accepted(awards, OTHER, id="n1")
+    assert is_accepted(awards, NAME, id="n1")
+
+
+def test_a_draft_and_then_its_case_take_a_name_that_another_award_had_corrected(awards):
+    grant, second = awards.grant(), awards.propose("n2")
+    awards.correct(grant, NAME)
+    draft = draft_of(second, 10)
+    awards.issue(name_recipients(draft, awards.database.register.recipients_on(draft, NOW)), 10)
+    assert awards.case("n2").subject_name == NAME
+    assert awards.database.subject_records.subject(PERSON).name == NAME
+    assert found(awards) == []
+
+
+def test_an_award_under_a_name_that_was_corrected_before_is_listed(awards):
+    grant, second = awards.grant(), awards.propose("n2")
+    awards.correct(grant, NAME)
+    awards.issue(draft_of(second, 10), 10)
+    assert found(awards) == [(Invariant.ONE_SOURCE, "nomination:n2")]
+
+
+def test_a_case_on_the_record_of_another_person_keeps_its_name_and_is_listed(awards):
+    awards.grant()
+    draft = draft_of(awards.propose("n2", subject_name=OTHER), 10)
+    assert [one.name for one in awards.database.register.recipients_on(draft, NOW)] == [OTHER]
+    assert found(awards) == [(Invariant.ONE_SOURCE, "nomination:n2")]

@@ -1,0 +1,66 @@
+"""Somebody who is given several titles of one year on one day is paid for the highest alone."""
+
+from dataclasses import replace
+from datetime import timedelta
+
+import pytest
+
+from suyton.adapters.persistence.database import Database
+from suyton.domain.decision.decision import Decision, DecisionKind
+from suyton.domain.errors import DocumentNotPrepared
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.procedure import Step
+from tests.adapters.persistence import samples
+from tests.adapters.persistence.samples import CHAIRMAN, LONG_AGO, NOW
+from tests.adapters.persistence.signing_walk import to_be_numbered, to_be_signed
+
+
+def title(database: Database, name: str, prize: int, year: int = 2023) -> Step[Decision]:
+    """The draft that gives one unit a title with so much money."""
+    case = samples.store(database, NominationStage.AWAITING_DECISION, id=name, year=year)
+    draft = samples.drafted((case,), name)
+    (one,) = draft.state.recipients
+    names = (replace(one, prize_vnd=prize),)
+    return samples.altered(draft, is_title=True, recipients=names)
+
+
+@pytest.mark.parametrize(
+    ("year", "later", "left"), [(2023, 0, 0), (2022, 0, 5), (2023, 1, 5)], ids=str
+)
+def test_the_second_title_brings_only_what_it_brings_more(database, year, later, left):
+    """The flag brings 8; the other title 5, alike, for another year, or on another day."""
+    database.accounts.assign(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
+    other = database.register.record_decision(title(database, "other", 5, year)).decision
+    database.register.record_decision(to_be_signed(database, title(database, "flag", 8)))
+    found = database.register.recipients_on(other, NOW + timedelta(days=later))
+    assert [one.prize_vnd for one in found] == [left]
+
+
+def test_a_paper_that_pays_twice_is_not_signed(database):
+    database.accounts.assign(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
+    signing = to_be_signed(database, title(database, "other", 5))
+    database.register.record_decision(to_be_signed(database, title(database, "flag", 8)))
+    with pytest.raises(DocumentNotPrepared):
+        database.register.record_decision(signing)
+
+
+def issue(database, draft):
+    decision = database.register.record_decision(to_be_numbered(database, draft)).decision
+    for step in (samples.filled, samples.issued):
+        decision = database.register.record_decision(step(decision)).decision
+    return decision
+
+
+def test_a_cancelled_title_takes_nothing_off_another(database):
+    database.accounts.assign(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
+    flag = issue(database, title(database, "flag", 8))
+    cancelling = samples.altered(
+        samples.drafted((database.records.nomination("flag"),), "c-1"),
+        recipients=flag.recipients,
+        kind=DecisionKind.CANCEL,
+        refers_to=flag.id,
+        refers_to_number=flag.number,
+    )
+    issue(database, cancelling)
+    again = database.register.record_decision(title(database, "again", 8)).decision
+    assert [one.prize_vnd for one in database.register.recipients_on(again, NOW)] == [8]

@@ -1,0 +1,83 @@
+"""The commonest writes send a fixed number of statements, whatever the length of a list."""
+
+from dataclasses import replace
+from decimal import Decimal
+
+import pytest
+
+from suyton.domain.authority import PROCESS, Role
+from suyton.domain.errors import Unrecordable
+from suyton.domain.nomination import nomination
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.round.requests import SubmitSelfScore
+from suyton.ports import Notice
+from tests.adapters.persistence import samples
+from tests.adapters.persistence.samples import NOW, officer
+from tests.support.statements import sent_to
+
+
+def count(database, write, *given):
+    with sent_to(database.engine) as sent:
+        write(*given)
+    return len(sent)
+
+
+def notices_to(*units):
+    return [Notice(f"k:{one}", Role.UNIT_OFFICER, one, "round:r", "code", NOW) for one in units]
+
+
+def told(database, unit):
+    return len(database.records.notices(officer(unit), NOW).items)
+
+
+def test_a_step_of_a_nomination_locks_reads_and_writes_state_entry_and_head(database):
+    record = database.register.record_nomination
+    proposed = samples.proposed()
+    assert count(database, record, proposed) == 7
+    placing = samples.act("placed", PROCESS)
+    placed = nomination.step(proposed.state, NominationAct.PLACE_ON_SLATE, placing)
+    assert count(database, record, placed) == 5
+    assert count(database, record, placed) == 3, "sent again, it only finds its receipt"
+
+
+def test_a_step_updates_only_the_columns_that_change(database):
+    case = samples.propose(database)
+    with sent_to(database.engine) as sent:
+        samples.send_back(database, case)
+    (update,) = (one for one in sent if one.startswith("UPDATE nominations"))
+    assert "stage=" in update
+    assert "unit_id=" not in update
+
+
+def test_a_step_of_a_round_takes_one_statement_for_all_its_notices(database):
+    record = database.register.record_round
+    opened = samples.opened_round()
+    record(opened)
+    first = samples.done(opened.state, SubmitSelfScore(officer("u0"), "u0", Decimal(90)), "first")
+    second = samples.done(first.state, SubmitSelfScore(officer("u1"), "u1", Decimal(90)), "second")
+    alone = count(database, record, first)
+    assert alone == 7
+    assert count(database, record, second, (), notices_to("u0", "u1", "u2")) == alone + 1
+    assert told(database, "u2") == 1
+
+
+@pytest.mark.parametrize("names", [1, 6])
+def test_convening_reserves_all_its_nominations_at_once(database, names):
+    stage = NominationStage.AWAITING_COUNCIL
+    items = tuple(samples.store(database, stage, f"u{number}") for number in range(names))
+    assert count(database, database.register.record_sitting, samples.convened(items)) == 12
+
+
+def test_an_act_and_its_notices_are_written_together_or_not_at_all(database):
+    step, (notice,) = samples.proposed(), notices_to("u0")
+    without_zone = replace(notice, at=NOW.replace(tzinfo=None))
+    with pytest.raises(Unrecordable):
+        database.register.record_nomination(step, [without_zone])
+    assert database.register.nomination(step.state.id) is None
+    broken = samples.dated(step, NOW.replace(tzinfo=None))
+    with pytest.raises(ValueError, match="has no zone"):
+        database.register.record_nomination(broken, [notice])
+    assert told(database, "u0") == 0
+    for _ in range(2):
+        database.register.record_nomination(step, [notice])
+    assert told(database, "u0") == 1

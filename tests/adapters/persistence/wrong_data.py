@@ -1,0 +1,161 @@
+"""Build awards in the database, and then the wrong data that earlier releases could write."""
+
+from collections.abc import Callable, Iterable
+from dataclasses import replace
+from datetime import datetime
+from typing import Any
+from uuid import uuid4
+
+from sqlalchemy.orm import Session
+
+from suyton.adapters.persistence.audit_log import NOBODY, append_entry, lock_chain
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.tables.cases import (
+    DecisionRow,
+    NominationRow,
+    RoundRow,
+    SittingRow,
+)
+from suyton.domain.audit import Entry
+from suyton.domain.authority import PROCESS, Actor, Role
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision import outcomes
+from suyton.domain.decision.decision import (
+    Decision,
+    DecisionKind,
+    recipients_of,
+    recipients_of_change,
+)
+from suyton.domain.decision.issue import add_prizes
+from suyton.domain.decision.requests import Draft, IssueOnPaper
+from suyton.domain.documents import DocumentReference
+from suyton.domain.nomination.bodies import Done, apply_body_act
+from suyton.domain.nomination.incidents import CancellationGround
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.notices import list_notice_facts
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.procedure import Act
+from suyton.domain.rules.terms import SubjectKind
+from suyton.ports import Notice
+from tests.adapters.persistence import samples
+from tests.adapters.persistence.samples import CLERK, NOW, STANDING
+from tests.factories.blanks import MERIT, pack_of
+from tests.fixtures.province import rule_packs
+
+TODAY = NOW.astimezone(HANOI).date()
+PERSON = "p-tam"
+ROWS = {
+    "nomination": NominationRow,
+    "round": RoundRow,
+    "sitting": SittingRow,
+    "decision": DecisionRow,
+}
+
+
+class Awards:
+    """Acts as the workflows do, without Temporal, and on paper."""
+
+    def __init__(self, database: Database) -> None:
+        self.database = database
+        self.rulebook = rule_packs().for_year(2023)
+        database.rulebooks.keep(rule_packs().packs(), samples.LONG_AGO)
+
+    def case(self, case_id: str) -> Nomination:
+        return self.database.records.nomination(case_id)
+
+    def propose(self, case_id: str = "n1", **fields: Any) -> Nomination:
+        """Store a person's nomination that awaits its decision."""
+        person = {"subject_id": PERSON, "subject_name": "Lý Đức Tân"}
+        fields = person | pack_of(self.rulebook) | {"award_id": MERIT, "id": case_id} | fields
+        stage = fields.pop("stage", NominationStage.AWAITING_DECISION)
+        return samples.store(self.database, stage, subject_kind=SubjectKind.INDIVIDUAL, **fields)
+
+    def grant(self, case_id: str = "n1", number: int = 7, **terms: Any) -> Decision:
+        case = self.propose(case_id)
+        blank = replace(samples.new_decision((), f"d-{number}"), award_id=MERIT)
+        priced = add_prizes(replace(blank, recipients=recipients_of([case])), self.rulebook, NOW)
+        return self.issue(priced, number, **terms)
+
+    def correct(self, grant: Decision, name: str, number: int = 8, **terms: Any) -> Decision:
+        names = {grant.standing[0].nomination_id: name}
+        return self.issue(self._change(grant, number, DecisionKind.CORRECT, names), number, **terms)
+
+    def cancel(self, grant: Decision, number: int = 9, **terms: Any) -> Decision:
+        draft = self._change(grant, number, DecisionKind.CANCEL, {})
+        draft = replace(draft, ground=CancellationGround.FALSE_DECLARATION)
+        return self.issue(draft, number, **terms)
+
+    def _change(
+        self, grant: Decision, number: int, kind: DecisionKind, names: dict[str, str]
+    ) -> Decision:
+        cases = [self.case(one.nomination_id) for one in grant.standing]
+        return replace(
+            samples.new_decision((), f"d-{number}"),
+            award_id=MERIT,
+            kind=kind,
+            recipients=recipients_of_change(grant, cases, names),
+            refers_to=grant.id,
+            refers_to_number=grant.number,
+            explanation="Sai",
+        )
+
+    def issue(self, blank: Decision, number: int, *, is_heard: bool = True) -> Decision:
+        draft = self._record(replace(blank, signer_role=Role.CHAIRMAN), Draft(STANDING))
+        self.signal(outcomes.when_placed(draft))
+        self.database.paper_entries.record_print(draft, NOW, shows_version=True)
+        scan = DocumentReference(
+            f"{number:064}", 1, "application/pdf", "scan.pdf", "paper_original"
+        )
+        issued = self._record(draft, IssueOnPaper(CLERK, number, TODAY, scan=scan))
+        if is_heard:
+            self.signal(outcomes.when_issued(issued))
+        return issued
+
+    def _record(self, decision: Decision, request: Draft | IssueOnPaper) -> Decision:
+        at = samples.later(minutes=int(decision.id.partition("-")[2]))
+        step = request.step(decision, Act(uuid4().hex, request.actor, at), self.rulebook)
+        return self.database.register.record_decision(step).decision
+
+    def signal(self, acts: Iterable[Done]) -> None:
+        for case_id, body in acts:
+            act = Act(body.key, PROCESS, samples.later(hours=1), body.reason)
+            step = apply_body_act(self.case(case_id), body, act, self.rulebook)
+            self.database.register.record_nomination(step)
+            if step.state.is_closed:
+                self.announce(step.state)
+
+    def announce(self, case: Nomination) -> None:
+        to, code = (Role.UNIT_OFFICER, case.unit_id), f"nomination_{case.stage}"
+        facts = list_notice_facts(case)
+        notice = Notice(uuid4().hex, *to, case.chain, code, case.stage_since, facts=facts)
+        self.database.register.tell(notice)
+
+    def write(
+        self,
+        chain: str,
+        change: Callable[[Session], object] = id,
+        *,
+        tag: str = "office:act:taken_back",
+        by: Actor = PROCESS,
+        at: datetime = samples.later(hours=2),
+        stages: tuple[str, str] = ("", ""),
+        **facts: str,
+    ) -> None:
+        """Change rows past every guard, with an audit entry, so that the log stays intact."""
+        with Session(self.database.engine) as session, session.begin():
+            head = lock_chain(session, chain)
+            change(session)
+            who = by.account_id, by.name, "process", ""
+            entry = Entry(chain, uuid4().hex, tag, at, *who, *stages, facts=facts)
+            append_entry(session, head, entry, NOBODY)
+
+    def rewrite(self, chain: str, entry: dict[str, Any] | None = None, **fields: Any) -> None:
+        """Change the state of a case alone: nothing else follows it."""
+        noun, _, case_id = chain.partition(":")
+        before = self.database.records.case(chain)
+        after = replace(before, revision=before.revision + 1, **fields)
+
+        def change(session: Session) -> None:
+            session.get_one(ROWS[noun], case_id).state = after
+
+        self.write(chain, change, stages=(before.stage, after.stage), **entry or {})

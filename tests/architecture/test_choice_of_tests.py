@@ -1,0 +1,43 @@
+"""Which tests `make try`, `make test` and `make proof` run."""
+
+import re
+
+from tests.support.quick_run import QUICK_SET, ROOT, choose_tests
+from tests.support.slow_tests import KEPT, SLOW, is_slow
+
+
+def test_try_adds_changed_tests_and_importers_and_ignores_similar_names():
+    changed = [
+        "suyton/adapters/ballot_encryption/key_folder.py",
+        "tests/api/test_routing.py",
+        "tests/api/test_deleted.py",
+        "api/routes/act_table.py",
+        "api/templates/unit/page.html",
+    ]
+    chosen = set(choose_tests(changed))
+    assert {
+        *QUICK_SET,
+        "tests/adapters/ballot_encryption/test_key_folder.py",
+        "tests/api/test_routing.py",
+    } <= chosen
+    assert not {"tests/api/test_deleted.py", "tests/domain/test_score_table.py"} & chosen
+    assert "tests/pages/test_yearly_tables.py" not in chosen
+
+
+def exists(entry):
+    path, _, test = entry.partition("::")
+    if not test or not (ROOT / path).exists():
+        return (ROOT / path).exists()
+    name = re.split(r"\[|::", test)[0]
+    return re.search(rf"^(async def |def |class )?{name}", (ROOT / path).read_text("utf-8"), re.M)
+
+
+def test_every_listed_test_exists():
+    gone = [entry for entry in (*QUICK_SET, *SLOW, *KEPT) if not exists(entry)]
+    assert not gone, "rename or remove these in tests/slow.toml or in QUICK_SET"
+
+
+def test_a_kept_test_is_an_exception_from_a_slow_entry():
+    assert [entry for entry in KEPT if not entry.startswith(SLOW) or is_slow(entry)] == []
+    assert is_slow("tests/workflows/test_paths.py::test_any")
+    assert not is_slow("tests/api/test_routing.py::test_any")

@@ -1,0 +1,101 @@
+"""The commands that list, repair and accept violations, and the nightly run that keeps them."""
+
+import re
+from dataclasses import replace
+
+import pytest
+from sqlalchemy import update
+
+from suyton.__main__ import run
+from suyton.adapters.persistence.tables.records import FactRow
+from suyton.domain.record.keeping import FactStanding
+from tests.adapters.persistence.wrong_data import PERSON, Awards
+from tests.fixtures.province import settle
+from tests.support.tampering import tamper
+
+
+@pytest.fixture
+def awards(sqlite_database):
+    settle(sqlite_database)
+    awards = Awards(sqlite_database)
+    awards.grant()
+    return awards
+
+
+@pytest.fixture
+def suyton(sqlite_url, tmp_path, monkeypatch, capsys):
+    monkeypatch.setenv("SUYTON_DATABASE_URL", sqlite_url)
+    monkeypatch.setenv("SUYTON_STORE_DIR", str(tmp_path))
+    # The scans of these decisions are in no store.
+    monkeypatch.setattr(
+        "suyton.adapters.persistence.audit_verification._examining", lambda _: lambda _: ""
+    )
+
+    def command(*words):
+        status, printed = run(list(words)), capsys.readouterr()
+        return status, printed.out, printed.err
+
+    return command
+
+
+def strike_honour(awards):
+    struck = update(FactRow).filter_by(id="h-n1").values(standing=FactStanding.STRUCK)
+    awards.write(f"subject:{PERSON}", lambda session: session.execute(struck))
+
+
+def change_print(awards, **changes):
+    (named,) = awards.database.records.decision("d-7").recipients
+    awards.rewrite("decision:d-7", recipients=(replace(named, **changes),))
+
+
+def test_violations_are_listed_apart_from_the_audit_log_and_repaired(awards, suyton):
+    assert suyton("verify", "invariants") == (0, "✓ All invariants hold.\n", "")
+    strike_honour(awards)
+    status, out, err = suyton("verify")
+    assert (status, out.count("\n")) == (0, 1)
+    assert "nomination:n1: one_source" in err
+    assert "Repair: run `suyton repair data`" in err
+    assert suyton("verify", "invariants") == (1, err, "")
+
+    status, out, _ = suyton("repair", "data")
+    assert (status, out.splitlines()[-1]) == (0, "Repaired: 1.")
+    assert suyton("repair", "data") == (0, "Repaired: 0.\n", "")
+    assert suyton("verify")[::2] == (0, "")
+
+
+def test_what_cannot_be_derived_is_listed_until_it_is_accepted(awards, suyton):
+    change_print(awards, merit="Khác")
+    status, out, _ = suyton("repair", "data")
+    assert status == 1
+    (code,) = re.findall(r"\[(\w+)\] decision:d-7: paper_matches_print", out)
+    assert suyton("repair", "accept", code, "--reason", " ")[0] == 2
+    assert suyton("repair", "accept", code, "--reason", "Đã đối chiếu bản gốc")[0] == 0
+    entry = awards.database.records.chain("province:bac-kan")[-1].entry
+    assert (entry.tag, entry.reason) == ("process:violation:accepted", "Đã đối chiếu bản gốc")
+    assert suyton("verify")[::2] == (0, "")
+
+    status, _, err = suyton("repair", "accept", code, "--reason", "Lần nữa")
+    assert (status, err.startswith("No violation has the code")) == (2, True)
+    change_print(awards, prize_vnd=1)
+    assert suyton("verify", "invariants")[0] == 1
+
+
+def test_nothing_is_repaired_where_the_audit_log_is_not_intact(awards, suyton):
+    tamper(awards.database, "UPDATE facts SET standing = 'struck' WHERE id = 'h-n1'")
+    status, out, _ = suyton("repair", "data")
+    assert status == 1
+    assert f"The audit log of subject:{PERSON} is not intact" in out
+
+
+def test_a_repair_is_not_mistaken_for_a_dry_run(awards, suyton):
+    strike_honour(awards)
+    assert suyton("repair", "--only-look", "data")[0] == 2
+    assert suyton("verify", "invariants")[0] == 1
+
+
+def test_the_nightly_run_keeps_violations_apart_from_broken_chains(awards):
+    strike_honour(awards)
+    found = awards.database.verifications.verify("tonight")
+    assert (found.broken, found.violated) == (0, 1)
+    assert [one.subject for one in found.violations] == ["nomination:n1"]
+    assert awards.database.verifications.latest() == (found,)

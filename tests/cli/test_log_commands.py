@@ -1,0 +1,72 @@
+"""``suyton log-key``, ``witness``, ``verify --checkpoint`` and ``verify paper``, as auditors use them."""
+
+import shutil
+
+from suyton.__main__ import run
+from suyton.adapters.persistence.database import Database
+from suyton.transparency.configured import read_key
+from suyton.transparency.witnesses import LogKeys
+from tests.adapters.documents.signing.desk import DATED, FIELDS, NUMBER_GIVEN, OFFICE, Desk
+from tests.adapters.persistence import samples
+from tests.adapters.persistence.test_transparency_log import EDITED
+from tests.factories.registers import LOG_KEYS
+from tests.support.tampering import seal_anew, tamper
+
+LOG = str(LOG_KEYS.own.verifier)
+
+
+def test_a_key_is_made_once_and_says_what_others_need(tmp_path, capsys):
+    file = tmp_path / "log.key"
+    assert run(["log-key", str(file), "thidua.example.vn/log"]) == 0
+    key = read_key(file)
+    assert str(key.verifier) in capsys.readouterr().out
+    assert file.stat().st_mode & 0o077 == 0
+    assert run(["log-key", str(file), "thidua.example.vn/log"]) == 2
+    assert read_key(file) == key
+    assert run(["log-key", str(tmp_path / "other"), "two words"]) == 2
+
+
+def test_a_witness_is_begun_with_a_name_and_goes_on_without(tmp_path, capsys):
+    file = str(tmp_path / "seen.json")
+    assert run(["witness", file]) == 2
+    assert run(["witness", file, "--name", "noivu.example.vn", "--follow", LOG]) == 0
+    told = capsys.readouterr().out
+    assert run(["witness", file]) == 0
+    assert capsys.readouterr().out == told
+    assert run(["witness", file, "--look", "http://127.0.0.1:1/log"]) == 2
+
+
+def test_a_kept_checkpoint_tells_a_book_that_was_sealed_anew(
+    tmp_path, sqlite_template, monkeypatch, capsys
+):
+    monkeypatch.delenv("SUYTON_DATABASE_URL", raising=False)
+    shutil.copyfile(sqlite_template, tmp_path / "suyton.db")
+    kept, asked = tmp_path / "kept", ["verify", "--var", str(tmp_path), "--checkpoint"]
+    url = f"sqlite:///{tmp_path}/suyton.db"
+    with Database.connect(url, log_keys=LogKeys(LOG_KEYS.own)) as database:
+        for year in (2023, 2024):
+            database.register.record_round(samples.opened_round(year))
+        kept.write_text(str(database.log.checkpoint()), "utf-8")
+        assert run([*asked, str(kept)]) == 0
+        tamper(database, EDITED)
+        seal_anew(database)
+    (tmp_path / "book-sum").unlink()
+    assert run(["verify", "--var", str(tmp_path)]) == 0
+    assert run([*asked, str(kept)]) == 1
+    assert "✗ log, entry 2: the book is no more what it was at 2 entries" in capsys.readouterr().out
+    kept.write_text("something else", "utf-8")
+    assert run([*asked, str(kept)]) == 2
+
+
+def test_a_paper_without_its_own_proof_proves_nothing(tmp_path, capsys):
+    desk, file = Desk(tmp_path), tmp_path / "paper.pdf"
+    asked = ["verify", "paper", str(file), "--log", LOG, "--lang", "en"]
+    file.write_bytes(desk.sealed)
+    assert run(asked) == 1
+    foreign = "c2sp.org/tlog-proof@v1\nindex 0\n\nx\n1\n\n— x x\n"
+    file.write_bytes(desk.signed_by(OFFICE, FIELDS.fill(desk.signed, NUMBER_GIVEN, DATED, foreign)))
+    assert run(asked) == 1
+    assert "is not valid" in capsys.readouterr().out
+    file.write_bytes(b"no PDF")
+    assert run(asked) == 2
+    assert run([*asked[:4], "no key"]) == 2

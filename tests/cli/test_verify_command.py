@@ -1,0 +1,57 @@
+"""``suyton verify``: what it says of the book, and what it remembers from one time to the next."""
+
+import shutil
+from pathlib import Path
+
+import pytest
+
+from suyton.__main__ import run
+from suyton.adapters.persistence.database import Database
+from tests.adapters.persistence import samples
+from tests.support.tampering import tamper
+
+
+@pytest.fixture
+def home(tmp_path: Path, sqlite_template: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """The folder of an embedded service, with one case in its register."""
+    monkeypatch.delenv("SUYTON_DATABASE_URL", raising=False)
+    shutil.copyfile(sqlite_template, tmp_path / "suyton.db")
+    open_round(tmp_path, 2023)
+    return tmp_path
+
+
+def open_round(home: Path, year: int) -> None:
+    with Database.connect(f"sqlite:///{home}/suyton.db") as database:
+        database.register.record_round(samples.opened_round(year))
+
+
+def test_a_whole_book_is_told_with_what_it_comes_to(home, capsys):
+    assert run(["verify", "--var", str(home)]) == 0
+    kept = (home / "book-sum").read_text().strip()
+    assert capsys.readouterr().out == f"✓ All 1 chains hold. Sum of the audit log: {kept}\n"
+
+
+def test_an_old_copy_of_the_register_is_told_until_somebody_looks_into_it(home, capsys):
+    shutil.copyfile(home / "suyton.db", home / "old")
+    open_round(home, 2024)
+    assert run(["verify", "--var", str(home)]) == 0
+    shutil.copyfile(home / "old", home / "suyton.db")
+    for _ in range(2):
+        assert run(["verify", "--var", str(home)]) == 1
+    assert "and was put back or written anew" in capsys.readouterr().out
+
+
+def test_what_does_not_hold_is_named(home, capsys):
+    with Database.connect(f"sqlite:///{home}/suyton.db") as database:
+        tamper(database, "UPDATE rounds SET year = 2022")
+    assert run(["verify", "--var", str(home)]) == 1
+    assert capsys.readouterr().out.splitlines() == [
+        "✗ round:2023.vhxh, entry 1: its subject's year is not what the state says",
+        "1 faults in 1 chains.",
+    ]
+
+
+def test_documents_must_be_there_to_be_looked_at(home, monkeypatch, capsys):
+    monkeypatch.setenv("SUYTON_DATABASE_URL", f"sqlite:///{home}/suyton.db")
+    assert run(["verify"]) == 2
+    assert "SUYTON_STORE_DIR is missing" in capsys.readouterr().err

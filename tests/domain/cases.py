@@ -1,0 +1,283 @@
+"""People, rules and cases for the domain's tests; each function gives one whole, valid thing."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import UTC, date, datetime, timedelta
+from decimal import Decimal
+
+from suyton.domain.authority import Actor, Appointment, Assignment, Role
+from suyton.domain.ballot.ballot import (
+    AwardBallotRule,
+    Ballot,
+    Candidate,
+    Choice,
+    Ranking,
+    Tally,
+    Voter,
+    count,
+)
+from suyton.domain.decision.certificates import BoundCertificate, Certificate
+from suyton.domain.decision.decision import Decision, DecisionStage, Recipient
+from suyton.domain.documents import DocumentReference
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.procedure import Act, CaseT, Step
+from suyton.domain.record.keeping import Subject
+from suyton.domain.request import Request
+from suyton.domain.round.bloc_round import BlocRound, RoundStage
+from suyton.domain.round.score_table import ScoreLine
+from suyton.domain.rules.rulebook import AwardRule, BallotRule, CandidateRule, Rulebook
+from suyton.domain.rules.terms import Citation, Limit, Ratio, SubjectKind, TieRule
+from suyton.domain.sitting.state import Sitting, SittingStage
+from suyton.domain.units.organisation import BlocYear, Council, Seat
+from tests.factories.blanks import (
+    FLAG,
+    MERIT,
+    blank_decision,
+    blank_nomination,
+    blank_round,
+    blank_sitting,
+)
+from tests.support.acting import act_of
+
+NOW = datetime(2023, 12, 27, 7, 0, tzinfo=UTC)
+"""14:00 in Hanoi on the afternoon of the conference."""
+
+HOUR = timedelta(hours=1)
+DAY = timedelta(days=1)
+PROVINCE, BODY, COUNCIL, BLOC = "bac-kan", "so-noi-vu", "hoi-dong-tdkt", "vhxh"
+LEADER_UNIT, DEPUTY_UNIT, UNIT, OTHER_UNIT = (
+    "so-giao-duc",
+    "so-khoa-hoc",
+    "ban-dan-toc",
+    "so-y-te",
+)
+AGENCY = "cong-an-tinh"
+UNITS = (LEADER_UNIT, DEPUTY_UNIT, UNIT, OTHER_UNIT)
+SCOPE_OF = {
+    Role.UNIT_OFFICER: UNIT,
+    Role.BLOC_LEADER: f"{BLOC}/2023",
+    Role.BLOC_DEPUTY: f"{BLOC}/2023",
+    Role.STANDING_OFFICER: BODY,
+    Role.AGENCY_OFFICER: AGENCY,
+    Role.COUNCIL_SECRETARY: COUNCIL,
+    Role.COUNCIL_MEMBER: COUNCIL,
+    Role.CHAIRMAN: PROVINCE,
+    Role.VICE_CHAIRMAN: PROVINCE,
+    Role.RECORDS_CLERK: PROVINCE,
+    Role.AUDITOR: PROVINCE,
+    Role.ADMINISTRATOR: PROVINCE,
+}
+"""Where each role is held in these cases."""
+
+PACK = {"pack_id": "test-pack", "pack_sha256": "0" * 64, "pack_reason": "the test says so"}
+SOURCE = Citation("made for a test", confirmed=False)
+
+
+def someone(
+    role: Role,
+    scope_id: str = "",
+    *,
+    account_id: str = "",
+    since: datetime = NOW - 30 * DAY,
+    until: datetime | None = None,
+) -> Actor:
+    """An account that holds one role, at its usual scope unless another is given."""
+    scope = scope_id or SCOPE_OF[role]
+    return Actor(
+        account_id or f"{role.value}@{scope}",
+        f"Holder of {role.value}",
+        (Appointment(role, scope, since, until),),
+    )
+
+
+def act(actor: Actor, reason: str = "", at: datetime = NOW, key: str = "k1") -> Act:
+    return Act(key, actor, at, reason)
+
+
+def done(
+    case: CaseT, request: Request[CaseT], rules: Rulebook | None = None, at: datetime = NOW
+) -> Step[CaseT]:
+    """What a person's request comes to."""
+    return request.step(case, act_of(request, at), rules or rulebook())
+
+
+def paper(kind: str, digit: str = "a") -> DocumentReference:
+    return DocumentReference(digit * 64, 10, "application/pdf", f"{kind}.pdf", kind)
+
+
+def ballot_rule(
+    threshold: Ratio = Ratio(1, 2),
+    quorum: Ratio = Ratio(2, 3),
+    quota: int | None = None,
+    tie: TieRule = TieRule.RANKING,
+) -> BallotRule:
+    return BallotRule(threshold, quorum, secret=True, quota=quota, citation=SOURCE, tie=tie)
+
+
+def award_rule(
+    award_id: str = FLAG,
+    candidates: CandidateRule = CandidateRule.ANY_MEMBER,
+    bloc: BallotRule | None = None,
+    council: BallotRule | None = None,
+) -> AwardRule:
+    return AwardRule(
+        award_id,
+        award_id,
+        award_id,
+        candidates,
+        ("submission_letter", "achievement_report"),
+        bloc or ballot_rule(),
+        council or ballot_rule(),
+        "chairman",
+        SOURCE,
+    )
+
+
+def rulebook(*awards: AwardRule, days_off: tuple[date, ...] = ()) -> Rulebook:
+    limit = Limit(20, SOURCE)
+    return Rulebook(
+        pack_id="test-pack",
+        pack_sha256="0" * 64,
+        chosen_because="the test says so",
+        awards=awards or (award_rule(FLAG, CandidateRule.TOP_SCORER), award_rule(MERIT)),
+        score_maximum=Limit(100, SOURCE),
+        appraisal_limit_working_days=limit,
+        supplement_limit_working_days=limit,
+        signing_limit_working_days=limit,
+        reminder_before_working_days=limit,
+        days_off=days_off,
+    )
+
+
+def nomination(stage: NominationStage = NominationStage.NEW) -> Nomination:
+    blank = blank_nomination(f"2023.{BLOC}", UNIT, FLAG, NOW - DAY, unit_name="Ban Dân tộc", **PACK)
+    returned_from = NominationStage.IN_BLOC if stage is NominationStage.RETURNED else None
+    return replace(blank, stage=stage, council_id=COUNCIL, returned_from=returned_from)
+
+
+def proposed() -> tuple[Nomination, ...]:
+    """One that lies before the bloc and may stand whatever its score."""
+    return (replace(nomination(NominationStage.IN_BLOC), award_id=MERIT),)
+
+
+def line(unit_id: str, self_score: str = "", cross: str = "", final: str = "") -> ScoreLine:
+    def number(text: str) -> Decimal | None:
+        return Decimal(text) if text else None
+
+    return ScoreLine(
+        unit_id,
+        f"Unit {unit_id}",
+        self_score=number(self_score),
+        cross_score=number(cross),
+        final_score=number(final),
+    )
+
+
+def bloc_round(stage: RoundStage = RoundStage.NEW, scores: tuple[ScoreLine, ...] = ()) -> BlocRound:
+    year = BlocYear(BLOC, 2023, LEADER_UNIT, DEPUTY_UNIT, UNITS)
+    blank = blank_round(year, NOW - DAY, bloc_name="Culture and Society", **PACK)
+    scores = scores or tuple(map(line, UNITS))
+    return replace(blank, stage=stage, scores=scores, scores_due_at=NOW + 5 * DAY)
+
+
+def candidate(name: str = UNIT, award_id: str = FLAG) -> Candidate:
+    return Candidate(f"n.{name}.{award_id}", name, f"Unit {name}", award_id)
+
+
+def ballot(
+    slate: tuple[Candidate, ...],
+    *,
+    electorate: int,
+    rules: dict[str, BallotRule] | None = None,
+    voter_role: Role = Role.UNIT_OFFICER,
+    roll: tuple[Voter, ...] = (),
+) -> Ballot:
+    chosen = rules or {item.award_id: ballot_rule() for item in slate}
+    return Ballot(
+        id=f"2023.{BLOC}.b1",
+        owner=f"round:2023.{BLOC}",
+        workflow_id=f"round:2023.{BLOC}",
+        slate=slate,
+        rules=tuple(AwardBallotRule(award, rule) for award, rule in chosen.items()),
+        voter_role=voter_role,
+        roll=roll or tuple(Voter(unit, unit) for unit in UNITS),
+        electorate=electorate,
+        opens_at=NOW,
+        closes_at=NOW + DAY,
+        secret=True,
+    )
+
+
+def tally_of(box: Ballot, cast: int, votes: Sequence[int], ranking: Ranking = ()) -> Tally:
+    """The count of so many papers: of them this many say yes to each candidate, the others no."""
+    papers = [
+        {
+            one.nomination_id: Choice.YES if voter < yes else Choice.NO
+            for one, yes in zip(box.slate, votes, strict=True)
+        }
+        for voter in range(cast)
+    ]
+    return count(box, papers, ranking)
+
+
+def member(number: int) -> Actor:
+    return someone(Role.COUNCIL_MEMBER, account_id=f"uy-vien-{number:02}")
+
+
+def sitting(stage: SittingStage = SittingStage.NEW, seats: int = 15) -> Sitting:
+    held = tuple(Seat(f"uy-vien-{n:02}", f"Member {n}", "member") for n in range(1, seats + 1))
+    return blank_sitting(
+        "s-1",
+        Council(COUNCIL, "Emulation Council", PROVINCE, "1/QĐ", held),
+        NOW - DAY,
+        agenda=(candidate(), candidate("so-y-te", MERIT)),
+        stage=stage,
+        meets_at=NOW + DAY,
+        pack_id="test-pack",
+        closes_at=NOW + 2 * DAY if stage is SittingStage.VOTING else None,
+    )
+
+
+def decision(
+    stage: DecisionStage = DecisionStage.NEW, signer: Role = Role.VICE_CHAIRMAN
+) -> Decision:
+    return blank_decision(
+        "d-1",
+        FLAG,
+        "Flag 2023",
+        NOW - DAY,
+        recipients=(Recipient("n1", UNIT, "Ban Dân tộc"), Recipient("n2", OTHER_UNIT, "Sở Y tế")),
+        signer_id=f"{signer.value}@{PROVINCE}",
+        signer_name="The signer",
+        stage=stage,
+        signer_role=signer,
+    )
+
+
+def assignment(
+    signer_id: str = f"{Role.VICE_CHAIRMAN.value}@{PROVINCE}",
+    province_id: str = PROVINCE,
+    since: datetime = NOW - DAY,
+    until: datetime | None = NOW + DAY,
+) -> Assignment:
+    return Assignment(
+        "a-1", province_id, f"{Role.CHAIRMAN.value}@{PROVINCE}", signer_id, since, until
+    )
+
+
+def certificate(digit: str = "c") -> Certificate:
+    return Certificate(
+        digit * 64, "CN=Lê Thị Hạnh", "CN=An authority", "01", NOW - DAY, NOW + 365 * DAY
+    )
+
+
+def bound_certificate(holder: str = f"{Role.VICE_CHAIRMAN.value}@{PROVINCE}") -> BoundCertificate:
+    return BoundCertificate(holder, PROVINCE, certificate(), NOW - DAY)
+
+
+def subject() -> Subject:
+    """The unit's own record."""
+    return Subject(
+        UNIT, SubjectKind.COLLECTIVE, "Ban Dân tộc", UNIT, SCOPE_OF[Role.STANDING_OFFICER]
+    )

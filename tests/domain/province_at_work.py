@@ -1,0 +1,589 @@
+"""Two cases, with the bloc, the sittings and the decisions they meet, played by the domain alone.
+
+What the workflows tell one another lies in ``words`` until it is heard, in its order, as signals do.
+"""
+
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, field, replace
+from datetime import date, datetime
+from typing import TypeVar
+
+from suyton.domain.authority import PROCESS, Actor, Appointment, Role
+from suyton.domain.ballot.ballot import Ballot, Choice, Tally, count
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision import citing, issue, prints
+from suyton.domain.decision import decision as drafting
+from suyton.domain.decision import outcomes as of_decision
+from suyton.domain.decision.annulment import check_annullable
+from suyton.domain.decision.decision import (
+    SIGNED,
+    CorrectedDetails,
+    Decision,
+    DecisionKind,
+    DecisionStage,
+    recipients_of,
+)
+from suyton.domain.decision.requests import (
+    AnnulEntry,
+    CorrectEntry,
+    DeclineAnnulment,
+    Draft,
+    DrawnPaper,
+    Issue,
+    IssueOnPaper,
+    NamedCases,
+    Number,
+    Prepare,
+    PublishDecision,
+    ReleaseNumber,
+    RequestAnnulment,
+    SendBack,
+    Sign,
+    StrikeRecipient,
+    UnpublishDecision,
+    check_named,
+)
+from suyton.domain.errors import AlreadySigned, DomainError, NominationNotReady
+from suyton.domain.nomination import requests as on_case
+from suyton.domain.nomination.bodies import (
+    LISTED,
+    PLACING,
+    BodyAct,
+    Done,
+    apply_body_act,
+    check_may_be_listed,
+    is_released,
+    note_silence,
+)
+from suyton.domain.nomination.incidents import (
+    AgencyAnswer,
+    CancellationGround,
+    HoldCause,
+    HoldConclusion,
+)
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.tasks import awaited_tasks as case_tasks
+from suyton.domain.procedure import Act, CaseT, Step
+from suyton.domain.request import Request
+from suyton.domain.round import ballot as round_ballot
+from suyton.domain.round import bloc_round
+from suyton.domain.round import outcomes as of_round
+from suyton.domain.round.bloc_round import RoundStage
+from suyton.domain.round.requests import OpenBallot, ReportRound
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.terms import Station
+from suyton.domain.sitting import ballot as sitting_ballot
+from suyton.domain.sitting import outcomes as of_sitting
+from suyton.domain.sitting import sitting as council
+from suyton.domain.sitting.requests import Cancel, Convene, Postpone, RecordPresence, SetAsideItem
+from suyton.domain.sitting.state import Sitting, SittingStage
+from suyton.domain.task import Task
+from tests.domain import cases as samples
+from tests.domain.cases import AGENCY, DAY, HOUR, NOW, paper, rulebook, someone
+
+S = NominationStage
+AnyList = TypeVar("AnyList", Sitting, Decision)
+DOSSIER = (paper("submission_letter"), paper("achievement_report", "b"))
+OFFICE, SECRETARY = someone(Role.STANDING_OFFICER), someone(Role.COUNCIL_SECRETARY)
+LEADER, SIGNER = someone(Role.BLOC_LEADER), someone(Role.VICE_CHAIRMAN)
+CLERK = someone(Role.RECORDS_CLERK)
+
+
+def holder(task: Task) -> Actor:
+    """Whoever the task waits for."""
+    held = (Appointment(task.role, task.scope_id, NOW - 900 * DAY),)
+    return Actor(task.account_id or f"{task.role}@{task.scope_id}", "Người được giao", held)
+
+
+@dataclass
+class ProvinceAtWork:
+    """The cases by their ids, and the lists that are or were over them."""
+
+    cases: dict[str, Nomination]
+    rules: Rulebook = field(default_factory=rulebook)
+    now: datetime = NOW
+    round: bloc_round.BlocRound = field(
+        default_factory=lambda: samples.bloc_round(RoundStage.ADOPTED)
+    )
+    sittings: dict[str, Sitting] = field(default_factory=dict)
+    decisions: dict[str, Decision] = field(default_factory=dict)
+    taken: dict[tuple[str, str], str] = field(default_factory=dict)
+    """The sitting or decision that has taken a case, by its noun and the case; see the register."""
+    steps: tuple[Step[Nomination], ...] = ()
+    """Every act on a case, with the state after it."""
+    before: dict[str, Nomination] = field(default_factory=dict)
+    """Each case as it was before the last act of a person on it."""
+    printed: dict[str, prints.Print] = field(default_factory=dict)
+    """The last print of each draft."""
+    words: tuple[tuple[str, BodyAct], ...] = ()
+    acts: int = 0
+
+    def copy(self) -> "ProvinceAtWork":
+        """The same, to be played on by itself: all that it holds is frozen."""
+        return replace(
+            self,
+            cases=dict(self.cases),
+            before=dict(self.before),
+            sittings=dict(self.sittings),
+            decisions=dict(self.decisions),
+            taken=dict(self.taken),
+            printed=dict(self.printed),
+        )
+
+    def act(self, actor: Actor, reason: str = "") -> Act:
+        self.acts += 1
+        self.now += HOUR
+        return Act(f"k{self.acts}", actor, self.now, reason)
+
+    def by(self, request: Request[CaseT]) -> Act:
+        return replace(self.act(request.actor, request.reason_given), attachments=request.attached)
+
+    # --- what is kept of them, as the register does ----------------------------------------------
+
+    def _keep(self, step: Step[Nomination]) -> None:
+        after = step.state
+        if after.is_closed and not self.cases[after.id].decision_id:
+            citing.check_restorable(after, self.decisions.values())
+        self.steps += (step,)
+        before = self.cases[after.id].stage
+        self.cases[after.id] = after
+        for noun in LISTED:
+            if is_released(noun, before, after):
+                self.taken.pop((noun, after.id), None)
+
+    def _call(self, after: Sitting) -> Sitting:
+        self.sittings[after.id] = after
+        return self._let_go(after)
+
+    def _lay(self, after: Decision) -> Decision:
+        self.decisions[after.id] = after
+        return self._let_go(after)
+
+    def _take(self, noun: str, chain: str, listed: Iterable[Nomination]) -> None:
+        for one in listed:
+            check_may_be_listed(one, noun)
+            if self.taken.setdefault((noun, one.id), chain) != chain:
+                raise NominationNotReady(nomination=one.id, stage=one.stage, wanted=chain)
+
+    def _let_go(self, after: AnyList) -> AnyList:
+        """A list that is over keeps only whoever has yet to hear of it."""
+        heard = {
+            (noun, name)
+            for (noun, name), chain in self.taken.items()
+            if after.is_closed
+            and chain == after.chain
+            and self.cases[name].stage is not LISTED[noun][0]
+        }
+        self.taken = {key: chain for key, chain in self.taken.items() if key not in heard}
+        return after
+
+    # --- the cases -------------------------------------------------------------------------------
+
+    def on(self, case_id: str, request: on_case.OnNomination) -> None:
+        """What a person does to a case; one that lies in a draft is struck from it first."""
+        case = self.cases[case_id]
+        if isinstance(request, on_case.Propose) and case.round_id:
+            bloc_round.check_may_propose(self.round, case.unit_id)
+        if isinstance(request, on_case.Withdraw | on_case.OpenHold):
+            request.permit(case, self.now)
+            if case.stage is S.IN_SIGNING:
+                self._strike(case.decision_id, case_id, request.reason_given)
+        if isinstance(request, on_case.TakeBack):
+            request = replace(request, before=self.before[case_id])
+        left = self.cases[case_id]
+        self._keep(request.step(case, self.by(request), self.rules))
+        self.before[case_id] = left
+        if isinstance(request, on_case.Withdraw):
+            self._leave(case.sitting_id, case_id)
+
+    def _strike(self, decision_id: str, case_id: str, reason: str) -> None:
+        laid = self.decisions[decision_id]
+        if laid.stage in SIGNED:
+            raise AlreadySigned(nomination=case_id)
+        self._lay(drafting.strike_nomination(laid, case_id, self.act(PROCESS, reason)).state)
+
+    def _is_laid(self, decision_id: str) -> bool:
+        return self.decisions[decision_id].stage is DecisionStage.IN_SIGNING
+
+    def _leave(self, sitting_id: str, case_id: str) -> None:
+        called = self.sittings.get(sitting_id)
+        if called is not None and called.stage is SittingStage.CONVENED:
+            act = self.act(PROCESS, "Không còn")
+            self._call(council.take_off_agenda(called, case_id, act).state)
+
+    def note_silence(self, case_id: str) -> None:
+        """The time of the agencies asked is over."""
+        for asked in self.cases[case_id].consultations:
+            case = self.cases[case_id]
+            if asked.answer is AgencyAnswer.PENDING and not case.is_closed:
+                self._keep(note_silence(case, asked.id, self.rules, self.act(PROCESS, "–")))
+
+    def has_waited(self) -> None:
+        """All time-limits are over, whoever has answered or voted."""
+        for case_id in self.cases:
+            self.note_silence(case_id)
+        if self.round.stage is RoundStage.BALLOTING:
+            self.count_bloc()
+
+    def tell(self, words: Iterable[Done]) -> None:
+        self.words += tuple(words)
+
+    def hear(self) -> None:
+        """The oldest word reaches its case; one that comes too late is answered."""
+        (case_id, body), *rest = self.words
+        self.words = tuple(rest)
+        act = self.act(PROCESS, body.reason)
+        try:
+            self._keep(apply_body_act(self.cases[case_id], body, act, self.rules))
+        except DomainError:
+            if body.act in PLACING:
+                noun, _, list_id = body.source.partition(":")
+                if noun == "sitting":
+                    self._leave(list_id, case_id)
+                elif noun == "decision" and self._is_laid(list_id):
+                    self._strike(list_id, case_id, "Không còn")
+
+    def hear_all(self) -> None:
+        while self.words:
+            self.hear()
+
+    def those_at(self, stage: NominationStage) -> tuple[Nomination, ...]:
+        return tuple(one for one in self.cases.values() if one.stage is stage)
+
+    # --- the bloc --------------------------------------------------------------------------------
+
+    def _round(self, request: Request[bloc_round.BlocRound]) -> None:
+        self.round = request.step(self.round, self.by(request), self.rules).state
+
+    def open_ballot(self) -> None:
+        named = tuple(one for one in self.cases.values() if one.round_id)
+        self._round(OpenBallot(LEADER, self.now + 2 * DAY, nominations=named))
+        self.tell(of_round.when_placed(self.round, named))
+
+    def count_bloc(self, said: Choice = Choice.YES, papers: int = 4) -> None:
+        self.hear_all()  # a ballot lasts longer than a word is on its way
+        box = round_ballot.ballot(self.round, self.rules)
+        slate = tuple(
+            one for one in box.slate if self.cases[one.nomination_id].stage is S.IN_BALLOT
+        )
+        tally = _of(replace(box, slate=slate), said, papers)
+        self.round = bloc_round.enter_count(
+            self.round, tally, self.act(PROCESS, "Đã kiểm phiếu")
+        ).state
+        self.tell(of_round.when_counted(self.round, self.round.tally or tally))
+
+    def report(self) -> None:
+        self.hear_all()
+        self._round(ReportRound(LEADER, remark="Không có đề nghị nào khác"))
+        named = tuple(one for one in self.cases.values() if one.round_id)
+        self.tell(of_round.when_reported(self.round, named))
+
+    # --- the council -----------------------------------------------------------------------------
+
+    def convene(self) -> None:
+        """Over all that await the council and may be listed."""
+        listed = self.those_at(S.AWAITING_COUNCIL)
+        body = (listed[0].review_body if listed else None) or Station.COUNCIL
+        new = replace(
+            samples.sitting(),
+            id=f"s-{len(self.sittings)}",
+            agenda=tuple(map(drafting.candidate, listed)),
+            body=body,
+            meets_at=self.now + DAY,
+        )
+        self._take("sitting", new.chain, listed)
+        self.tell(of_sitting.when_placed(self._sit(new, Convene(SECRETARY, listed))))
+
+    def _sit(self, called: Sitting, request: Request[Sitting]) -> Sitting:
+        after = request.step(called, self.by(request), self.rules).state
+        return self._call(after)
+
+    def set_aside(self, called: Sitting, request: SetAsideItem) -> None:
+        after = self._sit(called, request)
+        self.tell(of_sitting.when_set_aside(after, after.set_aside[-1:]))
+
+    def postpone(self, called: Sitting) -> None:
+        after = self._sit(called, Postpone(SECRETARY, self.now + 3 * DAY, "Trùng lịch"))
+        self.tell(of_sitting.when_put_off(after, "Trùng lịch"))
+
+    def call_off(self, called: Sitting) -> None:
+        after = self._sit(called, Cancel(SECRETARY, "Không họp nữa"))
+        self.tell(of_sitting.when_cancelled(after, "Không họp nữa"))
+
+    def meet(self, called: Sitting, said: Choice = Choice.YES) -> None:
+        """On its day all are there, vote and are counted."""
+        self.hear_all()
+        called, self.now = self.sittings[called.id], max(self.now, called.meets_at)
+        there = tuple(seat.account_id for seat in called.seats)
+        held = self._sit(called, RecordPresence(SECRETARY, there, self.now + DAY))
+        box = sitting_ballot.ballot(held, self.rules)
+        slate = tuple(
+            one for one in box.slate if self.cases[one.nomination_id].sitting_id == held.id
+        )
+        tally = _of(replace(box, slate=slate), said, len(there))
+        self._call(council.conclude_sitting(held, tally, self.act(PROCESS)).state)
+        self.tell(of_sitting.when_counted(held, tally))
+
+    # --- the decision ----------------------------------------------------------------------------
+
+    def draft(self) -> None:
+        listed = self.those_at(S.AWAITING_DECISION)
+        new = replace(
+            samples.decision(), id=f"d-{len(self.decisions)}", recipients=recipients_of(listed)
+        )
+        if listed:
+            kind, award = drafting.destination(listed), listed[0].award_id
+            new = replace(new, kind=kind, award_id=award)
+        self._take("decision", new.chain, listed)
+        self.tell(
+            of_decision.when_placed(self._decide(new, Draft(OFFICE, named=NamedCases(listed))))
+        )
+
+    def draft_change(self, grant: Decision, kind: DecisionKind = DecisionKind.CORRECT) -> None:
+        """Draft a correction or a cancellation for everyone whom a decision names."""
+        listed = [self.cases[one.nomination_id] for one in grant.standing]
+        names = {one.id: f"Tên {self.acts}" for one in listed if kind is DecisionKind.CORRECT}
+        posts = {name: CorrectedDetails(post=f"Chức vụ {self.acts}") for name in names}
+        new = replace(
+            samples.decision(),
+            id=f"d-{len(self.decisions)}",
+            award_id=grant.award_id,
+            recipients=drafting.recipients_of_change(grant, listed, names, posts),
+            kind=kind,
+            refers_to=grant.id,
+            explanation="Theo kết luận",
+            ground=CancellationGround.LATER_FINDING,
+        )
+        self._decide(self._as_rendered(new), Draft(OFFICE, named=self._named_by(new)))
+        self._check_change(self.decisions[new.id])
+
+    def changes_of(self, grant_id: str) -> list[Decision]:
+        return [one for one in self.decisions.values() if one.refers_to == grant_id]
+
+    def _as_rendered(self, draft: Decision) -> Decision:
+        grant = self.decisions.get(draft.refers_to)
+        return citing.follow_grant(draft, grant, self.changes_of(grant.id)) if grant else draft
+
+    def _check_change(self, change: Decision) -> None:
+        """Check a correction or cancellation as its workflow and the register do."""
+        if change.refers_to:
+            named, changes = self._named_by(change), self.changes_of(change.refers_to)
+            if change.stage is DecisionStage.IN_SIGNING:
+                check_named(change, named)
+            citing.check_changeable(change, changes, named.nominations)
+            citing.check_follows_grant(change, named.referred, changes)
+
+    def _named_by(self, decision: Decision) -> NamedCases:
+        listed = tuple(self.cases[one.nomination_id] for one in decision.standing)
+        return NamedCases(listed, self.decisions.get(decision.refers_to))
+
+    def _decide(self, laid: Decision, request: Request[Decision]) -> Decision:
+        after = request.step(laid, self.by(request), self.rules).state
+        return self._lay(after)
+
+    def leave_out(self, laid: Decision, case_id: str) -> None:
+        after = self._decide(laid, StrikeRecipient(SIGNER, case_id, "Chờ xác minh"))
+        self.tell(of_decision.when_struck(after))
+
+    def send_back(self, laid: Decision) -> None:
+        self.tell(of_decision.when_sent_back(self._decide(laid, SendBack(SIGNER, "Sai tên"))))
+
+    def sign(self, laid: Decision) -> None:
+        self.hear_all()  # as the workflow waits until every name lies in the draft
+        laid, for_him = self._as_rendered(self.decisions[laid.id]), samples.assignment(until=None)
+        self._check_change(laid)
+        drawn = DrawnPaper(
+            issue.signing_capacity(laid, for_him, self.act(SIGNER)),
+            laid.recipients,
+            paper("decision"),
+        )
+        laid = self._decide(laid, Prepare(SIGNER, drawn))
+        self._decide(laid, Sign(SIGNER, paper("decision"), for_him, is_looked_up=True))
+
+    def issue(self, laid: Decision) -> None:
+        self._check_change(laid)
+        if laid.stage is DecisionStage.SIGNED:
+            laid = self._decide(laid, Number(CLERK))
+        laid = replace(laid, number=f"{self.acts}/QĐ-UBND", numbered_paper=paper("decision"))
+        self.tell(of_decision.when_issued(self._decide(laid, Issue(CLERK, paper("decision")))))
+
+    def number(self, signed: Decision) -> None:
+        self._decide(signed, Number(CLERK))
+
+    def release_number(self, numbered: Decision) -> None:
+        self._decide(numbered, ReleaseNumber(CLERK, "Chữ ký không hợp lệ"))
+
+    def print_draft(self, draft: Decision) -> None:
+        self.printed[draft.id] = prints.Print(
+            1, prints.print_content(self._as_rendered(draft)), self.now
+        )
+
+    def enter_sheet(self, draft: Decision) -> None:
+        """The clerk enters the last print as signed by hand."""
+        self.hear_all()  # as the workflow waits until every name lies in the draft
+        draft = self._as_rendered(self.decisions[draft.id])
+        assignment = samples.assignment(until=None)
+        self._check_change(draft)
+        if draft.id not in self.printed:
+            self.print_draft(draft)
+        prints.check_unchanged(self.printed[draft.id], prints.print_content(draft))
+        today, scan = self.now.astimezone(HANOI).date(), paper("paper_original")
+        entry = IssueOnPaper(CLERK, self.acts, today, scan=scan, assignment=assignment)
+        self.tell(of_decision.when_issued(self._decide(draft, entry)))
+
+    def correct_entry(self, issued: Decision) -> None:
+        """Give a paper entry another number."""
+        assignment = samples.assignment(until=None)
+        day, why = issued.dated_on, "Gõ nhầm"
+        entry = CorrectEntry(CLERK, self.acts, day, assignment=assignment, reason=why)
+        self.tell(of_decision.when_renumbered(self._decide(issued, entry)))
+
+    def request_annulment(self, issued: Decision) -> None:
+        self._check_annullable(issued)
+        self._decide(issued, RequestAnnulment(CLERK, "Ghi nhầm"))
+
+    def decline_annulment(self, issued: Decision) -> None:
+        self._decide(issued, DeclineAnnulment(SIGNER, "Ghi đúng"))
+
+    def annul(self, issued: Decision) -> None:
+        self._check_annullable(issued)
+        draft = self._decide(issued, AnnulEntry(SIGNER, "Chưa ký"))
+        if draft.kind.takes_from_lists:
+            self.taken |= {("decision", one.nomination_id): draft.chain for one in draft.standing}
+        self.tell(of_decision.when_annulled(draft))
+
+    def _check_annullable(self, issued: Decision) -> None:
+        changes = self.changes_of(issued.refers_to or issued.id)
+        others = [one for one in changes if one.id != issued.id]
+        check_annullable(issued, self._named_by(issued).nominations, others)
+
+    def publish(self, issued: Decision) -> None:
+        self._decide(issued, PublishDecision(CLERK))
+
+    def unpublish(self, issued: Decision) -> None:
+        self._decide(issued, UnpublishDecision(CLERK, "Công bố nhầm"))
+
+    # --- whoever has a task does it --------------------------------------------------------------
+
+    def tasks(self) -> tuple[Task, ...]:
+        """All that waits for somebody, as the register keeps it."""
+        return (
+            *(task for case in self.cases.values() for task in case_tasks(case)),
+            *bloc_round.awaited_tasks(self.round),
+            *(task for one in self.sittings.values() for task in council.awaited_tasks(one)),
+            *(task for one in self.decisions.values() for task in drafting.awaited_tasks(one)),
+        )
+
+    def does(self, task: Task) -> bool:
+        """Whether the one awaited could do what their task says."""
+        before = self.copy()
+        try:
+            self._done(task)
+        except DomainError:
+            self.__dict__.update(before.__dict__)
+            return False
+        return True
+
+    def _done(self, task: Task) -> None:
+        noun, _, name = task.subject.partition(":")
+        match noun:
+            case "nomination":
+                self._on_case(task, name)
+            case "round" if task.act == "open_ballot":
+                stands = round_ballot.slate(self.round, tuple(self.cases.values()), self.rules)
+                free = [one for one in stands if not self.cases[one.nomination_id].is_held]
+                if free:
+                    self.open_ballot()
+                    self.count_bloc()
+                else:
+                    self.report()
+            case "round":
+                self.report()
+            case "sitting" if self.sittings[name].agenda:
+                self.meet(self.sittings[name])
+            case "sitting":
+                self.call_off(self.sittings[name])
+            case "decision":
+                self._on_decision(task, self.decisions[name])
+
+    def _on_decision(self, task: Task, decision: Decision) -> None:
+        if self._is_overtaken(decision):
+            if decision.stage is DecisionStage.NUMBERED:
+                self.release_number(decision)
+            self.send_back(self.decisions[decision.id])
+        elif task.act == "sign":
+            self.sign(decision)
+        elif task.act == "annul_entry":
+            self.annul(decision)
+        else:
+            self.issue(decision)
+
+    def _is_overtaken(self, change: Decision) -> bool:
+        """Whether the refusal of a correction or cancellation asks to send it back."""
+        if change.is_closed:
+            return False
+        try:
+            self._check_change(change if change.stage in SIGNED else self._as_rendered(change))
+        except DomainError:
+            return True
+        return False
+
+    def _on_case(self, task: Task, name: str) -> None:
+        case = self.cases[name]
+        if task.act == "place_on_fresh_ballot":
+            if self.round.stage is not RoundStage.BALLOTING:
+                self.open_ballot()
+            self.count_bloc()
+            self.report()
+        elif task.act == "place_on_agenda":
+            self.convene()
+        elif task.act == "correct":
+            self.draft_change(self.decisions[case.decision_id])
+        elif task.act == "place_on_decision":
+            self.draft()
+        elif task.act == "pass_appraisal" and case.lateness and not case.lateness.waived_by:
+            self.on(name, on_case.WaiveLateness(someone(self.rules.lateness_waived_by), "Bão lụt"))
+        else:
+            self.on(name, request_for(task.act, case, holder(task)))
+
+
+def request_for(act: str, case: Nomination, who: Actor) -> on_case.OnNomination:
+    """How somebody does this to a case, as a rule in its favour."""
+    why = "Đã xem xét"
+    ways: dict[str, Callable[[], on_case.OnNomination]] = {
+        "propose": lambda: on_case.Propose(who, "", DOSSIER),
+        "resubmit": lambda: on_case.Resubmit(who, remark=why),
+        "withdraw": lambda: on_case.Withdraw(who, why),
+        "return_for_supplement": lambda: on_case.ReturnForSupplement(who, why),
+        "pass_appraisal": lambda: on_case.PassAppraisal(who),
+        "refuse": lambda: on_case.Refuse(who, why),
+        "waive_lateness": lambda: on_case.WaiveLateness(who, why),
+        "open_hold": lambda: on_case.OpenHold(who, HoldCause.INSPECTION, why),
+        "close_hold": lambda: on_case.CloseHold(
+            who, case.open_holds[0].id, HoldConclusion.NO_FAULT, why
+        ),
+        "consult": lambda: on_case.Consult(who, AGENCY, why, "Công an tỉnh"),
+        "answer_consultation": lambda: on_case.AnswerConsultation(who, _asked(case), True, why),
+        "close_consultation": lambda: on_case.CloseConsultation(who, _asked(case), why),
+        "record_unit_decision": lambda: on_case.RecordUnitDecision(who, "12/QĐ", NOW.date()),
+        "record_higher_decision": lambda: on_case.RecordHigherDecision(
+            who, True, "12/QĐ-TTg", NOW.date()
+        ),
+        "complain": lambda: on_case.Complain(who, why),
+        "answer_complaint": lambda: on_case.AnswerComplaint(who, False, why),
+        "record_recovery": lambda: on_case.RecordRecovery(who, True, 0, why),
+        "take_back": lambda: on_case.TakeBack(who),
+        "keep_dossier": lambda: on_case.KeepDossier(who, NOW.date(), why),
+        "destroy_dossier": lambda: on_case.DestroyDossier(who, why, date.min),
+    }
+    return ways[act]()
+
+
+def _asked(case: Nomination) -> str:
+    return case.open_consultations[0].id
+
+
+def _of(box: Ballot, said: Choice, papers: int) -> Tally:
+    """The box with so many papers that all say the same."""
+    return count(box, [{one.nomination_id: said for one in box.slate}] * papers)

@@ -1,0 +1,289 @@
+"""A bloc's year, act by act."""
+
+from dataclasses import replace
+from decimal import Decimal
+
+import pytest
+
+from suyton.domain import errors
+from suyton.domain.authority import PROCESS, Actor, Role
+from suyton.domain.ballot.ballot import Tally
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.procedure import Step
+from suyton.domain.round import ballot as round_ballot
+from suyton.domain.round import bloc_round as year
+from suyton.domain.round import requests as of_round
+from suyton.domain.round.ballot import Hindrance
+from suyton.domain.round.bloc_round import BlocRound, RoundStage, check_may_propose
+from suyton.domain.round.score_table import Check, FinalScore
+from tests.domain.cases import (
+    DAY,
+    DEPUTY_UNIT,
+    FLAG,
+    LEADER_UNIT,
+    MERIT,
+    NOW,
+    OTHER_UNIT,
+    UNIT,
+    UNITS,
+    act,
+    bloc_round,
+    done,
+    line,
+    paper,
+    proposed,
+    rulebook,
+    someone,
+)
+
+LEADER, DEPUTY = someone(Role.BLOC_LEADER), someone(Role.BLOC_DEPUTY)
+OFFICER, OTHER_OFFICER = someone(Role.UNIT_OFFICER), someone(Role.UNIT_OFFICER, OTHER_UNIT)
+SCORING, ADOPTED = bloc_round(RoundStage.SCORING), bloc_round(RoundStage.ADOPTED)
+
+
+def test_opening_a_year_needs_a_deadline_ahead():
+    opened = done(bloc_round(), of_round.OpenRound(LEADER))
+    assert (opened.state.stage, opened.state.revision) == (RoundStage.SCORING, 1)
+    assert opened.entry.facts == {"scores_due_at": (NOW + 5 * DAY).isoformat()}
+    with pytest.raises(errors.DeadlineInPast):
+        done(replace(bloc_round(), scores_due_at=NOW), of_round.OpenRound(LEADER))
+
+
+def self_score(case: BlocRound, score: str, actor: Actor = OFFICER, unit: str = UNIT) -> BlocRound:
+    return done(case, of_round.SubmitSelfScore(actor, unit, Decimal(score))).state
+
+
+SCORED = self_score(SCORING, "98.5")
+
+
+def test_a_unit_scores_itself_and_nobody_else():
+    assert SCORED.line(UNIT).self_score == Decimal("98.5")
+    with pytest.raises(errors.NotAuthorised):
+        self_score(SCORING, "98.5", OTHER_OFFICER)
+    with pytest.raises(errors.NotAuthorised):
+        self_score(SCORING, "98.5", LEADER)
+    with pytest.raises(errors.ScoreOutOfRange):
+        self_score(SCORING, "100.5")
+    with pytest.raises(errors.NotAMember):
+        self_score(SCORING, "98", someone(Role.UNIT_OFFICER, "elsewhere"), "elsewhere")
+
+
+def check(
+    case: BlocRound, score: str, by: str, actor: Actor, reason: str = "", unit: str = UNIT
+) -> Step[BlocRound]:
+    return done(case, of_round.CrossCheckScore(actor, unit, by, Decimal(score), reason))
+
+
+def test_another_unit_checks_a_score_and_explains_a_difference():
+    with pytest.raises(errors.DifferenceUnexplained):
+        check(SCORED, "97.5", OTHER_UNIT, OTHER_OFFICER)
+    step = check(SCORED, "97.5", OTHER_UNIT, OTHER_OFFICER, "late report")
+    assert step.state.line(UNIT).latest == Decimal("97.5")
+    assert step.entry.facts == {"unit": UNIT, "score": "97.5", "by_unit": OTHER_UNIT}
+    assert (step.entry.reason, step.entry.on_behalf_of) == ("late report", OTHER_UNIT)
+
+
+def test_nobody_checks_their_own_score():
+    with pytest.raises(errors.OwnScore):
+        check(SCORED, "98.5", UNIT, OFFICER)
+    leader_scored = self_score(SCORING, "96", someone(Role.UNIT_OFFICER, LEADER_UNIT), LEADER_UNIT)
+    with pytest.raises(errors.OwnScore):
+        check(leader_scored, "96", LEADER_UNIT, LEADER, unit=LEADER_UNIT)
+
+
+@pytest.mark.parametrize(
+    ("actor", "own", "foreign"),
+    [(LEADER, LEADER_UNIT, DEPUTY_UNIT), (DEPUTY, DEPUTY_UNIT, LEADER_UNIT)],
+    ids=["leader", "deputy"],
+)
+def test_whoever_leads_checks_in_the_name_of_the_leading_unit_alone(actor, own, foreign):
+    assert check(SCORED, "98.5", own, actor).state.line(UNIT).cross_checked_by == own
+    for borrowed in (foreign, OTHER_UNIT):
+        with pytest.raises(errors.NotAuthorised):
+            check(SCORED, "98.5", borrowed, actor)
+
+
+def test_a_checker_speaks_for_a_member_unit_of_their_own():
+    with pytest.raises(errors.NotAuthorised):
+        check(SCORED, "98.5", OTHER_UNIT, someone(Role.UNIT_OFFICER, DEPUTY_UNIT))
+    with pytest.raises(errors.NotAMember):
+        check(SCORED, "98.5", "elsewhere", someone(Role.UNIT_OFFICER, "elsewhere"))
+
+
+def assigned(*pairs: tuple[str, str], to: BlocRound = SCORING) -> BlocRound:
+    return done(to, of_round.AssignChecks(LEADER, tuple(Check(*pair) for pair in pairs))).state
+
+
+def test_the_unit_that_the_leader_assigns_checks_and_no_other():
+    case = self_score(assigned((UNIT, OTHER_UNIT)), "98.5")
+    with pytest.raises(errors.CheckedByAnother) as refusal:
+        check(case, "98.5", LEADER_UNIT, LEADER)
+    assert refusal.value.facts == {"unit": f"Unit {UNIT}", "by": f"Unit {OTHER_UNIT}"}
+    assert check(case, "98.5", OTHER_UNIT, OTHER_OFFICER).state.line(UNIT).latest == Decimal("98.5")
+    anyone = assigned(to=case)
+    assert check(anyone, "98.5", LEADER_UNIT, LEADER).state.line(UNIT).cross_checked_by
+
+
+def test_nobody_is_assigned_to_check_themselves_or_from_outside():
+    with pytest.raises(errors.OwnScore):
+        assigned((UNIT, UNIT))
+    for pair in ((UNIT, "elsewhere"), ("elsewhere", UNIT)):
+        with pytest.raises(errors.NotAMember):
+            assigned(pair)
+
+
+def test_at_first_each_unit_is_proposed_to_check_the_next():
+    first = of_round.proposed_checks(SCORING)
+    assert [one.by_unit_id for one in first] == list(UNITS)
+    assert {one.unit_id for one in first} == set(UNITS)
+    assert all(one.unit_id != one.by_unit_id for one in first)
+    stands = of_round.proposed_checks(assigned((UNIT, OTHER_UNIT)))
+    assert [one for one in stands if one.by_unit_id] == [Check(UNIT, OTHER_UNIT)]
+
+
+def test_an_assigned_unit_is_awaited_once_there_is_something_to_check():
+    def awaited(case: BlocRound) -> list[str]:
+        return [
+            task.scope_id for task in year.awaited_tasks(case) if task.act == "cross_check_score"
+        ]
+
+    case = assigned((UNIT, OTHER_UNIT))
+    scored = self_score(case, "98.5")
+    checked = check(scored, "98.5", OTHER_UNIT, OTHER_OFFICER).state
+    assert (awaited(case), awaited(scored), awaited(checked)) == ([], [OTHER_UNIT], [])
+
+
+def test_there_is_nothing_to_check_before_a_unit_has_scored_itself():
+    with pytest.raises(errors.ScoreMissing):
+        check(SCORING, "90", OTHER_UNIT, OTHER_OFFICER, "they forgot")
+
+
+def finals(*scores: str) -> tuple[FinalScore, ...]:
+    return tuple(
+        FinalScore(unit, Decimal(score), "as the hall agreed")
+        for unit, score in zip(UNITS, scores, strict=False)
+    )
+
+
+def test_adoption_waits_for_every_unit_until_the_deadline():
+    adopt = of_round.AdoptScores(LEADER, finals("95", "94", "97"))
+    with pytest.raises(errors.ScoreMissing) as missing:
+        done(SCORING, adopt)
+    assert missing.value.facts == {"units": f"Unit {OTHER_UNIT}"}
+    adopted = done(SCORING, adopt, at=SCORING.scores_due_at)
+    assert adopted.state.stage is RoundStage.ADOPTED
+    assert adopted.state.line(OTHER_UNIT).final_score is None
+
+
+def test_the_book_keeps_each_adopted_score_and_the_reason_of_a_change():
+    step = done(SCORING, of_round.AdoptScores(LEADER, finals("95", "94", "97", "93")))
+    assert step.entry.facts[UNIT] == "97"
+    assert step.entry.facts[f"{UNIT}:reason"] == "as the hall agreed"
+
+
+RANKED = bloc_round(RoundStage.ADOPTED, (line(UNIT, final="97.5"), line(OTHER_UNIT, final="96")))
+
+
+def test_for_the_flag_only_the_top_scorer_may_stand():
+    assert year.may_stand(RANKED, FLAG, UNIT, rulebook())
+    assert not year.may_stand(RANKED, FLAG, OTHER_UNIT, rulebook())
+    assert year.may_stand(RANKED, MERIT, OTHER_UNIT, rulebook())
+
+
+def test_who_would_not_stand_is_known_with_the_reason_before_the_ballot_opens():
+    merit = replace(proposed()[0], unit_id=OTHER_UNIT, award_id=MERIT)
+    flag, returned = replace(merit, award_id=FLAG), replace(merit, stage=NominationStage.RETURNED)
+    found = [round_ballot.hindrance(RANKED, one, rulebook()) for one in (merit, flag, returned)]
+    assert found == [None, Hindrance.NOT_TOP_SCORER, Hindrance.NOT_BEFORE_BLOC]
+    ballot, needed = round_ballot.foreseen(RANKED, (merit, flag, returned), rulebook(), NOW)
+    assert [one.award_id for one in ballot.slate] == [MERIT]
+    assert (needed.cast, needed.lines[0].needed) == (0, 1)
+
+
+def test_a_ballot_needs_someone_to_vote_on_and_time_to_vote():
+    with pytest.raises(errors.NoCandidates):
+        done(ADOPTED, of_round.OpenBallot(LEADER, NOW + DAY, nominations=()))
+    with pytest.raises(errors.DeadlineInPast):
+        done(ADOPTED, of_round.OpenBallot(LEADER, NOW, nominations=proposed()))
+    opened = done(ADOPTED, of_round.OpenBallot(LEADER, NOW + DAY, nominations=proposed())).state
+    assert (opened.stage, opened.ballot_id) == (RoundStage.BALLOTING, "2023.vhxh.b1")
+
+
+extensions = pytest.mark.parametrize(
+    ("stage", "extend"),
+    [(RoundStage.SCORING, of_round.ExtendScoring), (RoundStage.BALLOTING, of_round.ExtendBallot)],
+)
+
+
+@extensions
+def test_an_extension_ends_later_than_before_and_in_the_future(stage, extend):
+    due = NOW + 5 * DAY
+    case = replace(bloc_round(stage), ballot_closes_at=due)
+    assert done(case, extend(LEADER, due + DAY, "snow")).entry.facts == {
+        "until": (due + DAY).isoformat()
+    }
+    with pytest.raises(errors.DeadlineNotLater):
+        done(case, extend(LEADER, due, "snow"))
+    overdue = replace(case, scores_due_at=NOW - 2 * DAY, ballot_closes_at=NOW - 2 * DAY)
+    with pytest.raises(errors.DeadlineInPast):
+        done(overdue, extend(LEADER, NOW - DAY, "snow"))
+
+
+@extensions
+def test_an_extension_keeps_the_time_since_when_the_stage_lasts(stage, extend):
+    case = replace(bloc_round(stage), ballot_closes_at=NOW + DAY)
+    after = done(case, extend(LEADER, NOW + 9 * DAY, "snow")).state
+    assert (after.stage, after.stage_since) == (stage, case.stage_since)
+
+
+def test_with_the_quorum_missed_the_bloc_may_vote_again_in_a_new_ballot():
+    case = replace(bloc_round(RoundStage.BALLOTING), ballots_held=1, ballot_id="2023.vhxh.b1")
+    missed = Tally("2023.vhxh.b1", 4, 2, 3, False, ())
+    back = year.enter_count(case, missed, act(PROCESS, "2 of 3 papers needed")).state
+    assert back.stage is RoundStage.ADOPTED
+    again = done(back, of_round.OpenBallot(LEADER, NOW + DAY, nominations=proposed())).state
+    assert (again.ballot_id, again.tally) == ("2023.vhxh.b2", None)
+
+
+def test_the_count_closes_the_vote_and_the_leader_reports_with_the_minutes():
+    case = bloc_round(RoundStage.BALLOTING)
+    counted = year.enter_count(case, Tally("2023.vhxh.b1", 4, 4, 3, True, ()), act(PROCESS)).state
+    assert counted.stage is RoundStage.COUNTED
+    minutes = (paper("selection_minutes"),)
+    reported = done(counted, of_round.ReportRound(LEADER, minutes))
+    assert (reported.state.is_closed, reported.state.minutes) == (True, minutes)
+    assert reported.entry.attachments == minutes
+
+
+def test_a_bloc_that_puts_nobody_forward_says_why():
+    with pytest.raises(errors.ReasonMissing):
+        done(ADOPTED, of_round.ReportRound(LEADER))
+    step = done(ADOPTED, of_round.ReportRound(LEADER, remark="nobody proposed"))
+    assert step.state.stage is RoundStage.REPORTED
+    assert step.entry.tag == "bloc:round:reported_without_ballot"
+
+
+@pytest.mark.parametrize("stage", RoundStage)
+def test_a_bloc_takes_nominations_until_its_ballot_opens(stage):
+    if stage in {RoundStage.SCORING, RoundStage.ADOPTED}:
+        check_may_propose(bloc_round(stage), UNIT)
+        with pytest.raises(errors.NotAMember):
+            check_may_propose(bloc_round(stage), "elsewhere")
+    else:
+        with pytest.raises(errors.WrongStage):
+            check_may_propose(bloc_round(stage), UNIT)
+
+
+def test_units_are_awaited_for_scores_and_the_leader_for_the_rest():
+    awaited = [(task.act, task.scope_id) for task in year.awaited_tasks(SCORED)]
+    assert awaited == [
+        *(("submit_self_score", unit) for unit in UNITS if unit != UNIT),
+        ("adopt_scores", "vhxh/2023"),
+    ]
+    for stage, acts in {
+        RoundStage.ADOPTED: ["open_ballot"],
+        RoundStage.BALLOTING: [],
+        RoundStage.COUNTED: ["report_round"],
+        RoundStage.REPORTED: [],
+    }.items():
+        assert [task.act for task in year.awaited_tasks(bloc_round(stage))] == acts

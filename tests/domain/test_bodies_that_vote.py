@@ -1,0 +1,134 @@
+"""Which body sits on what, and what a bloc can do when a vote comes to nothing."""
+
+from dataclasses import replace
+
+import pytest
+
+from suyton.domain.authority import PROCESS, Role
+from suyton.domain.ballot.ballot import Tally
+from suyton.domain.decision import decision
+from suyton.domain.errors import NoSeats, NotForThisBody, ReasonMissing
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.round import bloc_round as year
+from suyton.domain.round.bloc_round import RoundAct, RoundStage
+from suyton.domain.round.requests import OpenBallot, ReportRound
+from suyton.domain.rules.rulebook import CandidateRule
+from suyton.domain.rules.terms import Ratio, Station
+from suyton.domain.sitting.requests import Convene
+from suyton.domain.sitting.state import SittingStage
+from suyton.domain.units.organisation import Council, Seat
+from tests.domain.cases import (
+    DAY,
+    FLAG,
+    NOW,
+    OTHER_UNIT,
+    UNIT,
+    act,
+    award_rule,
+    ballot,
+    ballot_rule,
+    bloc_round,
+    candidate,
+    done,
+    line,
+    nomination,
+    proposed,
+    rulebook,
+    sitting,
+    someone,
+    tally_of,
+)
+
+SEATS = tuple(
+    Seat(f"uv-{place}", f"Member {place}", "member", on_committee=place <= 2) for place in (1, 2, 3)
+)
+WHOLE = Council("c", "Council", "bac-kan", "1/QĐ", SEATS)
+LEADER = someone(Role.BLOC_LEADER)
+
+
+def test_n_is_the_number_of_the_body_that_sits():
+    assert len(WHOLE.seats_of(Station.COUNCIL)) == 3
+    assert [seat.account_id for seat in WHOLE.seats_of(Station.STANDING_COMMITTEE)] == [
+        "uv-1",
+        "uv-2",
+    ]
+
+
+def test_a_body_in_which_nobody_sits_cannot_be_called():
+    empty = replace(sitting(), seats=(), body=Station.STANDING_COMMITTEE)
+    with pytest.raises(NoSeats):
+        done(empty, Convene(someone(Role.COUNCIL_SECRETARY)))
+
+
+def test_the_book_says_which_body_was_called():
+    called = replace(sitting(), body=Station.STANDING_COMMITTEE)
+    step = done(called, Convene(someone(Role.COUNCIL_SECRETARY)))
+    assert step.state.stage is SittingStage.CONVENED
+    assert step.entry.facts["body"] == "standing_committee"
+
+
+@pytest.mark.parametrize(
+    ("reviewed_by", "sits", "listed"),
+    [
+        (Station.COUNCIL, Station.COUNCIL, True),
+        (Station.STANDING_COMMITTEE, Station.STANDING_COMMITTEE, True),
+        (Station.COUNCIL, Station.STANDING_COMMITTEE, False),
+        (Station.STANDING_COMMITTEE, Station.COUNCIL, False),
+    ],
+)
+def test_a_body_lists_only_what_the_route_gives_it(reviewed_by, sits, listed):
+    route = (Station.APPRAISAL, reviewed_by, Station.DECISION)
+    case = replace(nomination(NominationStage.AWAITING_COUNCIL), route=route)
+    if listed:
+        decision.check_body([case], sits)
+    else:
+        with pytest.raises(NotForThisBody):
+            decision.check_body([case], sits)
+
+
+# --- a bloc's vote that comes to nothing -----------------------------------------------------------
+
+
+def voted(yes: int, cast: int) -> Tally:
+    """Four units vote on the flag of one candidate: quorum 3, threshold 4/5, so all four."""
+    rules = {FLAG: ballot_rule(threshold=Ratio(4, 5), quorum=Ratio(2, 3), quota=1)}
+    return tally_of(ballot((candidate(UNIT, FLAG),), electorate=4, rules=rules), cast, [yes])
+
+
+@pytest.mark.parametrize(
+    ("yes", "cast", "quorum_met", "result"),
+    [
+        (4, 4, True, "carried"),
+        (3, 4, True, "below_threshold"),
+        (3, 3, True, "below_threshold"),
+        (2, 2, False, "quorum_missed"),
+        (0, 0, False, "quorum_missed"),
+    ],
+)
+def test_the_flags_ballot_by_table(yes, cast, quorum_met, result):
+    """The top scorer alone stands, and may still lose: then the bloc puts nobody forward."""
+    tally = voted(yes, cast)
+    assert (tally.quorum_met, tally.lines[0].result.value) == (quorum_met, result)
+    after = year.enter_count(bloc_round(RoundStage.BALLOTING), tally, act(PROCESS, "Đã kiểm")).state
+    assert after.stage is (RoundStage.COUNTED if quorum_met else RoundStage.ADOPTED)
+
+
+def test_nobody_stands_in_for_a_top_scorer_who_lost():
+    scored = bloc_round(RoundStage.ADOPTED, (line(UNIT, final="98"), line(OTHER_UNIT, final="97")))
+    rules = rulebook(award_rule(FLAG, candidates=CandidateRule.TOP_SCORER))
+    assert year.may_stand(scored, FLAG, UNIT, rules)
+    assert not year.may_stand(scored, FLAG, OTHER_UNIT, rules)
+
+
+def test_a_bloc_without_its_quorum_votes_again_and_after_a_second_time_may_say_why_it_stops():
+    round_ = bloc_round(RoundStage.ADOPTED)
+    for number in (1, 2):
+        opening = OpenBallot(LEADER, NOW + DAY, nominations=proposed())
+        round_ = done(round_, opening).state
+        assert round_.ballot_id.endswith(f".b{number}")
+        round_ = year.enter_count(round_, voted(2, 2), act(PROCESS, "Không đủ")).state
+        assert round_.stage is RoundStage.ADOPTED
+    with pytest.raises(ReasonMissing) as refusal:
+        done(round_, ReportRound(LEADER))
+    assert refusal.value.facts["act"] == RoundAct.REPORT.value
+    assert done(round_, ReportRound(LEADER, remark="Hai lần không đủ")).state.is_closed

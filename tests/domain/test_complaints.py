@@ -1,0 +1,121 @@
+"""A complaint is answered by whoever decided. If it is right, the case goes on where it went wrong."""
+
+from dataclasses import replace
+
+import pytest
+
+from suyton.domain.authority import PROCESS, Role
+from suyton.domain.errors import NotAuthorised, WrongStage
+from suyton.domain.nomination import requests as of_nomination
+from suyton.domain.nomination.bodies import BodyAct, apply_body_act
+from suyton.domain.nomination.incidents import HoldCause, HoldConclusion, RefusalGround
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.nomination.tasks import awaited_tasks
+from tests.domain.cases import DAY, NOW, act, done, nomination, paper, rulebook, someone
+
+S = NominationStage
+UNIT, OFFICE = someone(Role.UNIT_OFFICER), someone(Role.STANDING_OFFICER)
+SECRETARY, CHAIRMAN = someone(Role.COUNCIL_SECRETARY), someone(Role.CHAIRMAN)
+ENDED = [
+    (S.NOT_ACCLAIMED, OFFICE, S.AWAITING_FRESH_BALLOT, "place_on_fresh_ballot"),
+    (S.REFUSED, OFFICE, S.IN_APPRAISAL, "pass_appraisal"),
+    (S.NOT_RECOMMENDED, SECRETARY, S.AWAITING_COUNCIL, "place_on_agenda"),
+    (S.AWARDED, CHAIRMAN, S.AWARDED, "correct"),
+    (S.FORWARDED, CHAIRMAN, S.AWAITING_DECISION, "place_on_decision"),
+    (S.CANCELLED, CHAIRMAN, S.AWAITING_DECISION, "place_on_decision"),
+]
+
+
+def ended(stage: NominationStage) -> Nomination:
+    by_decision = stage in {S.AWARDED, S.FORWARDED, S.CANCELLED}
+    return replace(
+        nomination(stage),
+        decision_id="d-1" if by_decision else "",
+        outcome="as it ended",
+        reason="and why",
+    )
+
+
+@pytest.mark.parametrize(("stage", "decider", "back_at", "task"), ENDED)
+def test_whoever_decided_answers_and_an_upheld_complaint_leads_somewhere(
+    stage, decider, back_at, task
+):
+    made = done(ended(stage), of_nomination.Complain(UNIT, "we have enough")).state
+    assert (made.outcome, made.reason) == ("as it ended", "and why")
+    answering = {
+        who
+        for who in (OFFICE, SECRETARY, CHAIRMAN)
+        if of_nomination.AnswerComplaint in of_nomination.open_requests(made, who, NOW)
+    }
+    assert answering == {decider}
+    (asked,) = awaited_tasks(made)
+    assert (asked.act, asked.role) == ("answer_complaint", decider.appointments[0].role)
+    for who in (OFFICE, SECRETARY, CHAIRMAN):
+        answer = of_nomination.AnswerComplaint(who, True, "you are right")
+        if who is not decider:
+            with pytest.raises(NotAuthorised):
+                answer.check_new(made, NOW)
+            continue
+        answer.check_new(made, NOW)
+        after = done(made, answer).state
+        assert after.stage is back_at
+        assert [one.act for one in awaited_tasks(after)] == [task]
+        rejected = done(made, of_nomination.AnswerComplaint(who, False, "no")).state
+        assert (rejected.stage, awaited_tasks(rejected)) == (stage, ())
+        assert (rejected.outcome, rejected.reason) == ("as it ended", "and why")
+
+
+def test_a_case_taken_up_again_is_judged_anew_in_its_time():
+    held = done(
+        nomination(S.IN_APPRAISAL), of_nomination.OpenHold(OFFICE, HoldCause.PRESS, "why")
+    ).state
+    found = done(held, of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.FAULT, "a fault")).state
+    refused = done(found, of_nomination.Refuse(OFFICE, "a fault", RefusalGround.VIOLATION)).state
+    made = done(refused, of_nomination.Complain(UNIT, "it was somebody else")).state
+    again = done(made, of_nomination.AnswerComplaint(OFFICE, True, "it was")).state
+    assert (again.outcome, again.reason, again.is_held) == ("complaint_upheld", "it was", False)
+    assert again.due_at is not None
+    assert done(again, of_nomination.PassAppraisal(OFFICE)).state.stage is S.AWAITING_COUNCIL
+
+
+def test_an_award_rightly_complained_of_waits_for_a_decision_that_changes_it():
+    made = done(ended(S.AWARDED), of_nomination.Complain(UNIT, "the name is wrong")).state
+    upheld = done(made, of_nomination.AnswerComplaint(CHAIRMAN, True, "it is")).state
+    facts = {"name": "Ban Dân tộc tỉnh"}
+    said = BodyAct(NominationAct.CORRECT, "decision:d-2", "k1", facts=facts, decision_number="2")
+    corrected = apply_body_act(upheld, said, act(PROCESS, "a slip"), rulebook()).state
+    assert awaited_tasks(corrected) == ()
+
+
+def test_a_dossier_refused_for_its_papers_may_come_again_and_no_other():
+    case, again = nomination(S.IN_APPRAISAL), of_nomination.Resubmit(UNIT, "", (paper("copy"),))
+    refused = done(
+        case, of_nomination.Refuse(OFFICE, "a paper is missing", RefusalGround.DOSSIER)
+    ).state
+    assert of_nomination.Resubmit in of_nomination.open_requests(refused, UNIT, NOW)
+    assert done(refused, again).state.stage is S.IN_APPRAISAL
+    other = done(case, of_nomination.Refuse(OFFICE, "too little", RefusalGround.STANDARDS)).state
+    assert of_nomination.Resubmit not in of_nomination.open_requests(other, UNIT, NOW)
+    with pytest.raises(WrongStage):
+        done(other, again)
+
+
+def test_an_upheld_complaint_about_an_award_leaves_its_later_cancellation():
+    made = done(ended(S.AWARDED), of_nomination.Complain(UNIT, "the name is wrong")).state
+    cancelled = replace(made, stage=S.CANCELLED, stage_since=NOW + DAY)
+    of_earlier_version = replace(cancelled, complaint=replace(made.complaint, about=""))
+    for case in (cancelled, of_earlier_version):
+        after = done(case, of_nomination.AnswerComplaint(CHAIRMAN, True, "it is")).state
+        assert (after.stage, awaited_tasks(after)) == (S.CANCELLED, ())
+
+
+def test_a_correction_stays_owed_through_another_complaint_and_an_annulled_entry():
+    case = ended(S.AWARDED)
+    for upheld in (True, False):
+        case = done(case, of_nomination.Complain(UNIT, "the name is wrong")).state
+        case = done(case, of_nomination.AnswerComplaint(CHAIRMAN, upheld, "seen")).state
+    for what, owed in ((NominationAct.CORRECT, []), (NominationAct.UNDO_CORRECTION, ["correct"])):
+        said = BodyAct(what, "decision:d-2", what, facts={"name": "", "number": "2"})
+        case = apply_body_act(case, said, act(PROCESS, "a slip"), rulebook()).state
+        assert [one.act for one in awaited_tasks(case)] == owed

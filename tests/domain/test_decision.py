@@ -1,0 +1,260 @@
+"""One award decision: who signs it, in which capacity, on whose behalf; then number and issue."""
+
+from dataclasses import replace
+from datetime import UTC, datetime
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from suyton.adapters.rules import RulePacks
+from suyton.domain import errors
+from suyton.domain.authority import PROCESS, Assignment, Role
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision import requests as of_decision
+from suyton.domain.decision.decision import (
+    DecisionKind,
+    DecisionStage,
+    awaited_tasks,
+    strike_nomination,
+)
+from tests.domain.cases import DAY, NOW, PROVINCE, act, assignment, decision, done, someone
+from tests.domain.papers import (
+    NUMBERED_FILE,
+    PREPARED_FILE,
+    SEALED_FILE,
+    SIGNED_FILE,
+    numbered,
+    prepared,
+    signed,
+)
+
+CHAIRMAN, VICE = someone(Role.CHAIRMAN), someone(Role.VICE_CHAIRMAN)
+OFFICE, CLERK = someone(Role.STANDING_OFFICER), someone(Role.RECORDS_CLERK)
+BEFORE_VICE = decision(DecisionStage.IN_SIGNING)
+BEFORE_CHAIRMAN = decision(DecisionStage.IN_SIGNING, signer=Role.CHAIRMAN)
+PREPARED = prepared(BEFORE_VICE, VICE, assignment()).state
+SIGNED = signed(PREPARED, VICE, assignment()).state
+UNFILLED = replace(done(SIGNED, of_decision.Number(CLERK)).state, number="05/QĐ-UBND")
+NUMBERED = replace(numbered(SIGNED, CLERK), number="05/QĐ-UBND")
+
+
+def test_a_draft_names_someone():
+    assert done(decision(), of_decision.Draft(OFFICE)).state.stage is DecisionStage.IN_SIGNING
+    with pytest.raises(errors.NoCandidates):
+        done(replace(decision(), recipients=()), of_decision.Draft(OFFICE))
+
+
+def test_a_vice_chairman_signs_on_behalf_of_the_chairman_who_assigned_him():
+    step = signed(PREPARED, VICE, assignment())
+    after, entry = step.state, step.entry
+    assert (after.stage, after.signed_at) == (DecisionStage.SIGNED, NOW)
+    assert (after.capacity, after.assignment_id) == ("for_the_chairman", "a-1")
+    assert (after.signed_paper, after.number, after.due_at) == (SIGNED_FILE, "", None)
+    assert (entry.role, entry.on_behalf_of) == ("vice_chairman", CHAIRMAN.account_id)
+
+
+def test_the_chairman_signs_in_his_own_right_and_needs_no_assignment():
+    ready = prepared(BEFORE_CHAIRMAN, CHAIRMAN, None).state
+    step = signed(ready, CHAIRMAN, None)
+    assert (step.state.capacity, step.state.assignment_id) == ("chairman", "")
+    assert (step.entry.role, step.entry.on_behalf_of) == ("chairman", PROVINCE)
+
+
+DEAD: dict[str, Assignment | None] = {
+    "none": None,
+    "expired": assignment(since=NOW - 9 * DAY, until=NOW),
+    "not yet begun": assignment(since=NOW + DAY, until=None),
+    "to another vice-chairman": assignment(signer_id="vice_chairman@elsewhere"),
+    "in another province": assignment(province_id="thai-nguyen"),
+    "revoked": replace(assignment(), valid_to=NOW - DAY),
+}
+
+
+@pytest.mark.parametrize("kind", DEAD)
+def test_a_vice_chairman_without_a_live_assignment_of_his_own_signs_nothing(kind):
+    with pytest.raises(errors.NoLiveAssignment):
+        signed(PREPARED, VICE, DEAD[kind])
+    with pytest.raises(errors.NoLiveAssignment):
+        prepared(BEFORE_VICE, VICE, DEAD[kind])
+
+
+def test_an_assignment_lends_nothing_to_someone_who_is_no_vice_chairman():
+    lent = assignment(signer_id=OFFICE.account_id)
+    with pytest.raises(errors.NotAuthorised):
+        signed(replace(PREPARED, signer_id=OFFICE.account_id), OFFICE, lent)
+
+
+@pytest.mark.parametrize(
+    "actor",
+    [
+        someone(Role.VICE_CHAIRMAN, account_id=VICE.account_id, until=NOW),
+        someone(Role.VICE_CHAIRMAN, account_id=VICE.account_id, since=NOW + DAY),
+        someone(Role.VICE_CHAIRMAN, "thai-nguyen", account_id=VICE.account_id),
+    ],
+    ids=["out of office", "not yet in office", "of another province"],
+)
+def test_an_assignment_does_not_replace_the_office(actor):
+    with pytest.raises(errors.NotAuthorised):
+        signed(PREPARED, actor, assignment())
+    with pytest.raises(errors.NotAuthorised):
+        prepared(BEFORE_VICE, actor, assignment())
+
+
+def test_only_the_one_before_whom_it_lies_signs_a_draft():
+    other = someone(Role.VICE_CHAIRMAN, account_id="another")
+    for actor, lent in ((other, assignment(signer_id="another")), (CHAIRMAN, None)):
+        with pytest.raises(errors.NotTheSigner):
+            prepared(BEFORE_VICE, actor, lent)
+        with pytest.raises(errors.NotTheSigner):
+            signed(PREPARED, actor, lent)
+    with pytest.raises(errors.NotTheSigner):
+        done(BEFORE_VICE, of_decision.SendBack(other, "not mine"))
+
+
+def test_the_chairman_may_send_back_any_draft_so_that_none_is_stuck():
+    back = done(BEFORE_VICE, of_decision.SendBack(CHAIRMAN, "the vice-chairman has left")).state
+    assert (back.stage, back.reason) == (DecisionStage.SENT_BACK, "the vice-chairman has left")
+    assert back.is_closed
+
+
+def test_a_withdrawn_recipient_is_struck_and_the_last_one_ends_the_draft():
+    one_left = strike_nomination(BEFORE_VICE, "n1", act(PROCESS, "withdrawn by the unit")).state
+    assert [recipient.nomination_id for recipient in one_left.standing] == ["n2"]
+    assert one_left.stage is DecisionStage.IN_SIGNING
+    nobody = strike_nomination(one_left, "n2", act(PROCESS, "withdrawn too")).state
+    assert (nobody.stage, nobody.reason) == (DecisionStage.LAPSED, "withdrawn too")
+    with pytest.raises(errors.WrongStage):
+        signed(nobody, VICE, assignment())
+
+
+@pytest.mark.parametrize("stage", ["signed", "numbered", "issued"])
+def test_nobody_is_struck_from_a_signed_decision(stage):
+    after = replace(PREPARED, stage=DecisionStage(stage))
+    with pytest.raises(errors.AlreadySigned):
+        strike_nomination(after, "n1", act(PROCESS, "too late"))
+
+
+# --- its paper -----------------------------------------------------------------------------------
+
+
+def test_the_book_names_whoever_is_printed_under_another_name():
+    first, *others = BEFORE_VICE.recipients
+    renamed = (replace(first, unit_name="Sở Nội vụ mới"), *others)
+    step = prepared(BEFORE_VICE, VICE, assignment(), renamed)
+    assert step.state.recipients == renamed
+    assert step.entry.facts == {"sha256": PREPARED_FILE.sha256, "n1": "Sở Nội vụ mới"}
+
+
+def test_what_was_never_drawn_is_not_signed():
+    with pytest.raises(errors.DocumentNotPrepared):
+        signed(BEFORE_VICE, VICE, assignment())
+    with pytest.raises(errors.DocumentNotPrepared):
+        signed(PREPARED, VICE, assignment(), None)
+
+
+def test_a_paper_drawn_for_one_capacity_is_not_signed_in_another():
+    by_himself = replace(PREPARED, capacity="chairman", assignment_id="")
+    with pytest.raises(errors.DocumentNotPrepared):
+        signed(by_himself, VICE, assignment())
+
+
+def test_a_changed_draft_drops_the_paper_that_was_drawn_of_it():
+    assert PREPARED.paper == PREPARED_FILE
+    left = strike_nomination(PREPARED, "n1", act(PROCESS, "withdrawn by the unit")).state
+    by_signer = done(PREPARED, of_decision.StrikeRecipient(VICE, "n1", "why")).state
+    to_him = of_decision.Reassign(OFFICE, CHAIRMAN.account_id, "why", "The Chairman", Role.CHAIRMAN)
+    assert (left.paper, by_signer.paper, done(PREPARED, to_him).state.paper) == (None, None, None)
+
+
+def test_a_paper_drawn_while_the_draft_was_changed_is_not_taken_for_it():
+    changed = done(BEFORE_VICE, of_decision.StrikeRecipient(VICE, "n1", "why")).state
+    late = of_decision.DrawnPaper(BEFORE_VICE, BEFORE_VICE.recipients, PREPARED_FILE)
+    with pytest.raises(errors.DocumentNotPrepared):
+        done(changed, of_decision.Prepare(VICE, late))
+
+
+def test_a_paper_goes_from_the_draft_to_the_office_that_issues_it():
+    step = done(NUMBERED, of_decision.Issue(CLERK, SEALED_FILE, publish=True))
+    issued = step.state
+    assert (issued.stage, issued.is_closed) == (DecisionStage.ISSUED, True)
+    files = (issued.paper, issued.signed_paper, issued.numbered_paper, issued.issued_paper)
+    assert files == (PREPARED_FILE, SIGNED_FILE, NUMBERED_FILE, SEALED_FILE)
+    assert (issued.issued_at, issued.published_at) == (NOW, NOW)
+    assert issued.dated_on == NOW.astimezone(HANOI).date()
+    assert step.entry.facts["sha256"] == SEALED_FILE.sha256
+    assert step.entry.facts["number"] == "05/QĐ-UBND"
+
+
+def test_a_letter_to_those_who_decide_is_never_published():
+    letter = replace(NUMBERED, kind=DecisionKind.FORWARD)
+    after = done(letter, of_decision.Issue(CLERK, SEALED_FILE, publish=True)).state
+    assert after.published_at is None
+    assert not replace(letter, published_at=NOW).is_public, "nor one of before"
+
+
+def test_what_is_not_to_be_published_is_not():
+    step = done(NUMBERED, of_decision.Issue(CLERK, SEALED_FILE))
+    assert step.state.published_at is None
+    assert "published" not in step.entry.facts
+
+
+def test_nothing_is_issued_without_its_number_on_it_nor_without_its_seal():
+    with pytest.raises(errors.DocumentNotPrepared):
+        done(UNFILLED, of_decision.Issue(CLERK, SEALED_FILE))
+    with pytest.raises(errors.DocumentNotPrepared):
+        done(NUMBERED, of_decision.Issue(CLERK))
+
+
+def test_a_signed_decision_can_be_sent_back_until_it_is_numbered():
+    back = done(SIGNED, of_decision.SendBack(VICE, "a slip in a name")).state
+    assert (back.stage, back.number) == (DecisionStage.SENT_BACK, "")
+    with pytest.raises(errors.WrongStage):
+        done(NUMBERED, of_decision.SendBack(VICE, "too late"))
+
+
+@given(st.sampled_from([role for role in Role if role not in {Role.RECORDS_CLERK, Role.PROCESS}]))
+def test_nobody_but_the_clerk_numbers_and_issues(role):
+    with pytest.raises(errors.NotAuthorised):
+        done(SIGNED, of_decision.Number(someone(role)))
+    with pytest.raises(errors.NotAuthorised):
+        done(NUMBERED, of_decision.Issue(someone(role), SEALED_FILE))
+
+
+# --- who is awaited ------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("state", [SIGNED, UNFILLED, NUMBERED], ids=["signed", "bare", "numbered"])
+def test_the_clerk_is_awaited_once_it_is_signed_and_until_it_is_issued(state):
+    (task,) = awaited_tasks(state)
+    assert (task.role, task.act, task.scope_id) == (Role.RECORDS_CLERK, "issue", PROVINCE)
+    assert awaited_tasks(replace(state, stage=DecisionStage.ISSUED)) == ()
+
+
+def test_what_is_signed_before_new_year_is_issued_on_the_next_working_day():
+    book, last_friday = RulePacks.load().for_year(2023), datetime(2023, 12, 29, 9, tzinfo=UTC)
+    lasting = replace(assignment(), valid_to=None)
+    after = done(
+        PREPARED, of_decision.Sign(VICE, SIGNED_FILE, lasting, True), book, last_friday
+    ).state
+    (task,) = awaited_tasks(after)
+    assert task.until == datetime(2024, 1, 2, 17, tzinfo=HANOI)
+
+
+@pytest.mark.parametrize("case", [BEFORE_VICE, BEFORE_CHAIRMAN], ids=["vice-chairman", "chairman"])
+def test_the_signer_is_awaited_in_the_office_in_which_they_sign(case):
+    (task,) = awaited_tasks(case)
+    assert (task.role, task.account_id) == (case.signer_role, case.signer_id)
+    assert awaited_tasks(decision(DecisionStage.SENT_BACK)) == ()
+
+
+def test_a_mistyped_number_is_put_right_until_the_seal():
+    typed = replace(UNFILLED, number="3100/QĐ-UBND", numbered_paper=NUMBERED_FILE)
+    step = done(typed, of_decision.Renumber(CLERK, 3128, "Gõ nhầm"))
+    assert (step.state.stage, step.state.number) == (typed.stage, "3128/QĐ-UBND")
+    assert step.state.numbered_paper is None, "the paper says the new number only when filled anew"
+    assert step.entry.facts["number_before"] == "3100/QĐ-UBND"
+    with pytest.raises(errors.WrongStage):
+        done(
+            replace(typed, stage=DecisionStage.ISSUED), of_decision.Renumber(CLERK, 3128, "Gõ nhầm")
+        )

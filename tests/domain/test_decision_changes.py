@@ -1,0 +1,204 @@
+"""Names left out, other signers, corrections and cancellations."""
+
+from dataclasses import replace
+
+import pytest
+
+from suyton.domain import errors
+from suyton.domain.authority import Role
+from suyton.domain.decision import decision as drafting
+from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage
+from suyton.domain.decision.requests import Reassign, StrikeRecipient, WordMerit
+from suyton.domain.decision.signing import sum_of_words
+from suyton.domain.nomination.incidents import CancellationGround, Recovery
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.requests import RecordRecovery
+from suyton.domain.nomination.tasks import awaited_tasks
+from suyton.domain.rules.terms import Station
+from tests.domain.cases import (
+    FLAG,
+    NOW,
+    PROVINCE,
+    assignment,
+    award_rule,
+    decision,
+    done,
+    nomination,
+    rulebook,
+    someone,
+)
+from tests.domain.papers import prepared
+
+CHAIRMAN, VICE = someone(Role.CHAIRMAN), someone(Role.VICE_CHAIRMAN)
+OFFICE = someone(Role.STANDING_OFFICER)
+LAID = decision(DecisionStage.IN_SIGNING)
+HIMSELF = rulebook(replace(award_rule(), signed_for_by=()))
+ISSUED = replace(decision(DecisionStage.ISSUED), number="7/QĐ-UBND")
+
+
+def awarded(name: str = "n1", stage: NominationStage = NominationStage.AWARDED) -> Nomination:
+    return replace(nomination(stage), id=name)
+
+
+def changing(kind: DecisionKind, *ids: str, names: dict[str, str] | None = None) -> Decision:
+    listed = [awarded(name) for name in ids]
+    ground = CancellationGround.LATER_FINDING if kind is DecisionKind.CANCEL else None
+    return replace(
+        decision(),
+        kind=kind,
+        recipients=drafting.recipients_of_change(ISSUED, listed, names or {}),
+        refers_to=ISSUED.id,
+        explanation="Kết luận số 12",
+        ground=ground,
+    )
+
+
+@pytest.mark.parametrize("by", [VICE, CHAIRMAN], ids=["the signer", "the Chairman"])
+def test_a_name_is_left_out_before_signing_with_its_reason(by):
+    after = done(LAID, StrikeRecipient(by, "n1", "to be looked at")).state
+    assert [one.nomination_id for one in after.standing] == ["n2"]
+    left_out = after.recipients[0]
+    assert (left_out.struck, left_out.struck_by_signer) == ("to be looked at", True)
+    assert after.stage is DecisionStage.IN_SIGNING
+
+
+def test_the_last_name_is_not_left_out_but_the_draft_sent_back():
+    one_left = done(LAID, StrikeRecipient(VICE, "n1", "why")).state
+    with pytest.raises(errors.LastRecipient):
+        done(one_left, StrikeRecipient(VICE, "n2", "why"))
+    with pytest.raises(errors.NotARecipient):
+        done(one_left, StrikeRecipient(VICE, "n1", "twice"))
+
+
+def test_the_standing_body_words_a_merit_within_the_room_of_the_certificate():
+    all_of_them = done(LAID, WordMerit(OFFICE, " Đã vượt  mọi\nchỉ tiêu ")).state
+    assert {one.merit for one in all_of_them.standing} == {"Đã vượt mọi chỉ tiêu"}
+    one = done(all_of_them, WordMerit(OFFICE, "Đã cứu người", ("n2",))).state
+    assert [one.merit for one in one.standing] == ["Đã vượt mọi chỉ tiêu", "Đã cứu người"]
+    assert sum_of_words(one) != sum_of_words(all_of_them), "whoever read it reads it again"
+    with pytest.raises(errors.MeritTooLong):
+        done(LAID, WordMerit(OFFICE, "Đ" * 251))
+    with pytest.raises(errors.NotARecipient):
+        done(LAID, WordMerit(OFFICE, "Đã cứu người", ("n9",)))
+    with pytest.raises(errors.NotAGrant):
+        done(replace(LAID, kind=DecisionKind.CANCEL), WordMerit(OFFICE, "Đã cứu người"))
+
+
+def test_only_the_one_before_whom_it_lies_leaves_names_out():
+    other = someone(Role.VICE_CHAIRMAN, account_id="another")
+    with pytest.raises(errors.NotTheSigner):
+        done(LAID, StrikeRecipient(other, "n1", "why"))
+
+
+@pytest.mark.parametrize("by", [OFFICE, CHAIRMAN], ids=["the standing body", "the Chairman"])
+def test_a_draft_goes_to_another_signer_and_its_task_with_it(by):
+    to_him = Reassign(by, CHAIRMAN.account_id, "he is away", CHAIRMAN.name, Role.CHAIRMAN)
+    step = done(LAID, to_him)
+    (task,) = drafting.awaited_tasks(step.state)
+    assert (task.account_id, task.role) == (CHAIRMAN.account_id, Role.CHAIRMAN)
+    assert step.state.due_at == LAID.due_at
+    with pytest.raises(errors.NotTheSigner):
+        prepared(step.state, VICE, assignment())
+    assert prepared(step.state, CHAIRMAN, None).state.capacity == "chairman"
+
+
+def test_a_draft_is_not_laid_before_the_same_signer_again():
+    with pytest.raises(errors.SameSigner):
+        done(LAID, Reassign(OFFICE, LAID.signer_id, "why", LAID.signer_name))
+
+
+def test_what_the_chairman_signs_himself_goes_before_no_one_else():
+    with pytest.raises(errors.ChairmanAlone):
+        done(LAID, Reassign(OFFICE, "another", "why", "Another"), HIMSELF)
+    with pytest.raises(errors.ChairmanAlone):
+        drafting.check_may_sign(Role.VICE_CHAIRMAN, FLAG, HIMSELF)
+    drafting.check_may_sign(Role.CHAIRMAN, FLAG, HIMSELF)
+    drafting.check_may_sign(Role.VICE_CHAIRMAN, FLAG, rulebook())
+
+
+def test_a_draft_is_laid_only_before_the_chairman_or_a_vice_chairman():
+    assert drafting.signer_of(VICE, PROVINCE, NOW).role is Role.VICE_CHAIRMAN
+    with pytest.raises(errors.NoLiveAssignment):
+        drafting.signer_of(OFFICE, PROVINCE, NOW)
+
+
+def test_the_route_says_whether_an_award_is_granted_or_submitted():
+    here = awarded()
+    above = replace(here, route=(Station.APPRAISAL, Station.FORWARDING))
+    assert drafting.destination([here]) is DecisionKind.GRANT
+    assert drafting.destination([above]) is DecisionKind.FORWARD
+    with pytest.raises(errors.MixedDestinations):
+        drafting.destination([here, above])
+    kinds = DecisionKind.FORWARD, DecisionKind.CANCEL, DecisionKind.GRANT
+    assert [one.abbreviation for one in kinds] == ["TTr", "QĐ", "QĐ"]
+
+
+CANCELLING = changing(DecisionKind.CANCEL, "n1")
+CORRECTING = changing(DecisionKind.CORRECT, "n1", names={"n1": "Ban Dân tộc và Tôn giáo"})
+
+
+@pytest.mark.parametrize("draft", [CANCELLING, CORRECTING], ids=["cancelled", "corrected"])
+def test_an_issued_grant_may_be_changed_for_those_it_names(draft):
+    drafting.check_change(draft, ISSUED, [awarded()])
+
+
+@pytest.mark.parametrize(
+    ("draft", "referred", "listed", "refusal"),
+    [
+        (CANCELLING, None, awarded(), errors.NotAGrant),
+        (CANCELLING, replace(ISSUED, stage=DecisionStage.SENT_BACK), awarded(), errors.NotAGrant),
+        (CANCELLING, replace(ISSUED, kind=DecisionKind.FORWARD), awarded(), errors.NotAGrant),
+        (changing(DecisionKind.CANCEL, "n9"), ISSUED, awarded("n9"), errors.NotARecipient),
+        (CANCELLING, ISSUED, awarded(stage=NominationStage.IN_RECOVERY), errors.AlreadyCancelled),
+        (CORRECTING, ISSUED, awarded(stage=NominationStage.CANCELLED), errors.AlreadyCancelled),
+        (CANCELLING, ISSUED, awarded(stage=NominationStage.IN_SIGNING), errors.NominationNotReady),
+        (replace(CANCELLING, ground=None), ISSUED, awarded(), errors.ReasonMissing),
+        (replace(CANCELLING, explanation=" "), ISSUED, awarded(), errors.ReasonMissing),
+        (
+            changing(DecisionKind.CORRECT, "n1", names={"n1": "Ban Dân tộc"}),
+            ISSUED,
+            awarded(),
+            errors.NameUnchanged,
+        ),
+    ],
+)
+def test_what_may_not_be_changed_is_refused(draft, referred, listed, refusal):
+    with pytest.raises(refusal):
+        drafting.check_change(draft, referred, [listed])
+
+
+def test_a_struck_name_was_granted_nothing_that_could_be_cancelled():
+    struck = replace(ISSUED.recipients[0], struck="left out")
+    issued = replace(ISSUED, recipients=(struck, *ISSUED.recipients[1:]))
+    with pytest.raises(errors.NotARecipient):
+        drafting.check_change(CANCELLING, issued, [awarded()])
+
+
+RECOVERY = Recovery("8/QĐ-UBND", CancellationGround.FALSE_DECLARATION, money_due_vnd=14_400_000)
+IN_RECOVERY = replace(awarded(stage=NominationStage.IN_RECOVERY), recovery=RECOVERY)
+
+
+def test_a_case_is_in_recovery_until_all_is_back_or_nothing_more_can_be_had():
+    case = replace(IN_RECOVERY, due_at=NOW)
+    part = done(case, RecordRecovery(OFFICE, False, 10_000_000, "first part")).state
+    assert (part.stage, part.due_at) == (NominationStage.IN_RECOVERY, NOW)
+    assert [task.act for task in awaited_tasks(part)] == ["record_recovery"]
+    with pytest.raises(errors.RecoveryTooMuch):
+        done(part, RecordRecovery(OFFICE, True, 4_400_001, "more than is left"))
+    money = done(part, RecordRecovery(OFFICE, False, 4_400_000, "the rest of the money")).state
+    assert money.stage is NominationStage.IN_RECOVERY
+    whole = done(money, RecordRecovery(OFFICE, True, 0, "the certificate")).state
+    lost = done(part, RecordRecovery(OFFICE, False, 0, "burnt", is_final=True)).state
+    assert whole.stage is lost.stage is NominationStage.CANCELLED
+    assert whole.recovery is not None
+    assert whole.recovery.money_returned_vnd == 14_400_000
+
+
+def test_no_more_is_taken_back_than_was_granted():
+    whole = done(IN_RECOVERY, RecordRecovery(OFFICE, True, 14_400_000, "all of it")).state
+    assert whole.stage is NominationStage.CANCELLED
+    with pytest.raises(errors.RecoveryTooMuch):
+        done(IN_RECOVERY, RecordRecovery(OFFICE, True, 14_400_001, "more"))
+    old = replace(IN_RECOVERY, recovery=Recovery("8/QĐ-UBND", CancellationGround.FALSE_DECLARATION))
+    done(old, RecordRecovery(OFFICE, True, 99_000_000, "a case of before"))

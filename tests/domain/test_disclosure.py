@@ -1,0 +1,64 @@
+"""What a case tells whom, on which day, and for how long: each field says it where it is defined."""
+
+from dataclasses import fields, replace
+from datetime import date
+
+from suyton.adapters.persistence.tables.cases import StoodRow
+from suyton.domain.authority import Role
+from suyton.domain.nomination import requests as of_nomination
+from suyton.domain.nomination.disclosure import Past, ReadBy, disclosures, leave_out
+from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
+from suyton.domain.nomination.nomination import Nomination, without_people
+from suyton.domain.nomination.outline import outline_of
+from suyton.domain.nomination.past import without_what_came_since
+from suyton.domain.nomination.procedure import NominationStage
+from tests.domain.cases import AGENCY, DAY, NOW, done, nomination, paper, someone
+
+OFFICE, UNIT = someone(Role.STANDING_OFFICER), someone(Role.UNIT_OFFICER)
+SAID = disclosures(Nomination)
+LIFE = (
+    of_nomination.Consult(OFFICE, AGENCY, "Any case?", "Công an tỉnh"),
+    of_nomination.ReturnForSupplement(OFFICE, "a copy is missing"),
+    of_nomination.AnswerConsultation(someone(Role.AGENCY_OFFICER), "c1", True, "no opinion"),
+    of_nomination.Resubmit(UNIT, "", (paper("copy"),), "here it is"),
+    of_nomination.OpenHold(OFFICE, HoldCause.PRESS, "in the papers", "who said it"),
+    of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.NO_FAULT, "nothing found"),
+    of_nomination.Refuse(OFFICE, "not enough"),
+    of_nomination.KeepDossier(OFFICE, date(2040, 1, 1), "a court asks for it"),
+    of_nomination.KeepDossier(OFFICE, date(2050, 1, 1), "it still does"),
+)
+
+
+def test_each_field_of_a_case_says_who_reads_it_when_and_how_long():
+    silent = [one.name for one in fields(Nomination) if one.name not in SAID]
+    assert not silent, "mark it where it is defined, see suyton/domain/nomination/disclosure.py"
+
+
+def test_lists_keep_for_each_day_what_says_so():
+    kept = {name for name, one in SAID.items() if one.past is Past.IN_LISTS}
+    assert kept <= {column.key for column in StoodRow.__table__.columns}
+
+
+def test_a_past_day_shows_the_case_as_it_was():
+    steps = []
+    case = nomination(NominationStage.IN_APPRAISAL)
+    for day, request in enumerate(LIFE):
+        steps.append(done(case, request, at=NOW + day * DAY))
+        case = steps[-1].state
+    of_lists = [name for name, one in SAID.items() if one.past is Past.IN_LISTS]
+    for then in steps:
+        now = replace(case, **{name: getattr(then.state, name) for name in of_lists})
+        told = without_what_came_since(now, [one.entry for one in steps], then.entry.at)
+        assert told == leave_out(then.state, lambda field: field.past is Past.FORGOTTEN)
+
+
+def test_the_bloc_reads_nothing_written_above_it_and_nothing_outlives_the_dossier():
+    case = nomination(NominationStage.IN_APPRAISAL)
+    for request in (LIFE[0], LIFE[4]):
+        case = done(case, request).state
+    case = replace(case, subject_name="Somebody", summary="Did well")
+    read, left = outline_of(case), without_people(case, NOW)
+    assert (read.holds, read.consultations, read.reason, read.outcome) == ((), (), "", "")
+    assert read.subject_name == "Somebody"
+    assert (left.holds, left.subject_name, left.summary, left.outcome) == ((), "", "", "held")
+    assert all(SAID[name].read_by is ReadBy.UNIT for name in ("holds", "complaint", "recovery"))

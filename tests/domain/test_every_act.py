@@ -1,0 +1,98 @@
+"""Every act on a nomination, at every stage, on every route of every pack: done or clearly refused.
+
+Whatever else came out would be an answer 500, or a workflow that tries for ever. Rounds, sittings
+and decisions have no routes; ``tests/pages/test_worst_values.py`` sends them each of their acts.
+"""
+
+import re
+from dataclasses import replace
+from functools import cache, partial
+from itertools import product
+from typing import Any
+
+import pytest
+
+from api.routes import act_table
+from api.routes.act_endpoints import Operation, as_domain, body_of
+from suyton.adapters.rules import RulePacks
+from suyton.domain.authority import PROCESS, Role
+from suyton.domain.errors import DomainError
+from suyton.domain.nomination.bodies import BodyAct, apply_body_act
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.nomination.requests import PassAppraisal, Propose
+from suyton.domain.request import Request, name_of
+from suyton.domain.rules.rulebook import Rulebook
+from tests.domain import cases
+from tests.domain.cases import act, done
+from tests.support.people import Anyone
+
+ANYONE = Anyone("x", "Người")
+ADDRESSED = {"hold_id": "h1", "consultation_id": "c1", "objection_id": "o1"}
+
+
+def asked(operation: Operation) -> Request[Any]:
+    """The request that the act's own example makes."""
+    in_path = re.findall(r"{(\w+)}", operation.path)
+    body = body_of(operation, in_path)
+    sent = body(**operation.example) if body else None
+    said = {name: as_domain(getattr(sent, name)) for name in body.model_fields} if body else {}
+    return operation.request(ANYONE, **said, **{name: ADDRESSED[name] for name in in_path})
+
+
+@cache
+def on_every_route() -> tuple[tuple[Nomination, Rulebook], ...]:
+    """One case for each award and route that a pack has."""
+    return tuple(
+        (replace(cases.nomination(), award_id=rule.id, kind=one.kind, route=one.stations), book)
+        for book in RulePacks.load().packs()
+        for rule in book.awards
+        for one in rule.routes
+    )
+
+
+def answered(stage: object, doing: Any) -> None:
+    try:
+        doing()
+    except DomainError:
+        return
+    except Exception as fault:
+        raise AssertionError(f"at {stage}: {fault!r}") from fault
+
+
+REQUESTS = (Propose(ANYONE), *map(asked, act_table.NOMINATIONS))
+
+
+@pytest.mark.parametrize("request_", REQUESTS, ids=lambda one: name_of(type(one)))
+def test_what_people_do_to_a_nomination_is_done_or_refused(request_):
+    for (case, book), stage in product(on_every_route(), NominationStage):
+        at = replace(case, stage=stage)
+        answered((case.award_id, case.kind, stage), partial(done, at, request_, book))
+
+
+@pytest.mark.parametrize("what", NominationAct)
+def test_what_bodies_do_to_a_nomination_is_done_or_refused(what):
+    facts = {
+        "name": "Tên",
+        "ground": "forged_evidence",
+        "cause": "press",
+        "numbers_before": "",
+        "number": "12/QĐ-UBND",
+        "decided_on": "2024-01-09",
+    }
+    for (case, book), stage in product(on_every_route(), NominationStage):
+        at = replace(case, stage=stage, sitting_id="s", decision_id="d")
+        for source in (f"round:{case.round_id}", "sitting:s", "decision:d"):
+            body = BodyAct(what, source, "k", "vì", facts=facts)
+            doing = act(PROCESS, "vì")
+            answered(stage, partial(apply_body_act, at, body, doing, book))
+
+
+def test_a_letter_of_praise_is_for_its_unit_and_not_for_appraisal():
+    letters = [one for one in on_every_route() if one[0].award_id == "letter_of_praise"]
+    for case, book in letters:
+        at = replace(case, stage=NominationStage.AWAITING_UNIT_DECISION)
+        with pytest.raises(DomainError) as refusal:
+            done(at, PassAppraisal(cases.someone(Role.STANDING_OFFICER)), book)
+        assert refusal.value.code == "wrong_stage"
+    assert letters

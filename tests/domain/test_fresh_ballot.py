@@ -1,0 +1,168 @@
+"""A complaint about a bloc's vote leads back to the bloc, which votes afresh on that nomination."""
+
+from collections.abc import Iterable
+from dataclasses import replace
+
+import pytest
+
+from suyton.domain.authority import PROCESS, Role
+from suyton.domain.ballot.ballot import Candidate, Choice, count
+from suyton.domain.errors import WrongStage
+from suyton.domain.nomination.bodies import BodyAct, Done, apply_body_act
+from suyton.domain.nomination.incidents import HoldCause
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.requests import AnswerComplaint, Complain, OpenHold
+from suyton.domain.nomination.tasks import awaited_tasks
+from suyton.domain.round import ballot as round_ballot
+from suyton.domain.round import bloc_round as year
+from suyton.domain.round import outcomes
+from suyton.domain.round.bloc_round import BlocRound, RoundStage
+from suyton.domain.round.requests import OpenBallot, ReportRound
+from suyton.domain.sitting.minutes import minutes_of_round
+from tests.domain.cases import (
+    DAY,
+    FLAG,
+    NOW,
+    OTHER_UNIT,
+    UNIT,
+    act,
+    award_rule,
+    bloc_round,
+    done,
+    nomination,
+    paper,
+    rulebook,
+    someone,
+)
+
+S, R = NominationStage, RoundStage
+LEADER, OFFICE = someone(Role.BLOC_LEADER), someone(Role.STANDING_OFFICER)
+BOOK = rulebook(award_rule(FLAG, bloc=replace(award_rule(FLAG).bloc_ballot, quota=1)))
+
+
+def of(unit: str, stage: NominationStage = S.IN_BLOC) -> Nomination:
+    return replace(nomination(stage), id=f"n-{unit}", unit_id=unit, unit_name=unit, award_id=FLAG)
+
+
+def counted(round_: BlocRound, papers: int = 4, *, against: str = "") -> BlocRound:
+    """The round once so many have voted, all for everybody but one."""
+    box = round_ballot.ballot(round_, BOOK)
+    paper = {
+        one.nomination_id: Choice.NO if one.nomination_id == against else Choice.YES
+        for one in box.slate
+    }
+    tally = count(box, [paper] * papers)
+    return year.enter_count(round_, tally, act(PROCESS, "too few")).state
+
+
+def opened(round_: BlocRound, *cases: Nomination) -> BlocRound:
+    return done(round_, OpenBallot(LEADER, NOW + DAY, nominations=cases), BOOK).state
+
+
+def heard(case: Nomination, words: Iterable[Done]) -> Nomination:
+    """The nomination once it has heard what the round says; what it may not heed it does not."""
+    for name, body in words:
+        if name == case.id:
+            case = _heed(case, body)
+    return case
+
+
+def _heed(case: Nomination, body: BodyAct) -> Nomination:
+    try:
+        return apply_body_act(case, body, act(PROCESS, body.reason), BOOK).state
+    except WrongStage:
+        return case
+
+
+def upheld(case: Nomination) -> Nomination:
+    made = done(case, Complain(someone(Role.UNIT_OFFICER, case.unit_id), "a stranger voted")).state
+    return done(made, AnswerComplaint(OFFICE, True, "so it was")).state
+
+
+BACK = upheld(of(UNIT, S.NOT_ACCLAIMED))
+"""Not acclaimed, and rightly complained of."""
+
+
+@pytest.fixture
+def reported() -> BlocRound:
+    """One unit has the flag's only place, the other too few votes; the bloc has said so."""
+    voted = counted(opened(bloc_round(R.ADOPTED), of(UNIT), of(OTHER_UNIT)), against=f"n-{UNIT}")
+    return done(voted, ReportRound(LEADER, (paper("selection_minutes"),)), BOOK).state
+
+
+def test_the_leader_has_the_bloc_vote_on_that_nomination_alone(reported):
+    (task,) = awaited_tasks(BACK)
+    assert (task.role, task.scope_id) == (Role.BLOC_LEADER, "vhxh/2023")
+    again = opened(reported, BACK, of(OTHER_UNIT, S.IN_APPRAISAL))
+    assert again.stage is R.BALLOTING
+    assert [one.nomination_id for one in round_ballot.ballot(again, BOOK).slate] == [BACK.id]
+    on_it = heard(BACK, outcomes.when_placed(again, (BACK,)))
+    assert on_it.stage is S.IN_BALLOT
+
+
+def test_its_result_joins_the_first_one_and_goes_up_in_a_second_report(reported):
+    again = opened(reported, BACK)
+    on_it = heard(BACK, outcomes.when_placed(again, (BACK,)))
+    voted = counted(again)
+    assert voted.tally
+    assert [(one.nomination_id, one.result, one.ballot_id) for one in voted.tally.lines] == [
+        (f"n-{UNIT}", "carried", again.ballot_id),
+        (f"n-{OTHER_UNIT}", "carried", ""),
+    ]
+    told = minutes_of_round(voted, BOOK)
+    assert told
+    assert [line.yes for line in told.lines] == [4, 4]
+    acclaimed = heard(on_it, outcomes.when_counted(voted, voted.tally))
+    assert acclaimed.stage is S.ACCLAIMED
+    more = ReportRound(LEADER, (paper("selection_minutes", "b"),))
+    closed = done(voted, more, BOOK).state
+    assert (closed.stage, len(closed.minutes)) == (R.REPORTED, 2)
+    gone_up = heard(acclaimed, outcomes.when_reported(closed, (acclaimed,)))
+    assert (gone_up.stage, gone_up.lateness) == (S.IN_APPRAISAL, None)
+
+
+def test_one_that_was_kept_off_the_ballot_stands_on_it_now(reported):
+    third = upheld(replace(of("so-giao-duc", S.NOT_ACCLAIMED), id="n-3"))
+    voted = counted(opened(reported, third))
+    assert voted.tally
+    assert voted.tally.line("n-3").result == "carried"
+    assert Candidate("n-3", "so-giao-duc", "so-giao-duc", FLAG) in voted.slate
+
+
+def test_without_its_quorum_the_first_result_stands_and_the_bloc_votes_once_more(reported):
+    again = opened(reported, BACK)
+    on_it = heard(BACK, outcomes.when_placed(again, (BACK,)))
+    void = counted(again, papers=1)
+    assert (void.stage, void.tally) == (R.COUNTED, reported.tally)
+    assert void.tally
+    waits = heard(on_it, outcomes.when_counted(void, void.tally))
+    assert (waits.stage, waits.outcome) == (S.AWAITING_FRESH_BALLOT, "ballot_without_quorum")
+    once_more = counted(opened(void, waits))
+    assert once_more.tally
+    assert once_more.tally.line(BACK.id).result == "carried"
+
+
+def test_a_word_of_the_first_vote_that_comes_late_does_not_end_it_again(reported):
+    for words in outcomes.so_far(reported, (BACK,)):
+        assert heard(BACK, words) == BACK
+
+
+def test_without_such_a_complaint_there_is_nothing_to_vote_on(reported):
+    late = of("so-giao-duc")  # it came back from its unit after the vote
+    for case in (late, of(UNIT, S.NOT_ACCLAIMED), of(OTHER_UNIT, S.IN_APPRAISAL)):
+        with pytest.raises(WrongStage):
+            opened(reported, case)
+
+
+def test_where_the_bloc_never_voted_it_votes_as_it_does_first():
+    silent = done(bloc_round(R.ADOPTED), ReportRound(LEADER, remark="nobody came"), BOOK).state
+    again = opened(silent, BACK)
+    assert (again.second, len(again.slate)) == (None, 1)
+    assert counted(again, papers=1).stage is R.ADOPTED
+
+
+def test_a_matter_that_is_looked_into_keeps_it_off_this_ballot_too(reported):
+    held = done(BACK, OpenHold(OFFICE, HoldCause.PRESS, "why")).state
+    (task,) = awaited_tasks(held)
+    assert task.act == "close_hold"

@@ -1,0 +1,265 @@
+"""Whatever happens to a case, somebody is awaited; and when those awaited act, it comes to an end."""
+
+from dataclasses import replace
+
+from hypothesis import Phase, settings
+from hypothesis import strategies as st
+from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, precondition, rule
+
+from suyton.domain.authority import Role
+from suyton.domain.ballot.ballot import Choice
+from suyton.domain.decision.decision import DecisionKind, DecisionStage
+from suyton.domain.decision.prints import print_content
+from suyton.domain.errors import DomainError
+from suyton.domain.nomination import requests as on_case
+from suyton.domain.nomination.incidents import HoldConclusion
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.terms import MERIT_ROUTE, CommendationKind, CutOff, Route, Silence, Station
+from suyton.domain.sitting.requests import SetAsideItem
+from suyton.domain.sitting.state import Aside, SittingStage
+from tests.domain.cases import (
+    MERIT,
+    OTHER_UNIT,
+    SOURCE,
+    UNIT,
+    award_rule,
+    nomination,
+    rulebook,
+    someone,
+)
+from tests.domain.province_at_work import DOSSIER, SECRETARY, ProvinceAtWork, request_for
+
+ROUTES = (
+    MERIT_ROUTE,
+    (Station.UNIT_DECISION,),
+    (Station.APPRAISAL, Station.DECISION),
+    (Station.APPRAISAL, Station.STANDING_COMMITTEE, Station.FORWARDING),
+)
+AT_WORK = (Role.STANDING_OFFICER, Role.BLOC_LEADER, Role.CHAIRMAN, Role.AGENCY_OFFICER)
+TASKS_AT_MOST = 60
+ON_A_DRAFT = (
+    "leave_out",
+    "send_back",
+    "sign",
+    "number",
+    "release_number",
+    "issue",
+    "print_draft",
+    "enter_sheet",
+)
+ON_AN_ISSUED_DECISION = ("request_annulment", "decline_annulment", "annul", "publish", "unpublish")
+
+
+def begun(route: tuple[Station, ...], *, late: bool, silence: Silence) -> ProvinceAtWork:
+    """Two units have proposed for one award by one route."""
+    cut_off = CutOff(12, 1, 0, SOURCE) if late else None
+    routes = (Route(CommendationKind.MERIT, route, SOURCE),)
+    rules: Rulebook = replace(
+        rulebook(replace(award_rule(MERIT), cut_off=cut_off, routes=routes)), silence=silence
+    )
+    in_bloc = route[0] is Station.BLOC
+    cases = [
+        replace(
+            nomination(),
+            id=f"n-{unit}",
+            unit_id=unit,
+            award_id=MERIT,
+            route=route,
+            round_id=nomination().round_id if in_bloc else "",
+        )
+        for unit in (UNIT, OTHER_UNIT)
+    ]
+    province = ProvinceAtWork({one.id: one for one in cases}, rules)
+    for one in cases:
+        province.on(one.id, on_case.Propose(someone(Role.UNIT_OFFICER, one.unit_id), "", DOSSIER))
+    return province
+
+
+def comes_to_an_end(province: ProvinceAtWork) -> None:
+    """Everyone does what they have a task for, until nothing is open."""
+    province = province.copy()
+    for _ in range(TASKS_AT_MOST):
+        province.hear_all()
+        province.has_waited()
+        still = [one for one in province.cases.values() if not one.is_closed]
+        if not still:
+            return
+        # An agency may have nobody who answers.
+        tasks = [task for task in province.tasks() if task.role is not Role.AGENCY_OFFICER]
+        assert any(province.does(task) for task in tasks), said(still, tasks)
+    raise AssertionError(said(still, tasks))
+
+
+def said(still: list[Nomination], tasks: object) -> str:
+    return f"{[(one.stage, one.outcome, one.holds) for one in still]} wait for {tasks}"
+
+
+class ACaseOnItsWay(RuleBasedStateMachine):
+    """People and bodies do what they may, in any order; words between them take their time."""
+
+    @initialize(route=st.sampled_from(ROUTES), late=st.booleans(), silence=st.sampled_from(Silence))
+    def begin(self, route: tuple[Station, ...], late: bool, silence: Silence) -> None:
+        self.province = begun(route, late=late, silence=silence)
+
+    def tries(self, what: str, *given: object) -> None:
+        """What the rules refuse leaves everything as it was."""
+        before = self.province.copy()
+        try:
+            getattr(self.province, what)(*given)
+        except DomainError:
+            self.province = before
+
+    @rule(which=st.sampled_from([UNIT, OTHER_UNIT]), data=st.data())
+    def a_person_acts(self, which: str, data: st.DataObject) -> None:
+        case = self.province.cases[f"n-{which}"]
+        people = [someone(Role.UNIT_OFFICER, which), *map(someone, AT_WORK)]
+        may = [
+            (kind, who)
+            for who in people
+            for kind in on_case.open_requests(case, who, self.province.now)
+        ]
+        if not may:
+            return
+        kind, who = data.draw(st.sampled_from(may))
+        request = request_for(str(kind.act), case, who)
+        if isinstance(request, on_case.CloseHold):
+            request = replace(request, conclusion=data.draw(st.sampled_from(HoldConclusion)))
+        elif isinstance(request, on_case.AnswerConsultation):
+            request = replace(request, agrees=data.draw(st.booleans()))
+        elif isinstance(request, on_case.AnswerComplaint):
+            request = replace(request, upheld=data.draw(st.booleans()))
+        elif isinstance(request, on_case.RecordHigherDecision):
+            request = replace(request, granted=data.draw(st.booleans()), remark="Theo văn bản")
+        self.tries("on", case.id, request)
+
+    @rule(what=st.sampled_from(["convene", "draft", "open_ballot", "report", "hear_all"]))
+    def a_list_is_made(self, what: str) -> None:
+        self.tries(what)
+
+    @precondition(lambda self: self.province.words)
+    @rule()
+    def a_word_is_heard(self) -> None:
+        self.province.hear()
+
+    @rule(said=st.sampled_from(Choice), papers=st.integers(0, 4))
+    def the_bloc_is_counted(self, said: Choice, papers: int) -> None:
+        if self.province.round.stage == "balloting":
+            self.tries("count_bloc", said, papers)
+
+    @rule(data=st.data(), what=st.sampled_from(["set_aside", "postpone", "call_off", "meet"]))
+    def the_council_acts(self, data: st.DataObject, what: str) -> None:
+        called = [
+            one for one in self.province.sittings.values() if one.stage is SittingStage.CONVENED
+        ]
+        if not called:
+            return
+        one = data.draw(st.sampled_from(called))
+        if what == "set_aside" and one.agenda:
+            way, item = data.draw(st.sampled_from(Aside)), data.draw(st.sampled_from(one.agenda))
+            request = SetAsideItem(SECRETARY, item.nomination_id, way, "Chờ xác minh")
+            self.tries("set_aside", one, request)
+        elif what == "meet":
+            self.tries("meet", one, data.draw(st.sampled_from(Choice)))
+        elif what != "set_aside":
+            self.tries(what, one)
+
+    @rule(data=st.data(), what=st.sampled_from(ON_A_DRAFT))
+    def the_signer_or_the_clerk_acts(self, data: st.DataObject, what: str) -> None:
+        open_ = [one for one in self.province.decisions.values() if not one.is_closed]
+        if not open_:
+            return
+        one = data.draw(st.sampled_from(open_))
+        if what == "leave_out":
+            self.tries(what, one, data.draw(st.sampled_from(one.recipients)).nomination_id)
+        else:
+            self.tries(what, one)
+
+    @precondition(lambda self: self.issued())
+    @rule(data=st.data(), what=st.sampled_from(ON_AN_ISSUED_DECISION))
+    def an_issued_decision_is_changed(self, data: st.DataObject, what: str) -> None:
+        self.tries(what, data.draw(st.sampled_from(self.issued())))
+
+    @precondition(lambda self: self.issued())
+    @rule(data=st.data(), kind=st.sampled_from([DecisionKind.CORRECT, DecisionKind.CANCEL]))
+    def a_change_is_entered(self, data: st.DataObject, kind: DecisionKind) -> None:
+        known = set(self.province.decisions)
+        self.tries("draft_change", data.draw(st.sampled_from(self.issued())), kind)
+        for draft_id in self.province.decisions.keys() - known:
+            self.tries("enter_sheet", self.province.decisions[draft_id])
+
+    def issued(self):
+        return [
+            one for one in self.province.decisions.values() if one.stage is DecisionStage.ISSUED
+        ]
+
+    @invariant()
+    def an_entry_says_what_its_print_said(self) -> None:
+        for decision in self.issued():
+            if decision.is_on_paper:
+                assert print_content(decision) == self.province.printed[decision.id].content
+
+    @invariant()
+    def a_recovery_rests_on_an_issued_cancellation(self) -> None:
+        numbers = {one.number for one in self.issued() if one.kind is DecisionKind.CANCEL}
+        for case in self.province.cases.values():
+            if case.stage is NominationStage.IN_RECOVERY and not self.province.words:
+                assert case.recovery.cancelled_by in numbers
+
+    @invariant()
+    def an_award_rests_on_an_issued_decision_with_its_number(self) -> None:
+        if self.province.words:
+            return
+        for case in self.province.cases.values():
+            decision = self.province.decisions.get(case.decision_id)
+            if decision and case.stage is NominationStage.IN_SIGNING:
+                assert not decision.is_closed
+                assert not case.decision_number or case.complaint
+            elif decision and case.stage in {NominationStage.AWARDED, NominationStage.FORWARDED}:
+                assert decision.stage is DecisionStage.ISSUED
+                assert case.decision_number in {decision.number, "12/QĐ-TTg"}
+
+    @rule(which=st.sampled_from([UNIT, OTHER_UNIT]))
+    def an_agency_stays_silent(self, which: str) -> None:
+        self.province.note_silence(f"n-{which}")
+
+    @rule(data=st.data())
+    def someone_does_what_they_are_asked(self, data: st.DataObject) -> None:
+        if tasks := self.province.tasks():
+            self.province.does(data.draw(st.sampled_from(tasks)))
+
+    def teardown(self) -> None:
+        comes_to_an_end(self.province)
+
+
+ACaseOnItsWay.TestCase.settings = settings(
+    max_examples=100,
+    stateful_step_count=30,
+    derandomize=True,
+    report_multiple_bugs=False,
+    phases=(Phase.generate, Phase.shrink),
+)
+TestACaseOnItsWay = ACaseOnItsWay.TestCase
+
+
+class ADraftOnPaper(ACaseOnItsWay):
+    """The same from a draft that is printed or entered, which a walk from the start seldom reaches."""
+
+    @initialize(route=st.sampled_from(ROUTES[2:]), is_entered=st.booleans())
+    def begin(self, route: tuple[Station, ...], is_entered: bool) -> None:
+        province = self.province = begun(route, late=False, silence=Silence.CONSENT)
+        while not province.decisions:
+            assert province.does(province.tasks()[0])
+            province.hear_all()
+            while waiting := [one for one in province.tasks() if one.act == "pass_appraisal"]:
+                assert province.does(waiting[0])
+        (draft,) = province.decisions.values()
+        province.print_draft(draft)
+        if is_entered:
+            province.enter_sheet(draft)
+            province.hear_all()
+
+
+ADraftOnPaper.TestCase.settings = ACaseOnItsWay.TestCase.settings
+TestADraftOnPaper = ADraftOnPaper.TestCase

@@ -1,0 +1,53 @@
+"""Where the rules ask for it, a name lies open to objections before it goes up."""
+
+from dataclasses import replace
+from datetime import timedelta
+
+import pytest
+
+from suyton.domain.authority import Role
+from suyton.domain.errors import ObjectionOpen, PublicationNeeded, PublicationRuns, Unknown
+from suyton.domain.nomination.bodies import register_arrival
+from suyton.domain.nomination.incidents import Publication
+from suyton.domain.nomination.outline import as_told
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.requests import (
+    AnswerObjection,
+    InviteObjections,
+    PassAppraisal,
+    RecordObjection,
+)
+from tests.domain.cases import NOW, done, nomination, rulebook, someone
+
+OFFICE = someone(Role.STANDING_OFFICER)
+LATER = NOW + timedelta(days=30)
+ASKING = rulebook(*(replace(one, publication=10) for one in rulebook().awards))
+WAITING = register_arrival(nomination(NominationStage.IN_APPRAISAL), ASKING, NOW)
+PUBLISHED = done(WAITING, InviteObjections(OFFICE), ASKING).state
+
+
+def test_nothing_is_published_where_the_rules_do_not_ask_for_it():
+    case = register_arrival(nomination(NominationStage.IN_APPRAISAL), rulebook(), NOW)
+    assert case.publication is None
+    with pytest.raises(Unknown):
+        done(case, InviteObjections(OFFICE), rulebook())
+
+
+def test_a_name_goes_up_once_its_time_is_over_and_every_objection_is_answered():
+    assert WAITING.publication == Publication(10)
+    with pytest.raises(PublicationNeeded):
+        done(WAITING, PassAppraisal(OFFICE), ASKING)
+    with pytest.raises(PublicationRuns):
+        done(PUBLISHED, PassAppraisal(OFFICE), ASKING)
+    objected = done(PUBLISHED, RecordObjection(OFFICE, "Số liệu không đúng"), ASKING).state
+    with pytest.raises(ObjectionOpen):
+        done(objected, PassAppraisal(OFFICE), ASKING, LATER)
+    answered = done(objected, AnswerObjection(OFFICE, "o1", "Đã đối chiếu"), ASKING).state
+    passed = done(answered, PassAppraisal(OFFICE), ASKING, LATER).state
+    assert passed.stage is NominationStage.AWAITING_COUNCIL
+
+
+def test_the_unit_does_not_read_who_objects():
+    objected = done(PUBLISHED, RecordObjection(OFFICE, "Ông A: …"), ASKING).state
+    assert objected.publication is not None
+    assert as_told(objected).publication == replace(objected.publication, objections=())

@@ -1,0 +1,127 @@
+"""What a bloc's round and a council's sitting tell a nomination of each way a vote can end."""
+
+from collections.abc import Iterable
+from dataclasses import replace
+
+import pytest
+
+from suyton.domain.authority import PROCESS
+from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
+from suyton.domain.nomination.bodies import Done, apply_body_act
+from suyton.domain.nomination.incidents import Hold, HoldCause, Outcome
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.procedure import Step
+from suyton.domain.round import outcomes as round_outcomes
+from suyton.domain.round.bloc_round import RoundStage
+from suyton.domain.sitting import outcomes as sitting_outcomes
+from suyton.domain.sitting.state import Aside, SetAside, SittingStage
+from suyton.wording import Wording
+from tests.domain.cases import NOW, act, award_rule, bloc_round, nomination, rulebook, sitting
+
+ROUND = bloc_round(RoundStage.COUNTED)
+SITTING = sitting(SittingStage.CONCLUDED)
+RULES = rulebook(award_rule())
+WORDING = Wording.load()
+S = NominationStage
+LISTED = replace(nomination(S.IN_COUNCIL), sitting_id=SITTING.id)
+ITEM = replace(SITTING.agenda[0], nomination_id=LISTED.id)
+
+
+def told(case: Nomination, words: Iterable[Done]) -> Step[Nomination]:
+    """What the case makes of the one thing that is said."""
+    ((_, done),) = words
+    return apply_body_act(case, done, act(PROCESS, done.reason), RULES)
+
+
+def of_one(result: LineResult) -> Tally:
+    line = TallyLine(nomination().id, "A", nomination().award_id, 2, 1, 0, 2, result)
+    return Tally("b", 4, 3, 2, result is not LineResult.QUORUM_MISSED, (line,))
+
+
+def check_named(step: Step[Nomination], outcome: Outcome, stage: NominationStage) -> None:
+    """The code stands with the case, has its two names, and the history has a line with a reason."""
+    assert (step.state.outcome, step.state.stage) == (outcome, stage)
+    assert step.entry.reason
+    for sentences in WORDING.sentences.values():
+        assert f"tag.{step.entry.tag}" in sentences
+        assert sentences[f"outcome.unit.{outcome}"]
+        assert sentences[f"outcome.office.{outcome}"]
+
+
+@pytest.mark.parametrize(
+    ("result", "outcome", "stage"),
+    [
+        (LineResult.BELOW_THRESHOLD, Outcome.BLOC_BELOW_THRESHOLD, S.NOT_ACCLAIMED),
+        (LineResult.OVER_QUOTA, Outcome.BLOC_OVER_QUOTA, S.NOT_ACCLAIMED),
+        (LineResult.TIE_LOST, Outcome.BLOC_TIE_LOST, S.NOT_ACCLAIMED),
+        (LineResult.TIE_OPEN, Outcome.TIE_OPEN, S.IN_BALLOT),
+        (LineResult.QUORUM_MISSED, Outcome.BALLOT_WITHOUT_QUORUM, S.IN_BLOC),
+    ],
+)
+def test_a_blocs_count_says_by_code_what_it_came_to(result, outcome, stage):
+    words = round_outcomes.when_counted(ROUND, of_one(result))
+    check_named(told(nomination(S.IN_BALLOT), words), outcome, stage)
+
+
+@pytest.mark.parametrize(
+    ("result", "outcome", "stage"),
+    [
+        (LineResult.BELOW_THRESHOLD, Outcome.COUNCIL_BELOW_THRESHOLD, S.NOT_RECOMMENDED),
+        (LineResult.OVER_QUOTA, Outcome.COUNCIL_OVER_QUOTA, S.NOT_RECOMMENDED),
+        (LineResult.TIE_LOST, Outcome.COUNCIL_TIE_LOST, S.NOT_RECOMMENDED),
+        (LineResult.TIE_OPEN, Outcome.TIE_OPEN, S.IN_COUNCIL),
+    ],
+)
+def test_a_councils_count_says_by_code_what_it_came_to(result, outcome, stage):
+    words = sitting_outcomes.when_counted(SITTING, of_one(result))
+    check_named(told(LISTED, words), outcome, stage)
+
+
+def test_carried_after_a_tie_is_no_longer_called_tied():
+    carried = of_one(LineResult.CARRIED)
+    tied = replace(nomination(S.IN_BALLOT), outcome=Outcome.TIE_OPEN.value)
+    assert told(tied, round_outcomes.when_counted(ROUND, carried)).state.outcome == ""
+    tied = replace(LISTED, outcome=Outcome.TIE_OPEN.value)
+    assert told(tied, sitting_outcomes.when_counted(SITTING, carried)).state.outcome == ""
+
+
+def test_who_may_not_stand_is_told_that_it_does_not_lead_the_bloc():
+    words = round_outcomes.when_placed(replace(ROUND, slate=()), [nomination(S.IN_BLOC)])
+    check_named(told(nomination(S.IN_BLOC), words), Outcome.NOT_TOP_SCORER, S.NOT_ACCLAIMED)
+
+
+def test_who_is_held_when_the_bloc_reports_is_told_so():
+    hold = Hold("h1", HoldCause.INSPECTION, NOW, "Đang thanh tra")
+    held = replace(nomination(S.IN_BLOC), holds=(hold,))
+    words = round_outcomes.when_reported(ROUND, [held])
+    check_named(told(held, words), Outcome.HELD_AT_REPORT, S.NOT_ACCLAIMED)
+    words = round_outcomes.when_reported(ROUND, [nomination(S.IN_BLOC)])
+    check_named(told(nomination(S.IN_BLOC), words), Outcome.NOT_ACCLAIMED, S.NOT_ACCLAIMED)
+
+
+@pytest.mark.parametrize("reason", ["", "Trùng lịch"])
+def test_a_sitting_put_off_is_said_each_time(reason):
+    once = replace(sitting(SittingStage.CONVENED), agenda=(ITEM,), times_postponed=1)
+    ((name, first),) = sitting_outcomes.when_put_off(once, reason)
+    ((_, second),) = sitting_outcomes.when_put_off(replace(once, times_postponed=2), reason)
+    assert first.key != second.key
+    check_named(told(LISTED, [(name, first)]), Outcome.SITTING_PUT_OFF, S.IN_COUNCIL)
+
+
+@pytest.mark.parametrize(
+    ("way", "outcome", "stage"),
+    [
+        (Aside.PUT_OFF, Outcome.ITEM_PUT_OFF, S.AWAITING_COUNCIL),
+        (Aside.SENT_BACK, Outcome.ITEM_SENT_BACK, S.IN_APPRAISAL),
+        (Aside.HELD, Outcome.ITEM_HELD, S.AWAITING_COUNCIL),
+    ],
+)
+def test_an_item_set_aside_is_told_how_and_leaves_the_sitting(way, outcome, stage):
+    cause = HoldCause.PRESS if way is Aside.HELD else None
+    aside = [SetAside(ITEM, way, "Chưa rõ", NOW, cause)]
+    step = told(LISTED, sitting_outcomes.when_set_aside(sitting(SittingStage.VOTING), aside))
+    check_named(step, outcome, stage)
+    after = step.state
+    assert (after.sitting_id, after.reason, after.is_held) == ("", "Chưa rõ", way is Aside.HELD)
+    assert (after.due_at is None) is (way is not Aside.SENT_BACK), "only the appraisal has a limit"

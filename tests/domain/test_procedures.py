@@ -1,0 +1,159 @@
+"""The tables themselves: every road ends, no stage is out of reach, every line can be told apart."""
+
+from enum import StrEnum
+from itertools import product
+from typing import Any
+
+import pytest
+
+from suyton.domain.decision.assignment import AssignmentStage
+from suyton.domain.decision.certificates import CertificateStage
+from suyton.domain.decision.decision import DecisionStage
+from suyton.domain.exemplar.exemplar import ExemplarStage
+from suyton.domain.movement.movement import MovementStage
+from suyton.domain.nomination.procedure import (
+    ANSWERED_ABOVE,
+    CLOSED,
+    NominationAct,
+    NominationStage,
+)
+from suyton.domain.person import PersonStage
+from suyton.domain.procedure import Transition
+from suyton.domain.record.carrying import RecordStanding
+from suyton.domain.record.keeping import FactStanding, YearStanding
+from suyton.domain.round.bloc_round import RoundStage
+from suyton.domain.sitting.state import SittingStage
+from suyton.domain.subscription import SubscriptionStage
+from tests.domain.nouns import NOUNS
+
+ENDS: dict[str, set[StrEnum]] = {
+    "nomination": set(CLOSED),
+    "round": {RoundStage.REPORTED},
+    "sitting": {SittingStage.CONCLUDED, SittingStage.CANCELLED},
+    "decision": {DecisionStage.ISSUED, DecisionStage.SENT_BACK, DecisionStage.LAPSED},
+    "assignment": {AssignmentStage.REVOKED},
+    "certificate": {CertificateStage.UNBOUND},
+    "exemplar": {ExemplarStage.FORGOTTEN},
+    "movement": {MovementStage.REVIEWED},
+    "account": {PersonStage.GONE},
+    "subscription": {SubscriptionStage.ENDED},
+    "fact": {FactStanding.STRUCK, FactStanding.ANNULLED},
+    "fact_year": {YearStanding.CLOSED},
+    "record": {RecordStanding.JOINED},
+}
+each_noun = pytest.mark.parametrize("noun", NOUNS)
+each_that_ends = pytest.mark.parametrize("noun", ENDS)
+
+
+BY_ROUTE: dict[StrEnum, set[StrEnum]] = {
+    NominationAct.RESUBMIT: {NominationStage.IN_BLOC, NominationStage.IN_APPRAISAL},
+    NominationAct.PROPOSE: {NominationStage.IN_BLOC, NominationStage.AWAITING_UNIT_DECISION},
+    NominationAct.REPORT: {NominationStage.IN_APPRAISAL},
+    NominationAct.PASS_APPRAISAL: {NominationStage.AWAITING_COUNCIL},
+    NominationAct.RECOMMEND: {NominationStage.AWAITING_DECISION},
+    NominationAct.ANSWER_COMPLAINT: {NominationStage.AWAITING_FRESH_BALLOT},
+}
+"""Where an act may lead that the case's route, or what went wrong, sends on."""
+
+
+def leads_to(row: Transition[Any, Any]) -> set[StrEnum]:
+    """Where a row may lead; a resubmission goes back to whoever returned the case."""
+    if row.to is not None:
+        return {row.to}
+    return BY_ROUTE.get(row.act, set())
+
+
+def reachable(noun: str, start: StrEnum) -> set[StrEnum]:
+    rows, seen = NOUNS[noun].procedure.transitions, {start}
+    while more := {to for row in rows if row.at & seen for to in leads_to(row)} - seen:
+        seen |= more
+    return seen
+
+
+@each_that_ends
+def test_from_every_stage_some_end_can_be_reached(noun):
+    for stage in NOUNS[noun].stages:
+        assert reachable(noun, stage) & ENDS[noun], stage
+
+
+@pytest.mark.parametrize("noun", [noun for noun in NOUNS if noun != "bloc"])
+def test_every_stage_can_be_reached_from_the_first(noun):
+    """A bloc's year is begun by its round, and by no act of its own."""
+    stages = NOUNS[noun].stages
+    assert reachable(noun, next(iter(stages))) == set(stages)
+
+
+AFTER_THE_END: dict[str, set[tuple[str, str]]] = {
+    "account": {("readmit_person", "gone")},
+    "record": {("part_records", "record_joined")},
+    "movement": {("review_movement", "reviewed")},
+    "round": {("open_ballot", "reported")},
+    "decision": {
+        (act, "issued")
+        for act in (
+            *("correct_entry", "request_annulment", "annul_entry", "decline_annulment"),
+            *("unpublish_decision", "publish_decision"),
+        )
+    },
+    "nomination": {
+        ("propose", "withdrawn"),
+        ("resubmit", "refused"),
+        ("correct", "awarded"),
+        ("cancel_award", "awarded"),
+        *(("undo_decision", "awarded"), ("undo_decision", "forwarded")),
+        ("undo_correction", "awarded"),
+        *(("note_number", stage) for stage in ("awarded", "forwarded", "award_cancelled")),
+        *(
+            ("complain", stage.value)
+            for stage in CLOSED - {NominationStage.WITHDRAWN, NominationStage.NOT_GRANTED}
+        ),
+        *(
+            (act, stage.value)
+            for act in ("record_higher_decision", "record_higher_refusal")
+            for stage in ANSWERED_ABOVE
+        ),
+        *(
+            (act, stage.value)
+            for act in ("keep_dossier", "destroy_dossier", "take_back", "answer_complaint")
+            for stage in CLOSED
+        ),
+    },
+    "fact": {("amend_honour", "annulled")},
+}
+"""A withdrawn case may be proposed anew, and one refused for its papers sent again; a result may be
+complained of, corrected, cancelled; a bloc votes afresh after a complaint; a dossier is kept longer or
+destroyed, and the last act taken back; a higher level answers; who has left may come back; a
+movement's review is put right; a paper entry is corrected or annulled, and publishing undone."""
+
+
+@each_that_ends
+def test_an_end_is_an_end(noun):
+    rows = NOUNS[noun].procedure.transitions
+    after = {(row.act.value, stage.value) for row in rows for stage in row.at & ENDS[noun]}
+    assert after == AFTER_THE_END.get(noun, set())
+
+
+@each_noun
+def test_an_act_has_one_line_for_one_stage_and_role(noun):
+    rows = NOUNS[noun].procedure.transitions
+    lines = [(row.act, *one) for row in rows for one in product(row.at, row.roles)]
+    assert len(set(lines)) == len(lines)
+
+
+@each_noun
+def test_every_tag_says_source_subject_and_act(noun):
+    rows = NOUNS[noun].procedure.transitions
+    tags = [tag for tag, _ in {(row.tag, row.act) for row in rows}]
+    assert len(set(tags)) == len(tags), "one tag stands for two acts"
+    for tag in tags:
+        parts = tag.split(":")
+        assert len(parts) == 3
+        assert all(part.replace("_", "").isalpha() for part in parts)
+        assert tag == tag.lower()
+
+
+def test_the_unit_can_leave_wherever_its_case_is_still_open():
+    rows = NOUNS["nomination"].procedure.transitions
+    withdraw = next(row for row in rows if row.act is NominationAct.WITHDRAW)
+    over = CLOSED | {NominationStage.NEW, NominationStage.IN_RECOVERY}
+    assert withdraw.at == set(NominationStage) - over

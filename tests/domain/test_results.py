@@ -1,0 +1,56 @@
+"""What last became of a case stands with its own reason."""
+
+import pytest
+
+from suyton.domain.authority import PROCESS, Role
+from suyton.domain.nomination import requests as of_nomination
+from suyton.domain.nomination.bodies import note_silence
+from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from tests.domain.cases import AGENCY, act, done, nomination, rulebook, someone
+
+OFFICE, UNIT = someone(Role.STANDING_OFFICER), someone(Role.UNIT_OFFICER)
+AGENT = someone(Role.AGENCY_OFFICER)
+CONSULT = of_nomination.Consult(OFFICE, AGENCY, "Any case?", "Công an tỉnh")
+RETURN = of_nomination.ReturnForSupplement(OFFICE, "a copy is missing")
+HOLD = of_nomination.OpenHold(OFFICE, HoldCause.INSPECTION, "an inspection")
+CLEAR = of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.NO_FAULT, "nothing found")
+
+
+def played(*requests: of_nomination.OnNomination) -> Nomination:
+    case = nomination(NominationStage.IN_APPRAISAL)
+    for request in requests:
+        case = done(case, request).state
+    return case
+
+
+def result(case: Nomination) -> tuple[str, str]:
+    return case.outcome, case.reason
+
+
+@pytest.mark.parametrize(
+    "since",
+    [
+        (of_nomination.AnswerConsultation(AGENT, "c1", True, "no opinion"),),
+        (of_nomination.AnswerConsultation(AGENT, "c1", False, "a debt"),),
+        (of_nomination.CloseConsultation(OFFICE, "c1", "they never answer"),),
+        (HOLD,),
+        (HOLD, CLEAR),
+    ],
+)
+def test_a_unit_reads_why_its_dossier_came_back_whatever_happens_meanwhile(since):
+    assert result(played(CONSULT, RETURN, *since)) == ("returned", "a copy is missing")
+
+
+def test_an_agencys_time_that_runs_out_is_no_reason_of_a_return():
+    over = note_silence(played(CONSULT, RETURN), "c1", rulebook(), act(PROCESS, "Công an tỉnh"))
+    assert result(over.state) == ("returned", "a copy is missing")
+
+
+def test_an_act_without_a_result_leaves_the_last_one_with_its_reason():
+    resubmitted = played(RETURN, of_nomination.Resubmit(UNIT, "", (), "here it is"), CONSULT)
+    assert result(resubmitted) == ("supplemented", "here it is")
+    passed = played(HOLD, CLEAR, of_nomination.PassAppraisal(OFFICE, "the papers agree"))
+    assert passed.stage is NominationStage.AWAITING_COUNCIL
+    assert result(passed) == ("hold_cleared", "nothing found")

@@ -1,0 +1,227 @@
+"""A bloc's year scored by its table, act by act."""
+
+from dataclasses import replace
+from datetime import datetime
+from decimal import Decimal
+
+import pytest
+
+from suyton.domain import errors
+from suyton.domain.authority import Role
+from suyton.domain.round.bloc_round import BlocRound, RoundStage
+from suyton.domain.round.requests import AdoptScores, CrossCheckScore, SubmitSelfScore
+from suyton.domain.round.score_table import FinalScore, FinalSheet, SheetKind
+from suyton.domain.round.sheets import (
+    AdoptSheets,
+    CrossCheckSheet,
+    OnSheets,
+    ScoredStep,
+    SubmitSelfSheet,
+)
+from tests.domain.cases import (
+    DAY,
+    DEPUTY_UNIT,
+    LEADER_UNIT,
+    NOW,
+    OTHER_UNIT,
+    UNIT,
+    bloc_round,
+    done,
+    rulebook,
+    someone,
+)
+from tests.domain.score_tables import FULL, TABLE, sheet
+from tests.support.acting import act_of, adopting
+
+LEADER = someone(Role.BLOC_LEADER)
+OFFICER, OTHER = someone(Role.UNIT_OFFICER), someone(Role.UNIT_OFFICER, OTHER_UNIT)
+BARE = bloc_round(RoundStage.SCORING)
+WITH_TABLE = done(BARE, adopting(LEADER, TABLE)).state
+LOWER = FULL | {"I.1": "58.5"}
+WHY = {"I.1": "Hai chỉ tiêu chưa đạt"}
+
+
+def filled(round_: BlocRound, sheets: OnSheets, at: datetime = NOW) -> ScoredStep:
+    """What an act with sheets comes to; the step brings them."""
+    return sheets.step(round_, act_of(sheets, at), rulebook())
+
+
+def self_scored(round_: BlocRound = WITH_TABLE, points: dict[str, str] = FULL) -> ScoredStep:
+    return filled(round_, SubmitSelfSheet(OFFICER, UNIT, 1, sheet(points)))
+
+
+def checked(round_: BlocRound, points: dict[str, str], why: dict[str, str]) -> ScoredStep:
+    lines = sheet(points, why)
+    return filled(round_, CrossCheckSheet(OTHER, UNIT, OTHER_UNIT, 1, lines, "Đã xem minh chứng"))
+
+
+SCORED = self_scored().state
+CHECKED = checked(SCORED, LOWER, WHY).state
+
+
+def test_the_bloc_adopts_its_table_for_the_year_once_and_again():
+    first = done(BARE, adopting(LEADER, replace(TABLE, version=7)))
+    assert first.state.table == TABLE
+    assert first.entry.tag == "bloc:score_table:adopted"
+    assert first.entry.facts == {
+        "table_version": "1",
+        "criteria": "6",
+        "table_sha256": TABLE.sha256,
+        "scores_voided": "0",
+    }
+    again = done(first.state, adopting(LEADER, TABLE)).state
+    assert again.table == replace(TABLE, version=2)
+
+
+def test_a_table_that_misses_the_packs_maximum_is_not_adopted():
+    short = replace(TABLE, criteria=TABLE.criteria[1:])
+    with pytest.raises(errors.TableSumWrong):
+        done(BARE, adopting(LEADER, short))
+
+
+def test_another_table_voids_the_scores_given_so_far_and_says_why():
+    with pytest.raises(errors.ReasonMissing):
+        done(SCORED, adopting(LEADER, TABLE, "  "))
+    again = done(SCORED, adopting(LEADER, TABLE, "Bỏ một tiêu chí"))
+    assert [line.latest for line in again.state.scores] == [None] * 4
+    assert again.entry.facts["scores_voided"] == "1"
+    assert (again.entry.reason, again.state.table) == ("Bỏ một tiêu chí", replace(TABLE, version=2))
+
+
+def test_one_score_in_all_is_refused_once_there_is_a_table():
+    with pytest.raises(errors.ScoredByTable):
+        done(WITH_TABLE, SubmitSelfScore(OFFICER, UNIT, Decimal(98)))
+    with pytest.raises(errors.ScoredByTable):
+        done(SCORED, CrossCheckScore(OTHER, UNIT, OTHER_UNIT, Decimal(98)))
+    with pytest.raises(errors.ScoredByTable):
+        done(SCORED, AdoptScores(LEADER, (FinalScore(UNIT, Decimal(98), "x"),)))
+
+
+def test_a_sheet_is_refused_where_the_bloc_has_no_table_or_another():
+    with pytest.raises(errors.NoScoreTable):
+        self_scored(BARE)
+    with pytest.raises(errors.OtherTable) as other:
+        filled(WITH_TABLE, SubmitSelfSheet(OFFICER, UNIT, 2, sheet()))
+    assert other.value.facts == {"given": "2", "version": "1"}
+
+
+def test_a_unit_fills_its_own_sheet_and_the_total_is_computed():
+    step = self_scored(points=FULL | {"P.1": "1.5"})
+    line = step.state.line(UNIT)
+    assert line.self_score == Decimal("98.5")
+    (kept,) = step.sheets
+    assert line.self_sheet == kept.kept
+    assert (kept.kind, kept.by_unit_id, kept.table_version) == (SheetKind.SELF, UNIT, 1)
+    assert step.entry.facts == {"unit": UNIT, "score": "98.5", "sheet_sha256": kept.sha256}
+    with pytest.raises(errors.NotAuthorised):
+        filled(WITH_TABLE, SubmitSelfSheet(OTHER, UNIT, 1, sheet()))
+    with pytest.raises(errors.NotAuthorised):
+        filled(WITH_TABLE, SubmitSelfSheet(LEADER, UNIT, 1, sheet()))
+
+
+def test_a_self_sheet_needs_every_criterion_and_its_evidence():
+    with pytest.raises(errors.CriterionMissing):
+        self_scored(points={"I.1": "60", "I.2": "20"})
+    bare = tuple(replace(line, evidence=()) for line in sheet())
+    with pytest.raises(errors.EvidenceMissing):
+        filled(WITH_TABLE, SubmitSelfSheet(OFFICER, UNIT, 1, bare))
+
+
+def test_another_self_sheet_voids_the_check_of_the_old_one():
+    assert self_scored(CHECKED).state.line(UNIT) == CHECKED.line(UNIT), (
+        "the same sheet changes nothing"
+    )
+    anew = self_scored(CHECKED, LOWER).state.line(UNIT)
+    assert (anew.self_score, anew.cross_score, anew.cross_sheet) == (Decimal("98.5"), None, None)
+
+
+def test_a_checker_says_why_beside_each_criterion_that_changes():
+    with pytest.raises(errors.CriterionUnexplained) as bare:
+        checked(SCORED, LOWER, {})
+    assert bare.value.facts["criterion"] == "I.1"
+    step = checked(SCORED, LOWER, WHY)
+    line = step.state.line(UNIT)
+    assert (line.cross_score, line.cross_checked_by) == (Decimal("98.5"), OTHER_UNIT)
+    assert step.entry.facts == {
+        "unit": UNIT,
+        "score": "98.5",
+        "by_unit": OTHER_UNIT,
+        "sheet_sha256": step.sheets[0].sha256,
+        "criterion:I.1": "60.0 → 58.5: Hai chỉ tiêu chưa đạt",
+    }
+    assert line.self_sheet == SCORED.line(UNIT).self_sheet, "the unit's own sheet is kept"
+
+
+def test_nobody_checks_their_own_sheet_nor_one_that_is_not_there():
+    with pytest.raises(errors.ScoreMissing):
+        checked(WITH_TABLE, FULL, {})
+    with pytest.raises(errors.OwnScore):
+        filled(SCORED, CrossCheckSheet(OFFICER, UNIT, UNIT, 1, sheet()))
+    with pytest.raises(errors.NotAuthorised):
+        filled(SCORED, CrossCheckSheet(OFFICER, UNIT, OTHER_UNIT, 1, sheet()))
+
+
+@pytest.mark.parametrize(
+    ("actor", "foreign"),
+    [(LEADER, DEPUTY_UNIT), (someone(Role.BLOC_DEPUTY), LEADER_UNIT)],
+    ids=["leader", "deputy"],
+)
+def test_whoever_leads_checks_in_the_name_of_the_leading_unit_alone(actor, foreign):
+    with pytest.raises(errors.NotAuthorised):
+        filled(SCORED, CrossCheckSheet(actor, UNIT, foreign, 1, sheet()))
+
+
+def adopted(round_: BlocRound, *finals: FinalSheet, at: datetime = NOW + 6 * DAY) -> ScoredStep:
+    """The conference adopts the sheets, once the time for scores is over."""
+    return filled(round_, AdoptSheets(LEADER, 1, finals), at)
+
+
+def test_the_conference_keeps_three_sheets_and_says_why_it_changes_points():
+    with pytest.raises(errors.CriterionUnexplained):
+        adopted(CHECKED, FinalSheet(UNIT, sheet({"I.1": "59"})))
+    final = FinalSheet(UNIT, sheet({"I.1": "59"}, {"I.1": "Đã bổ sung minh chứng"}))
+    step = adopted(CHECKED, final)
+    line = step.state.line(UNIT)
+    assert (line.self_score, line.cross_score, line.final_score) == (
+        Decimal("100.0"),
+        Decimal("98.5"),
+        Decimal("99.0"),
+    )
+    kept = {line.self_sheet, line.cross_sheet, line.final_sheet}
+    assert len(kept) == 3
+    assert step.state.stage is RoundStage.ADOPTED
+    assert step.entry.facts == {
+        UNIT: "99.0",
+        f"{UNIT}:sheet": step.sheets[0].sha256,
+        f"{UNIT}:place": "1",
+        f"{UNIT}:criterion:I.1": "58.5 → 59.0: Đã bổ sung minh chứng",
+    }
+
+
+def test_sheets_are_adopted_as_they_stand_where_the_conference_changes_nothing():
+    line = adopted(CHECKED, FinalSheet(UNIT)).state.line(UNIT)
+    assert line.final_sheet is not None
+    assert line.cross_sheet is not None
+    assert line.final_sheet.points == line.cross_sheet.points
+    assert line.final_score == line.cross_score
+
+
+def test_units_without_a_sheet_are_waited_for_until_the_deadline():
+    with pytest.raises(errors.ScoreMissing):
+        adopted(SCORED, FinalSheet(UNIT), at=NOW)
+    with pytest.raises(errors.NotAMember):
+        adopted(SCORED, FinalSheet("elsewhere"))
+    left = adopted(SCORED, FinalSheet(UNIT)).state
+    assert left.line(OTHER_UNIT).final_score is None
+
+
+def test_a_unit_that_never_filled_a_sheet_gets_one_only_whole_and_with_a_reason():
+    whole = FinalSheet(OTHER_UNIT, sheet(LOWER))
+    with pytest.raises(errors.DifferenceUnexplained):
+        adopted(WITH_TABLE, whole)
+    part = FinalSheet(OTHER_UNIT, sheet({"I.1": "5"}), "Khối chấm thay")
+    with pytest.raises(errors.CriterionMissing):
+        adopted(WITH_TABLE, part)
+    explained = replace(whole, reason="Khối chấm thay")
+    line = adopted(WITH_TABLE, explained).state.line(OTHER_UNIT)
+    assert (line.final_score, line.final_reason) == (Decimal("98.5"), "Khối chấm thay")

@@ -1,0 +1,246 @@
+"""A second ballot among those tied, as often as the pack allows, and only then a word or nobody."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+import pytest
+
+from suyton.domain import errors
+from suyton.domain.authority import PROCESS, Role
+from suyton.domain.ballot import ties
+from suyton.domain.ballot.ballot import Tally
+from suyton.domain.ballot.ties import SecondBallot
+from suyton.domain.nomination import incidents
+from suyton.domain.procedure import Step
+from suyton.domain.round import bloc_round as year
+from suyton.domain.round import outcomes
+from suyton.domain.round.bloc_round import BlocRound, RoundStage
+from suyton.domain.round.requests import BreakTie, HoldSecondBallot, ReportRound
+from suyton.domain.rules.rulebook import BallotRule
+from suyton.domain.rules.terms import PaperForm, TieRule
+from tests.domain.cases import (
+    DAY,
+    FLAG,
+    MERIT,
+    NOW,
+    act,
+    award_rule,
+    ballot,
+    bloc_round,
+    candidate,
+    done,
+    rulebook,
+    someone,
+    tally_of,
+)
+from tests.domain.tied_cases import (
+    ELECTORATE,
+    SLATE,
+    A,
+    B,
+    C,
+    D,
+    first,
+    results,
+    rule_of,
+    second_count,
+)
+
+LEADER = someone(Role.BLOC_LEADER)
+
+
+def again(second: SecondBallot, votes: Sequence[int]) -> Tally:
+    """The whole count once the second ballot is in."""
+    return ties.merge_second_ballot(second, second_count(second, "b2", votes))
+
+
+def call(
+    tally: Tally, rule: BallotRule, before: SecondBallot | None = None, gone: Sequence[str] = ()
+) -> SecondBallot:
+    return ties.next_second_ballot(tally, SLATE, {MERIT: rule}, before, gone)
+
+
+def test_where_the_pack_allows_it_the_count_asks_for_a_second_ballot_first():
+    for tie_rule in TieRule:
+        tally = first(rule_of(1, tie_rule))
+        assert results(tally) == ["carried", "tie_again", "tie_again", "below_threshold"]
+    assert results(first(rule_of(0)))[1] == "tie_open"
+
+
+def test_only_those_tied_stand_and_for_the_places_left():
+    rule = replace(rule_of(2), form=PaperForm.CHOOSE, choose_at_most=2)
+    second = call(first(rule), rule)
+    assert [one.nomination_id for one in second.slate] == [B, C]
+    (line,) = second.rules
+    assert (line.rule.quota, line.rule.choose_at_most, line.rule.second_ballots) == (1, 1, 1)
+
+
+def test_what_the_second_ballot_says_is_put_into_the_first_count():
+    whole = again(call(first(rule_of(1)), rule_of(1)), (3, 6))
+    assert results(whole) == ["carried", "below_threshold", "carried", "below_threshold"]
+    assert [(line.yes, line.ballot_id) for line in whole.lines] == [
+        (9, ""),
+        (3, "b2"),
+        (6, "b2"),
+        (4, ""),
+    ]
+
+
+def test_whoever_gets_fewer_votes_in_the_second_ballot_is_over_the_quota():
+    whole = again(call(first(rule_of(1)), rule_of(1)), (6, 7))
+    assert results(whole)[1:3] == ["over_quota", "carried"]
+
+
+@pytest.mark.parametrize(
+    ("times", "tie_rule", "left"),
+    [
+        (1, TieRule.CASTING, "tie_open"),
+        (1, TieRule.NOBODY, "tie_lost"),
+        (1, TieRule.RANKING, "tie_lost"),
+        (2, TieRule.NOBODY, "tie_again"),
+    ],
+)
+def test_a_tie_in_the_last_second_ballot_ends_as_the_pack_says(times, tie_rule, left):
+    rule = rule_of(times, tie_rule)
+    assert results(again(call(first(rule), rule), (6, 6)))[1:3] == [left, left]
+
+
+def test_a_third_ballot_is_held_only_where_two_second_ones_are_allowed():
+    rule = rule_of(2)
+    second = call(first(rule), rule)
+    third = call(again(second, (6, 6)), rule, second)
+    assert (third.number, third.rules[0].rule.second_ballots) == (2, 0)
+    with pytest.raises(errors.NoSecondBallot):
+        call(again(third, (6, 6)), rule, third)
+
+
+def test_whoever_withdrew_is_left_off_and_has_lost_the_tie():
+    tied = first(rule_of(1), (9, 7, 7, 7))
+    second = call(tied, rule_of(1), gone=[C])
+    assert [one.nomination_id for one in second.slate] == [B, D]
+    left = replace(second, slate=second.slate[1:])  # b withdraws before it is counted
+    assert results(again(left, (8,))) == ["carried", "tie_lost", "tie_lost", "carried"]
+
+
+def test_there_is_no_second_ballot_where_all_who_are_left_may_go_in():
+    with pytest.raises(errors.NoSecondBallot):
+        call(first(rule_of(1)), rule_of(1), gone=[C])
+    with pytest.raises(errors.NoSecondBallot):
+        call(first(rule_of(1)), rule_of(1), gone=[A])
+    with pytest.raises(errors.NoSecondBallot):
+        call(first(rule_of(0)), rule_of(0))
+
+
+def test_an_award_without_second_ballots_stays_with_whoever_chairs_meanwhile():
+    slate = (candidate("x", FLAG), candidate("y", FLAG), *SLATE[1:3])
+    rules = {FLAG: replace(rule_of(0), quota=1), MERIT: replace(rule_of(1), quota=1)}
+    box = ballot(slate, electorate=ELECTORATE, rules=rules)
+    tied = tally_of(box, ELECTORATE, (6, 6, 7, 7))
+    second = ties.next_second_ballot(tied, slate, rules, None)
+    assert [one.nomination_id for one in second.slate] == [B, C]
+    assert results(again(second, (6, 2))) == ["tie_open", "tie_open", "carried", "below_threshold"]
+
+
+# --- in a bloc ---------------------------------------------------------------------------------
+
+BOOK = rulebook(award_rule(MERIT, bloc=rule_of(1)))
+
+
+def tied_round() -> BlocRound:
+    opened = replace(
+        bloc_round(RoundStage.BALLOTING), slate=SLATE, ballot_id="r.b1", ballots_held=1
+    )
+    tally = first(BOOK.award(MERIT).bloc_ballot)
+    return year.enter_count(opened, tally, act(PROCESS)).state
+
+
+def hold(round_: BlocRound) -> BlocRound:
+    return done(round_, HoldSecondBallot(LEADER, NOW + DAY), BOOK).state
+
+
+def test_the_leader_is_awaited_for_the_second_ballot_and_then_holds_it():
+    tied = tied_round()
+    assert [task.act for task in year.awaited_tasks(tied)] == ["hold_second_ballot"]
+    held = hold(tied)
+    assert (held.stage, held.ballots_held) == (RoundStage.BALLOTING, 2)
+    assert held.ballot_id.endswith(".b2")
+    assert held.slate == SLATE
+    assert year.awaited_tasks(held) == ()
+
+
+def test_nobody_but_the_leader_holds_it_and_not_into_the_past():
+    for role in (Role.BLOC_DEPUTY, Role.UNIT_OFFICER):
+        with pytest.raises(errors.NotAuthorised):
+            done(tied_round(), HoldSecondBallot(someone(role), NOW + DAY), BOOK)
+    with pytest.raises(errors.DeadlineInPast):
+        done(tied_round(), HoldSecondBallot(LEADER, NOW), BOOK)
+
+
+def test_the_leader_chooses_only_once_the_second_ballot_was_held():
+    with pytest.raises(errors.SecondBallotDue) as due:
+        done(tied_round(), BreakTie(LEADER, (B,), "better"), BOOK)
+    assert due.value.facts == {"names": "Unit b, Unit c"}
+    held = hold(tied_round())
+    counted = second_count(held.second, held.ballot_id, (6, 6))
+    still = year.enter_count(held, counted, act(PROCESS)).state
+    assert still.stage is RoundStage.TIED
+    assert [task.act for task in year.awaited_tasks(still)] == ["break_tie"]
+    with pytest.raises(errors.TieBreakWrong):
+        done(still, BreakTie(LEADER, (B, C), "better"), BOOK)
+    broken = done(still, BreakTie(LEADER, (B,), "better"), BOOK).state
+    assert broken.tally
+    assert results(broken.tally) == ["carried", "carried", "tie_lost", "below_threshold"]
+
+
+def test_with_room_for_all_who_are_left_the_leader_says_so_without_a_second_ballot():
+    broken = done(tied_round(), BreakTie(LEADER, (B,), "c withdrew", (C,)), BOOK).state
+    assert broken.tally
+    assert results(broken.tally)[1:3] == ["carried", "tie_lost"]
+
+
+def voted(round_: BlocRound, cast: int, votes: Sequence[int]) -> Step[BlocRound]:
+    """The round once the second ballot under way is counted."""
+    tally = second_count(round_.second, round_.ballot_id, votes, cast)
+    return year.enter_count(round_, tally, act(PROCESS, "too few"))
+
+
+def test_a_second_ballot_without_its_quorum_is_held_again_and_decides_nothing():
+    tied = tied_round()
+    for _ in range(2):
+        after = voted(hold(tied), 4, (4, 0))
+        assert (after.entry.tag, after.entry.facts["cast"]) == ("bloc:ballot:quorum_missed", "4")
+        assert (after.state.stage, after.state.tally) == (RoundStage.TIED, tied_round().tally)
+        assert [task.act for task in year.awaited_tasks(after.state)] == ["hold_second_ballot"]
+        told = dict(outcomes.when_counted(after.state, first(rule_of(1))))
+        assert [*told] == [B, C]
+        assert {(one.act, one.outcome, one.reason) for one in told.values()} == {
+            ("note_tie", "ballot_without_quorum", "too few")
+        }
+        tied = after.state
+    settled = voted(hold(tied), ELECTORATE, (3, 6)).state
+    assert settled.stage is RoundStage.COUNTED
+    assert settled.tally
+    assert results(settled.tally) == ["carried", "below_threshold", "carried", "below_threshold"]
+
+
+def test_a_second_ballot_that_cannot_be_opened_is_held_again_too():
+    void = year.void_ballot(hold(tied_round()), act(PROCESS, incidents.UNCOUNTED))
+    assert (void.state.stage, void.entry.tag) == (RoundStage.TIED, "bloc:ballot:uncounted")
+    (told, _) = outcomes.when_counted(void.state, first(rule_of(1)))
+    assert told[1].outcome == "ballot_uncounted"
+    before, after = hold(tied_round()).second, hold(void.state).second
+    assert before
+    assert after == replace(before, number=2, void_before=1)
+
+
+def test_only_after_one_that_came_to_nothing_may_the_bloc_report_without_another():
+    report = ReportRound(LEADER, remark="half of the units are away")
+    with pytest.raises(errors.WrongStage):
+        done(tied_round(), report, BOOK)
+    void = voted(hold(tied_round()), 4, (4, 0)).state
+    reported = done(void, report, BOOK).state
+    assert reported.stage is RoundStage.REPORTED
+    assert reported.tally
+    assert results(reported.tally) == ["carried", "tie_lost", "tie_lost", "below_threshold"]
+    told = dict(outcomes.when_counted(reported, reported.tally))
+    assert [told[name].act for name in (A, B, C)] == ["acclaim", "not_acclaim", "not_acclaim"]

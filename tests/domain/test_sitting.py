@@ -1,0 +1,257 @@
+"""A council sitting, act by act."""
+
+from dataclasses import replace
+
+import pytest
+
+from suyton.domain import errors
+from suyton.domain.authority import PROCESS, Role
+from suyton.domain.ballot.ballot import Choice, Tally, count
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.procedure import Step
+from suyton.domain.rules.terms import Ratio, Station
+from suyton.domain.sitting import ballot as sitting_ballot
+from suyton.domain.sitting import requests as of_sitting
+from suyton.domain.sitting import sitting as council
+from suyton.domain.sitting.state import Aside, Sitting, SittingStage
+from tests.domain.cases import (
+    COUNCIL,
+    DAY,
+    FLAG,
+    HOUR,
+    MERIT,
+    NOW,
+    act,
+    award_rule,
+    ballot_rule,
+    done,
+    member,
+    nomination,
+    rulebook,
+    sitting,
+    someone,
+)
+from tests.domain.sitting_cases import CONVENED, EVERY_YES, SECRETARY, VOTING, members
+
+RULES = rulebook(
+    award_rule(FLAG, council=ballot_rule(Ratio(4, 5), quorum=Ratio(4, 5))),
+    award_rule(MERIT, council=ballot_rule(Ratio(1, 2), quorum=Ratio(2, 3))),
+)
+
+
+def test_a_sitting_is_opened_on_its_day_and_not_before():
+    request, meets_at = of_sitting.RecordPresence(SECRETARY, (), NOW), CONVENED.meets_at
+    with pytest.raises(errors.SittingNotYet):
+        request.check_new(CONVENED, meets_at - DAY)
+    request.check_new(CONVENED, meets_at - 3 * HOUR)
+    after_midnight = replace(CONVENED, meets_at=meets_at.replace(hour=17))
+    request.check_new(after_midnight, after_midnight.meets_at - HOUR / 2)
+
+
+def presence(case: Sitting, present: tuple[str, ...]) -> Step[Sitting]:
+    request = of_sitting.RecordPresence(SECRETARY, present, NOW + 2 * DAY, NOW + 7 * DAY)
+    return done(case, request, RULES)
+
+
+def test_a_sitting_is_convened_over_a_list_at_a_time_to_come():
+    entry = done(sitting(), of_sitting.Convene(SECRETARY)).entry
+    assert (entry.facts["members"], entry.facts["founding_decision"]) == ("15", "1/QĐ")
+    with pytest.raises(errors.NoCandidates):
+        done(replace(sitting(), agenda=()), of_sitting.Convene(SECRETARY))
+    with pytest.raises(errors.DeadlineInPast):
+        done(replace(sitting(), meets_at=NOW), of_sitting.Convene(SECRETARY))
+
+
+def test_with_the_quorum_the_vote_opens_for_those_present():
+    opened = presence(CONVENED, members(12)).state
+    assert (opened.stage, opened.ballot_id) == (SittingStage.VOTING, "s-1.b1")
+    assert [voter.id for voter in opened.roll] == list(members(12))
+    assert [seat.account_id for seat in opened.absent] == ["uy-vien-13", "uy-vien-14", "uy-vien-15"]
+
+
+def test_the_strictest_award_on_the_agenda_sets_the_quorum():
+    assert council.quorum_needed(CONVENED, RULES) == 12
+    merit_only = replace(CONVENED, agenda=CONVENED.agenda[1:])
+    assert council.quorum_needed(merit_only, RULES) == 10
+
+
+def test_one_member_short_of_the_quorum_puts_the_sitting_off():
+    step = presence(CONVENED, members(11))
+    put_off = step.state
+    assert (put_off.stage, put_off.meets_at) == (SittingStage.CONVENED, NOW + 7 * DAY)
+    assert (put_off.times_postponed, put_off.stage_since) == (1, NOW)
+    assert step.entry.tag == "council:sitting:quorum_missed"
+    assert step.entry.facts["present"] == "11"
+    assert presence(put_off, members(12)).state.ballot_id == "s-1.b2"
+
+
+def test_a_member_written_down_twice_is_there_once():
+    assert presence(CONVENED, members(11) + members(1)).state.times_postponed == 1
+    opened = presence(CONVENED, members(12) + members(1)).state
+    assert len(opened.present) == 12
+
+
+def test_only_a_sitting_without_its_quorum_asks_when_it_meets_again():
+    def recorded(came: int) -> Step[Sitting]:
+        return done(CONVENED, of_sitting.RecordPresence(SECRETARY, members(came), NOW + DAY), RULES)
+
+    assert recorded(12).state.stage is SittingStage.VOTING
+    with pytest.raises(errors.NewTimeMissing) as refusal:
+        recorded(3)
+    assert refusal.value.facts["present"] == "3"
+
+
+def test_someone_without_a_seat_cannot_be_present():
+    with pytest.raises(errors.NotASeat) as refusal:
+        presence(CONVENED, (*members(12), "a-guest"))
+    assert refusal.value.facts == {"names": "a-guest"}
+
+
+def test_a_stranger_is_refused_before_the_list_of_members_is_looked_at():
+    request = of_sitting.RecordPresence(member(1), ("a-guest",), NOW + DAY, NOW + DAY)
+    with pytest.raises(errors.NotAuthorised):
+        done(CONVENED, request, RULES)
+
+
+def test_a_sitting_whose_items_were_all_withdrawn_can_only_be_called_off():
+    empty = CONVENED
+    for item in CONVENED.agenda:
+        empty = council.take_off_agenda(empty, item.nomination_id, act(PROCESS, "withdrawn")).state
+    with pytest.raises(errors.NoCandidates):
+        presence(empty, members(15))
+    assert done(empty, of_sitting.Cancel(SECRETARY, "nothing left")).state.is_closed
+
+
+def opine(case: Sitting, number: int, choices: dict[str, Choice]) -> Sitting:
+    return done(case, of_sitting.GiveOpinion(member(number), choices, "in writing"), RULES).state
+
+
+def test_an_absent_member_answers_in_writing_once():
+    after = opine(VOTING, 13, EVERY_YES)
+    assert [opinion.account_id for opinion in after.opinions] == ["uy-vien-13"]
+    assert [task.account_id for task in council.awaited_tasks(after)] == [
+        "uy-vien-14",
+        "uy-vien-15",
+    ]
+    with pytest.raises(errors.AlreadyVoted):
+        opine(after, 13, EVERY_YES)
+
+
+def test_a_member_who_is_present_votes_by_paper_instead():
+    with pytest.raises(errors.NotAbsent):
+        opine(VOTING, 1, EVERY_YES)
+
+
+def test_a_member_of_the_council_without_a_seat_at_this_sitting_has_no_opinion():
+    with pytest.raises(errors.NotASeat):
+        opine(VOTING, 16, EVERY_YES)
+
+
+def test_a_seat_does_not_outlive_the_appointment():
+    left = someone(Role.COUNCIL_MEMBER, COUNCIL, account_id="uy-vien-13", until=NOW)
+    with pytest.raises(errors.NotAuthorised):
+        done(VOTING, of_sitting.GiveOpinion(left, EVERY_YES), RULES)
+
+
+def test_an_opinion_answers_for_the_whole_agenda_and_nothing_else():
+    first, _ = VOTING.agenda
+    with pytest.raises(errors.PaperIncomplete):
+        opine(VOTING, 13, {first.nomination_id: Choice.YES})
+    with pytest.raises(errors.PaperForeign):
+        opine(VOTING, 13, EVERY_YES | {"x": Choice.NO})
+
+
+def test_an_opinion_at_the_closing_is_too_late():
+    with pytest.raises(errors.BallotClosed):
+        done(VOTING, of_sitting.GiveOpinion(member(13), EVERY_YES), RULES, at=NOW + 2 * DAY)
+
+
+def test_the_vote_is_kept_open_longer_but_never_shortened():
+    later = done(
+        VOTING, of_sitting.ExtendSitting(SECRETARY, NOW + 3 * DAY, "the post is slow")
+    ).state
+    assert later.closes_at == NOW + 3 * DAY
+    with pytest.raises(errors.DeadlineNotLater):
+        done(VOTING, of_sitting.ExtendSitting(SECRETARY, NOW + 2 * DAY, "shorter"))
+
+
+def test_the_count_enters_papers_and_opinions_on_the_whole_membership():
+    voted = opine(VOTING, 13, EVERY_YES)
+    step = council.conclude_sitting(voted, Tally("s-1.b1", 15, 13, 12, True, ()), act(PROCESS))
+    assert step.state.stage is SittingStage.CONCLUDED
+    first, second = VOTING.agenda
+    assert step.entry.facts == {
+        "members": "15",
+        "present": "12",
+        "opinions": "1",
+        "cast": "13",
+        "opinion:uy-vien-13:yes": f"{first.nomination_id}, {second.nomination_id}",
+        "opinion:uy-vien-13:remark": "in writing",
+    }
+
+
+def test_what_an_opinion_says_stands_in_no_entry_before_the_count():
+    given = done(VOTING, of_sitting.GiveOpinion(member(13), EVERY_YES, "in writing"), RULES)
+    assert given.entry.facts == {}
+    assert given.entry.reason == ""
+
+
+def test_a_sitting_in_its_vote_cannot_be_called_off_or_moved():
+    with pytest.raises(errors.WrongStage):
+        done(VOTING, of_sitting.Cancel(SECRETARY, "changed our minds"))
+    with pytest.raises(errors.WrongStage):
+        done(VOTING, of_sitting.Postpone(SECRETARY, NOW + 9 * DAY, "later"))
+
+
+def test_the_secretary_is_awaited_at_the_sitting():
+    (task,) = council.awaited_tasks(CONVENED)
+    assert (task.role, task.scope_id) == (Role.COUNCIL_SECRETARY, COUNCIL)
+    assert task.until == CONVENED.meets_at
+    assert council.awaited_tasks(sitting(SittingStage.CONCLUDED)) == ()
+
+
+def test_where_too_few_vote_there_is_no_result_and_the_council_votes_again():
+    """Thirteen of fifteen are there, and nobody casts a paper; two agree in writing."""
+    there = replace(VOTING, present=members(13))
+    voted = opine(opine(there, 14, EVERY_YES), 15, EVERY_YES)
+    papers = tuple(opinion.choices for opinion in voted.opinions)
+    tally = count(sitting_ballot.ballot(voted, RULES), papers)
+    assert (tally.cast, tally.quorum_needed, tally.quorum_met) == (2, 12, False)
+    missed = council.vote_again(voted, tally, act(PROCESS, "too few")).state
+    assert (missed.stage, missed.tally) == (SittingStage.CONVENED, tally)
+    anew = presence(missed, members(13)).state
+    assert (anew.ballot_id, anew.opinions, anew.tally) == ("s-1.b2", (), None)
+
+
+def waiting(name: str) -> Nomination:
+    """One that awaits this council, for the flag."""
+    case = replace(nomination(NominationStage.AWAITING_COUNCIL), id=name, unit_name=name)
+    return replace(case, route=(Station.COUNCIL, Station.DECISION))
+
+
+def test_what_is_added_comes_last_and_no_number_changes():
+    convened = done(sitting(), of_sitting.Convene(SECRETARY)).state
+    first, second = (item.nomination_id for item in convened.agenda)
+    aside = done(convened, of_sitting.SetAsideItem(SECRETARY, first, Aside.PUT_OFF, "Nhầm")).state
+    added = done(aside, of_sitting.AddItems(SECRETARY, ("late",), (waiting("late"),)), RULES).state
+    assert [added.numbers[item.nomination_id] for item in added.agenda] == [2, 3]
+    back = done(added, of_sitting.AddItems(SECRETARY, (first,), (waiting(first),)), RULES).state
+    assert [item.nomination_id for item in back.agenda] == [first, second, "late"]
+    assert (list(back.numbers.values()), back.set_aside) == ([1, 2, 3], ())
+    voting = presence(back, members(12)).state
+    with pytest.raises(errors.ListVotedOn):
+        done(voting, of_sitting.AddItems(SECRETARY, ("later",)), RULES)
+
+
+def test_who_came_late_votes_and_who_answered_stays_away():
+    there = members(12)
+    voting = presence(CONVENED, there).state
+    late = done(voting, of_sitting.CorrectPresence(SECRETARY, (*there, "uy-vien-13")), RULES)
+    assert [seat.account_id for seat in late.state.absent] == ["uy-vien-14", "uy-vien-15"]
+    assert late.entry.facts["came"] == "Member 13"
+    with pytest.raises(errors.QuorumLost):
+        done(voting, of_sitting.CorrectPresence(SECRETARY, there[1:]), RULES)
+    answered = done(voting, of_sitting.GiveOpinion(member(13), EVERY_YES), RULES).state
+    with pytest.raises(errors.AlreadyVoted):
+        done(answered, of_sitting.CorrectPresence(SECRETARY, (*there, "uy-vien-13")), RULES)

@@ -1,0 +1,147 @@
+"""Who is at a sitting besides its members: stand-ins, guests, a secretary without a vote."""
+
+from dataclasses import replace
+from datetime import date
+
+import pytest
+
+from suyton.domain import errors
+from suyton.domain.authority import Role
+from suyton.domain.rules.terms import StandIns
+from suyton.domain.sitting import people as sitting_people
+from suyton.domain.sitting import requests as of_sitting
+from suyton.domain.sitting.state import Guest, Sitting, SittingStage
+from suyton.domain.units.organisation import Seat
+from tests.domain.cases import COUNCIL, DAY, NOW, done, member, paper, rulebook, someone
+from tests.domain.sitting_cases import CONVENED, EVERY_YES, SECRETARY, members
+
+ALLOWED = replace(rulebook(), stand_ins=StandIns.ALLOWED)
+SENT = of_sitting.RecordStandIn(
+    SECRETARY,
+    "uy-vien-15",
+    "pho-15",
+    "12/GUQ",
+    date(2023, 12, 20),
+    paper("stand_in_appointment"),
+    "Deputy 15",
+)
+
+
+def record(case: Sitting, sent: of_sitting.RecordStandIn = SENT) -> Sitting:
+    return done(case, sent, ALLOWED).state
+
+
+def attend(case: Sitting, *came: str, guests: tuple[Guest, ...] = ()) -> Sitting:
+    there = of_sitting.RecordPresence(SECRETARY, came, NOW + 2 * DAY, NOW + 7 * DAY, guests)
+    return done(case, there, ALLOWED).state
+
+
+def test_a_stand_in_votes_in_the_members_place_who_then_writes_nothing():
+    opened = attend(record(CONVENED), *members(12), "pho-15")
+    assert [voter.id for voter in opened.roll] == [*members(12), "pho-15"]
+    assert (opened.members, len(opened.present)) == (15, 12)
+    assert [seat.account_id for seat in opened.absent] == ["uy-vien-13", "uy-vien-14"]
+    with pytest.raises(errors.NotAbsent):
+        done(opened, of_sitting.GiveOpinion(member(15), EVERY_YES), ALLOWED)
+
+
+def test_a_stand_in_who_does_not_come_leaves_the_member_to_write():
+    opened = attend(record(CONVENED), *members(12))
+    assert [seat.account_id for seat in opened.absent][-1] == "uy-vien-15"
+    assert opened.standing_in == ()
+
+
+def test_a_stand_in_counts_for_the_quorum():
+    without = attend(CONVENED, *members(9))
+    assert without.times_postponed == 1
+    assert attend(record(CONVENED), *members(9), "pho-15").stage is SittingStage.VOTING
+
+
+def test_nobody_may_be_sent_unless_the_pack_allows_it():
+    with pytest.raises(errors.StandInsNotAllowed):
+        done(CONVENED, SENT, rulebook())
+
+
+@pytest.mark.parametrize("changed", [{"number": " "}, {"paper": None}])
+def test_a_stand_in_needs_the_written_appointment(changed):
+    with pytest.raises(errors.StandInIncomplete):
+        record(CONVENED, replace(SENT, **changed))  # type: ignore[arg-type]
+
+
+def test_one_person_has_one_vote():
+    with pytest.raises(errors.StandInHasSeat):
+        record(CONVENED, replace(SENT, account_id="uy-vien-01"))
+    with pytest.raises(errors.StandInHasSeat):
+        record(record(CONVENED), replace(SENT, member_id="uy-vien-14"))
+    with pytest.raises(errors.MemberCame):
+        attend(record(CONVENED), *members(15), "pho-15")
+    with pytest.raises(errors.NotASeat):
+        record(CONVENED, replace(SENT, member_id="nobody"))
+
+
+def test_another_appointment_for_the_same_member_takes_the_first_ones_place():
+    other = replace(SENT, account_id="pho-khac", name="Another")
+    assert [one.name for one in record(record(CONVENED), other).stand_ins] == ["Another"]
+
+
+def test_whoever_is_sent_needs_an_appointment_to_act_on_the_council():
+    sitting_people.check_appointed(CONVENED, member(16), NOW)
+    for who in (someone(Role.UNIT_OFFICER), someone(Role.COUNCIL_MEMBER, f"not-{COUNCIL}")):
+        with pytest.raises(errors.StandInNotAppointed):
+            sitting_people.check_appointed(CONVENED, who, NOW)
+
+
+def test_the_appointment_and_who_came_stand_in_the_book():
+    step = done(CONVENED, SENT, ALLOWED)
+    assert step.entry.facts["number"] == "12/GUQ"
+    assert step.entry.attachments == (SENT.paper,)
+    came, until = (*members(12), "pho-15"), NOW + 2 * DAY
+    there = of_sitting.RecordPresence(SECRETARY, came, until, NOW + 7 * DAY, (Guest("The press"),))
+    opened = done(step.state, there, ALLOWED)
+    assert opened.entry.facts["stand_ins"] == "Deputy 15 (Member 15)"
+    assert opened.entry.facts["guests"] == "The press"
+
+
+def test_guests_and_a_secretary_without_a_vote_are_never_in_n_nor_on_the_roll():
+    secretary = Seat("thu-ky", "Secretary", "secretary", votes=False)
+    case = replace(CONVENED, seats=(*CONVENED.seats, secretary))
+    opened = attend(case, *members(12), "thu-ky", guests=(Guest("The press"),))
+    assert (opened.members, len(opened.roll), len(opened.absent)) == (15, 12, 3)
+    who = someone(Role.COUNCIL_MEMBER, account_id="thu-ky")
+    with pytest.raises(errors.NotASeat):
+        done(opened, of_sitting.GiveOpinion(who, EVERY_YES), ALLOWED)
+    alone = attend(case, *members(9), "thu-ky")
+    assert alone.times_postponed == 1, "the secretary does not help the quorum"
+
+
+def test_a_secretary_who_is_a_member_votes():
+    seats = (replace(CONVENED.seats[0], post="secretary"), *CONVENED.seats[1:])
+    opened = attend(replace(CONVENED, seats=seats), *members(12))
+    assert opened.roll[0].id == "uy-vien-01"
+
+
+def test_a_member_may_have_a_differing_opinion_on_record_but_a_stranger_may_not():
+    opened = attend(record(CONVENED), *members(12), "pho-15")
+    item = opened.agenda[0].nomination_id
+
+    def differ(number: int | str, text: str, on: str = "") -> Sitting:
+        who = someone(Role.COUNCIL_MEMBER, account_id=f"uy-vien-{number}")
+        return done(opened, of_sitting.RecordDiffering(who, text, on)).state
+
+    (said,) = differ("01", " Not yet. ", item).differing
+    assert (said.name, said.text, said.nomination_id) == ("Member 1", "Not yet.", item)
+    assert differ("13", "From afar").differing[0].name == "Member 13"
+    deputy = someone(Role.COUNCIL_MEMBER, account_id="pho-15")
+    assert done(opened, of_sitting.RecordDiffering(deputy, "I differ")).state.differing
+    with pytest.raises(errors.TextMissing):
+        differ("01", "  ")
+    with pytest.raises(errors.ItemUnknown):
+        differ("01", "No", "not-listed")
+    with pytest.raises(errors.NotASeat):
+        differ("99", "No")
+
+
+def test_the_secretary_cannot_record_themselves_as_a_stand_in():
+    SENT.check_new(CONVENED, NOW)
+    with pytest.raises(errors.OwnSubstitute):
+        replace(SENT, account_id=SECRETARY.account_id).check_new(CONVENED, NOW)

@@ -1,0 +1,318 @@
+"""A province with something on every page.
+
+No Temporal is needed to read, so none is started: pages are rendered from what stands here.
+"""
+
+from datetime import UTC, date, datetime, timedelta
+from decimal import Decimal
+
+from suyton.adapters.payloads.cipher import Secrets
+from suyton.adapters.persistence.accounts import Account
+from suyton.adapters.persistence.audit_order import OrderedLine
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.webhooks import with_fresh_key
+from suyton.demo.province import BAC_KAN
+from suyton.demo.province_file import read_province
+from suyton.domain.authority import PROCESS, Appointment, Role
+from suyton.domain.ballot import published
+from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
+from suyton.domain.decision import signing
+from suyton.domain.decision.signing import BatchAct, BatchItem, ItemStanding
+from suyton.domain.exemplar.exemplar import Gain, MethodStep, Sector, exemplar_id
+from suyton.domain.exemplar.requests import (
+    OpenExemplar,
+    PublishExemplar,
+    RecordConsent,
+    TakeUpExemplar,
+    WriteExemplar,
+)
+from suyton.domain.movement.movement import JoinMovement, LaunchMovement
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.notices import list_notice_facts
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.record.record import Fact, Initiative, Rating, RatingLevel, Share
+from suyton.domain.round import bloc_round
+from suyton.domain.round.requests import Register, SubmitSelfScore
+from suyton.domain.round.score_table import SheetLine
+from suyton.domain.round.sheets import AdoptScoreTable, CrossCheckSheet, SubmitSelfSheet
+from suyton.domain.rules.terms import Ratio, VoteBy
+from suyton.domain.sitting import items
+from suyton.domain.sitting.requests import CloseItem, OpenItem
+from suyton.domain.subscription import ChangeKey, Subscribe, SubscriptionAct
+from suyton.domain.units.organisation import BlocYear
+from tests.factories.blanks import FLAG, MERIT
+from tests.factories.registrar import MINUTES, PAPER, Registrar
+from tests.factories.sheets import TABLE, lines, own
+
+LEADER_OF_TIED = "van-phong"
+"""Whoever leads the bloc whose ballot ended in a tie."""
+BY_TABLE = "2023.noi-chinh"
+"""The round of a bloc that scores by a table; below, three of its units by how far they are."""
+CHECKED, FILLED, AWAITED = "thanh-tra", "so-tu-phap", "van-phong"
+LEADER = AWAITED
+TO_REPORT = (NominationAct.PLACE_ON_SLATE, NominationAct.ACCLAIM, NominationAct.REPORT)
+"""How a nomination leaves its bloc."""
+
+
+def populate(database: Database) -> Registrar:
+    """Fill an empty register so that each page has something of each kind to show."""
+    there = Registrar.begin(database)
+    _played(there)
+    _under_way(there)
+    _on_record(there)
+    _tied(there)
+    _scored_by_table(there)
+    _begun_with_a_plan(there)
+    _movement(there)
+    _exemplar(there)
+    _subscribed(there)
+    _to_vote_by_item(there)
+    _voted_by_item(there)
+    _batches(there)
+    return there
+
+
+def _on_record(there: Registrar) -> None:
+    """One unit has a fact of each standing that a person can give it, and a closed year."""
+    records, unit = there.database.subject_records, "ban-dan-toc"
+    officer, body = there.actor(unit), there.actor("so-noi-vu")
+    facts: tuple[Fact, ...] = (
+        Rating(2023, RatingLevel.EXCELLENT),
+        Initiative("sk-1", "Số hóa hồ sơ", "provincial", date(2023, 5, 4)),
+        Share(2023, "advanced_worker", Ratio(21, 30)),
+    )
+    for number, fact in enumerate(facts):
+        records.declare(unit, f"f-{number}", fact, MINUTES, officer, f"d-{number}", there.now)
+    records.confirm(unit, "f-0", body, "c-0", there.now)
+    records.strike(unit, "f-1", "Chưa có quyết định công nhận", body, "s-1", there.now)
+    records.close_year(unit, 2022, body, "y-2022", there.now)
+
+
+def _batches(there: Registrar) -> None:
+    """Two batches of the signer: one that runs, one that ended with a refusal."""
+    kept = there.database.signing_batches
+    for name in ("running", "ended"):
+        ids, signer = ("d-0", "d-1", "d-gone"), "pho-chu-tich"
+        kept.begin(signing.begin_batch(name, signer, BatchAct.SIGN, ids, there.now))
+        # Its last sign of life is to come, so that it runs still however late a test looks.
+        kept.mark(name, BatchItem("d-0", ItemStanding.DONE), there.now + timedelta(days=1))
+    refused = BatchItem(
+        "d-1",
+        ItemStanding.FAILED,
+        "wrong_stage",
+        {"act": "sign", "stage": "issued", "allowed": "in_signing"},
+    )
+    kept.mark("ended", refused, there.now)
+    kept.end("ended", there.now)
+
+
+def _played(there: Registrar) -> None:
+    """The round of 2023 is reported; its cases stand at every station beyond the bloc."""
+    units = ("so-giao-duc", "ban-dan-toc", "so-lao-dong", "so-van-hoa", "so-y-te")
+    proposals = [("ban-dan-toc", FLAG), *((unit, MERIT) for unit in units)]
+    round_, slated = there.put_to_vote("vhxh", 2023, "truong-khoi", proposals)
+    reported = there.report(round_, "truong-khoi", slated)
+    returning = there.act(there.actor("so-noi-vu"), "Thiếu xác nhận thuế")
+    there.moved(reported[-1], NominationAct.RETURN, returning, outcome="returned")
+    first, second, third, fourth = map(there.appraise, reported[:-2])
+    _recommended(there, (first, second))
+    for number, one in enumerate((first, second)):
+        listed = there.process(
+            one, NominationAct.PLACE_ON_AGENDA, NominationAct.RECOMMEND, sitting_id="s-0"
+        )
+        draft = there.decision(f"d-{number}", (listed,))
+        laid = there.process(listed, NominationAct.PLACE_ON_DECISION, decision_id=draft.id)
+        if number == 0:
+            issued = there.issued(draft)
+            given = {"decision_number": issued.number, "decided_at": issued.signed_at}
+            awarded = there.process(laid, NominationAct.AWARD, outcome="awarded", **given)
+            _announce(there, awarded)
+            there.signed(there.correcting("d-8", draft.id, (awarded,)))
+    meeting, _ = there.convene("s-1", [third])
+    there.voting(meeting)
+    assert fourth.stage is NominationStage.AWAITING_COUNCIL
+    there.told(first, "nomination_returned", reason="Thiếu xác nhận thuế")
+
+
+def _announce(there: Registrar, ended: Nomination) -> None:
+    there.told(ended, f"nomination_{ended.stage}", **list_notice_facts(ended))
+
+
+def _recommended(there: Registrar, items: tuple[Nomination, ...]) -> None:
+    """The sitting ``s-0``, in which everyone there was for each of them."""
+    meeting = there.attended(there.sitting("s-0", items))
+    there.box_opened(meeting)
+    there.database.box.close(meeting.ballot_id, "close", there.now)
+    here = len(meeting.roll)
+    lines = (
+        TallyLine(one.id, one.unit_name, one.award_id, here, 0, 0, 8, LineResult.CARRIED)
+        for one in items
+    )
+    tally = Tally(meeting.ballot_id, meeting.members, here, 10, True, tuple(lines))
+    there.conclude(meeting, tally)
+
+
+def _under_way(there: Registrar) -> None:
+    """Two rounds of 2024: one scores, one votes."""
+    scoring = there.round("vhxh", 2024, "pho-khoi")
+    there.proposed(scoring, "ban-dan-toc", FLAG)
+    there.done(scoring, SubmitSelfScore(there.actor("so-van-hoa"), "so-van-hoa", Decimal(98)))
+    voting, _ = there.put_to_vote("kinh-te", 2024, "so-tai-chinh", [("so-xay-dung", MERIT)])
+    there.voted(voting, ["so-xay-dung"])
+
+
+def _tied(there: Registrar) -> None:
+    """A round whose leader, and a sitting whose chair, must break a tie for one place."""
+    units = there.database.records.bloc_year("noi-chinh", 2024).member_unit_ids
+    merits = [(unit, MERIT) for unit in units[:2]]
+    round_, slated = there.put_to_vote("noi-chinh", 2024, LEADER_OF_TIED, merits)
+    tied = _equal_votes(round_.ballot_id, slated, len(round_.scores))
+    there.kept(bloc_round.enter_count(round_, tied, there.act(PROCESS)))
+
+    passed = [_pass_late(there, unit, MERIT) for unit in ("cao-dang", "dai-phat-thanh")]
+    meeting, _ = there.convene("s-2", passed)
+    meeting = there.voting(meeting)
+    answered = len(meeting.roll) + len(meeting.opinions)
+    equal = _equal_votes(meeting.ballot_id, passed, meeting.members, answered)
+    there.conclude(meeting, equal)
+
+
+def _equal_votes(
+    ballot_id: str, items: list[Nomination], electorate: int, answered: int | None = None
+) -> Tally:
+    """Everyone who answered for each of them, where only one may go in."""
+    cast = electorate if answered is None else answered
+    lines = (
+        TallyLine(one.id, one.unit_name, MERIT, cast, 0, 0, 1, result=LineResult.TIE_OPEN)
+        for one in items
+    )
+    return Tally(ballot_id, electorate, cast, 1, True, tuple(lines))
+
+
+def _pass_late(there: Registrar, unit: str, award_id: str) -> Nomination:
+    """One more of the round of 2023, through its bloc and found fit for the council."""
+    proposed = there.proposed(there.database.records.round("2023.vhxh"), unit, award_id)
+    return there.appraise(there.process(proposed, *TO_REPORT))
+
+
+def _scored_by_table(there: Registrar) -> None:
+    """One unit's sheet is checked, one is filled, one is awaited."""
+    members = (CHECKED, FILLED, AWAITED)
+    there.database.organisation.save_bloc_year(BlocYear("noi-chinh", 2023, LEADER, FILLED, members))
+    round_ = there.round("noi-chinh", 2023, LEADER)
+    round_ = there.done(
+        round_,
+        AdoptScoreTable(there.actor(LEADER), TABLE.criteria, TABLE.decimals, TABLE.bonus_maximum),
+    )
+    for place, unit in enumerate((CHECKED, FILLED)):
+        sheet = SubmitSelfSheet(there.actor(unit), unit, 1, lines(own(place)))
+        round_ = there.done(round_, sheet)
+    lower = (SheetLine("I.1", Decimal("57.5"), "Một chỉ tiêu chậm"), *lines(own(0))[1:])
+    checker = there.actor(FILLED)
+    there.done(round_, CrossCheckSheet(checker, CHECKED, FILLED, 1, lower, "Đã xem minh chứng"))
+
+
+def _begun_with_a_plan(there: Registrar) -> None:
+    """One unit has registered, the others are awaited."""
+    members = ("so-tai-chinh", "so-xay-dung", "so-nong-nghiep")
+    year = BlocYear("kinh-te", 2025, members[0], members[1], members)
+    there.database.organisation.save_bloc_year(year)
+    round_ = there.round("kinh-te", 2025, members[0], "Giải ngân đầu tư công trên 95%.")
+    aims = Register(there.actor(members[1]), members[1], (FLAG, MERIT), "Cấp phép đúng hạn 100%.")
+    there.done(round_, aims)
+
+
+def _movement(there: Registrar) -> None:
+    """One unit has joined it."""
+    first, last = date(2026, 2, 1), date(2030, 12, 31)
+    office, unit = there.actor("so-noi-vu"), there.actor("ban-dan-toc")
+    name, plan = "Chuyển đổi số 2026-2030", "Mọi thủ tục hành chính được làm trực tuyến."
+    launch = LaunchMovement(office, name, first, last, plan)
+    movement = launch.movement("bac-kan", "so-noi-vu", there.now)
+    join = JoinMovement(unit, "ban-dan-toc", (MERIT,), "100% hồ sơ trực tuyến.")
+    for key, act in (("launch", launch), ("join", join)):
+        there.database.movements.do(movement, act, key, there.now, there.rulebook)
+
+
+AWARDED = f"2023.vhxh.ban-dan-toc.{FLAG}"
+MODEL = exemplar_id(AWARDED)
+
+
+def _exemplar(there: Registrar) -> None:
+    """The flag is a published model, which one unit applies."""
+    office, unit = there.actor("so-noi-vu"), there.actor("ban-dan-toc")
+    named = "Nhận hồ sơ tại chợ phiên", Sector.ADMINISTRATION
+    gains = (Gain("Thời gian chờ", Decimal(15), Decimal(4), "ngày"),)
+    aims = Decimal(12), Decimal(5), there.now.date() + timedelta(60)
+    for act in (
+        OpenExemplar(office, AWARDED, *named),
+        WriteExemplar(unit, *named, gains, (MethodStep("Xin lịch chợ", 7),), people=("Hà Thị Na",)),
+        RecordConsent(unit, "Hà Thị Na", PAPER),
+        PublishExemplar(office, 3),
+        TakeUpExemplar(there.actor(AWAITED), AWAITED, *aims),
+    ):
+        there.database.exemplars.do(MODEL, act, act.act, there.now, there.rulebook)
+
+
+def _subscribed(there: Registrar) -> None:
+    """Another system is told what happens, and has not taken everything."""
+    keeper, kept = there.actor("quan-tri"), there.database.subscriptions
+    wanted = (
+        "Phần mềm văn thư",
+        "https://vanthu.example.vn/suyton",
+        ("decision:nomination:awarded",),
+    )
+    asked = with_fresh_key(Subscribe(keeper, *wanted), Secrets())
+    case = asked.subscription("s-vanthu", "bac-kan", there.now)
+    kept.do(case, asked, "subscribe", there.now, there.rulebook)
+    kept.answer(case.id, SubscriptionAct.PROVE, there.now)
+    change = with_fresh_key(ChangeKey(keeper), Secrets())
+    kept.do(case, change, "change", there.now, there.rulebook)
+    there.database.order.last()
+    for placed, answer in zip(
+        there.database.order.after(10, 3), ("503", "slow", "500"), strict=True
+    ):
+        entry = placed.sealed.entry
+        line = OrderedLine(placed.place, entry.tag, entry.at, entry.chain)
+        for _ in range(10 if answer == "500" else 1):
+            kept.not_arrived(case.id, line, answer, there.now)
+
+
+def _to_vote_by_item(there: Registrar) -> None:
+    """Sittings that vote item by item: one called, one between two items, one with an item open;
+    and somebody whom a member could send."""
+    deputy = Account("pho-so-y-te", "pho-so-y-te", "Phó Giám đốc Sở Y tế")
+    there.database.accounts.save_account(deputy, read_province(BAC_KAN).initial_password)
+    long_ago = datetime(2020, 1, 1, tzinfo=UTC)
+    seat = Appointment(Role.COUNCIL_MEMBER, "hoi-dong-tdkt", long_ago)
+    there.database.accounts.appoint(deputy.id, seat)
+    for number, unit in enumerate(("so-thong-tin", "so-khoa-hoc", "bao-hiem"), start=3):
+        passed = _pass_late(there, unit, MERIT)
+        meeting, _ = there.convene(f"s-{number}", [passed], vote_by=VoteBy.ITEM_BY_ITEM)
+        if number > 3:
+            meeting = there.attended(meeting)
+        if number > 4:
+            meeting = there.done(meeting, OpenItem(there.actor("thu-ky"), passed.id))
+            there.box_opened(meeting)
+
+
+def _voted_by_item(there: Registrar) -> None:
+    """A sitting whose one item had a vote of its own. Nobody came to the box, so the count is
+    empty; what matters is that it is published."""
+    passed = _pass_late(there, "so-y-te", FLAG)
+    meeting, (listed,) = there.convene("s-6", [passed], vote_by=VoteBy.ITEM_BY_ITEM)
+    office = there.actor("thu-ky")
+    meeting = there.done(there.attended(meeting), OpenItem(office, passed.id))
+    there.box_opened(meeting)
+    meeting = there.done(meeting, CloseItem(office, meeting.ballot_id))
+    box = there.database.box
+    box.close(meeting.ballot_id, "close", there.now)
+    opened = box.papers(meeting.ballot_id)
+    ballot = there.ballot(
+        meeting.ballot_id, meeting.chain, meeting.agenda, meeting.roll, Role.COUNCIL_MEMBER
+    )
+    counted = published.publish_count(ballot, opened.sealed, opened.papers, (), ())
+    box.record_count(counted, "count", there.now)
+    whole = items.merge_item_counts(meeting, [counted.tally], ballot.rules, meeting.members)
+    there.conclude(meeting, whole)
+    _announce(there, there.process(listed, NominationAct.NOT_RECOMMEND, outcome="not_recommended"))

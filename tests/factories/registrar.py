@@ -1,0 +1,381 @@
+"""Acts written straight to the register, step by step as the workflows would, without Temporal."""
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import UTC, datetime, timedelta
+from decimal import Decimal
+from itertools import count as counting
+from typing import Any, Self
+
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.rules import RulePacks
+from suyton.demo import province
+from suyton.domain.authority import PROCESS, Actor, Role
+from suyton.domain.ballot import ballot
+from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, Choice, Tally, Voter
+from suyton.domain.ballot.published import PublishedCount
+from suyton.domain.decision.decision import (
+    Decision,
+    DecisionKind,
+    DecisionStage,
+    candidate,
+    recipients_of,
+    recipients_of_change,
+)
+from suyton.domain.decision.issue import enter_numbered_paper, signing_capacity
+from suyton.domain.decision.requests import Draft, DrawnPaper, Issue, Number, Prepare, Sign
+from suyton.domain.documents import DocumentReference
+from suyton.domain.nomination import nomination
+from suyton.domain.nomination.limits import clock_after
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.procedure import Act, CaseT, Change, Step
+from suyton.domain.request import Request
+from suyton.domain.round import bloc_round
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.requests import (
+    AdoptScores,
+    LaunchYear,
+    OpenBallot,
+    OpenRound,
+    ReportRound,
+    SubmitSelfScore,
+)
+from suyton.domain.round.score_table import FinalScore, ScoreLine
+from suyton.domain.round.sheets import ScoredStep
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.sitting.requests import Convene, GiveOpinion, RecordPresence
+from suyton.domain.sitting.sitting import conclude_sitting
+from suyton.domain.sitting.state import Sitting
+from suyton.ports import Notice
+from tests.factories.blanks import (
+    blank_decision,
+    blank_nomination,
+    blank_round,
+    blank_sitting,
+    pack_of,
+)
+
+PAPER = DocumentReference("ab" * 32, 123456, "application/pdf", "Tờ trình.pdf", "submission_letter")
+FILE = DocumentReference("f" * 64, 10, "application/pdf", "quyet-dinh.pdf", "prepared")
+"""A decision's paper where nobody looks at it."""
+MINUTES = DocumentReference("cd" * 32, 4096, "application/pdf", "Biên bản.pdf", "ballot_minutes")
+BODIES = {"bloc": "round", "council": "sitting", "decision": "decision"}
+"""For whom the process enters something on a nomination, by the beginning of its tag."""
+
+
+@dataclass
+class Registrar:
+    """Writes the acts of a province's people into its register, one after the other."""
+
+    database: Database
+    rulebook: Rulebook
+    now: datetime
+
+    def __post_init__(self) -> None:
+        self._keys = (f"populated-{number}" for number in counting(1))
+        self._minutes = counting(1)
+
+    @classmethod
+    def begin(cls, database: Database) -> Self:
+        """Migrate an empty register and put Bắc Kạn into it, to be played by the rules of 2023."""
+        database.migrate()
+        province.load(database)
+        return cls(database, RulePacks.load().for_year(2023), datetime.now(UTC))
+
+    def actor(self, login: str) -> Actor:
+        found = {account.login: account.id for account in self.database.accounts.accounts()}
+        return self.database.accounts.actor(found[login])
+
+    def act(self, who: Actor, reason: str = "", *papers: DocumentReference) -> Act:
+        """An act some days ago, a minute after the one before."""
+        at = self.now - timedelta(days=5) + timedelta(minutes=next(self._minutes))
+        return Act(next(self._keys), who, at, reason, papers)
+
+    def done(self, case: CaseT, request: Request[CaseT]) -> CaseT:
+        """The case after what a person asks of it."""
+        act = self.act(request.actor, request.reason_given, *request.attached)
+        return self.kept(request.step(case, act, self.rulebook))
+
+    def kept(self, step: Step[CaseT]) -> CaseT:
+        """The case as the register has it after a step: a decision gets its number there."""
+        noun, _, case_id = step.state.chain.partition(":")
+        sheets = {"sheets": step.sheets} if isinstance(step, ScoredStep) else {}
+        getattr(self.database.register, f"record_{noun}")(step, **sheets)
+        found: CaseT = getattr(self.database.records, noun)(case_id)
+        return found
+
+    # --- rounds --------------------------------------------------------------------------
+
+    def round(self, bloc_id: str, year: int, leader: str, plan: str = "") -> BlocRound:
+        """A bloc's year begun with a plan, or with its scores."""
+        records = self.database.records
+        bloc_year = records.bloc_year(bloc_id, year)
+        lines = tuple(
+            ScoreLine(unit, records.unit(unit).name) for unit in bloc_year.member_unit_ids
+        )
+        blank = blank_round(
+            bloc_year,
+            self.now,
+            bloc_name=records.bloc(bloc_id).name,
+            scores=lines,
+            scores_due_at=self.now + timedelta(days=3),
+            **pack_of(self.rulebook),
+        )
+        who = self.actor(leader)
+        return self.done(blank, LaunchYear(who, plan, (PAPER,)) if plan else OpenRound(who))
+
+    def scored(self, round_: BlocRound, leader: str) -> BlocRound:
+        """Each unit scores itself, and the conference adopts it."""
+        for place, line in enumerate(round_.scores):
+            score = Decimal("97.5") - place
+            own = SubmitSelfScore(self.actor(line.unit_id), line.unit_id, score)
+            round_ = self.done(round_, own)
+        finals = tuple(
+            FinalScore(line.unit_id, line.latest or Decimal(0)) for line in round_.scores
+        )
+        return self.done(round_, AdoptScores(self.actor(leader), finals))
+
+    def put_to_vote(
+        self, bloc_id: str, year: int, leader: str, proposals: Iterable[tuple[str, str]]
+    ) -> tuple[BlocRound, list[Nomination]]:
+        """A bloc's year up to its open ballot, and what stands on it: each a unit for an award."""
+        round_ = self.scored(self.round(bloc_id, year, leader), leader)
+        proposed = [self.proposed(round_, unit, award) for unit, award in proposals]
+        slated = [self.process(one, NominationAct.PLACE_ON_SLATE) for one in proposed]
+        return self.ballot_opened(round_, leader, slated), slated
+
+    def report(
+        self, round_: BlocRound, leader: str, slated: Iterable[Nomination]
+    ) -> list[Nomination]:
+        """Every unit is for all of them, and the leader reports them upward."""
+        self.voted(round_, [line.unit_id for line in round_.scores])
+        self.done(self.counted(round_), ReportRound(self.actor(leader), (MINUTES,)))
+        return [self.process(one, NominationAct.ACCLAIM, NominationAct.REPORT) for one in slated]
+
+    def ballot_opened(
+        self, round_: BlocRound, leader: str, nominations: Iterable[Nomination]
+    ) -> BlocRound:
+        """A ballot over all of these, whether or not they lead the bloc."""
+        proposed = tuple(replace(one, stage=NominationStage.IN_BLOC) for one in nominations)
+        closes_at = self.now + timedelta(days=2)
+        opening = OpenBallot(self.actor(leader), closes_at, nominations=proposed)
+        step = opening.step(round_, self.act(opening.actor), self.rulebook)
+        slate = tuple(map(candidate, proposed))
+        round_ = self.kept(replace(step, state=replace(step.state, slate=slate)))
+        roll = tuple(Voter(line.unit_id, line.unit_name) for line in round_.scores)
+        box = self.ballot(round_.ballot_id, round_.chain, slate, roll, Role.UNIT_OFFICER)
+        self.database.box.open(
+            replace(box, title=round_.bloc_name), next(self._keys), round_.stage_since
+        )
+        return round_
+
+    def ballot(
+        self,
+        ballot_id: str,
+        owner: str,
+        slate: tuple[Candidate, ...],
+        roll: tuple[Voter, ...],
+        role: Role,
+    ) -> Ballot:
+        return Ballot(
+            id=ballot_id,
+            owner=owner,
+            workflow_id=owner,
+            slate=slate,
+            rules=tuple(
+                AwardBallotRule(award, self.rulebook.award(award).bloc_ballot)
+                for award in sorted({line.award_id for line in slate})
+            ),
+            voter_role=role,
+            roll=roll,
+            electorate=len(roll),
+            opens_at=self.now - timedelta(days=4),
+            closes_at=self.now + timedelta(days=2),
+            secret=True,
+        )
+
+    def voted(self, round_: BlocRound, voters: Iterable[str]) -> None:
+        self.cast(round_.ballot_id, round_.slate, voters)
+
+    def cast(self, ballot_id: str, slate: Iterable[Candidate], voters: Iterable[str]) -> None:
+        """Each of these voters is for everyone."""
+        choices = {line.nomination_id: Choice.YES for line in slate}
+        for voter in voters:
+            self.database.box.cast(
+                ballot_id, self.actor(voter), choices, next(self._keys), self.now
+            )
+
+    def counted(self, round_: BlocRound) -> BlocRound:
+        tally = self.tally(round_.ballot_id)
+        return self.kept(bloc_round.enter_count(round_, tally, self.act(PROCESS)))
+
+    def tally(self, ballot_id: str) -> Tally:
+        """Close the box, open the papers and publish the count."""
+        box = self.database.box
+        box.close(ballot_id, next(self._keys), self.now)
+        opened = box.papers(ballot_id)
+        counted = self.database.records.ballot(ballot_id).ballot
+        tally = ballot.count(counted, [paper.choices for paper in opened.papers])
+        published = PublishedCount(counted, opened.sealed, opened.papers, (), (), tally)
+        box.record_count(published, next(self._keys), self.now)
+        return tally
+
+    # --- nominations ---------------------------------------------------------------------
+
+    def proposed(self, round_: BlocRound, unit_id: str, award_id: str) -> Nomination:
+        act = self.act(self.actor(unit_id), "", PAPER)
+        blank = blank_nomination(
+            round_.id,
+            unit_id,
+            award_id,
+            act.at,
+            unit_name=self.database.records.unit(unit_id).name,
+            summary="Hoàn thành xuất sắc nhiệm vụ năm.\nDẫn đầu phong trào thi đua của khối.",
+            **pack_of(self.rulebook),
+        )
+        return self.moved(blank, NominationAct.PROPOSE, act)
+
+    def moved(self, one: Nomination, what: NominationAct, act: Act, **ids: Any) -> Nomination:
+        clock = clock_after(one, what, act.at, self.rulebook)
+        step = nomination.step(
+            one, what, act, clock=clock, brings=lambda case: Change(replace(case, **ids))
+        )
+        if act.actor == PROCESS:
+            noun = BODIES[step.entry.tag.partition(":")[0]]
+            source = f"{noun}:{getattr(step.state, f'{noun}_id')}"
+            step = replace(step, entry=replace(step.entry, facts={"source": source}))
+        return self.kept(step)
+
+    def process(self, one: Nomination, *acts: NominationAct, **ids: Any) -> Nomination:
+        for what in acts:
+            one = self.moved(one, what, self.act(PROCESS, "Đạt 10/8 phiếu cần thiết"), **ids)
+        return one
+
+    def appraise(self, one: Nomination) -> Nomination:
+        """The standing body finds it fit for the council."""
+        return self.moved(one, NominationAct.PASS_APPRAISAL, self.act(self.actor("so-noi-vu")))
+
+    def told(self, one: Nomination, code: str, **facts: str) -> None:
+        given = {"unit": one.unit_name, "award": one.award_id, "until": self.now.isoformat()}
+        key, officer = next(self._keys), Role.UNIT_OFFICER
+        self.database.register.tell(
+            Notice(key, officer, one.unit_id, one.chain, code, self.now, facts=given | facts)
+        )
+
+    # --- council and decisions -------------------------------------------------------------
+
+    def sitting(self, sitting_id: str, items: Iterable[Nomination], **terms: Any) -> Sitting:
+        council = self.database.records.council("hoi-dong-tdkt")
+        blank = blank_sitting(
+            sitting_id,
+            council,
+            self.now,
+            agenda=tuple(map(candidate, items)),
+            meets_at=self.now + timedelta(minutes=30),
+            pack_id=self.rulebook.pack_id,
+        )
+        return self.done(replace(blank, **terms), Convene(self.actor("thu-ky")))
+
+    def convene(
+        self, sitting_id: str, items: Sequence[Nomination], **terms: Any
+    ) -> tuple[Sitting, list[Nomination]]:
+        """A sitting, and its items once they have heard of it."""
+        meeting = self.sitting(sitting_id, items, **terms)
+        placing = NominationAct.PLACE_ON_AGENDA
+        return meeting, [self.process(one, placing, sitting_id=sitting_id) for one in items]
+
+    def conclude(self, meeting: Sitting, tally: Tally) -> Sitting:
+        return self.kept(conclude_sitting(meeting, tally, self.act(PROCESS)))
+
+    def attended(self, meeting: Sitting) -> Sitting:
+        """All but the last two members are there."""
+        present = tuple(seat.account_id for seat in meeting.seats[:-2])
+        until = self.now + timedelta(days=2)
+        there = RecordPresence(self.actor("thu-ky"), present, until, until)
+        return self.done(meeting, there)
+
+    def voting(self, meeting: Sitting) -> Sitting:
+        """Most are there; the last member answers in writing."""
+        meeting = self.attended(meeting)
+        self.box_opened(meeting)
+        choices = {line.nomination_id: Choice.YES for line in meeting.agenda}
+        writer = self.database.accounts.actor(meeting.seats[-1].account_id)
+        return self.done(meeting, GiveOpinion(writer, choices, "Nhất trí"))
+
+    def box_opened(self, meeting: Sitting) -> None:
+        box = self.ballot(
+            meeting.ballot_id, meeting.chain, meeting.agenda, meeting.roll, Role.COUNCIL_MEMBER
+        )
+        self.database.box.open(replace(box, title=meeting.council_name), next(self._keys), self.now)
+
+    def decision(self, decision_id: str, items: tuple[Nomination, ...]) -> Decision:
+        blank = blank_decision(
+            decision_id,
+            items[0].award_id,
+            "Về việc tặng thưởng năm 2023",
+            self.now,
+            recipients=recipients_of(items),
+            signer_name=self.actor("pho-chu-tich").name,
+            code=f"7K3M9QXT24N{decision_id[-1]}",
+        )
+        return self.done(blank, Draft(self.actor("so-noi-vu")))
+
+    def correcting(
+        self, decision_id: str, issued_id: str, items: tuple[Nomination, ...]
+    ) -> Decision:
+        """A draft that corrects names; it takes nothing from the lists."""
+        names = {one.id: f"{one.unit_name} (đúng)" for one in items}
+        return self.changing(
+            decision_id, issued_id, items, names, kind=DecisionKind.CORRECT, explanation="Sai tên"
+        )
+
+    def changing(
+        self,
+        decision_id: str,
+        issued_id: str,
+        items: tuple[Nomination, ...],
+        names: Mapping[str, str],
+        **terms: Any,
+    ) -> Decision:
+        """A draft that changes an issued decision."""
+        issued = self.database.records.decision(issued_id)
+        draft = replace(
+            issued,
+            id=decision_id,
+            recipients=recipients_of_change(issued, items, names),
+            refers_to=issued.id,
+            refers_to_number=issued.number,
+            stage=DecisionStage.NEW,
+            code="",
+            number="",
+            signed_at=None,
+            capacity="",
+            assignment_id="",
+            revision=0,
+            paper=None,
+            signed_paper=None,
+            numbered_paper=None,
+            issued_paper=None,
+        )
+        return self.done(replace(draft, **terms), Draft(self.actor("so-noi-vu")))
+
+    def signed(self, draft: Decision) -> Decision:
+        """Prepared and signed by the vice-chairman it lies before."""
+        signer = self.actor("pho-chu-tich")
+        act = self.act(signer)
+        live = self.database.register.assignment_for(draft.signer_id, "bac-kan", act.at)
+        drawn = DrawnPaper(signing_capacity(draft, live, act), draft.recipients, FILE)
+        prepared = self.done(draft, Prepare(signer, drawn))
+        return self.done(prepared, Sign(signer, FILE, live, is_looked_up=True))
+
+    def issued(self, draft: Decision, paper: DocumentReference = FILE) -> Decision:
+        """The whole way: signed, numbered, sealed, issued and published."""
+        return self.sealed(self.signed(draft), paper)
+
+    def sealed(self, signed: Decision, paper: DocumentReference = FILE) -> Decision:
+        """One that is signed: numbered, sealed, issued as this paper, and published."""
+        clerk = self.actor("van-thu")
+        numbered = self.done(signed, Number(clerk))
+        there = self.kept(enter_numbered_paper(numbered, FILE, self.act(PROCESS)))
+        return self.done(there, Issue(clerk, paper, publish=True))

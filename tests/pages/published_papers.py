@@ -1,0 +1,50 @@
+"""Issued decisions on the public list: one that stands, one corrected since, one cancelled since."""
+
+from dataclasses import dataclass, replace
+from io import BytesIO
+
+from suyton.domain.decision.decision import Decision, DecisionKind
+from suyton.domain.nomination.incidents import CancellationGround
+from suyton.domain.nomination.procedure import NominationAct
+from suyton.ports import DocumentStore
+from tests.factories.blanks import MERIT
+from tests.factories.registrar import Registrar
+
+
+@dataclass(frozen=True)
+class OnTheList:
+    """Issued decisions by what has become of them, and one that is not issued."""
+
+    standing: Decision
+    corrected: Decision
+    cancelled: Decision
+    unknown_code: str = "7K3M9QXT24NZ"
+
+
+def published(there: Registrar, store: DocumentStore, pdf: bytes) -> OnTheList:
+    """Over a populated province: ``pdf`` is the paper of the decision that stands."""
+    records = there.database.records
+    paper = store.put(BytesIO(pdf), "application/pdf", "quyet-dinh.pdf", "issued")
+    standing = there.issued(records.decision("d-1"), paper)
+    there.sealed(replace(records.decision("d-8"), code="7K3M9QXT24N8"))
+    return OnTheList(standing, records.decision("d-0"), _cancelled(there))
+
+
+def _cancelled(there: Registrar) -> Decision:
+    """Granted to one, and taken back by a later decision."""
+    waiting = there.database.records.nomination(f"2023.vhxh.so-lao-dong.{MERIT}")
+    ways = (NominationAct.PLACE_ON_AGENDA, NominationAct.RECOMMEND)
+    listed = there.process(waiting, *ways, sitting_id="s-0")
+    granted = there.issued(there.decision("d-2", (listed,)))
+    cancelling = there.changing(
+        "d-9",
+        granted.id,
+        (listed,),
+        {},
+        kind=DecisionKind.CANCEL,
+        ground=CancellationGround.FALSE_DECLARATION,
+        explanation="Kết luận thanh tra",
+        code="7K3M9QXT24N9",
+    )
+    there.issued(cancelling)
+    return granted

@@ -1,0 +1,36 @@
+"""Signing in as a person of the demonstration."""
+
+import httpx
+from playwright.async_api import Page
+
+from tests.fixtures.province import PASSWORD
+from tests.pages.page_reading import PageRead, open_page
+
+
+async def sign_in(visitor: httpx.AsyncClient, login: str, back: str = "/tasks") -> httpx.Response:
+    """Sign in through the form; the answer leads on to ``back``."""
+    answer = await visitor.post(
+        "/sign-in", data={"login": login, "password": PASSWORD, "next": back}
+    )
+    assert answer.status_code == 303, answer.text
+    return answer
+
+
+async def open_as(visitor: httpx.AsyncClient, login: str, address: str) -> PageRead:
+    """The page at this address, which must be there for this person."""
+    await sign_in(visitor, login)
+    return await open_page(visitor, address)
+
+
+async def send_password(page: Page, login: str) -> None:
+    """Fill in the form in a window, whatever its language, and send it."""
+    await page.goto("/sign-in")
+    await page.locator("[name=login]").fill(login)
+    await page.locator("[name=password]").fill(PASSWORD)
+    await page.locator("[name=password]").press("Enter")
+
+
+async def enter(page: Page, login: str) -> None:
+    """The same, up to the person's tasks."""
+    await send_password(page, login)
+    await page.wait_for_url("**/tasks")

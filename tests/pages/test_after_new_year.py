@@ -1,0 +1,68 @@
+"""On 4 January the year that ended is still worked on, and comes before the new one."""
+
+import re
+from datetime import UTC, datetime
+
+import pytest
+
+from api.pages.base import context
+from suyton.domain.calendar import HANOI
+from suyton.domain.units.organisation import BlocYear
+from tests.factories.registrar import Registrar
+from tests.pages.page_reading import open_page
+from tests.pages.signing_in import open_as, sign_in
+
+ENDED = datetime.now(HANOI).year
+RUNS = ENDED + 1
+MEMBERS = ("so-tai-chinh", "so-cong-thuong", "so-xay-dung")
+
+
+class FourthOfJanuary(datetime):
+    """A clock that stands on the first working days of the next year."""
+
+    @classmethod
+    def now(cls, tz: object = None) -> datetime:
+        return datetime(RUNS, 1, 4, 3, tzinfo=UTC)
+
+
+@pytest.fixture(autouse=True)
+def january(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(context, "datetime", FourthOfJanuary)
+
+
+@pytest.fixture(autouse=True, scope="module")
+def unopened(populated: Registrar) -> None:
+    """A bloc that has leaders for both years, and has begun neither."""
+    for year in (ENDED, RUNS):
+        planned = BlocYear("kinh-te", year, MEMBERS[0], MEMBERS[1], MEMBERS)
+        populated.database.organisation.save_bloc_year(planned)
+
+
+def years_in(found: list[str]) -> list[int]:
+    """The years that these addresses or texts name, each once."""
+    named = re.findall(rf"\b({ENDED}|{RUNS})\b", " ".join(found))
+    return list(dict.fromkeys(map(int, named)))
+
+
+async def test_a_unit_is_offered_both_years(visitor):
+    await sign_in(visitor, MEMBERS[0])
+    for address in ("/proposals", "/proposals/list", "/prospects"):
+        links = [one for one in (await open_page(visitor, address)).links if "year=" in one]
+        assert years_in(links)[:2] == [ENDED, RUNS], address
+    assert f"năm {ENDED}" in (await open_page(visitor, "/prospects")).text
+    forms = (await open_page(visitor, "/what-if")).forms
+    (form,) = (one for one in forms if "award_id" in one.fields)
+    assert form.value("year") == str(ENDED)
+
+
+async def test_whoever_leads_a_bloc_begins_the_year_that_ended_first(visitor):
+    await sign_in(visitor, MEMBERS[0])
+    text = (await open_page(visitor, "/tasks")).text
+    assert re.findall(r"(\d{4})\s+Chưa mở kỳ xét", text) == [str(ENDED), str(RUNS)]
+    bloc = (await visitor.get("/blocs/kinh-te")).text
+    assert re.findall(r'<option value="(\d{4})"', bloc)[:2] == [str(ENDED), str(RUNS)]
+    assert str(ENDED) in (await open_as(visitor, "quan-tri", "/tasks")).text
+
+
+async def test_figures_are_those_of_the_year_that_ended(visitor):
+    assert f"/{ENDED}" in (await open_as(visitor, "so-noi-vu", "/statistics/tables/0602")).text

@@ -1,0 +1,132 @@
+"""Lists, statistics and cases as of a day that is past: the same pages, with nothing to do on them."""
+
+from copy import copy
+from datetime import timedelta
+from decimal import Decimal
+
+import pytest
+
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision.requests import SendBack
+from suyton.domain.round.requests import SubmitSelfScore
+from suyton.domain.sitting.requests import ExtendSitting
+from suyton.domain.units.organisation import Unit, UnitName
+from tests.factories.blanks import FLAG, MERIT
+from tests.factories.registrar import Registrar
+from tests.pages.page_reading import open_page
+from tests.pages.signing_in import open_as, sign_in
+
+AWARDED = f"2023.vhxh.ban-dan-toc.{FLAG}"
+OTHERS = f"2023.vhxh.so-y-te.{MERIT}"
+
+
+@pytest.fixture
+def then(populated: Registrar) -> str:
+    """The day on which all of it was done."""
+    return f"{(populated.now - timedelta(days=5)).astimezone(HANOI) + timedelta(hours=3):%Y-%m-%d}"
+
+
+@pytest.fixture
+def before(populated: Registrar) -> str:
+    return f"{(populated.now - timedelta(days=7)).astimezone(HANOI):%Y-%m-%d}"
+
+
+async def test_a_list_says_of_which_day_it_is_and_offers_no_act(visitor, then, before):
+    now = await open_as(visitor, "so-noi-vu", "/nominations?stage=honoured")
+    past = await open_page(visitor, f"/nominations?stage=honoured&on={then}")
+    assert "24:00" in past.text
+    assert "24:00" not in now.text
+    assert f"/nominations/{AWARDED}?on={then}" in past.links
+    assert "/nominations?stage=honoured" in past.links
+    assert "nomination_id" not in past.text
+    assert AWARDED not in (await visitor.get(f"/nominations?on={before}")).text
+    for no_day in ("2999-01-01", "hôm qua"):
+        assert "24:00" not in (await visitor.get(f"/nominations?on={no_day}")).text
+
+
+async def test_a_figure_of_a_day_opens_the_list_of_that_day(visitor, then):
+    page = await open_as(visitor, "kiem-toan", f"/statistics?on={then}")
+    behind = [one for one in page.links if one.startswith("/nominations?")]
+    assert behind
+    assert [one for one in behind if f"on={then}" not in one] == []
+
+
+async def test_a_case_of_a_day_shows_its_way_and_history_and_no_form(visitor, then, before):
+    await sign_in(visitor, "so-noi-vu")
+    page = await visitor.get(f"/nominations/{AWARDED}?on={then}")
+    assert page.status_code == 200
+    assert "/acts/" not in page.text
+    assert "24:00" in page.text
+    assert (await visitor.get(f"/nominations/{AWARDED}?on={before}")).status_code == 404
+
+
+async def test_programs_ask_as_of_a_day_within_their_sight_of_today(visitor, then, before):
+    await sign_in(visitor, "so-noi-vu")
+    address = "/api/v1/nominations"
+    every = (await visitor.get(address)).json()["items"]
+    past = (await visitor.get(address, params={"on": then})).json()["items"]
+    assert {one["id"]: one["stage"] for one in past} == {one["id"]: one["stage"] for one in every}
+    assert (await visitor.get(address, params={"on": before})).json()["items"] == []
+    assert (await visitor.get(address, params={"on": "hôm qua"})).status_code == 422
+    await sign_in(visitor, "so-tai-chinh")
+    for asked in (address, f"{address}/{OTHERS}/history", f"{address}/{OTHERS}"):
+        answer = await visitor.get(asked, params={"on": then})
+        assert OTHERS not in answer.text.replace(asked, "") or answer.status_code == 404
+
+
+async def test_a_round_a_sitting_and_a_decision_are_shown_as_they_were_before_what_came_since(
+    visitor, populated, then, before
+):
+    today, records = copy(populated), populated.database.records
+    today.now += timedelta(days=5)
+    scoring = SubmitSelfScore(today.actor("so-y-te"), "so-y-te", Decimal("88.5"))
+    today.done(records.round("2024.vhxh"), scoring)
+    longer = ExtendSitting(today.actor("thu-ky"), today.now + timedelta(days=9), "Vắng nhiều")
+    today.done(records.sitting("s-1"), longer)
+    today.done(records.decision("d-1"), SendBack(today.actor("pho-chu-tich"), "Sai tên"))
+    changed = {
+        "/rounds/2024.vhxh/scores": "88,5",
+        "/sittings/s-1/history": "Vắng nhiều",
+        "/decisions/d-1": "Sai tên",
+    }
+
+    await sign_in(visitor, "so-noi-vu")
+    for address, since in changed.items():
+        assert since in (await visitor.get(address)).text
+        page = (await visitor.get(address, params={"on": then})).text
+        assert "24:00" in page
+        assert since not in page
+        assert "/acts/" not in page
+        assert (await visitor.get(address, params={"on": before})).status_code == 404
+    for noun in ("sittings", "decisions"):
+        listed = await open_page(visitor, f"/{noun}?on={then}")
+        assert [
+            one for one in listed.links if one.startswith(f"/{noun}/") and then not in one
+        ] == []
+    answer = await visitor.get("/api/v1/decisions/d-1", params={"on": then})
+    assert answer.json()["stage"] == "in_signing"
+
+
+async def test_a_draft_of_then_is_the_centres_own_though_it_was_issued_since(
+    visitor, populated, then
+):
+    await sign_in(visitor, "so-tai-chinh")
+    every = (await visitor.get("/api/v1/decisions", params={"on": then})).json()["items"]
+    assert {one["stage"] for one in every} == {"issued"}
+    assert (await visitor.get(f"/decisions/d-1?on={then}")).status_code == 404
+
+
+async def test_units_bear_the_names_of_then_and_those_founded_since_are_left_out(
+    visitor, populated, then
+):
+    units, office, now = populated.database.units, populated.actor("so-noi-vu"), populated.now
+    today = now.astimezone(HANOI).date()
+    units.rename(
+        "so-xay-dung", UnitName("Sở Xây dựng và Giao thông", today, "9/NQ"), office, "n", now
+    )
+    units.found([Unit("so-moi", "Sở Mới")], "10/NQ", office, "f", now)
+    await sign_in(visitor, "so-noi-vu")
+    present, past = [(await visitor.get(f"/units?on={day}")).text for day in ("", then)]
+    for since in ("Sở Xây dựng và Giao thông", "Sở Mới"):
+        assert since in present
+        assert since not in past

@@ -1,0 +1,91 @@
+"""Who is awaited on a nomination, as programs hear it: an answer at every stage."""
+
+from dataclasses import replace
+
+import pytest
+
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import CLOSED, NominationAct, NominationStage
+from suyton.domain.nomination.requests import AnswerComplaint, Complain
+from suyton.domain.rules.terms import Station
+from suyton.domain.units.organisation import BlocYear
+from tests.api.callers import program
+from tests.factories.blanks import FLAG, MERIT
+from tests.factories.registrar import Registrar
+
+_A = NominationAct
+_S = NominationStage
+OPEN = {
+    _S.IN_BLOC: "submit_self_score",
+    _S.IN_BALLOT: "cast",
+    _S.AWAITING_FRESH_BALLOT: "place_on_fresh_ballot",
+    _S.ACCLAIMED: "report_round",
+    _S.AWAITING_UNIT_DECISION: "record_unit_decision",
+    _S.IN_APPRAISAL: "pass_appraisal",
+    _S.AWAITING_COUNCIL: "place_on_agenda",
+    _S.IN_COUNCIL: "cast",
+    _S.AWAITING_DECISION: "place_on_decision",
+    _S.IN_SIGNING: "sign",
+    _S.RETURNED: "resubmit",
+    _S.IN_RECOVERY: "record_recovery",
+}
+"""What is awaited at each stage of a case that is not over."""
+
+
+@pytest.fixture(scope="module")
+def cases(populated: Registrar) -> dict[NominationStage, str]:
+    """A nomination at each of them."""
+    return {
+        **{one.stage: one.id for one in _further(populated)},
+        _S.IN_BLOC: f"2024.vhxh.ban-dan-toc.{FLAG}",
+        _S.IN_BALLOT: f"2024.kinh-te.so-xay-dung.{MERIT}",
+        _S.IN_APPRAISAL: f"2023.vhxh.so-van-hoa.{MERIT}",
+        _S.AWAITING_COUNCIL: f"2023.vhxh.so-lao-dong.{MERIT}",
+        _S.IN_COUNCIL: f"2023.vhxh.ban-dan-toc.{MERIT}",
+        _S.IN_SIGNING: f"2023.vhxh.so-giao-duc.{MERIT}",
+        _S.RETURNED: f"2023.vhxh.so-y-te.{MERIT}",
+    }
+
+
+def _further(there: Registrar) -> list[Nomination]:
+    """Those that the filled province has at no other place."""
+    units = ("so-tai-chinh", "so-xay-dung", "so-nong-nghiep")
+    there.database.organisation.save_bloc_year(BlocYear("kinh-te", 2023, *units[:2], units))
+    balloting, slated = there.put_to_vote(
+        "kinh-te", 2023, units[0], [(one, MERIT) for one in units]
+    )
+    there.voted(balloting, units)
+    there.counted(balloting)
+    acclaimed, another, third = (there.process(one, _A.ACCLAIM) for one in slated)
+    appraised = there.appraise(there.process(another, _A.REPORT))
+    recommended = there.process(appraised, _A.PLACE_ON_AGENDA, _A.RECOMMEND)
+    awarded = replace(third, stage=_S.AWARDED)
+    alone = replace(third, id="alone", route=(Station.UNIT_DECISION,), stage=_S.NEW, revision=0)
+    lost = replace(third, id="lost", stage=_S.NOT_ACCLAIMED, revision=0)
+    made = there.done(lost, Complain(there.actor(lost.unit_id), "Kiểm phiếu sai"))
+    return [
+        there.done(made, AnswerComplaint(there.actor("so-noi-vu"), upheld=True, reason="Đúng")),
+        acclaimed,
+        recommended,
+        there.process(awarded, _A.CANCEL),
+        there.moved(alone, _A.PROPOSE, there.act(there.actor(alone.unit_id))),
+    ]
+
+
+def test_no_stage_is_forgotten():
+    assert {*OPEN} == {*_S} - CLOSED - {_S.NEW}
+
+
+@pytest.mark.parametrize("stage", OPEN)
+async def test_somebody_is_awaited_at_every_stage(visitor, cases, stage):
+    auditor = await program(visitor, "kiem-toan")
+    where = f"/nominations/{cases[stage]}"
+    assert (await auditor.read(where))["stage"] == stage
+    awaited = await auditor.read_list(f"{where}/awaited")
+    assert OPEN[stage] in {one["act"] for one in awaited}
+
+
+async def test_who_of_the_council_has_yet_to_vote_is_the_centre_s_to_know(visitor, cases):
+    unit = await program(visitor, "ban-dan-toc")
+    awaited = await unit.ask(f"/nominations/{cases[_S.IN_COUNCIL]}/awaited")
+    assert awaited.json()["items"] == []

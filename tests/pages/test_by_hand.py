@@ -1,0 +1,215 @@
+"""The straight path, by hand, in a real browser: from opening a round to an issued decision.
+
+A bloc of three units. Each act is done on a page by the person who may do it; most of the
+council's papers, which are all alike, are sent through the same forms without a browser.
+"""
+
+from collections.abc import Sequence
+
+import httpx
+import pytest
+from playwright.async_api import Browser
+
+from suyton.demo.council_story import KEY_PASSWORD
+from tests.pages.hands import hand, in_days
+from tests.pages.signing_in import open_as
+from tests.support.not_run import needs_chromium
+
+ROUND = "2024.noi-chinh"
+FLAG = f"{ROUND}.thanh-tra.provincial_emulation_flag"
+UNITS = {"thanh-tra": "98,5", "so-tu-phap": "96", "van-phong": "95.5"}
+PRESENT = [f"uy-vien-{number:02}" for number in range(1, 13)]
+ABSENT = ["uy-vien-13", "uy-vien-14", "uy-vien-15"]
+
+YES = {f"choice:{FLAG}": "yes"}
+
+
+@needs_chromium
+@pytest.mark.timeout(300)
+async def test_a_unit_wins_the_flag_by_hand_from_proposal_to_decision(browser, whole_site):
+    await open_round(browser, whole_site)
+    await propose(browser, whole_site)
+    await score(browser, whole_site)
+    await vote_in_the_bloc(browser, whole_site)
+    await report(browser, whole_site)
+    await appraise(browser, whole_site)
+    sitting = await convene(browser, whole_site)
+    await decide_in_council(browser, whole_site, sitting)
+    await draft_and_sign(browser, whole_site)
+    await read_the_outcome(browser, whole_site)
+
+
+async def open_round(browser: Browser, site: str) -> None:
+    async with hand(browser, site, "van-phong") as leader:
+        await leader.open("/blocs/noi-chinh")
+        await leader.do("open_round", {"year": "2024", "scores_due_at": in_days(5)})
+        await leader.sees("Đã ghi nhận: Mở kỳ xét thi đua", "Đang chấm điểm")
+
+
+async def propose(browser: Browser, site: str) -> None:
+    async with hand(browser, site, "thanh-tra") as unit:
+        await unit.open(f"/rounds/{ROUND}")
+        await unit.follow("Đề nghị khen thưởng")
+        await unit.follow("Cờ thi đua")
+        papers = {
+            f"paper:{kind}": f"{kind}.pdf"
+            for kind in ("submission_letter", "achievement_report", "selection_minutes")
+        }
+        form = unit.page.locator("main form")
+        await unit.send(form, {"summary": "Dẫn đầu phong trào thi đua của khối."} | papers)
+        await unit.sees("Khối đã nhận, chờ bình xét", "Tờ trình")
+        await unit.follow("Báo cáo thành tích")
+        async with unit.page.expect_download() as download:
+            await unit.follow("Tải về")
+        assert (await download.value).suggested_filename == "achievement-report.pdf"
+        await unit.open(f"/nominations/{FLAG}/history")
+        await unit.sees("thay mặt Thanh tra tỉnh")
+
+
+async def score(browser: Browser, site: str) -> None:
+    for login, points in UNITS.items():
+        async with hand(browser, site, login) as unit:
+            assert "Tự chấm điểm" in await unit.tasks()
+            await unit.follow("Tự chấm điểm")
+            await unit.do("submit_self_score", {"unit_id": login, "score": points})
+    async with hand(browser, site, "so-tu-phap") as checker:
+        await checker.open(f"/rounds/{ROUND}")
+        checked = {"unit_id": "thanh-tra", "by_unit_id": "so-tu-phap", "score": "98"}
+        await checker.do("cross_check_score", checked | {"reason": "Một báo cáo chậm"})
+        await checker.open(f"/rounds/{ROUND}/scores")
+        await checker.sees("Một báo cáo chậm")
+    async with hand(browser, site, "van-phong") as leader:
+        await leader.open("/tasks")
+        await leader.follow("Thông qua điểm")
+        await leader.send(leader.page.locator("main form"), {"remark": "Hội nghị nhất trí"})
+        await leader.sees("Đã thông qua điểm")
+
+
+async def vote_in_the_bloc(browser: Browser, site: str) -> None:
+    async with hand(browser, site, "van-phong") as leader:
+        await leader.open(f"/rounds/{ROUND}")
+        team = {"place": "Hội trường tầng 2", "tellers": "Nguyễn Văn Đếm\n\nTrần Thị Ghi"}
+        await leader.do("open_ballot", {"closes_at": in_days(2)} | team)
+        await leader.sees("Đến cuộc bỏ phiếu")
+        await leader.open(f"/rounds/{ROUND}/ballots")
+        await leader.sees("Hội trường tầng 2", "Nguyễn Văn Đếm, Trần Thị Ghi")
+    for login in UNITS:
+        async with hand(browser, site, login) as voter:
+            await voter.sees("Bỏ phiếu")
+            await voter.follow("Bỏ phiếu")
+            assert "Chỉ có 3 phiếu kín" in await voter.text()
+            await voter.cast(YES)
+            assert "Đã ghi nhận: Đã bỏ phiếu" in await voter.text()
+
+
+async def report(browser: Browser, site: str) -> None:
+    async with hand(browser, site, "van-phong") as leader:
+        await leader.open(f"/rounds/{ROUND}/ballots")
+        await leader.sees("Đã kiểm phiếu", "Đạt")
+        await leader.open(f"/rounds/{ROUND}")
+        await leader.do("report_round", {"paper:conference_minutes": "bien-ban.pdf"})
+        await leader.open(f"/rounds/{ROUND}/papers")
+        await leader.sees("Đã báo cáo cơ quan thường trực", "bien-ban.pdf")
+
+
+async def appraise(browser: Browser, site: str) -> None:
+    async with hand(browser, site, "so-noi-vu") as officer:
+        await officer.sees("Thẩm định hồ sơ")
+        await officer.open(f"/nominations/{FLAG}")
+        await officer.do("pass_appraisal", {"remark": "Hồ sơ đầy đủ"})
+        await officer.sees("Chờ Hội đồng")
+
+
+async def convene(browser: Browser, site: str) -> str:
+    """The sitting's address."""
+    async with hand(browser, site, "thu-ky") as secretary:
+        await secretary.open("/sittings")
+        await secretary.follow("Triệu tập phiên họp")
+        form = secretary.page.locator("main form")
+        await secretary.send(form, {"meets_at": in_days(0.01), "nomination_id": FLAG})
+        address = secretary.page.url.removeprefix(site)
+        await secretary.open(f"/nominations/{FLAG}")
+        await secretary.sees("Hội đồng đang xét")
+        await secretary.open(address)
+        form = secretary.page.locator("form#record_presence")
+        await form.locator("summary").first.click()
+        team = {"place": "Phòng họp số 1", "tellers": "Lê Văn Xem"}
+        await secretary.send(form, {"absent": " ".join(ABSENT)} | team)
+        await secretary.sees("Đang bỏ phiếu", "Chưa gửi ý kiến")
+        await secretary.open(f"{address}/people")
+        await secretary.sees("Phòng họp số 1", "Lê Văn Xem")
+        return address
+
+
+async def decide_in_council(browser: Browser, site: str, sitting: str) -> None:
+    ballot = f"/ballots/{sitting.removeprefix('/sittings/')}.b1"
+    async with hand(browser, site, ABSENT[0]) as absent:
+        await absent.sees("Cho ý kiến")
+        await absent.open(f"{sitting}/opinion")
+        await absent.cast(YES | {"remark": "Nhất trí"}, "give_opinion")
+        await absent.sees("Đã gửi ý kiến")  # what it says is read with the count
+    async with hand(browser, site, PRESENT[0]) as chair:
+        await chair.sees("Bỏ phiếu")
+        await chair.open(ballot)
+        await chair.cast(YES)
+    await send_alike(site, PRESENT[1:], ballot, "cast")
+    await send_alike(site, ABSENT[1:], f"{sitting}/opinion", "give_opinion")
+    async with hand(browser, site, "thu-ky") as secretary:
+        await secretary.open(sitting)
+        await secretary.sees("Đã kết thúc", "Tổng số thành viên: 15", "Đề nghị khen thưởng 1/1")
+        await secretary.open(f"{sitting}/minutes")
+        await secretary.sees("Nhất trí")
+
+
+async def send_alike(site: str, logins: Sequence[str], address: str, act: str) -> None:
+    """The same “yes” from each, through the form that their page holds."""
+    for login in logins:
+        async with httpx.AsyncClient(base_url=site) as visitor:
+            form = (await open_as(visitor, login, address)).form(act)
+            hidden = {name: form.value(name) for name in ("csrf", "act", "key")}
+            answer = await visitor.post(form.action, data=hidden | YES)
+            assert answer.status_code == 303, answer.text
+
+
+async def draft_and_sign(browser: Browser, site: str) -> None:
+    async with hand(browser, site, "so-noi-vu") as officer:
+        await officer.sees("Dự thảo quyết định")
+        await officer.open("/decisions/new?award_id=provincial_emulation_flag")
+        form = officer.page.locator("main form")
+        await officer.send(form, {"signer_id": "pho-chu-tich"})
+        await officer.sees("Đang trình ký")
+    async with hand(browser, site, "pho-chu-tich") as signer:
+        await signer.sees("1 quyết định chờ ký")
+        await signer.follow("Đọc và ký")
+        await signer.follow("Dùng công cụ ký khác")
+        await signer.do("sign", {"secret": KEY_PASSWORD})
+        await signer.sees("Đã ký, chờ văn thư")
+    async with hand(browser, site, "van-thu") as clerk:
+        await clerk.sees("1 quyết định chờ đóng dấu")
+        await clerk.follow("Đóng dấu và ban hành")
+        await clerk.follow("Dùng công cụ ký khác")
+        await clerk.do("issue", {"secret": KEY_PASSWORD})
+        await clerk.sees("Đã ban hành", "/QĐ-UBND", "KT. CHỦ TỊCH")
+
+
+async def read_the_outcome(browser: Browser, site: str) -> None:
+    async with hand(browser, site, "thanh-tra") as unit:
+        await unit.open(f"/nominations/{FLAG}")
+        await unit.sees("Đã có quyết định khen thưởng", "/QĐ-UBND")
+        await unit.open(f"/nominations/{FLAG}/history")
+        told = await unit.page.locator(".timeline strong").all_inner_texts()
+        assert told[::-1] == [
+            "Đơn vị đề nghị khen thưởng",
+            "Đưa vào danh sách bỏ phiếu của khối",
+            "Được khối suy tôn",
+            "Khối báo cáo cơ quan thường trực",
+            "Thẩm định đạt",
+            "Đưa vào chương trình phiên họp Hội đồng",
+            "Hội đồng đề nghị khen thưởng",
+            "Đưa vào dự thảo trình ký",
+            "Được khen thưởng",
+        ]
+        await unit.open("/notices")
+        await unit.sees("Thanh tra tỉnh được tặng Cờ thi đua của Ủy ban nhân dân tỉnh")
+        await unit.open("/tasks")
+        await unit.sees("Đã xử lý xong mọi việc.")

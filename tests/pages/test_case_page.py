@@ -1,0 +1,102 @@
+"""The page of one nomination: its parts, its papers, and what it says to each reader."""
+
+import io
+from datetime import UTC, datetime
+
+import httpx
+import pytest
+from PIL import Image
+
+from api.pages.base.context import Desk
+from api.pages.nominations import nominations
+from suyton.domain.authority import Role
+from suyton.domain.errors import SignUnprintable
+from suyton.domain.task import Task
+from tests.factories.blanks import FLAG, MERIT
+from tests.pages.page_reading import read_page
+from tests.pages.signing_in import sign_in
+
+AWARDED = f"/nominations/2023.vhxh.ban-dan-toc.{FLAG}"
+RETURNED = f"/nominations/2023.vhxh.so-y-te.{MERIT}"
+
+
+async def text(visitor: httpx.AsyncClient, login: str, address: str) -> str:
+    await sign_in(visitor, login)
+    answer = await visitor.get(address)
+    assert answer.status_code == 200
+    return answer.text
+
+
+async def test_the_unit_reads_why_its_case_came_back_and_is_led_to_mend_it(visitor):
+    page = read_page(await text(visitor, "so-y-te", RETURNED))
+    assert "Thiếu xác nhận thuế" in page.text
+    assert page.form("resubmit").action == f"{RETURNED}/acts/resubmit"
+
+
+@pytest.mark.parametrize(
+    ("part", "told"),
+    [
+        ("scores", ("95,5", "xếp thứ 3/10")),
+        ("votes", ("10/10 đồng ý", "13/15 đồng ý")),
+        ("history", ("Thẩm định đạt", "nên áp dụng quy định có hiệu lực")),
+    ],
+)
+async def test_each_part_of_a_case_has_its_address(visitor, part, told):
+    page = read_page(await text(visitor, "kiem-toan", f"{AWARDED}/{part}"))
+    assert f"{AWARDED}/{part}" in page.links
+    assert [one for one in told if one not in page.text] == []
+
+
+async def test_the_council_s_count_is_the_centre_s_to_read(visitor):
+    told = await text(visitor, "ban-dan-toc", f"{AWARDED}/votes")
+    assert "10/10 đồng ý" in told
+    assert "13/15" not in told
+
+
+async def test_a_file_handed_in_is_seen_as_our_picture_and_given_as_a_file_alone(
+    visitor, app, populated
+):
+    scan = io.BytesIO()
+    Image.new("RGB", (300, 400), "white").save(scan, "JPEG")
+    scan.seek(0)
+    paper = app.state.parts.store.put(scan, "image/jpeg", "anh.jpg", "other")
+    officer = populated.actor("ban-dan-toc").account_id
+    populated.database.handed_in.note(paper, officer, "ảnh.jpg", populated.now)
+    await sign_in(visitor, "ban-dan-toc")
+    seen = await visitor.get(f"/papers/{paper.sha256}?page=1")
+    assert seen.headers["content-type"] == "image/png"
+    assert (await visitor.get(f"/papers/{paper.sha256}?page=2")).status_code == 404
+    given = await visitor.get(f"/papers/{paper.sha256}")
+    assert given.headers["content-disposition"].startswith("attachment")
+    await sign_in(visitor, "so-cong-thuong")
+    assert (await visitor.get(f"/papers/{paper.sha256}?page=1")).status_code == 404
+
+
+async def test_a_paper_that_cannot_be_opened_leaves_the_page_whole(visitor):
+    page = read_page(await text(visitor, "so-noi-vu", RETURNED))
+    handed_in = next(one for one in page.links if one.startswith(f"{RETURNED}?paper=abab"))
+    assert "không mở được để xem" in await text(visitor, "so-noi-vu", handed_in)
+
+
+async def test_a_paper_that_cannot_be_drawn_leaves_the_page_whole(visitor, app, monkeypatch):
+    def refuse(*_: object) -> None:
+        raise SignUnprintable(sign="🎉")
+
+    monkeypatch.setattr(app.state.parts.papers.renderer, "render", refuse)
+    page = await text(visitor, "so-y-te", f"{RETURNED}?paper=achievement_report")
+    assert "Không in được ký tự “🎉”" in page
+    assert read_page(page).form("resubmit").action == f"{RETURNED}/acts/resubmit"
+
+
+async def test_a_unit_reads_on_its_case_nothing_of_what_others_have_to_do(visitor, monkeypatch):
+    round_, since = "round:2024.vhxh", datetime(2024, 11, 1, tzinfo=UTC)
+    others = (
+        Task(round_, "cross_check_score", Role.UNIT_OFFICER, "ban-dan-toc", since, title="Sở Y tế"),
+        Task(round_, "submit_self_score", Role.UNIT_OFFICER, "so-y-te", since, title="Khối"),
+    )
+    monkeypatch.setattr(nominations, "tasks_of", lambda *_: others)
+    monkeypatch.setattr(Desk, "tasks_near", lambda *_: others)
+    page = await text(visitor, "ban-dan-toc", f"/nominations/2024.vhxh.ban-dan-toc.{FLAG}")
+    assert "Chấm chéo" not in page
+    assert "Sở Y tế" not in page
+    assert "Đơn vị chưa phải làm gì" in page

@@ -1,0 +1,51 @@
+"""Those who keep the service see on one page what is amiss, and whether the book holds."""
+
+import re
+
+from sqlalchemy import text
+
+from suyton.domain.consistency import remedies
+from tests.pages.signing_in import sign_in
+
+
+async def test_auditors_and_administrators_find_it_and_nobody_else_does(visitor):
+    for login, sees in {"kiem-toan": True, "quan-tri": True, "so-noi-vu": False}.items():
+        visitor.cookies.clear()
+        await sign_in(visitor, login)
+        assert ('href="/condition"' in (await visitor.get("/tasks")).text) is sees, login
+        assert (await visitor.get("/condition")).status_code == (200 if sees else 404), login
+
+
+async def test_each_night_stands_there_with_what_was_found(visitor, populated):
+    await sign_in(visitor, "kiem-toan")
+    assert "Chưa có lần kiểm tra nào" in (await visitor.get("/condition")).text
+    database = populated.database
+    database.verifications.verify("first night")
+    assert "Nguyên vẹn" in (await visitor.get("/condition")).text
+    with database.engine.begin() as connection:
+        connection.execute(text("UPDATE audit_chains SET length = 99 WHERE chain = 'sitting:s-1'"))
+    database.verifications.verify("second night")
+    page = re.sub(r"\s+", " ", (await visitor.get("/condition")).text)
+    assert "1 chuỗi không nguyên vẹn" in page
+    assert "sitting:s-1" in page
+
+
+async def test_a_violated_invariant_is_shown_with_its_repair(visitor, populated):
+    await sign_in(visitor, "quan-tri")
+    with populated.database.engine.begin() as connection:
+        connection.execute(text("DELETE FROM tasks WHERE subject LIKE 'round:%'"))
+    populated.database.verifications.verify("tonight")
+    page = re.sub(r"\s+", " ", (await visitor.get("/condition")).text)
+    assert "Không ai xử lý tiếp được hồ sơ" in page
+    assert "Người vận hành chạy lệnh “suyton repair data”" in page
+    assert "round:2024" not in page
+    assert "Nguyên vẹn" in page
+
+
+def test_every_remedy_is_worded(app):
+    named = {
+        getattr(remedies, name) for name in dir(remedies) if name.isupper() and name != "CODES"
+    }
+    assert named == set(remedies.CODES)
+    for code in remedies.CODES.values():
+        assert "{" not in app.state.parts.wording.say("vi", f"remedy.{code}", code="3fa29c01d7")

@@ -1,0 +1,67 @@
+"""A bloc reviews its criteria by a year's scores."""
+
+from decimal import Decimal
+
+import pytest
+
+from suyton.domain.errors import NothingToDispute
+from suyton.domain.round.requests import DisputeCheck
+from suyton.domain.round.score_table import Criterion, FinalSheet, SheetLine
+from suyton.domain.round.sheets import (
+    AdoptScoreTable,
+    AdoptSheets,
+    CrossCheckSheet,
+    SubmitSelfSheet,
+)
+from suyton.domain.units.organisation import BlocYear
+from tests.api.callers import code, program
+from tests.pages.page_reading import read_page
+from tests.pages.signing_in import open_as
+
+POINTS = {"van-phong": (50, 28, 10), "thanh-tra": (55, 25, 10), "so-tu-phap": (40, 30, 10)}
+HERE = "/rounds/2022.noi-chinh/criteria"
+
+
+def lines(points, reason=""):
+    return tuple(SheetLine(one, Decimal(n), reason) for one, n in zip("ABC", points, strict=True))
+
+
+@pytest.fixture(scope="module", autouse=True)
+def adopted(populated):
+    there, (first, second, _) = populated, POINTS
+    there.database.organisation.save_bloc_year(
+        BlocYear("noi-chinh", 2022, first, second, (*POINTS,))
+    )
+    leader, round_ = there.actor(first), there.round("noi-chinh", 2022, first)
+    criteria = tuple(Criterion(one.code, one.code, "", one.points) for one in lines((60, 30, 10)))
+    for act in (
+        AdoptScoreTable(leader, criteria, 0, Decimal(0)),
+        *(SubmitSelfSheet(there.actor(unit), unit, 1, lines(own)) for unit, own in POINTS.items()),
+        CrossCheckSheet(leader, second, first, 1, lines((55, 24, 10), "Nộp chậm")),
+        DisputeCheck(there.actor(second), second, "Đã được gia hạn", "B"),
+    ):
+        round_ = there.done(round_, act)
+    with pytest.raises(NothingToDispute):
+        there.done(round_, DisputeCheck(there.actor(second), second, "Không khác", "A"))
+    there.done(round_, AdoptSheets(leader, 1, tuple(map(FinalSheet, POINTS))))
+
+
+async def test_each_criterion_is_weighed_by_what_it_did(visitor):
+    parting, argued, alike = await (await program(visitor, "thanh-tra")).read(HERE)
+    assert [one["advice"] for one in (parting, argued, alike)] == ["keep", "change", "drop"]
+    assert (parting["lowest"], parting["highest"], alike["moves"]) == ("40", "55", [])
+    assert [(one["place"], one["without"]) for one in parting["moves"]] == [(1, 3), (3, 1)]
+    said = [one["text"] for one in argued["checked_otherwise"] + argued["argued"]]
+    assert said == ["Nộp chậm", "Đã được gia hạn"]
+    assert code(await (await program(visitor, "so-y-te")).ask(HERE)) == (404, "unknown")
+
+
+async def test_the_next_table_begins_from_the_review(visitor):
+    review = (await open_as(visitor, "van-phong", HERE)).form("review_criteria")
+    answer = await visitor.post(
+        HERE, data=review.untouched | {"name:B": "Đúng hạn", "maximum:B": "40"}
+    )
+    table = read_page(answer.text).form("adopt_score_table")
+    assert table.action == "/rounds/2023.noi-chinh/score-table"
+    rows = [(table.value(f"name:{nth}"), table.value(f"maximum:{nth}")) for nth in range(3)]
+    assert rows == [("A", "60"), ("Đúng hạn", "40"), ("", "")]

@@ -1,0 +1,101 @@
+"""A page in English holds no Vietnamese sentence of ours: only names, the words of people, and what is
+marked as Vietnamese, such as quoted law and the papers themselves."""
+
+import re
+from collections.abc import Iterator
+from html.parser import HTMLParser
+
+import pytest
+from sqlalchemy import MetaData, select
+
+from suyton.adapters.persistence.database import Database
+from suyton.wording.retelling import known_again
+from tests.pages.page_reading import VOID
+from tests.pages.signing_in import sign_in
+from tests.pages.test_every_eye import PAGES
+
+VIETNAMESE = re.compile(r"[àáâãèéêìíòóôõùúýăđĩũơư\u1ea0-\u1ef9]", re.IGNORECASE)
+NAMES = {
+    *(
+        "Suy Tôn",
+        "Tiếng Việt",
+        "Bắc Kạn",
+        "Bắc Ninh",
+        "Hà Nội",
+        "Ninh Thuận",
+        "Sở Nội vụ",
+        "Sổ vàng",
+    ),
+    "Quỹ thi đua, khen thưởng của tỉnh",
+    "Quyết định 12/2026/QĐ-UBND Điều 5",
+}
+"""What the service itself calls by a Vietnamese name, and the example of a source."""
+SYMBOL = re.compile(r"\S*\d/[\w-]+")
+"""Of a document, such as ``98/2023/NĐ-CP``."""
+ON_PAPERS = {"/provinces/bac-kan/office", "/provinces/bac-kan/templates"}
+"""Pages about what is printed, which is Vietnamese."""
+
+
+@pytest.mark.parametrize("login", PAGES)
+async def test_no_sentence_of_ours_is_vietnamese(visitor, populated, login):
+    visitor.headers["Accept-Language"] = "en"
+    if login != "-":
+        await sign_in(visitor, login)
+    kept = _kept(populated.database)
+    found = []
+    for address in PAGES[login]:
+        if address in ON_PAPERS:
+            continue
+        page = _Reader()
+        page.feed((await visitor.get(address, follow_redirects=True)).text)
+        left = (SYMBOL.sub("", kept.sub("", " ".join(text.split()))) for text in page.texts)
+        found += [f"{address}: {text}" for text in left if VIETNAMESE.search(text)]
+    assert not found, "\n".join(found)
+
+
+def _kept(database: Database) -> re.Pattern[str]:
+    """All that people wrote into the register, and no reason that a process wrote there."""
+    tables = MetaData()
+    with database.engine.connect() as connection:
+        tables.reflect(connection)
+        cells = [
+            cell
+            for table in tables.sorted_tables
+            for row in connection.execute(select(table))
+            for cell in row
+        ]
+    texts = {one for cell in cells for one in _texts(cell) if VIETNAMESE.search(one)}
+    known = {" ".join(one.split()) for one in texts if not known_again(one)} | NAMES
+    return re.compile("|".join(map(re.escape, sorted(known, key=len, reverse=True))))
+
+
+def _texts(cell: object) -> Iterator[str]:
+    match cell:
+        case str():
+            yield cell
+        case dict():
+            for one in cell.values():
+                yield from _texts(one)
+        case list():
+            for one in cell:
+                yield from _texts(one)
+
+
+class _Reader(HTMLParser):
+    """The texts of a page outside of what is marked as Vietnamese, and of what programs send and get."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.texts: list[str] = []
+        self._languages: list[str | None] = []
+
+    def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
+        if tag not in VOID:
+            self._languages.append("vi" if tag == "pre" else dict(attrs).get("lang"))
+
+    def handle_endtag(self, tag: str) -> None:
+        self._languages.pop()
+
+    def handle_data(self, data: str) -> None:
+        if "vi" not in self._languages:
+            self.texts.append(data)

@@ -1,0 +1,82 @@
+"""Why a case is where it is, on its page and as JSON, to those who may read the case."""
+
+import pytest
+
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.wording import Wording
+from tests.factories.blanks import FLAG, MERIT
+from tests.pages.page_reading import read_page
+from tests.pages.signing_in import sign_in
+
+IN_BALLOT = f"2024.kinh-te.so-xay-dung.{MERIT}"
+IN_BLOC = f"2024.vhxh.ban-dan-toc.{FLAG}"
+
+
+@pytest.mark.parametrize("language", ["vi", "en"])
+async def test_every_case_explains_itself_on_a_page(visitor, populated, language):
+    visitor.cookies.set("language", language)
+    await sign_in(visitor, "so-noi-vu")
+    cases = (await visitor.get("/api/v1/nominations")).json()["items"]
+    assert {one["stage"] for one in cases} > {"returned", "awarded", "in_ballot", "in_signing"}
+    for one in cases:
+        page = await visitor.get(f"/nominations/{one['id']}/history")
+        assert page.status_code == 200, one["id"]
+        assert "explanation." not in page.text
+        found = (await visitor.get(f"/api/v1/nominations/{one['id']}/explain")).json()
+        assert found["awaited"] or found["outcome"], one["stage"]
+        assert found["stage"] == NominationStage(one["stage"])
+
+
+async def test_the_unit_reads_why_its_case_is_in_the_bloc(visitor):
+    await sign_in(visitor, "ban-dan-toc")
+    page = await visitor.get(f"/nominations/{IN_BLOC}")
+    assert 'aria-current="step"' in page.text
+    assert "Tự chấm điểm" in page.text
+    why = f"/nominations/{IN_BLOC}/history#why"
+    assert why in read_page(page.text).links
+    moved = await visitor.get(f"/nominations/{IN_BLOC}/explain")
+    assert (moved.status_code, moved.headers["location"]) == (308, why)
+    assert "nên áp dụng quy định có hiệu lực" in (await visitor.get(why)).text
+
+
+async def test_a_case_out_of_sight_explains_nothing(visitor):
+    assert (await visitor.get(f"/api/v1/nominations/{IN_BALLOT}/explain")).status_code == 401
+    assert (await visitor.get(f"/nominations/{IN_BALLOT}/history")).status_code == 303
+    await sign_in(visitor, "ban-dan-toc")
+    assert (await visitor.get(f"/api/v1/nominations/{IN_BALLOT}/explain")).status_code == 404
+    for part in ("", "/eligibility", "/scores", "/votes", "/history"):
+        assert (await visitor.get(f"/nominations/{IN_BALLOT}{part}")).status_code == 404, part
+
+
+@pytest.mark.parametrize("tail", ["", "/history"])
+async def test_a_case_names_whose_paper_or_opinion_it_waits_for(visitor, populated, tail):
+    await sign_in(visitor, "so-noi-vu")
+    cases = (await visitor.get("/api/v1/nominations")).json()["items"]
+    for stage, act in (("in_council", "Cho ý kiến"), ("in_ballot", "Bỏ phiếu")):
+        case = next(one["id"] for one in cases if one["stage"] == stage)
+        told = (await visitor.get(f"/nominations/{case}{tail}")).text
+        assert f"<strong>{act}</strong>" in told, stage
+
+
+@pytest.mark.parametrize(
+    ("unit", "award", "outcome", "tail"),
+    [
+        ("so-y-te", MERIT, "returned", "/history"),
+        ("ban-dan-toc", FLAG, "awarded", ""),
+        ("ban-dan-toc", FLAG, "awarded", "/votes"),
+    ],
+)
+async def test_the_unit_and_the_office_read_an_outcome_each_in_its_own_words(
+    visitor, unit, award, outcome, tail
+):
+    words = Wording.load()
+    to_office, to_unit = (
+        words.term("vi", f"outcome.{reader}", outcome) for reader in ("office", "unit")
+    )
+    assert to_office != to_unit
+    for login, own, other in ((unit, to_unit, to_office), ("so-noi-vu", to_office, to_unit)):
+        await sign_in(visitor, login)
+        page = await visitor.get(f"/nominations/2023.vhxh.{unit}.{award}{tail}")
+        told = page.text.partition('id="act-name"')[2]
+        assert own in told, login
+        assert other not in told, login

@@ -1,0 +1,65 @@
+"""A sheet of scores behaves like a spreadsheet for whoever has script."""
+
+from collections.abc import AsyncIterator
+
+import pytest
+from fastapi import FastAPI
+from playwright.async_api import Browser, Page, expect
+
+from tests.factories.populated import AWAITED, BY_TABLE
+from tests.fixtures.browser import served, window
+from tests.pages.signing_in import enter
+from tests.support.not_run import needs_chromium
+
+pytestmark = needs_chromium
+
+PASTE = """(field, text) => {
+  const clipboardData = new DataTransfer();
+  clipboardData.setData("text/plain", text);
+  field.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
+}"""
+
+
+@pytest.fixture
+async def page(browser: Browser, app: FastAPI) -> AsyncIterator[Page]:
+    async with served(app) as site, window(browser, site, script=True) as opened:
+        await enter(opened, AWAITED)
+        yield opened
+
+
+async def test_a_column_is_pasted_summed_and_judged_while_one_types(page):
+    await page.goto(f"/rounds/{BY_TABLE}/sheets/{AWAITED}")
+    first = page.locator('[name="points:I.1"]')
+    await first.evaluate(PASTE, "50\n19,5\n21\n")
+    await expect(page.locator("output")).to_have_text("90,5")
+    wrong = page.locator('[name="points:II.1"]')
+    await expect(wrong).to_have_attribute("aria-invalid", "true")
+    await wrong.fill("20")
+    await expect(wrong).not_to_have_attribute("aria-invalid", "true")
+    await expect(page.locator("output")).to_have_text("89,5")
+
+
+async def test_keys_move_between_the_cells(page):
+    await page.goto(f"/rounds/{BY_TABLE}/sheets/{AWAITED}")
+    await page.locator('[name="points:I.1"]').focus()
+    for key, reached in (
+        ("Enter", "points:I.2"),
+        ("ArrowDown", "points:II.1"),
+        ("ArrowUp", "points:I.2"),
+        ("ArrowRight", "reason:I.2"),
+        ("ArrowLeft", "points:I.2"),
+    ):
+        await page.keyboard.press(key)
+        assert await page.evaluate("document.activeElement.name") == reached, key
+
+
+async def test_the_score_table_grows_by_what_is_pasted(page):
+    await page.goto(f"/rounds/{BY_TABLE}/score-table")
+    rows = page.locator("tbody tr")
+    before = await rows.count()
+    await rows.last.locator("input").first.evaluate(
+        PASTE, "X.1\tX\tMột\t5\tĐiểm trừ\tx\nX.2\tX\tHai\t7"
+    )
+    await expect(rows).to_have_count(before + 2)  # and a blank one to go on in
+    added = rows.nth(before - 1).locator("select")
+    await expect(added).to_have_value("deduction")

@@ -1,0 +1,328 @@
+"""The main tasks in a real browser, from the home of whoever does them, every click counted.
+
+``docs/main-tasks.md`` tells people the same figures. Typing and choosing a file are no clicks. All
+but the clerk's hour are done without script.
+"""
+
+import asyncio
+from collections.abc import AsyncIterator, Sequence
+from contextlib import asynccontextmanager
+from datetime import datetime
+
+import httpx
+import pytest
+from playwright.async_api import Locator
+
+from suyton.domain.calendar import HANOI
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.units.organisation import BlocYear
+from tests.api.callers import MERIT, Json, Program, fresh_key, in_days, program
+from tests.fixtures.service import Service, running
+from tests.fixtures.temporal import running_dev_server
+from tests.pages.hands import Hand, hand, pdf
+from tests.support.not_run import needs_chromium
+from tests.support.plain_papers import SECRET
+
+pytestmark = [needs_chromium, pytest.mark.timeout(300)]
+
+YEAR = datetime.now(HANOI).year
+ROUND = "2022.kinh-te"
+LEADER, CHECKER, SCORED, PROPOSER = (
+    "so-tai-chinh",
+    "so-cong-thuong",
+    "so-nong-nghiep",
+    "so-xay-dung",
+)
+
+
+class Mouse:
+    """All clicks of one person."""
+
+    def __init__(self, person: Hand) -> None:
+        self.page = person.page
+        self.clicks = 0
+
+    async def tick(self, what: Locator) -> None:
+        """Click on something that changes the page one is on."""
+        self.clicks += 1
+        await what.first.click()
+
+    async def click(self, what: Locator) -> None:
+        """Click on something that leads to a page."""
+        async with self.page.expect_navigation():
+            await self.tick(what)
+
+    async def link(self, name: str) -> None:
+        main = self.page.get_by_role("main")
+        await self.click(main.get_by_role("link", name=name, exact=True))
+
+    async def button(self, name: str) -> None:
+        main = self.page.get_by_role("main")
+        await self.click(main.get_by_role("button", name=name, exact=True))
+
+
+@pytest.fixture(scope="module")
+async def site(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Service]:
+    """A service of its own, so that nothing waits for these people but what is arranged here."""
+    folder = tmp_path_factory.mktemp("main-tasks")
+    async with running_dev_server() as engine, running(engine.client, folder) as service:
+        year = BlocYear("kinh-te", 2022, LEADER, CHECKER, (LEADER, CHECKER, SCORED, PROPOSER))
+        service.database.organisation.save_bloc_year(year)
+        opened = {"bloc_id": "kinh-te", "year": 2022, "scores_due_at": in_days(9)}
+        await done(service, LEADER, "/rounds", opened)
+        yield service
+
+
+@asynccontextmanager
+async def calling(site: Service, login: str) -> AsyncIterator[Program]:
+    async with httpx.AsyncClient(base_url=site.base_url, timeout=30) as caller:
+        yield await program(caller, login)
+
+
+async def done(site: Service, login: str, path: str, body: Json) -> str:
+    """An act done before the task begins; the id of its case."""
+    async with calling(site, login) as person:
+        answer = await person.act(path, body)
+    assert answer.is_success, answer.text
+    return str(answer.json()["chain"]).partition(":")[2]
+
+
+async def proposed(site: Service, unit: str, kind: str, names: Sequence[str]) -> list[str]:
+    """Dossiers of these people of a unit, as they reach the standing body."""
+    async with calling(site, unit) as officer:
+        papers = [
+            (await officer.upload(f"{name}.txt", name, name.encode())).json()
+            for name in ("submission_letter", "achievement_report", "selection_minutes")
+        ]
+        confirmed = await officer.upload("xac-nhan.txt", "achievement_confirmation", b"x")
+        asked = {"unit_id": unit, "award_id": MERIT, "year": YEAR, "kind": kind, "summary": "Tốt"}
+        asked |= {"subject_kind": "individual", "achievement": "Phong trào"}
+        asked |= {"achieved_from": f"{YEAR - 5}-01-01", "achieved_to": f"{YEAR}-01-01"}
+        asked |= {"dossier": [*papers, *([confirmed.json()] if kind == "sudden" else ())]}
+        people = [{"subject_name": name, "subject_id": f"{unit}-{fresh_key()}"} for name in names]
+        return [await officer.open_case("/nominations", asked | one) for one in people]
+
+
+async def appraised(site: Service, unit: str, kind: str, name: str) -> str:
+    (case,) = await proposed(site, unit, kind, [name])
+    return await done(site, "so-noi-vu", f"/nominations/{case}/appraisal", {"remark": "Đủ hồ sơ"})
+
+
+async def drafted(site: Service, unit: str, name: str) -> str:
+    """A decision before the vice-chairman."""
+    case = await appraised(site, unit, "sudden", name)
+    asked = {"award_id": MERIT, "title": f"Tặng Bằng khen {name}", "nomination_ids": [case]}
+    return await done(site, "so-noi-vu", "/decisions", asked | {"signer_id": "pho-chu-tich"})
+
+
+async def test_a_unit_proposes_itself_in_3_clicks(browser, site):
+    async with hand(browser, site.base_url, PROPOSER) as unit:
+        mouse = Mouse(unit)
+        await mouse.link("Khối thi đua Kinh tế, năm 2022")
+        await unit.page.locator('[name="summary"]').fill("Dẫn đầu phong trào thi đua của khối.")
+        for paper in await unit.page.locator('main input[type="file"]').all():
+            await paper.set_input_files(pdf("giay-to.pdf"))
+        await mouse.button("Xem lại và gửi")
+        await unit.sees("Cờ thi đua của Ủy ban nhân dân tỉnh", "Khối thi đua Kinh tế")
+        await mouse.button("Gửi đề nghị")
+        receipt = unit.page.locator(".note.done")
+        assert "Đã ghi nhận: Đơn vị đề nghị khen thưởng" in await receipt.inner_text()
+        assert "Việc tiếp theo: Tự chấm điểm" in await receipt.inner_text()
+    assert mouse.clicks == 3
+
+
+async def test_another_units_score_is_checked_in_2_clicks(browser, site):
+    await done(site, SCORED, f"/rounds/{ROUND}/self-scores", {"unit_id": SCORED, "score": "97"})
+    asked = {"checks": [{"unit_id": SCORED, "by_unit_id": CHECKER}]}
+    await done(site, LEADER, f"/rounds/{ROUND}/checks", asked)
+    async with hand(browser, site.base_url, CHECKER) as checker:
+        mouse = Mouse(checker)
+        await mouse.click(checker.page.locator('main a[href*="cross_check_score"]'))
+        form = checker.page.locator("form#cross_check_score")
+        assert "tự chấm 97" in await form.inner_text()
+        await form.locator('[name="score"]').fill("96,5")
+        await form.locator('[name="reason"]').fill("Một báo cáo chậm")
+        await mouse.click(form.get_by_role("button"))
+        await checker.sees("Đã ghi nhận: Chấm chéo")
+        await checker.open(f"/rounds/{ROUND}/scores")
+        await checker.sees("96,5", "Một báo cáo chậm")
+    assert mouse.clicks == 2
+
+
+async def test_a_sitting_is_convened_in_2_clicks(browser, site):
+    await appraised(site, "so-y-te", "movement", "Hoàng Thị Lan")
+    async with hand(browser, site.base_url, "thu-ky") as secretary:
+        mouse = Mouse(secretary)
+        await mouse.link("Triệu tập phiên họp")
+        await mouse.button("Triệu tập phiên họp")
+        await secretary.sees("Đã ghi nhận: Triệu tập phiên họp", "Hoàng Thị Lan")
+    assert mouse.clicks == 2
+
+
+async def test_attendance_with_two_absent_is_recorded_in_4_clicks(browser, site):
+    case = await appraised(site, "so-giao-duc", "movement", "Lý Văn Minh")
+    convened = {"council_id": "hoi-dong-tdkt", "nomination_ids": [case]}
+    sitting = await done(site, "thu-ky", "/sittings", convened | {"meets_at": in_days(0.01)})
+    async with hand(browser, site.base_url, "thu-ky") as secretary:
+        mouse = Mouse(secretary)
+        await mouse.click(secretary.page.locator(f'main a[href*="{sitting}#"]'))
+        for absent in ("uy-vien-07", "uy-vien-11"):
+            await mouse.tick(secretary.page.locator(f'[name="absent"][value="{absent}"]'))
+        await mouse.button("Ghi thành viên có mặt và mở bỏ phiếu")
+        await secretary.sees("Đang bỏ phiếu", "Có mặt cả 15, trừ 2")
+    assert mouse.clicks == 4
+
+
+async def test_a_council_member_agrees_to_all_but_two_in_5_taps(browser, site):
+    cases = [
+        await appraised(site, unit, "movement", "Ma Thị Sen")
+        for unit in ("so-y-te", "so-giao-duc", "so-van-hoa")
+    ]
+    everyone = [f"uy-vien-{number:02}" for number in range(1, 16)]
+    convened = {"council_id": "hoi-dong-tdkt", "nomination_ids": cases}
+    sitting = await done(site, "thu-ky", "/sittings", convened | {"meets_at": in_days(0.01)})
+    opened = {"present": everyone, "closes_at": in_days(1)}
+    await done(site, "thu-ky", f"/sittings/{sitting}/presence", opened)
+    async with hand(browser, site.base_url, everyone[2]) as member:
+        mouse = Mouse(member)
+        await mouse.click(member.page.locator(f'main a[href*="{sitting}"]'))
+        for case in cases[:2]:
+            await mouse.tick(member.page.locator(f'[name="choice:{case}"][value="no"]'))
+        await mouse.tick(member.page.locator("a.rest"))
+        await mouse.click(member.page.locator("main button.sent"))
+        await member.sees("Đã ghi nhận")
+    assert mouse.clicks == 5
+
+
+async def test_a_dossier_refused_by_mistake_is_brought_back_in_2_clicks(browser, site):
+    (case,) = await proposed(site, "so-tu-phap", "movement", ["Nông Văn Lành"])
+    await done(site, "so-noi-vu", f"/nominations/{case}/refusal", {"reason": "Nhầm hồ sơ"})
+    async with hand(browser, site.base_url, "so-noi-vu") as clerk:
+        mouse = Mouse(clerk)
+        await mouse.click(clerk.page.get_by_role("link", name="Việc vừa làm"))
+        row = clerk.page.get_by_role("row", name="Nông Văn Lành")
+        await mouse.click(row.get_by_role("button", name="Rút lại"))
+    assert mouse.clicks == 2
+    assert site.database.records.nomination(case).stage is NominationStage.IN_APPRAISAL
+    # The clerk's desk is left empty for the next test.
+    await done(site, "so-tu-phap", f"/nominations/{case}/withdrawal", {"reason": "Để năm sau"})
+
+
+async def test_a_unit_enters_one_decision_for_all_whom_it_names_in_2_clicks(browser, site):
+    wanted = {"award_id": "advanced_worker", "subject_kind": "individual", "occupation": "worker"}
+    async with calling(site, "so-khoa-hoc") as unit:
+        wanted |= {"dossier": await unit.dossier()}
+        cases = [
+            await unit.open_case("/nominations", wanted | {"subject_name": one})
+            for one in PEOPLE[:3]
+        ]
+    async with hand(browser, site.base_url, "so-khoa-hoc") as officer:
+        mouse = Mouse(officer)
+        await mouse.click(officer.page.locator('main a[href*="act=record_unit_decision"]'))
+        form = officer.page.locator("form#record_unit_decision")
+        await form.locator('[name="number"]').fill("12/QĐ-SKHCN")
+        await form.locator('[name="decided_on"]').fill(f"{datetime.now(HANOI):%Y-%m-%d}")
+        await form.locator('[type="file"]').set_input_files(pdf("quyet-dinh.pdf"))
+        await mouse.click(form.locator("button.main"))
+        await officer.sees("3 xong")
+    assert mouse.clicks == 2
+    found = {site.database.records.nomination(case).decision_number for case in cases}
+    assert found == {"12/QĐ-SKHCN"}
+
+
+async def test_a_decision_is_read_and_signed_in_2_clicks(browser, site):
+    await drafted(site, "so-van-hoa", "Nông Thị Hoa")
+    async with hand(browser, site.base_url, "pho-chu-tich") as signer:
+        mouse = Mouse(signer)
+        await mouse.link("Đọc và ký")
+        await signer.sees("Nông Thị Hoa")
+        await signer.page.locator('[name="secret"]').fill(SECRET)
+        await mouse.click(signer.page.get_by_role("button", name="Ký văn bản này"))
+        await signer.sees("Đã ký 1/1 văn bản")
+    assert mouse.clicks == 2
+
+
+async def test_the_auditor_has_each_answer_in_1_click(browser, site):
+    decision = await drafted(site, "ban-dan-toc", "Triệu Văn Nam")
+    (returned,) = await proposed(site, "bao-hiem", "movement", ["Bế Thị Tâm"])
+    await done(site, "pho-chu-tich", f"/decisions/{decision}/signature", {"secret": SECRET})
+    why = {"reason": "Thiếu xác nhận thuế"}
+    await done(site, "so-noi-vu", f"/nominations/{returned}/return", why)
+    async with hand(browser, site.base_url, "kiem-toan") as auditor:
+        mouse = Mouse(auditor)
+        question = f"Ai đã ký cho Ban Dân tộc năm {YEAR}, thay mặt ai?"
+        await auditor.page.locator("main").get_by_role("searchbox").fill(question)
+        await mouse.button("Tìm")
+        vice, chairman = "Vi Thị Hoài An", "Lường Minh Khải"
+        await auditor.sees(f"{vice} ký, thay mặt {chairman}")
+        assert mouse.clicks == 1
+        await auditor.open("/tasks")
+        await mouse.link("Hồ sơ nào bị trả lại, vì sao?")
+        await auditor.sees("Bế Thị Tâm", "Thiếu xác nhận thuế")
+    assert mouse.clicks == 2
+
+
+UNITS = ("so-thong-tin", "so-khoa-hoc")
+PEOPLE = [f"Nguyễn Văn {name}" for name in ("An", "Bình", "Cường", "Dũng", "Em")]
+PEOPLE += [f"Hoàng Thị {name}" for name in ("Giang", "Hà", "Lan", "Mai", "Nga")]
+PAPERS = ("Tờ trình", "Báo cáo thành tích", "Biên bản bình xét")
+RETURNED = 2
+
+
+async def test_a_clerks_hour_takes_four_clicks_a_dossier(browser, site):
+    """Each of its papers opened, some returned; then a sitting with the others. So forty, of which three
+    are returned, take 167."""
+    came = await asyncio.gather(*(proposed(site, unit, "movement", PEOPLE) for unit in UNITS))
+    cases = {case for several in came for case in several}
+    async with hand(browser, site.base_url, "so-noi-vu", script=True) as clerk:
+        mouse, page = Mouse(clerk), clerk.page
+        await mouse.click(page.locator('main a[href$="#pass_appraisal"]'))
+        for number in range(len(cases)):
+            for paper in PAPERS:
+                await mouse.click(page.locator(".desk").get_by_role("link", name=paper, exact=True))
+            if number % 15 == 2:
+                await mouse.tick(page.locator("summary", has_text="Trả lại để bổ sung"))
+                await page.locator('[name="reason"]:visible').fill("Thiếu xác nhận của công an")
+            else:
+                await page.locator('[name="remark"]:visible').fill("Đã xem xác nhận bản giấy")
+            await mouse.click(page.locator("main .acts details[open] button.main"))
+        await mouse.click(page.locator("nav").get_by_role("link", name="Việc của tôi"))
+        await mouse.link("Triệu tập phiên họp")
+        await mouse.button("Triệu tập phiên họp")
+        await clerk.sees("Đã ghi nhận: Triệu tập phiên họp")
+        assert await clerk.page.locator("main tbody td.no").count() == 18
+    assert mouse.clicks == 4 * len(cases) + RETURNED + 4
+    stages = [site.database.records.nomination(case).stage for case in cases]
+    assert sorted(map(str, set(stages))) == ["in_council", "returned"]
+    assert sum(one is NominationStage.RETURNED for one in stages) == RETURNED
+
+
+async def test_a_dossier_is_passed_in_2_clicks_or_1_and_a_key(browser, site):
+    cases = await proposed(site, "so-lao-dong", "movement", ["Hà Văn Chuột", "Hà Thị Phím"])
+    async with hand(browser, site.base_url, "so-noi-vu", script=True) as clerk:
+        mouse, remark = Mouse(clerk), clerk.page.locator("#pass_appraisal-remark")
+        await clerk.open(f"/nominations/{cases[0]}")
+        await mouse.tick(remark)
+        await clerk.page.keyboard.type("Đã đối chiếu bản giấy")
+        async with clerk.page.expect_navigation():
+            await clerk.page.keyboard.press("Control+Enter")
+        await clerk.open(f"/nominations/{cases[1]}")
+        await mouse.tick(clerk.page.get_by_label("Đã đối chiếu bản giấy"))
+        await mouse.click(clerk.page.locator("#pass_appraisal button.main"))
+    assert mouse.clicks == 1 + 2
+    passed = map(site.database.records.nomination, cases)
+    assert NominationStage.IN_APPRAISAL not in {one.stage for one in passed}
+
+
+async def test_a_decision_signed_on_paper_is_issued_in_3_clicks(browser, site):
+    decision = await drafted(site, "so-lao-dong", "Lý Văn Giấy")
+    async with hand(browser, site.base_url, "van-thu") as clerk:
+        mouse, form = Mouse(clerk), clerk.page.locator("#issue_on_paper")
+        await mouse.click(clerk.page.locator(f'main a[href$="{decision}#issue_on_paper"]'))
+        await form.locator("[name=number]").fill("3128/QĐ-UBND")
+        await form.locator("[name=signed_on]").fill(str(datetime.now(HANOI).date()))
+        await form.locator("[type=file]").set_input_files(pdf("ban-quet.pdf"))
+        await mouse.click(form.locator("button.main"))
+        await mouse.click(clerk.page.locator("form.last-look button.main"))
+        await clerk.sees("3128/QĐ-UBND", "Đã ban hành", "Trên giấy")
+    assert mouse.clicks == 3

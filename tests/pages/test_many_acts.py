@@ -1,0 +1,98 @@
+"""One act on the cases that were ticked: reviewed, done each for itself, reported one by one."""
+
+import asyncio
+from datetime import UTC, datetime
+from typing import Any
+
+import pytest
+
+from api.services.background import tasks
+from api.services.background.tasks import ManyActsRunner
+from suyton.domain.audit import Receipt
+from suyton.domain.authority import Actor
+from suyton.domain.errors import IdempotencyKeyReused, ReasonMissing, Unknown
+from suyton.domain.many import ManyActs
+from suyton.domain.nomination.requests import ReturnForSupplement
+from suyton.domain.request import Request
+from tests.pages.page_reading import open_page
+from tests.pages.signing_in import sign_in
+from tests.pages.told import Told
+
+NOW = datetime(2030, 1, 5, 10, 0, tzinfo=UTC)
+OFFICER = Actor("so-noi-vu", "Sở Nội vụ")
+RETURN = ReturnForSupplement(OFFICER, "Thiếu biên bản")
+OPEN = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
+AWARDED = "2023.vhxh.ban-dan-toc.provincial_emulation_flag"
+
+
+class Desk(Told):
+    """Refuses one case, and notes how many are in work side by side."""
+
+    most = at_work = 0
+
+    async def do(self, case_id: str, key: str, request: Request[Any]) -> Receipt:
+        self.at_work += 1
+        self.most = max(self.most, self.at_work)
+        await asyncio.sleep(0.001)
+        self.at_work -= 1
+        if case_id == "c7":
+            raise ReasonMissing(act="return_for_supplement")
+        return await super().do(case_id, key, request)
+
+
+def asked(*case_ids: str) -> ManyActs:
+    return ManyActs("m1", "so-noi-vu", "return_for_supplement", case_ids, "/nominations", NOW)
+
+
+async def test_each_case_gets_its_own_result_and_sent_twice_it_is_done_once(database):
+    desk = Desk()
+    doer = ManyActsRunner(database.personal)
+
+    async def doing(case_id: str, key: str) -> Receipt:
+        return await desk.do(case_id, key, RETURN)
+
+    many = asked(*(f"c{number}" for number in range(30)))
+    await doer.begin(many, doing)
+    await doer.begin(many, doing)
+    found = database.personal.find_many_acts("so-noi-vu", "m1")
+    assert found.refused == ("c7",)
+    assert found.results["c7"].error == "reason_missing"
+    assert (len(found.done), found.left) == (29, ())
+    assert sorted(desk.keys) == sorted(f"m1:{one}" for one in found.done)
+    assert 1 < desk.most <= tasks.AT_ONCE
+    with pytest.raises(IdempotencyKeyReused):
+        await doer.begin(asked("c1"), doing)
+    with pytest.raises(Unknown):
+        database.personal.find_many_acts("thu-ky", "m1")
+
+
+async def test_what_cannot_be_done_is_named_before_and_left_out(clerk):
+    await sign_in(clerk, "so-noi-vu")
+    ticked = {"nomination_id": [OPEN, AWARDED], "back": "/nominations?text=a"}
+    page = await open_page(clerk, "/many", {"act": "return_for_supplement", **ticked})
+    assert "Trả lại 1 hồ sơ" in page.headings[0]
+    assert page.form("return_for_supplement").fields["nomination_id"] == [OPEN]
+    assert f"/nominations/{AWARDED}" in page.links
+
+
+async def test_the_refused_stay_chosen_in_the_list_that_they_came_from(clerk, told):
+    await sign_in(clerk, "so-noi-vu")
+    address = "/many?act=return_for_supplement&back=/nominations%3Ftext%3Dvan&nomination_id=" + OPEN
+    form = (await open_page(clerk, address)).form("return_for_supplement")
+    told.refusal = ReasonMissing(act="return_for_supplement")
+    answer = await clerk.post("/many", data={**form.given, "reason": "Thiếu biên bản"})
+    assert answer.status_code == 303
+    page = await open_page(clerk, answer.headers["location"])
+    assert "0 xong, 1 chưa được" in page.text
+    again = f"/nominations?text=van&nomination_id={OPEN}"
+    assert again in page.links
+    ticked = (await clerk.get(again)).text
+    assert ticked.count("checked") == 1
+
+
+async def test_a_list_of_its_own_is_opened_with_them_ticked(clerk):
+    await sign_in(clerk, "so-noi-vu")
+    for act, page in (("convene", "/sittings/new?"), ("draft", "/decisions/new?award_id=")):
+        answer = await clerk.get("/many", params={"act": act, "nomination_id": OPEN})
+        assert answer.headers["location"].startswith(page)
+        assert answer.headers["location"].endswith(f"nomination_id={OPEN}")

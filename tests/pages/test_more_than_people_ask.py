@@ -1,0 +1,66 @@
+"""What no person would type or ask is refused or cut short, and costs nobody else their time."""
+
+import pytest
+
+from api.pages.base.forms import LETTERS_KEPT
+from suyton.adapters.persistence.personal import MOST_LINKS
+from tests.pages.page_reading import csrf_of, open_page
+from tests.pages.signing_in import sign_in
+
+OWN = "2024.kinh-te.so-xay-dung.provincial_certificate_of_merit"
+LONG = "a" * 60_000
+
+
+@pytest.mark.parametrize(
+    "address",
+    [
+        f"/nowhere/{LONG}",
+        f"/search?q={LONG}",
+        f"/units?q={LONG}",
+        "/nominations?due=9999-12",
+        "/nominations?due=-9999-12",
+        "/decisions?year=9999",
+        "/history?year=9999",
+        f"/events?case=nomination:x@{'9' * 5000}",
+    ],
+    ids=lambda address: address[:20],
+)
+async def test_no_address_is_too_much(visitor, address):
+    await sign_in(visitor, "so-noi-vu")
+    assert (await visitor.get(address)).status_code in {200, 404}
+
+
+async def test_a_draft_is_no_store_for_anything(visitor):
+    await sign_in(visitor, "so-xay-dung")
+    here = f"/nominations/{OWN}"
+    typed = {**(await open_page(visitor, here)).form("withdraw").fields, "review": "keep"}
+    kept = await visitor.post(f"{here}/acts/withdraw", data={**typed, "reason": "x"})
+    assert kept.status_code == 303
+    for more in ({"reason": "x" * LETTERS_KEPT}, {"act": "x" * 3000}):
+        refused = await visitor.post(f"{here}/acts/withdraw", data={**typed, **more})
+        assert refused.status_code == 422
+
+
+async def test_as_many_pages_are_kept_as_are_shown(visitor):
+    await sign_in(visitor, "so-tai-chinh")
+    typed = {"csrf": await csrf_of(visitor), "name": "x"}
+    assert (await visitor.post("/links", data={**typed, "address": f"/{LONG}"})).status_code == 422
+    for number in range(MOST_LINKS):
+        kept = await visitor.post("/links", data={**typed, "address": f"/search?q={number}"})
+        assert kept.status_code == 303
+    assert (await visitor.post("/links", data={**typed, "address": "/units"})).status_code == 422
+    again = await visitor.post("/links", data={**typed, "address": "/search?q=1", "name": "y"})
+    assert again.status_code == 303
+
+
+async def test_only_what_lies_on_the_signing_desk_is_left_there(visitor):
+    for login, decision_id, status in (
+        ("so-xay-dung", "d-1", 404),
+        ("pho-chu-tich", "d-0", 404),
+        ("pho-chu-tich", "d-1", 303),
+        ("pho-chu-tich", "d-1", 303),
+    ):
+        await sign_in(visitor, login)
+        typed = {"csrf": await csrf_of(visitor), "is_left": "no"}
+        answer = await visitor.post(f"/signing/papers/{decision_id}/leaving", data=typed)
+        assert answer.status_code == status

@@ -1,0 +1,27 @@
+"""A name that goes up is published first; what others have against it, the unit does not read."""
+
+from dataclasses import replace
+
+from suyton.domain.nomination.incidents import Publication
+from suyton.domain.nomination.requests import InviteObjections, RecordObjection
+from tests.pages.page_reading import open_page
+from tests.pages.signing_in import open_as
+
+CASE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
+OBJECTION = "Bà Hoa: số liệu chưa đúng"
+
+
+async def test_a_name_stands_on_the_public_page_while_it_may_be_objected_to(populated, visitor):
+    case, office = populated.database.records.nomination(CASE), populated.actor("so-noi-vu")
+    assert case.unit_name not in (await open_page(visitor, "/published")).text
+    asked = replace(case, publication=Publication(30))
+    published = populated.done(asked, InviteObjections(office))
+    text = (await open_page(visitor, "/published")).text
+    proposed, decided = text.split("Đã có quyết định")
+    assert case.unit_name in proposed
+    assert case.unit_name not in decided
+
+    populated.done(published, RecordObjection(office, OBJECTION))
+    for login, reads in (("so-noi-vu", True), ("so-van-hoa", False)):
+        page = await open_as(visitor, login, f"/nominations/{CASE}")
+        assert (OBJECTION in page.text) is reads

@@ -1,0 +1,157 @@
+"""Every page, for everyone, in both languages: whole, named, linked and accessible."""
+
+import re
+from urllib.parse import urldefrag
+
+import pytest
+
+from suyton.demo.province import BAC_KAN
+from suyton.demo.province_file import read_province
+from tests.pages.page_reading import PageRead, read_page
+from tests.pages.signing_in import open_as, sign_in
+
+STARTS = ("/tasks", "/nominations", "/blocs", "/sittings", "/decisions", "/history", "/notices")
+LOGINS = (
+    "ban-dan-toc",
+    "truong-khoi",
+    "pho-khoi",
+    "so-cong-thuong",
+    "so-noi-vu",
+    "thu-ky",
+    "uy-vien-02",
+    "uy-vien-14",
+    "chu-tich",
+    "pho-chu-tich",
+    "kiem-toan",
+    "van-thu",
+    "quan-tri",
+    "y-kien-bao-hiem",
+)
+IN_ENGLISH = ("ban-dan-toc", "truong-khoi", "so-noi-vu", "thu-ky", "pho-chu-tich")
+"""Together they are led to every kind of page; the others meet the same in fewer."""
+WALKS = [*(("vi", login) for login in LOGINS), *(("en", login) for login in IN_ENGLISH)]
+READ_ALONE = re.compile(r"^/nominations/[^/?]+(?=/(?:history|eligibility|scores|votes)$|\?)")
+"""What a nomination tells beside its first page, which has all acts: it differs by sight alone."""
+EVERY_TAB = ("ban-dan-toc", "so-cong-thuong", "y-kien-bao-hiem", "so-noi-vu")
+"""One of each sight reads those of every case; the others read each once."""
+UNFILLED = re.compile(r"\{[a-z_]+\}")
+CODE = re.compile(r"(?<![\w./-])(?!whpk_|whsec_)[a-z]+_[a-z_]+(?![\w./])")
+"""A word of the program's own, where people should read one of theirs; a receiver's key is none."""
+FOR_AUTHORS = "/drafts/fields"
+"""What an author of templates writes there is code."""
+
+
+def test_the_walk_goes_with_every_role_there_is():
+    officers = {officer.account.login: officer for officer in read_province(BAC_KAN).officers}
+    walked = {held.role for login in LOGINS for held in officers[login].appointments}
+    known = {held.role for officer in officers.values() for held in officer.appointments}
+    assert walked == known
+
+
+@pytest.mark.parametrize(("language", "login"), WALKS)
+async def test_every_page_a_person_is_led_to_is_whole(visitor, login, language):
+    visitor.cookies.set("language", language)
+    await sign_in(visitor, login)
+    seen: set[str] = set()
+    waiting = list(STARTS)
+    while waiting:
+        address = waiting.pop()
+        sort = sort_of(address, tells_cases_apart=language == "vi" and login in EVERY_TAB)
+        if sort in seen:
+            continue
+        seen.add(sort)
+        answer = await visitor.get(address)
+        if answer.status_code == 303:
+            waiting.append(urldefrag(answer.headers["location"]).url)
+            continue
+        assert answer.status_code == 200, f"{address} for {login}: {answer.status_code}"
+        assert f'<html lang="{language}">' in answer.text, address
+        page = read_page(answer.text)
+        check(page, address)
+        waiting.extend(one for one in own_pages(page) if not narrows_again(address, one))
+    assert len(seen) > len(STARTS)
+
+
+def own_pages(page: PageRead) -> list[str]:
+    """Links to pages of this site; papers are files, and the front door leads back to the tasks.
+
+    The pages of each pack are the same for everyone, and walked once in ``test_rules_pages``.
+    """
+    plain = {urldefrag(link).url for link in page.links}
+    return sorted(
+        link
+        for link in plain - {"", "/"}
+        if "/papers/" not in link
+        and not link.startswith(("/rules/", "/api/"))
+        and not re.match("/provinces/.+/drafts/", link)
+        and not re.search(r"\.(xlsx|csv|pdf|json)\b", link)
+    )
+
+
+def narrows_again(address: str, link: str) -> bool:
+    """Whether a link asks more of a list that is narrowed already: there is no end of those."""
+    return "?" in address and address.partition("?")[0] == link.partition("?")[0]
+
+
+def sort_of(address: str, *, tells_cases_apart: bool) -> str:
+    """What a page asks, whatever the answer: a list by each of ten blocs is looked at once."""
+    if not tells_cases_apart:
+        address = READ_ALONE.sub("/nominations/*", address)
+    return re.sub(r"=[^&]*", "", address)
+
+
+WITHOUT_KEY = {"/language", "/sign-in", "/sign-out", "/verify"}
+
+
+def check(page: PageRead, address: str) -> None:
+    assert page.title.removesuffix("– Suy Tôn").strip(), f"{address} has no title"
+    assert len(page.headings) == 1, f"{address} has headings {page.headings}"
+    assert page.headings[0].strip(), f"{address} has an empty heading"
+    doubled = {one for one in page.ids if page.ids.count(one) > 1}
+    assert not doubled, f"{address} uses ids twice: {doubled}"
+    assert not page.unlabelled, f"{address} has fields without a name: {page.unlabelled}"
+    assert not UNFILLED.search(page.text), f"{address}: {UNFILLED.findall(page.text)}"
+    assert address == FOR_AUTHORS or not CODE.search(page.text), (
+        f"{address}: {CODE.findall(page.text)}"
+    )
+    for form in page.forms:
+        if form.method == "post" and form.action not in WITHOUT_KEY:
+            assert form.value("csrf"), f"{address}: {form.action} lacks its token"
+            assert len(form.value("key")) == 32, f"{address}: {form.action} lacks its key"
+
+
+async def test_what_is_out_of_sight_is_answered_as_if_it_did_not_exist(visitor):
+    await sign_in(visitor, "so-cong-thuong")
+    for hidden in (
+        "/nominations/2023.vhxh.ban-dan-toc.provincial_emulation_flag",
+        "/rounds/2023.vhxh",
+        "/ballots/2023.vhxh.b1",
+        "/sittings/s-1",
+        "/decisions/d-1",
+        "/nominations/nothing",
+    ):
+        answer = await visitor.get(hidden, headers={"Accept": "text/html"})
+        assert answer.status_code == 404, hidden
+        assert read_page(answer.text).headings
+
+
+async def test_a_page_asked_for_without_signing_in_leads_to_the_door_and_back(visitor):
+    answer = await visitor.get("/rounds/2024.vhxh")
+    assert answer.status_code == 303
+    assert answer.headers["location"] == "/sign-in?next=/rounds/2024.vhxh"
+    answer = await sign_in(visitor, "ban-dan-toc", back="/rounds/2024.vhxh")
+    assert answer.headers["location"] == "/rounds/2024.vhxh"
+
+
+async def test_the_language_is_chosen_by_a_switch_and_kept(visitor):
+    assert "Đăng nhập" in (await visitor.get("/sign-in")).text
+    answer = await visitor.post("/language", data={"language": "en", "next": "/sign-in"})
+    assert answer.headers["location"] == "/sign-in"
+    assert "Sign in" in (await visitor.get("/sign-in")).text
+
+
+async def test_no_choice_of_a_secret_paper_stands_on_any_page(visitor):
+    text = (await open_as(visitor, "kiem-toan", "/ballots/2024.kinh-te.b1")).text
+    assert "Đang chờ 3/4 đơn vị đến " in text
+    history = text[text.index("Lịch sử") :]
+    assert "Đồng ý" not in history

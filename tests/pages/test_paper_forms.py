@@ -1,0 +1,168 @@
+"""A paper is filled in as its rules say, and one that asks too much comes back as it was filled in."""
+
+from dataclasses import replace
+
+import pytest
+
+from suyton.domain.authority import PROCESS, Role
+from suyton.domain.ballot.ballot import (
+    AwardBallotRule,
+    Ballot,
+    Candidate,
+    Choice,
+    LineResult,
+    Tally,
+    TallyLine,
+    Voter,
+)
+from suyton.domain.round import bloc_round
+from suyton.domain.round import requests as of_round
+from suyton.domain.rules.terms import PaperForm
+from suyton.domain.sitting import requests as of_sitting
+from suyton.domain.sitting import sitting
+from suyton.domain.sitting.state import SittingStage
+from tests.factories.blanks import FLAG, MERIT
+from tests.factories.registrar import Registrar
+from tests.pages.forms_asked import SOON, SOON_UTC
+from tests.pages.page_reading import read_page, send
+from tests.pages.signing_in import open_as, sign_in
+
+UNITS = ("so-y-te", "ban-dan-toc", "so-nong-nghiep")
+BALLOT = "2024.kinh-te.forms"
+
+
+@pytest.fixture(scope="module")
+def populated(populated: Registrar) -> Registrar:
+    """With one ballot more: here papers are cast."""
+    populated.database.box.open(_ballot(populated), "open", populated.now)
+    return populated
+
+
+def _ballot(there: Registrar) -> Ballot:
+    """Yes to one flag at most, and two certificates chosen out of three."""
+    rule = there.rulebook.award(FLAG).bloc_ballot
+    capped = replace(rule, quota=1, caps_yes=True)
+    chosen = replace(rule, quota=2, form=PaperForm.CHOOSE, secrecy_least=3)
+    slate = tuple(
+        Candidate(f"{unit}.{award}", unit, f"Đơn vị {unit}", award)
+        for award in (FLAG, MERIT)
+        for unit in UNITS
+    )
+    voters = (Voter("so-nong-nghiep", "Sở Nông nghiệp"),)
+    return replace(
+        there.ballot(BALLOT, "round:2024.kinh-te", slate, voters, Role.UNIT_OFFICER),
+        rules=(AwardBallotRule(FLAG, capped), AwardBallotRule(MERIT, chosen)),
+    )
+
+
+async def test_a_paper_states_its_limits_and_a_refused_one_keeps_what_was_filled_in(
+    visitor, populated
+):
+    await sign_in(visitor, "so-nong-nghiep")
+    text = (await visitor.get(f"/ballots/{BALLOT}")).text
+    assert "Mỗi phiếu đồng ý nhiều nhất 1" in text
+    assert "Đánh dấu nhiều nhất 2" in text
+    assert "Không bảo đảm bí mật: chỉ có 1 phiếu kín, ít hơn 3 theo quy định." in text
+    assert "kết quả cho biết ngay người duy nhất bỏ phiếu đã chọn gì" in text
+    assert text.count('type="radio"') == 9
+    assert text.count('type="checkbox"') == 3
+    form = read_page(text).form("cast")
+    flags = {f"choice:{unit}.{FLAG}": "no" for unit in UNITS}
+    marks = {f"choice:{unit}.{MERIT}": "yes" for unit in UNITS}
+    given = {name: values[0] for name, values in form.fields.items() if "choice" not in name}
+    refused = await visitor.post(form.action, data=given | flags | marks)
+    assert refused.status_code == 422
+    assert "chỉ được chọn nhiều nhất 2" in refused.text
+    assert refused.text.count("checked") == 6
+    again = read_page(refused.text).form("cast")
+    given |= {"key": again.value("key")}
+    marks.popitem()
+    greedy = flags | {f"choice:{unit}.{FLAG}": "yes" for unit in UNITS[:2]}
+    refused = await visitor.post(form.action, data=given | greedy | marks)
+    assert "chỉ được chọn nhiều nhất 1" in refused.text
+    assert populated.database.box.turnout(BALLOT).cast == 0
+    given |= {"key": read_page(refused.text).form("cast").value("key")}
+    answer = await visitor.post(form.action, data=given | flags | marks)
+    assert answer.status_code == 303
+    populated.database.box.close(BALLOT, "close", populated.now)
+    (paper,) = populated.database.box.papers(BALLOT).papers
+    marked = [paper.choices[f"{unit}.{MERIT}"] for unit in UNITS]
+    assert marked == [Choice.YES, Choice.YES, Choice.NO]
+
+
+async def test_a_paper_sent_before_it_was_looked_at_once_more_comes_back_as_filled_in(
+    visitor, populated
+):
+    """Enter in a field presses the form's first button, which is none that casts."""
+    page = "/ballots/2024.kinh-te.b1"
+    form = (await open_as(visitor, "so-cong-thuong", page)).form("cast")
+    given = {name: form.value(name) for name in ("csrf", "act", "key")}
+    (candidate,) = populated.database.records.round("2024.kinh-te").slate
+    said = {f"choice:{candidate.nomination_id}": "abstain"}
+    before = populated.database.box.turnout(page.rpartition("/")[2])
+    answer = await visitor.post(form.action, data=given | said | {"unread": "yes"})
+    assert answer.status_code == 422
+    assert "Phiếu chưa vào hòm" in answer.text
+    assert answer.text.count("checked") == 1
+    assert answer.headers["cache-control"] == "no-store"
+    assert populated.database.box.turnout(page.rpartition("/")[2]) == before
+
+
+async def test_a_line_left_blank_is_named_and_the_page_leads_there(visitor, populated):
+    form = (await open_as(visitor, "so-cong-thuong", "/ballots/2024.kinh-te.b1")).form("cast")
+    given = {name: form.value(name) for name in ("csrf", "act", "key")}
+    answer = await visitor.post(form.action, data=given)
+    (candidate,) = populated.database.records.round("2024.kinh-te").slate
+    assert answer.status_code == 422
+    assert f"Chưa có ý kiến về {candidate.unit_name}" in answer.text
+    line = f"cast-choice:{candidate.nomination_id}"
+    assert f'href="#{line}"' in answer.text
+    assert f'id="{line}"' in answer.text
+
+
+async def test_a_counted_ballot_says_how_it_adds_up(visitor):
+    text = (await open_as(visitor, "ban-dan-toc", "/ballots/2023.vhxh.b1")).text
+    assert "Cách tính" in text
+    assert "phiếu đồng ý; được" in text
+
+
+async def test_with_a_second_ballot_due_the_leader_is_offered_it_and_no_choice(
+    clerk, populated, told
+):
+    round_ = populated.database.records.round("2024.kinh-te")
+    again = _to_be_voted_on_again(round_.slate)
+    populated.kept(bloc_round.enter_count(round_, again, populated.act(PROCESS)))
+    page = await open_as(clerk, "so-tai-chinh", "/rounds/2024.kinh-te")
+    assert "Chỉ bỏ phiếu lại những đề nghị có số phiếu bằng nhau" in page.text
+    assert f"Chỉ có {len(round_.scores)} phiếu kín" in page.text
+    assert "break_tie" not in page.acts
+    answer = await send(clerk, page.form("hold_second_ballot"), {"closes_at": SOON})
+    assert answer.status_code == 303
+    leader = populated.actor("so-tai-chinh")
+    assert told.last == (round_.id, of_round.HoldSecondBallot(leader, SOON_UTC))
+
+
+async def test_with_a_second_ballot_due_only_whoever_chairs_the_sitting_is_offered_it(
+    clerk, populated, told
+):
+    meeting = replace(
+        populated.database.records.sitting("s-2"), stage=SittingStage.VOTING, tally=None
+    )
+    again = _to_be_voted_on_again(meeting.agenda)
+    populated.kept(sitting.conclude_sitting(meeting, again, populated.act(PROCESS)))
+    for login, offered in (("uy-vien-06", False), ("uy-vien-01", True)):
+        page = await open_as(clerk, login, "/sittings/s-2")
+        assert ("hold_second_ballot" in page.acts) is offered
+        assert "break_tie" not in page.acts
+    answer = await send(clerk, page.form("hold_second_ballot"), {"closes_at": SOON})
+    assert answer.status_code == 303
+    chair = populated.actor("uy-vien-01")
+    assert told.last == ("s-2", of_sitting.HoldSecondBallot(chair, SOON_UTC))
+
+
+def _to_be_voted_on_again(items: tuple[Candidate, ...]) -> Tally:
+    lines = (
+        TallyLine(one.nomination_id, one.unit_name, MERIT, 5, 0, 0, 1, LineResult.TIE_AGAIN)
+        for one in items
+    )
+    return Tally("b", 5, 5, 1, True, tuple(lines))

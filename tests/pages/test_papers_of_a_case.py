@@ -1,0 +1,38 @@
+"""The papers of a case: what was handed in comes first, and what is drawn says what was so then."""
+
+import io
+
+import pypdf
+
+from suyton.domain.nomination.procedure import NominationAct
+from tests.factories.blanks import FLAG, MERIT
+from tests.pages.signing_in import open_as, sign_in
+
+AWARDED = f"2023.vhxh.ban-dan-toc.{FLAG}"
+REPORT = f"/api/v1/nominations/{AWARDED}/papers/achievement_report"
+
+
+async def test_the_report_for_an_award_does_not_say_that_the_unit_has_it(visitor, populated):
+    held = populated.database.subject_records.record("ban-dan-toc").honours
+    assert [one.decision_number for one in held] == ["01/QĐ-UBND"]
+    await sign_in(visitor, "kiem-toan")
+    drawn = pypdf.PdfReader(io.BytesIO((await visitor.get(REPORT)).content))
+    assert "01/QĐ-UBND" not in " ".join(page.extract_text() for page in drawn.pages)
+    proposed_at = populated.database.records.nomination(AWARDED).proposed_at
+    assert proposed_at is not None
+    assert drawn.metadata is not None
+    assert drawn.metadata.creation_date == proposed_at.replace(microsecond=0)
+
+
+async def test_the_report_that_the_unit_handed_in_is_open_first(visitor, app, populated):
+    said = "Đã vận động 120 hộ dân hiến đất làm đường."
+    store, records = app.state.parts.store, populated.database.records
+    report = store.put(io.BytesIO(said.encode()), "text/plain", "bao-cao.txt", "achievement_report")
+    returned = records.nomination(f"2023.vhxh.so-y-te.{MERIT}")
+    sent = populated.act(populated.actor("so-y-te"), "", report)
+    dossier = (*returned.dossier, report)
+    populated.moved(returned, NominationAct.RESUBMIT, sent, dossier=dossier)
+    page = await open_as(visitor, "so-noi-vu", f"/nominations/{returned.id}")
+    assert said in page.text
+    opened = [one for one in page.links if "?paper=" in one]
+    assert opened[0].endswith(f"?paper={report.sha256[:12]}")

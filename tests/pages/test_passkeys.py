@@ -1,0 +1,156 @@
+"""Passkeys in a real browser with an authenticator of its own: made, asked for, and not to be copied."""
+
+from collections.abc import AsyncIterator
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+import pytest
+from playwright.async_api import Browser, CDPSession, Page
+from sqlalchemy import text
+
+from suyton.adapters.persistence.database import Database
+from suyton.domain.authority import Role
+from tests.fixtures.browser import served, window
+from tests.fixtures.province import PASSWORD, settle
+from tests.pages.signing_in import send_password
+from tests.support.in_process import build_app
+from tests.support.not_run import needs_chromium
+
+pytestmark = needs_chromium
+
+DEVICE = {
+    "protocol": "ctap2",
+    "transport": "internal",
+    "hasResidentKey": True,
+    "hasUserVerification": True,
+    "isUserVerified": True,
+    "automaticPresenceSimulation": True,
+}
+
+
+@pytest.fixture
+async def site(sqlite_database: Database, tmp_path: Path) -> AsyncIterator[str]:
+    """A service reached by a name: a key is bound to one."""
+    settle(sqlite_database)
+    app = await build_app(sqlite_database, tmp_path)
+    settings = app.state.parts.settings
+    async with served(app) as address:
+        named = address.replace("127.0.0.1", "localhost")
+        app.state.parts = replace(app.state.parts, settings=replace(settings, public_url=named))
+        yield named
+
+
+@dataclass
+class Person:
+    """Somebody at a browser on a device that makes and shows keys."""
+
+    page: Page
+    device: CDPSession
+    id: str
+
+    async def sign_in(self, login: str = "quan-tri") -> None:
+        await send_password(self.page, login)
+
+    async def makes_a_key(self) -> None:
+        await self.page.locator("main [name=name]").fill("Điện thoại")
+        await self.page.locator("main [name=secret]").fill(PASSWORD)
+        await self.page.get_by_role("button", name="Tạo khóa").click()
+
+    async def confirms(self) -> None:
+        await self.page.get_by_role("button", name="Xác nhận").click()
+
+
+@pytest.fixture
+async def person(browser: Browser, site: str) -> AsyncIterator[Person]:
+    async with window(browser, site, script=True) as page:
+        device = await page.context.new_cdp_session(page)
+        await device.send("WebAuthn.enable")
+        made = await device.send("WebAuthn.addVirtualAuthenticator", {"options": DEVICE})
+        person = Person(page, device, made["authenticatorId"])
+        await person.sign_in()
+        await page.wait_for_url("**/tasks")
+        await page.goto("/account/keys/new")
+        await person.makes_a_key()
+        await page.wait_for_url("**/account")
+        yield person
+
+
+async def test_the_key_is_asked_for_after_the_password_and_before_an_act_that_binds(
+    person, sqlite_database
+):
+    page = person.page
+    assert "Điện thoại" in await page.get_by_role("main").inner_text()
+    await page.context.clear_cookies()
+    await person.sign_in()
+    await page.get_by_role("heading", name="Xác nhận bằng khóa").wait_for()
+    await page.goto("/tasks")
+    assert "/sign-in" in page.url, "the password alone opens nothing"
+    await person.sign_in()
+    await person.confirms()
+    await page.wait_for_url("**/tasks")
+
+    with sqlite_database.engine.begin() as connection:
+        connection.execute(text("UPDATE sessions SET proved_at = NULL"))
+    await page.goto("/people/van-thu")
+    await (
+        page.locator("details.act", has=page.locator("form#rename_person"))
+        .locator("summary")
+        .click()
+    )
+    await page.locator("form#rename_person [name=name]").fill("Triệu Văn Khánh")
+    await page.locator("form#rename_person button.main").click()
+    await page.get_by_role("heading", name="Xác nhận bằng khóa").wait_for()
+    assert sqlite_database.accounts.account("van-thu").name != "Triệu Văn Khánh"
+    await person.confirms()
+    await page.wait_for_url("**/people/van-thu")
+
+
+async def test_a_copied_key_and_a_strange_device_are_refused(person, sqlite_database):
+    page = person.page
+    with sqlite_database.engine.begin() as connection:
+        # The copy has been used more often than this device knows.
+        connection.execute(text("UPDATE passkeys SET sign_count = 1000"))
+    await page.context.clear_cookies()
+    await person.sign_in()
+    await person.confirms()
+    await page.get_by_text("Chưa xác nhận được người đăng nhập").first.wait_for()
+
+    await person.device.send("WebAuthn.clearCredentials", {"authenticatorId": person.id})
+    await person.sign_in()
+    await person.confirms()
+    await page.get_by_text("Thiết bị chưa xác nhận").wait_for()
+
+
+async def test_whose_office_needs_a_key_is_led_to_it_and_binds_nobody_before(
+    person, sqlite_database
+):
+    page = person.page
+    await page.goto("/provinces/bac-kan#demand_keys")
+    asking = page.locator("form#demand_keys")
+    for office in ("Văn thư", "Người quản trị"):
+        await asking.get_by_label(office).check()
+    await asking.locator("button.main").click()
+    await page.wait_for_url("**/provinces/bac-kan")
+    (province,) = sqlite_database.records.provinces()
+    assert province.keyed_roles == (Role.RECORDS_CLERK, Role.ADMINISTRATOR)
+
+    await page.context.clear_cookies()
+    await person.sign_in("van-thu")
+    await page.get_by_text("Vai trò này cần khóa").wait_for()
+    await page.get_by_role("link", name="Để sau").click()
+    await page.wait_for_url("**/tasks")
+    await page.goto("/signing")
+    await page.wait_for_url("**/account/keys/new?next=/signing")
+    await person.makes_a_key()
+    await page.wait_for_url("**/signing")
+
+
+async def test_at_an_address_of_figures_one_is_told_where_keys_work(person, sqlite_database):
+    page, named = person.page, person.page.url.partition("/account")[0]
+    await page.goto(f"{named.replace('localhost', '127.0.0.1')}/sign-in")
+    await page.locator("[name=login]").fill("van-thu")
+    await page.locator("[name=password]").fill(PASSWORD)
+    await page.locator("[name=password]").press("Enter")
+    await page.wait_for_url("**/tasks")
+    await page.goto(page.url.replace("/tasks", "/account/keys/new"))
+    await page.get_by_role("link", name=named).wait_for()

@@ -1,0 +1,131 @@
+"""The administrator's page of people, the link by which somebody joins, and one's own account."""
+
+import re
+from datetime import datetime, timedelta
+from urllib.parse import urlsplit
+
+import httpx
+
+from suyton.domain.authority import Appointment, Role
+from suyton.domain.calendar import HANOI
+from tests.fixtures.province import PASSWORD
+from tests.pages.page_reading import open_page, read_page
+from tests.pages.signing_in import open_as, sign_in
+from tests.support.in_process import build_app, visit
+
+CHOSEN = "con mèo ngủ trên mái nhà"
+NEW = {
+    "login": "nguyen.thi.lan",
+    "name": "Nguyễn Thị Lan",
+    "office": "unit_officer/so-y-te",
+    "begins_on": f"{datetime.now(HANOI):%Y-%m-%d}",
+}
+HOA = NEW | {"login": "tran.thi.hoa", "name": "Trần Thị Hoa", "office": "chairman/bac-kan"}
+
+
+async def test_somebody_is_added_and_joins_by_the_link_on_their_page(visitor):
+    form = (await open_as(visitor, "quan-tri", "/people")).form("admit_person")
+    answer = await visitor.post(form.action, data=form.fields | NEW)
+    assert answer.headers["location"] == "/people/nguyen.thi.lan", answer.text
+    page = (await visitor.get("/people/nguyen.thi.lan")).text
+    address = urlsplit(page.partition('<code class="code">')[2].partition("</code>")[0]).path
+    assert "Cán bộ đơn vị, Sở Y tế" in read_page(page).text
+    assert "Nguyễn Thị Lan" in (await visitor.get("/people?only=waiting")).text
+    for letters in ("/people/invitations?of=nguyen.thi.lan", "/people/invitations/letters"):
+        invited = (await open_page(visitor, letters)).text
+        assert "Kính gửi: Nguyễn Thị Lan, Cán bộ đơn vị, Sở Y tế" in invited
+        assert address in invited
+
+    visitor.cookies.clear()
+    joining = (await open_page(visitor, address)).form("join")
+    typed = joining.fields | {"password": CHOSEN, "again": "khác"}
+    refused = await visitor.post(joining.action, data=typed)
+    assert refused.status_code == 422
+    assert "Hai lần nhập chưa giống nhau" in refused.text
+    assert CHOSEN not in refused.text
+    answer = await visitor.post(joining.action, data=typed | {"again": CHOSEN})
+    assert answer.status_code == 303
+    assert "Nguyễn Thị Lan" in (await visitor.get("/tasks")).text
+    visitor.cookies.clear()
+    assert (await visitor.get(address)).status_code == 409
+
+
+async def test_nobody_becomes_chairman_unless_chosen_and_looked_at(visitor):
+    form = (await open_as(visitor, "quan-tri", "/people")).form("admit_person")
+    assert form.fields["office"] == [""], "nobody is given an office by default"
+    refused = await visitor.post(form.action, data=form.fields | HOA | {"office": ""})
+    assert refused.status_code == 422
+    asked = await visitor.post(form.action, data=form.fields | HOA)
+    assert "đang là Chủ tịch UBND tỉnh, thôi giữ vai trò này" in asked.text
+    confirming = read_page(asked.text).form("admit_person")
+    done = await visitor.post(confirming.action, data=confirming.fields)
+    assert done.headers["location"] == "/people/tran.thi.hoa", done.text
+    assert "Chưa có vai trò nào" in (await visitor.get("/people/chu-tich")).text
+
+
+async def test_the_leaving_page_counts_tasks_and_names_no_nominee(visitor, populated):
+    database = populated.database
+    tasks = database.records.tasks(database.accounts.actor("so-noi-vu"), datetime.now(HANOI))
+    await sign_in(visitor, "quan-tri")
+    page = await visitor.get("/people/so-noi-vu/leaving")
+    rows = page.text.partition('<td class="within">')[2].partition("</td>")[0]
+    assert sum(map(int, re.findall(r"\((\d+)\)", rows))) == len(tasks) > 0
+    assert not [one.title for one in tasks if one.title and one.title in rows]
+
+
+async def test_the_leaving_page_lists_what_waits_in_each_office(visitor):
+    page = await open_as(visitor, "quan-tri", "/people/so-noi-vu/leaving")
+    form = page.form("dismiss_person")
+    office = next(name for name in form.fields if name.startswith("successor:"))
+    typed = form.fields | {office: "van-thu", "reason": "Nghỉ hưu"}
+    assert (await visitor.post(form.action, data=typed)).status_code == 303
+    assert "Nghỉ hưu" in (await visitor.get("/people/so-noi-vu")).text
+    assert "Cán bộ cơ quan thường trực" in (await visitor.get("/people/van-thu")).text
+
+
+async def test_one_changes_ones_password_and_is_signed_out_elsewhere(visitor):
+    await sign_in(visitor, "van-thu")
+    elsewhere = dict(visitor.cookies)
+    visitor.cookies.clear()
+    page = await open_as(visitor, "van-thu", "/account")
+    assert "Nơi khác" in page.text
+    form = page.form("change_password")
+    typed = form.fields | {"secret": "sai", "password": CHOSEN, "again": CHOSEN}
+    refused = await visitor.post(form.action, data=typed)
+    assert refused.status_code == 422
+    assert "Mật khẩu hiện tại không đúng" in refused.text
+    form = read_page(refused.text).form("change_password")
+    typed = form.fields | {"secret": PASSWORD, "password": CHOSEN, "again": CHOSEN}
+    answer = await visitor.post(form.action, data=typed)
+    assert answer.status_code == 303, answer.text
+    page = await open_page(visitor, answer.headers["location"])
+    assert "Đã đổi mật khẩu" in page.text
+    assert "Nơi khác" not in page.text
+    visitor.cookies = httpx.Cookies(elsewhere)
+    assert (await visitor.get("/account")).status_code == 303
+
+
+async def test_a_link_that_never_was_says_what_to_do(visitor):
+    for code in ("van-thu.0000", "nobody.0000", "x"):
+        answer = await visitor.get(f"/join/{code}")
+        assert answer.status_code == 409
+        assert "Hãy nhờ người quản trị cấp liên kết mới" in answer.text
+
+
+async def test_people_get_all_that_is_kept_of_them_and_nothing_of_others(visitor):
+    page = await open_as(visitor, "so-y-te", "/account")
+    form = page.form("choose_mail")
+    await visitor.post(form.action, data=form.fields | {"address": "lan@example.vn"})
+    kept = (await visitor.get("/account/data.json")).json()
+    assert kept["person"]["login"] == "so-y-te"
+    assert kept["letters_to"]["address"] == "lan@example.vn"
+    assert kept["acts"]
+    assert {one["entry"]["account_id"] for one in kept["acts"]} == {"so-y-te"}
+    assert "password" not in str(kept).replace("has_password", "")
+
+
+async def test_an_administrator_who_was_appointed_twice_finds_the_invitations(there, tmp_path):
+    again = Appointment(Role.ADMINISTRATOR, "bac-kan", there.now - timedelta(days=1))
+    there.database.accounts.appoint("quan-tri", again)
+    async with visit(await build_app(there.database, tmp_path)) as visitor:
+        assert (await open_as(visitor, "quan-tri", "/people/invitations")).headings

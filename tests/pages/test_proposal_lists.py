@@ -1,0 +1,136 @@
+"""Many proposed by one list: everything that is wrong is named, then all of it is sent or nothing."""
+
+import re
+from collections.abc import Callable
+from io import BytesIO
+from typing import Any
+
+import httpx
+import pytest
+from fastapi import FastAPI
+from openpyxl import load_workbook
+from openpyxl.worksheet.worksheet import Worksheet
+
+from suyton.domain.nomination.candidature import Candidature
+from suyton.domain.nomination.particulars import Honorific, Particulars
+from suyton.domain.nomination.requests import Propose
+from tests.pages.files import saved
+from tests.pages.page_reading import PageRead, open_page, read_page, without_papers
+from tests.pages.signing_in import sign_in
+from tests.pages.told import Told
+from tests.support.plain_papers import pdf
+from workflows.messages import NominationCase
+
+UNIT = "so-xay-dung"
+LIST = "/proposals/list?kind=merit"
+XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
+FIGHTER = "Chiến sĩ thi đua cấp tỉnh"
+NAMES = [f"Nguyễn Văn Người {number}" for number in range(1, 41)]
+
+
+class Proposed(Told):
+    """Notes whom it is asked to put forward; whether that is possible, the register says."""
+
+    def __init__(self, app: FastAPI) -> None:
+        super().__init__()
+        self._openings = app.state.parts.acts.openings
+        self.sent: dict[str, tuple[Any, ...]] = {}
+
+    def drawn_up(self, request: Propose, wanted: Candidature) -> NominationCase:
+        drawn: NominationCase = self._openings.drawn_up(request, wanted)
+        return drawn
+
+    def _noted(self, key: str, *asked: Any) -> Any:
+        self.sent[asked[2].subject_name] = asked
+        return super()._noted(key, *asked)
+
+
+@pytest.fixture
+def told(app: FastAPI) -> Proposed:
+    return Proposed(app)
+
+
+async def filled(clerk: httpx.AsyncClient, fill: Callable[[Worksheet], None]) -> bytes:
+    """The unit's own list with something written into it."""
+    answer = await clerk.get(LIST.replace("list?", "list.xlsx?"))
+    workbook = load_workbook(BytesIO(answer.content))
+    fill(workbook.worksheets[0])
+    return saved(workbook)
+
+
+def forty(page: Worksheet) -> None:
+    columns = {cell.value: cell.column for cell in page[2]}
+    page.cell(4, columns["honorific"]).value = "Bà"
+    page.cell(4, columns["post"]).value = "Trưởng phòng"
+    for row, name in enumerate(NAMES, start=4):
+        page.cell(row, 1).value = name
+        page.cell(row, 3).value = "Doanh nhân"
+        page.cell(row, 4).value = FIGHTER
+        page.cell(row, 5).value = "Sáng kiến số hóa hồ sơ đất đai, giảm 40% thời gian"
+
+
+async def looked_at(clerk: httpx.AsyncClient, content: bytes, *papers: str) -> PageRead:
+    """What the page says of a list that was sent with these papers."""
+    form = (await open_page(clerk, LIST)).form("propose")
+    files = {f"paper:{one}": (f"{one}.pdf", pdf(), "application/pdf") for one in papers}
+    files["paper:proposal_list"] = ("danh-sach.xlsx", content, XLSX)
+    data = without_papers(form.fields) | {"review": "first"}
+    return read_page((await clerk.post(form.action, data=data, files=files)).text)
+
+
+async def test_forty_people_are_proposed_with_one_set_of_papers_and_sent_twice_once(clerk, told):
+    await sign_in(clerk, UNIT)
+    papers = (
+        "submission_letter",
+        "achievement_report",
+        "selection_minutes",
+        "ballot_result",
+        "initiative_recognition",
+    )
+    shown = await looked_at(clerk, await filled(clerk, forty), *papers)
+    assert "Gửi 40 đề nghị" in shown.text
+    assert not told.sent
+
+    data = without_papers(shown.form("propose").fields)
+    results = {(await clerk.post("/proposals/list", data=data)).headers["location"] for _ in "12"}
+    assert sorted(told.sent) == sorted(NAMES)
+    assert len(told.keys) == len(set(told.keys)) == len(NAMES)
+    assert {one.kind for one in told.sent[NAMES[0]][4]} == set(papers)
+    assert told.sent[NAMES[0]][2].particulars == Particulars(Honorific.MS, "Trưởng phòng")
+    assert told.sent[NAMES[1]][2].particulars == Particulars()
+    assert "40 xong" in (await clerk.get(results.pop())).text
+    assert not results
+
+
+async def test_every_fault_is_named_by_its_cell_and_nobody_is_proposed(clerk, told):
+    def wrong(page: Worksheet) -> None:
+        forty(page)
+        page["D5"] = "Huân chương tự đặt"
+        page["E6"] = None
+        page["C11"] = None
+        page["A8"] = NAMES[3]
+        page["D9"] = "=1+1"
+        page["E10"] = "a" * 30_000
+
+    await sign_in(clerk, UNIT)
+    shown = await looked_at(clerk, await filled(clerk, wrong), "submission_letter")
+    for cell in ("D5", "E6", "C11", "A8", "D9", "E10"):
+        assert re.search(rf"!{cell}[:;]", shown.text), cell
+    again = await clerk.post("/proposals/list", data=shown.form("propose").fields)
+    assert "Chưa gửi gì" in again.text
+    assert not told.sent
+
+
+async def test_a_list_exchanged_after_its_preview_is_shown_again(clerk, told):
+    def another(page: Worksheet) -> None:
+        forty(page)
+        page["A4"] = "Lý Thị Khác"
+
+    await sign_in(clerk, UNIT)
+    papers = ("submission_letter", "achievement_report", "selection_minutes", "ballot_result")
+    shown = await looked_at(clerk, await filled(clerk, forty), *papers, "initiative_recognition")
+    files = {"paper:proposal_list": ("danh-sach.xlsx", await filled(clerk, another), XLSX)}
+    data = without_papers(shown.form("propose").fields)
+    answer = await clerk.post("/proposals/list", data=data, files=files)
+    assert (answer.status_code, "Lý Thị Khác" in answer.text) == (422, True)
+    assert not told.sent

@@ -1,0 +1,134 @@
+"""Before the year's round a unit and the standing body see who is due for what."""
+
+from datetime import datetime, timedelta
+
+import pytest
+
+from suyton.adapters.persistence.tables.records import SubjectRow
+from suyton.adapters.persistence.transactions import Transactions
+from suyton.domain.calendar import HANOI
+from suyton.domain.record.record import Fact, Honour, Rating, RatingLevel
+from suyton.domain.rules.terms import SubjectKind
+from tests.api.callers import MERIT, program
+from tests.api.test_units import MERGER
+from tests.factories.registrar import Registrar
+from tests.fixtures.province import rule_packs
+from tests.pages.page_reading import open_page
+from tests.pages.signing_in import open_as, sign_in
+from tests.support.in_process import build_app, visit
+
+UNIT, PERSON = "so-y-te", "bac-si-lan"
+YEAR = rule_packs().years_worked_on(datetime.now(HANOI).date())[0]
+FACTS: tuple[tuple[str, Fact], ...] = (
+    (UNIT, Rating(YEAR - 1, RatingLevel.EXCELLENT)),
+    (PERSON, Honour("grassroots_emulation_fighter", YEAR - 1)),
+    (PERSON, Honour("grassroots_emulation_fighter", YEAR - 2)),
+)
+
+
+@pytest.fixture(autouse=True, scope="module")
+def history(populated: Registrar) -> None:
+    """An excellent year of the unit, and two titles of one of its people."""
+    database, body = populated.database, populated.actor("so-noi-vu")
+    with Transactions(database.engine).write() as session:
+        session.add(
+            SubjectRow(
+                id=PERSON,
+                kind=SubjectKind.INDIVIDUAL,
+                name="Bác sĩ Lan",
+                unit_id=UNIT,
+                standing_body_id="so-noi-vu",
+            )
+        )
+    for number, (subject, fact) in enumerate(FACTS):
+        name = f"past-{number}"
+        records = database.subject_records
+        records.declare(subject, name, fact, None, body, f"d-{name}", populated.now)
+        records.confirm(subject, name, body, f"c-{name}", populated.now)
+
+
+async def test_a_unit_sees_what_it_and_its_people_are_due_for_and_what_lacks(visitor):
+    page = await open_as(visitor, UNIT, "/prospects")
+    assert "Bác sĩ Lan" in page.text
+    assert "Sở Y tế" in page.text
+    assert "sáng kiến" in page.text
+    fighter = f"/proposals?year={YEAR}&unit_id={UNIT}&award_id=provincial_emulation_fighter"
+    (address,) = (link for link in page.links if link.startswith(fighter))
+    form = (await open_page(visitor, address)).form("propose")
+    assert form.value("subject_name") == "Bác sĩ Lan"
+
+
+async def test_programs_are_told_the_same(visitor):
+    await sign_in(visitor, UNIT)
+    asked = await visitor.get("/api/v1/prospects", params={"year": YEAR})
+    found = asked.json()["items"]
+    assert {one["unit_id"] for one in found} == {UNIT}
+    lacking = {one["award_id"]: one["lacking"] for one in found if one["subject_id"] == PERSON}
+    assert lacking["provincial_emulation_fighter"] == [
+        "initiative:provincial",
+        "initiative:national",
+    ]
+    await sign_in(visitor, "so-cong-thuong")
+    answer = await visitor.get("/api/v1/prospects", params={"unit_id": UNIT})
+    assert answer.json()["items"] == []
+
+
+async def test_the_standing_body_sees_every_unit_and_then_its_people(visitor):
+    every = await open_as(visitor, "so-noi-vu", "/prospects")
+    assert "Sở Y tế" in every.text
+    assert "Bác sĩ Lan" not in every.text
+    assert "unit_id" in every.forms[-1].fields or "unit_id" in str(every.forms)
+    assert "Bác sĩ Lan" in (await visitor.get(f"/prospects?unit_id={UNIT}")).text
+
+
+async def test_nobody_sees_whom_another_unit_might_put_forward(visitor):
+    await sign_in(visitor, "so-cong-thuong")
+    assert "Bác sĩ Lan" not in (await visitor.get(f"/prospects?unit_id={UNIT}")).text
+
+
+async def test_whoever_has_waited_longest_for_an_award_stands_first(visitor):
+    """Of a unit with its people; the table can be taken along."""
+    await sign_in(visitor, "so-noi-vu")
+    assert "Ai chưa được khen?" in (await visitor.get("/units")).text
+    asked = f"/honours?unit_id={UNIT}&award_id=grassroots_emulation_fighter&since={YEAR - 1}"
+    text = (await open_page(visitor, asked)).text
+    lacking, _, others = text.partition("Đã có, lâu nhất xếp trước")
+    assert "Chưa có từ năm" in lacking
+    assert "Bác sĩ Lan" in others
+    table = await visitor.get(asked.replace("/honours?", "/honours.csv?"))
+    assert "Bác sĩ Lan" in table.text
+
+
+async def test_honours_stay_listed_after_a_merger(there, tmp_path):
+    today, body = datetime.now(HANOI).date(), there.actor("so-noi-vu")
+    with Transactions(there.database.engine).write() as session:
+        session.add(
+            SubjectRow(
+                id=PERSON,
+                kind=SubjectKind.INDIVIDUAL,
+                name="Bác sĩ Lan",
+                unit_id=UNIT,
+                standing_body_id="so-noi-vu",
+            )
+        )
+    before = (UNIT, Honour(MERIT, YEAR - 5, decided_on=today - timedelta(days=1)))
+    after = (UNIT, Honour(MERIT, YEAR - 4, decided_on=today))
+    for number, (subject, fact) in enumerate((*FACTS, before, after)):
+        records, name = there.database.subject_records, f"past-{number}"
+        records.declare(subject, name, fact, None, body, f"d-{name}", there.now)
+        records.confirm(subject, name, body, f"c-{name}", there.now)
+    async with visit(await build_app(there.database, tmp_path)) as client:
+        office, successor = await program(client, "so-noi-vu"), "so-khoa-hoc"
+        due = await office.read_list("/prospects", unit_id=UNIT)
+        await office.do(
+            f"/units/{UNIT}/merger", MERGER | {"successor_id": successor, "ended_on": f"{today}"}
+        )
+        assert PERSON in repr(await office.read_list("/honours", unit_id=UNIT))
+        officer = await program(client, successor)
+        awards = {one["subject_id"]: one["awards"] for one in await officer.read_list("/honours")}
+        assert f"{YEAR - 1}" in awards[PERSON]
+        assert [f"{YEAR - ago}" in awards[UNIT] for ago in (5, 4)] == [True, False]
+        assert [f"{YEAR - ago}" in awards[successor] for ago in (5, 4)] == [False, True]
+        assert {UNIT, PERSON} == {one["subject_id"] for one in due}
+        due = {one["subject_id"] for one in await officer.read_list("/prospects")}
+        assert due & {UNIT, PERSON} == {PERSON}

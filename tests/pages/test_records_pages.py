@@ -1,0 +1,61 @@
+"""A record as its unit, the standing body and a stranger find it on the pages."""
+
+from datetime import date
+
+from suyton.domain.record.record import Discipline
+from tests.pages.page_reading import FormRead, PageRead, read_page
+from tests.pages.signing_in import open_as, sign_in
+
+RECORD = "/subjects/ban-dan-toc"
+
+
+def judging(page: PageRead) -> list[FormRead]:
+    """Forms by which a fact is confirmed or struck."""
+    return [form for form in page.forms if form.action.endswith(("/confirm", "/strike"))]
+
+
+async def test_a_unit_sees_what_it_declared_and_may_only_declare_more(visitor):
+    page = await open_as(visitor, "ban-dan-toc", RECORD)
+    for said in ("21/30", "hoàn thành xuất sắc nhiệm vụ", "Đã gạch", "Năm đã chốt", "2022"):
+        assert said in page.text
+    assert judging(page) == []
+    assert {form.action for form in page.forms if form.method == "post"} >= {f"{RECORD}/facts"}
+    assert f"{RECORD}/closed-years" not in {form.action for form in page.forms}
+
+
+async def test_the_standing_body_may_confirm_strike_and_close(visitor):
+    page = await open_as(visitor, "so-noi-vu", RECORD)
+    acts = {form.action.removeprefix(RECORD) for form in judging(page)}
+    assert acts == {"/facts/f-2/confirm", "/facts/f-2/strike", "/facts/f-0/strike"}
+    assert f"{RECORD}/closed-years" in {form.action for form in page.forms}
+
+
+async def test_a_record_is_not_shown_to_the_bloc(visitor):
+    await sign_in(visitor, "truong-khoi")
+    assert (await visitor.get(RECORD)).status_code == 404
+    case = "/nominations/2024.vhxh.ban-dan-toc.provincial_emulation_flag"
+    page = await visitor.get(case)
+    assert page.status_code == 200
+    assert RECORD not in page.text
+    assert f"{case}/eligibility" not in read_page(page.text).links
+    assert (await visitor.get(f"{case}/eligibility")).status_code == 404
+
+
+async def test_the_case_of_a_unit_shows_it_the_verdict_and_leads_to_its_record(visitor):
+    case = "/nominations/2024.vhxh.ban-dan-toc.provincial_emulation_flag"
+    page = await open_as(visitor, "ban-dan-toc", f"{case}/eligibility")
+    assert "điều kiện chưa rõ" in page.text
+    assert RECORD in page.links
+
+
+async def test_whoever_reads_of_a_disciplinary_measure_is_named_to_the_unit(visitor, populated):
+    database, since = populated.database, date(2024, 3, 1)
+    office = database.accounts.actor("so-noi-vu")
+    subject, measure = "so-tu-phap", Discipline("reprimand", since)
+    database.subject_records.declare(subject, "f-9", measure, None, office, "k", populated.now)
+    for reader in ("kiem-toan", subject):
+        await open_as(visitor, reader, f"/subjects/{subject}")
+    page = await open_as(visitor, subject, f"/subjects/{subject}")
+    readers = page.text.partition("Người ngoài đơn vị đã xem mục kỷ luật")[2]
+    assert "Mạc Văn Lâm" in readers
+    assert "Huỳnh Thanh Tâm" not in readers.partition("Khai")[0]

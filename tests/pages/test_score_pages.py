@@ -1,0 +1,129 @@
+"""The pages of a bloc that scores by its table: three sheets, why units are placed, files read."""
+
+from dataclasses import replace
+from io import BytesIO
+
+import pytest
+from openpyxl import load_workbook
+
+from api.web.files import MEDIA_TYPE
+from suyton.domain.round.score_table import SheetLine
+from tests.adapters.persistence import samples
+from tests.factories.populated import AWAITED, CHECKED, FILLED, LEADER
+from tests.factories.populated import BY_TABLE as ROUND
+from tests.factories.sheets import TABLE, lines, own
+from tests.pages.files import saved
+from tests.pages.page_reading import open_page, read_page, send
+from tests.pages.signing_in import open_as, sign_in
+
+
+async def test_three_sheets_stand_side_by_side_with_reasons_and_evidence(visitor):
+    await sign_in(visitor, CHECKED)
+    answer = await visitor.get(f"/rounds/{ROUND}/sheets/{CHECKED}")
+    text = read_page(answer.text).text
+    for said in ("Chấm chéo: Một chỉ tiêu chậm", "minh-chung.pdf", "98,5", "99"):
+        assert said in text, said
+    entry = (await visitor.get(f"/rounds/{ROUND}/history")).text
+    assert "tiêu chí I.1" in entry
+    assert "58 → 57.5: Một chỉ tiêu chậm" in entry.replace("58.0", "58")
+
+
+async def test_a_nomination_shows_its_units_points_by_criterion(visitor, populated):
+    proposed = samples.proposed(CHECKED)
+    case = replace(proposed.state, round_id=ROUND, bloc_id="noi-chinh")
+    rules = populated.database.records.round(ROUND)
+    case = replace(case, pack_id=rules.pack_id, pack_sha256=rules.pack_sha256)
+    populated.database.register.record_nomination(replace(proposed, state=case))
+    text = (await open_as(visitor, CHECKED, f"/nominations/{case.id}/scores")).text
+    assert "Một chỉ tiêu chậm 60 58 57,5" in " ".join(text.split())
+
+
+async def test_the_round_says_for_whom_the_first_place_decides_and_how_equals_are_placed(visitor):
+    text = (await open_as(visitor, LEADER, f"/rounds/{ROUND}/scores")).text
+    assert "Cờ thi đua của Ủy ban nhân dân tỉnh: chỉ đơn vị đứng đầu bảng điểm" in text
+    assert "vì theo Luật 06/2022/QH15 Điều 26 khoản 1" in text
+    assert "Khi bằng tổng điểm: đồng hạng." in text
+
+
+async def test_the_conference_finds_each_difference_with_its_reason_and_adopts_there(visitor):
+    await sign_in(visitor, LEADER)
+    for earlier in ("adoption", "sheet-adoption"):
+        answer = await visitor.get(f"/rounds/{ROUND}/{earlier}")
+        assert answer.headers["location"] == f"/rounds/{ROUND}/scores#decide"
+    page = await open_page(visitor, f"/rounds/{ROUND}/scores")
+    assert "Một chỉ tiêu chậm" in page.text
+    form = page.form("adopt_sheets")
+    assert form.value("table_version") == "1"
+    assert form.value(f"pick:{CHECKED}:I.1") == "cross", (
+        "what stands unless the hall says otherwise"
+    )
+
+
+async def test_the_big_screen_shows_what_differs_and_offers_nothing(visitor):
+    await sign_in(visitor, LEADER)
+    answer = await visitor.get(f"/rounds/{ROUND}/scores?wall=1")
+    page = read_page(answer.text)
+    assert answer.headers["refresh"]
+    assert "Nhiệm vụ chuyên môn" in page.text
+    assert "Xây dựng Đảng" not in page.text
+    assert not [form for form in page.forms if "/rounds/" in form.action]
+
+
+@pytest.mark.parametrize(
+    ("login", "unit", "forms"),
+    [
+        (CHECKED, CHECKED, {"read_sheet", "submit_self_sheet"}),
+        (CHECKED, FILLED, {"cross_check_sheet"}),
+        (CHECKED, AWAITED, set()),
+        ("so-noi-vu", CHECKED, set()),
+        ("kiem-toan", CHECKED, set()),
+    ],
+)
+async def test_only_who_may_fill_or_check_a_sheet_is_offered_to(visitor, login, unit, forms):
+    page = await open_as(visitor, login, f"/rounds/{ROUND}/sheets/{unit}")
+    assert {form.value("act") for form in page.forms if "/rounds/" in form.action} == forms
+
+
+async def test_a_file_taken_and_filled_stands_in_the_form_and_nothing_is_sent(clerk, told):
+    here = f"/rounds/{ROUND}/sheets/{CHECKED}"
+    await sign_in(clerk, CHECKED)
+    taken = await clerk.get(f"{here}/file")
+    assert taken.headers["content-type"] == MEDIA_TYPE
+    workbook = load_workbook(BytesIO(taken.content))
+    workbook.worksheets[0]["E5"] = 19.5
+    form = (await open_page(clerk, here)).form("read_sheet")
+    data = {name: values[0] for name, values in form.fields.items() if name != "file"}
+    files = {"file": ("phieu.xlsx", saved(workbook))}
+    answer = await clerk.post(form.action, data=data, files=files)
+    assert answer.status_code == 200
+    filled = read_page(answer.text).form("submit_self_sheet")
+    assert (filled.value("points:I.1"), filled.value("points:I.2")) == ("58", "19,5")
+    assert "minh-chung.pdf" in filled.value("kept")
+    assert not told.last
+    assert (await send(clerk, filled, {})).status_code == 303
+    request = told.last[1]
+    assert request.table_version == 1
+    expected = lines(own(0) | {"I.2": "19.5", "P.1": "0"})
+    bare = [replace(line, evidence=()) for line in request.lines]
+    assert bare == [replace(line, evidence=()) for line in _in_order(expected)]
+    assert [paper.kind for paper in request.lines[0].evidence] == ["evidence:I.1"]
+
+
+def _in_order(given: tuple[SheetLine, ...]) -> list[SheetLine]:
+    by_code = {line.code: line for line in given}
+    return [by_code[one.code] for one in TABLE.criteria]
+
+
+async def test_a_faulty_file_is_answered_with_every_fault_and_fills_nothing(clerk):
+    here = f"/rounds/{ROUND}/sheets/{CHECKED}"
+    form = (await open_as(clerk, CHECKED, here)).form("read_sheet")
+    data = {name: values[0] for name, values in form.fields.items() if name != "file"}
+    files = {"file": ("phieu.xlsx", b"%PDF-1.7")}
+    answer = await clerk.post(form.action, data=data, files=files)
+    assert answer.status_code == 422
+    assert "Tệp không phải bảng tính đọc được" in answer.text
+    assert read_page(answer.text).form("submit_self_sheet").value("points:I.1") == "58"
+    none = await clerk.post(form.action, data=data)
+    assert (none.status_code, "Hãy chọn một tệp" in none.text) == (422, True)
+    forged = await clerk.post(form.action, data=data | {"csrf": "x"}, files=files)
+    assert (forged.status_code, "không thuộc phiên đăng nhập" in forged.text) == (422, True)

@@ -1,0 +1,107 @@
+"""The rows of a score table as they are typed, pasted and moved."""
+
+from decimal import Decimal
+from io import BytesIO
+
+import pytest
+
+from api.pages.base.forms import FormFault
+from api.pages.rounds.score_tables import (
+    check_codes,
+    kinds_by_name,
+    move_row,
+    read_criterion,
+    rows_of,
+)
+from suyton.adapters.spreadsheets.cells import FileUnusable
+from suyton.adapters.spreadsheets.criteria_lists import TypedCriterion, read_criteria, read_pasted
+from suyton.domain.round.score_table import Criterion, CriterionKind
+from tests.adapters.spreadsheets.test_lists_of_offices import table
+from tests.factories.sheets import TABLE
+
+KINDS = kinds_by_name([("bonus", "Điểm thưởng")])
+
+
+def test_a_table_is_adopted_again_from_its_own_rows():
+    assert tuple(read_criterion(row, KINDS) for row in rows_of(TABLE)) == TABLE.criteria
+
+
+def test_lines_of_a_spreadsheet_become_rows():
+    rows = read_pasted("A\tI\tChuyên môn\t60\n\nT | T | Thưởng | 2,5 | Điểm thưởng | x\n").rows
+    assert [read_criterion(row, KINDS) for row in rows] == [
+        Criterion("A", "Chuyên môn", "I", Decimal(60)),
+        Criterion("T", "Thưởng", "T", Decimal("2.5"), CriterionKind.BONUS, evidence=True),
+    ]
+
+
+@pytest.mark.parametrize("line", ["Tên|nhiều", "A|I|Tên|1|lạ", "A|I|Tên|nhiều"])
+def test_a_row_that_cannot_be_read_is_named(line):
+    (row,) = read_pasted(line).rows
+    with pytest.raises(FormFault):
+        read_criterion(row, KINDS)
+
+
+def test_a_line_with_too_many_cells_is_refused():
+    with pytest.raises(FileUnusable):
+        read_pasted("1|2|3|4|5|6|7")
+
+
+OF_A_BLOC = [
+    ["BẢNG CHẤM ĐIỂM THI ĐUA NĂM 2026"],
+    ["TT", "Nội dung", "Điểm tối đa", "Điểm tự chấm"],
+    ["I", "Nhiệm vụ chính trị", 60],
+    [1, "Kế hoạch năm", 40],
+    [1.1, "Đúng tiến độ", 27.5],
+    [1.2, "Đúng dự toán", 12.5],
+    [2, "Cải cách\nhành chính", "20 điểm"],
+    ["-", "Xếp loại tốt", 20],
+    ["-", "Xếp loại khá", 15],
+    ["II. Xây dựng Đảng"],
+    [1, "Sinh hoạt chi bộ", 40],
+    ["III", "Điểm thưởng", 5],
+    [1, "Có sáng kiến", 3],
+    ["", "Tổng điểm", 105],
+]
+
+
+def copied(rows):
+    return "\r\n".join("\t".join(f'"{cell}"' for cell in row) + "\t" for row in rows)
+
+
+@pytest.mark.parametrize("way", ["file", "pasted", "pasted without headings"])
+def test_a_table_is_read_as_its_bloc_wrote_it(way):
+    if way == "file":
+        read = read_criteria(BytesIO(table(*OF_A_BLOC)))
+    else:
+        read = read_pasted(copied(OF_A_BLOC if way == "pasted" else OF_A_BLOC[2:]))
+    assert [read_criterion(row, KINDS) for row in read.rows] == [
+        Criterion("I.1.1", "Đúng tiến độ", "Nhiệm vụ chính trị", Decimal("27.5")),
+        Criterion("I.1.2", "Đúng dự toán", "Nhiệm vụ chính trị", Decimal("12.5")),
+        Criterion("I.2", "Cải cách hành chính", "Nhiệm vụ chính trị", Decimal(20)),
+        Criterion("II.1", "Sinh hoạt chi bộ", "Xây dựng Đảng", Decimal(40)),
+        Criterion("III.1", "Có sáng kiến", "Điểm thưởng", Decimal(3), CriterionKind.BONUS),
+    ]
+    assert [one.why for one in read.passed] == ["detail", "detail", "total"]
+
+
+@pytest.mark.parametrize(
+    ("how", "place", "order"),
+    [
+        ("up", 1, "bac"),
+        ("down", 1, "acb"),
+        ("up", 0, "abc"),
+        ("remove", 1, "ac"),
+        ("below", 0, "a bc"),
+        ("remove", 9, "abc"),
+        ("", -1, "abc"),
+    ],
+)
+def test_buttons_move_add_and_remove_rows(how, place, order):
+    rows = move_row([TypedCriterion(code=code) for code in "abc"], how, place)
+    assert "".join(row.code or " " for row in rows) == order
+
+
+def test_a_code_that_stands_twice_is_named_with_its_rows():
+    with pytest.raises(FormFault) as fault:
+        check_codes([Criterion(code, "Tên") for code in "121"])
+    assert fault.value.facts == {"code": "1", "rows": "1, 3"}

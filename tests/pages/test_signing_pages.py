@@ -1,0 +1,145 @@
+"""The list to sign, and the page of a batch, as whoever signs finds them."""
+
+import re
+from datetime import UTC, datetime
+
+from api.pages.base import context
+from api.pages.decisions import signing
+from suyton.domain.decision.signing import BatchAct, begin_batch
+from suyton.domain.task import Task
+from tests.pages.page_reading import open_page, read_page, send
+from tests.pages.signing_in import open_as, sign_in
+
+NOW = datetime.now(UTC)
+
+
+async def test_each_person_is_given_what_lies_before_them(clerk):
+    signer = (await open_as(clerk, "pho-chu-tich", "/signing")).form("sign")
+    assert signer.fields["here"] == ["d-1"]
+    assert "publish" not in signer.fields
+    records = (await open_as(clerk, "van-thu", "/signing")).form("issue")
+    assert records.fields["publish"] == ["yes"]
+    assert records.fields["decision_id"] == [""]
+    page = await open_as(clerk, "so-noi-vu", "/signing")
+    assert "Không có văn bản nào chờ ký" in page.text
+
+
+async def test_the_paper_is_on_the_desk_with_whom_how_much_and_on_whose_behalf(clerk):
+    page = await open_as(clerk, "pho-chu-tich", "/signing?act=sign&decision_id=d-1")
+    assert "/decisions/d-1/papers/drawn/draft" in page.links
+    picture = await clerk.get("/decisions/d-1/papers/drawn/draft?page=1")
+    assert picture.headers["content-type"] == "image/png"
+    said = page.words
+    for told in (
+        "Tặng Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh cho Sở Giáo dục và Đào tạo",
+        "Tiền thưởng kèm theo: 7.590.000 đồng",
+        "cho 1 tập thể, từ Quỹ thi đua, khen thưởng của tỉnh",
+        "Ký thay Chủ tịch Ủy ban nhân dân tỉnh",
+        "Ký văn bản này 7.590.000 đ",
+    ):
+        assert told in said, told
+
+
+async def test_only_what_its_reader_says_is_read(clerk, populated):
+    names = ["2023.vhxh.ban-dan-toc.provincial_emulation_flag"]
+    populated.correcting("d-7", "d-0", populated.database.register.nominations_named(names))
+    await sign_in(clerk, "pho-chu-tich")
+    for _ in range(3):
+        await open_page(clerk, "/signing")
+        page = await open_page(clerk, "/signing?act=sign&decision_id=d-7")
+    assert page.form("sign").value("decision_id") == "", "looking at a page reads nothing"
+    answer = await send(clerk, page.form("note_read"), {})
+    assert (answer.status_code, answer.headers["location"]) == (303, "/signing?act=sign")
+    page = await open_page(clerk, "/signing")
+    assert page.form("sign").value("decision_id") == "d-7"
+    assert page.form("sign").value("here") == "d-1", "the next that is unread"
+    assert "Ký cả 2, xem lại trước 7.590.000 đ" in page.words
+    every = await open_page(clerk, "/signing/all?act=sign")
+    assert "Ký 2 văn bản" in every.headings
+    form = every.form("sign")
+    assert (form.value("decision_id"), form.value("unread")) == ("d-7", "d-1")
+    answer = await send(clerk, form, {"secret": ""})
+    assert answer.status_code == 422
+    assert read_page(answer.text).headings == ["Ký 2 văn bản"]
+    await send(clerk, page.form("leave"), {"is_left": "yes"})
+    assert "xem lại trước" not in (await open_page(clerk, "/signing")).text
+
+
+async def test_what_has_changed_on_the_open_page_is_neither_read_nor_signed(clerk):
+    form = (await open_as(clerk, "pho-chu-tich", "/signing")).form("sign")
+    typed = {"which": "this", "secret": "x", "words": "0" * 64}
+    answer = await send(clerk, form, typed)
+    assert answer.status_code == 422
+    assert "đã thay đổi sau khi đọc" in answer.text
+
+
+async def test_a_list_too_long_for_one_page_says_how_many_follow(clerk, monkeypatch):
+    monkeypatch.setattr(signing, "LISTED_AT_ONCE", 1)
+    monkeypatch.setattr(context.Desk, "tasks", property(lambda at: 2 * laid_before(at)))
+    page = await open_as(clerk, "pho-chu-tich", "/signing")
+    assert re.search(r"[1-9]\d* văn bản khác, hạn muộn hơn", page.text)
+
+
+def laid_before(at: context.Desk) -> tuple[Task, ...]:
+    return at.parts.records.tasks(at.actor, at.now)
+
+
+async def test_without_a_paper_or_the_right_pin_nothing_begins_and_the_desk_says_so(visitor, app):
+    before = app.state.parts.database.signing_batches.latest("pho-chu-tich")
+    form = (await open_as(visitor, "pho-chu-tich", "/signing")).form("sign")
+    for typed, status, said in (
+        ({"decision_id": "", "secret": "x"}, 422, "Hãy đọc ít nhất một văn bản"),
+        ({"which": "this", "secret": ""}, 422, "Hãy nhập mật khẩu hoặc mã PIN"),
+        ({"secret": "x", "csrf": "forged"}, 422, "đã cũ hoặc không thuộc phiên"),
+        ({"which": "this", "secret": "x"}, 422, "không đúng nên chưa ký"),
+    ):
+        answer = await send(visitor, form, typed)
+        assert answer.status_code == status, typed
+        assert said in answer.text, read_page(answer.text).text
+        assert read_page(answer.text).form("sign")
+    assert app.state.parts.database.signing_batches.latest("pho-chu-tich") == before
+
+
+async def test_a_batch_under_way_looks_again_by_itself_and_an_ended_one_does_not(clerk):
+    await sign_in(clerk, "pho-chu-tich")
+    running = await clerk.get("/signing/running")
+    assert running.headers["refresh"] == "2"
+    offered = [one.fields["act"] for one in read_page(running.text).forms if "act" in one.fields]
+    assert offered == [["stop"]]
+    ended = await clerk.get("/signing/ended")
+    assert "refresh" not in ended.headers
+    assert "Xong 1, không thực hiện được 1, còn lại 1." in ended.text
+    assert "Việc này chỉ làm được ở bước" in ended.text
+
+
+async def test_another_s_batch_is_answered_as_if_it_did_not_exist(visitor):
+    form = (await open_as(visitor, "pho-chu-tich", "/signing/running")).form("stop")
+    await sign_in(visitor, "chu-tich")
+    assert (await visitor.get("/signing/running")).status_code == 404
+    token = (await open_page(visitor, "/assignments")).form("assign").value("csrf")
+    sent = form.given | {"csrf": token}
+    assert (await visitor.post("/signing/running/stop", data=sent)).status_code == 404
+
+
+async def test_the_title_of_what_is_out_of_sight_is_not_told(visitor, app):
+    """Anyone may begin a batch over anything; it is refused, and tells nothing."""
+    batches = app.state.parts.database.signing_batches
+    batches.begin(begin_batch("probing", "ban-dan-toc", BatchAct.SIGN, ("d-1", "d-0"), NOW))
+    page = await open_as(visitor, "ban-dan-toc", "/signing/probing")
+    assert "/decisions/d-0" in page.links
+    assert "/decisions/d-1" not in page.links
+    assert page.text.count("Văn bản ngoài phạm vi được xem") == 1
+
+
+async def test_the_administrator_reads_what_waits_for_a_signer_before_dismissing_them(visitor):
+    page = await open_as(visitor, "quan-tri", "/people/pho-chu-tich/leaving")
+    assert "Đang chờ chính người này: Ký quyết định (" in page.form("dismiss_person").text
+
+
+async def test_where_other_papers_share_the_register_the_clerk_enters_each_number_first(
+    clerk, monkeypatch
+):
+    monkeypatch.setattr(signing, "shares_register", lambda *_: True)
+    page = await open_as(clerk, "van-thu", "/signing?act=issue&decision_id=d-8")
+    assert "/decisions/d-8#number" in page.links
+    assert "Ban hành văn bản này" not in page.text

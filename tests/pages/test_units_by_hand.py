@@ -1,0 +1,84 @@
+"""Units over time, by hand in a real browser: a new name, a merger, next year's leaders."""
+
+from collections.abc import AsyncIterator
+from datetime import timedelta
+from pathlib import Path
+
+import pytest
+
+from suyton.domain.calendar import HANOI
+from tests.factories.registrar import Registrar
+from tests.fixtures.browser import served
+from tests.pages.hands import hand
+from tests.support.in_process import build_app
+from tests.support.not_run import needs_chromium
+
+pytestmark = needs_chromium
+
+CASE = "/nominations/2024.vhxh.ban-dan-toc.provincial_emulation_flag"
+ISSUED = "/decisions/d-0"
+
+
+@pytest.fixture
+async def site(there: Registrar, tmp_path: Path) -> AsyncIterator[str]:
+    async with served(await build_app(there.database, tmp_path)) as address:
+        yield address
+
+
+async def test_a_unit_takes_a_new_name_and_its_case_says_how_it_was_called(browser, site):
+    async with hand(browser, site, "so-noi-vu") as officer:
+        await officer.open("/units")
+        await officer.follow("Ban Dân tộc")
+        await officer.do(
+            "rename_unit",
+            {
+                "name": "Sở Dân tộc và Tôn giáo",
+                "effective_on": "2025-03-01",
+                "decision_number": "12/NQ-HĐND",
+            },
+        )
+        await officer.sees("Sở Dân tộc và Tôn giáo", "01/03/2025", "12/NQ-HĐND", "Từ khi thành lập")
+        await officer.open(CASE)
+        await officer.sees("Sở Dân tộc và Tôn giáo (trước đây là Ban Dân tộc)")
+        await officer.open("/blocs/vhxh")
+        await officer.sees("Sở Dân tộc và Tôn giáo")
+        await officer.open(ISSUED)
+        text = await officer.text()
+        assert "Ban Dân tộc" in text, "what was signed keeps the name it was signed under"
+        assert "Sở Dân tộc và Tôn giáo" not in text
+
+
+async def test_a_merged_unit_says_who_carries_on_and_its_form_is_gone(browser, site, there):
+    yesterday = (there.now.astimezone(HANOI).date() - timedelta(days=1)).isoformat()
+    ending = {"effective_on": yesterday, "decision_number": "7/NQ-HĐND"}
+    async with hand(browser, site, "so-noi-vu") as officer:
+        await officer.open("/units/ban-dan-toc")
+        await officer.do("merge_unit", ending | {"successor_id": "so-y-te"})
+        await officer.sees("Sáp nhập vào Sở Y tế", "7/NQ-HĐND")
+        assert await officer.page.locator("form#rename_unit").count() == 0
+        await officer.open(CASE)
+        await officer.sees("Sở Y tế (trước đây là Ban Dân tộc)")
+        await officer.open("/units/so-y-te")
+        await officer.sees("Kế tục nhiệm vụ của", "Ban Dân tộc")
+    async with hand(browser, site, "so-y-te") as successor:
+        await successor.open(CASE)
+        assert await successor.page.locator("form#withdraw").count() == 1
+        await successor.open("/rounds/2024.vhxh/proposal")
+        offered = await successor.page.content()
+        assert "unit_id=so-y-te" in offered
+        assert "unit_id=ban-dan-toc" not in offered
+
+
+async def test_the_leaders_of_the_next_year_are_named_with_the_deputy_suggested(browser, site):
+    async with hand(browser, site, "so-noi-vu") as officer:
+        await officer.open("/blocs/vhxh")
+        suggested = officer.page.locator("form#rotate_bloc [name=leader_unit_id]")
+        assert await suggested.input_value() == "so-lao-dong"
+        await officer.do("rotate_bloc", {"deputy_unit_id": "so-van-hoa"})
+        year = officer.page.get_by_role("row").filter(
+            has=officer.page.get_by_text("2025", exact=True)
+        )
+        assert "Sở Lao động - Thương binh và Xã hội" in await year.inner_text()
+    async with hand(browser, site, "so-lao-dong") as leader:
+        await leader.open("/blocs/vhxh")
+        assert await leader.page.locator("form#open_round [name=year]").input_value() == "2025"

@@ -1,0 +1,293 @@
+"""Whatever is sent with an act, it is refused or done, and the next act on the same case works.
+
+Each act is sent with the worst values in each of its fields in turn, to a service on each of the
+two databases. The workflow's part, to judge the act and to write it, is done at once: whatever is
+no refusal there would be tried again for ever, and every later act on the case would wait for it.
+"""
+
+import json
+import re
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import nullcontext
+from dataclasses import replace
+from datetime import UTC, datetime, timedelta
+from decimal import Decimal
+from typing import Any
+
+import pytest
+
+from api.routes import act_table as table
+from api.routes.act_endpoints import OpeningOperation
+from api.services.files import FileSight
+from api.services.temporal.sender import ActSender, SentAct
+from api.services.temporal.starts import WorkflowStart
+from api.web.auth.identity import Caller
+from suyton.adapters.payloads.converter import DATA_CONVERTER
+from suyton.adapters.persistence.accounts import Account
+from suyton.adapters.persistence.nomination_queries import NominationFilter
+from suyton.domain.audit import Entry, Receipt
+from suyton.domain.authority import PROCESS, Role
+from suyton.domain.decision.decision import Decision
+from suyton.domain.nomination.incidents import (
+    CancellationGround,
+    Complaint,
+    Consultation,
+    Hold,
+    HoldCause,
+    Lateness,
+    Objection,
+    Publication,
+    Recovery,
+)
+from suyton.domain.nomination.requests import (
+    AnswerComplaint,
+    AnswerConsultation,
+    AnswerObjection,
+    CloseConsultation,
+    CloseHold,
+    RecordObjection,
+    RecordRecovery,
+    WaiveLateness,
+)
+from suyton.domain.procedure import Step
+from suyton.domain.request import Request, name_of
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.requests import AdoptScores, CrossCheckScore
+from suyton.domain.round.score_table import Criterion, ScoreLine, ScoreTable
+from suyton.domain.round.sheets import AdoptSheets, CrossCheckSheet, SubmitSelfSheet
+from suyton.domain.sitting.requests import GiveOpinion
+from suyton.domain.sitting.state import Sitting
+from tests.api.callers import API, Json, fresh_key
+from tests.factories.registrar import Registrar
+from tests.fixtures.database import new_postgres_database
+from tests.pages.filling import filled
+from tests.pages.forms_asked import FORMS
+from tests.pages.page_reading import send
+from tests.pages.signing_in import open_as
+from tests.support.not_run import needs_postgresql
+from tests.support.people import STANDING, Anyone
+
+TEXTS = (
+    "\0",
+    "\ud800",
+    "\uffff\u202e\U0010ffff",
+    "e\u0302\u0301",
+    " ",
+    "😀" * 20_000,
+    "x" * 20_001,
+)
+TIMES = (
+    "9999-12-31T23:59:59-12:00",
+    "0001-01-01T00:00:00+12:00",
+    "2199-12-31T23:59:59.999999Z",
+    "2000-01-01T00:00:00Z",
+)
+DAYS = ("9999-12-31", "0001-01-01", "2199-12-31", "1900-01-01")
+POINTS = ("NaN", "-Infinity", "1e999999", "1e-15", "9" * 20, "0." + "9" * 19)
+NUMBERS = (2**63, -(10**25), 10**15, 0.1, float("nan"))
+PARTS: tuple[object, ...] = (None, [], {}, [[[[]]]], [None] * 1_001)
+
+
+def worst_for(value: object) -> Sequence[object]:
+    """What may be worse than this value in the same place."""
+    if isinstance(value, str):
+        kinds = {r"\d{4}-\d\d-\d\dT.*": TIMES, r"\d{4}-\d\d-\d\d": DAYS, r"[\d.]+": POINTS}
+        return next((worst for kind, worst in kinds.items() if re.fullmatch(kind, value)), TEXTS)
+    return PARTS if isinstance(value, dict | list) else NUMBERS
+
+
+def spoilt(value: Any) -> Iterator[Any]:
+    """``value`` with something worst in each of its places in turn."""
+    yield from worst_for(value)
+    places = enumerate(value) if isinstance(value, list) else ()
+    for place, part in value.items() if isinstance(value, dict) else places:
+        for worst in spoilt(part):
+            other = value.copy()
+            other[place] = worst
+            yield other
+
+
+@pytest.fixture(
+    scope="module", params=["sqlite", pytest.param("postgresql", marks=needs_postgresql)]
+)
+def populated(
+    request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory
+) -> Iterator[Registrar]:
+    """A filled province on each of the two databases."""
+    if request.param == "sqlite":
+        database = nullcontext("")
+    else:
+        database = new_postgres_database(request.getfixturevalue("postgres_server"))
+    with database as url, filled(tmp_path_factory.mktemp("worst"), url) as there:
+        yield there
+
+
+def put(there: Registrar, case: Any) -> Any:
+    """Write a case as it is given here, whatever it has become meanwhile."""
+    now = getattr(there.database.records, case.chain.partition(":")[0])(case.id)
+    process = (PROCESS.account_id, PROCESS.name, Role.PROCESS.value, "")
+    line = Entry(
+        case.chain, fresh_key(), "test:case:put", there.now, *process, now.stage, case.stage
+    )
+    return there.kept(Step(replace(case, revision=now.revision + 1), line))
+
+
+@pytest.fixture
+def at_once(populated: Registrar, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Acts are judged and written here; then the case is put back, so that the next finds it so."""
+
+    async def act(engine: ActSender, sending: SentAct, _: WorkflowStart | None = None) -> Receipt:
+        asked = sending.request
+        carried = await DATA_CONVERTER.encode([asked])
+        (request,) = await DATA_CONVERTER.decode(carried, [type(asked)])
+        case = engine.case(sending)
+        request = replace(request, actor=asked.actor)  # who may do everything does not travel
+        doing = request.to_act(sending.id, populated.now)
+        populated.kept(request.step(case, doing, populated.rulebook))
+        with monkeypatch.context() as putting_back:  # an item that was set aside is still held
+            putting_back.setattr(
+                "suyton.adapters.persistence.register.reserve_nominations", lambda *_: None
+            )
+            put(populated, case)
+        receipt = populated.database.records.receipt(sending.chain, sending.id)
+        assert receipt is not None
+        return receipt
+
+    monkeypatch.setattr(ActSender, "act", act)
+    monkeypatch.setattr(ActSender, "start", act)
+    # The papers of the examples lie in no store.
+    monkeypatch.setattr(FileSight, "check_named", lambda *_: None)
+
+
+# --- as people send them -------------------------------------------------------------------------
+
+
+@pytest.mark.usefixtures("at_once")
+@pytest.mark.parametrize(("login", "page", "typed", "asked"), [one for one in FORMS if one[2]])
+async def test_an_act_of_a_person_is_refused_or_done(visitor, login, page, typed, asked):
+    form = (await open_as(visitor, login, page)).form(name_of(type(asked)))
+    for worst in (*TEXTS, *TIMES, *POINTS):
+        sent = worst.encode(errors="surrogatepass")
+        answer = await send(visitor, form, dict.fromkeys(typed, sent) | {"key": fresh_key()})
+        assert answer.status_code < 500, worst[:40]
+
+
+# --- as programs send them -----------------------------------------------------------------------
+
+
+NOW = datetime.now(UTC)
+SOON = (NOW + timedelta(days=40)).isoformat()
+TABLE = ScoreTable((Criterion("I.1", "Nhiệm vụ", "I", Decimal(100), evidence=True),), version=1)
+ASKED = Consultation("c1", "so-y-te", "Sở Y tế", "Thuế?", NOW, NOW)
+PUBLISHED = Publication(10, NOW + timedelta(days=10), (Objection("o1", "Đơn", NOW),))
+READY: Mapping[type[Request[Any]], Callable[[Any], Any]] = {
+    CloseHold: lambda case: replace(case, holds=(Hold("h1", HoldCause.PRESS, NOW, "Đơn"),)),
+    AnswerConsultation: lambda case: replace(case, consultations=(ASKED,)),
+    CloseConsultation: lambda case: replace(case, consultations=(ASKED,)),
+    RecordObjection: lambda case: replace(case, publication=PUBLISHED),
+    AnswerObjection: lambda case: replace(case, publication=PUBLISHED),
+    WaiveLateness: lambda case: replace(case, lateness=Lateness(NOW, NOW)),
+    AnswerComplaint: lambda case: replace(case, complaint=Complaint("Sai", NOW)),
+    RecordRecovery: lambda case: replace(
+        case, recovery=Recovery("d-0", CancellationGround.FORGED_EVIDENCE)
+    ),
+    CrossCheckScore: lambda case: scored(case, None),
+    AdoptScores: lambda case: scored(case, None),
+    SubmitSelfSheet: lambda case: scored(case, TABLE),
+    CrossCheckSheet: lambda case: scored(case, TABLE),
+    AdoptSheets: lambda case: scored(case, TABLE),
+}
+"""What a case must have for an act to be possible, where the province has none like it."""
+
+
+def scored(case: BlocRound, table: ScoreTable | None) -> BlocRound:
+    """Each unit has scored itself, by this table or none, and the time for it is over."""
+    lines = (
+        ScoreLine(line.unit_id, line.unit_name, self_score=Decimal("97.5")) for line in case.scores
+    )
+    return replace(case, table=table, scores=tuple(lines), scores_due_at=case.stage_since)
+
+
+def ready(there: Registrar, request: type[Request[Any]]) -> Iterator[Any]:
+    """Cases on which the act may be possible."""
+    noun, records = request.procedure.noun, there.database.records
+    every: Sequence[Any] = (
+        records.nominations(NominationFilter(), "", 200).items
+        if noun == "nomination"
+        else getattr(records, f"{noun}s")(limit=200).items
+    )
+    rows = (row for row in request.procedure.transitions if row.act is request.act)
+    stages = sorted({stage for row in rows for stage in row.at})
+    found = [case for case in every if case.stage in stages]
+    for case in found or [replace(every[0], stage=stages[0])]:
+        yield put(there, READY.get(request, lambda case: case)(case))
+
+
+def fitting(case: Any) -> dict[str, Any]:
+    """What fields say that name something of the case, or a time to come."""
+    said: dict[str, Any] = dict.fromkeys(("until", "closes_at", "meets_at", "postpone_to"), SOON)
+    said |= {"reason": "Chậm", "remark": "Đã xem"}
+    match case:
+        case BlocRound(scores=(first, second, *_)):
+            said |= {"unit_id": first.unit_id, "by_unit_id": second.unit_id}
+        case Decision(recipients=(first, *_)):
+            said |= {"nomination_id": first.nomination_id}
+        case Sitting(agenda=(item, *_)):
+            said |= {"nomination_id": item.nomination_id, "choices": {item.nomination_id: "yes"}}
+            said |= {"member_id": case.seats[-1].account_id, "account_id": "pho-so-y-te"}
+    if getattr(case, "tally", None):
+        said["nomination_ids"] = [case.tally.lines[0].nomination_id]
+    return said
+
+
+def fitted(value: Any, said: Mapping[str, Any]) -> Any:
+    """An example as it fits the case."""
+    if isinstance(value, Mapping):
+        return {name: said.get(name, fitted(part, said)) for name, part in value.items()}
+    return [fitted(part, said) for part in value] if isinstance(value, list | tuple) else value
+
+
+def somebody(case: Any, request: type[Request[Any]]) -> str:
+    """The account that the act is up to, where it is up to one alone."""
+    if isinstance(case, Sitting):
+        return case.seats[-2 if request is GiveOpinion else 0].account_id
+    return case.signer_id if isinstance(case, Decision) else "x"
+
+
+OPERATIONS = (*table.NOMINATIONS, *table.ROUNDS, *table.SHEETS, *table.SITTINGS, *table.DECISIONS)
+
+
+@pytest.mark.usefixtures("at_once")
+@pytest.mark.parametrize(
+    "operation",
+    [one for one in OPERATIONS if one.example and not isinstance(one, OpeningOperation)],
+    ids=lambda one: f"{one.request.procedure.noun}-{name_of(one.request)}",
+)
+async def test_an_act_of_a_program_is_refused_or_done(operation, visitor, populated, monkeypatch):
+    request, noun = operation.request, operation.request.procedure.noun
+
+    async def sent(case: Any, body: Json) -> str:
+        """The problem's code; empty where the act was done."""
+        who = somebody(case, request)
+        caller = Caller(Account(who, who, who), Anyone(who, "Người", STANDING.appointments), NOW)
+        monkeypatch.setattr("api.web.auth.identity._caller", lambda *_: caller)
+        path = operation.path.format_map(
+            {"hold_id": "h1", "consultation_id": "c1", "objection_id": "o1", **fitting(case)}
+        )
+        headers = {"Idempotency-Key": fresh_key(), "Content-Type": "application/json"}
+        answer = await visitor.post(
+            f"{API}/{noun}s/{case.id}{path}", content=json.dumps(body), headers=headers
+        )
+        assert answer.status_code < 500, (body, answer.text)
+        code: str = answer.json().get("code", "")
+        return code
+
+    for case in ready(populated, request):
+        ordinary = fitted(operation.example, fitting(case))
+        before = await sent(case, ordinary)
+        if not before:
+            break
+    assert before not in {"not_authorised", "unknown"}, "no worst value would reach the act"
+    for body in spoilt(ordinary):
+        await sent(case, body)
+    assert await sent(case, ordinary) == before

@@ -1,0 +1,81 @@
+"""The ministry's yearly tables: every figure opens its cases, on paper and in a file it is the same."""
+
+import re
+from datetime import date, datetime, timedelta
+from io import BytesIO
+
+import pytest
+from openpyxl import load_workbook
+
+from suyton.adapters.rules.yearly_tables import yearly_tables
+from suyton.domain.calendar import HANOI
+from suyton.domain.yearly_table import Length, length_of
+from tests.fixtures.province import rule_packs
+from tests.pages.page_reading import open_page
+from tests.pages.signing_in import sign_in
+
+FIGURE = re.compile(r'<a href="(/nominations\?counted=[^"]+)"[^>]*>(\d+)</a>')
+YEAR = (datetime.now(HANOI) + timedelta(days=31)).year
+"""Whose tables count what is decided today: a December belongs to the year that follows."""
+PROVINCE = f"/statistics/tables/0603?year={YEAR}"
+
+
+async def test_every_figure_opens_the_cases_that_it_counts(visitor):
+    await sign_in(visitor, "so-noi-vu")
+    figures = FIGURE.findall((await visitor.get(PROVINCE)).text)
+    assert len(figures) > 5
+    for address, count in figures:
+        listed = (await open_page(visitor, address)).text
+        assert f"{count} đề nghị" in listed, address
+
+
+async def test_movements_are_counted_with_the_years_that_blocs_launched(visitor):
+    await sign_in(visitor, "so-noi-vu")
+    for year, row, name in ((2026, "09", "Chuyển đổi số 2026-2030"), (2025, "04", "kinh-te")):
+        page = (await visitor.get(f"/statistics/tables/0601?year={year}")).text
+        figures = re.findall(r'<a href="(/movements\?counted=[^"]+)"[^>]*>(\d+)</a>', page)
+        assert f"/movements?counted={year}.0601.{row}.3" in dict(figures)
+        for address, count in figures:
+            rows = (
+                (await visitor.get(address)).text.partition("<tbody>")[2].partition("</tbody>")[0]
+            )
+            assert rows.count("<tr>") == int(count), address
+            assert name in rows
+        paper = await visitor.get(f"/statistics/tables/0601.pdf?year={year}")
+        assert paper.content.startswith(b"%PDF")
+
+
+@pytest.mark.parametrize(
+    ("first", "last", "length"),
+    [
+        (date(2026, 1, 2), date(2026, 12, 31), Length.UNDER_ONE),
+        (date(2026, 1, 1), date(2026, 12, 31), Length.ONE),
+        (date(2026, 1, 1), date(2027, 1, 1), Length.UNDER_THREE),
+        (date(2026, 3, 15), date(2029, 3, 14), Length.UNDER_FIVE),
+        (date(2026, 1, 1), date(2030, 12, 31), Length.FIVE_OR_MORE),
+        (date(2026, 1, 1), date.max, Length.FIVE_OR_MORE),
+    ],
+)
+def test_a_movement_lasts_from_its_first_day_to_its_last(first, last, length):
+    assert length_of(first, last) is length
+
+
+async def test_the_table_can_be_taken_along_and_signed(visitor):
+    await sign_in(visitor, "so-noi-vu")
+    total = FIGURE.findall((await visitor.get(PROVINCE)).text)[0][1]
+    book = load_workbook(BytesIO((await visitor.get(PROVINCE.replace("?", ".xlsx?"))).content))
+    assert list(book.worksheets[0].values)[1][:3] == ("Tổng số", "01", int(total))
+    paper = await visitor.get(PROVINCE.replace("?", ".pdf?"))
+    assert paper.content.startswith(b"%PDF")
+
+
+async def test_a_unit_has_no_table_of_the_province(visitor):
+    await sign_in(visitor, "ban-dan-toc")
+    assert (await visitor.get(PROVINCE)).status_code == 404
+    assert "/statistics/tables" not in (await visitor.get("/statistics")).text
+
+
+@pytest.mark.parametrize("code", yearly_tables())
+def test_every_award_of_a_table_is_one_of_the_rules(code):
+    known = {award.id for pack in rule_packs().packs() for award in pack.awards}
+    assert {one for column in yearly_tables()[code].columns for one in column.award_id} <= known

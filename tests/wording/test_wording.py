@@ -1,0 +1,206 @@
+"""Both languages say the same things, about everything there is to say."""
+
+import re
+import string
+import unicodedata
+from collections import Counter
+from collections.abc import Iterable
+from datetime import datetime
+from pathlib import Path
+
+import pytest
+
+from suyton.domain.authority import Role
+from suyton.domain.ballot.ballot import BallotStage, Choice, LineResult
+from suyton.domain.calendar import HANOI
+from suyton.domain.event import TYPES
+from suyton.domain.rules.rulebook import AwardRule
+from suyton.domain.rules.terms import Condition, Measure
+from suyton.wording import LANGUAGES, Language, Wording
+from suyton.wording.figures import shown_clock
+from suyton.wording.wording import read_sentences
+from tests.domain.nouns import NOUNS
+from tests.fixtures.province import rule_packs
+
+ROOT = Path(__file__).parent.parent.parent
+WORDING = Wording.load()
+
+STAGES = (BallotStage, *(noun.stages for noun in NOUNS.values()))
+ACTS = tuple(noun.acts for noun in NOUNS.values())
+both_languages = pytest.mark.parametrize("language", LANGUAGES)
+
+
+def placeholders(sentence: str) -> set[tuple[str, str]]:
+    """Facts with their form; that a language tells one from many, or groups digits, is its own matter."""
+    found = ((name, spec or "") for _, name, spec, _ in string.Formatter().parse(sentence) if name)
+    return {(name, "" if "|" in spec or spec == "number" else spec) for name, spec in found}
+
+
+def missing(language: Language, keys: set[str]) -> set[str]:
+    return {key for key in keys if not WORDING.has(language, key)}
+
+
+def test_both_languages_have_the_same_keys():
+    assert set(WORDING.sentences["vi"]) == set(WORDING.sentences["en"])
+
+
+@both_languages
+def test_no_key_stands_in_two_files(language):
+    """The later file would win, and its sentence be said for both things."""
+    times = Counter(key for key, _ in read_sentences(language))
+    assert [key for key in times if times[key] > 1] == []
+
+
+def test_both_languages_take_the_same_facts_in_the_same_form():
+    vietnamese, english = WORDING.sentences["vi"], WORDING.sentences["en"]
+    differing = {
+        key for key in vietnamese if placeholders(vietnamese[key]) != placeholders(english[key])
+    }
+    assert differing == set()
+
+
+def test_no_sentence_is_empty_and_every_letter_is_composed():
+    for sentences in WORDING.sentences.values():
+        for key, sentence in sentences.items():
+            assert sentence.strip(), key
+            assert unicodedata.is_normalized("NFC", sentence), key
+
+
+@both_languages
+def test_every_stage_has_a_name_for_the_office_and_one_for_the_unit(language):
+    codes = {stage.value for stages in STAGES for stage in stages}
+    wanted = {f"stage.{reader}.{code}" for code in codes for reader in ("office", "unit")}
+    assert missing(language, wanted) == set()
+
+
+@both_languages
+def test_every_act_role_choice_and_result_has_a_name(language):
+    wanted = {f"act.{act.value}" for acts in ACTS for act in acts} | {"act.cast"}
+    wanted |= {f"role.{role.value}" for role in Role}
+    wanted |= {f"choice.{choice.value}" for choice in Choice}
+    wanted |= {f"result.{result.value}" for result in LineResult}
+    wanted |= {f"post.{post}" for post in ("chair", "vice_chair", "member")}
+    wanted |= {f"capacity.{capacity}" for capacity in ("chairman", "for_the_chairman")}
+    assert missing(language, wanted) == set()
+
+
+@both_languages
+def test_every_act_in_the_book_has_a_name(language):
+    tags = {kind for kinds in TYPES.values() for kind in kinds}
+    assert missing(language, {f"tag.{tag}" for tag in tags}) == set()
+
+
+AWARDS = [award for pack in rule_packs().packs() for award in pack.awards]
+
+
+def conditions(award: AwardRule) -> list[Condition]:
+    """All that an award asks for, on every ground."""
+    return [*award.requirements, *(one for ground in award.grounds for one in ground.conditions)]
+
+
+@both_languages
+def test_every_paper_that_a_pack_asks_for_has_a_name(language):
+    kinds: set[str] = set()
+    for award in AWARDS:
+        kinds |= {*award.dossier, *(kind for route in award.routes for kind in route.dossier)}
+        kinds |= {kind for ground in award.grounds for kind in ground.evidence}
+        kinds |= {kind for condition in conditions(award) for kind in condition.evidence}
+    assert kinds
+    assert missing(language, {f"paper.{kind}" for kind in kinds}) == set()
+
+
+@both_languages
+def test_everything_that_a_pack_lets_attest_or_count_has_a_name(language):
+    asked = [condition for award in AWARDS for condition in conditions(award)]
+    named = {Measure.ATTESTED: "attestation", Measure.SHARE: "counted_share"}
+    keys = {
+        f"{named[one.measure]}.{code}"
+        for one in asked
+        if one.measure in named
+        for code in one.any_of
+    }
+    assert len(keys) > len(named)
+    assert missing(language, keys) == set()
+
+
+def read_pages(code: Iterable[Path]) -> str:
+    """The text of all templates, and of this code."""
+    sources = [*(ROOT / "api" / "templates").rglob("*.html"), *code]
+    return "\n".join(source.read_text() for source in sources)
+
+
+def keys_in(text: str) -> set[str]:
+    keys = set(re.findall(r'"((?:page|fault)\.[a-z_.]+)"', text))
+    return keys | {f"fault.{code}" for code in re.findall(r'FormFault\(\s*"([a-z_]+)"', text)}
+
+
+@both_languages
+def test_every_key_that_pages_and_templates_use_exists(language):
+    keys = keys_in(read_pages((ROOT / "api" / "pages").rglob("*.py")))
+    keys |= {f"noun.{noun}" for noun in ("nomination", "round", "ballot", "sitting", "decision")}
+    assert len(keys) > 100
+    assert missing(language, keys) == set()
+
+
+def test_no_page_sentence_lies_unused():
+    text = read_pages((ROOT / "api").rglob("*.py"))
+    used = keys_in(text) | {f"page.{noun}.title" for noun in re.findall(r'"([a-z]+)"', text)}
+    written = {key for key in WORDING.sentences["vi"] if key.startswith(("page.", "fault."))}
+    assert written - used == set()
+
+
+def test_codes_in_facts_are_said_by_their_names():
+    said = WORDING.say(
+        "vi", "error.not_authorised", act="return_for_supplement", roles="bloc_leader, unit_officer"
+    )
+    assert "Trả lại để bổ sung" in said
+    assert "Khối trưởng, Cán bộ đơn vị" in said
+
+
+def test_times_in_facts_are_said_in_vietnam_time():
+    said = WORDING.say("en", "error.deadline_in_past", given="2023-12-27T17:30:00+00:00")
+    assert "28 Dec 2023, 00:30" in said
+
+
+def test_a_fact_that_is_not_given_shows_its_name_instead_of_failing():
+    assert "{missing}" in WORDING.say("vi", "error.dossier_incomplete")
+
+
+def test_an_unknown_code_is_shown_as_it_stands():
+    assert "quite_new" in WORDING.say("vi", "error.dossier_incomplete", missing="quite_new")
+    assert WORDING.term("vi", "paper", "quite_new") == "quite_new"
+
+
+def test_further_terms_join_the_wording_without_changing_it():
+    more = WORDING.with_terms({"vi": {"award.flag": "Cờ thi đua"}})
+    assert "Cờ thi đua" in more.say("vi", "error.mixed_awards", awards="flag")
+    assert "flag" in WORDING.say("vi", "error.mixed_awards", awards="flag")
+
+
+@pytest.mark.parametrize(
+    ("name", "inside"),
+    [
+        ("Bà Nguyễn Thị Hà, Sở Y tế", "bà Nguyễn Thị Hà, Sở Y tế"),
+        ("Hộ gia đình ông Sơn", "hộ gia đình ông Sơn"),
+        ("Xã Phủ Thông", "xã Phủ Thông"),
+        ("Phường 1", "Phường 1"),
+        ("Sở Y tế", "Sở Y tế"),
+    ],
+)
+def test_a_name_begins_small_inside_a_sentence(name, inside):
+    said = WORDING.say("vi", "named.nomination", name=name, award_id="", year=2026)
+    assert f"cho {inside}, năm" in said
+
+
+@pytest.mark.parametrize(
+    ("day", "written"),
+    [(27, "17:00 Chủ Nhật 27/12/2026"), (28, "17:00 thứ Hai 28/12/2026")],
+)
+def test_a_weekday_within_a_sentence_keeps_its_capital(day, written):
+    assert shown_clock(datetime(2026, 12, day, 17, tzinfo=HANOI)) == written
+
+
+@pytest.mark.parametrize(("before", "said"), [("38.0", "38"), ("None", "–")])
+def test_points_in_a_refusal_have_a_decimal_comma(before, said):
+    refusal = Wording.load().say("vi", "error.difference_unexplained", before=before, after="36.5")
+    assert f"từ {said} thành 36,5" in refusal

@@ -1,0 +1,288 @@
+"""Every notice is sent with all that its sentence needs, and every sentence is sent."""
+
+import asyncio
+import re
+from collections.abc import Awaitable
+from dataclasses import fields, replace
+from decimal import Decimal
+from functools import partial
+from typing import Any
+
+import pytest
+from temporalio import workflow
+
+from activities.register import RegisterActivities
+from api.schemas.examples import EXEMPLAR, MOVEMENT
+from suyton.adapters.persistence import assignments
+from suyton.adapters.persistence.exemplars import list_notices, list_reminders
+from suyton.adapters.persistence.member_notices import list_member_notices
+from suyton.adapters.persistence.movements import invitations
+from suyton.adapters.persistence.signer_notices import list_signer_notices
+from suyton.adapters.persistence.stalled_drafts import make_print_notice, make_return_notice
+from suyton.adapters.persistence.substitute_notices import (
+    list_absence_notices,
+    make_acted_for_notice,
+)
+from suyton.adapters.persistence.undo_notices import make_undo_notice
+from suyton.domain.authority import PROCESS, PaperAssignment, Role
+from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine, Turnout, Voter
+from suyton.domain.decision.assignment import ENDED, ENTERED, revoke_assignment
+from suyton.domain.decision.decision import PROCEDURE, DecisionStage, strike_nomination
+from suyton.domain.decision.requests import REQUESTS as ON_DECISIONS
+from suyton.domain.decision.requests import StrikeRecipient
+from suyton.domain.errors import BallotKeyMissing, PaperUnreadable, TooManyVotes
+from suyton.domain.exemplar.exemplar import ExemplarAct, Uptake, UptakeStanding
+from suyton.domain.exemplar.following import step_by_process
+from suyton.domain.nomination.bodies import AFTER_THE_DECISION, UNDOING_AN_ENTRY, BodyAct
+from suyton.domain.nomination.incidents import Complaint, Consultation
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.nomination.requests import REQUESTS as ON_NOMINATIONS
+from suyton.domain.nomination.requests import Consult
+from suyton.domain.person import Person, PersonStage
+from suyton.domain.procedure import Act, LastAct, Step
+from suyton.domain.request import Request
+from suyton.domain.round import requests as on_round
+from suyton.domain.round.score_table import FinalScore, ScoreTable
+from suyton.domain.round.sheets import AdoptScoreTable
+from suyton.domain.sitting.requests import REQUESTS as ON_SITTINGS
+from suyton.domain.sitting.requests import AddItems, Cancel
+from suyton.domain.sitting.state import Opinion, SittingStage
+from suyton.ports import Notice
+from suyton.wording import LANGUAGES, Wording
+from tests.domain import cases
+from tests.domain.cases import (
+    NOW,
+    OTHER_UNIT,
+    UNIT,
+    assignment,
+    bloc_round,
+    decision,
+    line,
+    nomination,
+    rulebook,
+    sitting,
+    someone,
+)
+from workflows.base import notices
+from workflows.base.notices import (
+    Acted,
+    DecisionNotices,
+    NominationNotices,
+    RoundNotices,
+    SittingNotices,
+)
+from workflows.base.patches import WRITES_LESS
+
+WORDING = Wording.load()
+SOMETHING = "so-y-te"
+ASKED = Consultation(SOMETHING, "cong-an-tinh", "Công an tỉnh", "Có vi phạm không?", NOW, NOW)
+CASE = replace(
+    nomination(NominationStage.IN_APPRAISAL),
+    reason="Lý do",
+    due_at=NOW,
+    decision_number="1/QĐ",
+    consultations=(ASKED,),
+    complaint=Complaint("Sai", NOW, answer="Đúng"),
+)
+REFUSALS = (
+    BallotKeyMissing(ballot="b", folder="keys"),
+    PaperUnreadable(ballot="b", papers=2),
+    TooManyVotes(ballot="b"),
+)
+
+
+def tally(result: LineResult) -> Tally:
+    return Tally("b", 4, 3, 2, True, (TallyLine("n", "A", "flag", 2, 1, 0, 2, result),))
+
+
+def some(request: type[Request[Any]]) -> Request[Any]:
+    """A request with something in every field."""
+    given = {one.name: SOMETHING for one in fields(request) if one.name != "actor"}
+    return request(someone(Role.UNIT_OFFICER), **given)
+
+
+def after(about, *causes, before=None, stage_to=""):
+    """Send the notices of acts with these causes."""
+    return [about.send_after(Acted(cause, before, stage_to)) for cause in causes]
+
+
+def nomination_notices() -> list[Awaitable[None]]:
+    about = NominationNotices(lambda: CASE, rulebook())
+    ends = [stage for stage in NominationStage if replace(CASE, stage=stage).is_closed]
+    returned = replace(CASE, last_act=LastAct("return_for_supplement", Role.STANDING_OFFICER, ""))
+    later = (*AFTER_THE_DECISION, NominationAct.NOTE_NUMBER, *UNDOING_AN_ENTRY)
+    return [
+        *(NominationNotices(partial(replace, CASE, stage=at), rulebook()).outcome() for at in ends),
+        about.reminder(),
+        about.overdue(),
+        about.agency_silent(),
+        *after(about, *(BodyAct(act=act, key="k", source="d", facts={"number": "12/QĐ-UBND"}) for act in later)),
+        *after(about, *map(some, ON_NOMINATIONS), before=returned),
+        *after(about, replace(some(Consult), letter="")),
+    ]  # fmt: skip
+
+
+def decision_notices() -> list[Awaitable[None]]:
+    about = DecisionNotices(decision)
+    others = (some(request) for request in ON_DECISIONS if request is not StrikeRecipient)
+    return [
+        *(about.signer(code) for code in ("decision_reminder", "decision_overdue")),
+        about.clerk(),
+        *after(about, replace(some(StrikeRecipient), nomination_id="n1"), *others),
+    ]
+
+
+def round_notices() -> list[Awaitable[None]]:
+    scored = line(UNIT, self_score="90", cross="89", final="88")
+    scored = replace(scored, checker=OTHER_UNIT, cross_checked_by=OTHER_UNIT)
+    round_ = bloc_round(scores=(scored, line(OTHER_UNIT)))
+    round_ = replace(round_, table=ScoreTable((), 1), ballot_closes_at=NOW, ballot_id="b")
+    about = RoundNotices(lambda: replace(round_, tally=tally(LineResult.TIE_OPEN)))
+    again = RoundNotices(lambda: replace(round_, tally=tally(LineResult.TIE_AGAIN)))
+    opened = replace(round_, last_act=LastAct("open_ballot", Role.BLOC_LEADER, ""))
+    plain = (
+        *(on_round.LaunchYear, on_round.OpenScoring, AdoptScoreTable, on_round.AssignChecks),
+        *(on_round.OpenBallot, on_round.TakeBackRoundAct),
+    )
+    leader = someone(Role.BLOC_LEADER)
+    return [
+        *after(about, *map(some, plain), tally(LineResult.CARRIED), before=opened),
+        *after(about, on_round.CrossCheckScore(leader, UNIT, OTHER_UNIT, Decimal(89), "Bổ sung")),
+        *after(about, on_round.AdoptScores(leader, (FinalScore(UNIT, Decimal(88), "Bổ sung"),))),
+        about.registration_reminder(),
+        about.review_awaited(),
+        about.scores_reminder(),
+        about.scores_overdue(),
+        about.ballot_reminder(),
+        *(about.count_hindered(refusal) for refusal in REFUSALS),
+        about.tie_open(),
+        again.tie_open(),
+        about.reported(),
+    ]
+
+
+def sitting_notices() -> list[Awaitable[None]]:
+    meeting = replace(sitting(SittingStage.VOTING), ballot_id="b", present=("uy-vien-01",))
+    about = SittingNotices(lambda: replace(meeting, tally=tally(LineResult.TIE_OPEN)))
+    convened = replace(meeting, last_act=LastAct("convene", Role.COUNCIL_SECRETARY, ""))
+    added = tuple(one.nomination_id for one in meeting.agenda)
+    return [
+        *after(about, *map(some, ON_SITTINGS), before=convened, stage_to="voting"),
+        *after(about, replace(some(AddItems), nomination_ids=added)),
+        about.reminder(),
+        about.vote_reminder(),
+        *(about.count_hindered(refusal) for refusal in REFUSALS),
+        about.tie_open(),
+    ]
+
+
+@pytest.fixture
+def sent(monkeypatch: pytest.MonkeyPatch) -> list[Notice]:
+    """What is written where no workflow runs. Each notice is sent on its own, as in an old run."""
+    found: list[Notice] = []
+
+    async def done(activity: Any, question: Any) -> Any:
+        if activity is RegisterActivities.tell:
+            found.append(question)
+        return Turnout("b", 1, 2, (Voter("ban-dan-toc", "Ban Dân tộc"),))
+
+    monkeypatch.setattr(notices, "call_activity", done)
+    monkeypatch.setattr(workflow, "now", lambda: NOW)
+    monkeypatch.setattr(workflow, "patched", lambda patch: patch != WRITES_LESS)
+    return found
+
+
+def exemplar_notices():
+    standing = UptakeStanding.CONFIRMED
+    due = Uptake(NOW.date(), NOW.date(), 1, 2, NOW)
+    model = replace(EXEMPLAR, uptakes={"a": due, "b": replace(due, standing=standing)})
+    yield from list_reminders(model, NOW)
+    step = step_by_process(model, ExemplarAct.FOLLOW_AWARD, Act("k", PROCESS, NOW))
+    yield from list_notices(step_by_process(model, ExemplarAct.LOSE_AWARD, Act("k", PROCESS, NOW)))
+    for told in (
+        {"stage_from": "to_publish"},
+        {"tag": "unit:uptake:begun"},
+        {"facts": {"unit": "b"}},
+    ):
+        yield from list_notices(replace(step, entry=replace(step.entry, **told)))
+
+
+def assignment_notices():
+    entered = replace(assignment(), paper=PaperAssignment("15/QĐ-UBND", NOW.date()))
+    ended = revoke_assignment(entered, Act("k", someone(Role.RECORDS_CLERK), NOW, "Ghi nhầm"))
+    for tag in (ENTERED, ENDED):
+        step = replace(ended, entry=replace(ended.entry, tag=tag))
+        yield from assignments.list_notices(step, "Vi Thị Hoài An")
+
+
+def signer_notices():
+    before = replace(decision(), stage=DecisionStage.IN_SIGNING, dated_on=NOW.date())
+    step = strike_nomination(before, "n", Act("k", PROCESS, NOW, "Ghi nhầm"))
+    for row in PROCEDURE.transitions:
+        after = replace(step.state, signer_id="another")
+        yield from list_signer_notices(before, Step(after, replace(step.entry, tag=row.tag)))
+
+
+def member_notices():
+    convened, voting = sitting(SittingStage.CONVENED), sitting(SittingStage.VOTING)
+    step = cases.done(convened, Cancel(someone(Role.COUNCIL_SECRETARY), "Trùng lịch"))
+    entered = replace(voting, opinions=(Opinion("a", "A", {}, NOW, paper=cases.paper("other")),))
+    for before, after in ((convened, step.state), (voting, entered), (entered, voting)):
+        yield from list_member_notices(before, Step(after, step.entry))
+
+
+def substitute_notices():
+    facts = {"begins_on": "2026-01-05", "ends_on": "2026-01-09", "in_place_of": "lan"}
+    step = cases.done(sitting(SittingStage.CONVENED), Cancel(someone(Role.COUNCIL_SECRETARY), "x"))
+    entry = replace(step.entry, facts=facts)
+    people = (Person(one, one, one, "bac-kan", PersonStage.AT_WORK, NOW) for one in ("lan", "mai"))
+    yield from list_absence_notices(entry, *people)
+    yield make_acted_for_notice(entry)
+
+
+def undo_notice():
+    draft = replace(decision(), stage=DecisionStage.IN_SIGNING)
+    entry = strike_nomination(draft, "n", Act("k", PROCESS, NOW, "Ghi nhầm")).entry
+    return make_undo_notice(entry, entry, draft.title)
+
+
+def test_every_notice_says_a_whole_sentence(sent):
+    async def all_of_them() -> None:
+        every = (nomination_notices, decision_notices, round_notices, sitting_notices)
+        for one in (one for noun in every for one in noun()):
+            await one
+
+    asyncio.run(all_of_them())
+    sent += [
+        *invitations(MOVEMENT, [UNIT], NOW),
+        make_return_notice(decision(), NOW),
+        make_print_notice(replace(decision(), due_at=NOW), NOW),
+        *exemplar_notices(),
+        *assignment_notices(),
+        *signer_notices(),
+        *member_notices(),
+        *substitute_notices(),
+        undo_notice(),
+    ]
+    for notice in sent:
+        for language in LANGUAGES:
+            said = WORDING.say(language, f"notice.{notice.code}", **notice.facts)
+            assert not re.search(r"{\w+}", said), f"{notice.code} lacks a fact: {said}"
+    written = {key for key in WORDING.sentences["vi"] if key.startswith("notice.")}
+    assert written == {f"notice.{notice.code}" for notice in sent}
+
+
+def test_a_notice_names_an_order_whole_and_says_that_it_honours_the_dead():
+    order = "“Huân chương Lao động” hạng Ba"
+    facts = {"unit": "Bà Hạnh", "award": "state_order", "number": "9/QĐ-CTN"}
+    whole = facts | {"order": order, "granting": "posthumous"}
+    said = [
+        WORDING.say(
+            "vi",
+            "notice.nomination_awarded",
+            **Notice("k", Role.UNIT_OFFICER, UNIT, "", "nomination_awarded", NOW, facts=one).told,
+        )
+        for one in (whole, facts)
+    ]
+    assert f"được truy tặng {order} theo" in said[0]
+    assert "được tặng state_order theo" in said[1], "one that was written before there were orders"
