@@ -23,7 +23,7 @@ from api.services.queries.case_names import name_cases
 from api.services.queries.finding_text import word_facts
 from api.services.visibility import refusal_as_told
 from api.web.auth.identity import language_of
-from api.web.container import READING, parts_of
+from api.web.container import READING, container_of
 from api.web.files import REQUIRED
 from api.web.middleware.body_limit import BodyRefused
 from api.web.middleware.request_metrics import note_refusal
@@ -73,7 +73,7 @@ def install(app: FastAPI) -> None:
         # the request id and security headers here.
         response = await answer(request, "internal_error", {})
         response.headers["X-Request-ID"] = request_id.get()
-        return SafeHeaders(response, over_https=parts_of(request).settings.cookie_secure)
+        return SafeHeaders(response, over_https=container_of(request).settings.cookie_secure)
 
 
 async def _answer_http(request: Request, error: HTTPException) -> Response:
@@ -102,7 +102,7 @@ async def _as_told(request: Request, error: DomainError) -> DomainError:
     named = [*request.path_params.items()][:1]
     if request.method not in READING:
         named += await _sent_ids(request)
-    database = parts_of(request).database
+    database = container_of(request).database
     return await run_in_threadpool(refusal_as_told, database, actor, named, error)
 
 
@@ -144,7 +144,7 @@ async def answer(
     wait = facts.get("seconds", wait)
     language = language_of(request)
     sentence = await run_in_threadpool(_say, request, key, values)
-    title = parts_of(request).wording.say(language, f"problem_title.{status}")
+    title = container_of(request).wording.say(language, f"problem_title.{status}")
     if not request.url.path.startswith(FOR_PROGRAMS):
         seconds = facts.get("seconds", "")
         page = await run_in_threadpool(fault_page, request, status, title, sentence, seconds)
@@ -164,11 +164,11 @@ async def answer(
 
 def _say(request: Request, key: str, facts: Facts) -> str:
     """Format the error message, with names in place of the ids that the user may read."""
-    parts, language = parts_of(request), language_of(request)
+    container, language = container_of(request), language_of(request)
     if actor := getattr(request.state, "actor", None):
         now = datetime.now(UTC)
-        facts = name_cases(parts.database, parts.wording, language, facts, actor, now)
-    return parts.wording.say(language, key, **word_facts(parts.wording, language, facts))
+        facts = name_cases(container.database, container.wording, language, facts, actor, now)
+    return container.wording.say(language, key, **word_facts(container.wording, language, facts))
 
 
 def _fields(error: RequestValidationError) -> Facts:

@@ -432,8 +432,8 @@ def _keep(args: argparse.Namespace) -> int:
                     without_engine=args.without_engine,
                 )
         return repair(os.environ, only_look=args.only_look, by_register=args.by_register)
-    except (SettingsFault, CannotStart) as fault:
-        sys.stderr.write(f"{fault}\n")
+    except (SettingsFault, CannotStart) as error:
+        sys.stderr.write(f"{error}\n")
         return 2
 
 

@@ -10,7 +10,7 @@ from api.schemas.answers import Listed
 from api.schemas.people import LinkShown, PasswordChange
 from api.services.visibility import check_keeps, staffed_province
 from api.web.auth.identity import SignedIn, change_password
-from api.web.container import TheParts
+from api.web.container import AppContainer
 from api.web.openapi import listing, operation
 from api.web.routing import json_router
 from suyton.adapters.persistence.register_queries import require_found
@@ -20,10 +20,10 @@ router = json_router("/people", tags=["people"])
 
 
 @router.get("", **listing("Who works for the province", examples.PERSON, "unknown"))
-def people(caller: SignedIn, parts: TheParts) -> Listed[Person]:
+def people(caller: SignedIn, container: AppContainer) -> Listed[Person]:
     """List all staff by name, including those who have left. For the province's centre."""
-    province_id = staffed_province(parts.records.provinces(), caller.actor, caller.at)
-    return Listed(items=list(parts.database.people.every(province_id)))
+    province_id = staffed_province(container.records.provinces(), caller.actor, caller.at)
+    return Listed(items=list(container.database.people.every(province_id)))
 
 
 @router.get(
@@ -39,18 +39,18 @@ def people(caller: SignedIn, parts: TheParts) -> Listed[Person]:
         "key_needed",
     ),
 )
-def link(account_id: str, caller: SignedIn, parts: TheParts) -> LinkShown:
+def link(account_id: str, caller: SignedIn, container: AppContainer) -> LinkShown:
     """Get the single-use link for choosing a password, until it is used.
 
     For administrators; a read-only token is refused.
     """
-    person = parts.database.people.person(account_id)
+    person = container.database.people.person(account_id)
     check_keeps(caller.actor, person, caller.at)
     if caller.reads_only:  # the link gives full access to the account
         raise ApiFault("token_reads_only")
     PROCEDURE.check_proved(caller.actor)
-    found = require_found(parts.database.accounts.link(person.id), "link", person.id)
-    return LinkShown.of(found, parts.settings.public_url)
+    found = require_found(container.database.accounts.link(person.id), "link", person.id)
+    return LinkShown.of(found, container.settings.public_url)
 
 
 add_operations(router, "account", PEOPLE)

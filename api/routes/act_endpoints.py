@@ -37,7 +37,7 @@ from api.schemas.fields import (
 )
 from api.services.acts.dispatcher import Acts
 from api.web.auth.identity import Key, SignedIn
-from api.web.container import TheParts
+from api.web.container import AppContainer
 from api.web.openapi import act
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
@@ -117,7 +117,7 @@ def _route(operation: Operation, noun: str, prefix: str) -> Callable[..., Any]:
     body = body_of(operation, in_path)
 
     async def handle(**given: Any) -> Receipt:
-        acts: Acts = given["parts"].acts
+        acts: Acts = given["container"].acts
         actor, key = given["caller"].actor, given["key"]
         values = {name: given[name] for name in in_path}
         if body is not None:
@@ -137,7 +137,7 @@ def _route(operation: Operation, noun: str, prefix: str) -> Callable[..., Any]:
     opens = isinstance(operation, OpeningOperation)
     takes: dict[str, Any] = {"response": Response} if opens else {f"{noun}_id": str}
     takes |= dict.fromkeys(in_path, str) | ({} if body is None else {"wanted": body})
-    takes |= {"caller": SignedIn, "key": Key, "parts": TheParts}
+    takes |= {"caller": SignedIn, "key": Key, "container": AppContainer}
     parameter = partial(inspect.Parameter, kind=inspect.Parameter.KEYWORD_ONLY)
     parameters = [parameter(name, annotation=hint) for name, hint in takes.items()]
     if operation.takes_revision:

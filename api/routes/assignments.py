@@ -15,7 +15,7 @@ from api.schemas.request_bodies import (
 )
 from api.services.visibility import staffed_province
 from api.web.auth.identity import Key, SignedIn
-from api.web.container import TheParts
+from api.web.container import AppContainer
 from api.web.openapi import entering, listing
 from api.web.routing import json_router
 from suyton.domain.audit import Receipt
@@ -30,9 +30,11 @@ _assignment_receipt = partial(examples.example_receipt, "assignment:a-1")
 
 
 @assignments_router.get("", **listing("Signing authorities", examples.ASSIGNMENT))
-def assignments(caller: SignedIn, parts: TheParts) -> Listed[Assignment]:
+def assignments(caller: SignedIn, container: AppContainer) -> Listed[Assignment]:
     """List the signing authorities of every province, including ended ones, newest first."""
-    every = (parts.database.accounts.assignments(one.id) for one in parts.records.provinces())
+    every = (
+        container.database.accounts.assignments(one.id) for one in container.records.provinces()
+    )
     return Listed(items=[assignment for found in every for assignment in found])
 
 
@@ -56,7 +58,7 @@ def assignments(caller: SignedIn, parts: TheParts) -> Listed[Assignment]:
     ),
 )
 def assign(
-    wanted: NewAssignment, caller: SignedIn, key: Key, response: Response, parts: TheParts
+    wanted: NewAssignment, caller: SignedIn, key: Key, response: Response, container: AppContainer
 ) -> Receipt:
     """Assign authority as the Chairman, or as his office entering a hand-signed assignment."""
     # An empty province id makes the domain refuse the act.
@@ -64,12 +66,12 @@ def assign(
     paper = None
     if wanted.paper is not None:
         with suppress(Unknown):
-            province_id = staffed_province(parts.records.provinces(), caller.actor, caller.at)
+            province_id = staffed_province(container.records.provinces(), caller.actor, caller.at)
         entered = wanted.paper
         paper = PaperAssignment(entered.number, entered.decided_on, entered.scan)
     period = wanted.valid_from, wanted.valid_to
     photos = wanted.paper.photos if wanted.paper else ()
-    receipt = parts.acts.assign(
+    receipt = container.acts.assign(
         caller.actor, key, province_id, wanted.signer_id, period, paper, photos
     )
     response.headers["Location"] = "/api/v1/assignments"
@@ -87,7 +89,11 @@ def assign(
     ),
 )
 def revoke(
-    assignment_id: str, wanted: AssignmentRevocation, caller: SignedIn, key: Key, parts: TheParts
+    assignment_id: str,
+    wanted: AssignmentRevocation,
+    caller: SignedIn,
+    key: Key,
+    container: AppContainer,
 ) -> Receipt:
     """Revoke an authority, as the Chairman, or as his office if it entered the authority.
 
@@ -95,7 +101,7 @@ def revoke(
     authorities, unless it is `from_start`.
     """
     act = Act(update_id(caller.account.id, key), caller.actor, caller.at, wanted.reason)
-    return parts.database.accounts.revoke_assignment(
+    return container.database.accounts.revoke_assignment(
         assignment_id, act, from_start=wanted.from_start
     )
 
@@ -109,6 +115,10 @@ def revoke(
         "wrong_stage",
     ),
 )
-def end_authority(assignment_id: str, caller: SignedIn, key: Key, parts: TheParts) -> Receipt:
+def end_authority(
+    assignment_id: str, caller: SignedIn, key: Key, container: AppContainer
+) -> Receipt:
     """End an authority. Kept for older API clients; use the revocation operation instead."""
-    return revoke(assignment_id, AssignmentRevocation(reason="Không nêu lý do"), caller, key, parts)
+    return revoke(
+        assignment_id, AssignmentRevocation(reason="Không nêu lý do"), caller, key, container
+    )

@@ -22,9 +22,9 @@ from api.schemas.request_bodies import (
     Signature,
 )
 from api.services.papers.sources import PDF, as_file
-from api.services.visibility import check_sight, own_certificate
+from api.services.visibility import check_visible, own_certificate
 from api.web.auth.identity import Key, SignedIn, language_of
-from api.web.container import Parts, TheParts
+from api.web.container import AppContainer, Container
 from api.web.files import file_form, the_file
 from api.web.middleware.body_limit import takes_files
 from api.web.openapi import entering, fetching, listing, operation
@@ -41,26 +41,28 @@ _certificate_receipt = partial(examples.example_receipt, _CERTIFICATE)
 
 
 def _describe_problem(
-    request: Request, parts: Parts, bound: BoundCertificate
+    request: Request, container: Container, bound: BoundCertificate
 ) -> CertificateProblem | None:
-    problem = parts.condition.find_problem(bound.certificate) if bound.unbound_at is None else None
+    problem = container.health.find_problem(bound.certificate) if bound.unbound_at is None else None
     if problem is None:
         return None
-    detail = parts.wording.say(language_of(request), f"error.{problem.code}", **problem.facts)
+    detail = container.wording.say(language_of(request), f"error.{problem.code}", **problem.facts)
     return CertificateProblem(problem.code, detail, problem.facts)
 
 
 @certificates_router.get("", **listing("Who signs with which certificate", examples.CERTIFICATE))
-def certificates(request: Request, caller: SignedIn, parts: TheParts) -> Listed[CertificateShown]:
+def certificates(
+    request: Request, caller: SignedIn, container: AppContainer
+) -> Listed[CertificateShown]:
     """List the province's certificates, including ended ones, for its administrator.
 
     `problem` says why one that is in use cannot sign now.
     """
     found = caller.actor.scopes(Role.ADMINISTRATOR, caller.at)
-    every = (bound for one in found for bound in parts.database.certificates.all_bound(one))
+    every = (bound for one in found for bound in container.database.certificates.all_bound(one))
     return Listed(
         items=[
-            CertificateShown(**vars(one), problem=_describe_problem(request, parts, one))
+            CertificateShown(**vars(one), problem=_describe_problem(request, container, one))
             for one in every
         ]
     )
@@ -83,17 +85,17 @@ async def bind(
     caller: SignedIn,
     key: Key,
     response: Response,
-    parts: TheParts,
+    container: AppContainer,
 ) -> BindingReceipt:
     """Link a certificate, as the province's administrator.
 
     One that could never sign is refused. One that lacks its authority or a revocation list is
     linked, and `problem` names the cause.
     """
-    bind_, content = parts.acts.bind_certificate, wanted.certificate.encode()
+    bind_, content = container.acts.bind_certificate, wanted.certificate.encode()
     receipt = await bind_(caller.actor, key, wanted.holder, content, "PEM")
     response.headers["Location"] = "/api/v1/certificates"
-    listed = await run_in_threadpool(certificates, request, caller, parts)
+    listed = await run_in_threadpool(certificates, request, caller, container)
     (bound,) = (one for one in listed.items if receipt.chain.endswith(one.certificate.fingerprint))
     return BindingReceipt(**vars(receipt), problem=bound.problem)
 
@@ -108,22 +110,22 @@ async def bind(
     ),
 )
 def unbind(
-    fingerprint: str, wanted: Explained, caller: SignedIn, key: Key, parts: TheParts
+    fingerprint: str, wanted: Explained, caller: SignedIn, key: Key, container: AppContainer
 ) -> Receipt:
     """Unlink a certificate, as the administrator. Earlier signatures stay valid."""
-    return parts.acts.end_certificate(caller.actor, key, fingerprint, wanted.reason)
+    return container.acts.end_certificate(caller.actor, key, fingerprint, wanted.reason)
 
 
 @certificates_router.get(
     "/{fingerprint}/test-page", **fetching("The page on which a certificate is tried", "unknown")
 )
-def test_page(fingerprint: str, caller: SignedIn, parts: TheParts) -> Response:
+def test_page(fingerprint: str, caller: SignedIn, container: AppContainer) -> Response:
     """Download the test page, as the certificate's holder or, for the seal, the records clerk.
 
     It has a decision's signature and seal fields, but no legal effect.
     """
-    own = own_certificate(parts.database.certificates, caller.actor, fingerprint, caller.at)
-    return as_file(parts.papers.papers.lay_test(own), PDF, "trang-thu-ky.pdf")
+    own = own_certificate(container.database.certificates, caller.actor, fingerprint, caller.at)
+    return as_file(container.papers.papers.lay_test(own), PDF, "trang-thu-ky.pdf")
 
 
 @certificates_router.post(
@@ -135,15 +137,19 @@ def test_page(fingerprint: str, caller: SignedIn, parts: TheParts) -> Response:
     ),
 )
 async def try_certificate(
-    fingerprint: str, wanted: Signature, caller: SignedIn, key: Key, parts: TheParts
+    fingerprint: str, wanted: Signature, caller: SignedIn, key: Key, container: AppContainer
 ) -> Receipt:
     """Sign the test page like a decision, as the holder. The page is verified, not stored."""
-    signing, actor, certificates = parts.acts.signing, caller.actor, parts.database.certificates
+    signing, actor, certificates = (
+        container.acts.signing,
+        caller.actor,
+        container.database.certificates,
+    )
     own = await run_in_threadpool(own_certificate, certificates, actor, fingerprint, caller.at)
     if wanted.document is None:
         return await signing.try_signing(actor, key, own, wanted.opened_by)
     sha256 = wanted.document.sha256
-    with await run_in_threadpool(parts.sight.opened, actor, sha256, caller.at) as content:
+    with await run_in_threadpool(container.file_access.opened, actor, sha256, caller.at) as content:
         signed = await run_in_threadpool(content.read)
     return await signing.tried_outside(actor, key, own, signed)
 
@@ -178,10 +184,10 @@ _FETCHING = {
     "/revocation-fetching",
     **operation("Whether revocation data is fetched, and with what result", _FETCHING, "unknown"),
 )
-def revocation_fetching(caller: SignedIn, parts: TheParts) -> RevocationFetching:
+def revocation_fetching(caller: SignedIn, container: AppContainer) -> RevocationFetching:
     """List each source URL with its last attempt and last success. For administrators."""
-    own, store = caller.actor.scopes(Role.ADMINISTRATOR, caller.at), parts.database.revocations
-    check_sight(bool(own), "certificate", "")
+    own, store = caller.actor.scopes(Role.ADMINISTRATOR, caller.at), container.database.revocations
+    check_visible(bool(own), "certificate", "")
     return RevocationFetching(
         any(one in own for one in store.fetching_provinces()), store.sources()
     )
@@ -191,13 +197,13 @@ def revocation_fetching(caller: SignedIn, parts: TheParts) -> RevocationFetching
     "/authorities",
     **listing("Whose certificates are trusted, and until when", _AUTHORITY, "unknown"),
 )
-def authorities(caller: SignedIn, parts: TheParts) -> Listed[Authority]:
+def authorities(caller: SignedIn, container: AppContainer) -> Listed[Authority]:
     """List the trusted authorities, uploaded or installed on the server. For administrators.
 
     An authority's signatures are rejected if its revocation list is missing or expired.
     """
-    check_sight(bool(caller.actor.scopes(Role.ADMINISTRATOR, caller.at)), "certificate", "")
-    return Listed(items=list(parts.condition.authorities()))
+    check_visible(bool(caller.actor.scopes(Role.ADMINISTRATOR, caller.at)), "certificate", "")
+    return Listed(items=list(container.health.authorities()))
 
 
 @certificates_router.post(
@@ -219,12 +225,12 @@ def authorities(caller: SignedIn, parts: TheParts) -> Listed[Authority]:
 )
 @takes_files
 async def enter_authority(
-    request: Request, caller: SignedIn, key: Key, response: Response, parts: TheParts
+    request: Request, caller: SignedIn, key: Key, response: Response, container: AppContainer
 ) -> Receipt:
     """Upload a PEM or DER file, as the administrator. A revocation list replaces the last one."""
     async with request.form() as fields:
         file = the_file(fields)
         content = await file.read()
-    entered = await parts.acts.enter_authority(caller.actor, key, content, file.filename or "")
+    entered = await container.acts.enter_authority(caller.actor, key, content, file.filename or "")
     response.headers["Location"] = "/api/v1/certificates/authorities"
     return entered

@@ -19,7 +19,7 @@ from activities.ballots import BallotCount
 from api.errors import ApiFault
 from api.services.visibility import may_read_histories
 from api.web.auth.identity import Asking
-from api.web.container import TheParts
+from api.web.container import AppContainer
 from suyton.adapters.payloads.cipher import PayloadUnreadable
 from suyton.domain.ballot.ballot import TELLS_VOTE
 from suyton.domain.sitting.requests import REQUESTS
@@ -66,7 +66,7 @@ class OpenToTemporal:
 
 
 @router.post("/decode")
-async def decode(request: Request, caller: Asking, parts: TheParts) -> Response:
+async def decode(request: Request, caller: Asking, container: AppContainer) -> Response:
     """Decrypt the payloads and mask votes.
 
     A payload with a missing key or invalid JSON is returned unchanged, so that the rest can be
@@ -76,13 +76,13 @@ async def decode(request: Request, caller: Asking, parts: TheParts) -> Response:
         ApiFault: not_signed_in, request_invalid, or not_found unless the caller may read every
             history.
     """
-    if not await run_in_threadpool(may_read_histories, parts.records, caller.actor, caller.at):
+    if not await run_in_threadpool(may_read_histories, container.records, caller.actor, caller.at):
         raise ApiFault("not_found")
     try:
         encrypted = Parse(await request.body(), Payloads())
-    except (ParseError, ValueError) as fault:
-        raise ApiFault("request_invalid", payloads=str(fault)) from fault
-    codec = parts.client.data_converter.payload_codec
+    except (ParseError, ValueError) as error:
+        raise ApiFault("request_invalid", payloads=str(error)) from error
+    codec = container.client.data_converter.payload_codec
     decrypted = Payloads(payloads=[await _open_payload(codec, one) for one in encrypted.payloads])
     return Response(MessageToJson(decrypted), media_type="application/json")
 

@@ -17,7 +17,7 @@ from api.schemas.fields import check_file_label
 from api.schemas.people import ProgramSignIn
 from api.schemas.request_bodies import Proposal
 from api.web.auth.identity import Key, SignedIn
-from api.web.container import TheParts
+from api.web.container import AppContainer
 from api.web.middleware.body_limit import takes_files
 from api.web.routing import QuickRoute, json_router
 from suyton.domain.audit import Receipt
@@ -49,24 +49,26 @@ def read_form(model: type[ModelT], sent: FormData) -> ModelT:
         fields["initiatives"] = sent.getlist("initiatives")
     try:
         return model.model_validate(fields)
-    except ValidationError as fault:
-        errors = [one | {"loc": ("body", *one["loc"])} for one in fault.errors()]
+    except ValidationError as error:
+        errors = [one | {"loc": ("body", *one["loc"])} for one in error.errors()]
         raise RequestValidationError(errors) from None
 
 
 @router.post("/tokens")
-async def token_alone(request: Request, response: Response, parts: TheParts) -> PlainTextResponse:
+async def token_alone(
+    request: Request, response: Response, container: AppContainer
+) -> PlainTextResponse:
     """Issue a token as plain text, for a shell variable."""
     async with request.form(max_files=0) as sent:
         body = read_form(ProgramSignIn, sent)
-    issued = await issue_token(body, request, response, parts)
+    issued = await issue_token(body, request, response, container)
     return PlainTextResponse(issued.token, 201, {"Location": response.headers["location"]})
 
 
 @router.post("/nominations", status_code=201)
 @takes_files
 async def propose_with_papers(
-    request: Request, caller: SignedIn, key: Key, response: Response, parts: TheParts
+    request: Request, caller: SignedIn, key: Key, response: Response, container: AppContainer
 ) -> Receipt:
     """Propose a nomination with uploads. Each file's field name is its kind of paper."""
     async with request.form(max_files=MOST_FILES) as sent:
@@ -75,10 +77,10 @@ async def propose_with_papers(
         try:
             for kind, _ in files:
                 check_file_label(kind)
-        except ValueError as fault:
-            raise ApiFault("request_invalid", **{"body.dossier": str(fault)}) from None
+        except ValueError as error:
+            raise ApiFault("request_invalid", **{"body.dossier": str(error)}) from None
         papers = [
-            await parts.take_in(one, kind, caller.account.id, caller.at) for kind, one in files
+            await container.take_in(one, kind, caller.account.id, caller.at) for kind, one in files
         ]
     proposal = proposal.model_copy(update={"dossier": tuple(papers)})
-    return await propose(proposal, caller, key, response, parts)
+    return await propose(proposal, caller, key, response, container)

@@ -7,7 +7,7 @@ from fastapi import APIRouter, Request, Response
 from fastapi.responses import PlainTextResponse
 
 from api.web.auth.identity import address_of
-from api.web.container import TheParts
+from api.web.container import AppContainer
 from suyton.adapters.persistence.register_queries import require_found
 from suyton.domain.errors import Unknown
 from suyton.transparency.tiles import read_path
@@ -20,22 +20,22 @@ router = APIRouter(prefix="/log")
 
 
 @router.get("/checkpoint")
-def checkpoint(request: Request, parts: TheParts) -> Response:
+def checkpoint(request: Request, container: AppContainer) -> Response:
     """Return the newest signed checkpoint: the log's size and root hash."""
-    parts.public_limits.questions.take(address_of(request))
-    found = require_found(parts.database.log.newest(), "log", "checkpoint")
+    container.public_limits.questions.take(address_of(request))
+    found = require_found(container.database.log.newest(), "log", "checkpoint")
     return PlainTextResponse(str(found), headers={"Cache-Control": FOR_SECONDS})
 
 
 @router.get("/tile/{path:path}")
-def tile(path: str, request: Request, parts: TheParts) -> Response:
+def tile(path: str, request: Request, container: AppContainer) -> Response:
     """Return a tile of up to 256 hashes, or under ``entries`` the length-prefixed leaves."""
-    parts.public_limits.tiles.take(address_of(request))
-    log, is_entries = parts.database.log, path.startswith("entries/")
+    container.public_limits.tiles.take(address_of(request))
+    log, is_entries = container.database.log, path.startswith("entries/")
     try:
         level, index, width = read_path(path.replace("entries/", "0/", 1) if is_entries else path)
-    except ProofFault as fault:
-        raise Unknown(noun="log", id=path[:64]) from fault
+    except ProofFault as error:
+        raise Unknown(noun="log", id=path[:64]) from error
     if is_entries:
         found = [len(seal).to_bytes(2) + seal for seal in log.seals(index, width)]
     else:

@@ -6,7 +6,7 @@ from api.routes.query_params import AsOf
 from api.schemas import examples
 from api.schemas.answers import Listed
 from api.web.auth.identity import SignedIn
-from api.web.container import TheParts
+from api.web.container import AppContainer
 from api.web.openapi import listing
 from api.web.routing import json_router
 from suyton.domain.movement.movement import Movement
@@ -15,9 +15,9 @@ router = json_router("/movements", tags=["movements"])
 
 
 @router.get("", **listing("The movements", examples.MOVEMENT))
-def movements(caller: SignedIn, parts: TheParts, on: AsOf = None) -> Listed[Movement]:
+def movements(caller: SignedIn, container: AppContainer, on: AsOf = None) -> Listed[Movement]:
     """List all movements, latest end date first."""
-    return Listed(items=list(parts.database.movements.every(on)))
+    return Listed(items=list(container.database.movements.every(on)))
 
 
 add_operations(router, "movement", MOVEMENTS)

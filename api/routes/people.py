@@ -7,7 +7,7 @@ from fastapi import Depends, Request, Response
 from pydantic import AwareDatetime
 from starlette.concurrency import run_in_threadpool
 
-from api.routes.query_params import CallerSight, WantedPage
+from api.routes.query_params import CallerVisibility, WantedPage
 from api.schemas import examples
 from api.schemas.answers import Listed, TaskShown
 from api.schemas.people import (
@@ -22,7 +22,7 @@ from api.schemas.people import (
 from api.services.queries.explanations import DeadlineSources
 from api.services.queries.recent_acts import RecentAct, find_recent_acts
 from api.web.auth.identity import SignedIn, admit_person, finish_session, start_session
-from api.web.container import Parts, TheParts, parts_of
+from api.web.container import AppContainer, Container, container_of
 from api.web.openapi import listing, operation
 from api.web.routing import json_router
 from suyton.adapters.persistence.accounts import Account, TokenInfo
@@ -49,7 +49,7 @@ async def _by_password(
     Raises KeyNeeded for an account with a passkey, which must sign in on the pages.
     """
     account = await admit_person(request, credentials.login, credentials.password, now)
-    if await run_in_threadpool(parts_of(request).database.passkeys.has, account.id):
+    if await run_in_threadpool(container_of(request).database.passkeys.has, account.id):
         raise KeyNeeded()
     return account
 
@@ -61,12 +61,12 @@ async def _by_password(
     ),
 )
 async def open_session(
-    wanted: SignIn, request: Request, response: Response, parts: TheParts
+    wanted: SignIn, request: Request, response: Response, container: AppContainer
 ) -> SessionOpened:
     """Set the session cookie, and return the token that acts must send in X-CSRF-Token."""
     now = datetime.now(UTC)
     account = await _by_password(request, wanted, now)
-    _, session = await run_in_threadpool(start_session, parts, response, account, now)
+    _, session = await run_in_threadpool(start_session, container, response, account, now)
     response.headers["Location"] = "/api/v1/me"
     return SessionOpened(account=account, csrf=session.csrf, expires_at=session.expires_at)
 
@@ -91,7 +91,7 @@ def me(caller: SignedIn) -> Me:
     **operation("Get a token for a program", _TOKEN, *BY_PASSWORD, status=201, public=True),
 )
 async def issue_token(
-    wanted: ProgramSignIn, request: Request, response: Response, parts: TheParts
+    wanted: ProgramSignIn, request: Request, response: Response, container: AppContainer
 ) -> TokenIssued:
     """Issue a token, which is shown only once. Send it as `Authorization: Bearer …`.
 
@@ -99,14 +99,14 @@ async def issue_token(
     """
     now = datetime.now(UTC)
     account = await _by_password(request, wanted, now)
-    return await run_in_threadpool(_issue_token, parts, response, account, wanted, now)
+    return await run_in_threadpool(_issue_token, container, response, account, wanted, now)
 
 
 def _issue_token(
-    parts: Parts, response: Response, account: Account, options: TokenWanted, now: datetime
+    container: Container, response: Response, account: Account, options: TokenWanted, now: datetime
 ) -> TokenIssued:
     expires_at = None if options.days is None else now + timedelta(days=options.days)
-    secret, known = parts.database.accounts.issue_token(
+    secret, known = container.database.accounts.issue_token(
         account.id, options.name, now, expires_at, reads_only=options.reads_only, only=options.only
     )
     response.headers["Location"] = f"/api/v1/tokens/{known.id}"
@@ -123,61 +123,63 @@ def _issue_token(
         public=True,
     ),
 )
-def join_program(wanted: ProgramJoining, response: Response, parts: TheParts) -> TokenIssued:
+def join_program(
+    wanted: ProgramJoining, response: Response, container: AppContainer
+) -> TokenIssued:
     """Redeem an account's single-use invitation link for an API token.
 
     The account can then no longer sign in with a password. A new link revokes the token.
     """
     now, code = datetime.now(UTC), wanted.link.rpartition("/")[2]
-    account = parts.database.accounts.give_to_program(code, now)
-    return _issue_token(parts, response, account, wanted, now)
+    account = container.database.accounts.give_to_program(code, now)
+    return _issue_token(container, response, account, wanted, now)
 
 
 @router.get("/tokens", **listing("My tokens", examples.TOKEN))
-def tokens(caller: SignedIn, parts: TheParts) -> Listed[TokenInfo]:
+def tokens(caller: SignedIn, container: AppContainer) -> Listed[TokenInfo]:
     """List the caller's tokens, without their secrets."""
-    return Listed(items=list(parts.database.accounts.tokens(caller.account.id)))
+    return Listed(items=list(container.database.accounts.tokens(caller.account.id)))
 
 
 @router.delete(
     "/tokens/{token_id}", **operation("End a token", None, "unknown", "csrf_missing", status=204)
 )
-def revoke_token(token_id: str, caller: SignedIn, parts: TheParts) -> None:
+def revoke_token(token_id: str, caller: SignedIn, container: AppContainer) -> None:
     """Revoke one of the caller's tokens immediately."""
-    parts.database.accounts.revoke_token(caller.account.id, token_id)
+    container.database.accounts.revoke_token(caller.account.id, token_id)
 
 
 work_router = json_router(tags=["work"])
 
 
 @work_router.get("/tasks", **listing("My tasks", examples.TASK))
-def tasks(caller: SignedIn, parts: TheParts) -> Listed[TaskShown]:
+def tasks(caller: SignedIn, container: AppContainer) -> Listed[TaskShown]:
     """List the tasks of the caller's current roles, soonest due first, with their clauses.
 
     Tasks that are waiting for an opinion come last.
     """
-    found = {one.task: one.agencies for one in parts.records.todos(caller.actor, caller.at)}
-    dues = DeadlineSources(parts.records, parts.rulebooks)
+    found = {one.task: one.agencies for one in container.records.todos(caller.actor, caller.at)}
+    dues = DeadlineSources(container.records, container.rulebooks)
     return Listed(items=TaskShown.every(found, dues, caller.at))
 
 
 @work_router.get(
     "/recent-acts", **operation("My recent acts", [RecentAct(examples.ENTRY, "take_back")])
 )
-def recent_acts(caller: SignedIn, parts: TheParts) -> tuple[RecentAct, ...]:
+def recent_acts(caller: SignedIn, container: AppContainer) -> tuple[RecentAct, ...]:
     """List the last seven days' acts, newest first. `undone_by` names the act that undoes one."""
-    return tuple(find_recent_acts(parts.database, caller.account.id, caller.at))
+    return tuple(find_recent_acts(container.database, caller.account.id, caller.at))
 
 
 @work_router.get("/notices", **listing("My notices", examples.NOTICE))
-def notices(caller: SignedIn, parts: TheParts, page: WantedPage) -> Listed[Notice]:
+def notices(caller: SignedIn, container: AppContainer, page: WantedPage) -> Listed[Notice]:
     """List notices, newest first. `code` names a message, and `facts` are its values."""
-    found = parts.records.notices(caller.actor, caller.at, page.cursor, page.limit)
+    found = container.records.notices(caller.actor, caller.at, page.cursor, page.limit)
     return Listed.of(found)
 
 
 def read_filter(
-    sight: CallerSight,
+    visibility: CallerVisibility,
     noun: str = "",
     chain: str = "",
     unit_id: str = "",
@@ -203,13 +205,15 @@ def read_filter(
         since=since,
         before=before,
         signer_id=signer_id,
-        visible_to=sight,
+        visible_to=visibility,
     )
 
 
 @work_router.get("/history", **listing("Search the audit log", examples.ENTRY))
 def history(
-    wanted: Annotated[HistoryFilter, Depends(read_filter)], parts: TheParts, page: WantedPage
+    wanted: Annotated[HistoryFilter, Depends(read_filter)],
+    container: AppContainer,
+    page: WantedPage,
 ) -> Listed[SealedEntry]:
     """Search the audit log: newest first, or in order for a single chain.
 
@@ -217,4 +221,4 @@ def history(
     signed, whoever entered them: one entry each, none that was corrected or annulled. `signature`
     names the signer of such an entry.
     """
-    return Listed.of(parts.records.history(wanted, page.cursor, page.limit))
+    return Listed.of(container.records.history(wanted, page.cursor, page.limit))

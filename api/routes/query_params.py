@@ -8,10 +8,10 @@ from typing import Annotated, Any
 from fastapi import Depends, Query, Request
 from starlette.concurrency import run_in_threadpool
 
-from api.services.visibility import province_for, sight_of
+from api.services.visibility import province_for, visibility_of
 from api.web.auth.identity import SignedIn, address_of
-from api.web.container import TheParts
-from suyton.adapters.persistence.nomination_queries import Sight
+from api.web.container import AppContainer
+from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.calendar import is_over
 
@@ -27,11 +27,11 @@ class Wanted:
     limit: Annotated[int, Query(ge=1, le=MOST)] = LIMIT
 
 
-async def caller_sight(caller: SignedIn, parts: TheParts) -> Sight:
+async def caller_visibility(caller: SignedIn, container: AppContainer) -> Visibility:
     """Return what the caller may read now."""
-    if caller.sight is not None:
-        return caller.sight
-    return await run_in_threadpool(sight_of, parts.records, caller.actor, caller.at)
+    if caller.visibility is not None:
+        return caller.visibility
+    return await run_in_threadpool(visibility_of, container.records, caller.actor, caller.at)
 
 
 async def day_over(
@@ -51,19 +51,19 @@ async def day_over(
 AsOf = Annotated[date | None, Depends(day_over)]
 
 
-async def records_then(parts: TheParts, on: AsOf) -> RegisterQueries:
+async def records_then(container: AppContainer, on: AsOf) -> RegisterQueries:
     """Return the database queries, as of the requested day if any."""
-    return parts.records.as_of(on)
+    return container.records.as_of(on)
 
 
-def caller_province(caller: SignedIn, parts: TheParts) -> str:
+def caller_province(caller: SignedIn, container: AppContainer) -> str:
     """Return the id of the province whose rules apply to the caller."""
-    return province_for(parts.records, caller.actor, caller.at)
+    return province_for(container.records, caller.actor, caller.at)
 
 
-def count_question(request: Request, parts: TheParts) -> None:
+def count_question(request: Request, container: AppContainer) -> None:
     """Apply the per-IP rate limit for anonymous reads; raise ApiFault if exceeded."""
-    parts.public_limits.questions.take(address_of(request))
+    container.public_limits.questions.take(address_of(request))
 
 
 def for_anyone(
@@ -77,4 +77,4 @@ def for_anyone(
 CallerProvince = Annotated[str, Depends(caller_province)]
 TheRecords = Annotated[RegisterQueries, Depends(records_then)]
 WantedPage = Annotated[Wanted, Depends()]
-CallerSight = Annotated[Sight, Depends(caller_sight)]
+CallerVisibility = Annotated[Visibility, Depends(caller_visibility)]

@@ -8,7 +8,7 @@ from api.schemas import examples
 from api.schemas.answers import Listed, SubscriptionShown
 from api.services.visibility import own_subscription
 from api.web.auth.identity import SignedIn
-from api.web.container import TheParts
+from api.web.container import AppContainer
 from api.web.openapi import listing, operation
 from api.web.routing import json_router
 from suyton.adapters.persistence.subscriptions import Unsent
@@ -20,10 +20,10 @@ router = json_router("/subscriptions", tags=["events"])
 
 
 @router.get("", **listing("The subscriptions", examples.SUBSCRIPTION_SHOWN))
-def subscriptions(caller: SignedIn, parts: TheParts) -> Listed[SubscriptionShown]:
+def subscriptions(caller: SignedIn, container: AppContainer) -> Listed[SubscriptionShown]:
     """List the subscriptions of the caller's provinces, including ended ones."""
     province_ids = caller.actor.scopes(Role.ADMINISTRATOR, caller.at)
-    every = parts.database.subscriptions.of_provinces(province_ids)
+    every = container.database.subscriptions.of_provinces(province_ids)
     return Listed(items=[SubscriptionShown.of(one, caller.at) for one in every])
 
 
@@ -31,9 +31,11 @@ def subscriptions(caller: SignedIn, parts: TheParts) -> Listed[SubscriptionShown
     "/{subscription_id}",
     **operation("A subscription with its keys", examples.SUBSCRIPTION_SHOWN, "unknown"),
 )
-def subscription(subscription_id: str, caller: SignedIn, parts: TheParts) -> SubscriptionShown:
+def subscription(
+    subscription_id: str, caller: SignedIn, container: AppContainer
+) -> SubscriptionShown:
     """Get a subscription. Receivers verify messages with its id and keys, which are public."""
-    found = own_subscription(parts.database, caller.actor, subscription_id, caller.at)
+    found = own_subscription(container.database, caller.actor, subscription_id, caller.at)
     return SubscriptionShown.of(found, caller.at)
 
 
@@ -47,17 +49,17 @@ def subscription(subscription_id: str, caller: SignedIn, parts: TheParts) -> Sub
         "key_needed",
     ),
 )
-def secrets(subscription_id: str, caller: SignedIn, parts: TheParts) -> Listed[str]:
+def secrets(subscription_id: str, caller: SignedIn, container: AppContainer) -> Listed[str]:
     """List the shared secrets, newest first, for Standard Webhooks libraries with only `v1`.
 
     A secret can sign messages to this receiver, so a read-only token is refused.
     """
-    found = own_subscription(parts.database, caller.actor, subscription_id, caller.at)
+    found = own_subscription(container.database, caller.actor, subscription_id, caller.at)
     if caller.reads_only:
         raise ApiFault("token_reads_only")
     PROCEDURE.check_proved(caller.actor)
-    receiver = parts.database.subscriptions.receiver(found.id)
-    return Listed(items=list(shared_secrets(receiver, parts.closing, caller.at)))
+    receiver = container.database.subscriptions.receiver(found.id)
+    return Listed(items=list(shared_secrets(receiver, container.secrets, caller.at)))
 
 
 @router.get(
@@ -66,14 +68,14 @@ def secrets(subscription_id: str, caller: SignedIn, parts: TheParts) -> Listed[s
 def unsent(
     subscription_id: str,
     caller: SignedIn,
-    parts: TheParts,
+    container: AppContainer,
     page: WantedPage,
     case: str = "",
     tag: str = "",
 ) -> Listed[Unsent]:
     """List undelivered events in order. Without `due_at` all retries failed; it can be resent."""
-    found = own_subscription(parts.database, caller.actor, subscription_id, caller.at)
-    list_unsent = parts.database.subscriptions.unsent
+    found = own_subscription(container.database, caller.actor, subscription_id, caller.at)
+    list_unsent = container.database.subscriptions.unsent
     return Listed.of(list_unsent(found.id, case, tag, page.cursor, page.limit))
 
 

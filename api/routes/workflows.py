@@ -9,14 +9,14 @@ from fastapi import Path
 from starlette.concurrency import run_in_threadpool
 from temporalio.client import Client, WorkflowExecutionStatus
 
-from api.routes.query_params import CallerSight
+from api.routes.query_params import CallerVisibility
 from api.schemas import examples
 from api.services.temporal.errors import NotRunning, absences
 from api.services.visibility import find_decision, find_round, find_sitting, own_nomination
-from api.web.container import TheParts
+from api.web.container import AppContainer
 from api.web.openapi import operation
 from api.web.routing import json_router
-from suyton.adapters.persistence.nomination_queries import Sight
+from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import RegisterQueries, StoredCase
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role
@@ -74,15 +74,17 @@ _EXAMPLE = WorkflowShown(
 )
 
 
-def _add(noun: str, find: Callable[[RegisterQueries, Sight, str], StoredCase]) -> None:
+def _add(noun: str, find: Callable[[RegisterQueries, Visibility, str], StoredCase]) -> None:
     """Add the workflow status route for one type of case."""
 
     async def workflow(
-        case_id: Annotated[str, Path(alias=f"{noun}_id")], sight: CallerSight, parts: TheParts
+        case_id: Annotated[str, Path(alias=f"{noun}_id")],
+        visibility: CallerVisibility,
+        container: AppContainer,
     ) -> WorkflowShown:
         """Get the workflow's own view: its stage, deadline, pending tasks and last act."""
-        case = await run_in_threadpool(find, parts.records, sight, case_id)
-        return await show_workflow(parts.client, case.chain)
+        case = await run_in_threadpool(find, container.records, visibility, case_id)
+        return await show_workflow(container.client, case.chain)
 
     documented = operation(f"How the workflow of a {noun} runs", _EXAMPLE, "unknown", "engine_away")
     path = f"/{noun}s/{{{noun}_id}}/workflow"

@@ -16,20 +16,20 @@ from starlette.concurrency import run_in_threadpool
 from starlette.datastructures import UploadFile
 
 from api.services.visibility import (
-    check_sight,
+    check_visible,
     find_decision,
     may_read_case,
     may_read_decision,
     seen_nomination,
-    sight_of,
+    visibility_of,
 )
 from suyton.adapters.documents.sandbox import AT_ONCE
-from suyton.adapters.documents.signing.sandboxed_checker import ConfinedExaminer
+from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
 from suyton.adapters.documents.uploads.intake import Uploads
 from suyton.adapters.documents.uploads.scans import Scan, Scans
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.documents import HandedIn
-from suyton.adapters.persistence.nomination_queries import Sight
+from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import HistoryFilter, RegisterQueries
 from suyton.adapters.persistence.transactions import read_all
 from suyton.domain.authority import Actor, Role
@@ -77,7 +77,7 @@ def take_in(
 CHUNK_BYTES = 256 * 1024
 
 
-class FileSight:
+class FileAccess:
     """Read permissions for files: the uploader, and whoever sees a field or entry naming it.
 
     A file's SHA-256 cannot be guessed but can be passed on, so knowing it grants no access.
@@ -94,30 +94,30 @@ class FileSight:
         handed_in = self._database.handed_in
         if handed_in.is_from(sha256, actor.account_id):
             return True
-        sight = sight_of(self._records, actor, at)
+        visibility = visibility_of(self._records, actor, at)
         chains = handed_in.chains_naming(sha256)
-        if sight.everything and (chains or actor.scopes(Role.AUDITOR, at)):
+        if visibility.everything and (chains or actor.scopes(Role.AUDITOR, at)):
             return True
-        return any(self._is_shown_in(chain, sight, sha256) for chain in chains) or any(
-            sight.has_all_of(decision.province_id)
-            or (may_read_decision(sight, decision) and _names_file(decision, sha256))
+        return any(self._is_shown_in(chain, visibility, sha256) for chain in chains) or any(
+            visibility.has_all_of(decision.province_id)
+            or (may_read_decision(visibility, decision) and _names_file(decision, sha256))
             for _, decision in self._records.decisions_of_file(sha256)
         )
 
-    def _is_shown_in(self, chain: str, sight: Sight, sha256: str) -> bool:
+    def _is_shown_in(self, chain: str, visibility: Visibility, sha256: str) -> bool:
         """Return whether a part of the case that the reader may see refers to the file."""
         noun, _, subject = chain.partition(":")
         if noun == "exemplar":
-            query = HistoryFilter(chain=chain, visible_to=sight)
+            query = HistoryFilter(chain=chain, visible_to=visibility)
             return _names_file(tuple(read_all(partial(self._records.history, query))), sha256)
-        if not may_read_case(self._database, sight, chain):
+        if not may_read_case(self._database, visibility, chain):
             return False
         if noun == "nomination":
-            case = seen_nomination(self._records, sight, subject)
+            case = seen_nomination(self._records, visibility, subject)
             return _names_file(case, sha256) or _names_file(
-                self._records.chain(chain, sight), sha256
+                self._records.chain(chain, visibility), sha256
             )
-        return noun != "decision" or _names_file(self._records.chain(chain, sight), sha256)
+        return noun != "decision" or _names_file(self._records.chain(chain, visibility), sha256)
 
     def opened(self, actor: Actor, sha256: str, at: datetime) -> BinaryIO:
         """Open the file for this user.
@@ -126,7 +126,7 @@ class FileSight:
             Unknown: the user may not read it or it does not exist; they cannot tell which.
             DocumentMissing, DocumentDamaged, StoreAway: the store cannot deliver it.
         """
-        check_sight(self.may_fetch(actor, sha256, at), "document", sha256[:64])
+        check_visible(self.may_fetch(actor, sha256, at), "document", sha256[:64])
         return self._store.open(sha256)
 
     def check_named(self, actor: Actor, papers: Iterable[DocumentReference]) -> None:
@@ -165,7 +165,7 @@ def _names_file(value: object, sha256: str) -> bool:
 def decision_file(
     records: RegisterQueries,
     store: DocumentStore,
-    sight: Sight,
+    visibility: Visibility,
     decision_id: str,
     stage: PaperStage,
 ) -> BinaryIO:
@@ -173,7 +173,7 @@ def decision_file(
 
     Raises Unknown, DocumentNotPrepared, DocumentMissing, DocumentDamaged or StoreAway.
     """
-    decision = find_decision(records, sight, decision_id)
+    decision = find_decision(records, visibility, decision_id)
     document = papers_of(decision)[stage]
     if document is None:
         raise DocumentNotPrepared(title=decision.title)
@@ -225,7 +225,7 @@ def standing_by_code(records: RegisterQueries, typed: str) -> PaperStanding | No
 class PublicChecks:
     """Verifies files for the public, a few at a time. Refuses rather than queues when busy."""
 
-    def __init__(self, database: Database, examiner: ConfinedExaminer) -> None:
+    def __init__(self, database: Database, examiner: SandboxedExaminer) -> None:
         self._database = database
         self._examiner = examiner
         self._places = asyncio.Semaphore(AT_ONCE)
@@ -242,7 +242,7 @@ class PublicChecks:
             return await run_in_threadpool(check_file, self._database, self._examiner, content)
 
 
-def check_file(database: Database, examiner: ConfinedExaminer, content: BinaryIO) -> CheckedFile:
+def check_file(database: Database, examiner: SandboxedExaminer, content: BinaryIO) -> CheckedFile:
     """Verify a PDF's signatures and look it up by hash, without storing it.
 
     Raises FileTooLarge, FileTooHard or CheckerBusy.

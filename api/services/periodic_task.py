@@ -11,7 +11,7 @@ CLOSING_SECONDS = 10.0
 """How long shutdown waits for running tasks."""
 
 
-class Chore(ABC):
+class PeriodicTask(ABC):
     """A periodic background task. It must be idempotent: every API process runs it."""
 
     name: ClassVar[str]
@@ -38,9 +38,9 @@ class Chore(ABC):
             self._nudged.clear()
             try:
                 await self.take_turn()
-            except Exception as fault:
+            except Exception as error:
                 log = logging.getLogger(f"suyton.{self.name}")
-                log.warning("%s.waiting %s", self.name, type(fault).__name__)
+                log.warning("%s.waiting %s", self.name, type(error).__name__)
                 await asyncio.sleep(self.retry_seconds or self.pause_seconds)
                 continue
             with suppress(TimeoutError):

@@ -12,7 +12,7 @@ from datetime import UTC, date, datetime
 from functools import partial
 
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.nomination_queries import Sight
+from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.personal import Personal
 from suyton.adapters.persistence.register_queries import (
     BallotView,
@@ -93,7 +93,7 @@ def check_centre(
     provinces: Iterable[Province], actor: Actor, province_id: str, at: datetime
 ) -> None:
     """Raise Unknown unless the user works at this province's centre."""
-    check_sight(staffed_province(provinces, actor, at) == province_id, "province", province_id)
+    check_visible(staffed_province(provinces, actor, at) == province_id, "province", province_id)
 
 
 def check_staffed(
@@ -118,7 +118,7 @@ def colleague(database: Database, actor: Actor, account_id: str, at: datetime) -
 
 def check_keeps(actor: Actor, person: Person, at: datetime) -> None:
     """Raise Unknown unless the user administers this person's account."""
-    check_sight(actor.holds(Role.ADMINISTRATOR, person.province_id, at), "account", person.id)
+    check_visible(actor.holds(Role.ADMINISTRATOR, person.province_id, at), "account", person.id)
 
 
 def may_read_histories(records: RegisterQueries, actor: Actor, at: datetime) -> bool:
@@ -126,18 +126,18 @@ def may_read_histories(records: RegisterQueries, actor: Actor, at: datetime) -> 
     return {one.id for one in records.provinces()} <= set(actor.scopes(Role.AUDITOR, at))
 
 
-def sight_of(
+def visibility_of(
     records: RegisterQueries,
     actor: Actor,
     at: datetime,
     provinces_read: Callable[[], Collection[Province]] | None = None,
-) -> Sight:
+) -> Visibility:
     """Compute what the user may read at `at`. `provinces_read` supplies cached provinces."""
     central = {scope for role in AT_THE_CENTRE for scope in actor.scopes(role, at)}
     every = (provinces_read or records.provinces)() if central else ()
     provinces = [one.id for one in every if central.intersection(one.centre)]
     if central and len(provinces) == len(every):
-        return Sight(everything=True)
+        return Visibility(everything=True)
     units = {*actor.scopes(Role.UNIT_OFFICER, at)}
     led = [scope.partition("/") for role in BLOC_ROLES for scope in actor.scopes(role, at)]
     rounds = {round_id(bloc_id, int(year)) for bloc_id, _, year in led if year.isdecimal()}
@@ -147,145 +147,153 @@ def sight_of(
     if provinces:
         units |= records.units_of(provinces)
     agencies = actor.scopes(Role.AGENCY_OFFICER, at)
-    return Sight(False, *(tuple(sorted(ids)) for ids in (units, rounds, agencies, provinces)))
+    return Visibility(False, *(tuple(sorted(ids)) for ids in (units, rounds, agencies, provinces)))
 
 
-def may_read(sight: Sight, unit_id: str) -> bool:
+def may_read(visibility: Visibility, unit_id: str) -> bool:
     """Return whether the user may read a unit's own data, such as its record."""
-    return sight.everything or unit_id in sight.unit_ids
+    return visibility.everything or unit_id in visibility.unit_ids
 
 
-def may_read_round(sight: Sight, round_: BlocRound) -> bool:
+def may_read_round(visibility: Visibility, round_: BlocRound) -> bool:
     """Return whether the user is in or leads the round's bloc, or works at the centre."""
-    return round_.id in sight.round_ids or sight.has_all_of(round_.province_id)
+    return round_.id in visibility.round_ids or visibility.has_all_of(round_.province_id)
 
 
-def may_read_nomination(sight: Sight, nomination: Nomination) -> bool:
+def may_read_nomination(visibility: Visibility, nomination: Nomination) -> bool:
     """Return whether the user is of its unit, its round, the centre or a consulted agency."""
     consulted = {one.agency_id for one in nomination.consultations}
-    in_bloc = nomination.round_id in sight.round_ids
-    return in_bloc or bool(consulted & {*sight.agency_ids}) or may_read(sight, nomination.unit_id)
+    in_bloc = nomination.round_id in visibility.round_ids
+    return (
+        in_bloc
+        or bool(consulted & {*visibility.agency_ids})
+        or may_read(visibility, nomination.unit_id)
+    )
 
 
-def as_seen(sight: Sight, nomination: Nomination) -> Nomination:
+def as_seen(visibility: Visibility, nomination: Nomination) -> Nomination:
     """Redact a nomination for the reader.
 
     The centre sees everything, and the unit all but the centre's notes. Others see nothing that
     could reveal the unit's record.
     """
-    if sight.has_all_of(nomination.province_id):
+    if visibility.has_all_of(nomination.province_id):
         return nomination
-    if may_read(sight, nomination.unit_id):
+    if may_read(visibility, nomination.unit_id):
         return as_told(nomination)
-    return outline_of(nomination, sight.agency_ids)
+    return outline_of(nomination, visibility.agency_ids)
 
 
 def seen_nomination(
-    records: RegisterQueries, sight: Sight, nomination_id: str, on: date | None = None
+    records: RegisterQueries, visibility: Visibility, nomination_id: str, on: date | None = None
 ) -> Nomination:
     """Load a redacted nomination, now or as of the end of day `on`.
 
     Raises Unknown if the user may not read it today, whatever applied then.
     """
     found = records.nomination(nomination_id)
-    check_sight(may_read_nomination(sight, found), "nomination", nomination_id)
-    return as_seen(sight, records.nomination_on(nomination_id, on) if on else found)
+    check_visible(may_read_nomination(visibility, found), "nomination", nomination_id)
+    return as_seen(visibility, records.nomination_on(nomination_id, on) if on else found)
 
 
-def own_nomination(records: RegisterQueries, sight: Sight, nomination_id: str) -> Nomination:
+def own_nomination(
+    records: RegisterQueries, visibility: Visibility, nomination_id: str
+) -> Nomination:
     """Load an unredacted nomination; raise Unknown unless the user may read its unit."""
     found = records.nomination(nomination_id)
-    check_sight(may_read(sight, found.unit_id), "nomination", nomination_id)
+    check_visible(may_read(visibility, found.unit_id), "nomination", nomination_id)
     return found
 
 
-def may_read_decision(sight: Sight, decision: Decision) -> bool:
+def may_read_decision(visibility: Visibility, decision: Decision) -> bool:
     """Return whether the decision is issued, or the user works at its province's centre."""
-    return decision.stage is DecisionStage.ISSUED or sight.has_all_of(decision.province_id)
+    return decision.stage is DecisionStage.ISSUED or visibility.has_all_of(decision.province_id)
 
 
-def may_read_sitting(sight: Sight, sitting: Sitting) -> bool:
+def may_read_sitting(visibility: Visibility, sitting: Sitting) -> bool:
     """Return whether the user works at the centre of the sitting's province."""
-    return sight.has_all_of(sitting.province_id)
+    return visibility.has_all_of(sitting.province_id)
 
 
-def find_round(records: RegisterQueries, sight: Sight, round_id: str) -> BlocRound:
+def find_round(records: RegisterQueries, visibility: Visibility, round_id: str) -> BlocRound:
     """Load a round; raise Unknown if it is missing or hidden from the user."""
     found = records.round(round_id)
-    check_sight(may_read_round(sight, found), "round", round_id)
+    check_visible(may_read_round(visibility, found), "round", round_id)
     return found
 
 
-def find_sitting(records: RegisterQueries, sight: Sight, sitting_id: str) -> Sitting:
+def find_sitting(records: RegisterQueries, visibility: Visibility, sitting_id: str) -> Sitting:
     """Load a sitting; raise Unknown if it is missing or hidden from the user."""
     found = records.sitting(sitting_id)
-    check_sight(may_read_sitting(sight, found), "sitting", sitting_id)
+    check_visible(may_read_sitting(visibility, found), "sitting", sitting_id)
     return found
 
 
-def find_decision(records: RegisterQueries, sight: Sight, decision_id: str) -> Decision:
+def find_decision(records: RegisterQueries, visibility: Visibility, decision_id: str) -> Decision:
     """Load a redacted decision; raise Unknown if it is missing or hidden from the user."""
-    found = records.decision(decision_id, sight)
-    check_sight(may_read_decision(sight, found), "decision", decision_id)
+    found = records.decision(decision_id, visibility)
+    check_visible(may_read_decision(visibility, found), "decision", decision_id)
     return found
 
 
-def may_read_ballot(records: RegisterQueries, sight: Sight, owner: str) -> bool:
+def may_read_ballot(records: RegisterQueries, visibility: Visibility, owner: str) -> bool:
     """Return whether the user may read `owner`, the ballot's round or sitting."""
     noun, _, subject = owner.partition(":")
     if noun == "round":
-        return may_read_round(sight, records.round(subject))
-    return may_read_sitting(sight, records.sitting(subject))
+        return may_read_round(visibility, records.round(subject))
+    return may_read_sitting(visibility, records.sitting(subject))
 
 
-def find_ballot_in_sight(records: RegisterQueries, sight: Sight, ballot_id: str) -> BallotView:
+def find_visible_ballot(
+    records: RegisterQueries, visibility: Visibility, ballot_id: str
+) -> BallotView:
     """Load a visible ballot or raise Unknown; raise Unsettled while it is being created."""
     try:
         view = records.ballot(ballot_id)
     except Unknown:
-        _check_no_box_awaited(records, sight, ballot_id)
+        _check_no_box_awaited(records, visibility, ballot_id)
         raise
-    check_sight(may_read_ballot(records, sight, view.ballot.owner), "ballot", ballot_id)
+    check_visible(may_read_ballot(records, visibility, view.ballot.owner), "ballot", ballot_id)
     return view
 
 
-def _check_no_box_awaited(records: RegisterQueries, sight: Sight, ballot_id: str) -> None:
+def _check_no_box_awaited(records: RegisterQueries, visibility: Visibility, ballot_id: str) -> None:
     """Raise Unsettled if a round or sitting names this ballot but its box is not ready."""
     owner_id = ballot_id.rpartition(".")[0]
     with suppress(Unknown):
         round_ = records.round(owner_id)
         if (round_.stage, round_.ballot_id) == (RoundStage.BALLOTING, ballot_id):
-            check_sight(may_read_round(sight, round_), "ballot", ballot_id)
+            check_visible(may_read_round(visibility, round_), "ballot", ballot_id)
             raise Unsettled
     with suppress(Unknown):
         sitting = records.sitting(owner_id)
         has_ballot = sitting.vote_by is VoteBy.ONE_PAPER or sitting.second or open_vote(sitting)
         if has_ballot and (sitting.stage, sitting.ballot_id) == (SittingStage.VOTING, ballot_id):
-            check_sight(may_read_sitting(sight, sitting), "ballot", ballot_id)
+            check_visible(may_read_sitting(visibility, sitting), "ballot", ballot_id)
             raise Unsettled
 
 
-def may_read_case(database: Database, sight: Sight, chain: str) -> bool:
+def may_read_case(database: Database, visibility: Visibility, chain: str) -> bool:
     """Return whether the user may read ``noun:id``; raise Unknown if it does not exist."""
     noun, _, subject = chain.partition(":")
     records = database.records
     match noun:
         case "nomination":
-            return may_read_nomination(sight, records.nomination(subject))
+            return may_read_nomination(visibility, records.nomination(subject))
         case "round":
-            return may_read_round(sight, records.round(subject))
+            return may_read_round(visibility, records.round(subject))
         case "ballot":
-            return may_read_ballot(records, sight, records.ballot(subject).ballot.owner)
+            return may_read_ballot(records, visibility, records.ballot(subject).ballot.owner)
         case "decision":
-            return may_read_decision(sight, records.decision(subject))
+            return may_read_decision(visibility, records.decision(subject))
         case "sitting":
-            return may_read_sitting(sight, records.sitting(subject))
+            return may_read_sitting(visibility, records.sitting(subject))
         case "subject":
-            return may_read(sight, database.subject_records.subject(subject).unit_id)
+            return may_read(visibility, database.subject_records.subject(subject).unit_id)
         case "exemplar":
-            return may_read(sight, records.exemplar(subject).unit_id)
+            return may_read(visibility, records.exemplar(subject).unit_id)
     # Every signed-in user may read units, blocs and movements; only the centre reads the rest.
-    return noun in {"unit", "bloc", "movement"} or records.is_of_centre(sight, chain)
+    return noun in {"unit", "bloc", "movement"} or records.is_of_centre(visibility, chain)
 
 
 HIDING = frozenset({"nomination", "round", "ballot", "sitting", "decision", "subject"})
@@ -303,22 +311,24 @@ def refusal_as_told(
     cases = [(noun, subject) for noun, subject in cases if noun in HIDING and subject]
     if not cases:
         return error
-    sight = sight_of(database.records, actor, datetime.now(UTC))
-    if sight.everything:
+    visibility = visibility_of(database.records, actor, datetime.now(UTC))
+    if visibility.everything:
         cases = cases[:1]  # for a long list, the refusal itself names the missing case
     try:
         for noun, subject in cases:
             if noun == "ballot":
-                find_ballot_in_sight(database.records, sight, subject)
+                find_visible_ballot(database.records, visibility, subject)
             else:
-                check_sight(may_read_case(database, sight, f"{noun}:{subject}"), noun, subject)
+                check_visible(
+                    may_read_case(database, visibility, f"{noun}:{subject}"), noun, subject
+                )
     except (Unknown, Unsettled) as absent:
         return absent
     return error
 
 
 def looked_through(
-    sight: Sight, actor: Actor, units: UnitHistories, unit_id: str, at: datetime
+    visibility: Visibility, actor: Actor, units: UnitHistories, unit_id: str, at: datetime
 ) -> tuple[list[str], bool]:
     """Return the units whose records to search, and whether to include their people.
 
@@ -330,7 +340,7 @@ def looked_through(
     found = [
         one
         for one in units.by_id
-        if may_read(sight, one)
+        if may_read(visibility, one)
         and (not named or one in named or units.successor_on(one, day) in named)
     ]
     return found, bool(named)
@@ -350,7 +360,7 @@ def note_discipline_read(
         readers.note_reader(subject_id, actor.account_id, at.astimezone(HANOI).date())
 
 
-def check_sight(allowed: bool, noun: str, subject: str) -> None:
+def check_visible(allowed: bool, noun: str, subject: str) -> None:
     """Raise Unknown unless allowed, so that a hidden case looks like a missing one."""
     if not allowed:
         raise Unknown(noun=noun, id=subject)
@@ -362,35 +372,37 @@ def own_subscription(
     """Load a subscription; raise Unknown unless the user administers its province."""
     found = database.subscriptions.subscription(subscription_id)
     is_administrator = actor.holds(Role.ADMINISTRATOR, found.province_id, at)
-    check_sight(is_administrator, "subscription", subscription_id)
+    check_visible(is_administrator, "subscription", subscription_id)
     return found
 
 
 def own_batch(batches: SigningBatches, actor: Actor, batch_id: str) -> SigningBatch:
     """Load a signing batch; raise Unknown unless the user started it."""
     batch = batches.batch(batch_id)
-    check_sight(batch.account_id == actor.account_id, "signing_batch", batch_id)
+    check_visible(batch.account_id == actor.account_id, "signing_batch", batch_id)
     return batch
 
 
-def stored_record(records: SubjectRecords, subject_id: str, sight: Sight) -> SubjectRecord:
+def stored_record(
+    records: SubjectRecords, subject_id: str, visibility: Visibility
+) -> SubjectRecord:
     """Load the facts that count for a subject, for its unit or the centre; else raise Unknown."""
-    check_sight(may_read(sight, records.subject(subject_id).unit_id), "subject", subject_id)
-    return record_as_told(records.record(subject_id), sight)
+    check_visible(may_read(visibility, records.subject(subject_id).unit_id), "subject", subject_id)
+    return record_as_told(records.record(subject_id), visibility)
 
 
 def read_record_to_judge(
-    database: Database, subject_id: str, sight: Sight, actor: Actor, at: datetime
+    database: Database, subject_id: str, visibility: Visibility, actor: Actor, at: datetime
 ) -> SubjectRecord:
     """Read a record for a verdict, which reveals a disciplinary measure, and note the reader."""
-    record = stored_record(database.subject_records, subject_id, sight)
+    record = stored_record(database.subject_records, subject_id, visibility)
     if record.disciplines:
         note_discipline_read(database.personal, record.subject_id, record.unit_id, actor, at)
     return record
 
 
 def read_nominee_record(
-    records: SubjectRecords, nomination: Nomination, sight: Sight, until: datetime | None
+    records: SubjectRecords, nomination: Nomination, visibility: Visibility, until: datetime | None
 ) -> SubjectRecord:
     """Load the nominee's record, which is empty before their first nomination.
 
@@ -399,28 +411,28 @@ def read_nominee_record(
         SubjectElsewhere: the nominee is on record with another unit.
     """
     subject_id, unit_id = nomination.honoured_id, nomination.unit_id
-    check_sight(may_read(sight, unit_id), "subject", subject_id)
+    check_visible(may_read(visibility, unit_id), "subject", subject_id)
     try:
         record = records.record(subject_id, until)
     except Unknown:
         return SubjectRecord(subject_id, nomination.subject_kind, nomination.honoured_name, unit_id)
     if record.unit_id != unit_id:
         raise SubjectElsewhere(subject=subject_id)
-    return record_as_told(record, sight)
+    return record_as_told(record, visibility)
 
 
-def record_as_told(record: SubjectRecord, sight: Sight) -> SubjectRecord:
+def record_as_told(record: SubjectRecord, visibility: Visibility) -> SubjectRecord:
     """Redact the record's holds, unless the reader works at the centre."""
-    if sight.is_central:
+    if visibility.is_central:
         return record
     return replace(record, holds=tuple(map(matter_as_told, record.holds)))
 
 
-def stored_file(records: SubjectRecords, subject_id: str, sight: Sight) -> SubjectFile:
+def stored_file(records: SubjectRecords, subject_id: str, visibility: Visibility) -> SubjectFile:
     """Load all of a subject's facts, for its unit or the centre; else raise Unknown."""
     file = records.file(subject_id)
-    check_sight(may_read(sight, file.subject.unit_id), "subject", subject_id)
-    if sight.is_central:
+    check_visible(may_read(visibility, file.subject.unit_id), "subject", subject_id)
+    if visibility.is_central:
         return file
     return replace(file, facts=tuple(map(_fact_as_told, file.facts)))
 

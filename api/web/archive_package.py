@@ -13,7 +13,7 @@ from api.errors import ApiFault
 from api.services.queries.retention import Dossier, awaiting, lacks, since, title, until
 from api.services.rate_limits import ExportPlaces
 from api.web.case_files import case_file, file_name
-from api.web.container import Parts
+from api.web.container import Container
 from suyton.adapters.evidence.bag import bag
 from suyton.adapters.spreadsheets.list_writing import workbook
 from suyton.adapters.spreadsheets.sheet_writing import Value
@@ -23,7 +23,7 @@ from suyton.domain.documents import DocumentReference, kept_name
 from suyton.domain.errors import NothingToHandOver
 
 
-def pack_year(parts: Parts, province_id: str, year: int, at: datetime) -> StreamingResponse:
+def pack_year(container: Container, province_id: str, year: int, at: datetime) -> StreamingResponse:
     """Stream a ZIP of the year's dossiers that the archive has not yet received.
 
     Raises:
@@ -31,16 +31,16 @@ def pack_year(parts: Parts, province_id: str, year: int, at: datetime) -> Stream
         ApiFault: the service has no signed transparency log, or no export slot is free.
     """
     today = at.astimezone(HANOI).date()
-    dossiers = awaiting(parts.database, parts.rulebooks, province_id, year, today)
+    dossiers = awaiting(container.database, container.rulebooks, province_id, year, today)
     if not dossiers:
         raise NothingToHandOver(year=year)
-    if parts.database.log.key is None:
+    if container.database.log.key is None:
         raise ApiFault("log_unsigned")
-    package = Package(parts, province_id, year, dossiers, at)
+    package = Package(container, province_id, year, dossiers, at)
     named = {"Content-Disposition": f'attachment; filename="{package.name}.zip"'}
     # Start the generator while an error response is still possible. Once started, it always
     # releases its slot.
-    chunks = _hold_place(parts.exports, package.written())
+    chunks = _hold_place(container.exports, package.written())
     whole = chain([next(chunks)], chunks)
     return StreamingResponse(whole, media_type="application/zip", headers=named)
 
@@ -54,7 +54,7 @@ def _hold_place(slots: ExportPlaces, chunks: Iterator[bytes]) -> Iterator[bytes]
 class Package:
     """A BagIt package: one verifiable case file per dossier, plus tables of contents."""
 
-    parts: Parts
+    container: Container
     province_id: str
     year: int
     dossiers: Sequence[Dossier]
@@ -65,7 +65,7 @@ class Package:
         return f"nop-luu-{self.province_id}-{self.year}"
 
     def written(self) -> Iterator[bytes]:
-        province = self.parts.records.province(self.province_id)
+        province = self.container.records.province(self.province_id)
         info = {
             "Source-Organization": province.standing_body_name,
             "External-Identifier": self.name,
@@ -79,9 +79,9 @@ class Package:
         papers: list[Sequence[Value]] = []
         for number, case in enumerate(self.dossiers, start=1):
             path = f"ho-so/{kept_name(f'{number:04} {case.title}', 'zip')}"
-            yield path, case_file(self.parts, case)
+            yield path, case_file(self.container, case)
             named = self._papers(case)
-            missing = [paper for _, paper in named if not self.parts.store.has(paper.sha256)]
+            missing = [paper for _, paper in named if not self.container.store.has(paper.sha256)]
             files.append(self._line(number, case, path, len(named), missing))
             for place, (at, paper) in enumerate(named, start=1):
                 kind = self._term("paper", paper.kind)
@@ -93,7 +93,7 @@ class Package:
     def _papers(self, case: Dossier) -> list[tuple[date, DocumentReference]]:
         """List each paper of a case once, with the date of its first audit entry."""
         found: dict[str, tuple[date, DocumentReference]] = {}
-        for sealed in self.parts.records.chain(case.chain):
+        for sealed in self.container.records.chain(case.chain):
             for paper in sealed.entry.attachments:
                 found.setdefault(paper.sha256, (sealed.entry.at.astimezone(HANOI).date(), paper))
         return list(found.values())
@@ -106,7 +106,7 @@ class Package:
         papers: int,
         missing: Sequence[DocumentReference],
     ) -> Sequence[Value]:
-        kinds = [*lacks(case, self.parts.rulebooks), *(paper.kind for paper in missing)]
+        kinds = [*lacks(case, self.container.rulebooks), *(paper.kind for paper in missing)]
         lacking = ", ".join(self._term("paper", kind) for kind in dict.fromkeys(kinds))
         is_public = isinstance(case, Decision)
         return (
@@ -124,12 +124,12 @@ class Package:
         )
 
     def _listed(self, vocabulary: str, rows: Sequence[Sequence[Value]]) -> BinaryIO:
-        words = self.parts.wording.sentences["vi"]
+        words = self.container.wording.sentences["vi"]
         headings = [heading for key, heading in words.items() if key.startswith(f"{vocabulary}.")]
         return BytesIO(workbook(self._term("archive_list", vocabulary), headings, rows))
 
     def _term(self, vocabulary: str, code: str) -> str:
-        return self.parts.wording.term("vi", vocabulary, code)
+        return self.container.wording.term("vi", vocabulary, code)
 
     def _say(self, key: str, **facts: Any) -> str:
-        return self.parts.wording.say("vi", f"archive.{key}", **facts)
+        return self.container.wording.say("vi", f"archive.{key}", **facts)

@@ -8,12 +8,12 @@ from fastapi.responses import StreamingResponse
 
 from api.errors import ApiFault
 from api.services.queries.finding_text import actor_said
-from api.services.visibility import check_sight, seen_nomination
-from api.web.container import Parts
+from api.services.visibility import check_visible, seen_nomination
+from api.web.container import Container
 from api.web.files import stream_file
 from suyton.adapters.ballot_encryption import count_file
 from suyton.adapters.evidence.case_file import pack
-from suyton.adapters.persistence.nomination_queries import Sight
+from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.domain.audit import SealedEntry
 from suyton.domain.ballot.ballot import BallotStage
 from suyton.domain.decision.decision import Decision
@@ -27,79 +27,85 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.papers.case_history import case_history
 
 
-def of_nomination(parts: Parts, sight: Sight, nomination_id: str) -> StreamingResponse:
+def of_nomination(
+    container: Container, visibility: Visibility, nomination_id: str
+) -> StreamingResponse:
     """Stream a nomination's case file to a user who may read the whole province."""
-    case = seen_nomination(parts.records, sight, nomination_id)
-    check_sight(sight.has_all_of(case.province_id), "nomination", nomination_id)
-    return stream_file(case_file(parts, case), f"{case.chain.replace(':', '-')}.zip")
+    case = seen_nomination(container.records, visibility, nomination_id)
+    check_visible(visibility.has_all_of(case.province_id), "nomination", nomination_id)
+    return stream_file(case_file(container, case), f"{case.chain.replace(':', '-')}.zip")
 
 
-def of_decision(parts: Parts, sight: Sight, decision_id: str) -> StreamingResponse:
+def of_decision(
+    container: Container, visibility: Visibility, decision_id: str
+) -> StreamingResponse:
     """Stream a decision's case file, which excludes its nominations' case files."""
-    case = parts.records.decision(decision_id)
-    check_sight(sight.has_all_of(case.province_id), "decision", decision_id)
-    return stream_file(case_file(parts, case), f"{case.chain.replace(':', '-')}.zip")
+    case = container.records.decision(decision_id)
+    check_visible(visibility.has_all_of(case.province_id), "decision", decision_id)
+    return stream_file(case_file(container, case), f"{case.chain.replace(':', '-')}.zip")
 
 
-def case_file(parts: Parts, case: Nomination | Decision) -> BinaryIO:
+def case_file(container: Container, case: Nomination | Decision) -> BinaryIO:
     """Build the ZIP. A nomination's also covers its ballots and its decision.
 
     Raises ApiFault if the service has no signed transparency log.
     """
     if isinstance(case, Decision):
-        return _pack_case(parts, case)
-    owners = {sealed.entry.facts.get("source", "") for sealed in parts.records.chain(case.chain)}
+        return _pack_case(container, case)
+    owners = {
+        sealed.entry.facts.get("source", "") for sealed in container.records.chain(case.chain)
+    }
     ballots = [
         found.ballot.id
         for owner in sorted(owners - {""})
-        for found in parts.records.ballots(owner)
+        for found in container.records.ballots(owner)
         if found.stage is BallotStage.COUNTED
         and any(one.nomination_id == case.id for one in found.ballot.slate)
     ]
     also = [f"decision:{case.decision_id}"] if case.decision_id else []
-    return _pack_case(parts, case, ballots, also)
+    return _pack_case(container, case, ballots, also)
 
 
 def _pack_case(
-    parts: Parts,
+    container: Container,
     case: Nomination | Decision,
     ballots: Collection[str] = (),
     also: Collection[str] = (),
 ) -> BinaryIO:
-    log, chain = parts.database.log, case.chain
+    log, chain = container.database.log, case.chain
     key, proofs = log.key, log.proofs([chain, *(f"ballot:{one}" for one in ballots), *also])
     if key is None or not proofs:
         raise ApiFault("log_unsigned")
     placed = log.placed([chain, *also])
     content = case_history(
         case.title,
-        [(one.place, _who(parts, one.sealed), one.sealed.entry) for one in placed],
-        parts.papers.office_of(case.province_id),
-        parts.papers.term,
+        [(one.place, _who(container, one.sealed), one.sealed.entry) for one in placed],
+        container.papers.office_of(case.province_id),
+        container.papers.term,
     )
     at = placed[-1].sealed.entry.at
-    rendered = parts.papers.renderer.render(DocumentKind.CASE_HISTORY, content, at)
+    rendered = container.papers.renderer.render(DocumentKind.CASE_HISTORY, content, at)
     papers = {paper.sha256: paper for one in placed for paper in one.sealed.entry.attachments}
 
     def files() -> Iterator[tuple[str, BinaryIO]]:
         for sha256, paper in papers.items():
-            if parts.store.has(sha256):
-                yield file_name(paper), parts.store.open(sha256)
+            if container.store.has(sha256):
+                yield file_name(paper), container.store.open(sha256)
         for ballot in ballots:
-            text = count_file.to_text(parts.database.box.published(ballot))
+            text = count_file.to_text(container.database.box.published(ballot))
             yield f"{ballot}.count.json", BytesIO(text.encode())
         judged = any("rules_sha256" in one.sealed.entry.facts for one in placed)
         if judged and isinstance(case, Nomination):
-            edition, _ = parts.rulebooks.read(case.province_id, case.pack_id)
+            edition, _ = container.rulebooks.read(case.province_id, case.pack_id)
             if edition.text:
                 yield f"{edition.id}.rules.json", BytesIO(edition.text.encode())
 
     return pack(proofs, key, files(), rendered.pdf)
 
 
-def _who(parts: Parts, sealed: SealedEntry) -> str:
+def _who(container: Container, sealed: SealedEntry) -> str:
     """Return who is responsible for an audit entry, in Vietnamese like all papers."""
-    return actor_said(parts.wording, "vi", sealed) or sealed.entry.account_name
+    return actor_said(container.wording, "vi", sealed) or sealed.entry.account_name
 
 
 _ENDINGS = {media_type: ending for ending, media_type in MEDIA_TYPES.items()}

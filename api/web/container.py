@@ -13,7 +13,7 @@ from starlette.datastructures import UploadFile
 from temporalio.client import Client
 
 from api.services.acts.dispatcher import Acts
-from api.services.background.live_updates import BookWatcher, ChangeWatcher
+from api.services.background.live_updates import AuditLogWatcher, ChangeWatcher
 from api.services.background.portal_intake import PortalIntake
 from api.services.background.revocations import RevocationRefresher
 from api.services.background.service_health import ServiceHealth
@@ -25,10 +25,10 @@ from api.services.background.tasks import (
     SubscriptionStarter,
     TurnoutRelay,
 )
-from api.services.files import FileSight, PublicChecks, take_in
+from api.services.files import FileAccess, PublicChecks, take_in
 from api.services.openid_providers import Provider, read_providers
 from api.services.papers.sources import PaperSources
-from api.services.periodic_task import Chore
+from api.services.periodic_task import PeriodicTask
 from api.services.rate_limits import ExportPlaces, PublicLimits, SignInLimits
 from api.services.temporal.lost_updates import ForgottenActs
 from api.services.temporal.repairs import Repairs
@@ -39,10 +39,10 @@ from suyton.adapters.documents.laid_files import LaidFiles
 from suyton.adapters.documents.offices import IssuingOffices
 from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.adapters.documents.signing.binding import CertificateBinder
-from suyton.adapters.documents.signing.sandboxed_checker import ConfinedExaminer
+from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
 from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.adapters.documents.uploads.intake import Uploads
-from suyton.adapters.documents.uploads.previews import Leafing
+from suyton.adapters.documents.uploads.previews import PagePreviews
 from suyton.adapters.payloads.cipher import Secrets
 from suyton.adapters.payloads.keys import keys_of
 from suyton.adapters.persistence.database import Database
@@ -57,7 +57,7 @@ from suyton.wording import Language, Wording
 
 
 @dataclass(frozen=True)
-class Parts:
+class Container:
     settings: Settings
     database: Database
     rulebooks: Rulebooks
@@ -68,19 +68,19 @@ class Parts:
     """Whether the service holds the signing key of an account or a seal."""
     checks: PublicChecks
     uploads: Uploads
-    leafing: Leafing
-    sight: FileSight
+    previews: PagePreviews
+    file_access: FileAccess
     papers: PaperSources
     acts: Acts
     batch_signer: BatchSigner
     many_acts: ManyActsRunner
     repairs: Repairs
     changes: ChangeWatcher
-    growth: BookWatcher
-    condition: ServiceHealth
-    beside: tuple[Chore | ServiceHealth | ChangeWatcher | BookWatcher, ...]
+    audit_log_watcher: AuditLogWatcher
+    health: ServiceHealth
+    background_tasks: tuple[PeriodicTask | ServiceHealth | ChangeWatcher | AuditLogWatcher, ...]
     """Background tasks that run for the application's lifespan."""
-    closing: Secrets
+    secrets: Secrets
     """Encrypts and decrypts the secrets stored in the database."""
     wording: Wording
     """Translations, including the names of awards and grounds from the rule packs."""
@@ -103,7 +103,7 @@ class Parts:
         """Build and wire all services."""
         repairs = Repairs(client, database, rulebooks)
         relay = TurnoutRelay(database.outbox, client, repairs.bring_back)
-        sight = FileSight(paperwork.store, database)
+        file_access = FileAccess(paperwork.store, database)
         uploads = uploads_of(settings, paperwork.store)
         wording = Wording.load().with_terms(_rule_names(rulebooks))
         papers = PaperSources(
@@ -129,13 +129,13 @@ class Parts:
         trust = TrustFolder(settings.trust_dir, uploaded_folder, database.revocations)
         binder = CertificateBinder(trust, database.certificates, database.revocations)
         refresher = RevocationRefresher(trust, database)
-        examiner = ConfinedExaminer(settings.trust_dir, uploaded_folder, database.revocations)
+        examiner = SandboxedExaminer(settings.trust_dir, uploaded_folder, database.revocations)
         acts = Acts(
             client,
             database,
             paperwork,
             rulebooks,
-            sight,
+            file_access,
             repairs,
             papers,
             *nudges,
@@ -147,9 +147,9 @@ class Parts:
         returner = DraftReturner(database.laid_drafts)
         departures = DepartureWatch(database.records, client)
         changes = ChangeWatcher(database.watching)
-        growth = BookWatcher(database.order)
+        audit_log_watcher = AuditLogWatcher(database.order)
         portal_intake = PortalIntake(Access.of(settings), acts, database, uploads, wording)
-        condition = ServiceHealth(
+        health = ServiceHealth(
             settings, database, client, lambda: portal_intake.waiting, uploaded_folder
         )
         return cls(
@@ -161,17 +161,17 @@ class Parts:
             has_key=paperwork.has_key,
             checks=PublicChecks(database, examiner),
             uploads=uploads,
-            leafing=Leafing(paperwork.store),
-            sight=sight,
+            previews=PagePreviews(paperwork.store),
+            file_access=file_access,
             papers=papers,
             acts=acts,
             batch_signer=BatchSigner(database, acts.signing),
             many_acts=ManyActsRunner(database.personal),
             repairs=repairs,
             changes=changes,
-            growth=growth,
-            condition=condition,
-            beside=(
+            audit_log_watcher=audit_log_watcher,
+            health=health,
+            background_tasks=(
                 *(
                     relay,
                     subscribed,
@@ -179,13 +179,13 @@ class Parts:
                     returner,
                     departures,
                     changes,
-                    growth,
+                    audit_log_watcher,
                     portal_intake,
                 ),
                 refresher,
-                condition,
+                health,
             ),
-            closing=secrets,
+            secrets=secrets,
             wording=wording,
             providers=read_providers(settings.sign_in_providers),
         )
@@ -203,10 +203,10 @@ class Parts:
             take_in, self.uploads, upload_log, file, kind, account_id, at
         )
 
-    def let_go(self) -> None:
+    def close_streams(self) -> None:
         """End event streams and long polls, so that the server can shut down."""
         self.changes.close()
-        self.growth.close()
+        self.audit_log_watcher.close()
 
 
 def _rule_names(rulebooks: Rulebooks) -> dict[Language, dict[str, str]]:
@@ -220,17 +220,17 @@ def _rule_names(rulebooks: Rulebooks) -> dict[Language, dict[str, str]]:
     }
 
 
-def parts_of(request: Request) -> Parts:
+def container_of(request: Request) -> Container:
     """Return the container of the request's application."""
-    return cast(Parts, request.app.state.parts)
+    return cast(Container, request.app.state.container)
 
 
-async def _find_parts(request: Request) -> Parts:
+async def _get_container(request: Request) -> Container:
     """Return the container. Async, so that FastAPI does not use its thread pool."""
-    return parts_of(request)
+    return container_of(request)
 
 
-TheParts = Annotated[Parts, Depends(_find_parts)]
+AppContainer = Annotated[Container, Depends(_get_container)]
 
 READING = frozenset({"GET", "HEAD"})
 
@@ -239,11 +239,11 @@ _end_moment: ContextVar[list[Callable[[], None]]] = ContextVar("end_moment")
 """Holds the callback that ends the request's read transaction, until it is called."""
 
 
-async def _in_one_moment(request: Request) -> AsyncIterator[None]:
+async def _use_read_snapshot(request: Request) -> AsyncIterator[None]:
     if request.method not in READING:
         yield
         return
-    with parts_of(request).database.one_moment() as end:
+    with container_of(request).database.read_snapshot() as end:
         _end_moment.set(pending := [end])
         yield
         if pending:  # ending the transaction blocks, so use a thread
@@ -256,5 +256,5 @@ def end_moment() -> None:
         pending.pop()()
 
 
-IN_ONE_MOMENT = Depends(_in_one_moment, scope="function")
+READ_SNAPSHOT = Depends(_use_read_snapshot, scope="function")
 """Serves each GET or HEAD request from one read transaction."""

@@ -15,7 +15,7 @@ from starlette.concurrency import run_in_threadpool
 from starlette.routing import Match
 from starlette.types import Scope
 
-from api.web.container import IN_ONE_MOMENT, end_moment
+from api.web.container import READ_SNAPSHOT, end_moment
 from api.web.openapi import operation_id
 
 PREFIX = "/api/v1"
@@ -67,4 +67,4 @@ def json_router(prefix: str = "", **options: Any) -> APIRouter:
 
 
 def _make_router(prefix: str, route_class: type[APIRoute] = QuickRoute, **more: Any) -> APIRouter:
-    return APIRouter(prefix=prefix, route_class=route_class, dependencies=[IN_ONE_MOMENT], **more)
+    return APIRouter(prefix=prefix, route_class=route_class, dependencies=[READ_SNAPSHOT], **more)

@@ -193,7 +193,7 @@ def report(arguments: Sequence[str]) -> None:
     try:
         with Instance.claim(asked.dir.resolve()) as folder:
             _fill_and_measure(folder.home, asked.cases, fills_only=asked.fill_only)
-    except CannotStart as fault:
-        sys.exit(str(fault))
+    except CannotStart as error:
+        sys.exit(str(error))
     except KeyboardInterrupt:
         sys.exit("Interrupted. The same command goes on with the cases that are there.")

@@ -254,8 +254,8 @@ class OfficePost:
             (code, reply), *_ = refused.recipients.values()
         except smtplib.SMTPDataError as refused:
             code, reply = refused.smtp_code, cast(bytes, refused.smtp_error)
-        except (smtplib.SMTPException, OSError) as fault:
-            raise PostAway(type(fault).__name__) from fault
+        except (smtplib.SMTPException, OSError) as error:
+            raise PostAway(type(error).__name__) from error
         else:
             return replace(letter, refusal="")
         return replace(letter, refusal=f"{code} {reply.decode(errors='replace')}")

@@ -33,10 +33,10 @@ class Section:
         name = f"{file.parent.name}/{file.name}"
         try:
             values = tomllib.loads(file.read_text("utf-8-sig"))
-        except (tomllib.TOMLDecodeError, UnicodeDecodeError) as fault:
-            raise DataFileFault(name, "(file)", str(fault), "a TOML file in UTF-8") from fault
-        except OSError as fault:
-            raise DataFileFault(name, "(file)", "cannot be read", "a readable file") from fault
+        except (tomllib.TOMLDecodeError, UnicodeDecodeError) as error:
+            raise DataFileFault(name, "(file)", str(error), "a TOML file in UTF-8") from error
+        except OSError as error:
+            raise DataFileFault(name, "(file)", "cannot be read", "a readable file") from error
         return cls(name, "", values)
 
     def key(self, name: str) -> str:

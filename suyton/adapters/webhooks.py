@@ -56,7 +56,7 @@ def with_fresh_key(request: KeyedT, closing: Secrets) -> KeyedT:
     """Return the request with a new Ed25519 key pair, the private key encrypted."""
     signing_key = f"{_PRIVATE}{base64.b64encode(secrets.token_bytes(32)).decode()}"
     public = WebhookAsymmetricSigner(signing_key).public_key()
-    return replace(request, fresh_key=public, signing_key=closing.close(signing_key))
+    return replace(request, fresh_key=public, signing_key=closing.encrypt(signing_key))
 
 
 _PRIVATE = "whsk_"
@@ -163,9 +163,9 @@ class Webhooks:
             return None
         reencrypted: dict[str, str] = {}
         for name, stored in receiver.signing_keys.items():
-            if not self._closing.is_closed(stored):
+            if not self._closing.uses_current_key(stored):
                 with suppress(PayloadUnreadable):
-                    reencrypted[name] = self._closing.close(self._closing.open(stored))
+                    reencrypted[name] = self._closing.encrypt(self._closing.decrypt(stored))
         if reencrypted:
             self._kept.keep_closed(subscription_id, reencrypted)
         return replace(receiver, signing_keys={**receiver.signing_keys, **reencrypted})
@@ -178,8 +178,8 @@ class Webhooks:
         held_up = self._kept.held_up(subscription.id)
         if sum(held_up.values()) >= MOST_UNSENT:
             return OrderedLines((), reached), set(held_up)
-        sight = self._records.sight_of_centre(subscription.province_id)
-        filters = HistoryFilter(visible_to=sight, tags=subscription.types)
+        visibility = self._records.visibility_of_centre(subscription.province_id)
+        filters = HistoryFilter(visible_to=visibility, tags=subscription.types)
         return self._order.seen(reached, filters, AT_ONCE), set(held_up)
 
     async def _deliver(self, receiver: Receiver, line: OrderedLine) -> DeliveryResult:

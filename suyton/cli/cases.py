@@ -24,8 +24,8 @@ def verify_case(args: Any) -> int:
         keys = [Verifier.read(one) for one in args.log]
         with args.file.open("rb") as file:
             found = examine(file, keys)
-    except (NoCaseFile, OSError, ProofFault) as fault:
-        sys.stderr.write(f"{say('case_file.unreadable', file=args.file, why=fault)}\n")
+    except (NoCaseFile, OSError, ProofFault) as error:
+        sys.stderr.write(f"{say('case_file.unreadable', file=args.file, why=error)}\n")
         return UNREADABLE
     lines = [*_tell_lines(found, wording, args.lang)]
     lines += [f"✗ {say(f'case_file.fault.{one.code}', **one.facts)}" for one in found.faults]

@@ -26,8 +26,8 @@ def certificate(asked: argparse.Namespace, environ: Mapping[str, str]) -> int:
     try:
         with Database.connect(RegisterSettings.read(environ).database_url) as database:
             lines = _ACTIONS[asked.action](database, asked, environ)
-    except SettingsFault as fault:
-        sys.stderr.write(f"{fault}\n")
+    except SettingsFault as error:
+        sys.stderr.write(f"{error}\n")
         return 2
     except DomainError as refusal:
         sys.stderr.write(f"{_say(refusal)}\n")
@@ -59,8 +59,8 @@ def _bind(database: Database, args: argparse.Namespace, environ: Mapping[str, st
     bound = BoundCertificate(holder, args.province, found, now)
     try:
         trust, unchecked = _open_trust(database, environ), ""
-    except SettingsFault as fault:
-        trust, unchecked = TrustFolder(None), f"Its path was not validated. {fault}"
+    except SettingsFault as error:
+        trust, unchecked = TrustFolder(None), f"Its path was not validated. {error}"
     binder = CertificateBinder(trust, database.certificates, database.revocations)
     content = args.file.read_bytes()
     asyncio.run(binder.bind(bound, content, actor, f"command:{found.fingerprint}"))

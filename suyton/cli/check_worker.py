@@ -13,8 +13,8 @@ def check_worker(environ: Mapping[str, str]) -> int:
     """Return 0 if a worker on this host polls Temporal, 1 if none, 2 for invalid settings."""
     try:
         at_work = asyncio.run(is_at_work(Settings.read(environ)))
-    except SettingsFault as fault:
-        sys.stderr.write(f"{fault}\n")
+    except SettingsFault as error:
+        sys.stderr.write(f"{error}\n")
         return 2
     message = "A worker asks for work." if at_work else "No worker of this machine asks for work."
     sys.stdout.write(f"{message}\n")

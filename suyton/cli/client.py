@@ -46,14 +46,14 @@ def client(asked: Namespace, environ: Mapping[str, str]) -> int:
         address, token = _token(terminal, asked, environ)
         with Suyton(address, token, language=asked.lang) as suyton:
             return _COMMANDS[asked.command](suyton, terminal, asked)
-    except UsageFault as fault:
-        terminal.tell(str(fault))
+    except UsageFault as error:
+        terminal.tell(str(error))
         return WRONG
     except Refused as refusal:
         terminal.tell(say_refusal(refusal))
         return REFUSED
-    except NoAnswer as fault:
-        terminal.tell(terminal.say("no_answer", address=fault.address))
+    except NoAnswer as error:
+        terminal.tell(terminal.say("no_answer", address=error.address))
         return REFUSED
 
 
@@ -192,8 +192,8 @@ def _proposal(terminal: Terminal, file: Path) -> Json:
     """Read a TOML proposal and resolve its dossier into (kind, path) pairs."""
     try:
         proposal = tomllib.loads(file.read_text("utf-8-sig"))
-    except (OSError, ValueError) as fault:
-        raise UsageFault(terminal.say("unreadable", file=file, fault=fault)) from fault
+    except (OSError, ValueError) as error:
+        raise UsageFault(terminal.say("unreadable", file=file, fault=error)) from error
     dossier = proposal.get("dossier", {})
     if not isinstance(dossier, dict):
         raise UsageFault(terminal.say("dossier_wrong", file=file))
@@ -217,10 +217,10 @@ def _propose(suyton: Suyton, proposal: Json, *, again: bool) -> Json:
     content_hash = sha256(json.dumps(fields, sort_keys=True, default=str).encode()).hexdigest()
     try:
         receipt = suyton.nominations.propose(**fields, key=str(uuid4()) if again else content_hash)
-    except TypeError as fault:  # an unknown or missing field
+    except TypeError as error:  # an unknown or missing field
         raise Refused(
-            "/nominations", 0, {"code": "request_invalid", "detail": str(fault)}
-        ) from fault
+            "/nominations", 0, {"code": "request_invalid", "detail": str(error)}
+        ) from error
     nomination_id = receipt["chain"].partition(":")[2]
     stage = suyton.nominations.get(nomination_id)["stage"]
     return {"nomination_id": nomination_id, "stage": stage, "receipt": receipt}

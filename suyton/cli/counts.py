@@ -71,9 +71,9 @@ def verify_count(args: Any) -> int:
         published = from_bytes(content)
     except OSError:
         return _refuse(printer.say("no_file", file=file))
-    except CountFileFault as fault:
+    except CountFileFault as error:
         return _refuse(
-            printer.say("unreadable", file=file, place=fault.place, problem=fault.problem)
+            printer.say("unreadable", file=file, place=error.place, problem=error.problem)
         )
     found = examine(published)
     holds = not found.wrong

@@ -22,11 +22,11 @@ def check_keys(environ: Mapping[str, str]) -> int:
     """Print what needs each older key. Return 0 if nothing does, 1 if so, 2 if that is unknown."""
     try:
         usage = asyncio.run(_check(Settings.read(environ)))
-    except SettingsFault as fault:
-        sys.stderr.write(f"{fault}\n")
+    except SettingsFault as error:
+        sys.stderr.write(f"{error}\n")
         return 2
-    except (*AWAY, SQLAlchemyError) as fault:
-        sys.stderr.write(f"Temporal or the database did not answer. Keep every key ({fault}).\n")
+    except (*AWAY, SQLAlchemyError) as error:
+        sys.stderr.write(f"Temporal or the database did not answer. Keep every key ({error}).\n")
         return 2
     for key_id, uses in usage.items():
         needs = ", ".join(f"{what}: {count}" for what, count in sorted(uses.items()))

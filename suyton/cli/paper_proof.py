@@ -16,8 +16,8 @@ def verify_paper(args: argparse.Namespace) -> int:
     try:
         logs, witnesses = (list(map(Verifier.read, keys)) for keys in (args.log, args.witness))
         written, hashes = proof_of(args.file.read_bytes())
-    except (ProofFault, OSError) as fault:
-        sys.stderr.write(f"{fault}\n")
+    except (ProofFault, OSError) as error:
+        sys.stderr.write(f"{error}\n")
         return 2
     except Exception:  # a crafted file can make the parser raise anything
         sys.stderr.write(f"{wording.say(args.lang, 'page.verify.unreadable')}\n")
@@ -27,8 +27,8 @@ def verify_paper(args: argparse.Namespace) -> int:
         if not proof.is_of(hashes):
             raise ProofFault("it is of another file")
         found = proof.check(logs, witnesses)
-    except ProofFault as fault:
-        sys.stdout.write(f"✗ {wording.say(args.lang, 'page.verify.log_false')}: {fault}\n")
+    except ProofFault as error:
+        sys.stdout.write(f"✗ {wording.say(args.lang, 'page.verify.log_false')}: {error}\n")
         return 1
     _tell(wording, args.lang, found)
     return 0

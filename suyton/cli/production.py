@@ -82,10 +82,10 @@ def run_on_database(
     try:
         with _register(_stores(environ, home)) as database:
             return command(database)
-    except (SettingsFault, CannotStart, ProofFault, OSError, UnicodeError) as fault:
-        sys.stderr.write(f"{fault}\n")
-    except SQLAlchemyError as fault:
-        why = str(fault).partition("\n")[0]
+    except (SettingsFault, CannotStart, ProofFault, OSError, UnicodeError) as error:
+        sys.stderr.write(f"{error}\n")
+    except SQLAlchemyError as error:
+        why = str(error).partition("\n")[0]
         sys.stderr.write(f"The database does not answer, or parts of it are missing ({why}).\n")
     except StoreAway:
         sys.stderr.write("The document store does not answer. Run this check again later.\n")
@@ -123,8 +123,8 @@ def renew_access(environ: Mapping[str, str], home: Path, login: str, reason: str
             rules = RulePacks.load().packs()[-1]
             database.people.do(person, renew, f"command:{now.isoformat()}", now, rules)
             link = database.accounts.link(person.id)
-    except (SettingsFault, CannotStart) as fault:
-        sys.stderr.write(f"{fault}\n")
+    except (SettingsFault, CannotStart) as error:
+        sys.stderr.write(f"{error}\n")
         return 2
     except DomainError as refusal:
         sentence = Wording.load().say("en", f"error.{refusal.code}", **refusal.facts)
@@ -179,8 +179,8 @@ def load_province(environ: Mapping[str, str], file: Path) -> int:
             own = database.rulebooks.own(loaded.province.id)
             administrators = dict.fromkeys(one.id for one, _ in loaded.holders(Role.ADMINISTRATOR))
             links = [database.accounts.link(one) for one in administrators]
-    except (SettingsFault, DataFileFault, OSError) as fault:
-        sys.stderr.write(f"{fault}\n")
+    except (SettingsFault, DataFileFault, OSError) as error:
+        sys.stderr.write(f"{error}\n")
         return 2
     _say(f"{loaded.province.name}: {len(loaded.units)} units, {len(loaded.officers)} accounts.")
     if own.rules or own.days:
@@ -238,8 +238,8 @@ def change_keys(action: str, file: Path) -> int:
     act, message = acts[action]
     try:
         key_id = act(file)
-    except KeysFault as fault:
-        sys.stderr.write(f"{fault}\n")
+    except KeysFault as error:
+        sys.stderr.write(f"{error}\n")
         return 2
     _say(f"{file}: key {key_id} {message}.")
     return 0
@@ -256,9 +256,9 @@ def in_production(command: str, environ: Mapping[str, str], *, is_restored: bool
         settings = Settings.read(environ)
         start_logging(settings.log_level, form=settings.log_format)
         return uvloop.run(_api(settings, keys_of(settings)))
-    except (SettingsFault, CannotStart, DataFileFault) as fault:
-        sys.stderr.write(f"{fault}\n")
-        return 2 if isinstance(fault, SettingsFault) else 1
+    except (SettingsFault, CannotStart, DataFileFault) as error:
+        sys.stderr.write(f"{error}\n")
+        return 2 if isinstance(error, SettingsFault) else 1
 
 
 def _migrate(settings: RegisterSettings, is_restored: bool) -> int:
@@ -285,11 +285,11 @@ def rulebooks_of(settings: RegisterSettings, database: Database) -> KeptRulebook
             ):
                 log.warning("rules.left_out %s %s: %s", province.id, rule.rule, why)
         return rulebooks
-    except SQLAlchemyError as fault:
+    except SQLAlchemyError as error:
         raise CannotStart(
             "The database could not be read for the rule packs in use. Is the one of "
-            f"SUYTON_DATABASE_URL there, and was `suyton migrate` run? {type(fault).__name__}."
-        ) from fault
+            f"SUYTON_DATABASE_URL there, and was `suyton migrate` run? {type(error).__name__}."
+        ) from error
 
 
 def how_to_begin(database: Database, public_url: str, language: Language = "en") -> str:
@@ -349,16 +349,18 @@ async def _api(settings: Settings, keys: PayloadKeys | None) -> int:
             access_log=False,  # the application logs each request itself
             forwarded_allow_ips=settings.trusted_proxies,
         )
-        await asyncio.gather(ProductionServer(config, app.state.parts.let_go).serve(), warm_up(app))
+        await asyncio.gather(
+            ProductionServer(config, app.state.container.close_streams).serve(), warm_up(app)
+        )
     return 0
 
 
 class ProductionServer(uvicorn.Server):
     """A uvicorn server that closes event streams and long polls before shutting down."""
 
-    def __init__(self, config: uvicorn.Config, let_go: Callable[[], None]) -> None:
+    def __init__(self, config: uvicorn.Config, close_streams: Callable[[], None]) -> None:
         super().__init__(config)
-        self._let_go = let_go
+        self._let_go = close_streams
 
     async def shutdown(self, sockets: list[socket.socket] | None = None) -> None:
         self._let_go()

@@ -41,9 +41,9 @@ async def _repair(settings: Settings, only_look: bool, by_register: bool) -> int
     with Database.connect(settings.database_url) as database:
         try:
             client = await connect_by(settings, keys_of(settings), rules=database.rulebooks)
-        except RuntimeError as fault:
+        except RuntimeError as error:
             address = settings.temporal_address
-            raise CannotStart(f"Temporal does not answer at {address}.") from fault
+            raise CannotStart(f"Temporal does not answer at {address}.") from error
         await _worker_there(client)
         repairs = Repairs(client, database, rulebooks_of(settings, database))
         found = await repairs.compare()

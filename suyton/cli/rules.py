@@ -75,8 +75,8 @@ def rules(asked: Any) -> int:
     }
     try:
         lines = list(actions[asked.action](asked))
-    except (DataFileFault, NotInThePacks, SettingsFault) as fault:
-        sys.stderr.write(f"{fault}\n")
+    except (DataFileFault, NotInThePacks, SettingsFault) as error:
+        sys.stderr.write(f"{error}\n")
         return 1
     try:
         sys.stdout.writelines(f"{line}\n" for line in lines)

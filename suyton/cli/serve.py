@@ -84,8 +84,8 @@ def serve(options: ServeOptions) -> int:
         check_port(options.host, options.port)
         with Instance.claim(options.home) as instance:
             return uvloop.run(_serve(options, instance))
-    except CannotStart as fault:
-        sys.stderr.write(f"{fault.said(options.language)}\n")
+    except CannotStart as error:
+        sys.stderr.write(f"{error.said(options.language)}\n")
         return 1
 
 
@@ -143,10 +143,10 @@ async def _serve(options: ServeOptions, instance: Instance) -> int:
         stack.push_async_callback(server.end)
         warming = asyncio.create_task(warm_up(app))
         stack.callback(warming.cancel)
-        repairing = asyncio.create_task(_mend(app.state.parts.repairs))
+        repairing = asyncio.create_task(_mend(app.state.container.repairs))
         stack.callback(repairing.cancel)
         # Open event streams would keep the server from shutting down.
-        stack.callback(app.state.parts.let_go)
+        stack.callback(app.state.container.close_streams)
         pages = _pages(options, temporal, is_encrypted=keys is not None)
         if demonstration:
             greet = partial(_demonstrate, options, instance, pages, demonstration, stop.is_set)
@@ -197,8 +197,8 @@ def prepare(database: Database, store: FolderStore, wanted: str = "bac-kan") -> 
     try:
         packs = RulePacks.load(overlay=_overlay(begun))
         return keep_rulebooks(packs, database.rulebooks)
-    except CannotStart as fault:
-        raise CannotStart(f"{fault} Or begin a new demonstration: --var ANOTHER_FOLDER.") from fault
+    except CannotStart as error:
+        raise CannotStart(f"{error} Or begin a new demonstration: --var ANOTHER_FOLDER.") from error
 
 
 def find_demonstration(database: Database) -> str:
@@ -240,8 +240,8 @@ def _payload_keys(instance: Instance, database: Database) -> PayloadKeys | None:
                 return None
             new_file(file)
         return PayloadKeys.read(file)
-    except KeysFault as fault:
-        raise CannotStart(str(fault)) from fault
+    except KeysFault as error:
+        raise CannotStart(str(error)) from error
 
 
 def _log_keys(instance: Instance, options: ServeOptions) -> LogKeys:
@@ -250,8 +250,8 @@ def _log_keys(instance: Instance, options: ServeOptions) -> LogKeys:
         if not instance.log_key.exists():
             new_key(instance.log_key, f"{options.host}:{options.port}/log")
         return LogKeys(read_key(instance.log_key))
-    except SettingsFault as fault:
-        raise CannotStart(str(fault)) from fault
+    except SettingsFault as error:
+        raise CannotStart(str(error)) from error
 
 
 def _settings(

@@ -48,8 +48,8 @@ def _fetch_program(to: Path) -> Path:
         with tempfile.TemporaryDirectory(dir=to.parent) as name:
             folder = Path(name)
             (_install_program(folder) or asyncio.run(_download_program(folder))).replace(to)
-    except (OSError, RuntimeError) as fault:
-        raise CannotStart(cause="no_engine", version=VERSION, fault=fault) from fault
+    except (OSError, RuntimeError) as error:
+        raise CannotStart(cause="no_engine", version=VERSION, fault=error) from error
     return to
 
 

@@ -24,8 +24,8 @@ def new_log_key(file: Path, name: str) -> int:
     """Create the transparency log's signing key, and print its public key."""
     try:
         public = new_key(file, name)
-    except SettingsFault as fault:
-        sys.stderr.write(f"{fault}\n")
+    except SettingsFault as error:
+        sys.stderr.write(f"{error}\n")
         return 2
     sys.stdout.write(
         f"{file} signs the log. Its public key, for witnesses and auditors:\n{public}\n"
@@ -37,8 +37,8 @@ def witness(args: argparse.Namespace) -> int:
     """Check a log once, or serve as a witness. Return 1 if the log was rewritten."""
     try:
         state = WitnessBook.open(args.file, args.name, args.follow)
-    except (ProofFault, OSError, ValueError, KeyError) as fault:
-        sys.stderr.write(f"{args.file} cannot be used: {fault}.\n")
+    except (ProofFault, OSError, ValueError, KeyError) as error:
+        sys.stderr.write(f"{args.file} cannot be used: {error}.\n")
         return 2
     sys.stdout.write(f"This witness signs with\n{state.key}\n")
     if args.look:
@@ -51,11 +51,11 @@ def witness(args: argparse.Namespace) -> int:
 def _look(state: WitnessBook, url: str) -> int:
     try:
         seen = state.look(url.rstrip("/"))
-    except ProofFault as fault:
-        sys.stderr.write(f"✗ This log is not what it was: {fault}. Keep this witness's file.\n")
+    except ProofFault as error:
+        sys.stderr.write(f"✗ This log is not what it was: {error}. Keep this witness's file.\n")
         return 1
-    except OSError as fault:
-        sys.stderr.write(f"The log cannot be reached: {fault}.\n")
+    except OSError as error:
+        sys.stderr.write(f"The log cannot be reached: {error}.\n")
         return 2
     sys.stdout.write(f"✓ The log has only grown. It has {seen.size} entries now:\n\n{seen}")
     return 0

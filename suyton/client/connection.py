@@ -71,11 +71,11 @@ class ServiceConnection:
         while True:
             try:
                 answer = self._http.request(method, path, **content)
-            except httpx.TransportError as fault:
-                has_reached |= not isinstance(fault, httpx.ConnectError | httpx.ConnectTimeout)
+            except httpx.TransportError as error:
+                has_reached |= not isinstance(error, httpx.ConnectError | httpx.ConnectTimeout)
                 may_repeat = has_reached and (key or method in READING)
                 if not may_repeat or time.monotonic() > give_up_at:
-                    raise NoAnswer(self.address, fault, key) from fault
+                    raise NoAnswer(self.address, error, key) from error
                 time.sleep(1)
                 continue
             is_unavailable = answer.status_code == httpx.codes.SERVICE_UNAVAILABLE

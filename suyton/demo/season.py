@@ -76,8 +76,8 @@ def play(
             season = Season(Staff(player, province, wish.year), wish, echo, language)
             season.play()
             return season.tell()
-    except (Refused, Overdue, NoAnswer) as fault:
-        echo(f"\n{ended_by(fault, Wording.load(), language)}")
+    except (Refused, Overdue, NoAnswer) as error:
+        echo(f"\n{ended_by(error, Wording.load(), language)}")
     return 1
 
 

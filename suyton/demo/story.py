@@ -31,8 +31,8 @@ def play(base_url: str, *, echo: Echo = print, name: str = "bac-kan-2023") -> in
             player = Player(site, story.id, echo)
             echo(f"\n■ {story.title}")
             found = take_place(player, story)
-    except (Refused, Overdue, NoAnswer) as fault:
-        echo(f"\n{ended_by(fault, Wording.load())}")
+    except (Refused, Overdue, NoAnswer) as error:
+        echo(f"\n{ended_by(error, Wording.load())}")
         return 1
     for difference in found:
         echo(f"✗ Khác với bài báo: {difference}")

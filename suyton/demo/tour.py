@@ -73,8 +73,8 @@ class Tour:
         try:
             found = take_place(player(story.id), story)
             second_round.leave_open(player(second_round.STORY_ID), self._province)
-        except (Refused, Overdue, NoAnswer) as fault:
-            self._tell(ended_by(fault, self._wording, self._language))
+        except (Refused, Overdue, NoAnswer) as error:
+            self._tell(ended_by(error, self._wording, self._language))
             return False
         for line in self._outcome(story, found):
             self._tell(line)

@@ -16,18 +16,18 @@ def log_keys_of(settings: Settings) -> LogKeys | None:
     try:
         own = read_key(settings.log_key_file)
         return LogKeys(own, tuple(map(Witness.read, settings.log_witnesses)))
-    except ProofFault as fault:
-        raise SettingsFault(f"SUYTON_LOG_WITNESSES: {fault}.") from fault
+    except ProofFault as error:
+        raise SettingsFault(f"SUYTON_LOG_WITNESSES: {error}.") from error
 
 
 def read_key(file: Path) -> SigningKey:
     """Read the log's private key. Raises SettingsFault."""
     try:
         return SigningKey.read(file.read_text("utf-8"))
-    except (OSError, ValueError, ProofFault) as fault:
+    except (OSError, ValueError, ProofFault) as error:
         raise SettingsFault(
-            f"{file} holds no key of a log ({fault}). Make one with: suyton log-key {file} NAME"
-        ) from fault
+            f"{file} holds no key of a log ({error}). Make one with: suyton log-key {file} NAME"
+        ) from error
 
 
 def new_key(file: Path, name: str) -> Verifier:
@@ -35,8 +35,8 @@ def new_key(file: Path, name: str) -> Verifier:
     try:
         key = SigningKey.new(name, LOG)
         secret_file.begin(file, f"{key.written()}\n")
-    except FileExistsError as fault:
-        raise SettingsFault(f"{file} is there already; nothing was changed.") from fault
-    except (OSError, ProofFault) as fault:
-        raise SettingsFault(f"{file} was not written: {fault}.") from fault
+    except FileExistsError as error:
+        raise SettingsFault(f"{file} is there already; nothing was changed.") from error
+    except (OSError, ProofFault) as error:
+        raise SettingsFault(f"{file} was not written: {error}.") from error
     return key.verifier

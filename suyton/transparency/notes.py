@@ -188,8 +188,8 @@ def _check_signature(text: str, signature: NoteSignature, key: Verifier) -> date
             known = Ed25519PublicKey.from_public_bytes(key.key)
             known.verify(raw_signature, _message(key.kind, text, seconds))
         return datetime.fromtimestamp(seconds, UTC)
-    except (InvalidSignature, ValueError, OverflowError) as fault:
-        raise ProofFault(f"the signature of {key.name} is not good") from fault
+    except (InvalidSignature, ValueError, OverflowError) as error:
+        raise ProofFault(f"the signature of {key.name} is not good") from error
 
 
 def _message(kind: int, text: str, seconds: int) -> bytes:

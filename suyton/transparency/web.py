@@ -29,7 +29,7 @@ def ask(method: str, address: str, body: str = "", seconds: float = SECONDS) -> 
         connection.request(method, parts.path, body.encode())
         response = connection.getresponse()
         return response.status, response.read(MOST_BYTES)
-    except http.client.HTTPException as fault:
-        raise OSError(f"it answers in no form that is known ({type(fault).__name__})") from fault
+    except http.client.HTTPException as error:
+        raise OSError(f"it answers in no form that is known ({type(error).__name__})") from error
     finally:
         connection.close()

@@ -61,10 +61,10 @@ class Witness:
             if answer.signed_at(self.key) is None:
                 raise ProofFault("it signs with another key")
             return next(one for one in answer.signatures if one.is_by(self.key))
-        except ProofFault as fault:
-            log.error("witness.refuses", extra=log_fields | {"fault": str(fault)})
-        except (OSError, ValueError) as fault:
-            log.warning("witness.away", extra=log_fields | {"fault": str(fault)})
+        except ProofFault as error:
+            log.error("witness.refuses", extra=log_fields | {"fault": str(error)})
+        except (OSError, ValueError) as error:
+            log.warning("witness.away", extra=log_fields | {"fault": str(error)})
         return None
 
     def _ask(self, checkpoint: Checkpoint, tree: Tree, since: int) -> tuple[int, str]:

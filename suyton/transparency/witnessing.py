@@ -98,8 +98,8 @@ class WitnessBook:
         try:
             since, hashes = number(old.removeprefix("old ")), read_hashes(path)
             checkpoint = Checkpoint.read(note)
-        except ProofFault as fault:
-            return WitnessResponse(400, f"{fault}\n")
+        except ProofFault as error:
+            return WitnessResponse(400, f"{error}\n")
         with self._one_at_a_time:
             return self._answer(checkpoint, since, hashes)
 
@@ -111,8 +111,8 @@ class WitnessBook:
             signed = [checkpoint.note.signed_at(log) for log in logs]  # also rejects a forged one
             if not any(signed):
                 return WitnessResponse(403, "this log has not signed it\n")
-        except ProofFault as fault:
-            return WitnessResponse(403, f"{fault}\n")
+        except ProofFault as error:
+            return WitnessResponse(403, f"{error}\n")
         if since > checkpoint.size:
             return WitnessResponse(400, "the old size is above the new one\n")
         last = self.last(checkpoint.origin)
@@ -121,8 +121,8 @@ class WitnessBook:
             return WitnessResponse(409, f"{size}\n", "text/x.tlog.size")
         try:
             check_consistency(size, root, checkpoint.size, checkpoint.root, path)
-        except ProofFault as fault:
-            return WitnessResponse(422, f"{fault}\n")
+        except ProofFault as error:
+            return WitnessResponse(422, f"{error}\n")
         cosignature = self._key.sign(checkpoint.note.text, datetime.now(UTC))
         by_log = (one for one in checkpoint.note.signatures if any(map(one.is_by, logs)))
         self._seen[checkpoint.origin] = checkpoint.signed_by((*by_log, cosignature))

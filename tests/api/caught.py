@@ -6,7 +6,7 @@ from datetime import UTC, datetime
 from typing import Any, cast
 
 from api.services.acts.openings import CaseOpener
-from api.services.files import FileSight
+from api.services.files import FileAccess
 from api.services.temporal.sender import ActSender, SentAct
 from api.services.temporal.starts import WorkflowStart
 from suyton.adapters.documents.offices import IssuingOffices
@@ -42,7 +42,7 @@ class Caught:
 def caught(database: Database) -> tuple[Caught, CaseOpener]:
     """Openings over this register, and where what they open is caught."""
     engine = Caught()
-    files = FileSight(HeldFiles(), database)
+    files = FileAccess(HeldFiles(), database)
     packs = rule_packs()
     return engine, CaseOpener(
         cast(ActSender, engine),
@@ -50,5 +50,5 @@ def caught(database: Database) -> tuple[Caught, CaseOpener]:
         packs,
         files,
         IssuingOffices(None, database.centres.heading),
-        TypstRenderer(system_fonts=False).check_signs,
+        TypstRenderer(system_fonts=False).check_printable,
     )

@@ -126,7 +126,7 @@ async def caller(
     """The standing body at a copy of the played year. Its engine is away, so that nothing that is done
     here is seen elsewhere."""
     file = tmp_path_factory.mktemp("described") / "suyton.db"
-    there = played.app.state.parts.settings
+    there = played.app.state.container.settings
     with (
         closing(sqlite3.connect(there.database_url.removeprefix("sqlite:///"))) as source,
         closing(sqlite3.connect(file)) as copy,

@@ -258,4 +258,4 @@ async def test_a_service_that_stops_lets_go_of_its_batches(sqlite_database, tmp_
     app = await build_app(sqlite_database, tmp_path)
     async with app.router.lifespan_context(app):
         assert closed == []
-    assert closed == [app.state.parts.batch_signer]
+    assert closed == [app.state.container.batch_signer]

@@ -36,7 +36,7 @@ async def address(sqlite_database: Database, tmp_path: Path) -> AsyncIterator[st
     settle(sqlite_database)
     app = await build_app(sqlite_database, tmp_path)
     limits = PublicLimits(checks=RateLimit(2, 3_600))
-    app.state.parts = replace(app.state.parts, public_limits=limits)
+    app.state.container = replace(app.state.container, public_limits=limits)
     for one in app.user_middleware:
         if "limit_mb" in one.kwargs:
             one.kwargs.update(patience=2.0, grace=GRACE)

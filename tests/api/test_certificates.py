@@ -125,7 +125,7 @@ async def test_a_certificate_bound_without_its_file_gets_it_by_binding_again(
 @pytest.fixture
 def refresher(without_engine):
     """The application's own background task, which this test client does not start."""
-    running = without_engine._transport.app.state.parts.beside
+    running = without_engine._transport.app.state.container.background_tasks
     return next(one for one in running if isinstance(one, RevocationRefresher))
 
 

@@ -5,8 +5,8 @@ from datetime import timedelta
 
 import pytest
 
-from api.services.files import FileSight
-from api.services.visibility import find_decision, sight_of
+from api.services.files import FileAccess
+from api.services.visibility import find_decision, visibility_of
 from suyton.adapters.persistence.register_queries import DecisionFilter
 from suyton.domain.authority import PROCESS
 from suyton.domain.calendar import HANOI
@@ -115,24 +115,24 @@ async def test_no_view_shows_struck_names_or_internal_reasons(without_engine):
 
 def test_queries_hide_them_for_every_caller(database):
     records = database.records
-    sight = sight_of(records, OUTSIDER, NOW)
-    entries = records.chain("decision:d-1", sight)
-    seen = repr((find_decision(records, sight, "d-1"), entries))
+    visibility = visibility_of(records, OUTSIDER, NOW)
+    entries = records.chain("decision:d-1", visibility)
+    seen = repr((find_decision(records, visibility, "d-1"), entries))
     assert [one for one in SECRETS if one in seen] == []
     assert entries[-2].signature.name == SIGNER.name
 
 
 def test_a_replaced_or_annulled_scan_is_for_the_centre(database):
-    files, scans = FileSight(HeldFiles(), database), (ANNULLED, REPLACED, CURRENT)
+    files, scans = FileAccess(HeldFiles(), database), (ANNULLED, REPLACED, CURRENT)
     assert [files.may_fetch(OUTSIDER, one.sha256, NOW) for one in scans] == [False, False, True]
     assert all(files.may_fetch(samples.STANDING, one.sha256, NOW) for one in scans)
 
 
 def test_a_past_day_shows_neither(database):
     first, second = (database.records.as_of(DAY + timedelta(days)) for days in (0, 1))
-    sight, centre = (sight_of(database.records, one, NOW) for one in (OUTSIDER, CLERK))
+    visibility, centre = (visibility_of(database.records, one, NOW) for one in (OUTSIDER, CLERK))
     assert find_decision(first, centre, "d-1").issued_paper == ANNULLED
     with pytest.raises(Unknown):
-        find_decision(first, sight, "d-1")
-    assert first.decisions(wanted=DecisionFilter(visible_to=sight)).items == ()
-    assert find_decision(second, sight, "d-1").issued_paper == CURRENT
+        find_decision(first, visibility, "d-1")
+    assert first.decisions(wanted=DecisionFilter(visible_to=visibility)).items == ()
+    assert find_decision(second, visibility, "d-1").issued_paper == CURRENT

@@ -24,7 +24,7 @@ from api.services.papers.of_nominations import NominationPaper
 from api.services.papers.sources import PaperSources, Reader
 from suyton.adapters.documents.offices import unheard
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.nomination_queries import EVERYTHING, Sight
+from suyton.adapters.persistence.nomination_queries import EVERYTHING, Visibility
 from suyton.adapters.rules import RulePacks
 from suyton.domain.authority import Role
 from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage
@@ -41,7 +41,7 @@ from tests.papers.samples import CANCEL, CORRECT, FLAG, FORWARD, GRANT, ISSUED, 
 from tests.support.paper_sources import paper_sources
 from tests.support.people import person
 
-SEES = Sight(everything=True)
+SEES = Visibility(everything=True)
 CLERK = Reader(person("van-thu", (Role.RECORDS_CLERK, "bac-kan")), datetime.now(UTC), SEES)
 DRAWN = {DecisionStage.IN_SIGNING, DecisionStage.SENT_BACK, DecisionStage.ISSUED}
 REPRINTED = {DecisionKind.GRANT, DecisionKind.CORRECT}
@@ -128,7 +128,7 @@ def test_a_draft_is_out_of_sight_of_those_outside_the_centre():
     sources = sources_of(replace(CODED, stage=DecisionStage.IN_SIGNING))
     with pytest.raises(Unknown):
         of_decisions.decision_paper(
-            sources, "d", DecisionPaper.CERTIFICATE, replace(CLERK, sight=Sight(False))
+            sources, "d", DecisionPaper.CERTIFICATE, replace(CLERK, visibility=Visibility(False))
         )
 
 
@@ -256,7 +256,7 @@ def test_a_draft_is_read_as_a_paper_before_it_is_signed(draft):
     printed = of_decisions.decision_paper(sources, draft.id, DecisionPaper.PRINTED_DRAFT, OTHER)
     number = pypdf.PdfReader(io.BytesIO(bytes(printed.body))).get_fields()["Number"]["/V"]
     assert number.strip() == f"/{draft.symbol}"  # with room before it, to be written in
-    outside = replace(OTHER, sight=Sight(False))
+    outside = replace(OTHER, visibility=Visibility(False))
     with pytest.raises(Unknown):
         of_decisions.decision_paper(sources, draft.id, DecisionPaper.DRAFT, outside)
 

@@ -78,7 +78,7 @@ async def test_a_paper_whose_answer_was_lost_is_in_and_sending_it_again_gives_it
     hall, monkeypatch
 ):
     committed, hung_up = asyncio.Event(), asyncio.Event()
-    acts: Acts = hall.app.state.parts.acts
+    acts: Acts = hall.app.state.container.acts
     cast = acts.cast
 
     async def answering_nobody(*paper: object) -> BallotReceipt:

@@ -7,7 +7,7 @@ import httpx
 from fastapi import FastAPI
 
 from api.services.rate_limits import EXPORTS_AT_ONCE
-from api.web.container import Parts
+from api.web.container import Container
 from tests.api.callers import API, code
 from tests.fixtures.province import PASSWORD
 
@@ -15,12 +15,12 @@ from tests.fixtures.province import PASSWORD
 async def test_an_export_too_many_is_told_to_come_back(without_engine):
     transport = without_engine._transport
     assert isinstance(transport, httpx.ASGITransport)
-    parts: Parts = cast(FastAPI, transport.app).state.parts
+    container: Container = cast(FastAPI, transport.app).state.container
     await without_engine.post("/sign-in", data={"login": "kiem-toan", "password": PASSWORD})
     for address in ("/history.xlsx", "/nominations.csv"):
         with ExitStack() as taken:
             for _ in range(EXPORTS_AT_ONCE):
-                taken.enter_context(parts.exports.take())
+                taken.enter_context(container.exports.take())
             refused = await without_engine.get(address)
             assert (refused.status_code, refused.headers["retry-after"]) == (503, "15")
             assert "Hãy thử lại sau 15 giây" in refused.text

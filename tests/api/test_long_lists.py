@@ -47,8 +47,10 @@ async def test_a_client_that_never_waits_takes_a_long_list_to_its_cancellation(
 ):
     held = HeldSignals({A.PLACE_ON_AGENDA, A.RECOMMEND, A.PLACE_ON_DECISION, A.AWARD, A.CANCEL})
     held.install(monkeypatch)
-    parts = service.app.state.parts
-    ids = await enter_appraised(service.database, parts.rulebooks, parts.repairs, [UNIT], NAMES)
+    container = service.app.state.container
+    ids = await enter_appraised(
+        service.database, container.rulebooks, container.repairs, [UNIT], NAMES
+    )
     logins = ("thu-ky", "so-noi-vu", "pho-chu-tich", "van-thu", UNIT)
     secretary, office, signer, clerk, unit = [await program(caller, one) for one in logins]
 

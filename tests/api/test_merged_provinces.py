@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from api.services.visibility import sight_of
+from api.services.visibility import visibility_of
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.demo.province import BAC_KAN, load
@@ -83,7 +83,7 @@ def test_who_works_at_the_centre_works_for_the_merged_province_too(provinces, tm
     office = provinces.accounts.actor(EVERYTHING_THERE)
     assert office.holds(Role.STANDING_OFFICER, "so-noi-vu", AFTER)
     assert not office.holds(Role.STANDING_OFFICER, "so-noi-vu", AFTER - timedelta(days=2))
-    assert sight_of(provinces.records, office, AFTER).everything
+    assert visibility_of(provinces.records, office, AFTER).everything
     former = provinces.accounts.actor("so-noi-vu")
     assert not former.holds(Role.STANDING_OFFICER, "cb-noi-vu", AFTER)
 

@@ -7,7 +7,7 @@ from dataclasses import replace
 import httpx
 import pytest
 
-from api.services.files import FileSight
+from api.services.files import FileAccess
 from suyton.domain.authority import Actor, Role
 from suyton.domain.nomination.incidents import Consultation
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
@@ -125,14 +125,14 @@ def test_a_dossier_is_for_those_who_read_the_nomination(sqlite_database, reader,
     sqlite_database.register.record_nomination(
         replace(step, state=replace(step.state, consultations=(asked,)))
     )
-    sight = FileSight(HeldFiles(), sqlite_database)
-    assert sight.may_fetch(reader, PAPER.sha256, NOW) is may
+    visibility = FileAccess(HeldFiles(), sqlite_database)
+    assert visibility.may_fetch(reader, PAPER.sha256, NOW) is may
 
 
 def test_the_paper_of_a_decision_is_for_everyone_with_an_account_once_it_is_issued(sqlite_database):
     settle(sqlite_database)
     register, unit = sqlite_database.register, officer("so-tai-chinh")
-    sight = FileSight(HeldFiles(), sqlite_database)
+    visibility = FileAccess(HeldFiles(), sqlite_database)
     sqlite_database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", NOW)
     item = at_stage(NominationStage.AWAITING_DECISION)
     register.record_nomination(item)
@@ -140,11 +140,11 @@ def test_the_paper_of_a_decision_is_for_everyone_with_an_account_once_it_is_issu
     numbered = register.record_decision(number).decision
     laid = register.record_decision(filled(numbered)).decision
     assert laid.numbered_paper is not None
-    assert not sight.may_fetch(unit, laid.numbered_paper.sha256, NOW)
-    assert sight.may_fetch(CLERK, laid.numbered_paper.sha256, NOW)
+    assert not visibility.may_fetch(unit, laid.numbered_paper.sha256, NOW)
+    assert visibility.may_fetch(CLERK, laid.numbered_paper.sha256, NOW)
     last = register.record_decision(issued(laid)).decision
     assert last.issued_paper is not None
-    assert sight.may_fetch(unit, last.issued_paper.sha256, NOW)
+    assert visibility.may_fetch(unit, last.issued_paper.sha256, NOW)
 
 
 @pytest.mark.parametrize(
@@ -166,8 +166,8 @@ def test_evidence_on_a_record_is_for_its_unit_whoever_of_it_handed_it_in(
     sqlite_database.subject_records.declare(
         "ban-dan-toc", "f-1", rating, PAPER, colleague, "k-1", NOW
     )
-    sight = FileSight(HeldFiles(), sqlite_database)
-    assert sight.may_fetch(reader, PAPER.sha256, NOW) is may
+    visibility = FileAccess(HeldFiles(), sqlite_database)
+    assert visibility.may_fetch(reader, PAPER.sha256, NOW) is may
 
 
 def test_a_file_on_a_hidden_entry_is_hidden_with_it(sqlite_database):
@@ -176,7 +176,7 @@ def test_a_file_on_a_hidden_entry_is_hidden_with_it(sqlite_database):
     case = store(sqlite_database, NominationStage.IN_APPRAISAL)
     returning = replace(act("return", STANDING, reason="Thiếu"), attachments=(letter,))
     move(sqlite_database, case, NominationAct.RETURN, returning)
-    files = FileSight(HeldFiles(), sqlite_database)
+    files = FileAccess(HeldFiles(), sqlite_database)
     readers = (STANDING, officer("ban-dan-toc"), officer("so-y-te"), LEADER)
     assert [files.may_fetch(one, letter.sha256, NOW) for one in readers] == [
         True,

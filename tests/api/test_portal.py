@@ -103,7 +103,11 @@ async def test_the_portal_hears_of_each_move_of_its_own_dossiers_and_of_ours(
 async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(
     service, caller, tmp_path
 ):
-    small, parts, office = SmallPortal(), service.app.state.parts, await program(caller, STANDING)
+    small, container, office = (
+        SmallPortal(),
+        service.app.state.container,
+        await program(caller, STANDING),
+    )
     # In no bloc, so that none takes its proposals, whatever other tests have begun.
     service.database.organisation.save_unit(
         Unit("ban-quan-ly", "Ban Quản lý dự án", province_id="bac-kan")
@@ -118,7 +122,9 @@ async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(
     async with served(small.app) as address:
         portal = PublicServicePortal(service.database, access(tmp_path, address))
         # As the service has put it together, but for where the portal is.
-        desk = copy(next(one for one in parts.beside if isinstance(one, PortalIntake)))
+        desk = copy(
+            next(one for one in container.background_tasks if isinstance(one, PortalIntake))
+        )
         desk._access = access(tmp_path, address)
         place = service.database.order.last()
         for _ in range(2):

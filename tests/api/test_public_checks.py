@@ -5,7 +5,7 @@ import threading
 from pathlib import Path
 
 from suyton.adapters.documents.sandbox import AT_ONCE
-from suyton.adapters.documents.signing.sandboxed_checker import ConfinedExaminer
+from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
 from suyton.domain.decision.signing import Examination
 from tests.api.callers import API, code
 from tests.api.test_sign_in import someone_at
@@ -18,12 +18,12 @@ async def test_of_fifty_files_at_once_few_are_examined_and_the_others_told_to_co
 ):
     over, examined = threading.Event(), threading.Semaphore(0)
 
-    def slowly(_: ConfinedExaminer, file: Path) -> Examination:
+    def slowly(_: SandboxedExaminer, file: Path) -> Examination:
         examined.release()
         assert over.wait(60)
         return Examination("", readable=False)
 
-    monkeypatch.setattr(ConfinedExaminer, "examine", slowly)
+    monkeypatch.setattr(SandboxedExaminer, "examine", slowly)
     senders = [someone_at(f"198.51.100.{one}", without_engine) for one in range(50)]
     sent = [asyncio.create_task(one.post(f"{API}/verify", files=FILE)) for one in senders]
     try:

@@ -18,8 +18,8 @@ class Clock:
 def refused_for(limit: RateLimit, address: str) -> int:
     try:
         limit.take(address)
-    except ApiFault as fault:
-        return int(fault.facts["seconds"]) if fault.code == "too_many_requests" else -1
+    except ApiFault as error:
+        return int(error.facts["seconds"]) if error.code == "too_many_requests" else -1
     return 0
 
 

@@ -113,10 +113,10 @@ async def province(site):
 
 @pytest.fixture
 def no_keys(site):
-    parts = site.app.state.parts
-    site.app.state.parts = replace(parts, has_key=lambda _: False)
+    container = site.app.state.container
+    site.app.state.container = replace(container, has_key=lambda _: False)
     yield
-    site.app.state.parts = parts
+    site.app.state.container = container
 
 
 def acts_on(page):

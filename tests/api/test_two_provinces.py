@@ -6,7 +6,7 @@ from pathlib import Path
 import httpx
 import pytest
 
-from api.services.visibility import sight_of
+from api.services.visibility import visibility_of
 from suyton.adapters.persistence.database import Database
 from suyton.demo import province
 from tests.api.callers import Program, code, program
@@ -48,10 +48,12 @@ async def test_a_centre_reads_who_was_given_which_office_and_nobody_elses(
     assert not any("bac-kan" in one or "sap-den" in one for one in await told(NEIGHBOUR))
 
     async def found(login: str) -> bool:
-        sight = sight_of(
+        visibility = visibility_of(
             sqlite_database.records, sqlite_database.accounts.actor(login), datetime.now(UTC)
         )
-        return any(one.id == "sap-den" for one in sqlite_database.records.find("Sắp Đến", sight))
+        return any(
+            one.id == "sap-den" for one in sqlite_database.records.find("Sắp Đến", visibility)
+        )
 
     assert (await found("kiem-toan"), await found(NEIGHBOUR)) == (True, False)
 

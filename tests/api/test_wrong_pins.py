@@ -22,7 +22,7 @@ async def signing(sqlite_database: Database, tmp_path: Path) -> SigningActs:
     settle(sqlite_database)
     bind_plain(sqlite_database)
     app = await build_app(sqlite_database, tmp_path)
-    found: SigningActs = app.state.parts.acts.signing
+    found: SigningActs = app.state.container.acts.signing
     return found
 
 

@@ -52,7 +52,7 @@ def test_every_refusal_is_given_the_facts_of_its_sentence():
 
 
 def test_what_is_not_found_is_called_by_a_name():
-    """``require_found`` and ``check_sight`` take it second, the refusal itself as ``noun``."""
+    """``require_found`` and ``check_visible`` take it second, the refusal itself as ``noun``."""
     called = {
         str(noun.value)
         for source in sources(*PRODUCT)

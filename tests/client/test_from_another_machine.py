@@ -183,12 +183,12 @@ async def test_a_signer_gets_the_paper_and_then_signs_that_very_paper(
     assert await desk.run(*sign) == 0
     assert "Chưa ký gì" in capsys.readouterr().err
     assert (tmp_path / f"{decision}.pdf").read_bytes().startswith(b"%PDF")
-    parts = service.app.state.parts
-    service.app.state.parts = replace(parts, has_key=lambda _: False)
+    container = service.app.state.container
+    service.app.state.container = replace(container, has_key=lambda _: False)
     try:
         assert await desk.run(*sign, typed=f"{SECRET}\n") == 0
     finally:
-        service.app.state.parts = parts
+        service.app.state.container = container
     assert "Chưa ký gì" in capsys.readouterr().err, "without a key there, no PIN is read"
     assert await desk.run(*sign, typed="wrong\n") == 1
     assert f"✗ {decision}" in capsys.readouterr().err

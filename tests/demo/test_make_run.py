@@ -107,8 +107,8 @@ def _fetched(address: str, media_type: str) -> bytes:
         with direct.open(address, timeout=ANSWERS_WITHIN_SECONDS) as answer:
             content: bytes = answer.read()
             found = answer.headers.get_content_type()
-    except OSError as fault:
-        raise Failed(f"{address}: {fault}") from fault
+    except OSError as error:
+        raise Failed(f"{address}: {error}") from error
     if found != media_type:
         raise Failed(f"{address} answers with {found}, not {media_type}")
     return content

@@ -56,8 +56,8 @@ def answered(stage: object, doing: Any) -> None:
         doing()
     except DomainError:
         return
-    except Exception as fault:
-        raise AssertionError(f"at {stage}: {fault!r}") from fault
+    except Exception as error:
+        raise AssertionError(f"at {stage}: {error!r}") from error
 
 
 REQUESTS = (Propose(ANYONE), *map(asked, act_table.NOMINATIONS))

@@ -85,8 +85,8 @@ class Doors(Site):
         url = f"{self._chance.choice(self._doors)}/api/v1{path}"
         try:
             answer = self._http.request(method, url, **content)
-        except httpx.TransportError as fault:
-            self.note(line | {"unanswered": type(fault).__name__})
+        except httpx.TransportError as error:
+            self.note(line | {"unanswered": type(error).__name__})
             return None
         if line["key"] or answer.is_error:
             is_json = "json" in answer.headers.get("content-type", "")

@@ -7,7 +7,7 @@ import httpx
 import pytest
 from PIL import Image
 
-from api.pages.base.context import Desk
+from api.pages.base.context import PageContext
 from api.pages.nominations import nominations
 from suyton.domain.authority import Role
 from suyton.domain.errors import SignUnprintable
@@ -59,7 +59,7 @@ async def test_a_file_handed_in_is_seen_as_our_picture_and_given_as_a_file_alone
     scan = io.BytesIO()
     Image.new("RGB", (300, 400), "white").save(scan, "JPEG")
     scan.seek(0)
-    paper = app.state.parts.store.put(scan, "image/jpeg", "anh.jpg", "other")
+    paper = app.state.container.store.put(scan, "image/jpeg", "anh.jpg", "other")
     officer = populated.actor("ban-dan-toc").account_id
     populated.database.handed_in.note(paper, officer, "ảnh.jpg", populated.now)
     await sign_in(visitor, "ban-dan-toc")
@@ -82,7 +82,7 @@ async def test_a_paper_that_cannot_be_drawn_leaves_the_page_whole(visitor, app, 
     def refuse(*_: object) -> None:
         raise SignUnprintable(sign="🎉")
 
-    monkeypatch.setattr(app.state.parts.papers.renderer, "render", refuse)
+    monkeypatch.setattr(app.state.container.papers.renderer, "render", refuse)
     page = await text(visitor, "so-y-te", f"{RETURNED}?paper=achievement_report")
     assert "Không in được ký tự “🎉”" in page
     assert read_page(page).form("resubmit").action == f"{RETURNED}/acts/resubmit"
@@ -95,7 +95,7 @@ async def test_a_unit_reads_on_its_case_nothing_of_what_others_have_to_do(visito
         Task(round_, "submit_self_score", Role.UNIT_OFFICER, "so-y-te", since, title="Khối"),
     )
     monkeypatch.setattr(nominations, "tasks_of", lambda *_: others)
-    monkeypatch.setattr(Desk, "tasks_near", lambda *_: others)
+    monkeypatch.setattr(PageContext, "tasks_near", lambda *_: others)
     page = await text(visitor, "ban-dan-toc", f"/nominations/2024.vhxh.ban-dan-toc.{FLAG}")
     assert "Chấm chéo" not in page
     assert "Sở Y tế" not in page

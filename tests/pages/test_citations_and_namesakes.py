@@ -182,7 +182,7 @@ async def test_the_changing_paper_and_the_public_check_say_which_namesake(
     request = wanted.to_request(populated.actor("so-noi-vu"))
     sending = SentAct(f"{granted.id}-change", request, "change")
     change = populated.done(
-        app.state.parts.acts.openings._change(sending, wanted).decision, request
+        app.state.container.acts.openings._change(sending, wanted).decision, request
     )
     await sign_in(visitor, "so-noi-vu")
     paper = read_pdf(

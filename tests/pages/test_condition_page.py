@@ -48,4 +48,4 @@ def test_every_remedy_is_worded(app):
     }
     assert named == set(remedies.CODES)
     for code in remedies.CODES.values():
-        assert "{" not in app.state.parts.wording.say("vi", f"remedy.{code}", code="3fa29c01d7")
+        assert "{" not in app.state.container.wording.say("vi", f"remedy.{code}", code="3fa29c01d7")

@@ -9,7 +9,7 @@ import pytest
 from api.services.papers import of_meetings
 from api.services.papers.of_meetings import SittingPaper
 from api.services.papers.sources import DOCX, PDF
-from suyton.adapters.persistence.nomination_queries import Sight
+from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.domain.authority import PROCESS
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
 from suyton.domain.nomination.procedure import NominationAct
@@ -253,7 +253,7 @@ def test_what_a_sitting_recommends_is_laid_before_the_chairman(sqlite_database):
     )
     tally = Tally(meeting.ballot_id, meeting.members, 14, 8, True, lines)
     there.kept(sitting.conclude_sitting(meeting, tally, there.act(PROCESS)))
-    sources, everything = paper_sources(sqlite_database), Sight(everything=True)
+    sources, everything = paper_sources(sqlite_database), Visibility(everything=True)
     for kind in SittingPaper:
         drawn = of_meetings.sitting_paper(sources, "s-1", kind, everything)
         told = text_of(bytes(drawn.body))

@@ -9,7 +9,7 @@ from io import BytesIO
 import pytest
 from PIL import Image
 
-from api.services.files import FileSight
+from api.services.files import FileAccess
 from api.web.auth.identity import LANGUAGE_COOKIE
 from suyton.demo.exemplar_story import METHOD, NAMED, PERSON
 from suyton.domain.exemplar.exemplar import exemplar_id
@@ -152,7 +152,7 @@ async def test_a_proof_is_for_the_unit_that_reported_it_and_the_centre(there, un
     await taker.do(f"{UPTAKE}/result", {"reached": "6", "proof": proof})
     address = f"/documents/{proof['sha256']}"
     assert code(await unit.ask(address)) == (404, "unknown")
-    files = FileSight(HeldFiles(), there.database)
+    files = FileAccess(HeldFiles(), there.database)
     for reader in (replace(there.actor(AWAITED), account_id="colleague"), there.actor("van-thu")):
         assert files.may_fetch(reader, proof["sha256"], there.now)
 
@@ -248,7 +248,7 @@ async def test_forgetting_leaves_no_word_name_or_file(visitor, app, there, offic
     await office.do(f"{HERE}/correction", pictured)
     shown = await visitor.get(f"{HERE}/papers/{picture['sha256']}")
     assert (shown.headers["content-type"], b"was taken" in shown.content) == ("image/jpeg", False)
-    records, store = there.database.records, app.state.parts.store
+    records, store = there.database.records, app.state.container.store
     if way == "on request":
         await office.do(f"{HERE}/end", {"reason": "Bà Hà Thị Na đề nghị"})
         await office.do(f"{HERE}/destruction", {})

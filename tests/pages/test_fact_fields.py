@@ -6,7 +6,7 @@ from typing import cast
 
 import pytest
 
-from api.pages.base.context import Desk
+from api.pages.base.context import PageContext
 from api.pages.nominations.subject_records import FIELDS, content_typed, fact_words
 from api.schemas.subject_records import fact_of
 from suyton.domain.errors import FactInvalid
@@ -28,10 +28,10 @@ WORDING = Wording.load()
 each_kind = pytest.mark.parametrize("kind", FactKind, ids=lambda kind: kind.value)
 
 
-def reader(language: Language) -> Desk:
+def reader(language: Language) -> PageContext:
     """Someone who reads; only the words matter here."""
     return cast(
-        Desk,
+        PageContext,
         SimpleNamespace(
             say=lambda key, **facts: WORDING.say(language, key, **facts),
             term=lambda vocabulary, code: WORDING.term(language, vocabulary, str(code)),

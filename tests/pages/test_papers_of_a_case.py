@@ -26,7 +26,7 @@ async def test_the_report_for_an_award_does_not_say_that_the_unit_has_it(visitor
 
 async def test_the_report_that_the_unit_handed_in_is_open_first(visitor, app, populated):
     said = "Đã vận động 120 hộ dân hiến đất làm đường."
-    store, records = app.state.parts.store, populated.database.records
+    store, records = app.state.container.store, populated.database.records
     report = store.put(io.BytesIO(said.encode()), "text/plain", "bao-cao.txt", "achievement_report")
     returned = records.nomination(f"2023.vhxh.so-y-te.{MERIT}")
     sent = populated.act(populated.actor("so-y-te"), "", report)

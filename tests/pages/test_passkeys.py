@@ -33,10 +33,12 @@ async def site(sqlite_database: Database, tmp_path: Path) -> AsyncIterator[str]:
     """A service reached by a name: a key is bound to one."""
     settle(sqlite_database)
     app = await build_app(sqlite_database, tmp_path)
-    settings = app.state.parts.settings
+    settings = app.state.container.settings
     async with served(app) as address:
         named = address.replace("127.0.0.1", "localhost")
-        app.state.parts = replace(app.state.parts, settings=replace(settings, public_url=named))
+        app.state.container = replace(
+            app.state.container, settings=replace(settings, public_url=named)
+        )
         yield named
 
 

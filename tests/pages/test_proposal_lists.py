@@ -33,7 +33,7 @@ class Proposed(Told):
 
     def __init__(self, app: FastAPI) -> None:
         super().__init__()
-        self._openings = app.state.parts.acts.openings
+        self._openings = app.state.container.acts.openings
         self.sent: dict[str, tuple[Any, ...]] = {}
 
     def drawn_up(self, request: Propose, wanted: Candidature) -> NominationCase:

@@ -30,7 +30,7 @@ CODES = (
 @pytest.mark.parametrize(("name", "code"), CODES)
 def test_a_code_in_the_book_is_said_in_words(name, code, language):
     words: Any = Words()
-    words.parts = SimpleNamespace(wording=Wording.load())
+    words.container = SimpleNamespace(wording=Wording.load())
     words.language, words.now = language, datetime.now(UTC)
     words.names = SimpleNamespace(people={}, unit=str)
     assert words.fact_value(name, code.value) != code.value

@@ -81,11 +81,11 @@ async def test_a_list_too_long_for_one_page_says_how_many_follow(clerk, monkeypa
 
 
 def laid_before(at: context.Desk) -> tuple[Task, ...]:
-    return at.parts.records.tasks(at.actor, at.now)
+    return at.container.records.tasks(at.actor, at.now)
 
 
 async def test_without_a_paper_or_the_right_pin_nothing_begins_and_the_desk_says_so(visitor, app):
-    before = app.state.parts.database.signing_batches.latest("pho-chu-tich")
+    before = app.state.container.database.signing_batches.latest("pho-chu-tich")
     form = (await open_as(visitor, "pho-chu-tich", "/signing")).form("sign")
     for typed, status, said in (
         ({"decision_id": "", "secret": "x"}, 422, "Hãy đọc ít nhất một văn bản"),
@@ -97,7 +97,7 @@ async def test_without_a_paper_or_the_right_pin_nothing_begins_and_the_desk_says
         assert answer.status_code == status, typed
         assert said in answer.text, read_page(answer.text).text
         assert read_page(answer.text).form("sign")
-    assert app.state.parts.database.signing_batches.latest("pho-chu-tich") == before
+    assert app.state.container.database.signing_batches.latest("pho-chu-tich") == before
 
 
 async def test_a_batch_under_way_looks_again_by_itself_and_an_ended_one_does_not(clerk):
@@ -123,7 +123,7 @@ async def test_another_s_batch_is_answered_as_if_it_did_not_exist(visitor):
 
 async def test_the_title_of_what_is_out_of_sight_is_not_told(visitor, app):
     """Anyone may begin a batch over anything; it is refused, and tells nothing."""
-    batches = app.state.parts.database.signing_batches
+    batches = app.state.container.database.signing_batches
     batches.begin(begin_batch("probing", "ban-dan-toc", BatchAct.SIGN, ("d-1", "d-0"), NOW))
     page = await open_as(visitor, "ban-dan-toc", "/signing/probing")
     assert "/decisions/d-0" in page.links

@@ -72,7 +72,7 @@ async def test_what_was_published_is_listed_and_nothing_else(visitor):
 
 
 async def test_whoever_asks_too_much_is_told_when_to_come_back(visitor, app, monkeypatch):
-    limits: PublicLimits = app.state.parts.public_limits
+    limits: PublicLimits = app.state.container.public_limits
     monkeypatch.setattr(limits.questions, "take", RateLimit(2, 60.0).take)
     answers = [await visitor.get(f"{API}/verify/{ISSUED}") for _ in range(3)]
     assert [answer.status_code for answer in answers] == [200, 200, 429]

@@ -18,7 +18,7 @@ import pytest
 
 from api.routes import act_table as table
 from api.routes.act_endpoints import OpeningOperation
-from api.services.files import FileSight
+from api.services.files import FileAccess
 from api.services.temporal.sender import ActSender, SentAct
 from api.services.temporal.starts import WorkflowStart
 from api.web.auth.identity import Caller
@@ -156,7 +156,7 @@ def at_once(populated: Registrar, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(ActSender, "act", act)
     monkeypatch.setattr(ActSender, "start", act)
     # The papers of the examples lie in no store.
-    monkeypatch.setattr(FileSight, "check_named", lambda *_: None)
+    monkeypatch.setattr(FileAccess, "check_named", lambda *_: None)
 
 
 # --- as people send them -------------------------------------------------------------------------

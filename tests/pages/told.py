@@ -54,8 +54,10 @@ class Told:
 
 def telling(app: FastAPI, told: Told) -> FastAPI:
     """The pages of an application, but for their acts, which go no further than ``told``."""
-    other, parts = FastAPI(), app.state.parts
+    other, container = FastAPI(), app.state.container
     other.router.routes.extend(pages.ROUTES)
     pages.install(other)
-    other.state.parts = replace(parts, acts=told, many_acts=ManyActsRunner(parts.database.personal))
+    other.state.container = replace(
+        container, acts=told, many_acts=ManyActsRunner(container.database.personal)
+    )
     return other

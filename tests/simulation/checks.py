@@ -10,7 +10,7 @@ from typing import Any
 
 from api.services.papers.of_decisions import as_it_stands
 from api.services.queries.honours import find_honoured
-from api.services.visibility import sight_of
+from api.services.visibility import visibility_of
 from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.invariants import Invariant
@@ -248,7 +248,7 @@ class Checks:
         notes, grant = self._ledger.notes[case.id], award.grant
         pairs = {}
         if award.cancellation is None:
-            papers = as_it_stands(self._world.parts.papers, self._records.decision(grant.id))
+            papers = as_it_stands(self._world.container.papers, self._records.decision(grant.id))
             printed = [one for one in papers.standing if one.nomination_id == case.id]
             shown = [(one.honoured_name, one.particulars.post) for one in printed]
             pairs["the standing of a granted award"] = case.stage, "awarded"
@@ -435,11 +435,11 @@ class Checks:
 
     def _check_lists(self, now: datetime) -> Findings:
         database, office = self._view.database, self._view.actors["so-noi-vu"]
-        sight = sight_of(self._records, office, now)
+        visibility = visibility_of(self._records, office, now)
         listed = {
             honour.nomination_id
             for unit in self._records.units()
-            for line in find_honoured(database, sight, office, "", unit.id, now)
+            for line in find_honoured(database, visibility, office, "", unit.id, now)
             for honour in line.subject.honours
         }
         for case in self._view.list_states("nomination", "awarded"):

@@ -30,7 +30,7 @@ class View:
 
     def __init__(self, world: World) -> None:
         self.database = world.database
-        self.store = world.parts.store
+        self.store = world.container.store
         self.states: dict[str, Any] = {}
         """Of nominations, rounds, sittings and decisions, by chain."""
         self.actors: dict[str, Actor] = {}

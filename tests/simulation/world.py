@@ -109,8 +109,8 @@ class World:
     """A running service that takes steps."""
 
     def __init__(self, app, http: httpx.AsyncClient, clock: Clock, traffic: Traffic) -> None:
-        self.parts = app.state.parts
-        self.database: Database = self.parts.database
+        self.container = app.state.container
+        self.database: Database = self.container.database
         self.records = self.database.records
         self._http = http
         self._clock = clock
@@ -120,14 +120,16 @@ class World:
         self.lost_keys: set[str] = set()
         """By the ids of their ballots."""
         self._tokens: dict[str, str] = {}
-        self._relay = next(one for one in self.parts.beside if isinstance(one, TurnoutRelay))
+        self._relay = next(
+            one for one in self.container.background_tasks if isinstance(one, TurnoutRelay)
+        )
 
     async def advance_to(self, moment: datetime) -> None:
         """Let the workflows finish, then let time pass and fire the deadlines on the way.
 
         Raises TimeoutError if a workflow is stuck.
         """
-        temporal, deadlines = self.parts.client, self._clock.deadlines
+        temporal, deadlines = self.container.client, self._clock.deadlines
         await self._relay.take_turn()
         while True:
             async with asyncio.timeout(PATIENCE_SECONDS):
@@ -142,7 +144,7 @@ class World:
         self._clock.set(moment)
 
     def lose_ballot_keys(self) -> None:
-        for key in self.parts.settings.ballot_keys_dir.glob("*.key"):
+        for key in self.container.settings.ballot_keys_dir.glob("*.key"):
             self.lost_keys.add(key.stem)
             key.unlink()
 
@@ -152,7 +154,9 @@ class World:
         if step.move in MOVES and MOVES[step.move].takes_upload:
             return await self.request(step.login, step.path, {}, key, {"file": step.files[0]})
         for content in step.files:
-            stored = self.parts.store.put(io.BytesIO(content), "application/pdf", "file", "other")
+            stored = self.container.store.put(
+                io.BytesIO(content), "application/pdf", "file", "other"
+            )
             self.database.handed_in.note(stored, step.login, stored.name, datetime.now(UTC))
         return await self.request(step.login, step.path, step.body, key)
 

@@ -191,9 +191,9 @@ class Desk:
             )
         except WorkflowUpdateFailedError as failure:
             raise refusal_in(failure) or failure from failure
-        except RPCError as fault:
+        except RPCError as error:
             # The server lost a task, not the act: people send the form again, and so does this desk.
-            if fault.status in ASKED_WRONGLY:
+            if error.status in ASKED_WRONGLY:
                 raise
             return await self.start(kind, workflow_id, case, request, key=key)
         run = await start.workflow_handle()

@@ -17,9 +17,9 @@ def each_of(
             for name, given in rows.items():
                 try:
                     check(*given)
-                except (Exception, pytest.fail.Exception) as fault:
-                    fault.add_note(f"in the row {name}")
-                    faults.append(fault)
+                except (Exception, pytest.fail.Exception) as error:
+                    error.add_note(f"in the row {name}")
+                    faults.append(error)
             if faults:
                 raise BaseExceptionGroup(f"{len(faults)} of {len(rows)} rows fail", faults)
 

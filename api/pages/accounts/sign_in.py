@@ -10,7 +10,7 @@ from starlette.concurrency import run_in_threadpool
 from starlette.responses import FileResponse, RedirectResponse, Response
 
 from api.errors import ApiFault, SignInRefused
-from api.pages.base.context import AnyDesk, Desk, ProofNeeded, SignInNeeded
+from api.pages.base.context import AnyContext, PageContext, ProofNeeded, SignInNeeded
 from api.pages.base.forms import OWN_FIELDS, FormFault, Refusal, count_of, local_path, sent_form
 from api.web.auth import passkeys
 from api.web.auth.identity import (
@@ -61,7 +61,7 @@ def install(app: FastAPI) -> None:
     async def ask(request: Request, needed: SignInNeeded) -> Response:
         if unsent := await _unsent(request):
             return await run_in_threadpool(
-                needed.desk.page, "sign_in.html", next=needed.back, unsent=unsent
+                needed.ctx.page, "sign_in.html", next=needed.back, unsent=unsent
             )
         return RedirectResponse(f"/sign-in?next={quote(needed.back)}", 303)
 
@@ -95,68 +95,68 @@ def _is_own(request: Request) -> bool:
 
 
 @router.get("/")
-def redirect_to_tasks(desk: AnyDesk) -> Response:
+def redirect_to_tasks(ctx: AnyContext) -> Response:
     """Redirect to the user's tasks, or to the sign-in page."""
-    return RedirectResponse("/tasks" if desk.is_signed_in else "/sign-in", 303)
+    return RedirectResponse("/tasks" if ctx.is_signed_in else "/sign-in", 303)
 
 
 @router.get("/sign-in")
-def sign_in_page(desk: AnyDesk, next: str = "/") -> Response:  # noqa: A002 (the field's public name)
+def sign_in_page(ctx: AnyContext, next: str = "/") -> Response:  # noqa: A002 (the field's public name)
     """Show the sign-in form; ``next`` is the path to go to afterwards."""
-    if desk.is_signed_in:
+    if ctx.is_signed_in:
         return RedirectResponse(local_path(next), 303)
-    return desk.page("sign_in.html", next=local_path(next), unsent=None)
+    return ctx.page("sign_in.html", next=local_path(next), unsent=None)
 
 
 @router.post("/sign-in")
-async def sign_in(desk: AnyDesk) -> Response:
+async def sign_in(ctx: AnyContext) -> Response:
     """Start a session. A wrong login and a wrong password get the same response."""
-    form = await sent_form(desk.request)
+    form = await sent_form(ctx.request)
     where = local_path(form.text("next"))
-    unsent = InterruptedForm.read(form.text("unsent")) if _is_own(desk.request) else None
+    unsent = InterruptedForm.read(form.text("unsent")) if _is_own(ctx.request) else None
     password = form.fields.get("password", "")
     try:
-        if from_elsewhere(desk) or not isinstance(password, str):
+        if from_elsewhere(ctx) or not isinstance(password, str):
             raise SignInRefused()
-        account = await admit_person(desk.request, form.text("login"), password, desk.now)
+        account = await admit_person(ctx.request, form.text("login"), password, ctx.now)
     except SignInRefused:
-        desk.refusal = Refusal(desk.say("fault.not_signed_in"), form, 401)
-        return await run_in_threadpool(desk.page, "sign_in.html", next=where, unsent=unsent)
-    return await run_in_threadpool(let_in, desk, account, where, unsent)
+        ctx.refusal = Refusal(ctx.say("fault.not_signed_in"), form, 401)
+        return await run_in_threadpool(ctx.page, "sign_in.html", next=where, unsent=unsent)
+    return await run_in_threadpool(let_in, ctx, account, where, unsent)
 
 
 def let_in(
-    desk: Desk, account: Account, where: str, unsent: InterruptedForm | None = None
+    ctx: PageContext, account: Account, where: str, unsent: InterruptedForm | None = None
 ) -> Response:
     """Start a session, and continue to ``where`` or to the interrupted form.
 
     A user who has a passkey is asked for it first.
     """
     going = RedirectResponse(where, 303)
-    desk.parts.database.accounts.end_session(own_secret(desk.request))
-    secret, session = start_session(desk.parts, going, account, desk.now)
+    ctx.container.database.accounts.end_session(own_secret(ctx.request))
+    secret, session = start_session(ctx.container, going, account, ctx.now)
     if not session.awaits_key:
-        response = _onward(desk, session, where, unsent)
+        response = _onward(ctx, session, where, unsent)
     else:
-        response = key_page(desk, secret, account, where, unsent=unsent)
+        response = key_page(ctx, secret, account, where, unsent=unsent)
     for cookie in going.headers.getlist("set-cookie"):
         response.headers.append("set-cookie", cookie)
     return response
 
 
 def _onward(
-    desk: Desk, session: SignInSession, where: str, unsent: InterruptedForm | None
+    ctx: PageContext, session: SignInSession, where: str, unsent: InterruptedForm | None
 ) -> Response:
-    actor = desk.parts.database.accounts.actor_of(session.account)
+    actor = ctx.container.database.accounts.actor_of(session.account)
     if unsent is None:
-        lacks = passkeys.lacks_key(desk.parts, actor, desk.now)
+        lacks = passkeys.lacks_key(ctx.container, actor, ctx.now)
         return RedirectResponse(f"/account/keys/new?next={quote(where)}" if lacks else where, 303)
-    known = replace(desk, actor=actor, csrf=session.csrf)
+    known = replace(ctx, actor=actor, csrf=session.csrf)
     return known.page("unsent.html", unsent=unsent, next=where)
 
 
 def key_page(
-    desk: Desk,
+    ctx: PageContext,
     secret: str,
     account: Account,
     where: str,
@@ -165,60 +165,62 @@ def key_page(
     to: str = "/sign-in/key",
 ) -> Response:
     """Render the passkey prompt; ``secret`` is the session's secret."""
-    options = passkeys.authentication_options(desk.parts, secret, account)
-    return desk.page(
+    options = passkeys.authentication_options(ctx.container, secret, account)
+    return ctx.page(
         "people/key.html",
         asked=options,
         next=where,
         unsent=unsent,
         to=to,
-        works_at=passkeys.address(desk.parts),
+        works_at=passkeys.address(ctx.container),
     )
 
 
 @router.post("/sign-in/key")
-async def prove_by_key(desk: AnyDesk) -> Response:
+async def prove_by_key(ctx: AnyContext) -> Response:
     """Verify the passkey, the second factor after the password."""
-    form, secret = await sent_form(desk.request), own_secret(desk.request)
-    session = await run_in_threadpool(begun_session, desk.request, desk.now)
-    if session is None or from_elsewhere(desk):
+    form, secret = await sent_form(ctx.request), own_secret(ctx.request)
+    session = await run_in_threadpool(begun_session, ctx.request, ctx.now)
+    if session is None or from_elsewhere(ctx):
         return RedirectResponse("/sign-in", 303)
     where = local_path(form.text("next"))
-    unsent = InterruptedForm.read(form.text("unsent")) if _is_own(desk.request) else None
-    verify = partial(passkeys.prove, desk.parts, secret, session.account, form.text("credential"))
+    unsent = InterruptedForm.read(form.text("unsent")) if _is_own(ctx.request) else None
+    verify = partial(
+        passkeys.prove, ctx.container, secret, session.account, form.text("credential")
+    )
     try:
-        await run_in_threadpool(verify, desk.now)
+        await run_in_threadpool(verify, ctx.now)
     except ApiFault:
-        desk.refusal = Refusal(desk.say("problem.key_refused"), form, 403)
-        page = partial(key_page, desk, secret, session.account, where, unsent=unsent)
+        ctx.refusal = Refusal(ctx.say("problem.key_refused"), form, 403)
+        page = partial(key_page, ctx, secret, session.account, where, unsent=unsent)
         return await run_in_threadpool(page)
-    return await run_in_threadpool(_onward, desk, session, where, unsent)
+    return await run_in_threadpool(_onward, ctx, session, where, unsent)
 
 
 @router.post("/sign-out")
-async def sign_out(desk: AnyDesk) -> Response:
+async def sign_out(ctx: AnyContext) -> Response:
     """End the session, in the browser and in the database."""
-    form = await sent_form(desk.request)
+    form = await sent_form(ctx.request)
     response = RedirectResponse("/sign-in", 303)
     try:
-        form.check(desk.csrf)
+        form.check(ctx.csrf)
     except FormFault:
         return response
-    await run_in_threadpool(finish_session, desk.request, response)
+    await run_in_threadpool(finish_session, ctx.request, response)
     return response
 
 
 @router.post("/language")
-async def choose_language(desk: AnyDesk) -> Response:
+async def choose_language(ctx: AnyContext) -> Response:
     """Store the language in a cookie, and redirect back."""
-    form = await sent_form(desk.request)
+    form = await sent_form(ctx.request)
     response = RedirectResponse(local_path(form.text("next")), 303)
-    if form.text("language") in LANGUAGES and not from_elsewhere(desk):
+    if form.text("language") in LANGUAGES and not from_elsewhere(ctx):
         response.set_cookie(
             LANGUAGE_COOKIE,
             form.text("language"),
             max_age=YEAR_SECONDS,
-            secure=desk.parts.settings.cookie_secure,
+            secure=ctx.container.settings.cookie_secure,
             samesite="lax",
         )
     return response
@@ -234,6 +236,6 @@ def serve_static(version: str, name: str) -> Response:
     return FileResponse(file, headers={"Cache-Control": f"public, max-age={max_age}"})
 
 
-def from_elsewhere(desk: AnyDesk) -> bool:
+def from_elsewhere(ctx: AnyContext) -> bool:
     """Return whether the request is cross-site, for forms that have no CSRF token."""
-    return desk.request.headers.get("sec-fetch-site", "none") not in {"none", "same-origin"}
+    return ctx.request.headers.get("sec-fetch-site", "none") not in {"none", "same-origin"}

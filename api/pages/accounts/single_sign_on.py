@@ -10,7 +10,7 @@ from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
 
 from api.pages.accounts.sign_in import let_in
-from api.pages.base.context import AnyDesk, Desk
+from api.pages.base.context import AnyContext, PageContext
 from api.pages.base.forms import Refusal, local_path, sent_form
 from api.services.openid_providers import Attempt, Provider
 from api.web.auth.identity import cookie_name
@@ -28,78 +28,81 @@ ATTEMPT_SECONDS = 600
 @router.get("/with/{provider_id}")
 async def redirect_to_provider(
     provider_id: str,
-    desk: AnyDesk,
+    ctx: AnyContext,
     next: str = "/",  # noqa: A002 (the field's public name)
     ties: str = "",
 ) -> Response:
     """Redirect to the provider. To link it to the current account, ``ties`` is the CSRF token."""
     from api.web.auth import openid
 
-    provider = _provider(desk, provider_id)
+    provider = _provider(ctx, provider_id)
     is_linking = (
-        bool(ties) and desk.is_signed_in and compare_digest(ties.encode(), desk.csrf.encode())
+        bool(ties) and ctx.is_signed_in and compare_digest(ties.encode(), ctx.csrf.encode())
     )
     try:
         url, attempt = await run_in_threadpool(
-            openid.begin, provider, _back(desk, provider), local_path(next), ties=is_linking
+            openid.begin, provider, _back(ctx, provider), local_path(next), ties=is_linking
         )
     except openid.ProviderRefused:
-        return await _show_refusal(desk, "fault.provider_away", provider)
+        return await _show_refusal(ctx, "fault.provider_away", provider)
     response = RedirectResponse(url, 303)
     response.set_cookie(
-        cookie_name(ATTEMPT_COOKIE, desk.parts.settings),
+        cookie_name(ATTEMPT_COOKIE, ctx.container.settings),
         str(attempt),
         max_age=ATTEMPT_SECONDS,
         httponly=True,
-        secure=desk.parts.settings.cookie_secure,
+        secure=ctx.container.settings.cookie_secure,
         samesite="lax",
     )
     return response
 
 
 @router.get("/back/{provider_id}")
-async def return_from_provider(provider_id: str, desk: AnyDesk) -> Response:
+async def return_from_provider(provider_id: str, ctx: AnyContext) -> Response:
     """Handle the provider's callback: sign the user in, or link their account."""
     from api.web.auth import openid
 
-    provider, name = _provider(desk, provider_id), cookie_name(ATTEMPT_COOKIE, desk.parts.settings)
-    attempt = Attempt.read(desk.request.cookies.get(name, ""))
+    provider, name = (
+        _provider(ctx, provider_id),
+        cookie_name(ATTEMPT_COOKIE, ctx.container.settings),
+    )
+    attempt = Attempt.read(ctx.request.cookies.get(name, ""))
     if attempt is None or attempt.provider != provider.id:
-        return await _show_refusal(desk, "fault.provider_refused", provider)
+        return await _show_refusal(ctx, "fault.provider_refused", provider)
     # Behind a proxy, the request's URL differs from the redirect URI given to the provider.
-    sent = f"{_back(desk, provider)}?{desk.request.url.query}"
+    sent = f"{_back(ctx, provider)}?{ctx.request.url.query}"
     try:
         claims = await run_in_threadpool(
-            openid.claims_of, provider, _back(desk, provider), sent, attempt
+            openid.claims_of, provider, _back(ctx, provider), sent, attempt
         )
     except openid.ProviderRefused:
-        return await _show_refusal(desk, "fault.provider_refused", provider)
-    account = await run_in_threadpool(_account, desk, provider, attempt, claims)
+        return await _show_refusal(ctx, "fault.provider_refused", provider)
+    account = await run_in_threadpool(_account, ctx, provider, attempt, claims)
     if account is None:
-        return await _show_refusal(desk, "fault.provider_unknown", provider)
-    await _follow(desk, provider, account, claims)
-    response = await run_in_threadpool(let_in, desk, account, attempt.next)
-    response.delete_cookie(name, secure=desk.parts.settings.cookie_secure)
+        return await _show_refusal(ctx, "fault.provider_unknown", provider)
+    await _follow(ctx, provider, account, claims)
+    response = await run_in_threadpool(let_in, ctx, account, attempt.next)
+    response.delete_cookie(name, secure=ctx.container.settings.cookie_secure)
     return response
 
 
-def _provider(desk: Desk, provider_id: str) -> Provider:
-    if provider_id not in desk.parts.providers:
+def _provider(ctx: PageContext, provider_id: str) -> Provider:
+    if provider_id not in ctx.container.providers:
         raise HTTPException(404)
-    return desk.parts.providers[provider_id]
+    return ctx.container.providers[provider_id]
 
 
-def _back(desk: Desk, provider: Provider) -> str:
-    return f"{desk.parts.settings.public_url}{router.prefix}/back/{provider.id}"
+def _back(ctx: PageContext, provider: Provider) -> str:
+    return f"{ctx.container.settings.public_url}{router.prefix}/back/{provider.id}"
 
 
 def _account(
-    desk: Desk, provider: Provider, attempt: Attempt, claims: Mapping[str, Any]
+    ctx: PageContext, provider: Provider, attempt: Attempt, claims: Mapping[str, Any]
 ) -> Account | None:
     """Find the account linked to the provider's subject, or link one now if allowed."""
-    accounts, subject = desk.parts.database.accounts, str(claims["sub"])
+    accounts, subject = ctx.container.database.accounts, str(claims["sub"])
     if attempt.ties:
-        return accounts.tie(desk.actor.account_id, provider.id, subject)
+        return accounts.tie(ctx.actor.account_id, provider.id, subject)
     if known := accounts.tied(provider.id, subject):
         return known
     login = str(claims.get(provider.login_claim, "")) if provider.login_claim else ""
@@ -108,27 +111,27 @@ def _account(
 
 
 async def _follow(
-    desk: Desk, provider: Provider, account: Account, claims: Mapping[str, Any]
+    ctx: PageContext, provider: Provider, account: Account, claims: Mapping[str, Any]
 ) -> None:
     """Grant and revoke the offices that the provider manages, according to its claims.
 
     Other offices stay unchanged, as do those whose claim the provider withheld.
     """
-    person = await run_in_threadpool(desk.parts.database.people.person, account.id)
-    held = {f"{one.role}/{one.scope_id}" for one in person.held(desk.now) if not one.in_place_of}
+    person = await run_in_threadpool(ctx.container.database.people.person, account.id)
+    held = {f"{one.role}/{one.scope_id}" for one in person.held(ctx.now) if not one.in_place_of}
     claimed = {one.office for one in provider.offices if one.is_in(claims)}
     lacking = provider.lacking(claims)
     withheld = {one.office for one in provider.offices if one.claim in lacking}
     for office in sorted({one.office for one in provider.offices}):
         key = f"{provider.id}:{uuid4().hex}"
         if office in claimed - held:
-            request = Appoint(PROCESS, office, desk.today, remark=provider.name)
-            await desk.parts.acts.do(account.id, key, request)
+            request = Appoint(PROCESS, office, ctx.today, remark=provider.name)
+            await ctx.container.acts.do(account.id, key, request)
         elif office in held - claimed - withheld:
-            await desk.parts.acts.do(account.id, key, Relieve(PROCESS, office, provider.name))
+            await ctx.container.acts.do(account.id, key, Relieve(PROCESS, office, provider.name))
 
 
-async def _show_refusal(desk: Desk, sentence: str, provider: Provider) -> Response:
-    form = await sent_form(desk.request)
-    desk.refusal = Refusal(desk.say(sentence, name=provider.name), form, 401)
-    return await run_in_threadpool(desk.page, "sign_in.html", next="/", unsent=None)
+async def _show_refusal(ctx: PageContext, sentence: str, provider: Provider) -> Response:
+    form = await sent_form(ctx.request)
+    ctx.refusal = Refusal(ctx.say(sentence, name=provider.name), form, 401)
+    return await run_in_threadpool(ctx.page, "sign_in.html", next="/", unsent=None)

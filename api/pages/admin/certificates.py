@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from fastapi import HTTPException
 from starlette.responses import Response
 
-from api.pages.base.context import Desk, SignedIn
+from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import answers_form
 from api.pages.base.forms import AnyReceipt, Form
 from api.services.background.service_health import ENDS_SOON
@@ -21,50 +21,50 @@ FILE_BYTES = 100_000
 
 
 @router.get("")
-def list_certificates(desk: SignedIn) -> Response:
+def list_certificates(ctx: SignedIn) -> Response:
     """List all certificates, including ended ones, and the holders who lack one."""
-    province_id = next(iter(desk.actor.scopes(Role.ADMINISTRATOR, desk.now)), "")
+    province_id = next(iter(ctx.actor.scopes(Role.ADMINISTRATOR, ctx.now)), "")
     if not province_id:
         raise HTTPException(404)
-    bound = desk.parts.database.certificates.all_bound(province_id)
-    holders, condition = holders_of(desk, province_id), desk.parts.condition
-    is_fetching = desk.parts.papers.office_of.own(province_id).fetches_revocations
-    return desk.page(
+    bound = ctx.container.database.certificates.all_bound(province_id)
+    holders, condition = holders_of(ctx, province_id), ctx.container.health
+    is_fetching = ctx.container.papers.office_of.own(province_id).fetches_revocations
+    return ctx.page(
         "province/certificates.html",
         certificates=sorted(bound, key=lambda one: (one.unbound_at is not None, one.bound_at)),
         holders=holders,
-        without=[name for holder, name in holders.items() if not _signs_on(desk, holder, bound)],
+        without=[name for holder, name in holders.items() if not _signs_on(ctx, holder, bound)],
         untrusted={
-            one.certificate.fingerprint: desk.why_not(problem.code, problem.facts)
+            one.certificate.fingerprint: ctx.why_not(problem.code, problem.facts)
             for one in bound
-            if one.is_live(desk.now) and (problem := condition.find_problem(one.certificate))
+            if one.is_live(ctx.now) and (problem := condition.find_problem(one.certificate))
         },
         without_file={
             one.certificate.fingerprint
             for one in bound
             if is_fetching
-            and not desk.parts.database.certificates.file(one.certificate.fingerprint)
+            and not ctx.container.database.certificates.file(one.certificate.fingerprint)
         },
         authorities=f"/provinces/{province_id}/authorities",
-        ends_soon=desk.now + ENDS_SOON,
+        ends_soon=ctx.now + ENDS_SOON,
         days=ENDS_SOON.days,
     )
 
 
-def holders_of(desk: Desk, province_id: str) -> dict[str, str]:
+def holders_of(ctx: PageContext, province_id: str) -> dict[str, str]:
     """Return the names of the province's current signers and of its seal, by holder id."""
-    signers = desk.parts.database.accounts.holders(
-        {Role.CHAIRMAN, Role.VICE_CHAIRMAN}, province_id, desk.now
+    signers = ctx.container.database.accounts.holders(
+        {Role.CHAIRMAN, Role.VICE_CHAIRMAN}, province_id, ctx.now
     )
-    seal = {seal_of(province_id): desk.say("page.certificates.seal")}
+    seal = {seal_of(province_id): ctx.say("page.certificates.seal")}
     return {account.id: account.name for account, _ in signers} | seal
 
 
-def _signs_on(desk: Desk, holder: str, bound: Sequence[BoundCertificate]) -> bool:
+def _signs_on(ctx: PageContext, holder: str, bound: Sequence[BoundCertificate]) -> bool:
     """Return whether the holder has a certificate that stays valid beyond `ENDS_SOON`."""
-    until = desk.now + ENDS_SOON
+    until = ctx.now + ENDS_SOON
     return any(
-        one.holder == holder and one.is_live(desk.now) and one.certificate.valid_to > until
+        one.holder == holder and one.is_live(ctx.now) and one.certificate.valid_to > until
         for one in bound
     )
 
@@ -72,17 +72,17 @@ def _signs_on(desk: Desk, holder: str, bound: Sequence[BoundCertificate]) -> boo
 @router.post("")
 @takes_files
 @answers_form(list_certificates, "/certificates")
-async def bind_certificate(desk: SignedIn, form: Form) -> AnyReceipt:
+async def bind_certificate(ctx: SignedIn, form: Form) -> AnyReceipt:
     """Bind an uploaded certificate to its holder."""
     sent = form.needed_file("certificate")
     content = await sent.read(FILE_BYTES)
-    return await desk.parts.acts.bind_certificate(
-        desk.actor, form.key, form.needed("holder"), content, sent.filename or ""
+    return await ctx.container.acts.bind_certificate(
+        ctx.actor, form.key, form.needed("holder"), content, sent.filename or ""
     )
 
 
 @router.post("/{fingerprint}/end")
 @answers_form(list_certificates, "/certificates")
-def end_certificate(fingerprint: str, desk: SignedIn, form: Form) -> AnyReceipt:
+def end_certificate(fingerprint: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """End a certificate's binding; its earlier signatures stay valid."""
-    return desk.parts.acts.end_certificate(desk.actor, form.key, fingerprint, form.text("reason"))
+    return ctx.container.acts.end_certificate(ctx.actor, form.key, fingerprint, form.text("reason"))

@@ -5,7 +5,7 @@ from datetime import datetime
 from functools import partial
 
 from api.pages.accounts.accounts import list_offices
-from api.pages.base.context import Desk
+from api.pages.base.context import PageContext
 from api.pages.base.forms import Form
 from api.pages.base.import_steps import ListOutcome, ListStep, find_capitals, find_unprintable
 from api.pages.nominations.proposal_import import NAMES
@@ -21,33 +21,33 @@ SEATS = 9
 """The number of template rows for a council without members. Rows left empty are skipped."""
 
 
-def ask_for_people(desk: Desk, *languages: Language) -> list[Column]:
+def ask_for_people(ctx: PageContext, *languages: Language) -> list[Column]:
     """List the columns of the spreadsheet of people."""
     given = {
-        _name_office(desk, one, language): str(one)
+        _name_office(ctx, one, language): str(one)
         for language in languages
-        for one in list_offices(desk)
+        for one in list_offices(ctx)
     }
     return [
-        Column("name", desk.say("page.people.name"), 36, is_needed=True, also_headed=NAMES),
-        Column("login", desk.say("field.login"), 24, also_headed=("Tài khoản", "Tên tài khoản")),
-        Column("office", desk.say("field.office"), 70, given, is_needed=True),
+        Column("name", ctx.say("page.people.name"), 36, is_needed=True, also_headed=NAMES),
+        Column("login", ctx.say("field.login"), 24, also_headed=("Tài khoản", "Tên tài khoản")),
+        Column("office", ctx.say("field.office"), 70, given, is_needed=True),
     ]
 
 
-def _name_office(desk: Desk, office: Office, language: Language) -> str:
-    role = desk.parts.wording.term(language, "role", office.role)
-    return f"{role}, {desk.names.scope(office.role, office.scope_id)}"
+def _name_office(ctx: PageContext, office: Office, language: Language) -> str:
+    role = ctx.container.wording.term(language, "role", office.role)
+    return f"{role}, {ctx.names.scope(office.role, office.scope_id)}"
 
 
-def list_empty_offices(desk: Desk) -> Iterator[dict[str, str]]:
+def list_empty_offices(ctx: PageContext) -> Iterator[dict[str, str]]:
     """Yield template rows for each required office that nobody holds."""
-    people = desk.parts.database.people.every(desk.find_staffed_province())
-    held = {Office(one.role, one.scope_id) for person in people for one in person.held(desk.now)}
-    for one in list_offices(desk):
+    people = ctx.container.database.people.every(ctx.find_staffed_province())
+    held = {Office(one.role, one.scope_id) for person in people for one in person.held(ctx.now)}
+    for one in list_offices(ctx):
         if one.role in {*NEEDED, Role.UNIT_OFFICER} and one not in held:
             for _ in range(SEATS if one.role is Role.COUNCIL_MEMBER else 1):
-                yield {"office": _name_office(desk, one, desk.language)}
+                yield {"office": _name_office(ctx, one, ctx.language)}
 
 
 def _make_login(name: str) -> str:
@@ -55,14 +55,14 @@ def _make_login(name: str) -> str:
     return code_of(name).replace("-", ".")
 
 
-def plan_people(desk: Desk, rows: Sequence[ListEntry], form: Form) -> ListOutcome:
+def plan_people(ctx: PageContext, rows: Sequence[ListEntry], form: Form) -> ListOutcome:
     """Plan the import: admit new people from today, and appoint existing ones to the office."""
-    outcome, acts = ListOutcome(), desk.parts.acts
+    outcome, acts = ListOutcome(), ctx.container.acts
     known = {
-        one.login: one for one in desk.parts.database.people.every(desk.find_staffed_province())
+        one.login: one for one in ctx.container.database.people.every(ctx.find_staffed_province())
     }
     owners = {login: one.name for login, one in known.items()}
-    roles = {str(one): _name_office(desk, one, desk.language) for one in list_offices(desk)}
+    roles = {str(one): _name_office(ctx, one, ctx.language) for one in list_offices(ctx)}
     for row in rows:
         name, login, office = (row.values[one] for one in ("name", "login", "office"))
         login = login.lower()
@@ -70,7 +70,7 @@ def plan_people(desk: Desk, rows: Sequence[ListEntry], form: Form) -> ListOutcom
             continue  # an office that stays empty
         is_named_after, login = not login, login or _make_login(name)
         person = known.get(login)
-        if person and is_named_after and _holds(person, office, desk.now):
+        if person and is_named_after and _holds(person, office, ctx.now):
             outcome.known += 1
             continue  # the same list was imported before
         outcome.faults += _check_person(row, login, owners.get(login))
@@ -78,12 +78,12 @@ def plan_people(desk: Desk, rows: Sequence[ListEntry], form: Form) -> ListOutcom
         if login not in owners:
             owners[login] = name
             outcome.faults += find_capitals(row, "name", is_person=True)
-            outcome.faults += find_unprintable(desk, row, "name")
-            admit = AdmitPerson(desk.actor, login, name, office, desk.today)
-            step = partial(acts.admit_person, desk.actor, wanted=admit)
+            outcome.faults += find_unprintable(ctx, row, "name")
+            admit = AdmitPerson(ctx.actor, login, name, office, ctx.today)
+            step = partial(acts.admit_person, ctx.actor, wanted=admit)
             outcome.steps.append(ListStep("person", (f"{name} ({login}): {role}",), step))
-        elif person is None or not _holds(person, office, desk.now):
-            appoint = Appoint(desk.actor, office, desk.today)
+        elif person is None or not _holds(person, office, ctx.now):
+            appoint = Appoint(ctx.actor, office, ctx.today)
             step = partial(acts.do, login, request=appoint)
             outcome.steps.append(ListStep("office", (f"{owners[login]} ({login}): {role}",), step))
         else:

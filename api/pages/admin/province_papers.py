@@ -19,7 +19,7 @@ from api.pages.base.act_forms import (
     read_act,
     takes_papers_of,
 )
-from api.pages.base.context import Desk, SignedIn
+from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import answer_form
 from api.pages.base.forms import AnyReceipt, Form, Refusal, Review, year_of
 from api.pages.base.reviews import check_reviewed
@@ -75,37 +75,37 @@ class PapersPart(StrEnum):
 
 
 @router.get("/{province_id}/office")
-def show_office(province_id: str, desk: SignedIn) -> Response:
+def show_office(province_id: str, ctx: SignedIn) -> Response:
     """Show the header and footer details of papers, which the administrator can edit."""
-    offices = desk.parts.papers.office_of
+    offices = ctx.container.papers.office_of
     along = offices.along(province_id)
     return show_part(
-        desk,
+        ctx,
         province_id,
         PapersPart.OFFICE,
-        may_enter=EnterOffice.act in open_acts(desk, province_id),
+        may_enter=EnterOffice.act in open_acts(ctx, province_id),
         groups=GROUPS,
-        shown_now=_find_own_office(desk, province_id),
+        shown_now=_find_own_office(ctx, province_id),
         along=along.said,
-        laws=[(one.text, _law(desk, one)) for one in along.bases if one.is_needed(desk.today)],
-        looks=_looks(desk, province_id, desk.refusal) if desk.refusal else {},
+        laws=[(one.text, _law(ctx, one)) for one in along.bases if one.is_needed(ctx.today)],
+        looks=_looks(ctx, province_id, ctx.refusal) if ctx.refusal else {},
     )
 
 
 @router.get("/{province_id}/templates")
-def list_templates(province_id: str, desk: SignedIn) -> Response:
+def list_templates(province_id: str, ctx: SignedIn) -> Response:
     """List the papers, each with a sample and the template that it uses."""
-    sources = desk.parts.papers
+    sources = ctx.container.papers
     own = sources.office_of.own(province_id).templates
-    acts = open_acts(desk, province_id)
-    drafts = desk.worded("draft", DraftPaper)
+    acts = open_acts(ctx, province_id)
+    drafts = ctx.worded("draft", DraftPaper)
     offers: Offers = {
         UseTemplate: Offer({"draft": drafts}, papers=[FileField("draft_template", needed=True)]),
         DropTemplate: Offer({"draft": [one for one in drafts if one[0] in own]}),
     }
     offered: list[type[OnCentre]] = [UseTemplate, *([DropTemplate] if own else [])]
     return show_part(
-        desk,
+        ctx,
         province_id,
         PapersPart.TEMPLATES,
         own=own,
@@ -113,61 +113,63 @@ def list_templates(province_id: str, desk: SignedIn) -> Response:
         sampled=SAMPLED,
         kinds=[one for one in DocumentKind if one not in SAMPLED],
         is_own=sources.renderer.is_own,
-        forms=build_forms(desk, [one for one in offered if one.act in acts], offers),
+        forms=build_forms(ctx, [one for one in offered if one.act in acts], offers),
     )
 
 
 @router.get("/{province_id}/numbers")
-def list_number_series(province_id: str, desk: SignedIn) -> Response:
+def list_number_series(province_id: str, ctx: SignedIn) -> Response:
     """List each number series with its next number."""
-    symbols = desk.parts.papers.office_of(province_id).symbols
-    given = desk.parts.database.centres.next_numbers(province_id, desk.register_year, symbols)
-    may = ContinueNumbers.act in open_acts(desk, province_id)
-    is_shared = desk.parts.papers.office_of.own(province_id).is_register_shared
+    symbols = ctx.container.papers.office_of(province_id).symbols
+    given = ctx.container.database.centres.next_numbers(province_id, ctx.register_year, symbols)
+    may = ContinueNumbers.act in open_acts(ctx, province_id)
+    is_shared = ctx.container.papers.office_of.own(province_id).is_register_shared
     offers: Offers = {
         ContinueNumbers: Offer({"symbol": [(one, one) for one in symbols]}),
         ShareRegister: Offer(defaults={"is_shared": is_shared}),
     }
     return show_part(
-        desk,
+        ctx,
         province_id,
         PapersPart.NUMBERS,
         numbers=given,
-        forms=build_forms(desk, [ContinueNumbers, ShareRegister], offers) if may else [],
+        forms=build_forms(ctx, [ContinueNumbers, ShareRegister], offers) if may else [],
     )
 
 
 @router.get("/{province_id}/signing")
-def show_signing_mode(province_id: str, desk: SignedIn) -> Response:
+def show_signing_mode(province_id: str, ctx: SignedIn) -> Response:
     """Show how the province signs; its administrator chooses it here."""
-    policy = desk.parts.papers.office_of.own(province_id).signing
+    policy = ctx.container.papers.office_of.own(province_id).signing
     return show_part(
-        desk,
+        ctx,
         province_id,
         PapersPart.SIGNING,
         policy=policy,
         modes=tuple(SigningMode),
-        may_choose=ChooseSigningMode.act in open_acts(desk, province_id),
+        may_choose=ChooseSigningMode.act in open_acts(ctx, province_id),
     )
 
 
 @router.get("/{province_id}/archive")
-def show_archive(province_id: str, desk: SignedIn) -> Response:
+def show_archive(province_id: str, ctx: SignedIn) -> Response:
     """Show a year's dossiers due for the historical archive, and past handovers."""
-    check_archive(desk, province_id)
-    parts, asked = desk.parts, desk.given("year")
-    taken = parts.database.centres.handovers(province_id)
-    known = parts.records.years(parts.records.sight_of_centre(province_id))
-    years = range(known.start, desk.register_year) if known else range(0)
-    of_year = partial(awaiting, parts.database, parts.rulebooks, province_id, today=desk.today)
+    check_archive(ctx, province_id)
+    container, asked = ctx.container, ctx.given("year")
+    taken = container.database.centres.handovers(province_id)
+    known = container.records.years(container.records.visibility_of_centre(province_id))
+    years = range(known.start, ctx.register_year) if known else range(0)
+    of_year = partial(
+        awaiting, container.database, container.rulebooks, province_id, today=ctx.today
+    )
     # Default to the oldest year that has dossiers to hand over, and no handover yet.
     untouched = (one for one in years if one not in {of.year for of in taken} and of_year(one))
-    year = year_of(asked) or next(untouched, desk.register_year - 1)
+    year = year_of(asked) or next(untouched, ctx.register_year - 1)
     dossiers = of_year(year)
-    may = dossiers and HandOver.act in open_acts(desk, province_id)
+    may = dossiers and HandOver.act in open_acts(ctx, province_id)
     offer = Offer(defaults={"year": year}, hidden=["year"])
     return show_part(
-        desk,
+        ctx,
         province_id,
         PapersPart.ARCHIVE,
         year=year,
@@ -176,54 +178,54 @@ def show_archive(province_id: str, desk: SignedIn) -> Response:
         source=retention().archived_by.source,
         dossiers=dossiers,
         taken=[one for one in taken if one.year == year],
-        former=[one for one in desk.names.provinces.values() if one.merged_into == province_id],
-        title_of=partial(title, desk.term),
+        former=[one for one in ctx.names.provinces.values() if one.merged_into == province_id],
+        title_of=partial(title, ctx.term),
         since=since,
         until=until,
-        lacks=partial(lacks, rulebooks=parts.rulebooks),
-        forms=[build_form(desk, HandOver, offer)] if may else [],
+        lacks=partial(lacks, rulebooks=container.rulebooks),
+        forms=[build_form(ctx, HandOver, offer)] if may else [],
     )
 
 
 @router.get("/{province_id}/archive/package")
-def download_archive(province_id: str, year: Year, desk: SignedIn) -> Response:
+def download_archive(province_id: str, year: Year, ctx: SignedIn) -> Response:
     """Download a year's dossiers as one archive package."""
-    check_archive(desk, province_id)
-    return pack_year(desk.parts, province_id, year, desk.now)
+    check_archive(ctx, province_id)
+    return pack_year(ctx.container, province_id, year, ctx.now)
 
 
 @router.get("/{province_id}/papers/{kind}")
 def show_sample_paper(
-    province_id: str, kind: DocumentKind, desk: SignedIn, page: int = 0
+    province_id: str, kind: DocumentKind, ctx: SignedIn, page: int = 0
 ) -> Response:
     """Render a sample paper with the province's current settings."""
-    check_own(desk, province_id)
-    paper = sample_paper(desk.parts.papers, province_id, kind, desk.now)
+    check_own(ctx, province_id)
+    paper = sample_paper(ctx.container.papers, province_id, kind, ctx.now)
     return picture_of_page(paper, page) if page else paper
 
 
 @router.get("/{province_id}/drafts/{draft}")
-def download_sample_draft(province_id: str, draft: DraftPaper, desk: SignedIn) -> Response:
+def download_sample_draft(province_id: str, draft: DraftPaper, ctx: SignedIn) -> Response:
     """Download a Word draft filled with sample data."""
-    check_own(desk, province_id)
-    return sample_draft(desk.parts.papers, province_id, draft, desk.now)
+    check_own(ctx, province_id)
+    return sample_draft(ctx.container.papers, province_id, draft, ctx.now)
 
 
 @router.get("/{province_id}/drafts/{draft}/template")
-def download_province_template(province_id: str, draft: DraftPaper, desk: SignedIn) -> Response:
+def download_province_template(province_id: str, draft: DraftPaper, ctx: SignedIn) -> Response:
     """Download the Word template that the province uses."""
-    check_own(desk, province_id)
-    return template_of(desk.parts.papers, draft, province_id)
+    check_own(ctx, province_id)
+    return template_of(ctx.container.papers, draft, province_id)
 
 
 @router.post("/{province_id}/{part}/acts/{name}")
 @takes_papers_of([UseTemplate])
-async def do_papers_act(province_id: str, part: PapersPart, name: str, desk: SignedIn) -> Response:
+async def do_papers_act(province_id: str, part: PapersPart, name: str, ctx: SignedIn) -> Response:
     """Handle a form submitted from one of the paper settings tabs."""
     here = f"/provinces/{province_id}/{part}"
-    again = partial(_PAGES[part], province_id, desk)
+    again = partial(_PAGES[part], province_id, ctx)
     if name == name_of(EnterOffice):
-        return await answer_form(desk, partial(_enter, desk, province_id), then=here, again=again)
+        return await answer_form(ctx, partial(_enter, ctx, province_id), then=here, again=again)
     allowed = (
         UseTemplate,
         DropTemplate,
@@ -232,64 +234,66 @@ async def do_papers_act(province_id: str, part: PapersPart, name: str, desk: Sig
         ChooseSigningMode,
         HandOver,
     )
-    return await do_act(desk, f"province:{province_id}", allowed, name, again, then=here)
+    return await do_act(ctx, f"province:{province_id}", allowed, name, again, then=here)
 
 
 # --- letterhead details ---
 
 
-def _law(desk: Desk, basis: Basis) -> str:
+def _law(ctx: PageContext, basis: Basis) -> str:
     """Describe a legal basis of papers, noting if its title is unconfirmed."""
     key = "page.office.law" if basis.confirmed else "page.office.law_unread"
-    return desk.say(key, text=basis.text, since=basis.valid_from)
+    return ctx.say(key, text=basis.text, since=basis.valid_from)
 
 
-def _find_own_office(desk: Desk, province_id: str) -> OwnOffice:
+def _find_own_office(ctx: PageContext, province_id: str) -> OwnOffice:
     """Return the details that papers print today, to prefill the form."""
-    offices = desk.parts.papers.office_of
+    offices = ctx.container.papers.office_of
     own = offices.own(province_id).office
     return replace(offices(province_id).said, left_out=own.left_out, bases=own.bases)
 
 
-def _read_own_office(desk: Desk, province_id: str, form: Form) -> EnterOffice:
+def _read_own_office(ctx: PageContext, province_id: str, form: Form) -> EnterOffice:
     """Read the form into a request with only the province's overrides. Raises FormFaults."""
-    offices = desk.parts.papers.office_of
-    typed = read_act(form, EnterOffice, desk.actor).with_content_sum()
+    offices = ctx.container.papers.office_of
+    typed = read_act(form, EnterOffice, ctx.actor).with_content_sum()
     own = typed.beyond(
         offices.along(province_id).said,
-        _find_own_office(desk, province_id),
+        _find_own_office(ctx, province_id),
         offices.own(province_id).office,
     )
-    return EnterOffice(desk.actor, **vars(own), asked=typed.asked)
+    return EnterOffice(ctx.actor, **vars(own), asked=typed.asked)
 
 
-async def _enter(desk: Desk, province_id: str, form: Form) -> AnyReceipt:
-    wanted = await run_in_threadpool(_read_own_office, desk, province_id, form)
-    await check_reviewed(desk, form, partial(_changes, desk, province_id, wanted))
-    return await desk.parts.acts.do(province_id, form.key, wanted)
+async def _enter(ctx: PageContext, province_id: str, form: Form) -> AnyReceipt:
+    wanted = await run_in_threadpool(_read_own_office, ctx, province_id, form)
+    await check_reviewed(ctx, form, partial(_changes, ctx, province_id, wanted))
+    return await ctx.container.acts.do(province_id, form.key, wanted)
 
 
-def _changes(desk: Desk, province_id: str, request: EnterOffice) -> Review:
+def _changes(ctx: PageContext, province_id: str, request: EnterOffice) -> Review:
     """Describe the changes for review. Raises if papers could not be rendered with them."""
-    sources = desk.parts.papers
-    check_own(desk, province_id)
-    samples(sources, province_id, request, desk.now)
+    sources = ctx.container.papers
+    check_own(ctx, province_id)
+    samples(sources, province_id, request, ctx.now)
     after = sources.office_of.along(province_id).saying(request)
     proposed = replace(after.said, left_out=request.left_out, bases=request.bases)
-    before = _find_own_office(desk, province_id)
+    before = _find_own_office(ctx, province_id)
     changed = proposed.changes(before)
     rows = [
-        (desk.field(name_of(EnterOffice), name), write_field(one)) for name, one in changed.items()
-    ] or [(desk.say("page.office.changes"), desk.say("page.office.no_changes"))]
+        (ctx.field(name_of(EnterOffice), name), write_field(one)) for name, one in changed.items()
+    ] or [(ctx.say("page.office.changes"), ctx.say("page.office.no_changes"))]
     return Review(rows, details=before)
 
 
-def _looks(desk: Desk, province_id: str, refusal: Refusal) -> Mapping[DocumentKind, PaperShown]:
+def _looks(
+    ctx: PageContext, province_id: str, refusal: Refusal
+) -> Mapping[DocumentKind, PaperShown]:
     """Render sample papers with the typed details, to show beside the review."""
     if refusal.review is None or not refusal.review.said:
         return {}
-    request = _read_own_office(desk, province_id, refusal.form)
-    pdfs = samples(desk.parts.papers, province_id, request, desk.now)
+    request = _read_own_office(ctx, province_id, refusal.form)
+    pdfs = samples(ctx.container.papers, province_id, request, ctx.now)
     return {kind: shown_at_once(pdf) for kind, pdf in pdfs.items()}
 
 

@@ -44,15 +44,15 @@ _ACTS = (FetchRevocations, UsePicture, DropFile)
 
 
 @router.get("/{province_id}/authorities")
-def list_authorities(province_id: str, desk: SignedIn) -> Response:
+def list_authorities(province_id: str, ctx: SignedIn) -> Response:
     """List the trusted authorities with their expiry, and the files uploaded for signing."""
-    check_own(desk, province_id)
-    acts = open_acts(desk, province_id)
-    own = desk.parts.papers.office_of.own(province_id)
-    holders = holders_of(desk, province_id)
+    check_own(ctx, province_id)
+    acts = open_acts(ctx, province_id)
+    own = ctx.container.papers.office_of.own(province_id)
+    holders = holders_of(ctx, province_id)
     pictured = {place_of_picture(one): name for one, name in holders.items()}
     named = [
-        (place, desk.say("page.authorities.picture_of", name=pictured[place]))
+        (place, ctx.say("page.authorities.picture_of", name=pictured[place]))
         if place in pictured
         else (place, file.name or place)
         for place, file in own.files.items()
@@ -66,79 +66,81 @@ def list_authorities(province_id: str, desk: SignedIn) -> Response:
     }
     offered: list[type[OnCentre]] = [one for one in _ACTS if one.act in acts]
     return show_part(
-        desk,
+        ctx,
         province_id,
         "authorities",
-        authorities=desk.parts.condition.authorities(),
+        authorities=ctx.container.health.authorities(),
         files=named,
         is_fetching=own.fetches_revocations,
-        sources=desk.parts.database.revocations.sources() if FetchRevocations.act in acts else (),
+        sources=ctx.container.database.revocations.sources()
+        if FetchRevocations.act in acts
+        else (),
         enters=EnterAuthority.act in acts,
-        forms=build_forms(desk, offered, offers),
+        forms=build_forms(ctx, offered, offers),
     )
 
 
 @router.post("/{province_id}/authorities/acts/{name}")
 @takes_papers_of([EnterAuthority, UsePicture])
-async def do_signing_act(province_id: str, name: str, desk: SignedIn) -> Response:
+async def do_signing_act(province_id: str, name: str, ctx: SignedIn) -> Response:
     """Handle a form submitted from the authorities tab."""
     here = f"/provinces/{quote(province_id)}/authorities"
-    again = partial(list_authorities, province_id, desk)
+    again = partial(list_authorities, province_id, ctx)
     if name != name_of(EnterAuthority):
         case = f"province:{province_id}"
-        return await do_act(desk, case, _ACTS, name, again, then=here)
+        return await do_act(ctx, case, _ACTS, name, again, then=here)
 
     async def doing(form: Form) -> AnyReceipt:
         sent = form.needed_file("file")
-        enter, content = desk.parts.acts.enter_authority, await sent.read()
-        return await enter(desk.actor, form.key, content, sent.filename or "")
+        enter, content = ctx.container.acts.enter_authority, await sent.read()
+        return await enter(ctx.actor, form.key, content, sent.filename or "")
 
-    return await answer_form(desk, doing, then=here, again=again)
+    return await answer_form(ctx, doing, then=here, again=again)
 
 
 # --- print offsets ---
 
 
 @router.get("/{province_id}/print")
-def show_print(province_id: str, desk: SignedIn) -> Response:
+def show_print(province_id: str, ctx: SignedIn) -> Response:
     """Show the text offsets on each award's preprinted certificates, with a test page."""
-    check_own(desk, province_id)
-    office = desk.parts.papers.office_of(province_id)
-    awards = {one.id: one for one in desk.parts.rulebooks.packs()[-1].awards}
+    check_own(ctx, province_id)
+    office = ctx.container.papers.office_of(province_id)
+    awards = {one.id: one for one in ctx.container.rulebooks.packs()[-1].awards}
     printed = [
-        (id_, desk.term("award", id_))
+        (id_, ctx.term("award", id_))
         for id_, one in awards.items()
         if one.decided_by == "chairman" and id_ not in office.flags
     ]
-    asked = desk.given("award_id")
+    asked = ctx.given("award_id")
     award_id = asked if asked in dict(printed) else printed[0][0]
     stock = office.stock_of(award_id)
     shift = {"shift_right": f"{stock.shift_right:g}", "shift_down": f"{stock.shift_down:g}"}
     offer = Offer(defaults={**shift, "award_id": award_id}, hidden=["award_id"])
     return show_part(
-        desk,
+        ctx,
         province_id,
         "print",
         printed=printed,
         award_id=award_id,
         shifts=office.shifts,
         standard=PrintShift(),
-        forms=[build_form(desk, ShiftPrint, offer)]
-        if ShiftPrint.act in open_acts(desk, province_id)
+        forms=[build_form(ctx, ShiftPrint, offer)]
+        if ShiftPrint.act in open_acts(ctx, province_id)
         else [],
     )
 
 
 @router.get("/{province_id}/print/papers/test")
-def show_print_test(province_id: str, award_id: str, desk: SignedIn, page: int = 0) -> Response:
+def show_print_test(province_id: str, award_id: str, ctx: SignedIn, page: int = 0) -> Response:
     """Render a test page to print and compare with the preprinted stock."""
-    check_own(desk, province_id)
-    paper = print_test(desk.parts.papers, province_id, award_id, desk.now)
+    check_own(ctx, province_id)
+    paper = print_test(ctx.container.papers, province_id, award_id, ctx.now)
     return picture_of_page(paper, page) if page else paper
 
 
 @router.post("/{province_id}/print/acts/{name}")
-async def do_print_act(province_id: str, name: str, desk: SignedIn) -> Response:
+async def do_print_act(province_id: str, name: str, ctx: SignedIn) -> Response:
     """Change the text offsets for future prints."""
     if name != name_of(ShiftPrint):
         raise HTTPException(404)
@@ -146,9 +148,9 @@ async def do_print_act(province_id: str, name: str, desk: SignedIn) -> Response:
 
     async def doing(form: Form) -> AnyReceipt:
         nonlocal shown
-        wanted = read_act(form, ShiftPrint, desk.actor)
+        wanted = read_act(form, ShiftPrint, ctx.actor)
         shown += f"?award_id={quote(wanted.award_id)}"
-        return await desk.parts.acts.do(province_id, form.key, wanted)
+        return await ctx.container.acts.do(province_id, form.key, wanted)
 
-    again = partial(show_print, province_id, desk)
-    return await answer_form(desk, doing, then=lambda _: shown, again=again)
+    again = partial(show_print, province_id, ctx)
+    return await answer_form(ctx, doing, then=lambda _: shown, again=again)

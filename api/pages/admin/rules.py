@@ -10,7 +10,7 @@ from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
 from api.pages.base.act_forms import Offer, build_form, read_act, require_request
-from api.pages.base.context import Desk, SignedIn
+from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import answer_form
 from api.pages.base.formatting import Options
 from api.pages.base.forms import AnyReceipt, Form, Review
@@ -51,54 +51,54 @@ LATEST = 5
 
 
 @router.get("")
-def list_packs(desk: SignedIn) -> Response:
+def list_packs(ctx: SignedIn) -> Response:
     """List the rule packs with their dates and verification status, and the province's own rules."""
-    own = desk.parts.database.rulebooks.own(desk.province_id)
-    entries = desk.parts.records.chain(f"province:{desk.province_id}") if own.edition else ()
-    return desk.page(
+    own = ctx.container.database.rulebooks.own(ctx.province_id)
+    entries = ctx.container.records.chain(f"province:{ctx.province_id}") if own.edition else ()
+    return ctx.page(
         "rules/list.html",
-        editions=desk.rules.editions(),
-        today=desk.today,
+        editions=ctx.rules.editions(),
+        today=ctx.today,
         own=[(one, state_own(one)) for one in own.rules],
-        left_out={one: desk.refused(why) for one, why in desk.rules.left_out(desk.today).items()},
-        by_file=[one for one in _today(desk).provisions if one.origin is Origin.FILE],
+        left_out={one: ctx.refused(why) for one, why in ctx.rules.left_out(ctx.today).items()},
+        by_file=[one for one in _today(ctx).provisions if one.origin is Origin.FILE],
         days=own.days,
         changes=[one.entry for one in entries if one.entry.facts.get("edition")][-LATEST:],
-        day_form=build_form(desk, SetDay, Offer(is_grave=True)) if _keeps(desk) else None,
+        day_form=build_form(ctx, SetDay, Offer(is_grave=True)) if _keeps(ctx) else None,
     )
 
 
-def _today(desk: Desk) -> Edition:
+def _today(ctx: PageContext) -> Edition:
     """Return the edition that applies to a case opened today."""
-    return held_on(desk.rules.editions(), desk.today)
+    return held_on(ctx.rules.editions(), ctx.today)
 
 
-def _by_path(desk: Desk, edition: Edition) -> dict[str, Stated]:
+def _by_path(ctx: PageContext, edition: Edition) -> dict[str, Stated]:
     """Index the provisions by path, with today's base wage also under ``WAGE``."""
     found = {one.path: one for one in edition.provisions}
-    days = [path for path in found if WAGE < path <= f"{WAGE}.{desk.today}"]
+    days = [path for path in found if WAGE < path <= f"{WAGE}.{ctx.today}"]
     return found | ({WAGE: found[max(days)]} if days else {})
 
 
-def _keeps(desk: Desk) -> bool:
+def _keeps(ctx: PageContext) -> bool:
     """Return whether the user may set rules for the province."""
-    return desk.actor.holds(Role.ADMINISTRATOR, desk.province_id, desk.now)
+    return ctx.actor.holds(Role.ADMINISTRATOR, ctx.province_id, ctx.now)
 
 
 @router.get("/diff")
-def show_pack_diff(desk: SignedIn, a: str = "", b: str = "") -> Response:
+def show_pack_diff(ctx: SignedIn, a: str = "", b: str = "") -> Response:
     """Show the differences between two editions, by default the last two."""
-    every = desk.rules.editions()
-    read_edition = partial(desk.parts.rulebooks.read, desk.province_id)
+    every = ctx.rules.editions()
+    read_edition = partial(ctx.container.rulebooks.read, ctx.province_id)
     before, _ = read_edition(a or every[max(0, len(every) - 2)].id)
     after, _ = read_edition(b or every[-1].id)
     earlier = (one for one in (before, after) if one.id not in {it.id for it in every})
-    return desk.page(
+    return ctx.page(
         "rules/diff.html",
         packs=[
-            *((one.id, desk.pack_said("title", one)) for one in every),
+            *((one.id, ctx.pack_said("title", one)) for one in every),
             *(
-                (one.id, desk.say("page.rulebook.earlier", title=desk.pack_said("title", one)))
+                (one.id, ctx.say("page.rulebook.earlier", title=ctx.pack_said("title", one)))
                 for one in earlier
             ),
         ],
@@ -112,11 +112,11 @@ def show_pack_diff(desk: SignedIn, a: str = "", b: str = "") -> Response:
 
 
 @router.get("/own")
-def list_settable_rules(desk: SignedIn) -> Response:
+def list_settable_rules(ctx: SignedIn) -> Response:
     """List the rules that the province may set, with their current values."""
-    _check_keeps(desk)
-    today = _today(desk)
-    now = _by_path(desk, today)
+    _check_keeps(ctx)
+    today = _today(ctx)
+    now = _by_path(ctx, today)
     offered = (
         one
         for one in SETTABLE.values()
@@ -124,7 +124,7 @@ def list_settable_rules(desk: SignedIn) -> Response:
         and (one.rule in now or one.rule.replace("_working_days", "_days") not in now)
     )
     groups = groupby(offered, lambda one: one.group)
-    return desk.page(
+    return ctx.page(
         "rules/choice.html",
         groups=[
             (name, [(one.rule, now.get(path_of(one.rule))) for one in rules])
@@ -134,11 +134,11 @@ def list_settable_rules(desk: SignedIn) -> Response:
 
 
 @router.get("/own/{rule}")
-def show_rule_form(rule: str, desk: SignedIn, award_id: str = "") -> Response:
+def show_rule_form(rule: str, ctx: SignedIn, award_id: str = "") -> Response:
     """Show the form for one rule, beside its current value."""
-    _check_keeps(desk)
-    known, today = settable(rule), _today(desk)
-    by_path = _by_path(desk, today)
+    _check_keeps(ctx)
+    known, today = settable(rule), _today(ctx)
+    by_path = _by_path(ctx, today)
     awards = awards_with(known, today.award_ids, by_path) if known.is_of_awards else ("",)
     if not awards:
         raise HTTPException(404)
@@ -152,21 +152,21 @@ def show_rule_form(rule: str, desk: SignedIn, award_id: str = "") -> Response:
     chosen = write_as_typed(known, now) if now and rule != WAGE else ()
     if known.shape is Shape.WAY:
         chosen = ("\n".join(chosen),)
-    if desk.refusal:
-        chosen = tuple("\n".join(one.splitlines()) for one in desk.sent.many("value"))
-    return desk.page(
+    if ctx.refusal:
+        chosen = tuple("\n".join(one.splitlines()) for one in ctx.sent.many("value"))
+    return ctx.page(
         "rules/setting.html",
         known=known,
         award_id=award_id,
         held=list(_alike(by_award)),
-        options=_options(desk, known, award_id, today),
+        options=_options(ctx, known, award_id, today),
         chosen=chosen,
-        form=build_form(desk, SetRule),
+        form=build_form(ctx, SetRule),
     )
 
 
-def _check_keeps(desk: Desk) -> None:
-    if not _keeps(desk):
+def _check_keeps(ctx: PageContext) -> None:
+    if not _keeps(ctx):
         raise HTTPException(404)
 
 
@@ -187,69 +187,67 @@ def _alike(by_award: Mapping[str, Stated | None]) -> Iterator[RuleToday]:
         yield RuleToday(by_award[award_ids[0]], tuple(award_ids))
 
 
-def _options(desk: Desk, known: Settable, award_id: str, today: Edition) -> Options:
+def _options(ctx: PageContext, known: Settable, award_id: str, today: Edition) -> Options:
     """List a rule's choices, each worded as the provision that it would produce."""
     if known.shape is Shape.MANY:
         if known.rule.startswith("general."):
-            return desk.worded("award", today.award_ids)
+            return ctx.worded("award", today.award_ids)
         vocabulary = "role" if known.options else "paper"
-        return desk.worded(vocabulary, known.options or papers(today.provisions))
+        return ctx.worded(vocabulary, known.options or papers(today.provisions))
     rows: Iterable[tuple[str, ...]] = ((one,) for one in known.options)
     if known.shape is Shape.WAY:
         decided_by = next(one for one in today.of_award(award_id) if one.rest == "decided_by")
         rows = ways(known.rule, dict(decided_by.facts)["value"])
-    return [("\n".join(row), desk.said(suppose_rule(known.rule, award_id, row))) for row in rows]
+    return [("\n".join(row), ctx.said(suppose_rule(known.rule, award_id, row))) for row in rows]
 
 
 @router.post("/acts/{name}")
-async def do_rule_act(name: str, desk: SignedIn) -> Response:
+async def do_rule_act(name: str, ctx: SignedIn) -> Response:
     """Review, and on confirmation record, a change to the province's own rules."""
     kind = require_request(ON_RULES, name)
-    province_id = await run_in_threadpool(lambda: desk.province_id)
+    province_id = await run_in_threadpool(lambda: ctx.province_id)
 
     def describe(request: OnOwnRules) -> Review:
-        found = differences(*desk.parts.acts.outlook(province_id, request))
-        return Review(_describe_change(desk, request), "rules/change.html", found)
+        found = differences(*ctx.container.acts.outlook(province_id, request))
+        return Review(_describe_change(ctx, request), "rules/change.html", found)
 
     async def doing(form: Form) -> AnyReceipt:
-        request = read_act(form, kind, desk.actor)
-        await check_reviewed(desk, form, partial(describe, request))
-        return await desk.parts.acts.do(province_id, form.key, request)
+        request = read_act(form, kind, ctx.actor)
+        await check_reviewed(ctx, form, partial(describe, request))
+        return await ctx.container.acts.do(province_id, form.key, request)
 
     def again() -> Response:
-        if desk.refusal and (review := desk.refusal.review) and review.said:
+        if ctx.refusal and (review := ctx.refusal.review) and review.said:
             is_wage = any(one.path.startswith(WAGE) for one in review.details)
-            follows = desk.say("page.own_rules.wage_follows") if is_wage else ""
-            return desk.page(review.page, found=review.details, follows=follows)
+            follows = ctx.say("page.own_rules.wage_follows") if is_wage else ""
+            return ctx.page(review.page, found=review.details, follows=follows)
         if kind is SetRule:
-            return show_rule_form(desk.given("rule"), desk, desk.given("award_id"))
-        return list_packs(desk)
+            return show_rule_form(ctx.given("rule"), ctx, ctx.given("award_id"))
+        return list_packs(ctx)
 
-    return await answer_form(desk, doing, then="/rules", again=again)
+    return await answer_form(ctx, doing, then="/rules", again=again)
 
 
-def _describe_change(desk: Desk, request: OnOwnRules) -> Sequence[tuple[str, str]]:
+def _describe_change(ctx: PageContext, request: OnOwnRules) -> Sequence[tuple[str, str]]:
     """List the review rows that describe the request itself, not its effect on the rules."""
     match request:
         case SetRule() | TakeBackRule():
-            found = [(desk.say("page.own_rules.rule"), desk.rule_name(request.rule))]
+            found = [(ctx.say("page.own_rules.rule"), ctx.rule_name(request.rule))]
             if request.award_id:
-                found.append((desk.say("page.award"), desk.term("award", request.award_id)))
+                found.append((ctx.say("page.award"), ctx.term("award", request.award_id)))
         case SetDay() | TakeBackDay():
-            found = [
-                (desk.say("page.own_rules.day"), desk.say("page.own_rules.on", day=request.day))
-            ]
+            found = [(ctx.say("page.own_rules.day"), ctx.say("page.own_rules.on", day=request.day))]
             if isinstance(request, SetDay):
-                is_worked = is_working_day(request.day, desk.rules.packs()[-1])
+                is_worked = is_working_day(request.day, ctx.rules.packs()[-1])
                 names = [f"page.own_rules.{one}" for one in ("off", "worked")]
                 found += [
-                    (desk.say("page.own_rules.before"), desk.say(names[is_worked])),
-                    (desk.say("page.own_rules.after"), desk.say(names[request.is_worked])),
+                    (ctx.say("page.own_rules.before"), ctx.say(names[is_worked])),
+                    (ctx.say("page.own_rules.after"), ctx.say(names[request.is_worked])),
                 ]
     if isinstance(request, SetRule | SetDay):
         checked = "confirmed" if request.is_checked else "unconfirmed"
-        source = f"{request.source} ({desk.term('provision.source', checked)})"
-        found.append((desk.field(name_of(type(request)), "source"), source))
+        source = f"{request.source} ({ctx.term('provision.source', checked)})"
+        found.append((ctx.field(name_of(type(request)), "source"), source))
     return found
 
 
@@ -257,15 +255,15 @@ def _describe_change(desk: Desk, request: OnOwnRules) -> Sequence[tuple[str, str
 
 
 @router.get("/{edition}")
-def show_pack(edition: str, desk: SignedIn) -> Response:
+def show_pack(edition: str, ctx: SignedIn) -> Response:
     """Show a rule pack: its awards and its general provisions."""
-    found, _ = desk.parts.rulebooks.read(desk.province_id, edition)
-    return desk.page("rules/pack.html", edition=found)
+    found, _ = ctx.container.rulebooks.read(ctx.province_id, edition)
+    return ctx.page("rules/pack.html", edition=found)
 
 
 @router.get("/{edition}/awards/{award_id}")
-def show_award_rules(edition: str, award_id: str, desk: SignedIn) -> Response:
+def show_award_rules(edition: str, award_id: str, ctx: SignedIn) -> Response:
     """Show an award's rules: subjects, grounds, route, deciding authority and prize."""
-    found, rulebook = desk.parts.rulebooks.read(desk.province_id, edition)
-    provided = AwardShown.of(found, rulebook, award_id, desk.today)
-    return desk.page("rules/award.html", edition=found, provided=provided, today=desk.today)
+    found, rulebook = ctx.container.rulebooks.read(ctx.province_id, edition)
+    provided = AwardShown.of(found, rulebook, award_id, ctx.today)
+    return ctx.page("rules/award.html", edition=found, provided=provided, today=ctx.today)

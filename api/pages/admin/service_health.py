@@ -15,12 +15,12 @@ NIGHTS = 14
 
 
 @router.get("/condition")
-async def show_service_health(desk: SignedIn) -> Response:
+async def show_service_health(ctx: SignedIn) -> Response:
     """Show current problems, whom they affect, and the latest audit log verifications."""
-    if not may_see_service_state(desk.actor, desk.now):
+    if not may_see_service_state(ctx.actor, ctx.now):
         raise HTTPException(404)
-    troubles = await desk.parts.condition.troubles()
-    verifications = await run_in_threadpool(desk.parts.database.verifications.latest, NIGHTS)
+    troubles = await ctx.container.health.troubles()
+    verifications = await run_in_threadpool(ctx.container.database.verifications.latest, NIGHTS)
     return await run_in_threadpool(
-        desk.page, "condition.html", troubles=troubles, walks=verifications, remedies=remedies.CODES
+        ctx.page, "condition.html", troubles=troubles, walks=verifications, remedies=remedies.CODES
     )

@@ -15,7 +15,7 @@ from starlette.responses import Response
 from api.pages.admin.people_import import ask_for_people, list_empty_offices, plan_people
 from api.pages.admin.unit_import import ask_for_units, list_known_units, plan_units
 from api.pages.base.bulk_acts import REFRESH_SECONDS, many_id_of
-from api.pages.base.context import Desk, SignedIn
+from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import answer_form, store_files
 from api.pages.base.forms import (
     PAPER_FIELD,
@@ -60,8 +60,8 @@ class Listing:
     """A kind of import: its columns, the template's prefilled rows and its planning function."""
 
     columns: Callable[..., list[Column]]
-    known: Callable[[Desk], Iterable[Mapping[str, str]]]
-    plan: Callable[[Desk, Sequence[ListEntry], Form], ListOutcome]
+    known: Callable[[PageContext], Iterable[Mapping[str, str]]]
+    plan: Callable[[PageContext, Sequence[ListEntry], Form], ListOutcome]
     keepers: tuple[Role, ...]
     """The roles that may run the import."""
     then: str
@@ -77,48 +77,48 @@ LISTINGS = {
 }
 
 
-def _listing(desk: Desk, what: str) -> Listing:
+def _listing(ctx: PageContext, what: str) -> Listing:
     listing = LISTINGS.get(what)
-    if listing is None or not any(desk.actor.scopes(one, desk.now) for one in listing.keepers):
+    if listing is None or not any(ctx.actor.scopes(one, ctx.now) for one in listing.keepers):
         raise HTTPException(404)
     return listing
 
 
 @router.get("/{what}.xlsx")
-def download_list_template(what: str, desk: SignedIn) -> Response:
+def download_list_template(what: str, ctx: SignedIn) -> Response:
     """Download the import template, prefilled with the existing data."""
-    listing = _listing(desk, what)
+    listing = _listing(ctx, what)
     written = choice_lists.write(
-        (desk.say("list.title"), desk.say("list.choices")),
-        desk.term("entry_list_how", what),
-        listing.columns(desk, desk.language),
-        listing.known(desk),
+        (ctx.say("list.title"), ctx.say("list.choices")),
+        ctx.term("entry_list_how", what),
+        listing.columns(ctx, ctx.language),
+        listing.known(ctx),
     )
     return as_file(written, MEDIA_TYPE, f"{what}.xlsx")
 
 
 @router.get("/{what}")
-def show_list_upload(what: str, desk: SignedIn) -> Response:
+def show_list_upload(what: str, ctx: SignedIn) -> Response:
     """Show the upload form of an import."""
-    return _page(desk, what)
+    return _page(ctx, what)
 
 
 def _page(
-    desk: Desk,
+    ctx: PageContext,
     what: str,
     faults: Sequence[CellFault] = (),
     doubts: Sequence[Doubt] = (),
 ) -> Response:
-    messages = group_faults(desk, faults)
-    back = _listing(desk, what).then
-    return desk.page("province/list.html", what=what, back=back, faults=messages, doubts=doubts)
+    messages = group_faults(ctx, faults)
+    back = _listing(ctx, what).then
+    return ctx.page("province/list.html", what=what, back=back, faults=messages, doubts=doubts)
 
 
 @router.post("/{what}")
 @takes_files
-async def enter_list(what: str, desk: SignedIn) -> Response:
+async def enter_list(what: str, ctx: SignedIn) -> Response:
     """Import the new rows after a preview; if any row has an error, list all and import nothing."""
-    listing = _listing(desk, what)
+    listing = _listing(ctx, what)
     outcome = ListOutcome()
 
     def plan(papers: Sequence[DocumentReference], form: Form) -> None:
@@ -126,47 +126,47 @@ async def enter_list(what: str, desk: SignedIn) -> Response:
         if not papers:
             raise FormFault("file_missing", f"{PAPER_FIELD}{what}_list")
         try:
-            with desk.parts.sight.opened(desk.actor, papers[0].sha256, desk.now) as content:
-                filled = choice_lists.read_list(content, listing.columns(desk, *LANGUAGES))
-        except FileUnusable as fault:
-            outcome.faults.append(CellFault("", f"cell_fault.{fault.code}", fault.facts))
+            with ctx.container.file_access.opened(ctx.actor, papers[0].sha256, ctx.now) as content:
+                filled = choice_lists.read_list(content, listing.columns(ctx, *LANGUAGES))
+        except FileUnusable as error:
+            outcome.faults.append(CellFault("", f"cell_fault.{error.code}", error.facts))
         else:
             outcome.faults += _check_cells(filled)
             if not outcome.faults:
-                outcome = listing.plan(desk, filled.rows, form)
+                outcome = listing.plan(ctx, filled.rows, form)
             # Ask about similar names first: the answers may resolve what looks like an error.
             hashes = [step.content_hash for step in outcome.steps]
             is_unseen = form.asks_for_review or not form.confirms(hashes)
             if outcome.doubts or (is_unseen and not outcome.faults):
-                summary = (*tell_steps(desk, outcome), *tell_passed(desk, filled.passed))
+                summary = (*tell_steps(ctx, outcome), *tell_passed(ctx, filled.passed))
                 raise ConfirmationNeeded(Review(summary, "province/list_review.html", hashes))
         if outcome.faults:
             raise FormFault("list_faulty", count=str(len(outcome.faults)))
 
     async def submit(form: Form) -> AnyReceipt | ManyActs | None:
-        papers = await store_files(desk, form)
+        papers = await store_files(ctx, form)
         await run_in_threadpool(plan, papers, form)
-        return await _take_steps(desk, what, form.key, outcome.steps, papers)
+        return await _take_steps(ctx, what, form.key, outcome.steps, papers)
 
     def then(done: object) -> str:
-        return f"/lists/{what}/{done.id}" if isinstance(done, ManyActs) else _next_page(desk, what)
+        return f"/lists/{what}/{done.id}" if isinstance(done, ManyActs) else _next_page(ctx, what)
 
     return await answer_form(
-        desk,
+        ctx,
         submit,
         then=then,
-        again=lambda: _page(desk, what, outcome.faults, outcome.doubts),
+        again=lambda: _page(ctx, what, outcome.faults, outcome.doubts),
     )
 
 
-def _next_page(desk: Desk, what: str) -> str:
+def _next_page(ctx: PageContext, what: str) -> str:
     """Return the URL to go to after an import; after units, an administrator continues setup."""
-    admin_scopes = desk.actor.scopes(Role.ADMINISTRATOR, desk.now)
+    admin_scopes = ctx.actor.scopes(Role.ADMINISTRATOR, ctx.now)
     return "/tasks" if what == "units" and admin_scopes else LISTINGS[what].then
 
 
 async def _take_steps(
-    desk: Desk,
+    ctx: PageContext,
     what: str,
     key: str,
     steps: Sequence[ListStep],
@@ -177,31 +177,31 @@ async def _take_steps(
         receipts = [await step.take(key) for step in steps]
         return receipts[-1] if receipts else None
     if what == "people":  # a background task cannot ask for the passkey
-        person.PROCEDURE.check_proved(desk.actor)
+        person.PROCEDURE.check_proved(ctx.actor)
     names = {str(nth): step.whom[0] for nth, step in enumerate(steps)}
     many = ManyActs(
-        id=many_id_of(desk, key),
-        account_id=desk.actor.account_id,
+        id=many_id_of(ctx, key),
+        account_id=ctx.actor.account_id,
         act=f"enter_{what}",
         case_ids=tuple(names),
-        back=_next_page(desk, what),
+        back=_next_page(ctx, what),
         beat_at=datetime.now(UTC),
         names=names,
         papers=papers,
     )
-    await desk.parts.many_acts.begin(many, lambda nth, _: steps[int(nth)].take(key), at_once=1)
+    await ctx.container.many_acts.begin(many, lambda nth, _: steps[int(nth)].take(key), at_once=1)
     return many
 
 
 @router.get("/{what}/{many_id}")
-def show_list_progress(what: str, many_id: str, desk: SignedIn) -> Response:
+def show_list_progress(what: str, many_id: str, ctx: SignedIn) -> Response:
     """Show a background import's progress, reloading until it ends; redirect on success."""
-    _listing(desk, what)
-    many = desk.parts.database.personal.find_many_acts(desk.actor.account_id, many_id)
+    _listing(ctx, what)
+    many = ctx.container.database.personal.find_many_acts(ctx.actor.account_id, many_id)
     if not (many.left or many.refused):
-        return desk.go_on(many.back)
-    under_way = many.is_under_way(desk.now)
-    return desk.page(
+        return ctx.go_on(many.back)
+    under_way = many.is_under_way(ctx.now)
+    return ctx.page(
         "province/list_progress.html",
         what=what,
         many=many,
@@ -217,5 +217,5 @@ def _check_cells(filled: FilledList) -> Iterable[CellFault]:
         for column, text in row.values.items():
             try:
                 check_text(column, text)
-            except FormFault as fault:
-                yield row.fault(column, f"fault.{fault.code}", **fault.facts)
+            except FormFault as error:
+                yield row.fault(column, f"fault.{error.code}", **error.facts)

@@ -19,48 +19,48 @@ router = page_router("/subscriptions")
 
 
 @router.get("")
-def list_subscriptions(desk: SignedIn) -> Response:
+def list_subscriptions(ctx: SignedIn) -> Response:
     """List all subscriptions, including ended ones."""
-    province_ids = desk.actor.scopes(Role.ADMINISTRATOR, desk.now)
+    province_ids = ctx.actor.scopes(Role.ADMINISTRATOR, ctx.now)
     if not province_ids:
         raise HTTPException(404)
-    return desk.page(
+    return ctx.page(
         "subscription/list.html",
-        subscriptions=desk.parts.database.subscriptions.of_provinces(province_ids),
-        forms=[build_form(desk, Subscribe)],
+        subscriptions=ctx.container.database.subscriptions.of_provinces(province_ids),
+        forms=[build_form(ctx, Subscribe)],
     )
 
 
 @router.post("/acts/subscribe")
 @answers_form(list_subscriptions)
-async def begin_subscription(desk: SignedIn, form: Form) -> AnyReceipt:
+async def begin_subscription(ctx: SignedIn, form: Form) -> AnyReceipt:
     """Subscribe another system to events."""
-    request = read_act(form, Subscribe, desk.actor)
-    return await desk.parts.acts.subscribe(desk.actor, form.key, request)
+    request = read_act(form, Subscribe, ctx.actor)
+    return await ctx.container.acts.subscribe(ctx.actor, form.key, request)
 
 
 @router.get("/{subscription_id}")
-def show_subscription(subscription_id: str, desk: SignedIn) -> Response:
+def show_subscription(subscription_id: str, ctx: SignedIn) -> Response:
     """Show a subscription's keys and secrets, and its undelivered events."""
-    found = own_subscription(desk.parts.database, desk.actor, subscription_id, desk.now)
+    found = own_subscription(ctx.container.database, ctx.actor, subscription_id, ctx.now)
     where = {Role.ADMINISTRATOR: found.province_id}
-    acts = PROCEDURE.open_acts(found.stage, desk.actor, where, desk.now)
-    case, tag, cursor = (desk.asked.get(name, "") for name in ("case", "tag", "cursor"))
-    receiver = desk.parts.database.subscriptions.receiver(found.id)
-    cipher = desk.parts.closing
-    return desk.page(
+    acts = PROCEDURE.open_acts(found.stage, ctx.actor, where, ctx.now)
+    case, tag, cursor = (ctx.asked.get(name, "") for name in ("case", "tag", "cursor"))
+    receiver = ctx.container.database.subscriptions.receiver(found.id)
+    cipher = ctx.container.secrets
+    return ctx.page(
         "subscription/page.html",
         subscription=found,
-        keys=public_keys(found, desk.now),
-        secrets=() if desk.actor.is_unproved else shared_secrets(receiver, cipher, desk.now),
-        unsent=desk.parts.database.subscriptions.unsent(found.id, case, tag, cursor),
-        entries=desk.parts.records.chain(found.chain),
-        forms=build_forms(desk, [one for one in REQUESTS if one.act in acts], {}),
+        keys=public_keys(found, ctx.now),
+        secrets=() if ctx.actor.is_unproved else shared_secrets(receiver, cipher, ctx.now),
+        unsent=ctx.container.database.subscriptions.unsent(found.id, case, tag, cursor),
+        entries=ctx.container.records.chain(found.chain),
+        forms=build_forms(ctx, [one for one in REQUESTS if one.act in acts], {}),
     )
 
 
 @router.post("/{subscription_id}/acts/{name}")
-async def do_subscription_act(subscription_id: str, name: str, desk: SignedIn) -> Response:
+async def do_subscription_act(subscription_id: str, name: str, ctx: SignedIn) -> Response:
     """Handle a form submitted from the subscription's page."""
-    again = partial(show_subscription, subscription_id, desk)
-    return await do_act(desk, f"subscription:{subscription_id}", REQUESTS, name, again)
+    again = partial(show_subscription, subscription_id, ctx)
+    return await do_act(ctx, f"subscription:{subscription_id}", REQUESTS, name, again)

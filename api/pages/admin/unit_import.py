@@ -5,7 +5,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
-from api.pages.base.context import Desk
+from api.pages.base.context import PageContext
 from api.pages.base.formatting import in_alphabet
 from api.pages.base.forms import Form
 from api.pages.base.import_steps import (
@@ -34,9 +34,9 @@ FOUNDED_AT_ONCE = 200
 """The number of units created per transaction, limited because other writers wait for it."""
 
 
-def ask_for_units(desk: Desk, *languages: Language) -> list[Column]:
+def ask_for_units(ctx: PageContext, *languages: Language) -> list[Column]:
     """List the columns of the spreadsheet of units."""
-    say = desk.parts.wording.say
+    say = ctx.container.wording.say
     places = {
         say(language, f"page.bloc_page.{place}"): place
         for language in languages
@@ -44,52 +44,52 @@ def ask_for_units(desk: Desk, *languages: Language) -> list[Column]:
     }
     kinds = {say(language, f"unit_kind.{one}"): one for language in languages for one in UnitKind}
     return [
-        Column("name", desk.say("page.unit"), 50, is_needed=True, also_headed=UNIT_HEADINGS),
-        Column("short_name", desk.say("page.unit_page.short_name"), 20, also_headed=("Viết tắt",)),
-        Column("bloc", desk.say("page.bloc"), 40, also_headed=("Khối", "Tên khối", "Cụm, khối")),
-        Column("place", desk.say("page.entry_list.place"), 18, places, also_headed=PLACE_HEADINGS),
-        Column("kind", desk.say("page.unit_page.kind"), 30, kinds, also_headed=("Loại",)),
+        Column("name", ctx.say("page.unit"), 50, is_needed=True, also_headed=UNIT_HEADINGS),
+        Column("short_name", ctx.say("page.unit_page.short_name"), 20, also_headed=("Viết tắt",)),
+        Column("bloc", ctx.say("page.bloc"), 40, also_headed=("Khối", "Tên khối", "Cụm, khối")),
+        Column("place", ctx.say("page.entry_list.place"), 18, places, also_headed=PLACE_HEADINGS),
+        Column("kind", ctx.say("page.unit_page.kind"), 30, kinds, also_headed=("Loại",)),
     ]
 
 
-def list_known_units(desk: Desk) -> Iterator[dict[str, str]]:
+def list_known_units(ctx: PageContext) -> Iterator[dict[str, str]]:
     """Yield a template row for each active unit, with its bloc in the year being planned."""
-    now = year_to_plan(desk)
-    year = [one for one in desk.parts.database.units.bloc_years() if one.year == now]
-    for unit_id, name in in_alphabet(desk.names.to_choose(_own_units(desk))):
-        unit = desk.names.histories.of(unit_id)
-        row = {"name": name, "short_name": unit.short_name_on(desk.today)}
+    now = year_to_plan(ctx)
+    year = [one for one in ctx.container.database.units.bloc_years() if one.year == now]
+    for unit_id, name in in_alphabet(ctx.names.to_choose(_own_units(ctx))):
+        unit = ctx.names.histories.of(unit_id)
+        row = {"name": name, "short_name": unit.short_name_on(ctx.today)}
         if kind := unit.kind or guess_kind(name):
-            row["kind"] = desk.term("unit_kind", kind)
+            row["kind"] = ctx.term("unit_kind", kind)
         for bloc in year:
             if unit_id in bloc.member_unit_ids:
-                row["bloc"] = desk.names.bloc(bloc.bloc_id)
+                row["bloc"] = ctx.names.bloc(bloc.bloc_id)
                 places = {bloc.leader_unit_id: LEADER, bloc.deputy_unit_id: DEPUTY}
                 if place := places.get(unit_id):
-                    row["place"] = desk.say(f"page.bloc_page.{place}")
-        if desk.names.is_active(unit_id):
+                    row["place"] = ctx.say(f"page.bloc_page.{place}")
+        if ctx.names.is_active(unit_id):
             yield row
 
 
-def _own_units(desk: Desk) -> dict[str, UnitHistory]:
+def _own_units(ctx: PageContext) -> dict[str, UnitHistory]:
     """Return only this province's units, since another province may use the same names."""
-    kept = desk.parts.records.units_kept(desk.province_id)
-    return {one: desk.names.histories.of(one) for one in kept}
+    kept = ctx.container.records.units_kept(ctx.province_id)
+    return {one: ctx.names.histories.of(one) for one in kept}
 
 
-def plan_units(desk: Desk, rows: Sequence[ListEntry], form: Form) -> ListOutcome:
+def plan_units(ctx: PageContext, rows: Sequence[ListEntry], form: Form) -> ListOutcome:
     """Plan the import: new units, then new blocs, then each bloc's members."""
     outcome = ListOutcome()
-    own, bloc_ids = _own_units(desk), desk.parts.records.blocs_kept(desk.province_id)
-    named = {one: (*it.every_name, it.short_name_on(desk.today)) for one, it in own.items()}
-    units = Recognition(named, desk.names.histories.by_id, desk.province_id, form, outcome.doubts)
-    named = {one: (desk.names.blocs[one].name,) for one in bloc_ids}
-    blocs = Recognition(named, desk.names.blocs, desk.province_id, form, outcome.doubts)
+    own, bloc_ids = _own_units(ctx), ctx.container.records.blocs_kept(ctx.province_id)
+    named = {one: (*it.every_name, it.short_name_on(ctx.today)) for one, it in own.items()}
+    units = Recognition(named, ctx.names.histories.by_id, ctx.province_id, form, outcome.doubts)
+    named = {one: (ctx.names.blocs[one].name,) for one in bloc_ids}
+    blocs = Recognition(named, ctx.names.blocs, ctx.province_id, form, outcome.doubts)
 
     listed = [(units.find_code(row.values["name"]), row) for row in rows]
-    outcome.faults += _check_units(desk, listed)
+    outcome.faults += _check_units(ctx, listed)
     members: dict[str, dict[str, ListEntry]] = defaultdict(dict)
-    outcome.steps += _enter_units(desk, listed)
+    outcome.steps += _enter_units(ctx, listed)
     outcome.known = len(rows) - sum(len(one.whom) for one in outcome.steps)
     for unit_id, row in listed:
         if bloc := row.values["bloc"]:
@@ -97,38 +97,38 @@ def plan_units(desk: Desk, rows: Sequence[ListEntry], form: Form) -> ListOutcome
         elif row.values["place"]:
             outcome.faults.append(row.fault("bloc", "cell_fault.bloc_missing"))
     for bloc_id, joined in members.items():
-        if bloc_id not in desk.names.blocs:
+        if bloc_id not in ctx.names.blocs:
             row = next(iter(joined.values()))
             outcome.faults += find_capitals(row, "bloc")
-            outcome.faults += find_unprintable(desk, row, "bloc")
-            found = partial(desk.parts.acts.found_bloc, desk.actor, name=row.values["bloc"])
+            outcome.faults += find_unprintable(ctx, row, "bloc")
+            found = partial(ctx.container.acts.found_bloc, ctx.actor, name=row.values["bloc"])
             outcome.steps.append(ListStep("bloc", (row.values["bloc"],), found))
-    known = set(map(_sort_members, desk.parts.database.units.bloc_years()))
-    years = [_plan_year(desk, bloc_id, joined, known) for bloc_id, joined in members.items()]
+    known = set(map(_sort_members, ctx.container.database.units.bloc_years()))
+    years = [_plan_year(ctx, bloc_id, joined, known) for bloc_id, joined in members.items()]
     outcome.faults += [one for one in years if isinstance(one, CellFault)]
     outcome.steps += [one for one in years if isinstance(one, ListStep)]
     return outcome
 
 
-def _enter_units(desk: Desk, listed: Sequence[tuple[str, ListEntry]]) -> Iterator[ListStep]:
+def _enter_units(ctx: PageContext, listed: Sequence[tuple[str, ListEntry]]) -> Iterator[ListStep]:
     """Yield the steps that create new units and update the kind of existing ones."""
-    acts, new = desk.parts.acts, []
+    acts, new = ctx.container.acts, []
     for unit_id, row in listed:
-        known, name = desk.names.histories.by_id.get(unit_id), row.values["name"]
+        known, name = ctx.names.histories.by_id.get(unit_id), row.values["name"]
         kind = UnitKind(row.values["kind"]) if row.values["kind"] else None
         if known is None:
-            new.append(Unit(unit_id, name, row.values["short_name"], desk.province_id, kind))
+            new.append(Unit(unit_id, name, row.values["short_name"], ctx.province_id, kind))
         elif kind and kind is not known.kind:
-            classify = partial(acts.classify_unit, desk.actor, unit_id=unit_id, kind=kind)
+            classify = partial(acts.classify_unit, ctx.actor, unit_id=unit_id, kind=kind)
             yield ListStep("kind", (name,), classify)
     for first in range(0, len(new), FOUNDED_AT_ONCE):
         some = new[first : first + FOUNDED_AT_ONCE]
-        found = partial(acts.found_units, desk.actor, units=some, decision_number=LISTED)
+        found = partial(acts.found_units, ctx.actor, units=some, decision_number=LISTED)
         yield ListStep("unit", tuple(one.name for one in some), found)
 
 
 def _plan_year(
-    desk: Desk, bloc_id: str, joined: Mapping[str, ListEntry], known: set[BlocYear]
+    ctx: PageContext, bloc_id: str, joined: Mapping[str, ListEntry], known: set[BlocYear]
 ) -> ListStep | CellFault | None:
     """Plan a bloc's members and leaders for the year; return None if they are unchanged."""
     row = next(iter(joined.values()))
@@ -138,17 +138,17 @@ def _plan_year(
     )
     if len(leaders) != 1 or len(deputies) != 1:
         return row.fault("bloc", "cell_fault.leaders")
-    year = BlocYear(bloc_id, year_to_plan(desk), leaders[0], deputies[0], tuple(joined))
+    year = BlocYear(bloc_id, year_to_plan(ctx), leaders[0], deputies[0], tuple(joined))
     if _sort_members(year) in known:
         return None
     wanted = {"leaders": (leaders[0], deputies[0]), "members": tuple(joined)}
-    rotate = partial(desk.parts.acts.rotate_bloc, desk.actor, bloc_id=bloc_id, year=year.year)
+    rotate = partial(ctx.container.acts.rotate_bloc, ctx.actor, bloc_id=bloc_id, year=year.year)
     named = row.values["bloc"]
     before = (one for one in known if (one.bloc_id, one.year) == (bloc_id, year.year))
     if left := [
-        desk.names.unit(id_) for one in before for id_ in one.member_unit_ids if id_ not in joined
+        ctx.names.unit(id_) for one in before for id_ in one.member_unit_ids if id_ not in joined
     ]:
-        named = desk.say("page.entry_list.leaving", bloc=named, units="; ".join(left))
+        named = ctx.say("page.entry_list.leaving", bloc=named, units="; ".join(left))
     return ListStep("bloc_year", (named,), partial(rotate, **wanted))
 
 
@@ -157,13 +157,13 @@ def _sort_members(year: BlocYear) -> BlocYear:
     return replace(year, member_unit_ids=tuple(sorted(year.member_unit_ids)))
 
 
-def _check_units(desk: Desk, listed: Sequence[tuple[str, ListEntry]]) -> Iterator[CellFault]:
+def _check_units(ctx: PageContext, listed: Sequence[tuple[str, ListEntry]]) -> Iterator[CellFault]:
     """Yield errors for missing or invalid names, duplicate units and taken short names."""
     names = KnownNames(
         {
-            unit_id: (one.name_on(desk.today), one.short_name_on(desk.today))
-            for unit_id, one in _own_units(desk).items()
-            if one.is_active_on(desk.today)
+            unit_id: (one.name_on(ctx.today), one.short_name_on(ctx.today))
+            for unit_id, one in _own_units(ctx).items()
+            if one.is_active_on(ctx.today)
         }
     )
     seen: set[str] = set()
@@ -177,9 +177,9 @@ def _check_units(desk: Desk, listed: Sequence[tuple[str, ListEntry]]) -> Iterato
             yield row.fault("name", "cell_fault.twice", given=name)
         elif short_name and names.find(short_name) not in {"", unit_id}:
             yield row.fault("short_name", "error.short_name_taken", name=short_name)
-        elif unit_id not in desk.names.histories.by_id:
+        elif unit_id not in ctx.names.histories.by_id:
             yield from find_capitals(row, "name")
-            yield from find_unprintable(desk, row, "name", "short_name")
+            yield from find_unprintable(ctx, row, "name", "short_name")
         seen.add(unit_id)
         for one in filter(None, (name, short_name)):
             names.add(unit_id, one)

@@ -7,7 +7,7 @@ from functools import partial
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.pages.base.context import AnyDay, Desk, SignedIn
+from api.pages.base.context import AnyDay, PageContext, SignedIn
 from api.pages.base.form_handling import answers_form, store_files
 from api.pages.base.formatting import Options
 from api.pages.base.forms import AnyReceipt, Form, Review, read_all
@@ -40,69 +40,69 @@ assignments_router = page_router("/assignments")
 
 
 @assignments_router.get("")
-def list_assignments(desk: SignedIn) -> Response:
+def list_assignments(ctx: SignedIn) -> Response:
     """List all assignments, including ended ones."""
-    accounts = desk.parts.database.accounts
-    chairing = desk.actor.scopes(Role.CHAIRMAN, desk.now)
-    entering = _entering(desk)
+    accounts = ctx.container.database.accounts
+    chairing = ctx.actor.scopes(Role.CHAIRMAN, ctx.now)
+    entering = _entering(ctx)
     assignments = [
-        one for province in desk.names.provinces for one in accounts.assignments(province)
+        one for province in ctx.names.provinces for one in accounts.assignments(province)
     ]
     ending = {
         one.id
         for one in assignments
         if one.province_id in chairing or (one.paper and one.province_id in entering)
     }
-    return desk.page(
+    return ctx.page(
         "unit/assignments.html",
         assignments=assignments,
         laid_before={
-            one.signer_id: _laid_before(desk, one.signer_id)
+            one.signer_id: _laid_before(ctx, one.signer_id)
             for one in assignments
-            if one.id in ending and one.is_live(desk.now)
+            if one.id in ending and one.is_live(ctx.now)
         },
         ending=ending,
         is_on_paper=not chairing,
-        signers=_vice_chairmen(desk, chairing or entering),
+        signers=_vice_chairmen(ctx, chairing or entering),
     )
 
 
-def _entering(desk: Desk) -> tuple[str, ...]:
+def _entering(ctx: PageContext) -> tuple[str, ...]:
     """List the provinces in which the user may enter assignments made on paper."""
     entering = assigning.PROCEDURE, assigning.AssignmentAct.ENTER, assigning.AssignmentStage.NEW
-    return tuple(one.id for one in desk.list_provinces_for(*entering))
+    return tuple(one.id for one in ctx.list_provinces_for(*entering))
 
 
-def _laid_before(desk: Desk, signer_id: str) -> list[str]:
+def _laid_before(ctx: PageContext, signer_id: str) -> list[str]:
     """List the names of the drafts that await this signer, who needs an assignment for them."""
-    signer = desk.parts.database.accounts.actor(signer_id)
-    tasks = desk.parts.records.tasks(signer, desk.now)
+    signer = ctx.container.database.accounts.actor(signer_id)
+    tasks = ctx.container.records.tasks(signer, ctx.now)
     ids = [one.subject.partition(":")[2] for one in tasks if one.act in SIGNER_TASKS]
-    return [*map(desk.decision_name, desk.parts.records.decisions_by_id(ids).values())]
+    return [*map(ctx.decision_name, ctx.container.records.decisions_by_id(ids).values())]
 
 
-def _vice_chairmen(desk: Desk, chairing: tuple[str, ...]) -> Options:
+def _vice_chairmen(ctx: PageContext, chairing: tuple[str, ...]) -> Options:
     """List the vice-chairmen who can be assigned in these provinces, as ``province/account``."""
-    holders = desk.parts.database.accounts.holders
+    holders = ctx.container.database.accounts.holders
     return [
         (f"{province_id}/{account.id}", account.name)
         for province_id in chairing
-        if not desk.names.provinces[province_id].merged_into
-        for account, _ in holders({Role.VICE_CHAIRMAN}, province_id, desk.now)
+        if not ctx.names.provinces[province_id].merged_into
+        for account, _ in holders({Role.VICE_CHAIRMAN}, province_id, ctx.now)
     ]
 
 
 @assignments_router.post("")
 @takes_files
 @answers_form(list_assignments, "/assignments")
-async def assign_signer(desk: SignedIn, form: Form) -> AnyReceipt:
+async def assign_signer(ctx: SignedIn, form: Form) -> AnyReceipt:
     """Assign a vice-chairman to sign for the Chairman, or enter an assignment made on paper."""
     province_id, _, signer_id = form.needed("signer").partition("/")
     is_on_paper = "number" in form.fields
     has_start = bool(form.text("valid_from")) or not is_on_paper
     start = form.time("valid_from", alone=time.min) if has_start else None
     period = start, form.optional_time("valid_to")
-    scans = await store_files(desk, form) if is_on_paper else ()
+    scans = await store_files(ctx, form) if is_on_paper else ()
     paper = None
     if is_on_paper:
         values = read_all(
@@ -112,19 +112,21 @@ async def assign_signer(desk: SignedIn, form: Form) -> AnyReceipt:
             }
         )
         paper = PaperAssignment(**values)
-    assign = desk.parts.acts.assign
+    assign = ctx.container.acts.assign
     return await run_in_threadpool(
-        assign, desk.actor, form.key, province_id, signer_id, period, paper, scans
+        assign, ctx.actor, form.key, province_id, signer_id, period, paper, scans
     )
 
 
 @assignments_router.post("/{assignment_id}/revocation")
 @answers_form(list_assignments, "/assignments")
-def revoke_assignment(assignment_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+def revoke_assignment(assignment_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Revoke an assignment, as the Chairman or as the office that entered it."""
-    act = Act(update_id(desk.actor.account_id, form.key), desk.actor, desk.now, form.text("reason"))
+    act = Act(update_id(ctx.actor.account_id, form.key), ctx.actor, ctx.now, form.text("reason"))
     from_start = bool(form.text("from_start"))
-    return desk.parts.database.accounts.revoke_assignment(assignment_id, act, from_start=from_start)
+    return ctx.container.database.accounts.revoke_assignment(
+        assignment_id, act, from_start=from_start
+    )
 
 
 router = page_router("/units")
@@ -144,47 +146,47 @@ class UnitLine:
 
 
 @router.get("")
-def list_units(desk: AnyDay, q: str = "") -> Response:
+def list_units(ctx: AnyDay, q: str = "") -> Response:
     """List the units whose current or former name matches ``q``, optionally as of a past day."""
     q = q[:SEARCH_LETTERS]
-    units, latest = desk.records.unit_histories().by_id.values(), (desk.on or date.max).year
+    units, latest = ctx.records.unit_histories().by_id.values(), (ctx.on or date.max).year
     blocs = {
         unit_id: year
-        for year in reversed(desk.parts.database.units.bloc_years())
+        for year in reversed(ctx.container.database.units.bloc_years())
         for unit_id in year.member_unit_ids
         if year.year <= latest
     }
-    lines = [_line(desk, unit, blocs.get(unit.unit_id)) for unit in units]
+    lines = [_line(ctx, unit, blocs.get(unit.unit_id)) for unit in units]
     matching = sorted(
         (line for line in lines if says(" ".join((line.name, *line.before)), q)),
         key=lambda line: place_in_alphabet(line.name),
     )
-    where = own_scopes(desk.acting_person, desk.now)
-    founds = PROCEDURE.open_acts(UnitStage.NEW, desk.acting_person, where, desk.now)
+    where = own_scopes(ctx.acting_person, ctx.now)
+    founds = PROCEDURE.open_acts(UnitStage.NEW, ctx.acting_person, where, ctx.now)
     unclassified = (one for one in lines if one.kind is None and one.is_active)
-    return desk.page(
+    return ctx.page(
         "unit/list.html",
         units=matching,
         asked=q,
         total=len(units),
         founds=founds,
-        kinds=kinds_to_choose(desk),
+        kinds=kinds_to_choose(ctx),
         # For unclassified units, guess the kind from the name for the user to confirm.
         without_kind=[(one, guess_kind(one.name)) for one in unclassified] if founds else [],
     )
 
 
-def kinds_to_choose(desk: Desk) -> Options:
+def kinds_to_choose(ctx: PageContext) -> Options:
     """List the kinds of unit for a select field, with an empty option first."""
-    return [("", ""), *desk.worded("unit_kind", UnitKind)]
+    return [("", ""), *ctx.worded("unit_kind", UnitKind)]
 
 
 @router.post("")
 @answers_form(list_units)
-async def found_new_unit(desk: SignedIn, form: Form) -> AnyReceipt:
+async def found_new_unit(ctx: SignedIn, form: Form) -> AnyReceipt:
     """Create a unit, as the standing body."""
-    return await desk.parts.acts.found_unit(
-        desk.actor,
+    return await ctx.container.acts.found_unit(
+        ctx.actor,
         form.key,
         form.name("name"),
         form.text("short_name"),
@@ -195,66 +197,66 @@ async def found_new_unit(desk: SignedIn, form: Form) -> AnyReceipt:
 
 @router.post("/kinds")
 @answers_form(list_units, "/units")
-async def classify_units(desk: SignedIn, form: Form) -> AnyReceipt | None:
+async def classify_units(ctx: SignedIn, form: Form) -> AnyReceipt | None:
     """Set the kinds of several units, confirming or correcting the guesses."""
-    receipt, classify = None, desk.parts.acts.classify_unit
+    receipt, classify = None, ctx.container.acts.classify_unit
     for unit_id, kind in form.starting("kind:").items():
         if kind in set(UnitKind):
             key = f"{form.key}.{unit_id}"
-            receipt = await classify(desk.actor, key, unit_id, UnitKind(kind))
+            receipt = await classify(ctx.actor, key, unit_id, UnitKind(kind))
     return receipt
 
 
-def _line(desk: Desk, unit: UnitHistory, bloc: BlocYear | None) -> UnitLine:
-    day = desk.on or desk.today
+def _line(ctx: PageContext, unit: UnitHistory, bloc: BlocYear | None) -> UnitLine:
+    day = ctx.on or ctx.today
     name, later = unit.name_on(day), (one.name for one in unit.names if one.valid_from <= day)
     before = tuple(one for one in dict.fromkeys((unit.founding_name, *later)) if one != name)
     return UnitLine(unit.unit_id, name, before, unit.is_active_on(day), unit.kind, bloc)
 
 
 @router.get("/{unit_id}")
-def show_unit(unit_id: str, desk: SignedIn) -> Response:
+def show_unit(unit_id: str, ctx: SignedIn) -> Response:
     """Show a unit: its names, ending, predecessors and audit log."""
-    units = desk.names.histories
+    units = ctx.names.histories
     unit = units.of(unit_id)
-    province = desk.parts.records.province_of(unit_id)
+    province = ctx.container.records.province_of(unit_id)
     where = scopes(province.standing_body_id, province.id)
-    return desk.page(
+    return ctx.page(
         "unit/page.html",
         unit=unit,
-        may_read=may_read(desk.sight, unit_id),
+        may_read=may_read(ctx.visibility, unit_id),
         blocs=[
             year
-            for year in desk.parts.database.units.bloc_years()
+            for year in ctx.container.database.units.bloc_years()
             if unit_id in year.member_unit_ids
         ],
-        cases=desk.parts.records.nominations(
-            NominationFilter(unit_id=unit_id, visible_to=desk.sight)
+        cases=ctx.container.records.nominations(
+            NominationFilter(unit_id=unit_id, visible_to=ctx.visibility)
         ),
         joined=[one.unit_id for one in units.merged_into(unit_id)],
-        acts=PROCEDURE.open_acts(stage_of(unit), desk.actor, where, desk.now),
+        acts=PROCEDURE.open_acts(stage_of(unit), ctx.actor, where, ctx.now),
         others=[
             one.unit_id
             for one in units.by_id.values()
-            if one.unit_id != unit_id and one.is_active_on(desk.today)
+            if one.unit_id != unit_id and one.is_active_on(ctx.today)
         ],
-        entries=desk.parts.records.chain(chain_of(unit_id)),
-        kinds=kinds_to_choose(desk),
-        kind=unit.kind or guess_kind(unit.name_on(desk.today)) or "",
+        entries=ctx.container.records.chain(chain_of(unit_id)),
+        kinds=kinds_to_choose(ctx),
+        kind=unit.kind or guess_kind(unit.name_on(ctx.today)) or "",
     )
 
 
 @router.post("/{unit_id}/kind")
 @answers_form(show_unit, "/units/{unit_id}")
-async def classify_unit(unit_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+async def classify_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Set the unit's kind."""
     kind = form.one_of("kind", UnitKind)
-    return await desk.parts.acts.classify_unit(desk.actor, form.key, unit_id, kind)
+    return await ctx.container.acts.classify_unit(ctx.actor, form.key, unit_id, kind)
 
 
 @router.post("/{unit_id}/names")
 @answers_form(show_unit, "/units/{unit_id}")
-async def rename_unit(unit_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+async def rename_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Record a unit's new name, as the standing body."""
     name = UnitName(
         form.name("name"),
@@ -262,33 +264,33 @@ async def rename_unit(unit_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
         form.text("decision_number"),
         form.text("short_name"),
     )
-    return await desk.parts.acts.rename_unit(desk.actor, form.key, unit_id, name)
+    return await ctx.container.acts.rename_unit(ctx.actor, form.key, unit_id, name)
 
 
 @router.post("/{unit_id}/spelling")
 @answers_form(show_unit, "/units/{unit_id}")
-async def respell_unit(unit_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+async def respell_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Correct a typing error in a unit's name, which needs no decision."""
     name, short_name = form.name("name"), form.text("short_name")
-    return await desk.parts.acts.respell_unit(desk.actor, form.key, unit_id, name, short_name)
+    return await ctx.container.acts.respell_unit(ctx.actor, form.key, unit_id, name, short_name)
 
 
 @router.post("/{unit_id}/ending")
 @answers_form(show_unit, "/units/{unit_id}")
-async def end_unit(unit_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+async def end_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Record a unit's merger, or its dissolution if the form names no successor."""
     ending = UnitEnding(
         form.day("effective_on"), form.text("decision_number"), form.text("successor_id")
     )
-    await check_reviewed(desk, form, lambda: _describe_ending(desk, unit_id, ending))
-    return await desk.parts.acts.end_unit(desk.actor, form.key, unit_id, ending)
+    await check_reviewed(ctx, form, lambda: _describe_ending(ctx, unit_id, ending))
+    return await ctx.container.acts.end_unit(ctx.actor, form.key, unit_id, ending)
 
 
-def _describe_ending(desk: Desk, unit_id: str, ending: UnitEnding) -> Review:
-    rows = [(desk.say("page.unit"), desk.names.unit(unit_id))]
+def _describe_ending(ctx: PageContext, unit_id: str, ending: UnitEnding) -> Review:
+    rows = [(ctx.say("page.unit"), ctx.names.unit(unit_id))]
     if ending.successor_id:
-        successor = desk.names.unit(ending.successor_id)
-        rows.append((desk.say("page.unit_page.successor"), successor))
-    rows.append((desk.say("page.unit_page.effective_on"), desk.day(ending.ended_on)))
-    rows.append((desk.say("page.unit_page.by_decision"), ending.decision_number))
+        successor = ctx.names.unit(ending.successor_id)
+        rows.append((ctx.say("page.unit_page.successor"), successor))
+    rows.append((ctx.say("page.unit_page.effective_on"), ctx.day(ending.ended_on)))
+    rows.append((ctx.say("page.unit_page.by_decision"), ending.decision_number))
     return Review(rows)

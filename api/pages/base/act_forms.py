@@ -18,7 +18,7 @@ from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
 from api.pages.base.concurrent_changes import skip_clocks
-from api.pages.base.context import Desk
+from api.pages.base.context import PageContext
 from api.pages.base.form_handling import ShowPage, answer_form, store_files
 from api.pages.base.formatting import Options
 from api.pages.base.forms import (
@@ -152,60 +152,60 @@ def in_the_name_of(units: Options, field: str, **options: Options) -> Offer:
     return Offer({**options, field: units})
 
 
-def build_form(desk: Desk, kind: type[Request[Any]], offer: Offer = NOTHING_MORE) -> ActForm:
+def build_form(ctx: PageContext, kind: type[Request[Any]], offer: Offer = NOTHING_MORE) -> ActForm:
     """Build the form of an act in the user's language."""
     optional = {one.name for one in fields(kind) if one.default is not MISSING}
     form_fields = [
-        _field(desk, name, hint, offer, is_required=name not in optional)
+        _field(ctx, name, hint, offer, is_required=name not in optional)
         for name, hint in asked_of(kind).items()
         if kinds(kind).get(name) not in {"files", "file"}
     ]
     # Free-text fields come last, because they comment on the choices.
     form_fields.sort(key=lambda one: one.control in _WORDS)
-    lead = (*_describe_undo(desk, kind), *offer.lead)
+    lead = (*_describe_undo(ctx, kind), *offer.lead)
     extra = offer.papers, lead, offer.is_grave, offer.reveals, offer.outlook
-    return ActForm(name_of(kind), tuple(form_fields), *extra, _onward(desk, kind))
+    return ActForm(name_of(kind), tuple(form_fields), *extra, _onward(ctx, kind))
 
 
-def _describe_undo(desk: Desk, kind: type[Request[Any]]) -> list[str]:
+def _describe_undo(ctx: PageContext, kind: type[Request[Any]]) -> list[str]:
     """Say which act an undo on the page of a case would take back, and whose it is."""
-    if kind.act not in TAKING_BACK or not desk.case:
+    if kind.act not in TAKING_BACK or not ctx.case:
         return []
-    last = desk.parts.database.watching.written_at({(desk.case, desk.seen)}).values()
-    return [desk.say("page.undoes", by=one.account_name, **desk.entry_facts(one)) for one in last]
+    last = ctx.container.database.watching.written_at({(ctx.case, ctx.seen)}).values()
+    return [ctx.say("page.undoes", by=one.account_name, **ctx.entry_facts(one)) for one in last]
 
 
-def said_before(desk: Desk, kind: type[Request[Any]]) -> tuple[str, ...]:
+def said_before(ctx: PageContext, kind: type[Request[Any]]) -> tuple[str, ...]:
     """Return the reasons that the user most recently gave for the same act."""
     tags = {row.tag for row in kind.procedure.transitions if row.act is kind.act}
-    return desk.parts.database.personal.reasons_given(desk.actor.account_id, tags)
+    return ctx.container.database.personal.reasons_given(ctx.actor.account_id, tags)
 
 
-def _onward(desk: Desk, kind: type[Request[Any]]) -> str:
+def _onward(ctx: PageContext, kind: type[Request[Any]]) -> str:
     """Return the URL of the user's next case, if the act is awaited or changes the stage."""
     moves = any(row.to for row in kind.procedure.transitions if row.act is kind.act)
-    queue = desk.queue(desk.case, "" if moves else kind.act.value)
+    queue = ctx.queue(ctx.case, "" if moves else kind.act.value)
     return queue.after if queue else ""
 
 
 def build_forms(
-    desk: Desk, requests: Iterable[type[Request[Any]]], offers: Offers
+    ctx: PageContext, requests: Iterable[type[Request[Any]]], offers: Offers
 ) -> list[ActForm]:
     """Build the forms of these requests, omitting those with nothing to choose from."""
-    forms = (build_form(desk, one, offers.get(one, NOTHING_MORE)) for one in requests)
+    forms = (build_form(ctx, one, offers.get(one, NOTHING_MORE)) for one in requests)
     return [form for form in forms if form.can_be_filled_in]
 
 
-def _field(desk: Desk, name: str, hint: Any, offer: Offer, *, is_required: bool) -> Field:
+def _field(ctx: PageContext, name: str, hint: Any, offer: Offer, *, is_required: bool) -> Field:
     control, options, kind = "", offer.options.get(name, ()), _bare(hint)
     if name in offer.hidden:
         control = "hidden"
     elif isinstance(kind, type) and issubclass(kind, StrEnum):
         control = "choice"
-        options = options or [(one.value, desk.term(_vocabulary(kind), one)) for one in kind]
+        options = options or [(one.value, ctx.term(_vocabulary(kind), one)) for one in kind]
     elif kind is bool:
         control = "yes_no"
-        options = options or [(one, desk.say(f"page.{one}")) for one in ("yes", "no")]
+        options = options or [(one, ctx.say(f"page.{one}")) for one in ("yes", "no")]
     elif name in offer.options:
         is_several = get_origin(kind) is tuple or name in offer.takes_more
         control = "ticks" if is_several else "choice"
@@ -261,7 +261,7 @@ def require_request(requests: Iterable[type[RequestT]], name: str) -> type[Reque
 
 
 async def do_act(
-    desk: Desk,
+    ctx: PageContext,
     case: str,
     requests: Iterable[type[Request[Any]]],
     name: str,
@@ -277,22 +277,22 @@ async def do_act(
     kind = require_request(requests, name)
 
     async def submit(form: Form) -> AnyReceipt:
-        papers = await store_files(desk, form)
-        parsed = read_act(form, kind, desk.actor, papers).with_content_sum()
+        papers = await store_files(ctx, form)
+        parsed = read_act(form, kind, ctx.actor, papers).with_content_sum()
         request = await run_in_threadpool(completed, parsed)
-        await check_reviewed(desk, form, lambda: Review(_outlook(desk, case, request)))
+        await check_reviewed(ctx, form, lambda: Review(_outlook(ctx, case, request)))
         is_strict = kind.act in UNDOING or kind in _CONFIRMING_THE_PAGE or form.is_confirmation
         seen = count_of(form.text("seen")) if is_strict else None
-        return await do_each(desk, case.partition(":")[2], form.key, spread(form, request), seen)
+        return await do_each(ctx, case.partition(":")[2], form.key, spread(form, request), seen)
 
-    return await answer_form(desk, submit, then=then or case_address(case), again=again)
+    return await answer_form(ctx, submit, then=then or case_address(case), again=again)
 
 
-def list_agencies(desk: Desk, but: str = "") -> Options:
+def list_agencies(ctx: PageContext, but: str = "") -> Options:
     """List the agencies that have an officer with an account, except `but`."""
-    others = {*desk.names.units} - {but}
-    served = desk.parts.database.accounts.staffed_scopes(Role.AGENCY_OFFICER, others, desk.now)
-    return [one for one in desk.names.units.items() if one[0] in served]
+    others = {*ctx.names.units} - {but}
+    served = ctx.container.database.accounts.staffed_scopes(Role.AGENCY_OFFICER, others, ctx.now)
+    return [one for one in ctx.names.units.items() if one[0] in served]
 
 
 def spread(form: Form, request: Request[Any]) -> tuple[Request[Any], ...]:
@@ -307,7 +307,11 @@ def spread(form: Form, request: Request[Any]) -> tuple[Request[Any], ...]:
 
 
 async def do_each(
-    desk: Desk, case_id: str, key: str, requests: Sequence[Request[Any]], seen: int | None = None
+    ctx: PageContext,
+    case_id: str,
+    key: str,
+    requests: Sequence[Request[Any]],
+    seen: int | None = None,
 ) -> AnyReceipt:
     """Submit several acts on one case in order and return the last receipt.
 
@@ -316,38 +320,38 @@ async def do_each(
     """
     receipts: list[AnyReceipt] = []
     chain = f"{requests[0].procedure.noun}:{case_id}"
-    expected = await run_in_threadpool(find_expected_revision, desk, chain, seen)
+    expected = await run_in_threadpool(find_expected_revision, ctx, chain, seen)
     for nth, request in enumerate(requests):
         try:
             done_as = f"{key}:{nth}" if nth else key
             guarded = replace(request, expected_revision=None if receipts else expected)
-            receipts.append(await desk.parts.acts.do(case_id, done_as, guarded))
+            receipts.append(await ctx.container.acts.do(case_id, done_as, guarded))
         except AlreadyConsulted:
             if nth == len(requests) - 1 and not receipts:
                 raise
     return receipts[-1]
 
 
-def find_expected_revision(desk: Desk, chain: str, seen: int | None) -> int | None:
+def find_expected_revision(ctx: PageContext, chain: str, seen: int | None) -> int | None:
     """Return the revision that a case should have if no person changed it since `seen`."""
     if seen is None:
         return None
-    return skip_clocks(seen, desk.parts.database.watching.since(chain, seen))
+    return skip_clocks(seen, ctx.container.database.watching.since(chain, seen))
 
 
-def _outlook(desk: Desk, case: str, request: Request[Any]) -> Outlook:
+def _outlook(ctx: PageContext, case: str, request: Request[Any]) -> Outlook:
     """Describe the stage after an act and who is notified; raise `DomainError` if not allowed."""
     noun, _, subject = case.partition(":")
-    state = getattr(desk.parts.records, noun)(subject)
-    stage = request.permit(state, desk.now).transition.to
-    desk.seen = min(desk.seen, state.revision)  # the review names the revision that it describes
-    after = desk.term("stage.office", stage or state.stage)
-    rows = [(desk.say("page.review.case"), desk.case_title(case) or desk.term("noun", noun))]
-    rows.append((desk.say("page.review.after"), after))
+    state = getattr(ctx.container.records, noun)(subject)
+    stage = request.permit(state, ctx.now).transition.to
+    ctx.seen = min(ctx.seen, state.revision)  # the review names the revision that it describes
+    after = ctx.term("stage.office", stage or state.stage)
+    rows = [(ctx.say("page.review.case"), ctx.case_title(case) or ctx.term("noun", noun))]
+    rows.append((ctx.say("page.review.after"), after))
     if request.told:
         role = request.told[0]
-        told = desk.names.scope(role, request.scopes(state)[role])
-        rows.append((desk.say("page.review.told"), told))
+        told = ctx.names.scope(role, request.scopes(state)[role])
+        rows.append((ctx.say("page.review.told"), told))
     return rows
 
 

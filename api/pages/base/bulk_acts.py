@@ -22,7 +22,7 @@ from api.pages.base.act_forms import (
     said_before,
     spread,
 )
-from api.pages.base.context import Desk, SignedIn
+from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import answers_form, store_files
 from api.pages.base.forms import Form, FormFault, count_of, local_path
 from api.pages.base.grouping import group_by
@@ -72,42 +72,44 @@ def many_address(act: str, back: str, ids: Sequence[str], **more: str) -> str:
     return f"/many?{urlencode(params, doseq=True)}"
 
 
-def many_id_of(desk: Desk, key: str) -> str:
+def many_id_of(ctx: PageContext, key: str) -> str:
     """Derive a bulk act's id from the form's idempotency key, so that resubmitting is harmless."""
-    return uuid5(NAMESPACE_URL, update_id(desk.actor.account_id, key)).hex
+    return uuid5(NAMESPACE_URL, update_id(ctx.actor.account_id, key)).hex
 
 
 @router.get("")
 def show_chosen(
-    desk: SignedIn, act: str = "", back: str = "/nominations", waiting_in: str = "", of: str = ""
+    ctx: SignedIn, act: str = "", back: str = "/nominations", waiting_in: str = "", of: str = ""
 ) -> Response:
     """Show the review of a bulk act on the ticked cases.
 
     `waiting_in` adds all cases that await the act in one unit; `of` adds those of an earlier bulk
     act.
     """
-    ids = desk.asked.getlist("nomination_id")
+    ids = ctx.asked.getlist("nomination_id")
     if waiting_in:
-        ids += _list_waiting(desk, act, waiting_in)
+        ids += _list_waiting(ctx, act, waiting_in)
     if of:
-        ids += desk.parts.database.personal.find_many_acts(desk.actor.account_id, of).done
+        ids += ctx.container.database.personal.find_many_acts(ctx.actor.account_id, of).done
     if not ids or act not in {*REQUESTS, *PAGES}:
         return RedirectResponse(local_path(back), 303)
     if act in PAGES:
-        return RedirectResponse(f"{PAGES[act]}?{_encode_cases(desk, act, ids[:MOST])}", 303)
-    return _review(desk, act, ids, local_path(back), of)
+        return RedirectResponse(f"{PAGES[act]}?{_encode_cases(ctx, act, ids[:MOST])}", 303)
+    return _review(ctx, act, ids, local_path(back), of)
 
 
-def _list_waiting(desk: Desk, act: str, scope_id: str) -> list[str]:
+def _list_waiting(ctx: PageContext, act: str, scope_id: str) -> list[str]:
     """List the nominations on which the user has this task in one scope, most urgent first."""
-    found = (one for one in desk.tasks if (one.act, one.scope_id) == (act, scope_id))
+    found = (one for one in ctx.tasks if (one.act, one.scope_id) == (act, scope_id))
     return [one.subject.removeprefix("nomination:") for one in found]
 
 
-def _encode_cases(desk: Desk, act: str, ids: list[str]) -> str:
+def _encode_cases(ctx: PageContext, act: str, ids: list[str]) -> str:
     """Encode cases as a query string; for a draft decision, add their award if they share one."""
     params = [("nomination_id", one) for one in ids]
-    awards = {one.award_id for one in desk.parts.records.lines_by_id(ids, desk.sight).values()}
+    awards = {
+        one.award_id for one in ctx.container.records.lines_by_id(ids, ctx.visibility).values()
+    }
     if act == "draft" and len(awards) == 1:
         params = [("award_id", awards.pop()), *params]
     return urlencode(params)
@@ -124,32 +126,30 @@ class ChosenCase:
     """Why the act cannot be done on this case now; empty if it can."""
 
 
-def _review(desk: Desk, act: str, ids: list[str], back: str, of: str = "") -> Response:
+def _review(ctx: PageContext, act: str, ids: list[str], back: str, of: str = "") -> Response:
     """Render the review: the cases that allow the act, and the others with their reasons.
 
     `of` is the id of the bulk act to undo.
     """
-    found = desk.parts.records.nominations_by_id(ids[:MOST])
+    found = ctx.container.records.nominations_by_id(ids[:MOST])
     cases = [found[one] for one in ids[:MOST] if one in found]
-    cases = [one for one in cases if may_read_nomination(desk.sight, one)]
+    cases = [one for one in cases if may_read_nomination(ctx.visibility, one)]
     is_undo = act == of_nomination.TakeBack.act
-    changed = _find_overtaken(desk, cases, of) if of and is_undo else _find_changed(desk, cases)
+    changed = _find_overtaken(ctx, cases, of) if of and is_undo else _find_changed(ctx, cases)
     chosen = [
-        ChosenCase(one, refusal=changed[one.id]) if one.id in changed else _look_at(desk, act, one)
+        ChosenCase(one, refusal=changed[one.id]) if one.id in changed else _look_at(ctx, act, one)
         for one in cases
     ]
     fit = [one for one in chosen if not one.refusal]
     unclear = [one for one in fit if one.open]
-    answers = desk.given("consultation_id" if desk.refusal else "agency_id")
-    return desk.page(
+    answers = ctx.given("consultation_id" if ctx.refusal else "agency_id")
+    return ctx.page(
         "nomination/many.html",
         act=act,
-        asked=build_form(
-            desk, REQUESTS[act], _offer(desk, act, answers, is_explained=bool(unclear))
-        ),
+        asked=build_form(ctx, REQUESTS[act], _offer(ctx, act, answers, is_explained=bool(unclear))),
         fit=fit,
         unclear=unclear,
-        groups=group_by(sorted(fit, key=lambda one: not one.open), partial(_name_group, desk)),
+        groups=group_by(sorted(fit, key=lambda one: not one.open), partial(_name_group, ctx)),
         unfit=[one for one in chosen if one.refusal],
         most=MOST,
         beyond=len(ids[MOST:]),
@@ -157,24 +157,24 @@ def _review(desk: Desk, act: str, ids: list[str], back: str, of: str = "") -> Re
     )
 
 
-def _find_overtaken(desk: Desk, cases: Sequence[Nomination], many_id: str) -> dict[str, str]:
+def _find_overtaken(ctx: PageContext, cases: Sequence[Nomination], many_id: str) -> dict[str, str]:
     """Find the cases whose last act is not that of this batch, each with the refusal in words."""
-    last = desk.parts.database.watching.written_at({(one.chain, one.revision) for one in cases})
-    of_batch = update_id(desk.actor.account_id, f"{many_id}:")
+    last = ctx.container.database.watching.written_at({(one.chain, one.revision) for one in cases})
+    of_batch = update_id(ctx.actor.account_id, f"{many_id}:")
     return {
-        one.id: desk.refused(ActedOnSince())
+        one.id: ctx.refused(ActedOnSince())
         for one in cases
         if not last[one.chain, one.revision].key.startswith(of_batch)
     }
 
 
-def _find_changed(desk: Desk, cases: Sequence[Nomination]) -> dict[str, str]:
+def _find_changed(ctx: PageContext, cases: Sequence[Nomination]) -> dict[str, str]:
     """Find the cases that have changed since the review that is shown again was first shown."""
     return {
-        one.id: desk.refused(CaseChanged())
+        one.id: ctx.refused(CaseChanged())
         for one in cases
-        if (seen := _read_seen(desk.sent, one.id)) not in {None, one.revision}
-        and find_expected_revision(desk, one.chain, seen) != one.revision
+        if (seen := _read_seen(ctx.sent, one.id)) not in {None, one.revision}
+        and find_expected_revision(ctx, one.chain, seen) != one.revision
     }
 
 
@@ -183,23 +183,23 @@ def _read_seen(form: Form, case_id: str) -> int | None:
     return count_of(form.text(f"seen:{case_id}"))
 
 
-def _offer(desk: Desk, act: str, agency_id: str, *, is_explained: bool) -> Offer:
+def _offer(ctx: PageContext, act: str, agency_id: str, *, is_explained: bool) -> Offer:
     """Build the offer for a bulk act's form.
 
     `agency_id` is the agency that answers. `is_explained` makes the remark required: passing
     unclear cases takes one reason for all of them.
     """
-    phrases = {name: said_before(desk, REQUESTS[act]) for name in _REASONS.get(act, ())}
+    phrases = {name: said_before(ctx, REQUESTS[act]) for name in _REASONS.get(act, ())}
     papers = [PAPERS[act]] if act in PAPERS else []
     hidden = {"record_unit_decision": "remark", "answer_consultation": "consultation_id"}
     return Offer(
         options={
             "agrees": [
-                ("yes", desk.term("agency_answer", "positive")),
-                ("no", desk.term("agency_answer", "negative")),
+                ("yes", ctx.term("agency_answer", "positive")),
+                ("no", ctx.term("agency_answer", "negative")),
             ],
-            "to_bring": desk.worded("paper", DOSSIER),
-            "agency_id": list_agencies(desk) if act == "consult" else [],
+            "to_bring": ctx.worded("paper", DOSSIER),
+            "agency_id": list_agencies(ctx) if act == "consult" else [],
         },
         required={"remark": is_explained, "reason": False},
         papers=papers,
@@ -220,90 +220,88 @@ _REASONS = {
 """The fields in which the user's recent entries are suggested, by act."""
 
 
-def _look_at(desk: Desk, act: str, case: Nomination) -> ChosenCase:
+def _look_at(ctx: PageContext, act: str, case: Nomination) -> ChosenCase:
     """Check whether the act would be accepted on a case, without recording anything."""
-    if REQUESTS[act] not in of_nomination.open_requests(case, desk.actor, desk.now):
-        return ChosenCase(case, refusal=desk.term("stage.office", case.stage))
+    if REQUESTS[act] not in of_nomination.open_requests(case, ctx.actor, ctx.now):
+        return ChosenCase(case, refusal=ctx.term("stage.office", case.stage))
     if act != of_nomination.PassAppraisal.act:
         return ChosenCase(case)
-    subject_records = desk.parts.database.subject_records
+    subject_records = ctx.container.database.subject_records
     try:
-        rulebook = desk.parts.rulebooks.of(case)
-        judgement = judged_now(subject_records, case, rulebook, desk.now, desk.sight)
-        request = of_nomination.PassAppraisal(desk.actor, remark="–", judgement=judgement)
-        request.on(case, request.to_act("", desk.now), rulebook)
+        rulebook = ctx.container.rulebooks.of(case)
+        judgement = judged_now(subject_records, case, rulebook, ctx.now, ctx.visibility)
+        request = of_nomination.PassAppraisal(ctx.actor, remark="–", judgement=judgement)
+        request.on(case, request.to_act("", ctx.now), rulebook)
     except DomainError as refusal:
-        return ChosenCase(case, refusal=desk.refused(refusal))
+        return ChosenCase(case, refusal=ctx.refused(refusal))
     is_unclear = judgement.verdict.answer is Answer.CANNOT_TELL
     left = decisive_findings(judgement.verdict, Answer.CANNOT_TELL) if is_unclear else ()
     return ChosenCase(case, open=len(left))
 
 
-def _check_explained(desk: Desk, ids: tuple[str, ...]) -> None:
+def _check_explained(ctx: PageContext, ids: tuple[str, ...]) -> None:
     """Raise `FormFault` if any of the cases can pass appraisal only with a remark."""
-    found = desk.parts.records.nominations_by_id(ids).values()
-    if any(_look_at(desk, of_nomination.PassAppraisal.act, one).open for one in found):
+    found = ctx.container.records.nominations_by_id(ids).values()
+    if any(_look_at(ctx, of_nomination.PassAppraisal.act, one).open for one in found):
         raise FormFault("missing", "remark")
 
 
-def _name_group(desk: Desk, one: ChosenCase) -> str:
+def _name_group(ctx: PageContext, one: ChosenCase) -> str:
     """Return a case's group heading: “unclear” if a condition is, otherwise its award."""
-    return desk.say("page.many.unclear") if one.open else desk.term("award", one.case.award_id)
+    return ctx.say("page.many.unclear") if one.open else ctx.term("award", one.case.award_id)
 
 
-def _review_again(desk: Desk) -> Response:
-    form = desk.sent
+def _review_again(ctx: PageContext) -> Response:
+    form = ctx.sent
     act = form.act if form.act in REQUESTS else "return_for_supplement"
-    return _review(
-        desk, act, list(form.many("nomination_id"))[:MOST], local_path(form.text("back"))
-    )
+    return _review(ctx, act, list(form.many("nomination_id"))[:MOST], local_path(form.text("back")))
 
 
 @router.post("")
 @takes_files
 @answers_form(_review_again, lambda many: f"/many/{many.id}")
-async def begin_many_acts(desk: SignedIn, form: Form) -> ManyActs:
+async def begin_many_acts(ctx: SignedIn, form: Form) -> ManyActs:
     """Start the act on each selected case and redirect to the results."""
     if form.act not in REQUESTS:
         raise FormFault("choice_unknown", given=form.act)
     ticked = tuple(dict.fromkeys(form.many("nomination_id")))
     if len(ticked) > MOST:
         raise FormFault("too_many_ticked", most=str(MOST))
-    visible = await run_in_threadpool(desk.parts.records.lines_by_id, ticked, desk.sight)
+    visible = await run_in_threadpool(ctx.container.records.lines_by_id, ticked, ctx.visibility)
     ids = tuple(one for one in ticked if one in visible)
     if not ids:
         raise FormFault("no_case_ticked")
     many = ManyActs(
-        id=many_id_of(desk, form.key),
-        account_id=desk.actor.account_id,
+        id=many_id_of(ctx, form.key),
+        account_id=ctx.actor.account_id,
         act=form.act,
         case_ids=ids,
         back=local_path(form.text("back")),
         beat_at=datetime.now(UTC),
     )
-    papers = await store_files(desk, form)
-    request = read_act(form, REQUESTS[form.act], desk.actor, papers)
+    papers = await store_files(ctx, form)
+    request = read_act(form, REQUESTS[form.act], ctx.actor, papers)
     if isinstance(request, of_nomination.PassAppraisal) and not request.remark:
-        await run_in_threadpool(_check_explained, desk, ids)
+        await run_in_threadpool(_check_explained, ctx, ids)
     requests = spread(form, request)
     seen_at = {one: _read_seen(form, one) for one in ids}
-    await desk.parts.many_acts.begin(
-        many, lambda case_id, key: do_each(desk, case_id, key, requests, seen_at[case_id])
+    await ctx.container.many_acts.begin(
+        many, lambda case_id, key: do_each(ctx, case_id, key, requests, seen_at[case_id])
     )
     return many
 
 
 @router.get("/{many_id}")
-def show_many_acts(many_id: str, desk: SignedIn) -> Response:
+def show_many_acts(many_id: str, ctx: SignedIn) -> Response:
     """Show each case's result; the page reloads itself while the bulk act is running."""
-    many = desk.parts.database.personal.find_many_acts(desk.actor.account_id, many_id)
-    under_way = many.is_under_way(desk.now)
+    many = ctx.container.database.personal.find_many_acts(ctx.actor.account_id, many_id)
+    under_way = many.is_under_way(ctx.now)
     again = () if under_way else (*many.refused, *many.left)
-    return desk.page(
+    return ctx.page(
         "nomination/many_done.html",
         many=many,
         under_way=under_way,
-        cases=desk.parts.records.lines_by_id(many.case_ids, desk.sight),
+        cases=ctx.container.records.lines_by_id(many.case_ids, ctx.visibility),
         again=f"{many.back}&again={many.id}" if many.papers else _with(many.back, again),
         taking_back=_taking_back(many) if not under_way else "",
         refresh=REFRESH_SECONDS if under_way else 0,

@@ -6,7 +6,7 @@ from functools import cached_property
 from api.pages.base.formatting import Words
 from api.pages.base.forms import year_of
 from api.services.visibility import may_read
-from suyton.adapters.persistence.nomination_queries import Sight
+from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.domain.decision.decision import DecisionKind
 
 _DECISIONS = {
@@ -30,11 +30,11 @@ def case_in(fact: str, value: str) -> str:
 class CaseTitles:
     """Looks up the titles of many cases with one database query per case type."""
 
-    def __init__(self, words: Words, sight: Sight, chains: Iterable[str]) -> None:
+    def __init__(self, words: Words, visibility: Visibility, chains: Iterable[str]) -> None:
         self._words = words
-        self._sight = sight
+        self._visibility = visibility
         every = set(chains)
-        self._found = words.parts.records.called({*every, *map(_owner, every)}, sight)
+        self._found = words.container.records.called({*every, *map(_owner, every)}, visibility)
 
     def name(self, chain: str) -> str:
         """Return the title of a case, or the name of its type if nothing more is known."""
@@ -58,7 +58,7 @@ class CaseTitles:
                 return say("page.history.record", name=names.unit(subject))
             case "unit":
                 return names.unit(subject)
-            case "account" if self._sight.is_central:
+            case "account" if self._visibility.is_central:
                 return names.people.get(subject, subject)
             case "bloc":
                 return names.bloc(subject)
@@ -68,11 +68,11 @@ class CaseTitles:
     @cached_property
     def _titles(self) -> dict[str, str]:
         """The titles of all movements and visible exemplars, of which a province has few."""
-        database = self._words.parts.database
+        database = self._words.container.database
         return {one.chain: one.name for one in database.movements.every()} | {
             one.chain: one.title
             for one in database.exemplars.every()
-            if one.title and (one.is_public or may_read(self._sight, one.unit_id))
+            if one.title and (one.is_public or may_read(self._visibility, one.unit_id))
         }
 
 

@@ -36,22 +36,22 @@ from api.pages.base.menu import LOOKING_UP, KeptPage, MenuItem, work_of
 from api.pages.base.nomination_filter import day_over, read_filter
 from api.services.queries.explanations import DeadlineSources
 from api.services.visibility import (
-    check_sight,
+    check_visible,
     find_decision,
     find_round,
     find_sitting,
     may_read_nomination,
     province_for,
-    sight_of,
     staffed_province,
+    visibility_of,
 )
 from api.web.auth.identity import identify_browser, language_of
 from api.web.auth.passkeys import needs_proof
-from api.web.container import Parts, parts_of
+from api.web.container import Container, container_of
 from api.web.exemplars import find_exemplar
 from api.web.templating import Names, case_address, case_at
 from suyton.adapters.persistence.form_drafts import FormDraft
-from suyton.adapters.persistence.nomination_queries import NominationFilter, Sight
+from suyton.adapters.persistence.nomination_queries import NominationFilter, Visibility
 from suyton.adapters.persistence.personal import KeptLink, Sidebar
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.spreadsheets.workbook import TABLE_ENDINGS
@@ -78,14 +78,14 @@ PLACE = ("cursor", "case", "nomination_id")
 
 
 @dataclass
-class Desk(Words):
+class PageContext(Words):
     """The context of one page request: the user, the dependencies and rendering.
 
     `actor` is `NOBODY` unless the user is signed in.
     """
 
     request: Request
-    parts: Parts
+    container: Container
     language: Language
     now: datetime
     actor: Actor = NOBODY
@@ -98,21 +98,21 @@ class Desk(Words):
     """A submitted form that was not carried out and is rendered again."""
 
     @cached_property
-    def sight(self) -> Sight:
+    def visibility(self) -> Visibility:
         """What the user may read."""
         provinces = self.names.provinces.values
-        return sight_of(self.parts.records, self.actor, self.now, provinces)
+        return visibility_of(self.container.records, self.actor, self.now, provinces)
 
     @cached_property
     def province_id(self) -> str:
         """The id of the province whose rules apply to the user."""
         provinces = self.names.provinces.values()
-        return province_for(self.parts.records, self.actor, self.now, provinces)
+        return province_for(self.container.records, self.actor, self.now, provinces)
 
     @cached_property
     def rules(self) -> RulesInForce:
         """The province's rules for new cases."""
-        return self.parts.rulebooks.in_force(self.province_id)
+        return self.container.rulebooks.in_force(self.province_id)
 
     @cached_property
     def years(self) -> tuple[int, ...]:
@@ -136,7 +136,7 @@ class Desk(Words):
     @cached_property
     def seen(self) -> int:
         """The number of audit entries on this page's case; forms and JavaScript send it back."""
-        return self.parts.database.watching.lengths([self.case]).get(self.case, 0)
+        return self.container.database.watching.lengths([self.case]).get(self.case, 0)
 
     @property
     def address(self) -> str:
@@ -178,16 +178,16 @@ class Desk(Words):
     @property
     def records(self) -> RegisterQueries:
         """The database queries, as of the past day that the page shows, if any."""
-        return self.parts.records.as_of(self.on)
+        return self.container.records.as_of(self.on)
 
     def find_round(self, round_id: str) -> BlocRound:
-        return find_round(self.records, self.sight, round_id)
+        return find_round(self.records, self.visibility, round_id)
 
     def find_sitting(self, sitting_id: str) -> Sitting:
-        return find_sitting(self.records, self.sight, sitting_id)
+        return find_sitting(self.records, self.visibility, sitting_id)
 
     def find_decision(self, decision_id: str) -> Decision:
-        return find_decision(self.records, self.sight, decision_id)
+        return find_decision(self.records, self.visibility, decision_id)
 
     def find_staffed_province(self) -> str:
         """Return the province in whose central offices the user works, or raise `Unknown`."""
@@ -210,7 +210,7 @@ class Desk(Words):
 
     def first_known_day(self, chain: str) -> date | None:
         """Return the first day for which a round, sitting or decision has a past view."""
-        return self.parts.records.first_known_day(chain)
+        return self.container.records.first_known_day(chain)
 
     @property
     def acting_person(self) -> Actor:
@@ -225,7 +225,7 @@ class Desk(Words):
     @cached_property
     def tasks(self) -> tuple[Task, ...]:
         """The user's tasks, soonest due first."""
-        return self.parts.records.tasks(self.actor, self.now)
+        return self.container.records.tasks(self.actor, self.now)
 
     def tasks_near(self, *cases: str) -> tuple[Task, ...]:
         """List the user's tasks on these cases, and those for the same acts on other cases.
@@ -233,7 +233,7 @@ class Desk(Words):
         An office may have thousands of tasks, and a case page needs few. The result is cached.
         """
         if cases not in self._near:
-            self._near[cases] = self.parts.records.tasks_near(cases, self.actor, self.now)
+            self._near[cases] = self.container.records.tasks_near(cases, self.actor, self.now)
         return self._near[cases]
 
     @property
@@ -244,7 +244,7 @@ class Desk(Words):
             pieces = {one.piece: one.subject.partition(":")[0] for one in self.tasks}
             waiting = Counter(pieces.values())
         else:
-            found = self.parts.records.open_counts(self.actor, self.now)
+            found = self.container.records.open_counts(self.actor, self.now)
             waiting = Counter({noun: one.tasks for noun, one in found.items()})
         return work_of(self.actor, waiting, self.now)
 
@@ -255,11 +255,11 @@ class Desk(Words):
     @cached_property
     def beside(self) -> Sidebar:
         """The user's bookmarks and number of unread notices."""
-        return self.parts.database.personal.beside(self.actor, self.now)
+        return self.container.database.personal.beside(self.actor, self.now)
 
     def cases(self, given: QueryParams) -> NominationFilter:
         """Parse query parameters into a nomination filter limited to what the user may read."""
-        return read_filter(given, self.sight, self.actor, self.now, self.names)
+        return read_filter(given, self.visibility, self.actor, self.now, self.names)
 
     @property
     def kept(self) -> tuple[KeptPage, ...]:
@@ -272,7 +272,7 @@ class Desk(Words):
         params = QueryParams(query)
         if path != "/nominations" or not params.get("only"):
             return KeptPage(link, None, is_late=False)
-        found = self.parts.records.stages(self.cases(params), self.now).values()
+        found = self.container.records.stages(self.cases(params), self.now).values()
         return KeptPage(link, sum(one.cases for one in found), is_late=params["only"] == "late")
 
     @property
@@ -294,7 +294,7 @@ class Desk(Words):
 
     def retold(self, kept: str) -> str:
         """Translate a sentence that the service wrote to the audit log into the user's language."""
-        return self.parts.wording.retold(self.language, kept)
+        return self.container.wording.retold(self.language, kept)
 
     def queue(self, subject: str, act: str = "") -> Queue | None:
         """Return a case's position in the user's task queue; None on a past day."""
@@ -326,11 +326,11 @@ class Desk(Words):
     @property
     def drafts(self) -> tuple[FormDraft, ...]:
         """The user's saved but unsent forms, newest first."""
-        return self.parts.database.form_drafts.of(self.actor.account_id, self.now)
+        return self.container.database.form_drafts.of(self.actor.account_id, self.now)
 
     def begun(self) -> Refusal | None:
         """Restore the user's latest form draft for this page, if there is one."""
-        drafts = self.parts.database.form_drafts
+        drafts = self.container.database.form_drafts
         found = next(iter(drafts.of(self.actor.account_id, self.now, self.place)), None)
         if found is None:
             return None
@@ -341,19 +341,19 @@ class Desk(Words):
     def case_title(self, chain: str) -> str:
         """Return the display title of a case; empty if the user may not read it."""
         noun, _, subject = chain.partition(":")
-        records = self.parts.records
+        records = self.container.records
         try:
             if noun == "nomination":
                 nomination = records.nomination(subject)
-                check_sight(may_read_nomination(self.sight, nomination), noun, subject)
+                check_visible(may_read_nomination(self.visibility, nomination), noun, subject)
                 award = self.term("award_short", nomination.named_award)
                 return f"{nomination.honoured_name}, {award}"
             if noun == "decision":
-                decision = find_decision(records, self.sight, subject)
+                decision = find_decision(records, self.visibility, subject)
                 award = self.term("award_short", decision.award_id)
                 return f"{self.decision_name(decision)}, {award}"
             if noun == "exemplar":
-                return find_exemplar(self.parts, subject, self.sight).title
+                return find_exemplar(self.container, subject, self.visibility).title
             return records.round(subject).bloc_name if noun == "round" else ""
         except Unknown:
             return ""
@@ -369,12 +369,12 @@ class Desk(Words):
         """Map each fact of these audit entries that refers to a case to that case's title."""
         facts = {fact for one in entries for fact in one.entry.facts.items()}
         cases = {fact: case for fact in facts if (case := case_in(*fact))}
-        titles = CaseTitles(self, self.sight, cases.values())
+        titles = CaseTitles(self, self.visibility, cases.values())
         return {fact: titles.name(case) for fact, case in cases.items()}
 
     @cached_property
     def dues(self) -> DeadlineSources:
-        return DeadlineSources(self.parts.records, self.parts.rulebooks)
+        return DeadlineSources(self.container.records, self.container.rulebooks)
 
     def clocks(self, nomination: Nomination) -> tuple[ExplanationLine, ...]:
         """Return a nomination's running and paused deadlines, with their legal clauses."""
@@ -402,7 +402,7 @@ class Desk(Words):
     @property
     def file_endings(self) -> str:
         """The allowed upload extensions, formatted for a file input's `accept` attribute."""
-        kinds = self.parts.settings.upload_kinds
+        kinds = self.container.settings.upload_kinds
         more = (".jpeg", ".jpe", ".jfif") if "jpg" in kinds else ()
         return ",".join((*(f".{kind}" for kind in kinds), *more))
 
@@ -417,14 +417,14 @@ class Desk(Words):
             refusal = self.begun()
         elif refusal is not None and refusal.review is not None and refusal.review.said:
             template = refusal.review.page
-        with self.parts.database.one_moment():
-            body = self.parts.environment.get_template(template).render(
-                desk=self,
+        with self.container.database.read_snapshot():
+            body = self.container.environment.get_template(template).render(
+                ctx=self,
                 say=self.say,
                 term=self.term,
                 spoken=self.spoken,
                 said=self.said,
-                cited=partial(self.parts.wording.cited, self.language),
+                cited=partial(self.container.wording.cited, self.language),
                 retold=self.retold,
                 time=self.time,
                 number=self.number,
@@ -454,82 +454,82 @@ class Desk(Words):
                 receipt_to_cookie(receipt),
                 max_age=RECEIPT_SECONDS,
                 httponly=True,
-                secure=self.parts.settings.cookie_secure,
+                secure=self.container.settings.cookie_secure,
                 samesite="lax",
             )
         return response
 
 
-def open_desk(request: Request) -> Desk:
+def build_context(request: Request) -> PageContext:
     """Create the page context, with the user identified if the session is valid."""
-    parts = parts_of(request)
-    desk = Desk(request, parts, language_of(request), datetime.now(UTC))
-    with parts.database.outside_moment():
-        found = identify_browser(request, desk.now)
+    container = container_of(request)
+    ctx = PageContext(request, container, language_of(request), datetime.now(UTC))
+    with container.database.outside_moment():
+        found = identify_browser(request, ctx.now)
     if found is None or found.session is None:
-        return desk
-    desk.names.provinces = dict(found.provinces)
-    desk.actor = replace(found.actor, is_unproved=needs_proof(found, desk.now))
-    desk.csrf = found.session.csrf
-    request.state.actor = desk.actor
-    return desk
+        return ctx
+    ctx.names.provinces = dict(found.provinces)
+    ctx.actor = replace(found.actor, is_unproved=needs_proof(found, ctx.now))
+    ctx.csrf = found.session.csrf
+    request.state.actor = ctx.actor
+    return ctx
 
 
-AnyDesk = Annotated[Desk, Depends(open_desk)]
+AnyContext = Annotated[PageContext, Depends(build_context)]
 
 
 class SignInNeeded(Exception):
     """The user must sign in, and is then redirected back."""
 
-    def __init__(self, desk: Desk, then: str = "") -> None:
+    def __init__(self, ctx: PageContext, then: str = "") -> None:
         """Take in `then` the URL to return to after a form that cannot be reloaded."""
-        self.desk = desk
+        self.ctx = ctx
         self._then = then
         super().__init__()
 
     @property
     def back(self) -> str:
-        path = self.desk.request.url.path
+        path = self.ctx.request.url.path
         page, is_act, _ = path.partition("/acts/")
-        if self.desk.request.method == "GET" or is_act:
+        if self.ctx.request.method == "GET" or is_act:
             return page
-        return self._then or case_address(self.desk.case) or "/"
+        return self._then or case_address(self.ctx.case) or "/"
 
 
 class ProofNeeded(SignInNeeded):
     """The user must confirm with their passkey before continuing."""
 
 
-def signed_in(desk: AnyDesk) -> Desk:
+def signed_in(ctx: AnyContext) -> PageContext:
     """Return the page context, or raise `SignInNeeded` if the user is not signed in."""
-    if not desk.is_signed_in:
-        raise SignInNeeded(desk)
-    if desk.case and desk.request.method == "GET":
+    if not ctx.is_signed_in:
+        raise SignInNeeded(ctx)
+    if ctx.case and ctx.request.method == "GET":
         # Read the revision before the case, so that the page is never older than its revision.
-        _ = desk.seen
-    return desk
+        _ = ctx.seen
+    return ctx
 
 
-SignedIn = Annotated[Desk, Depends(signed_in)]
+SignedIn = Annotated[PageContext, Depends(signed_in)]
 
 
-def require_proof(desk: SignedIn) -> Desk:
+def require_proof(ctx: SignedIn) -> PageContext:
     """Return the page context, or raise `ProofNeeded` if passkey confirmation is pending."""
-    if desk.actor.is_unproved:
-        raise ProofNeeded(desk)
-    return desk
+    if ctx.actor.is_unproved:
+        raise ProofNeeded(ctx)
+    return ctx
 
 
-Proved = Annotated[Desk, Depends(require_proof)]
+Proved = Annotated[PageContext, Depends(require_proof)]
 
 
-def looking_back(desk: SignedIn, on: str = "") -> Desk:
+def looking_back(ctx: SignedIn, on: str = "") -> PageContext:
     """Return the page context, set to the past day in the query parameter `on`, if any."""
-    desk.on = day_over(on, desk.now)
-    if desk.on:
+    ctx.on = day_over(on, ctx.now)
+    if ctx.on:
         # Show units under the names that they had on that day.
-        desk.names = Names(desk.parts.records, desk.parts.database.accounts, desk.on)
-    return desk
+        ctx.names = Names(ctx.container.records, ctx.container.database.accounts, ctx.on)
+    return ctx
 
 
-AnyDay = Annotated[Desk, Depends(looking_back)]
+AnyDay = Annotated[PageContext, Depends(looking_back)]

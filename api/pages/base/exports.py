@@ -8,7 +8,7 @@ from typing import Literal
 
 from starlette.responses import Response
 
-from api.pages.base.context import Desk
+from api.pages.base.context import PageContext
 from api.web.files import MEDIA_TYPE, stream_file
 from suyton.adapters.spreadsheets import list_writing
 from suyton.adapters.spreadsheets.sheet_writing import Value
@@ -29,16 +29,16 @@ _WRITERS: Mapping[FileKind, tuple[str, Callable[..., None]]] = {
 }
 
 
-def cut_short(desk: Desk, rows: Iterable[Sequence[Value]]) -> Iterator[Sequence[Value]]:
+def cut_short(ctx: PageContext, rows: Iterable[Sequence[Value]]) -> Iterator[Sequence[Value]]:
     """Yield up to `ROWS_OF_A_FILE` rows, followed by a notice if the list was truncated."""
     rest = iter(rows)
     yield from islice(rest, ROWS_OF_A_FILE)
     if beyond := next(rest, None):
-        yield desk.say("page.file_cut_short", count=ROWS_OF_A_FILE), *("" for _ in beyond[1:])
+        yield ctx.say("page.file_cut_short", count=ROWS_OF_A_FILE), *("" for _ in beyond[1:])
 
 
 def as_file(
-    desk: Desk,
+    ctx: PageContext,
     kind: FileKind,
     title: str,
     columns: Iterable[str],
@@ -50,10 +50,10 @@ def as_file(
     Raises `ApiFault` with the code `exports_busy` if too many exports are running.
     """
     media_type, write = _WRITERS[kind]
-    if kind == "csv" and desk.asked.get(SEPARATOR) == ";":
+    if kind == "csv" and ctx.asked.get(SEPARATOR) == ";":
         write = partial(write, separator=";")
-    headings = [desk.term(vocabulary, one) for one in columns]
-    with desk.parts.exports.take():
+    headings = [ctx.term(vocabulary, one) for one in columns]
+    with ctx.container.exports.take():
         out = TemporaryFile()  # noqa: SIM115 (closed once it is sent)
         write(out, title, headings, rows)
     out.seek(0)

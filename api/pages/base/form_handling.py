@@ -16,7 +16,7 @@ from starlette.responses import Response
 
 from api.errors import status_of
 from api.pages.base.concurrent_changes import news_before
-from api.pages.base.context import Desk, ProofNeeded
+from api.pages.base.context import PageContext, ProofNeeded
 from api.pages.base.forms import (
     LETTERS_KEPT,
     LETTERS_OF_A_PLACE,
@@ -63,7 +63,7 @@ def answers_form(
         async def answer(**given: Any) -> Response:
             quoted = {name: quote(one) for name, one in given.items() if isinstance(one, str)}
             return await answer_form(
-                given["desk"],
+                given["ctx"],
                 lambda form: do(form=form, **given),
                 then=then.format(**quoted) if isinstance(then, str) else then,
                 again=partial(page, **{name: given[name] for name in given if name in page_params}),
@@ -79,7 +79,7 @@ def answers_form(
 
 
 async def answer_form(
-    desk: Desk,
+    ctx: PageContext,
     doing: Callable[[Form], Awaitable[Done]],
     *,
     then: str | Callable[[Done], str],
@@ -89,68 +89,68 @@ async def answer_form(
 
     If the form is refused or needs confirmation, render it with ``again`` instead.
     """
-    form = await sent_form(desk.request)
+    form = await sent_form(ctx.request)
     try:
-        answer = await _answer(desk, form, doing, then)
+        answer = await _answer(ctx, form, doing, then)
         if isinstance(answer, Response):
             return answer
-        desk.refusal = answer
+        ctx.refusal = answer
         return await run_in_threadpool(again)
     finally:
         await form.fields.close()
 
 
 async def _answer(
-    desk: Desk,
+    ctx: PageContext,
     form: Form,
     doing: Callable[[Form], Awaitable[Done]],
     then: str | Callable[[Done], str],
 ) -> Response | Refusal:
     try:
-        form.check(desk.csrf)
+        form.check(ctx.csrf)
         if form.text("review") == "keep":
-            await store_files(desk, form)
-            await run_in_threadpool(keep_draft, desk, form)
-            return desk.go_on(local_path(desk.asked.get("then", desk.place)))
-        if news := await run_in_threadpool(_find_news, desk, form):
-            await store_files(desk, form)  # so that the user need not upload them again
-            raise FormFault("case_moved", **desk.entry_facts(news))
+            await store_files(ctx, form)
+            await run_in_threadpool(keep_draft, ctx, form)
+            return ctx.go_on(local_path(ctx.asked.get("then", ctx.place)))
+        if news := await run_in_threadpool(_find_news, ctx, form):
+            await store_files(ctx, form)  # so that the user need not upload them again
+            raise FormFault("case_moved", **ctx.entry_facts(news))
         if form.text("review") == "change":
             form.stored[:] = form.kept
             raise ConfirmationNeeded
         done = await doing(form)
     except ConfirmationNeeded as needed:
         return Refusal("", form, 200, form.text("key"), tuple(form.stored), review=needed.review)
-    except FormFault as fault:
-        note_refusal(desk.request, fault.code)
-        faults = tuple(FieldFault(desk.say_fault(one), one.field) for one in fault.faults)
+    except FormFault as exc:
+        note_refusal(ctx.request, exc.code)
+        faults = tuple(FieldFault(ctx.say_fault(one), one.field) for one in exc.faults)
         return Refusal(faults[0].sentence, form, 422, papers=tuple(form.stored), faults=faults)
     except KeyNeeded:
         with suppress(FormFault):  # save a draft, to restore after the passkey prompt
-            await run_in_threadpool(keep_draft, desk, form)
-        raise ProofNeeded(desk, then if isinstance(then, str) else "") from None
+            await run_in_threadpool(keep_draft, ctx, form)
+        raise ProofNeeded(ctx, then if isinstance(then, str) else "") from None
     except DomainError as error:
-        note_refusal(desk.request, error.code)
+        note_refusal(ctx.request, error.code)
         status = status_of(error)
         # Temporal may have accepted the act despite the timeout, so a retry reuses the key.
         key = form.text("key") if status == 503 else ""
-        sentence, faults = await run_in_threadpool(_say_refusal, desk, error, form)
+        sentence, faults = await run_in_threadpool(_say_refusal, ctx, error, form)
         return Refusal(sentence, form, status, key, tuple(form.stored), faults)
-    forget = desk.parts.database.form_drafts.forget
-    await run_in_threadpool(forget, desk.actor.account_id, desk.place, form.act)
+    forget = ctx.container.database.form_drafts.forget
+    await run_in_threadpool(forget, ctx.actor.account_id, ctx.place, form.act)
     receipt = done if isinstance(done, AnyReceipt) else None
     if onward := form.text("onward"):
-        return desk.go_on(local_path(onward), receipt)
-    return desk.go_on(then if isinstance(then, str) else then(done), receipt)
+        return ctx.go_on(local_path(onward), receipt)
+    return ctx.go_on(then if isinstance(then, str) else then(done), receipt)
 
 
-async def store_files(desk: Desk, form: Form) -> tuple[DocumentReference, ...]:
+async def store_files(ctx: PageContext, form: Form) -> tuple[DocumentReference, ...]:
     """Store the uploaded files, and add those from an earlier attempt at the same form."""
     form.stored[:] = form.kept
     uploaded: list[DocumentReference] = []
     for kind, upload in form.uploads:
         try:
-            paper = await desk.parts.take_in(upload, kind, desk.actor.account_id, desk.now)
+            paper = await ctx.container.take_in(upload, kind, ctx.actor.account_id, ctx.now)
         except DomainError as refusal:
             refusal.concerns = (f"{PAPER_FIELD}{kind}",)
             raise
@@ -162,7 +162,7 @@ async def store_files(desk: Desk, form: Form) -> tuple[DocumentReference, ...]:
     return tuple(form.stored)
 
 
-def keep_draft(desk: Desk, form: Form) -> None:
+def keep_draft(ctx: PageContext, form: Form) -> None:
     """Save the form as a draft, unless it contains a secret or a vote.
 
     Raises:
@@ -172,41 +172,43 @@ def keep_draft(desk: Desk, form: Form) -> None:
         return
     typed = tuple(form.typed)
     length = sum(len(name) + len(value) for name, value in typed)
-    if length > LETTERS_KEPT or len(desk.place + form.act) > LETTERS_OF_A_PLACE:
+    if length > LETTERS_KEPT or len(ctx.place + form.act) > LETTERS_OF_A_PLACE:
         raise FormFault("draft_too_long")
     draft = FormDraft(
-        desk.actor.account_id,
-        desk.place,
+        ctx.actor.account_id,
+        ctx.place,
         form.act,
-        desk.about or desk.case_title(desk.case),
+        ctx.about or ctx.case_title(ctx.case),
         typed,
         tuple(form.stored),
-        desk.now,
+        ctx.now,
     )
-    desk.parts.database.form_drafts.keep(draft)
-    desk.saved_at = desk.now
+    ctx.container.database.form_drafts.keep(draft)
+    ctx.saved_at = ctx.now
 
 
-def _find_news(desk: Desk, form: Form) -> Entry | None:
+def _find_news(ctx: PageContext, form: Form) -> Entry | None:
     """Find an audit entry, newer than the form's page, that might change the user's mind.
 
     Return None if this same form has already been recorded.
     """
     seen = count_of(form.text("seen"))
-    if not desk.case or seen is None:
+    if not ctx.case or seen is None:
         return None
-    entries = desk.parts.database.watching.since(desk.case, seen)
-    if update_id(desk.actor.account_id, form.text("key")) in {one.key for one in entries}:
+    entries = ctx.container.database.watching.since(ctx.case, seen)
+    if update_id(ctx.actor.account_id, form.text("key")) in {one.key for one in entries}:
         return None
-    return news_before(form.act, entries, desk.actor, desk.now)
+    return news_before(form.act, entries, ctx.actor, ctx.now)
 
 
-def _say_refusal(desk: Desk, error: DomainError, form: Form) -> tuple[str, tuple[FieldFault, ...]]:
+def _say_refusal(
+    ctx: PageContext, error: DomainError, form: Form
+) -> tuple[str, tuple[FieldFault, ...]]:
     """Return a refusal's message, and the field errors to show in the form."""
-    sentence = desk.refused(error)
+    sentence = ctx.refused(error)
     if isinstance(error, DossierIncomplete):
         missing = (f"{PAPER_FIELD}{kind}" for kind in error.facts["missing"].split(", "))
-        lacking = desk.say("fault.paper_missing")
+        lacking = ctx.say("fault.paper_missing")
         return sentence, tuple(FieldFault(lacking, field) for field in missing)
     field = next((one for one in error.concerns if one in form.fields), "")
     return sentence, (FieldFault(sentence, field),)

@@ -10,7 +10,7 @@ from functools import cached_property, partial
 from api.pages.base.forms import PAPER_FIELD, FieldFault, FormFault
 from api.services.queries.case_names import name_cases
 from api.services.queries.finding_text import actor_said, change_said, word_facts
-from api.web.container import Parts
+from api.web.container import Container
 from api.web.templating import Names
 from suyton.adapters.persistence.register_queries import DecisionLine
 from suyton.domain.alphabet import place_in_alphabet
@@ -98,9 +98,9 @@ class Due:
 
 
 class Words:
-    """Formats messages and values in the user's language. The base class of `Desk`."""
+    """Formats messages and values in the user's language. The base class of `PageContext`."""
 
-    parts: Parts
+    container: Container
     language: Language
     now: datetime
     actor: Actor
@@ -123,13 +123,13 @@ class Words:
 
     @cached_property
     def names(self) -> Names:
-        return Names(self.parts.records, self.parts.database.accounts, self.today)
+        return Names(self.container.records, self.container.database.accounts, self.today)
 
     def say(self, key: str, /, **facts: object) -> str:
-        return self.parts.wording.say(self.language, key, **facts)
+        return self.container.wording.say(self.language, key, **facts)
 
     def term(self, vocabulary: str, code: object) -> str:
-        return self.parts.wording.term(self.language, vocabulary, str(code))
+        return self.container.wording.term(self.language, vocabulary, str(code))
 
     def _find_term(self, vocabularies: Iterable[str], code: str) -> str:
         """Return the code's label from the first vocabulary that has it, or an empty string."""
@@ -139,13 +139,13 @@ class Words:
     def field(self, act: str, name: str) -> str:
         """Return the label of a field in an act's form."""
         own = f"field_of.{act}.{name}"
-        return self.say(own if self.parts.wording.has(self.language, own) else f"field.{name}")
+        return self.say(own if self.container.wording.has(self.language, own) else f"field.{name}")
 
     def fault(self, act: str, wrong: FieldFault) -> str:
         """Format a field error for the summary above the form: field label, then message."""
         own, every = f"field_of.{act}.{wrong.field}", f"field.{wrong.field}"
         known = next(
-            (key for key in (own, every) if self.parts.wording.has(self.language, key)), ""
+            (key for key in (own, every) if self.container.wording.has(self.language, key)), ""
         )
         kind = wrong.field.removeprefix(PAPER_FIELD)
         where = self.say(known) if known else self.term("paper", kind)
@@ -163,7 +163,7 @@ class Words:
     def hint(self, name: str) -> str:
         """Return a field's help text, or an empty string."""
         key = f"hint.{name}"
-        return self.say(key) if self.parts.wording.has(self.language, key) else ""
+        return self.say(key) if self.container.wording.has(self.language, key) else ""
 
     def time(self, at: datetime | None) -> str:
         return "" if at is None else shown_time(at, self.language)
@@ -220,7 +220,7 @@ class Words:
     def who(self, sealed: SealedEntry, *besides: str) -> str:
         """Name the actor of an audit entry; for an automatic one, the person who caused it."""
         entry = sealed.entry
-        if name := actor_said(self.parts.wording, self.language, sealed, *besides):
+        if name := actor_said(self.container.wording, self.language, sealed, *besides):
             return name
         if entry.role == Role.PROCESS:
             return self.term("role", entry.role)
@@ -281,18 +281,20 @@ class Words:
 
     def why_not(self, code: str, facts: Mapping[str, str]) -> str:
         """Return the message for a refusal, given its stored code and facts."""
-        parts, language = self.parts, self.language
-        named = name_cases(parts.database, parts.wording, language, facts, self.actor, self.now)
-        return self.say(f"error.{code}", **word_facts(parts.wording, language, named))
+        container, language = self.container, self.language
+        named = name_cases(
+            container.database, container.wording, language, facts, self.actor, self.now
+        )
+        return self.say(f"error.{code}", **word_facts(container.wording, language, named))
 
     def clause(self, source: str) -> str:
         """Shorten a rule's citation for a case's pages; the rule pages show it in full."""
         if OUR_VALUE not in source.casefold():
-            return self.parts.wording.cited(self.language, source)
+            return self.container.wording.cited(self.language, source)
         followed = source.partition(", theo ")[2]
         if not followed:
             return self.say("page.explain.our_value")
-        return self.parts.wording.cited(self.language, followed)
+        return self.container.wording.cited(self.language, followed)
 
     def name_of(self, one: AwardRule | Ground | TableLine | YearlyTable) -> str:
         """Return the Vietnamese or English name, according to the user's language."""
@@ -321,13 +323,13 @@ class Words:
     def vocabulary(self, prefix: str) -> list[str]:
         """List the codes that have a label under ``prefix``, in the order of the wording file."""
         start = f"{prefix}."
-        terms = self.parts.wording.sentences[self.language]
+        terms = self.container.wording.sentences[self.language]
         return [key.removeprefix(start) for key in terms if key.startswith(start)]
 
     @property
     def award_choices(self) -> Options:
         """Every award of every pack, by id and name."""
-        ids = dict.fromkeys(a.id for pack in self.parts.rulebooks.packs() for a in pack.awards)
+        ids = dict.fromkeys(a.id for pack in self.container.rulebooks.packs() for a in pack.awards)
         return self.worded("award", ids)
 
     @property
@@ -390,7 +392,7 @@ class Words:
             "keyed_roles": each(partial(self.term, "role")),
             "office": lambda value: self.office(office_of(value)),
             **dict.fromkeys(("vice_chairs", "committee"), each(self.named)),
-            "open_questions": each(partial(change_said, self.parts.wording, self.language)),
+            "open_questions": each(partial(change_said, self.container.wording, self.language)),
             "published": self._say_published,
             "own_rule": self.rule_name,
             "own_value": each(self._own_value),
@@ -409,7 +411,7 @@ class Words:
         return self._find_term(OF_RULES, code) or code
 
     def _ground(self, ground_id: str) -> str:
-        awards = (award for pack in self.parts.rulebooks.packs() for award in pack.awards)
+        awards = (award for pack in self.container.rulebooks.packs() for award in pack.awards)
         grounds = (ground for award in awards for ground in award.grounds)
         return next((self.name_of(one) for one in grounds if one.id == ground_id), ground_id)
 

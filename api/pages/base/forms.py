@@ -104,8 +104,8 @@ def read_all(readers: Mapping[str, Callable[[], Any]]) -> dict[str, Any]:
     for name, reader in readers.items():
         try:
             read[name] = reader()
-        except FormFault as fault:
-            faults += fault.faults
+        except FormFault as error:
+            faults += error.faults
     if faults:
         raise FormFaults(faults)
     return read

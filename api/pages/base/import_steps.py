@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
 
-from api.pages.base.context import Desk
+from api.pages.base.context import PageContext
 from api.pages.base.forms import Form
 from api.pages.base.grouping import group_by
 from suyton.adapters.spreadsheets.choice_lists import ListEntry
@@ -106,11 +106,11 @@ def find_capitals(row: ListEntry, column: str, *, is_person: bool = False) -> It
         yield row.fault(column, "fault.in_capitals", better=better)
 
 
-def find_unprintable(desk: Desk, row: ListEntry, *columns: str) -> Iterator[CellFault]:
+def find_unprintable(ctx: PageContext, row: ListEntry, *columns: str) -> Iterator[CellFault]:
     """Yield an error for each name in a row that cannot be printed on a paper."""
     for column in columns:
         try:
-            desk.parts.papers.renderer.check_name(row.values[column])
+            ctx.container.papers.renderer.check_name(row.values[column])
         except (SignUnprintable, NameHasLineBreak) as refusal:
             yield row.fault(column, f"error.{refusal.code}", **refusal.facts)
 
@@ -118,7 +118,7 @@ def find_unprintable(desk: Desk, row: ListEntry, *columns: str) -> Iterator[Cell
 NAMES_TOLD = 12
 
 
-def tell_steps(desk: Desk, outcome: ListOutcome) -> Iterator[tuple[str, str]]:
+def tell_steps(ctx: PageContext, outcome: ListOutcome) -> Iterator[tuple[str, str]]:
     """Yield the preview rows: each kind of step with its count and names."""
     by_kind: dict[str, list[str]] = {}
     doubtful = {one.name for one in outcome.doubts}
@@ -126,34 +126,34 @@ def tell_steps(desk: Desk, outcome: ListOutcome) -> Iterator[tuple[str, str]]:
         if sure := [name for name in step.whom if name not in doubtful]:
             by_kind.setdefault(step.what, []).extend(sure)
     for what, names in by_kind.items():
-        yield desk.say(f"list_step.{what}", count=len(names)), _shorten(desk, names, NAMES_TOLD)
+        yield ctx.say(f"list_step.{what}", count=len(names)), _shorten(ctx, names, NAMES_TOLD)
     if outcome.known or not by_kind:
-        yield desk.say("list_step.known"), str(outcome.known)
+        yield ctx.say("list_step.known"), str(outcome.known)
 
 
-def tell_passed(desk: Desk, passed: Sequence[PassedRow]) -> Iterator[tuple[str, str]]:
+def tell_passed(ctx: PageContext, passed: Sequence[PassedRow]) -> Iterator[tuple[str, str]]:
     """Yield preview rows for the skipped spreadsheet rows, grouped by reason."""
     for why, alike in group_by(passed, lambda one: one.why).items():
         rows = [f"{one.place} “{one.text[:ROW_TOLD]}”" for one in alike]
-        yield desk.say(f"passed_as.{why}", count=len(rows)), _shorten(desk, rows, NAMES_TOLD)
+        yield ctx.say(f"passed_as.{why}", count=len(rows)), _shorten(ctx, rows, NAMES_TOLD)
 
 
 ROW_TOLD = 60
 
 
-def _shorten(desk: Desk, named: Sequence[str], most: int) -> str:
+def _shorten(ctx: PageContext, named: Sequence[str], most: int) -> str:
     shown = "; ".join(named[:most])
     more = len(named) - most
-    return desk.say("page.entry_list.more", names=shown, count=more) if more > 0 else shown
+    return ctx.say("page.entry_list.more", names=shown, count=more) if more > 0 else shown
 
 
-def group_faults(desk: Desk, faults: Iterable[CellFault]) -> list[str]:
+def group_faults(ctx: PageContext, faults: Iterable[CellFault]) -> list[str]:
     """Format each distinct error once, with the cells in which it occurs."""
     places: dict[str, list[str]] = {}
     for one in faults:
-        places.setdefault(desk.say(one.sentence, **one.facts), []).append(one.place)
+        places.setdefault(ctx.say(one.sentence, **one.facts), []).append(one.place)
     cells_by_message = {
-        message: _shorten(desk, cells, CELLS_TOLD) for message, cells in places.items()
+        message: _shorten(ctx, cells, CELLS_TOLD) for message, cells in places.items()
     }
     return [
         ": ".join(filter(None, (cells, message))) for message, cells in cells_by_message.items()

@@ -14,7 +14,7 @@ from suyton.adapters.persistence.nomination_queries import (
     CaseLine,
     CaseOrder,
     NominationFilter,
-    Sight,
+    Visibility,
 )
 from suyton.adapters.persistence.transactions import Page
 from suyton.adapters.rules.yearly_tables import yearly_tables
@@ -50,7 +50,7 @@ STATIONS_HERE = {name: stages for name, stages in STATIONS.items() if CLOSED.isd
 
 
 def read_filter(
-    given: QueryParams, sight: Sight, actor: Actor, now: datetime, names: Names
+    given: QueryParams, visibility: Visibility, actor: Actor, now: datetime, names: Names
 ) -> NominationFilter:
     """Parse query parameters into a nomination filter, ignoring invalid values."""
     stage, only = given.get("stage", ""), given.get("only", "")
@@ -75,7 +75,7 @@ def read_filter(
         late=min(moment, due_before or moment) if only == "late" else due_before,
         due_from=due_from,
         awaits=(actor, now) if only == "mine" and not on else None,
-        visible_to=sight,
+        visible_to=visibility,
         units=names.histories,
         on=on,
         is_credited=given.get("credited") == "yes",

@@ -7,14 +7,14 @@ from collections.abc import Callable
 
 from starlette.concurrency import run_in_threadpool
 
-from api.pages.base.context import Desk
+from api.pages.base.context import PageContext
 from api.pages.base.forms import ConfirmationNeeded, Form, FormFault, Review
 from suyton.domain.errors import DomainError
 from workflows.base.ids import update_id
 
 
 async def check_reviewed(
-    desk: Desk, form: Form, describe: Callable[[], Review], *, is_required: bool = False
+    ctx: PageContext, form: Form, describe: Callable[[], Review], *, is_required: bool = False
 ) -> None:
     """Raise ConfirmationNeeded if the form asks for a review, or confirms one that is outdated.
 
@@ -22,23 +22,23 @@ async def check_reviewed(
     even to a form that does not ask for it.
     """
     if is_required or form.asks_for_review or form.is_confirmation:
-        await run_in_threadpool(_compare, desk, form, describe)
+        await run_in_threadpool(_compare, ctx, form, describe)
 
 
-def _compare(desk: Desk, form: Form, describe: Callable[[], Review]) -> None:
+def _compare(ctx: PageContext, form: Form, describe: Callable[[], Review]) -> None:
     try:
         review = describe()
         if review.content_hash not in form.many("confirms"):
             raise ConfirmationNeeded(review)
     except (ConfirmationNeeded, DomainError, FormFault):
         # A confirmation that is sent twice finds the changes of its own act.
-        if not is_repeated(desk, form):
+        if not is_repeated(ctx, form):
             raise
 
 
-def is_repeated(desk: Desk, form: Form) -> bool:
+def is_repeated(ctx: PageContext, form: Form) -> bool:
     """Tell whether the form is a confirmation whose act is already recorded."""
-    account_id = desk.actor.account_id
-    return form.is_confirmation and desk.parts.records.has_act(
+    account_id = ctx.actor.account_id
+    return form.is_confirmation and ctx.container.records.has_act(
         account_id, update_id(account_id, form.key)
     )

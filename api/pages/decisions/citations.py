@@ -6,7 +6,7 @@ from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
 from api.pages.base.act_forms import do_each
-from api.pages.base.context import Desk, SignedIn
+from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import answers_form
 from api.pages.base.forms import AnyReceipt, Form, Review, count_of
 from api.pages.base.reviews import check_reviewed
@@ -20,14 +20,14 @@ router = page_router("/decisions")
 
 
 @router.get("/{decision_id}/citations")
-def choose_citation(decision_id: str, desk: SignedIn) -> Response:
+def choose_citation(decision_id: str, ctx: SignedIn) -> Response:
     """List the draft's names with their citations, and show the form for the chosen one."""
-    decision = desk.find_decision(decision_id)
-    acts = PROCEDURE.open_acts(decision.stage, desk.acting_person, scopes(decision), desk.now)
-    labels, q, chosen_id = label_recipients(desk, decision), desk.given("q"), desk.given("chosen")
+    decision = ctx.find_decision(decision_id)
+    acts = PROCEDURE.open_acts(decision.stage, ctx.acting_person, scopes(decision), ctx.now)
+    labels, q, chosen_id = label_recipients(ctx, decision), ctx.given("q"), ctx.given("chosen")
     if len(labels) == 1 and not chosen_id:
         (chosen_id,) = labels
-    return desk.page(
+    return ctx.page(
         "decision/citations.html",
         decision=decision,
         may_change=DecisionAct.WORD_MERIT in acts and decision.kind.takes_from_lists,
@@ -41,19 +41,19 @@ def choose_citation(decision_id: str, desk: SignedIn) -> Response:
 
 @router.post("/{decision_id}/citations")
 @answers_form(choose_citation)
-async def change_citation(decision_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+async def change_citation(decision_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Change the chosen name's citation, or on request that of all names with the same text."""
-    request = await run_in_threadpool(_read_request, desk, form, decision_id)
-    await check_reviewed(desk, form, lambda: Review(_describe_change(desk, decision_id, request)))
+    request = await run_in_threadpool(_read_request, ctx, form, decision_id)
+    await check_reviewed(ctx, form, lambda: Review(_describe_change(ctx, decision_id, request)))
     seen = count_of(form.text("seen")) if form.is_confirmation else None
-    return await do_each(desk, decision_id, form.key, [request], seen)
+    return await do_each(ctx, decision_id, form.key, [request], seen)
 
 
-def _read_request(desk: Desk, form: Form, decision_id: str) -> WordMerit:
-    decision = desk.find_decision(decision_id)
+def _read_request(ctx: PageContext, form: Form, decision_id: str) -> WordMerit:
+    decision = ctx.find_decision(decision_id)
     chosen, for_all = form.needed("chosen"), form.text("whose") == "alike"
     # The hash covers only what was typed: once the act is done, other names share the text.
-    request = WordMerit(desk.actor, form.needed("merit"), (chosen,)).with_content_sum(for_all)
+    request = WordMerit(ctx.actor, form.needed("merit"), (chosen,)).with_content_sum(for_all)
     if for_all:
         request = replace(request, nomination_ids=_list_cited_alike(decision, chosen) or (chosen,))
     return request
@@ -65,15 +65,17 @@ def _list_cited_alike(decision: Decision, nomination_id: str) -> tuple[str, ...]
     return tuple(one for one, merit in merits.items() if merit == merits.get(nomination_id))
 
 
-def _describe_change(desk: Desk, decision_id: str, request: WordMerit) -> list[tuple[str, str]]:
+def _describe_change(
+    ctx: PageContext, decision_id: str, request: WordMerit
+) -> list[tuple[str, str]]:
     """Say whose citation changes from what to what; raise DomainError if it would be refused."""
-    decision = desk.find_decision(decision_id)
-    request.permit(decision, desk.now)
+    decision = ctx.find_decision(decision_id)
+    request.permit(decision, ctx.now)
     request.check_citation(decision)
-    labels, ids = label_recipients(desk, decision), request.nomination_ids
+    labels, ids = label_recipients(ctx, decision), request.nomination_ids
     old = next(one.merit for one in decision.standing if one.nomination_id in ids)
     return [
-        (desk.say("page.citation.names", count=len(ids)), "; ".join(labels[one] for one in ids)),
-        (desk.say("page.citation.old"), old),
-        (desk.say("page.citation.new"), request.citation),
+        (ctx.say("page.citation.names", count=len(ids)), "; ".join(labels[one] for one in ids)),
+        (ctx.say("page.citation.old"), old),
+        (ctx.say("page.citation.new"), request.citation),
     ]

@@ -22,7 +22,7 @@ from api.pages.base.act_forms import (
     takes_papers_of,
 )
 from api.pages.base.case_page import ProgressStep, StepStanding, Tab, mark_steps
-from api.pages.base.context import AnyDay, Desk, SignedIn
+from api.pages.base.context import AnyDay, PageContext, SignedIn
 from api.pages.base.exports import FileKind, as_file
 from api.pages.base.form_handling import answers_form, store_files
 from api.pages.base.formatting import Options
@@ -110,51 +110,51 @@ ALSO = "also"
 
 
 @router.get("/{decision_id}/corrections")
-def choose_corrected(decision_id: str, desk: SignedIn) -> Response:
+def choose_corrected(decision_id: str, ctx: SignedIn) -> Response:
     """Show the correction form: a search of the recipients, and the details printed for each."""
-    decision = desk.find_decision(decision_id)
-    may_change = _may_change(desk, decision)
-    given, q = {*desk.sent.many("picked"), desk.sent.text(ALSO)}, desk.sent.text("q")
-    current = as_it_stands(desk.parts.papers, decision) if may_change else decision
-    labels = label_recipients(desk, decision)
+    decision = ctx.find_decision(decision_id)
+    may_change = _may_change(ctx, decision)
+    given, q = {*ctx.sent.many("picked"), ctx.sent.text(ALSO)}, ctx.sent.text("q")
+    current = as_it_stands(ctx.container.papers, decision) if may_change else decision
+    labels = label_recipients(ctx, decision)
     found = [
         one for one in current.standing if says(f"{labels[one.nomination_id]} {one.unit_name}", q)
     ]
-    return desk.page(
+    return ctx.page(
         "decision/correction.html",
         decision=decision,
         may_change=may_change,
         q=q,
         found=found,
         picked=[one for one in current.standing if one.nomination_id in given],
-        signers=_signers_of(desk, decision) if may_change else None,
+        signers=_signers_of(ctx, decision) if may_change else None,
         labels=labels,
     )
 
 
 @router.post("/{decision_id}/corrections")
 @answers_form(choose_corrected)
-async def draft_correction(decision_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+async def draft_correction(decision_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Draft a correction from the fields that were changed."""
     if form.text(ALSO):
         raise ConfirmationNeeded
-    names, more = await run_in_threadpool(_read_corrections, desk, form, decision_id)
-    issued = await run_in_threadpool(desk.find_decision, decision_id)
+    names, more = await run_in_threadpool(_read_corrections, ctx, form, decision_id)
+    issued = await run_in_threadpool(ctx.find_decision, decision_id)
     title = read_subject(form) or subject_of_correction(issued, names, more)
     change = read_opening(
         form, Correction, title=title, decision_id=decision_id, names=names, corrections=more
     )
-    return await _change(desk, form, change)
+    return await _change(ctx, form, change)
 
 
 def _read_corrections(
-    desk: Desk, form: Form, decision_id: str
+    ctx: PageContext, form: Form, decision_id: str
 ) -> tuple[dict[str, str], dict[str, CorrectedDetails]]:
     """Return the changed names and other changed details, each by nomination id."""
-    decision = desk.find_decision(decision_id)
+    decision = ctx.find_decision(decision_id)
     names: dict[str, str] = {}
     more: dict[str, CorrectedDetails] = {}
-    for one in as_it_stands(desk.parts.papers, decision).standing:
+    for one in as_it_stands(ctx.container.papers, decision).standing:
         nomination_id = one.nomination_id
         name = form.text(f"{NAME_FIELD}{nomination_id}")
         if name and name != one.honoured_name:
@@ -167,30 +167,30 @@ def _read_corrections(
     return names, more
 
 
-async def _change(desk: Desk, form: Form, change: Correction | Cancellation) -> AnyReceipt:
+async def _change(ctx: PageContext, form: Form, change: Correction | Cancellation) -> AnyReceipt:
     """Draft a correction or cancellation once the user has confirmed its review."""
     if change.nomination_ids:
-        await check_reviewed(desk, form, lambda: Review(_change_said(desk, change)))
-    return await desk.parts.acts.openings.open(desk.actor, form.key, change)
+        await check_reviewed(ctx, form, lambda: Review(_change_said(ctx, change)))
+    return await ctx.container.acts.openings.open(ctx.actor, form.key, change)
 
 
-def _change_said(desk: Desk, change: Correction | Cancellation) -> list[tuple[str, str]]:
+def _change_said(ctx: PageContext, change: Correction | Cancellation) -> list[tuple[str, str]]:
     """Build the review rows of a cancellation (recipients, refund) or correction (changes)."""
-    decision = desk.find_decision(change.decision_id)
+    decision = ctx.find_decision(change.decision_id)
     concerned = [one for one in decision.standing if one.nomination_id in change.nomination_ids]
-    labels = label_recipients(desk, decision)
+    labels = label_recipients(ctx, decision)
     rows = [
-        (desk.say("page.decision.refers_to"), decision.number),
-        (desk.say("page.decisions.subject"), change.title),
+        (ctx.say("page.decision.refers_to"), decision.number),
+        (ctx.say("page.decisions.subject"), change.title),
     ]
     if change.kind is DecisionKind.CANCEL:
         names = "; ".join(labels[one.nomination_id] for one in concerned)
-        rows.append((desk.say("page.decision.right_ends"), names))
+        rows.append((ctx.say("page.decision.right_ends"), names))
         if refund := sum(one.prize_vnd for one in concerned):
-            money = desk.say("page.decisions.money", vnd=refund)
-            rows.append((desk.say("page.decision.money_back"), money))
-        ground = desk.term("cancellation_ground", change.ground)
-        rows.append((desk.say("page.decision.ground"), ground))
+            money = ctx.say("page.decisions.money", vnd=refund)
+            rows.append((ctx.say("page.decision.money_back"), money))
+        ground = ctx.term("cancellation_ground", change.ground)
+        rows.append((ctx.say("page.decision.ground"), ground))
     else:
         for one in concerned:
             name = change.names.get(one.nomination_id, "")
@@ -198,30 +198,30 @@ def _change_said(desk: Desk, change: Correction | Cancellation) -> list[tuple[st
             check_capitals(name, f"{NAME_FIELD}{one.nomination_id}", is_person=is_person)
             more = change.corrections.get(one.nomination_id, AS_PRINTED)
             new = "; ".join(filter(None, (name, more.post, more.unit, more.merit)))
-            rows.append((desk.say("page.decisions.for"), f"{labels[one.nomination_id]} → {new}"))
-    signer = desk.names.people.get(change.signer_id, "")
+            rows.append((ctx.say("page.decisions.for"), f"{labels[one.nomination_id]} → {new}"))
+    signer = ctx.names.people.get(change.signer_id, "")
     return [
         *rows,
-        (desk.say("page.reason"), change.reason),
-        (desk.say("page.decisions.signer"), signer),
+        (ctx.say("page.reason"), change.reason),
+        (ctx.say("page.decisions.signer"), signer),
     ]
 
 
 @router.get("/{decision_id}/papers/{stage}")
-def show_stored_paper(decision_id: str, stage: PaperStage, desk: AnyDay, page: int = 0) -> Response:
+def show_stored_paper(decision_id: str, stage: PaperStage, ctx: AnyDay, page: int = 0) -> Response:
     """Redirect to the file's API URL, or with `page` return an image of that page."""
     if not page:
-        file = f"/api/v1/decisions/{decision_id}/papers/{stage}{desk.past_day_query}"
+        file = f"/api/v1/decisions/{decision_id}/papers/{stage}{ctx.past_day_query}"
         return RedirectResponse(file, 303)
-    if stage is PaperStage.ISSUED and (scan := desk.find_decision(decision_id).scan):
-        return as_picture(desk.parts.leafing.picture(scan.sha256, page), page)
-    return picture_of_page(_file(desk, decision_id, stage), page)
+    if stage is PaperStage.ISSUED and (scan := ctx.find_decision(decision_id).scan):
+        return as_picture(ctx.container.previews.picture(scan.sha256, page), page)
+    return picture_of_page(_file(ctx, decision_id, stage), page)
 
 
-def _file(desk: Desk, decision_id: str, stage: PaperStage) -> bytes:
+def _file(ctx: PageContext, decision_id: str, stage: PaperStage) -> bytes:
     """Read a PDF of this decision; raises the same errors as `decision_file`."""
-    records, store = desk.records, desk.parts.store
-    with decision_file(records, store, desk.sight, decision_id, stage) as content:
+    records, store = ctx.records, ctx.container.store
+    with decision_file(records, store, ctx.visibility, decision_id, stage) as content:
         return content.read()
 
 
@@ -231,69 +231,71 @@ _OF_THE_DRAFT = {DecisionAct.STRIKE_RECIPIENT, DecisionAct.SEND_BACK}
 """Acts that the Chairman, as the competent authority, may do on any draft."""
 
 
-def drafting(desk: Desk) -> tuple[Province, ...]:
+def drafting(ctx: PageContext) -> tuple[Province, ...]:
     """Return the provinces for which the user may draft decisions."""
-    found = desk.list_provinces_for(PROCEDURE, DecisionAct.DRAFT, DecisionStage.NEW)
+    found = ctx.list_provinces_for(PROCEDURE, DecisionAct.DRAFT, DecisionStage.NEW)
     return tuple(one for one in found if not one.merged_into)
 
 
 @router.get("")
-def list_decisions(desk: AnyDay, cursor: str = "") -> Response:
+def list_decisions(ctx: AnyDay, cursor: str = "") -> Response:
     """List the decisions that match the filters, newest first."""
-    given, records = desk.asked, desk.records
-    page = records.decision_lines(_read_filter(desk), cursor)
+    given, records = ctx.asked, ctx.records
+    page = records.decision_lines(_read_filter(ctx), cursor)
     drafts = records.decisions_by_id(
         one.id for one in page.items if one.stage is DecisionStage.IN_SIGNING
     )
-    return desk.page(
+    return ctx.page(
         "decision/list.html",
         decisions=page.items,
         foreseen={
             one.id: one
-            for one in with_expected_prizes(desk.parts.papers, drafts.values(), desk.moment)
+            for one in with_expected_prizes(ctx.container.papers, drafts.values(), ctx.moment)
         },
         next_cursor=page.next_cursor,
         asked={name: given[name] for name in ("stage", "year", "award_id") if given.get(name)},
-        years=[str(desk.register_year - back) for back in range(YEARS_BACK)],
-        awards=records.awards_decided(desk.sight),
-        stages=LISTED if desk.sight.is_central else (),
-        may_draft=bool(drafting(desk)),
-        untold=records.untold("decision", desk.sight) if desk.sight.is_central else 0,
+        years=[str(ctx.register_year - back) for back in range(YEARS_BACK)],
+        awards=records.awards_decided(ctx.visibility),
+        stages=LISTED if ctx.visibility.is_central else (),
+        may_draft=bool(drafting(ctx)),
+        untold=records.untold("decision", ctx.visibility) if ctx.visibility.is_central else 0,
     )
 
 
-def _read_filter(desk: Desk) -> DecisionFilter:
+def _read_filter(ctx: PageContext) -> DecisionFilter:
     """Parse the decision filter from the query parameters."""
-    given = desk.asked
+    given = ctx.asked
     stage, year = find_choice(LISTED, given.get("stage")), year_of(given.get("year", ""))
-    return DecisionFilter(given.get("award_id", ""), stage, year, desk.sight)
+    return DecisionFilter(given.get("award_id", ""), stage, year, ctx.visibility)
 
 
 files_router = page_router()
 
 
 @files_router.get("/decisions.{kind}")
-def export_decisions(kind: FileKind, desk: AnyDay) -> Response:
+def export_decisions(kind: FileKind, ctx: AnyDay) -> Response:
     """Export the filtered decisions as a file, with one row per recipient."""
     columns = ("honoured", "unit", "award", "number", "dated", "stage", "signer", "prize")
-    filters = _read_filter(desk)
-    pages = read_pages(lambda cursor: desk.records.decisions(cursor, 200, filters))
+    filters = _read_filter(ctx)
+    pages = read_pages(lambda cursor: ctx.records.decisions(cursor, 200, filters))
     every = (
-        one for page in pages for one in with_expected_prizes(desk.parts.papers, page, desk.moment)
+        one
+        for page in pages
+        for one in with_expected_prizes(ctx.container.papers, page, ctx.moment)
     )
-    rows = (row for one in every for row in _rows(desk, one))
-    return as_file(desk, kind, f"quyet-dinh-{desk.on or desk.today:%Y-%m-%d}", columns, rows)
+    rows = (row for one in every for row in _rows(ctx, one))
+    return as_file(ctx, kind, f"quyet-dinh-{ctx.on or ctx.today:%Y-%m-%d}", columns, rows)
 
 
-def _rows(desk: Desk, decision: Decision) -> Iterator[tuple[Value, ...]]:
+def _rows(ctx: PageContext, decision: Decision) -> Iterator[tuple[Value, ...]]:
     for one in decision.standing:
         yield (
             one.honoured_name,
             one.unit_name,
-            desk.term("award", decision.award_id),
+            ctx.term("award", decision.award_id),
             decision.number,
             decision.dated_on,
-            desk.term("stage.decision", decision.stage),
+            ctx.term("stage.decision", decision.stage),
             decision.signer_name,
             one.prize_vnd or None,
         )
@@ -309,7 +311,7 @@ LISTED = (
 YEARS_BACK = 4
 
 
-def looked_at(desk: Desk, decision: Decision) -> dict[str, Any]:
+def looked_at(ctx: PageContext, decision: Decision) -> dict[str, Any]:
     """Return the template variables for the preview of a decision's latest file.
 
     If it cannot be shown, `paper_fault` holds the reason.
@@ -320,7 +322,7 @@ def looked_at(desk: Desk, decision: Decision) -> dict[str, Any]:
         "paper": None,
         "paper_fault": "",
         "rests_on_unread": False,
-        "wage_changed": _wage_changed(desk, decision),
+        "wage_changed": _wage_changed(ctx, decision),
     }
     try:
         if decision.scan:
@@ -328,38 +330,38 @@ def looked_at(desk: Desk, decision: Decision) -> dict[str, Any]:
                 raise NotAScan(name=decision.scan.name)
             return found | {
                 "paper": show_scan(
-                    desk,
+                    ctx,
                     decision.scan,
-                    f"/papers/{decision.scan.sha256}" if desk.on else f"{here}/issued",
+                    f"/papers/{decision.scan.sha256}" if ctx.on else f"{here}/issued",
                 )
             }
         if stages:
-            content = _file(desk, decision.id, stages[-1])
-            if desk.on:
+            content = _file(ctx, decision.id, stages[-1])
+            if ctx.on:
                 return found | {"paper": shown_at_once(content)}
             return found | {"paper": show_paper(content, f"{here}/{stages[-1]}")}
-        if desk.on:
-            return found | {"paper_fault": desk.say("page.past.no_paper")}
-        reader = Reader(desk.actor, desk.now, desk.sight)
-        pdf = decision_paper(desk.parts.papers, decision.id, DecisionPaper.DRAFT, reader)
-        office = desk.parts.papers.office_of(decision.province_id)
+        if ctx.on:
+            return found | {"paper_fault": ctx.say("page.past.no_paper")}
+        reader = Reader(ctx.actor, ctx.now, ctx.visibility)
+        pdf = decision_paper(ctx.container.papers, decision.id, DecisionPaper.DRAFT, reader)
+        office = ctx.container.papers.office_of(decision.province_id)
         return found | {
             "paper": show_paper(pdf, f"{here}/drawn/draft"),
-            "rests_on_unread": not all(one.confirmed for one in office.named_on(desk.today)),
+            "rests_on_unread": not all(one.confirmed for one in office.named_on(ctx.today)),
         }
     except DomainError as error:
-        return found | {"paper_fault": desk.refused(error)}
+        return found | {"paper_fault": ctx.refused(error)}
 
 
-def _wage_changed(desk: Desk, decision: Decision) -> tuple[int, int] | None:
+def _wage_changed(ctx: PageContext, decision: Decision) -> tuple[int, int] | None:
     """Return a draft's previous and current base wage, if they differ."""
-    before, now = desk.find_decision(decision.id).wage_vnd, decision.wage_vnd
-    return (before, now) if before and before != now and not desk.on else None
+    before, now = ctx.find_decision(decision.id).wage_vnd, decision.wage_vnd
+    return (before, now) if before and before != now and not ctx.on else None
 
 
 @router.get("/new")
 def show_draft_form(
-    desk: SignedIn,
+    ctx: SignedIn,
     award_id: str = "",
     nomination_id: Annotated[tuple[str, ...], Query()] = (),
     sent_back: str = "",
@@ -368,36 +370,36 @@ def show_draft_form(
 
     `nomination_id` preselects nominations; `sent_back` prefills from a draft that was sent back.
     """
-    provinces, chosen = drafting(desk), nomination_id
-    before = desk.find_decision(sent_back) if sent_back else None
+    provinces, chosen = drafting(ctx), nomination_id
+    before = ctx.find_decision(sent_back) if sent_back else None
     if before:
         award_id, chosen = before.award_id, tuple(one.nomination_id for one in before.standing)
-    lines = urgent_first(_list_waiting(desk, chosen))
+    lines = urgent_first(_list_waiting(ctx, chosen))
     listed = (one for one in lines if not chosen or one.id in chosen or award_id)
     awards = group_by(listed, lambda one: one.award_id)
     if chosen and len(awards) == 1:
         award_id = next(iter(awards))
     nominations = [one for one in lines if one.award_id == award_id]
-    return desk.page(
+    return ctx.page(
         "decision/new.html",
         sent_back=before,
         subject=before.title
         if before
-        else _subject(desk, [one.id for one in nominations if one.id in chosen or not chosen]),
+        else _subject(ctx, [one.id for one in nominations if one.id in chosen or not chosen]),
         may_draft=bool(provinces),
         award_id=award_id,
         awards=awards,
         chosen=chosen,
         nominations=nominations,
-        signers=_signers(desk, provinces, nominations[0].id) if nominations else None,
+        signers=_signers(ctx, provinces, nominations[0].id) if nominations else None,
     )
 
 
-def _list_waiting(desk: Desk, chosen: tuple[str, ...]) -> tuple[CaseLine, ...]:
+def _list_waiting(ctx: PageContext, chosen: tuple[str, ...]) -> tuple[CaseLine, ...]:
     """List the nominations awaiting a decision, sorted by name."""
     stages = (NominationStage.AWAITING_DECISION,)
-    filters = NominationFilter(stages=stages, is_free=True, visible_to=desk.sight)
-    return list_with_chosen(partial(desk.records.lines, order=CaseOrder.NAME), filters, chosen)
+    filters = NominationFilter(stages=stages, is_free=True, visible_to=ctx.visibility)
+    return list_with_chosen(partial(ctx.records.lines, order=CaseOrder.NAME), filters, chosen)
 
 
 def read_subject(form: Form) -> str:
@@ -405,18 +407,18 @@ def read_subject(form: Form) -> str:
     return " ".join(form.text("title").split())
 
 
-def _subject(desk: Desk, ids: Sequence[str]) -> str:
+def _subject(ctx: PageContext, ids: Sequence[str]) -> str:
     """Return the default subject of a decision for these nominations; empty if there are none."""
-    listed = list(desk.records.nominations_by_id(ids).values())
+    listed = list(ctx.records.nominations_by_id(ids).values())
     if not listed:
         return ""
-    return subject_of_grant(_award(desk, listed[0].id), listed[0].year, listed)
+    return subject_of_grant(_award(ctx, listed[0].id), listed[0].year, listed)
 
 
-def _award(desk: Desk, nomination_id: str) -> AwardRule:
+def _award(ctx: PageContext, nomination_id: str) -> AwardRule:
     """Return the rule of a nomination's award from the rulebook that applies to it."""
-    nomination = desk.records.nomination(nomination_id)
-    return desk.parts.rulebooks.of(nomination).award(nomination.award_id)
+    nomination = ctx.records.nomination(nomination_id)
+    return ctx.container.rulebooks.of(nomination).award(nomination.award_id)
 
 
 @dataclass(frozen=True)
@@ -427,86 +429,86 @@ class Signers:
     barred: tuple[str, ...]
 
 
-def _signers(desk: Desk, provinces: tuple[Province, ...], nomination_id: str) -> Signers:
+def _signers(ctx: PageContext, provinces: tuple[Province, ...], nomination_id: str) -> Signers:
     """List who can sign this nomination's award now: the Chairman and authorised deputies."""
-    offices, award = (Role.CHAIRMAN, Role.VICE_CHAIRMAN), _award(desk, nomination_id)
-    database, ready, barred = desk.parts.database, [], []
+    offices, award = (Role.CHAIRMAN, Role.VICE_CHAIRMAN), _award(ctx, nomination_id)
+    database, ready, barred = ctx.container.database, [], []
     for province in provinces:
-        for account, role in database.accounts.holders(offices, province.id, desk.now):
-            named = f"{account.name}, {desk.term('role', role)}"
-            assignment = database.register.assignment_for(account.id, province.id, desk.now)
+        for account, role in database.accounts.holders(offices, province.id, ctx.now):
+            named = f"{account.name}, {ctx.term('role', role)}"
+            assignment = database.register.assignment_for(account.id, province.id, ctx.now)
             if role is Role.CHAIRMAN:
                 ready.append((account.id, named))
             elif role not in award.signed_for_by:
-                barred.append(f"{named}: " + desk.say("page.signer.chairman_alone"))
+                barred.append(f"{named}: " + ctx.say("page.signer.chairman_alone"))
             elif assignment is None:
-                barred.append(f"{named}: " + desk.say("page.signer.unassigned"))
+                barred.append(f"{named}: " + ctx.say("page.signer.unassigned"))
             elif assignment.valid_to is None:
                 ready.append((account.id, named))
             else:
-                last = desk.day(desk.day_of(assignment.valid_to))
-                until = desk.say("page.signer.assigned_to", day=last)
+                last = ctx.day(ctx.day_of(assignment.valid_to))
+                until = ctx.say("page.signer.assigned_to", day=last)
                 ready.append((account.id, f"{named}, {until}"))
     return Signers(ready, tuple(barred))
 
 
-def _show_draft_again(desk: Desk) -> Response:
-    return show_draft_form(desk, desk.given("award_id"), sent_back=desk.given("sent_back"))
+def _show_draft_again(ctx: PageContext) -> Response:
+    return show_draft_form(ctx, ctx.given("award_id"), sent_back=ctx.given("sent_back"))
 
 
 @router.post("/new")
 @answers_form(_show_draft_again)
-async def draft_decision(desk: SignedIn, form: Form) -> AnyReceipt:
+async def draft_decision(ctx: SignedIn, form: Form) -> AnyReceipt:
     """Draft a decision and submit it to its signer."""
     title, ticked, before = read_subject(form), form.many("nomination_id"), form.text("sent_back")
     opening = read_opening(form, Granting, title=title, nomination_ids=ticked, sent_back=before)
-    return await desk.parts.acts.openings.open(desk.actor, form.key, opening)
+    return await ctx.container.acts.openings.open(ctx.actor, form.key, opening)
 
 
 @router.get("/{decision_id}")
-def show_decision(decision_id: str, desk: AnyDay) -> Response:
+def show_decision(decision_id: str, ctx: AnyDay) -> Response:
     """Show a decision's file, its progress and the available acts."""
-    return _decision(desk, decision_id)
+    return _decision(ctx, decision_id)
 
 
 @router.get("/{decision_id}/recipients")
-def show_recipients(decision_id: str, desk: AnyDay) -> Response:
+def show_recipients(decision_id: str, ctx: AnyDay) -> Response:
     """Show whom the decision names, and what later decisions changed for them."""
-    return _decision(desk, decision_id, part="recipients")
+    return _decision(ctx, decision_id, part="recipients")
 
 
 @router.get("/{decision_id}/history")
-def show_decision_history(decision_id: str, desk: AnyDay) -> Response:
+def show_decision_history(decision_id: str, ctx: AnyDay) -> Response:
     """Show the decision's audit log."""
-    return _decision(desk, decision_id, part="history")
+    return _decision(ctx, decision_id, part="history")
 
 
-def _decision(desk: Desk, decision_id: str, part: str = "text") -> Response:
-    records = desk.records
-    decision = desk.find_decision(decision_id)
-    (decision,) = with_expected_prizes(desk.parts.papers, (decision,), desk.moment)
-    signing = find_signing_options(desk, decision)
-    acts, may_change = _acts(desk, decision, signing), _may_change(desk, decision)
-    entries = records.chain(decision.chain, desk.sight)
-    changes = records.changes_of(decision.id, desk.sight)
-    return desk.page(
+def _decision(ctx: PageContext, decision_id: str, part: str = "text") -> Response:
+    records = ctx.records
+    decision = ctx.find_decision(decision_id)
+    (decision,) = with_expected_prizes(ctx.container.papers, (decision,), ctx.moment)
+    signing = find_signing_options(ctx, decision)
+    acts, may_change = _acts(ctx, decision, signing), _may_change(ctx, decision)
+    entries = records.chain(decision.chain, ctx.visibility)
+    changes = records.changes_of(decision.id, ctx.visibility)
+    return ctx.page(
         f"decision/{part}.html",
         decision=decision,
-        steps=_steps(desk, decision, entries[0].entry.at),
-        tabs=_tabs(desk, decision, len(entries)),
-        copies=[] if signing.is_overtaken else _list_copies(desk, decision),
+        steps=_steps(ctx, decision, entries[0].entry.at),
+        tabs=_tabs(ctx, decision, len(entries)),
+        copies=[] if signing.is_overtaken else _list_copies(ctx, decision),
         acts=acts,
         signing=signing,
-        forms=_forms(desk, decision, acts),
+        forms=_forms(ctx, decision, acts),
         may_change=may_change,
         may_lay_again=decision.stage is DecisionStage.SENT_BACK
         and decision.kind.takes_from_lists
-        and _province(desk, decision) in drafting(desk),
-        standing=[*label_recipients(desk, decision).items()],
-        archived=desk.sight.has_all_of(decision.province_id)
-        and find_archived(desk.parts.database, desk.parts.rulebooks, decision),
-        signers=_signers_of(desk, decision) if may_change else None,
-        cancellation_subject=_subject_of_cancellation(desk, decision) if may_change else "",
+        and _province(ctx, decision) in drafting(ctx),
+        standing=[*label_recipients(ctx, decision).items()],
+        archived=ctx.visibility.has_all_of(decision.province_id)
+        and find_archived(ctx.container.database, ctx.container.rulebooks, decision),
+        signers=_signers_of(ctx, decision) if may_change else None,
+        cancellation_subject=_subject_of_cancellation(ctx, decision) if may_change else "",
         changes=changes,
         changed_by={
             recipient.nomination_id: one
@@ -515,58 +517,60 @@ def _decision(desk: Desk, decision_id: str, part: str = "text") -> Response:
             for recipient in one.standing
         },
         readable={
-            one.nomination_id for one in decision.recipients if may_read(desk.sight, one.unit_id)
+            one.nomination_id
+            for one in decision.recipients
+            if may_read(ctx.visibility, one.unit_id)
         },
         # The clerk's task for a paper signature has the signer's deadline; show that only once.
         awaited=[
             one for one in records.awaited(decision.chain) if one.act != DecisionAct.ISSUE_ON_PAPER
         ],
-        asked_above=asked_above(desk, decision),
-        shows_placing=desk.sight.has_all_of(decision.province_id),
-        to_answer=way_to_answer(desk, decision),
+        asked_above=asked_above(ctx, decision),
+        shows_placing=ctx.visibility.has_all_of(decision.province_id),
+        to_answer=way_to_answer(ctx, decision),
         entries=entries,
-        **(looked_at(desk, decision) if part == "text" else {}),
+        **(looked_at(ctx, decision) if part == "text" else {}),
     )
 
 
-def _list_copies(desk: Desk, decision: Decision) -> Options:
+def _list_copies(ctx: PageContext, decision: Decision) -> Options:
     """List a decision's downloads as (URL, label), the most useful first.
 
     The latest file comes first; next, for a draft, the copy to sign by hand, and later the
     certificates.
     """
-    here, past = f"/decisions/{quote(decision.id)}/papers", desk.past_day_query
+    here, past = f"/decisions/{quote(decision.id)}/papers", ctx.past_day_query
     files = [
-        (f"{here}/{stage}{past}", desk.term("paper_stage", stage))
+        (f"{here}/{stage}{past}", ctx.term("paper_stage", stage))
         for stage, file in reversed(papers_of(decision).items())
         if file is not None
     ]
-    sources = replace(desk.parts.papers, records=desk.records)
+    sources = replace(ctx.container.papers, records=ctx.records)
     rendered = [
-        (f"{here}/drawn/{one}{past}", desk.term("drawn", one))
+        (f"{here}/drawn/{one}{past}", ctx.term("drawn", one))
         for one in sorted(
-            papers_for(sources, decision, Reader(desk.actor, desk.now, desk.sight)),
+            papers_for(sources, decision, Reader(ctx.actor, ctx.now, ctx.visibility)),
             key=lambda one: one is DecisionPaper.CERTIFICATE_OVERPRINT,  # after the money table
         )
-        if not (desk.on and one in OF_DRAFTS)  # a draft can be rendered only for today
+        if not (ctx.on and one in OF_DRAFTS)  # a draft can be rendered only for today
     ]
-    drafts = () if desk.on else decision_drafts(decision)
-    word_drafts = [(f"{here}/drafts/{one}", desk.term("draft", one)) for one in drafts]
+    drafts = () if ctx.on else decision_drafts(decision)
+    word_drafts = [(f"{here}/drafts/{one}", ctx.term("draft", one)) for one in drafts]
     if word_drafts:
-        word_drafts.append(("/drafts/fields", desk.say("page.drafts.link")))
+        word_drafts.append(("/drafts/fields", ctx.say("page.drafts.link")))
     if decision.stage is DecisionStage.IN_SIGNING:
         return [*files, *reversed(rendered), *word_drafts]  # the print copy before the reading copy
     return [*files[:1], *rendered, *files[1:], *word_drafts]
 
 
-def _tabs(desk: Desk, decision: Decision, entries: int) -> tuple[Tab, ...]:
+def _tabs(ctx: PageContext, decision: Decision, entries: int) -> tuple[Tab, ...]:
     here = f"/decisions/{quote(decision.id)}"
     return (
-        Tab(here, desk.say("page.decision.text")),
+        Tab(here, ctx.say("page.decision.text")),
         Tab(
-            f"{here}/recipients", desk.say("page.decisions.recipients"), str(len(decision.standing))
+            f"{here}/recipients", ctx.say("page.decisions.recipients"), str(len(decision.standing))
         ),
-        Tab(f"{here}/history", desk.say("page.history.of_case"), str(entries)),
+        Tab(f"{here}/history", ctx.say("page.history.of_case"), str(entries)),
     )
 
 
@@ -579,43 +583,43 @@ _WAY = (
 )
 
 
-def _steps(desk: Desk, decision: Decision, drafted_at: datetime) -> tuple[ProgressStep, ...]:
+def _steps(ctx: PageContext, decision: Decision, drafted_at: datetime) -> tuple[ProgressStep, ...]:
     """Return the progress steps: drafted, signed, numbered, issued, or where it ended early."""
     drafted = ProgressStep(
-        desk.term("decision_step", "drafted"), StepStanding.DONE, desk.due(drafted_at).day
+        ctx.term("decision_step", "drafted"), StepStanding.DONE, ctx.due(drafted_at).day
     )
-    since = desk.due(decision.stage_since).day
+    since = ctx.due(decision.stage_since).day
     if decision.stage in _ENDED:
         ended = "taken_back" if decision.is_taken_back else decision.stage
-        return drafted, ProgressStep(desk.term("stage.office", ended), StepStanding.NOW, since)
+        return drafted, ProgressStep(ctx.term("stage.office", ended), StepStanding.NOW, since)
     dated = datetime.combine(decision.dated_on, time(), HANOI) if decision.dated_on else None
     reached_at = {"signed": decision.signed_at, "numbered": dated, "issued": decision.issued_at}
     until = decision.due_at
-    awaited = desk.distance(until) if until else desk.term("decision_step", "waiting")
+    awaited = ctx.distance(until) if until else ctx.term("decision_step", "waiting")
     way = (
-        (desk.term("decision_step", name), desk.due(at).day if at else "", awaited)
+        (ctx.term("decision_step", name), ctx.due(at).day if at else "", awaited)
         for name, at in reached_at.items()
     )
-    is_late = until is not None and until < desk.moment
+    is_late = until is not None and until < ctx.moment
     return drafted, *mark_steps(way, _WAY.index(decision.stage), is_late=is_late)
 
 
-def _acts(desk: Desk, decision: Decision, signing: SigningOptions) -> list[DecisionAct]:
+def _acts(ctx: PageContext, decision: Decision, signing: SigningOptions) -> list[DecisionAct]:
     """List the acts that the user may do on a decision; some are only for its own signer."""
-    acts = PROCEDURE.open_acts(decision.stage, desk.acting_person, scopes(decision), desk.now)
-    chairman = desk.actor.holds(Role.CHAIRMAN, decision.province_id, desk.now)
-    barred = set(closed_acts(desk, decision))
-    if desk.actor.account_id != decision.signer_id:
+    acts = PROCEDURE.open_acts(decision.stage, ctx.acting_person, scopes(decision), ctx.now)
+    chairman = ctx.actor.holds(Role.CHAIRMAN, decision.province_id, ctx.now)
+    barred = set(closed_acts(ctx, decision))
+    if ctx.actor.account_id != decision.signer_id:
         barred |= _SIGNERS_OWN if chairman else {*_SIGNERS_OWN, *_OF_THE_DRAFT}
     if DecisionAct.HAND_IN in acts:
         barred.discard(DecisionAct.PREPARE)  # whoever uploads the signed file also prepares it
     return [one for one in acts if one not in barred | signing.hidden_acts]
 
 
-def _forms(desk: Desk, decision: Decision, acts: list[DecisionAct]) -> list[ActForm]:
+def _forms(ctx: PageContext, decision: Decision, acts: list[DecisionAct]) -> list[ActForm]:
     """Build the forms of the user's acts, except those that have their own, such as signing."""
-    names, signers = [*label_recipients(desk, decision).items()], _signers_of(desk, decision)
-    is_shared = shares_register(desk, decision.province_id)
+    names, signers = [*label_recipients(ctx, decision).items()], _signers_of(ctx, decision)
+    is_shared = shares_register(ctx, decision.province_id)
     offers: Offers = {
         of_decision.StrikeRecipient: Offer({"nomination_id": names}, is_grave=True),
         of_decision.Reassign: Offer(
@@ -624,14 +628,14 @@ def _forms(desk: Desk, decision: Decision, acts: list[DecisionAct]) -> list[ActF
         of_decision.SendBack: Offer(is_grave=True),
         of_decision.Renumber: Offer(is_grave=True),
         of_decision.ReleaseNumber: Offer(is_grave=True),
-        **paper_offers(desk, decision),
+        **paper_offers(ctx, decision),
         of_decision.HandInSigned: Offer(
-            lead=[desk.say("page.decision_paper.signed_hint")],
+            lead=[ctx.say("page.decision_paper.signed_hint")],
             papers=[FileField("signed_paper", needed=True)],
         ),
-        of_decision.Prepare: Offer(lead=[desk.say("page.decision_paper.prepare_lead")]),
+        of_decision.Prepare: Offer(lead=[ctx.say("page.decision_paper.prepare_lead")]),
         of_decision.Number: Offer(
-            lead=[] if is_shared else [_number_lead(desk, decision)],
+            lead=[] if is_shared else [_number_lead(ctx, decision)],
             required={"number": is_shared},
             is_grave=True,
             hidden=() if decision.kind is DecisionKind.GRANT else ("golden_number",),
@@ -647,79 +651,79 @@ def _forms(desk: Desk, decision: Decision, acts: list[DecisionAct]) -> list[ActF
     if decision.paper is None:
         elsewhere.add(of_decision.HandInSigned)
     offered = [one for one in of_decision.REQUESTS if one.act in acts and one not in elsewhere]
-    return build_forms(desk, offered, offers)
+    return build_forms(ctx, offered, offers)
 
 
-def _signers_of(desk: Desk, decision: Decision) -> Signers:
-    return _signers(desk, (_province(desk, decision),), decision.recipients[0].nomination_id)
+def _signers_of(ctx: PageContext, decision: Decision) -> Signers:
+    return _signers(ctx, (_province(ctx, decision),), decision.recipients[0].nomination_id)
 
 
-def shares_register(desk: Desk, province_id: str) -> bool:
+def shares_register(ctx: PageContext, province_id: str) -> bool:
     """Return whether other papers share the register of numbers, so numbers must be typed in."""
-    return desk.parts.papers.office_of.own(province_id).is_register_shared
+    return ctx.container.papers.office_of.own(province_id).is_register_shared
 
 
-def _number_lead(desk: Desk, decision: Decision) -> str:
-    following = desk.records.next_number(decision, desk.register_year)
-    return desk.say("page.decision_paper.number_lead", next=following)
+def _number_lead(ctx: PageContext, decision: Decision) -> str:
+    following = ctx.records.next_number(decision, ctx.register_year)
+    return ctx.say("page.decision_paper.number_lead", next=following)
 
 
-def _subject_of_cancellation(desk: Desk, decision: Decision) -> str:
-    return subject_of_cancellation(decision, _award(desk, decision.recipients[0].nomination_id))
+def _subject_of_cancellation(ctx: PageContext, decision: Decision) -> str:
+    return subject_of_cancellation(decision, _award(ctx, decision.recipients[0].nomination_id))
 
 
-def _may_change(desk: Desk, decision: Decision) -> bool:
+def _may_change(ctx: PageContext, decision: Decision) -> bool:
     """Return whether the user may draft a correction or cancellation of the decision."""
     is_grant = decision.kind is DecisionKind.GRANT and decision.stage is DecisionStage.ISSUED
-    return is_grant and _province(desk, decision) in drafting(desk)
+    return is_grant and _province(ctx, decision) in drafting(ctx)
 
 
-def _province(desk: Desk, decision: Decision) -> Province:
+def _province(ctx: PageContext, decision: Decision) -> Province:
     """Return the decision's province, or its successor after a merger."""
-    return desk.records.province(decision.province_id)
+    return ctx.records.province(decision.province_id)
 
 
 @router.post("/{decision_id}/acts/{name}")
 @takes_papers_of(of_decision.REQUESTS)
-async def do_decision_act(decision_id: str, name: str, desk: SignedIn) -> Response:
+async def do_decision_act(decision_id: str, name: str, ctx: SignedIn) -> Response:
     """Submit an act on a decision."""
-    again = partial(show_decision, decision_id, desk)
+    again = partial(show_decision, decision_id, ctx)
     if name in ENTRY_FORMS:
-        return await enter_sheet(desk, decision_id, name, again)
-    return await do_act(desk, f"decision:{decision_id}", of_decision.REQUESTS, name, again)
+        return await enter_sheet(ctx, decision_id, name, again)
+    return await do_act(ctx, f"decision:{decision_id}", of_decision.REQUESTS, name, again)
 
 
 @router.post("/{decision_id}/cancellations")
 @answers_form(show_decision)
-async def draft_cancellation(decision_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+async def draft_cancellation(decision_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Draft a cancellation for the names that were ticked."""
     title, ticked = read_subject(form), form.many("nomination_id")
     change = read_opening(
         form, Cancellation, title=title, decision_id=decision_id, nomination_ids=ticked
     )
-    return await _change(desk, form, change)
+    return await _change(ctx, form, change)
 
 
 @router.post("/{decision_id}/signature")
 @takes_files
 @answers_form(show_decision, "/decisions/{decision_id}")
-async def sign_decision(decision_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+async def sign_decision(decision_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Sign a decision with a password or PIN, or upload a file that was signed elsewhere."""
-    signing = desk.parts.acts.signing
-    if files := await store_files(desk, form):
-        return await signing.signed_outside(desk.actor, form.key, decision_id, files[0])
+    signing = ctx.container.acts.signing
+    if files := await store_files(ctx, form):
+        return await signing.signed_outside(ctx.actor, form.key, decision_id, files[0])
     secret = secret_of(form, or_file="signed_paper")
-    return await signing.sign(desk.actor, form.key, decision_id, secret)
+    return await signing.sign(ctx.actor, form.key, decision_id, secret)
 
 
 @router.post("/{decision_id}/issue")
 @takes_files
 @answers_form(show_decision, "/decisions/{decision_id}")
-async def issue_decision(decision_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+async def issue_decision(decision_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Seal and issue a decision with a password or PIN, or upload a file sealed elsewhere."""
-    signing = desk.parts.acts.signing
+    signing = ctx.container.acts.signing
     publish = form.text("publish") == "yes"
-    if files := await store_files(desk, form):
-        return await signing.sealed_outside(desk.actor, form.key, decision_id, files[0], publish)
+    if files := await store_files(ctx, form):
+        return await signing.sealed_outside(ctx.actor, form.key, decision_id, files[0], publish)
     secret = secret_of(form, or_file="sealed_paper")
-    return await signing.issue(desk.actor, form.key, decision_id, secret, publish)
+    return await signing.issue(ctx.actor, form.key, decision_id, secret, publish)

@@ -8,7 +8,7 @@ from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
 from api.pages.base.act_forms import FileField, Offer, Offers, read_act
-from api.pages.base.context import Desk
+from api.pages.base.context import PageContext
 from api.pages.base.form_handling import answer_form, store_files
 from api.pages.base.formatting import Options
 from api.pages.base.forms import AnyReceipt, ConfirmationNeeded, Form, FormFault, Review
@@ -34,11 +34,11 @@ ENTRY_FORMS: dict[str, type[IssueOnPaper | CorrectEntry]] = {
 }
 
 
-def closed_acts(desk: Desk, decision: Decision) -> Collection[DecisionAct]:
+def closed_acts(ctx: PageContext, decision: Decision) -> Collection[DecisionAct]:
     """List the acts on an issued decision that its state, or who the user is, rules out."""
     is_requested = decision.annulment_request is not None
-    holds = partial(desk.actor.holds, scope_id=decision.province_id, at=desk.now)
-    may_annul = desk.actor.account_id == decision.signer_id or holds(Role.CHAIRMAN)
+    holds = partial(ctx.actor.holds, scope_id=decision.province_id, at=ctx.now)
+    may_annul = ctx.actor.account_id == decision.signer_id or holds(Role.CHAIRMAN)
     is_open = {
         DecisionAct.CORRECT_ENTRY: decision.is_on_paper,
         DecisionAct.REQUEST_ANNULMENT: decision.is_on_paper and not is_requested,
@@ -50,10 +50,10 @@ def closed_acts(desk: Desk, decision: Decision) -> Collection[DecisionAct]:
     return {act for act, is_possible in is_open.items() if not is_possible}
 
 
-def paper_offers(desk: Desk, decision: Decision) -> Offers:
+def paper_offers(ctx: PageContext, decision: Decision) -> Offers:
     """Describe the forms that enter, correct and annul a signed sheet."""
-    entry, request = _offer_entry(desk, decision), decision.annulment_request
-    lead = [desk.say("page.paper_entry.requested", **vars(request))] if request else []
+    entry, request = _offer_entry(ctx, decision), decision.annulment_request
+    lead = [ctx.say("page.paper_entry.requested", **vars(request))] if request else []
     return {
         IssueOnPaper: entry,
         CorrectEntry: entry,
@@ -62,12 +62,12 @@ def paper_offers(desk: Desk, decision: Decision) -> Offers:
     }
 
 
-def _offer_entry(desk: Desk, decision: Decision) -> Offer:
+def _offer_entry(ctx: PageContext, decision: Decision) -> Offer:
     offices, is_entered = (Role.CHAIRMAN, Role.VICE_CHAIRMAN), decision.is_on_paper
-    holders = desk.parts.database.accounts.holders(offices, decision.province_id, desk.now)
+    holders = ctx.container.database.accounts.holders(offices, decision.province_id, ctx.now)
     signers = {decision.signer_id: decision.signer_name}
-    signers |= {one.id: f"{one.name}, {desk.term('role', role)}" for one, role in holders}
-    prints = _list_prints(desk, decision)
+    signers |= {one.id: f"{one.name}, {ctx.term('role', role)}" for one, role in holders}
+    prints = _list_prints(ctx, decision)
     is_letter = decision.kind is DecisionKind.FORWARD
     is_hidden = {
         "golden_number": decision.kind is not DecisionKind.GRANT,
@@ -79,31 +79,31 @@ def _offer_entry(desk: Desk, decision: Decision) -> Offer:
         {
             "signer_id": decision.signer_id,
             "number": decision.number.partition("/")[0],
-            "signed_on": (decision.dated_on or desk.today).isoformat(),
+            "signed_on": (decision.dated_on or ctx.today).isoformat(),
             "publish": "no" if is_letter else "yes",
             # Of several prints none is preselected: only the sheet can say which was signed.
             "print_version": prints[0][0] if len(prints) == 1 else "",
         },
         papers=[FileField(PAPER_ORIGINAL, needed=not is_entered)],
-        lead=[] if is_entered else [desk.say("page.decision_paper.by_hand_lead")],
+        lead=[] if is_entered else [ctx.say("page.decision_paper.by_hand_lead")],
         required={"signer_id": True, "print_version": True},
         is_grave=True,
         hidden=[name for name, hidden in is_hidden.items() if hidden],
     )
 
 
-def _list_prints(desk: Desk, decision: Decision) -> Options:
+def _list_prints(ctx: PageContext, decision: Decision) -> Options:
     def describe(one: Print) -> str:
         key = "page.paper_entry.print" if one.shows_version else "page.paper_entry.copy"
-        return desk.say(key, version=one.version, at=one.printed_at)
+        return ctx.say(key, version=one.version, at=one.printed_at)
 
-    prints = desk.parts.database.paper_entries.list_prints(decision.id)
+    prints = ctx.container.database.paper_entries.list_prints(decision.id)
     return [(str(one.version), describe(one)) for one in prints]
 
 
-def show_scan(desk: Desk, scan: DocumentReference, url: str) -> PaperShown:
+def show_scan(ctx: PageContext, scan: DocumentReference, url: str) -> PaperShown:
     """Describe the pages of an uploaded scan. Raises FileTooHard if they cannot be shown."""
-    return PaperShown(url, desk.parts.leafing.words(scan.sha256), scan.sha256)
+    return PaperShown(url, ctx.container.previews.words(scan.sha256), scan.sha256)
 
 
 @dataclass(frozen=True)
@@ -120,33 +120,35 @@ class EntryReview:
 
 
 async def enter_sheet(
-    desk: Desk, decision_id: str, form_name: str, again: Callable[[], Response]
+    ctx: PageContext, decision_id: str, form_name: str, again: Callable[[], Response]
 ) -> Response:
     """Handle the form that enters a decision signed on paper, or corrects its entry."""
 
     async def enter(form: Form) -> AnyReceipt:
-        files = await store_files(desk, form)
-        request = read_act(form, ENTRY_FORMS[form_name], desk.actor, files)
+        files = await store_files(ctx, form)
+        request = read_act(form, ENTRY_FORMS[form_name], ctx.actor, files)
         if form.asks_for_review or form.text("reviewed"):
-            await run_in_threadpool(_review, desk, form, decision_id, request)
-        return await desk.parts.acts.do(decision_id, form.key, request)
+            await run_in_threadpool(_review, ctx, form, decision_id, request)
+        return await ctx.container.acts.do(decision_id, form.key, request)
 
-    return await answer_form(desk, enter, then=case_address(f"decision:{decision_id}"), again=again)
+    return await answer_form(ctx, enter, then=case_address(f"decision:{decision_id}"), again=again)
 
 
-def _review(desk: Desk, form: Form, decision_id: str, request: IssueOnPaper | CorrectEntry) -> None:
+def _review(
+    ctx: PageContext, form: Form, decision_id: str, request: IssueOnPaper | CorrectEntry
+) -> None:
     """Raise ConfirmationNeeded unless the clerk has reviewed exactly what would be recorded."""
-    before = desk.find_decision(decision_id)
-    if desk.parts.records.receipt(before.chain, update_id(desk.actor.account_id, form.key)):
+    before = ctx.find_decision(decision_id)
+    if ctx.container.records.receipt(before.chain, update_id(ctx.actor.account_id, form.key)):
         return  # sent twice
-    after = desk.parts.acts.preview_entry(before, request)
+    after = ctx.container.acts.preview_entry(before, request)
     if isinstance(request, IssueOnPaper) and after.print_version > 1 and not request.print_version:
         raise FormFault("missing", "print_version")
     content, reviewed = print_content(after), form.text("reviewed")
     if not form.asks_for_review and reviewed == sum_of(content):
         return
     scan = after.issued_paper
-    pages = show_scan(desk, scan, f"/papers/{scan.sha256}") if scan and request.attached else None
+    pages = show_scan(ctx, scan, f"/papers/{scan.sha256}") if scan and request.attached else None
     review = EntryReview(before, after, content, pages, sum_of(content), bool(reviewed))
-    rows = [(desk.say("page.review.case"), before.title)]
+    rows = [(ctx.say("page.review.case"), before.title)]
     raise ConfirmationNeeded(Review(rows, "decision/entry_review.html", review))

@@ -3,7 +3,7 @@
 from dataclasses import dataclass, replace
 from urllib.parse import quote
 
-from api.pages.base.context import Desk
+from api.pages.base.context import PageContext
 from suyton.domain.decision.certificates import seal_of
 from suyton.domain.decision.decision import Decision, DecisionAct, DecisionStage
 from suyton.domain.decision.signing_mode import SigningWays
@@ -35,21 +35,21 @@ class SigningOptions:
         return hidden if self.ways.on_paper else hidden | {DecisionAct.ISSUE_ON_PAPER}
 
 
-def find_signing_options(desk: Desk, decision: Decision) -> SigningOptions:
+def find_signing_options(ctx: PageContext, decision: Decision) -> SigningOptions:
     """Look up the province's signing mode, and the key and certificate needed next."""
-    ways = desk.parts.database.laid_drafts.ways_of(decision, desk.now)
+    ways = ctx.container.database.laid_drafts.ways_of(decision, ctx.now)
     if decision.stage is not DecisionStage.IN_SIGNING:
-        has_key = desk.parts.has_key(seal_of(decision.province_id))
+        has_key = ctx.container.has_key(seal_of(decision.province_id))
         ways = replace(ways, digital=True, on_paper=False)
         return SigningOptions(ways, has_key, ways.seal_has_certificate, print_url="")
     if (
         decision.refers_to
-        and not desk.on
-        and desk.parts.database.laid_drafts.is_overtaken(decision)
+        and not ctx.on
+        and ctx.container.database.laid_drafts.is_overtaken(decision)
     ):
         ways = replace(ways, digital=False, on_paper=False)
         return SigningOptions(ways, False, False, print_url="", is_overtaken=True)
-    has_key, url = desk.parts.has_key(decision.signer_id), print_url(decision)
+    has_key, url = ctx.container.has_key(decision.signer_id), print_url(decision)
     return SigningOptions(ways, has_key, ways.signer_has_certificate, url if ways.on_paper else "")
 
 

@@ -3,7 +3,7 @@
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.pages.base.context import Desk, Proved
+from api.pages.base.context import PageContext, Proved
 from api.pages.base.form_handling import answers_form
 from api.pages.base.forms import AnyReceipt, Form, secret_of
 from api.services.papers.sources import PDF, as_file
@@ -16,30 +16,30 @@ router = page_router("/signing/test")
 
 
 @router.get("")
-def show_own_certificates(desk: Proved) -> Response:
+def show_own_certificates(ctx: Proved) -> Response:
     """List the user's certificates, each with a form to test it."""
-    own = own_certificates(desk.parts.database.certificates, desk.actor, desk.now)
-    return desk.page("signing/test.html", own=own, has_key=desk.parts.has_key)
+    own = own_certificates(ctx.container.database.certificates, ctx.actor, ctx.now)
+    return ctx.page("signing/test.html", own=own, has_key=ctx.container.has_key)
 
 
 @router.get("/{fingerprint}/papers/test")
-def download_test_page(fingerprint: str, desk: Proved) -> Response:
+def download_test_page(fingerprint: str, ctx: Proved) -> Response:
     """Download the test page, to sign with external software."""
-    own = _own(desk, fingerprint)
-    return as_file(desk.parts.papers.papers.lay_test(own), PDF, "trang-thu-ky.pdf")
+    own = _own(ctx, fingerprint)
+    return as_file(ctx.container.papers.papers.lay_test(own), PDF, "trang-thu-ky.pdf")
 
 
-def _own(desk: Desk, fingerprint: str) -> BoundCertificate:
-    return own_certificate(desk.parts.database.certificates, desk.actor, fingerprint, desk.now)
+def _own(ctx: PageContext, fingerprint: str) -> BoundCertificate:
+    return own_certificate(ctx.container.database.certificates, ctx.actor, fingerprint, ctx.now)
 
 
 @router.post("/{fingerprint}")
 @takes_files
 @answers_form(show_own_certificates, "/signing/test")
-async def try_certificate(fingerprint: str, desk: Proved, form: Form) -> AnyReceipt:
+async def try_certificate(fingerprint: str, ctx: Proved, form: Form) -> AnyReceipt:
     """Test a certificate: sign the test page with a PIN, or check an uploaded signed copy."""
-    acts, own = desk.parts.acts.signing, await run_in_threadpool(_own, desk, fingerprint)
+    acts, own = ctx.container.acts.signing, await run_in_threadpool(_own, ctx, fingerprint)
     if form.file("signed") or "secret" not in form.fields:
         signed = await form.needed_file("signed").read()
-        return await acts.tried_outside(desk.actor, form.key, own, signed)
-    return await acts.try_signing(desk.actor, form.key, own, secret_of(form))
+        return await acts.tried_outside(ctx.actor, form.key, own, signed)
+    return await acts.try_signing(ctx.actor, form.key, own, secret_of(form))

@@ -7,7 +7,7 @@ from fastapi import HTTPException
 from markupsafe import Markup, escape
 from starlette.responses import Response
 
-from api.pages.base.context import AnyDesk, Desk
+from api.pages.base.context import AnyContext, PageContext
 from api.web.api_reference import GROUPS, DescribedOperation, group_of, operations, place_of
 from api.web.routing import page_router
 
@@ -15,44 +15,44 @@ router = page_router("/api/v1/docs")
 
 
 @router.get("")
-def overview(desk: AnyDesk, q: str = "") -> Response:
+def overview(ctx: AnyContext, q: str = "") -> Response:
     """List the groups of operations; with `q`, the operations that contain all of its words."""
-    every = list(operations(desk.request.app.openapi()))
+    every = list(operations(ctx.request.app.openapi()))
     words, many = q.split(), Counter(group_of(one.id) for one in every)
-    return desk.page(
+    return ctx.page(
         "manual/overview.html",
         groups=[(group, many[group]) for group in GROUPS],
         found=[
-            (group_of(one.id), one) for one in every if one.says(words, _title_operation(desk, one))
+            (group_of(one.id), one) for one in every if one.says(words, _title_operation(ctx, one))
         ]
         if words
         else None,
         q=q,
-        address=str(desk.parts.settings.public_url or desk.request.base_url).rstrip("/"),
-        titled=lambda one: _title_operation(desk, one),
+        address=str(ctx.container.settings.public_url or ctx.request.base_url).rstrip("/"),
+        titled=lambda one: _title_operation(ctx, one),
     )
 
 
 @router.get("/{group}")
-def of_group(group: str, desk: AnyDesk) -> Response:
+def of_group(group: str, ctx: AnyContext) -> Response:
     """Show the operations of one group."""
     if group not in GROUPS:
         raise HTTPException(404)
-    return desk.page(
+    return ctx.page(
         "manual/group.html",
         group=group,
         groups=tuple(GROUPS),
-        operations=sorted(operations(desk.request.app.openapi(), group), key=place_of),
-        titled=lambda one: _title_operation(desk, one),
+        operations=sorted(operations(ctx.request.app.openapi(), group), key=place_of),
+        titled=lambda one: _title_operation(ctx, one),
         marked=mark_code,
     )
 
 
-def _title_operation(desk: Desk, one: DescribedOperation) -> str:
+def _title_operation(ctx: PageContext, one: DescribedOperation) -> str:
     """Return an act's translated name if there is one, otherwise the English summary."""
     key = f"act.{one.name}"
-    is_act = one.method != "GET" and desk.parts.wording.has(desk.language, key)
-    return desk.say(key) if is_act and desk.language != "en" else one.summary
+    is_act = one.method != "GET" and ctx.container.wording.has(ctx.language, key)
+    return ctx.say(key) if is_act and ctx.language != "en" else one.summary
 
 
 def mark_code(text: str) -> Markup:

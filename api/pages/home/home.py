@@ -13,7 +13,7 @@ from api.pages.admin.provinces import beginning, set_up
 from api.pages.base.act_forms import list_agencies
 from api.pages.base.bulk_acts import many_address
 from api.pages.base.candidates import CandidateProfile, known_of
-from api.pages.base.context import Desk, SignedIn
+from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.exports import FileKind, as_file
 from api.pages.base.forms import count_of
 from api.pages.base.grouping import group_by
@@ -24,7 +24,7 @@ from api.pages.rounds.rounds import may_propose, own_units, rulebook_of
 from api.pages.sittings import convening
 from api.services.papers.of_decisions import with_expected_prizes
 from api.services.queries.explanations import judged_now
-from api.services.visibility import check_sight, may_read, may_read_nomination
+from api.services.visibility import check_visible, may_read, may_read_nomination
 from api.web.routing import page_router
 from suyton.adapters.persistence.nomination_queries import (
     CaseLine,
@@ -54,17 +54,17 @@ from suyton.domain.task import Task
 router = page_router()
 
 
-def todos(desk: Desk) -> tuple[Todo, ...]:
+def todos(ctx: PageContext) -> tuple[Todo, ...]:
     """List the user's tasks with their cases, soonest due first."""
-    return desk.parts.records.todos(desk.actor, desk.now)
+    return ctx.container.records.todos(ctx.actor, ctx.now)
 
 
 @router.get("/tasks")
-def show_home(desk: SignedIn) -> Response:
+def show_home(ctx: SignedIn) -> Response:
     """Show the home page of the user's first role, with the tasks of all their roles."""
-    if not desk.appointments:
-        return _without_office(desk)
-    return _HOMES.get(desk.appointments[0].role, _of_unit)(desk)
+    if not ctx.appointments:
+        return _without_office(ctx)
+    return _HOMES.get(ctx.appointments[0].role, _of_unit)(ctx)
 
 
 # --- the standing body: a queue ------------------------------------------------------------------
@@ -78,43 +78,43 @@ class TodoGroup:
     todos: tuple[Todo, ...]
 
 
-def _of_office(desk: Desk) -> Response:
-    params, records = desk.asked, desk.parts.records
-    sorts, task_filter = records.todo_sorts(desk.actor, desk.now), _sort(params)
+def _of_office(ctx: PageContext) -> Response:
+    params, records = ctx.asked, ctx.container.records
+    sorts, task_filter = records.todo_sorts(ctx.actor, ctx.now), _sort(params)
     first = count_of(params.get("from", "")) or 0
-    tasks, urgent = _queue(desk, first, ROWS), _queue(desk, 0, 1) if first else ()
+    tasks, urgent = _queue(ctx, first, ROWS), _queue(ctx, 0, 1) if first else ()
     left = sum(n for one, n in sorts.items() if one.has(task_filter)) - first - len(tasks)
-    stages = _stages(desk)
-    return desk.page(
+    stages = _stages(ctx)
+    return ctx.page(
         "home/office.html",
         every=sorts.total(),
         late=sum(n for one, n in sorts.items() if one.is_late),
         chips=list(_chips(params, sorts)),
         awards=_alike(sorts, "award_id"),
         acts_waiting=_alike(sorts, "act"),
-        groups=list(_group_tasks(desk, tasks)),
-        further=desk.address_with(**{"from": first + ROWS}) if left > 0 else "",
+        groups=list(_group_tasks(ctx, tasks)),
+        further=ctx.address_with(**{"from": first + ROWS}) if left > 0 else "",
         left=left,
         urgent=next((one for one in urgent or tasks if not one.agencies), None),
         stages=stages,
         may_convene=any(one.name == "to_council" and one.cases for one in stages)
-        and bool(convening(desk)),
+        and bool(convening(ctx)),
         order=order_of(params, CaseOrder.DUE),
         ticked=params.getlist("nomination_id"),
-        acts=acts_for(desk),
-        letters=_list_letters(desk, tasks),
-        peek=_peek(desk, tasks),
+        acts=acts_for(ctx),
+        letters=_list_letters(ctx, tasks),
+        peek=_peek(ctx, tasks),
     )
 
 
-def _list_letters(desk: Desk, tasks: Sequence[Todo]) -> Mapping[str, tuple[int, str]]:
+def _list_letters(ctx: PageContext, tasks: Sequence[Todo]) -> Mapping[str, tuple[int, str]]:
     """Map each agency consulted by letter to its case count and the URL to enter its answer."""
     case_ids: dict[str, list[str]] = {}
     for one in tasks:
         for agency in one.agencies if one.case else ():
             case_ids.setdefault(agency, []).append(one.task.subject.removeprefix("nomination:"))
-    with_accounts = {agency for agency, _ in list_agencies(desk)} if case_ids else set()
-    answer = partial(many_address, "answer_consultation", desk.address)
+    with_accounts = {agency for agency, _ in list_agencies(ctx)} if case_ids else set()
+    answer = partial(many_address, "answer_consultation", ctx.address)
     return {
         agency: (len(ids), answer(ids, agency_id=agency))
         for agency, ids in case_ids.items()
@@ -136,13 +136,13 @@ def _sort(given: QueryParams) -> TodoSort:
     return replace(only, act=given.get("act", ""), award_id=given.get("award_id", ""))
 
 
-def _queue(desk: Desk, first: int = 0, most: int | None = None) -> tuple[Todo, ...]:
+def _queue(ctx: PageContext, first: int = 0, most: int | None = None) -> tuple[Todo, ...]:
     """Return a slice of the task queue, filtered and sorted by the query parameters."""
-    given = desk.asked
+    given = ctx.asked
     order = order_of(given, CaseOrder.DUE)
-    return desk.parts.records.todos(
-        desk.actor,
-        desk.now,
+    return ctx.container.records.todos(
+        ctx.actor,
+        ctx.now,
         _sort(given),
         order.by,
         turned=order.turned,
@@ -168,12 +168,12 @@ def _alike(sorts: Counter[TodoSort], field: str) -> Counter[str]:
     return found
 
 
-def _group_tasks(desk: Desk, tasks: Sequence[Todo]) -> Iterator[TodoGroup]:
+def _group_tasks(ctx: PageContext, tasks: Sequence[Todo]) -> Iterator[TodoGroup]:
     """Group tasks by urgency, or yield one group if the list is not sorted by due date."""
-    if order_of(desk.asked, CaseOrder.DUE).code != CaseOrder.DUE:
+    if order_of(ctx.asked, CaseOrder.DUE).code != CaseOrder.DUE:
         yield TodoGroup("", tuple(tasks))
         return
-    week = desk.now.astimezone(HANOI) + timedelta(days=7 - desk.today.weekday())
+    week = ctx.now.astimezone(HANOI) + timedelta(days=7 - ctx.today.weekday())
     monday = week.replace(hour=0, minute=0, second=0, microsecond=0)
     found: dict[str, list[Todo]] = {
         name: [] for name in ("sudden", "late", "week", "later", "asked")
@@ -181,7 +181,7 @@ def _group_tasks(desk: Desk, tasks: Sequence[Todo]) -> Iterator[TodoGroup]:
     for one in tasks:
         until = one.task.until
         soon = "week" if until and until < monday else "later"
-        due = "late" if until and until < desk.now else soon
+        due = "late" if until and until < ctx.now else soon
         due = "sudden" if one.case and one.case.is_urgent else due
         found["asked" if one.agencies else due].append(one)
     yield from (TodoGroup(name, tuple(ones)) for name, ones in found.items() if ones)
@@ -198,22 +198,22 @@ class StationCount:
     address: str
 
 
-def _stages(desk: Desk) -> list[StationCount]:
+def _stages(ctx: PageContext) -> list[StationCount]:
     """Count all open cases by station, and one year's forwarded and awarded cases.
 
     That year is the first working year with cases, or else the latest year with any.
     """
-    records = desk.parts.records
-    years_with_cases = records.years(desk.sight)
+    records = ctx.container.records
+    years_with_cases = records.years(ctx.visibility)
     year = next(
-        (one for one in (*desk.years, *reversed(years_with_cases)) if one in years_with_cases),
-        desk.year,
+        (one for one in (*ctx.years, *reversed(years_with_cases)) if one in years_with_cases),
+        ctx.year,
     )
     ended = (*STATIONS["forwarded"], *STATIONS["honoured"])
-    of_year = NominationFilter(year=year, stages=ended, visible_to=desk.sight)
+    of_year = NominationFilter(year=year, stages=ended, visible_to=ctx.visibility)
     found = {
-        **records.stages(NominationFilter(is_open=True, visible_to=desk.sight), desk.now),
-        **records.stages(of_year, desk.now),
+        **records.stages(NominationFilter(is_open=True, visible_to=ctx.visibility), ctx.now),
+        **records.stages(of_year, ctx.now),
     }
     return [
         _station(name, [found[s] for s in stages if s in found], year)
@@ -246,31 +246,33 @@ class CasePreview:
     """How many conditions are met, not met and unclear."""
 
 
-def _peek(desk: Desk, tasks: Sequence[Todo]) -> CasePreview | None:
+def _peek(ctx: PageContext, tasks: Sequence[Todo]) -> CasePreview | None:
     """Build the preview of the case in the query parameter `case`, or of the first task."""
-    named = desk.asked.get("case", "")
+    named = ctx.asked.get("case", "")
     found = next((one for one in tasks if one.task.subject == named), None)
     todo = found or next(iter(tasks), None)
     if todo is None:
         return None
-    source = desk.dues.behind([todo.task])[todo.task]
+    source = ctx.dues.behind([todo.task])[todo.task]
     because = source.source if source else ""
     if todo.case is None:
         return CasePreview(todo, because)
-    case = desk.parts.records.nomination(todo.case.id)
-    check_sight(may_read_nomination(desk.sight, case), "nomination", case.id)
-    profile = known_of(desk.parts.records, (case,))[case.id]
-    return CasePreview(todo, because, case, profile, _answers(desk, case))
+    case = ctx.container.records.nomination(todo.case.id)
+    check_visible(may_read_nomination(ctx.visibility, case), "nomination", case.id)
+    profile = known_of(ctx.container.records, (case,))[case.id]
+    return CasePreview(todo, because, case, profile, _answers(ctx, case))
 
 
-def _answers(desk: Desk, case: Nomination) -> Mapping[Answer, int] | None:
+def _answers(ctx: PageContext, case: Nomination) -> Mapping[Answer, int] | None:
     """Count an open case's conditions by answer; None if the user may not read the record."""
-    if case.is_closed or not may_read(desk.sight, case.unit_id):
+    if case.is_closed or not may_read(ctx.visibility, case.unit_id):
         return None
-    rulebook = rulebook_of(desk, case)
+    rulebook = rulebook_of(ctx, case)
     if rulebook is None:
         return None
-    judged = judged_now(desk.parts.database.subject_records, case, rulebook, desk.now, desk.sight)
+    judged = judged_now(
+        ctx.container.database.subject_records, case, rulebook, ctx.now, ctx.visibility
+    )
     verdict = judged.verdict
     return Counter(
         one.answer for one in verdict.findings if one.ground_id in ("", verdict.ground_id)
@@ -281,19 +283,19 @@ COLUMNS = ("about", "award", "what", "since", "until")
 
 
 @router.get("/tasks.{kind}")
-def export_tasks(kind: FileKind, desk: SignedIn) -> Response:
+def export_tasks(kind: FileKind, ctx: SignedIn) -> Response:
     """Export the filtered task queue as a file."""
-    rows = (_row(desk, one) for one in _queue(desk))
-    return as_file(desk, kind, f"viec-can-lam-{desk.today:%Y-%m-%d}", COLUMNS, rows)
+    rows = (_row(ctx, one) for one in _queue(ctx))
+    return as_file(ctx, kind, f"viec-can-lam-{ctx.today:%Y-%m-%d}", COLUMNS, rows)
 
 
-def _row(desk: Desk, one: Todo) -> tuple[Value, ...]:
+def _row(ctx: PageContext, one: Todo) -> tuple[Value, ...]:
     return (
         one.title,
-        desk.term("award", one.award_id) if one.award_id else "",
-        desk.todo(one.task.act),
-        desk.day_of(one.task.since),
-        desk.day_of(one.task.until) if one.task.until else None,
+        ctx.term("award", one.award_id) if one.award_id else "",
+        ctx.todo(one.task.act),
+        ctx.day_of(one.task.since),
+        ctx.day_of(one.task.until) if one.task.until else None,
     )
 
 
@@ -305,26 +307,28 @@ ALIKE = 3
 """Up to this many similar cases are listed by name; more are collapsed into one row."""
 
 
-def _of_unit(desk: Desk) -> Response:
+def _of_unit(ctx: PageContext) -> Response:
     """Render a unit's home: tasks, open cases, rounds open for proposals, and awards won."""
-    units = desk.actor.scopes(Role.UNIT_OFFICER, desk.now)
-    records = desk.parts.records
-    under_way = NominationFilter(unit_ids=units, is_open=True, visible_to=desk.sight)
-    honoured = NominationFilter(unit_ids=units, stages=STATIONS["honoured"], visible_to=desk.sight)
-    rounds = _rounds(desk)
+    units = ctx.actor.scopes(Role.UNIT_OFFICER, ctx.now)
+    records = ctx.container.records
+    under_way = NominationFilter(unit_ids=units, is_open=True, visible_to=ctx.visibility)
+    honoured = NominationFilter(
+        unit_ids=units, stages=STATIONS["honoured"], visible_to=ctx.visibility
+    )
+    rounds = _rounds(ctx)
     cases = records.lines(under_way, limit=MOST_READ).items if units else ()
-    led = [(one, _next_step(desk, one)) for one in rounds if _leads(desk, one)]
-    waiting = [one for one in todos(desk) if one.task not in {task for _, task in led}]
+    led = [(one, _next_step(ctx, one)) for one in rounds if _leads(ctx, one)]
+    waiting = [one for one in todos(ctx) if one.task not in {task for _, task in led}]
     alike = _alike_cases(cases)
     pieces = group_by(waiting, lambda one: one.task.piece)
-    return desk.page(
+    return ctx.page(
         "home/unit.html",
         units=units,
         todos=[first for first, *_ in pieces.values()],
         together=Counter(one.task.piece for one in waiting),
         led=led,
-        unopened=_list_unopened(desk),
-        open_rounds=[one for one in rounds if _may_propose(desk, one)],
+        unopened=_list_unopened(ctx),
+        open_rounds=[one for one in rounds if _may_propose(ctx, one)],
         cases=alike[:MOST_SHOWN],
         has_more=len(alike) > MOST_SHOWN or len(cases) == MOST_READ,
         sent=Counter(one.round_id for one in cases),
@@ -346,61 +350,61 @@ def _alike_cases(cases: Sequence[CaseLine]) -> list[tuple[CaseLine, int]]:
     ]
 
 
-def _rounds(desk: Desk) -> list[BlocRound]:
+def _rounds(ctx: PageContext) -> list[BlocRound]:
     """List the open rounds of the blocs that the user belongs to or leads, latest year first."""
-    found = desk.parts.records.rounds_under_way(desk.sight.round_ids)
+    found = ctx.container.records.rounds_under_way(ctx.visibility.round_ids)
     return sorted(found, key=lambda one: (-one.year, place_in_alphabet(one.bloc_name)))
 
 
-def _list_unopened(desk: Desk) -> list[tuple[str, int]]:
+def _list_unopened(ctx: PageContext) -> list[tuple[str, int]]:
     """List the (bloc id, working year) pairs that the user leads and that have no round yet."""
-    led = {scope for role in BLOC_ROLES for scope in desk.actor.scopes(role, desk.now)}
+    led = {scope for role in BLOC_ROLES for scope in ctx.actor.scopes(role, ctx.now)}
     years = [
         (bloc_of(one), year)
-        for year in desk.years
+        for year in ctx.years
         for one in sorted(led)
         if one.endswith(f"/{year}")
     ]
-    begun = desk.parts.records.rounds_by_id(round_id(*one) for one in years) if years else {}
+    begun = ctx.container.records.rounds_by_id(round_id(*one) for one in years) if years else {}
     return [one for one in years if round_id(*one) not in begun]
 
 
-def _leads(desk: Desk, round_: BlocRound) -> bool:
+def _leads(ctx: PageContext, round_: BlocRound) -> bool:
     scope = bloc_year_scope(round_.bloc_id, round_.year)
-    return any(desk.actor.holds(role, scope, desk.now) for role in BLOC_ROLES)
+    return any(ctx.actor.holds(role, scope, ctx.now) for role in BLOC_ROLES)
 
 
-def _next_step(desk: Desk, round_: BlocRound) -> Task | None:
+def _next_step(ctx: PageContext, round_: BlocRound) -> Task | None:
     """Return the user's next task as the round's leader or deputy, if any."""
-    own = (one for one in desk.tasks if one.subject == round_.chain and one.role in BLOC_ROLES)
+    own = (one for one in ctx.tasks if one.subject == round_.chain and one.role in BLOC_ROLES)
     return next(own, None)
 
 
-def _may_propose(desk: Desk, round_: BlocRound) -> bool:
-    return any(may_propose(round_, unit) for unit in own_units(desk, round_))
+def _may_propose(ctx: PageContext, round_: BlocRound) -> bool:
+    return any(may_propose(round_, unit) for unit in own_units(ctx, round_))
 
 
 # --- signers, clerks, council members, auditors and administrators --------------------------------
 
 
-def _of_papers(desk: Desk) -> Response:
+def _of_papers(ctx: PageContext) -> Response:
     """Render the home of signers and clerks: papers to sign or seal, with their totals."""
-    every = todos(desk)
+    every = todos(ctx)
     ids = [one.task.subject.removeprefix("decision:") for one in every if _is_paper(one)]
-    drafts = desk.parts.records.decisions_by_id(ids).values()
-    found = {one.chain: one for one in with_expected_prizes(desk.parts.papers, drafts, desk.now)}
+    drafts = ctx.container.records.decisions_by_id(ids).values()
+    found = {one.chain: one for one in with_expected_prizes(ctx.container.papers, drafts, ctx.now)}
     papers = [(one, found[one.task.subject]) for one in every if _is_paper(one)]
-    is_clerk = bool(desk.actor.scopes(Role.RECORDS_CLERK, desk.now))
-    return desk.page(
+    is_clerk = bool(ctx.actor.scopes(Role.RECORDS_CLERK, ctx.now))
+    return ctx.page(
         "home/papers.html",
         papers=papers,
-        doing=_name_work(desk, *papers[0]) if papers else "",
+        doing=_name_work(ctx, *papers[0]) if papers else "",
         print_url=print_url,
         money=sum(decision.total_vnd for _, decision in papers),
         named=sum(len(decision.standing) for _, decision in papers),
         todos=[one for one in every if not _is_paper(one)],
-        laid=_list_printable(desk, found) if is_clerk else (),
-        archive=f"/provinces/{desk.province_id}/archive" if is_clerk else "",
+        laid=_list_printable(ctx, found) if is_clerk else (),
+        archive=f"/provinces/{ctx.province_id}/archive" if is_clerk else "",
     )
 
 
@@ -409,32 +413,32 @@ def _is_paper(one: Todo) -> bool:
     return one.task.subject.startswith("decision:") and one.task.act in acts
 
 
-def _name_work(desk: Desk, first: Todo, decision: Decision) -> str:
+def _name_work(ctx: PageContext, first: Todo, decision: Decision) -> str:
     """Return the act that heads the page: the first task's, or signing on paper if need be."""
     if first.task.act == DecisionAct.SIGN:
-        options = find_signing_options(desk, decision)
+        options = find_signing_options(ctx, decision)
         if options.ways.on_paper and not options.is_digital:
             return SIGN_ON_PAPER
     return first.task.act
 
 
-def _list_printable(desk: Desk, tasked: Container[str]) -> list[DecisionLine]:
+def _list_printable(ctx: PageContext, tasked: Container[str]) -> list[DecisionLine]:
     """List the drafts that the clerk has no task for, but that may still come back on paper."""
-    policy = desk.parts.papers.office_of.own(desk.province_id).signing
-    in_signing = DecisionFilter(stage=DecisionStage.IN_SIGNING, visible_to=desk.sight)
+    policy = ctx.container.papers.office_of.own(ctx.province_id).signing
+    in_signing = DecisionFilter(stage=DecisionStage.IN_SIGNING, visible_to=ctx.visibility)
     return [
         one
-        for one in desk.parts.records.decision_lines(in_signing).items
+        for one in ctx.container.records.decision_lines(in_signing).items
         if f"decision:{one.id}" not in tasked and policy.ways_for(one.stage_since).on_paper
     ]
 
 
-def _of_council(desk: Desk) -> Response:
+def _of_council(ctx: PageContext) -> Response:
     """Render a council member's home: open votes and upcoming sittings."""
-    sittings = desk.parts.records.sittings_under_way(desk.sight)
-    return desk.page(
+    sittings = ctx.container.records.sittings_under_way(ctx.visibility)
+    return ctx.page(
         "home/council.html",
-        todos=todos(desk),
+        todos=todos(ctx),
         sittings=sittings,
         about={
             subject: one for one in sittings for subject in (one.chain, f"ballot:{one.ballot_id}")
@@ -442,12 +446,10 @@ def _of_council(desk: Desk) -> Response:
     )
 
 
-def _of_auditor(desk: Desk) -> Response:
+def _of_auditor(ctx: PageContext) -> Response:
     """Render an auditor's home, with links to common audit log searches."""
-    links = [
-        (f"/history?act={deed}", icon, desk.term("question", deed)) for deed, icon in QUESTIONS
-    ]
-    return desk.page("home/auditor.html", todos=todos(desk), questions=links)
+    links = [(f"/history?act={deed}", icon, ctx.term("question", deed)) for deed, icon in QUESTIONS]
+    return ctx.page("home/auditor.html", todos=todos(ctx), questions=links)
 
 
 QUESTIONS = (
@@ -460,12 +462,12 @@ QUESTIONS = (
 """The searches that inspectors use most: a key of `history.DEEDS` and an icon."""
 
 
-def _without_office(desk: Desk) -> Response:
+def _without_office(ctx: PageContext) -> Response:
     """Render the setup page if no province exists yet, or else tell the user whom to ask."""
-    return desk.page("home/nobody.html") if desk.names.provinces else beginning(desk)
+    return ctx.page("home/nobody.html") if ctx.names.provinces else beginning(ctx)
 
 
-_HOMES: Mapping[Role, Callable[[Desk], Response]] = {
+_HOMES: Mapping[Role, Callable[[PageContext], Response]] = {
     Role.STANDING_OFFICER: _of_office,
     Role.COUNCIL_SECRETARY: _of_office,
     Role.CHAIRMAN: _of_papers,

@@ -8,9 +8,9 @@ from fastapi.sse import EventSourceResponse, ServerSentEvent
 from starlette.concurrency import run_in_threadpool
 
 from api.pages.base.concurrent_changes import news_of
-from api.pages.base.context import Desk, SignedIn
+from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.forms import count_of
-from api.services.visibility import check_sight, may_read_case
+from api.services.visibility import check_visible, may_read_case
 from api.web.routing import page_router
 from suyton.domain.authority import Role
 
@@ -21,7 +21,7 @@ MOST_CASES = 20
 
 
 def follow_cases(
-    desk: SignedIn, case: Annotated[tuple[str, ...], Query(max_length=MOST_CASES)] = ()
+    ctx: SignedIn, case: Annotated[tuple[str, ...], Query(max_length=MOST_CASES)] = ()
 ) -> Mapping[str, int]:
     """Return the audit chain length from which to follow each requested case.
 
@@ -33,36 +33,36 @@ def follow_cases(
     requested = {chain: length for chain, _, length in (one.partition("@") for one in case)}
     for chain in requested:
         noun, _, subject = chain.partition(":")
-        check_sight(may_read_case(desk.parts.database, desk.sight, chain), noun, subject)
-    current = desk.parts.database.watching.lengths(requested)
+        check_visible(may_read_case(ctx.container.database, ctx.visibility, chain), noun, subject)
+    current = ctx.container.database.watching.lengths(requested)
     given = {chain: count_of(length) for chain, length in requested.items()}
     return {chain: current.get(chain, 0) if one is None else one for chain, one in given.items()}
 
 
 @router.get("/events", response_class=EventSourceResponse)
 async def stream_changes(
-    desk: SignedIn, lengths: Annotated[Mapping[str, int], Depends(follow_cases)]
+    ctx: SignedIn, lengths: Annotated[Mapping[str, int], Depends(follow_cases)]
 ) -> AsyncIterator[ServerSentEvent]:
     """Stream a `case` event when a followed case changes, and a `work` event for new tasks.
 
     A `case` event carries a message if the change matters to someone about to act.
     """
-    async for update in desk.parts.changes.heard(desk.actor, lengths):
+    async for update in ctx.container.changes.heard(ctx.actor, lengths):
         for chain, (before, length) in update.grown.items():
-            news = await run_in_threadpool(_news, desk, chain, before)
+            news = await run_in_threadpool(_news, ctx, chain, before)
             yield ServerSentEvent(event="case", data={"case": chain, "length": length, **news})
         if update.work:
             yield ServerSentEvent(event="work", data={"count": len(update.work)})
 
 
-def _news(desk: Desk, chain: str, length: int) -> Mapping[str, str | bool]:
+def _news(ctx: PageContext, chain: str, length: int) -> Mapping[str, str | bool]:
     """Describe a case's last stage change after `length` entries, and whether a person made it.
 
     The message is empty if the stage has not changed.
     """
-    entries = desk.parts.database.watching.since(chain, length)
+    entries = ctx.container.database.watching.since(chain, length)
     entry = news_of(entries)
     if entry is None:
         return {"said": ""}
-    message = desk.say("page.live.changed", **desk.entry_facts(entry))
+    message = ctx.say("page.live.changed", **ctx.entry_facts(entry))
     return {"said": message, "by_person": entry.role != Role.PROCESS}

@@ -14,39 +14,39 @@ LETTERS_OF_A_NAME = 80
 
 
 @router.get("/links")
-def list_kept_links(desk: SignedIn) -> Response:
+def list_kept_links(ctx: SignedIn) -> Response:
     """List the user's bookmarks."""
-    return desk.page("links.html", kept=desk.kept)
+    return ctx.page("links.html", kept=ctx.kept)
 
 
 @router.post("/links")
 @answers_form(list_kept_links, str)
-def keep_link(desk: SignedIn, form: Form) -> str:
+def keep_link(ctx: SignedIn, form: Form) -> str:
     """Bookmark a page of this site under a name, and redirect back to it."""
     name, address = form.text("name")[:LETTERS_OF_A_NAME], local_path(form.text("address"))
     if not name:
         raise FormFault("link_unnamed")
     if len(address) > LETTERS_OF_A_PLACE:
         raise FormFault("link_too_long")
-    personal = desk.parts.database.personal
-    if not personal.keep(desk.actor.account_id, name, address):
+    personal = ctx.container.database.personal
+    if not personal.keep(ctx.actor.account_id, name, address):
         raise FormFault("links_full", most=str(MOST_LINKS))
     return address
 
 
 @router.post("/links/{link_id}/drop")
 @answers_form(list_kept_links, "/links")
-def drop_link(link_id: int, desk: SignedIn, form: Form) -> None:
+def drop_link(link_id: int, ctx: SignedIn, form: Form) -> None:
     """Delete a bookmark."""
-    desk.parts.database.personal.drop(desk.actor.account_id, link_id)
+    ctx.container.database.personal.drop(ctx.actor.account_id, link_id)
 
 
 @router.get("/notices")
-def list_notices(desk: SignedIn, cursor: str = "") -> Response:
+def list_notices(ctx: SignedIn, cursor: str = "") -> Response:
     """List the user's notices, newest first, and mark them as seen."""
-    personal, account_id = desk.parts.database.personal, desk.actor.account_id
+    personal, account_id = ctx.container.database.personal, ctx.actor.account_id
     seen_at = personal.seen_at(account_id)
     if not cursor:
-        personal.mark_notices_seen(account_id, desk.now)
-    notices = desk.parts.records.notices(desk.actor, desk.now, cursor)
-    return desk.page("notices.html", notices=notices, seen_at=seen_at)
+        personal.mark_notices_seen(account_id, ctx.now)
+    notices = ctx.container.records.notices(ctx.actor, ctx.now, cursor)
+    return ctx.page("notices.html", notices=notices, seen_at=seen_at)

@@ -16,10 +16,10 @@ from api.pages.base.act_forms import (
     read_act,
     takes_papers_of,
 )
-from api.pages.base.context import Desk, SignedIn
+from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import answers_form
 from api.pages.base.forms import AnyReceipt, Form, year_of
-from api.services.visibility import check_sight, may_read, seen_nomination
+from api.services.visibility import check_visible, may_read, seen_nomination
 from api.web.exemplars import find_exemplar, list_own_exemplars, with_own_uptakes
 from api.web.routing import page_router
 from suyton.adapters.persistence.register_queries import HistoryFilter
@@ -47,70 +47,75 @@ NEW_FILES = 3
 
 
 @router.get("/new")
-def list_exemplar_work(desk: SignedIn) -> Response:
+def list_exemplar_work(ctx: SignedIn) -> Response:
     """List the user's exemplars and suggestions; with a nomination, show the form to create one."""
-    nomination_id = desk.given("nomination_id")
-    own, years = list_own_exemplars(desk.parts, desk.sight), desk.records.years(desk.sight)
+    nomination_id = ctx.given("nomination_id")
+    own, years = (
+        list_own_exemplars(ctx.container, ctx.visibility),
+        ctx.records.years(ctx.visibility),
+    )
     for one in own:
         if one.nomination_id == nomination_id and one.stage is not ExemplarStage.AWARD_LOST:
-            return desk.go_on(f"/exemplars/{one.id}/edit")
-    year = year_of(desk.asked.get("year", "")) or min(desk.year, max(years, default=desk.year))
-    may_open = bool(desk.actor.scopes(Role.STANDING_OFFICER, desk.now))
-    case = seen_nomination(desk.records, desk.sight, nomination_id) if nomination_id else None
+            return ctx.go_on(f"/exemplars/{one.id}/edit")
+    year = year_of(ctx.asked.get("year", "")) or min(ctx.year, max(years, default=ctx.year))
+    may_open = bool(ctx.actor.scopes(Role.STANDING_OFFICER, ctx.now))
+    case = seen_nomination(ctx.records, ctx.visibility, nomination_id) if nomination_id else None
     offer = Offer(defaults={"nomination_id": nomination_id}, hidden=["nomination_id"])
-    return desk.page(
+    return ctx.page(
         "exemplar/work.html",
         own=own,
         year=year,
         years=years,
-        suggestions=desk.parts.database.exemplars.suggestions(year, desk.sight),
+        suggestions=ctx.container.database.exemplars.suggestions(year, ctx.visibility),
         may_open=may_open,
         case=case,
-        opening=build_form(desk, of_exemplar.OpenExemplar, offer) if case and may_open else None,
+        opening=build_form(ctx, of_exemplar.OpenExemplar, offer) if case and may_open else None,
     )
 
 
 @router.post("/new/acts/open_exemplar")
 @answers_form(list_exemplar_work)
-async def open_exemplar(desk: SignedIn, form: Form) -> AnyReceipt:
+async def open_exemplar(ctx: SignedIn, form: Form) -> AnyReceipt:
     """Create an exemplar from an awarded nomination."""
-    request = read_act(form, of_exemplar.OpenExemplar, desk.actor)
-    return await desk.parts.acts.open_exemplar(desk.actor, form.key, request)
+    request = read_act(form, of_exemplar.OpenExemplar, ctx.actor)
+    return await ctx.container.acts.open_exemplar(ctx.actor, form.key, request)
 
 
 # --- writing and publishing -----------------------------------------------------------------------
 
 
 @router.get("/{exemplar_id}/edit")
-def edit_exemplar(exemplar_id: str, desk: SignedIn) -> Response:
+def edit_exemplar(exemplar_id: str, ctx: SignedIn) -> Response:
     """Show the exemplar's editor to its unit and the standing body."""
-    whole = desk.records.exemplar(exemplar_id)
-    check_sight(may_read(desk.sight, whole.unit_id), "exemplar", exemplar_id)
-    model = with_own_uptakes(whole, desk.sight)
+    whole = ctx.records.exemplar(exemplar_id)
+    check_visible(may_read(ctx.visibility, whole.unit_id), "exemplar", exemplar_id)
+    model = with_own_uptakes(whole, ctx.visibility)
     acts = PROCEDURE.open_acts(
-        model.stage, desk.actor, of_exemplar.scopes(model, model.unit_id), desk.now
+        model.stage, ctx.actor, of_exemplar.scopes(model, model.unit_id), ctx.now
     )
     writing = next((one for one in acts if one in {ExemplarAct.WRITE, ExemplarAct.CORRECT}), "")
-    refusal = desk.refusal
+    refusal = ctx.refusal
     papers = refusal.papers if refusal and refusal.form.act == writing else model.method.papers
     slots = (f"method_paper_{nth}" for nth in count(1))
-    desk.place = f"/exemplars/{model.id}/edit"
-    lines = desk.records.history(HistoryFilter(chain=model.chain, visible_to=desk.sight))
-    return desk.page(
+    ctx.place = f"/exemplars/{model.id}/edit"
+    lines = ctx.records.history(HistoryFilter(chain=model.chain, visible_to=ctx.visibility))
+    return ctx.page(
         "exemplar/edit.html",
         model=model,
-        seen=show_exemplar(whole, desk.names.unit),
-        summary=desk.records.nomination(model.nomination_id).summary,
+        seen=show_exemplar(whole, ctx.names.unit),
+        summary=ctx.records.nomination(model.nomination_id).summary,
         writing=writing,
         papers=papers,
         slots=[*islice((one for one in slots if all(one != it.kind for it in papers)), NEW_FILES)],
-        forms=_offer_to_makers(desk, model, acts),
-        awaited={one.act for one in desk.tasks_near(model.chain) if one.subject == model.chain},
+        forms=_offer_to_makers(ctx, model, acts),
+        awaited={one.act for one in ctx.tasks_near(model.chain) if one.subject == model.chain},
         entries=lines.items[::-1],
     )
 
 
-def _offer_to_makers(desk: Desk, model: Exemplar, acts: tuple[ExemplarAct, ...]) -> list[ActForm]:
+def _offer_to_makers(
+    ctx: PageContext, model: Exemplar, acts: tuple[ExemplarAct, ...]
+) -> list[ActForm]:
     """Build the editor's forms, except the one for the text, which has its own."""
     reported = (unit_id for unit_id, one in model.uptakes.items() if one.reached is not None)
     consenting = [(one.name, one.name) for one in model.people if one.consents]
@@ -122,13 +127,13 @@ def _offer_to_makers(desk: Desk, model: Exemplar, acts: tuple[ExemplarAct, ...])
             defaults={"revision": model.revision},
             hidden=["revision"] if model.withdrawn else ["revision", "remark"],
             required={"remark": bool(model.withdrawn)},
-            lead=[desk.refused(warning)] if model.withdrawn else (),
+            lead=[ctx.refused(warning)] if model.withdrawn else (),
         ),
         of_exemplar.RecordConsent: Offer(
             {"person": lacking}, papers=[FileField("consent", needed=True)]
         ),
         of_exemplar.WithdrawConsent: Offer({"person": [*consenting, *withdrawn]}),
-        of_exemplar.ConfirmUptake: Offer({"unit_id": desk.names.to_choose(reported)}),
+        of_exemplar.ConfirmUptake: Offer({"unit_id": ctx.names.to_choose(reported)}),
         of_exemplar.ForgetExemplar: Offer(is_grave=True),
     }
     without = {
@@ -137,67 +142,67 @@ def _offer_to_makers(desk: Desk, model: Exemplar, acts: tuple[ExemplarAct, ...])
         *([of_exemplar.PublishExemplar] if lacking else []),
     }
     return build_forms(
-        desk, [one for one in OF_MAKERS if one.act in acts and one not in without], offers
+        ctx, [one for one in OF_MAKERS if one.act in acts and one not in without], offers
     )
 
 
 @router.post("/{exemplar_id}/edit/acts/{name}")
 @takes_papers_of(OF_MAKERS)
-async def do_exemplar_act(exemplar_id: str, name: str, desk: SignedIn) -> Response:
+async def do_exemplar_act(exemplar_id: str, name: str, ctx: SignedIn) -> Response:
     """Submit an act from the exemplar's editor."""
-    again, desk.place = partial(edit_exemplar, exemplar_id, desk), f"/exemplars/{exemplar_id}/edit"
-    return await do_act(desk, f"exemplar:{exemplar_id}", OF_MAKERS, name, again, then=desk.place)
+    again, ctx.place = partial(edit_exemplar, exemplar_id, ctx), f"/exemplars/{exemplar_id}/edit"
+    return await do_act(ctx, f"exemplar:{exemplar_id}", OF_MAKERS, name, again, then=ctx.place)
 
 
 # --- adopting -------------------------------------------------------------------------------------
 
 
-def list_takers(desk: Desk, model: Exemplar) -> list[str]:
+def list_takers(ctx: PageContext, model: Exemplar) -> list[str]:
     """List the units for which the user may adopt the exemplar."""
-    own = dict.fromkeys(desk.actor.scopes(Role.UNIT_OFFICER, desk.now))
-    return [one for one in own if one != model.unit_id and desk.names.is_active(one)]
+    own = dict.fromkeys(ctx.actor.scopes(Role.UNIT_OFFICER, ctx.now))
+    return [one for one in own if one != model.unit_id and ctx.names.is_active(one)]
 
 
 @router.get("/{exemplar_id}/uptake")
-def show_uptake(exemplar_id: str, desk: SignedIn) -> Response:
+def show_uptake(exemplar_id: str, ctx: SignedIn) -> Response:
     """Show the page on which a unit adopts an exemplar and later reports the result."""
-    model = find_exemplar(desk.parts, exemplar_id)
-    takers = list_takers(desk, model)
+    model = find_exemplar(ctx.container, exemplar_id)
+    takers = list_takers(ctx, model)
     if not takers:
-        return desk.go_on(f"/exemplars/{exemplar_id}")
-    named = desk.given("unit_id")
+        return ctx.go_on(f"/exemplars/{exemplar_id}")
+    named = ctx.given("unit_id")
     unit_id = named if named in takers else takers[0]
     uptake = model.uptakes.get(unit_id)
-    schedule = model.method.schedule(uptake.begun_on if uptake else desk.today)
-    every = desk.parts.database.exemplars.every(ExemplarStage.ON_SHOW)
-    desk.place = f"/exemplars/{model.id}/uptake"
-    desk.seen = 0  # this unit does not follow what others do to the exemplar
-    return desk.page(
+    schedule = model.method.schedule(uptake.begun_on if uptake else ctx.today)
+    every = ctx.container.database.exemplars.every(ExemplarStage.ON_SHOW)
+    ctx.place = f"/exemplars/{model.id}/uptake"
+    ctx.seen = 0  # this unit does not follow what others do to the exemplar
+    return ctx.page(
         "exemplar/uptake.html",
         model=model,
         unit_id=unit_id,
         takers=takers,
         uptake=uptake,
         schedule=schedule,
-        forms=_offer_to_taker(desk, model, unit_id),
+        forms=_offer_to_taker(ctx, model, unit_id),
         applied=[one for one in every if unit_id in one.uptakes],
     )
 
 
-def _offer_to_taker(desk: Desk, model: Exemplar, unit_id: str) -> list[ActForm]:
+def _offer_to_taker(ctx: PageContext, model: Exemplar, unit_id: str) -> list[ActForm]:
     """Build the adopting unit's forms, its next step first."""
     offer, uptake = partial(Offer, hidden=["unit_id"]), model.uptakes.get(unit_id)
     if uptake is None:
-        first = {"unit_id": unit_id, "until": model.method.schedule(desk.today)[-1]}
-        return [build_form(desk, of_exemplar.TakeUpExemplar, offer(defaults=first))]
+        first = {"unit_id": unit_id, "until": model.method.schedule(ctx.today)[-1]}
+        return [build_form(ctx, of_exemplar.TakeUpExemplar, offer(defaults=first))]
     if uptake.standing is UptakeStanding.CONFIRMED:
         return []
-    figures = {name: desk.number(getattr(uptake, name)) for name in ("before", "aim", "reached")}
+    figures = {name: ctx.number(getattr(uptake, name)) for name in ("before", "aim", "reached")}
     defaults = {"unit_id": unit_id, "until": uptake.until, **figures}
     proof = FileField("uptake_proof", needed=True, have=uptake.proof.name if uptake.proof else "")
     offers: Offers = dict.fromkeys(OF_TAKERS, offer(defaults=defaults))
     return build_forms(
-        desk,
+        ctx,
         OF_TAKERS,
         {**offers, of_exemplar.ReportUptake: offer(defaults=defaults, papers=[proof])},
     )
@@ -205,7 +210,7 @@ def _offer_to_taker(desk: Desk, model: Exemplar, unit_id: str) -> list[ActForm]:
 
 @router.post("/{exemplar_id}/uptake/acts/{name}")
 @takes_papers_of(OF_TAKERS)
-async def do_uptake_act(exemplar_id: str, name: str, desk: SignedIn) -> Response:
+async def do_uptake_act(exemplar_id: str, name: str, ctx: SignedIn) -> Response:
     """Submit an act of an adopting unit."""
-    again, desk.place = partial(show_uptake, exemplar_id, desk), f"/exemplars/{exemplar_id}/uptake"
-    return await do_act(desk, f"exemplar:{exemplar_id}", OF_TAKERS, name, again, then=desk.place)
+    again, ctx.place = partial(show_uptake, exemplar_id, ctx), f"/exemplars/{exemplar_id}/uptake"
+    return await do_act(ctx, f"exemplar:{exemplar_id}", OF_TAKERS, name, again, then=ctx.place)

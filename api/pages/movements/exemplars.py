@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from starlette.responses import Response
 
-from api.pages.base.context import AnyDesk, Desk, SignedIn
+from api.pages.base.context import AnyContext, PageContext, SignedIn
 from api.pages.base.exports import FileKind, as_file
 from api.pages.base.formatting import in_alphabet
 from api.pages.base.forms import year_of
@@ -19,22 +19,22 @@ from suyton.domain.exemplar.showing import ExemplarFilter, show_exemplar
 router = page_router("/exemplars")
 
 
-def _read_filter(desk: Desk) -> ExemplarFilter:
-    params = {name: desk.asked.get(name, "") for name in ("sector", "unit_id", "province_id", "q")}
-    return ExemplarFilter(year=year_of(desk.asked.get("year", "")), **params)
+def _read_filter(ctx: PageContext) -> ExemplarFilter:
+    params = {name: ctx.asked.get(name, "") for name in ("sector", "unit_id", "province_id", "q")}
+    return ExemplarFilter(year=year_of(ctx.asked.get("year", "")), **params)
 
 
-def _count_visit(desk: Desk) -> None:
-    if not desk.is_signed_in:
-        desk.parts.public_limits.questions.take(address_of(desk.request))
+def _count_visit(ctx: PageContext) -> None:
+    if not ctx.is_signed_in:
+        ctx.container.public_limits.questions.take(address_of(ctx.request))
 
 
 @router.get("")
-def list_exemplars(desk: AnyDesk) -> Response:
+def list_exemplars(ctx: AnyContext) -> Response:
     """List published exemplars, filtered by sector, year, unit and search text."""
-    _count_visit(desk)
-    every, filters = list_shown_exemplars(desk.parts), _read_filter(desk)
-    return desk.page(
+    _count_visit(ctx)
+    every, filters = list_shown_exemplars(ctx.container), _read_filter(ctx)
+    return ctx.page(
         "exemplar/list.html",
         wanted=filters,
         models=filters.choose(every),
@@ -48,36 +48,38 @@ COLUMNS = ("exemplar", "sector", "unit", "year", "number", "taken_up", "carried_
 
 
 @router.get(".{kind}")
-def export_exemplars(kind: FileKind, desk: SignedIn) -> Response:
+def export_exemplars(kind: FileKind, ctx: SignedIn) -> Response:
     """Export the filtered exemplars as a file."""
     rows = (
         (
-            *(one.title, desk.term("sector", one.sector), one.unit_name),
+            *(one.title, ctx.term("sector", one.sector), one.unit_name),
             *(one.award.year, one.award.decision_number, len(one.uptakes)),
             sum(uptake.reached is not None for uptake in one.uptakes),
         )
-        for one in _read_filter(desk).choose(list_shown_exemplars(desk.parts))
+        for one in _read_filter(ctx).choose(list_shown_exemplars(ctx.container))
     )
-    return as_file(desk, kind, "dien-hinh", COLUMNS, rows)
+    return as_file(ctx, kind, "dien-hinh", COLUMNS, rows)
 
 
 @router.get("/{exemplar_id}")
-def show_exemplar_page(exemplar_id: str, desk: AnyDesk) -> Response:
+def show_exemplar_page(exemplar_id: str, ctx: AnyContext) -> Response:
     """Show an exemplar; its unit and the central offices can preview it before publication."""
-    _count_visit(desk)
-    model = find_exemplar(desk.parts, exemplar_id, desk.sight)
-    desk.seen = 0  # public readers do not follow changes to the exemplar
-    return desk.page(
+    _count_visit(ctx)
+    model = find_exemplar(ctx.container, exemplar_id, ctx.visibility)
+    ctx.seen = 0  # public readers do not follow changes to the exemplar
+    return ctx.page(
         "exemplar/page.html",
-        model=show_exemplar(model, desk.names.unit),
+        model=show_exemplar(model, ctx.names.unit),
         stage=model.stage,
-        is_own=may_read(desk.sight, model.unit_id),
-        may_take_up=model.is_public and (not desk.is_signed_in or list_takers(desk, model)),
+        is_own=may_read(ctx.visibility, model.unit_id),
+        may_take_up=model.is_public and (not ctx.is_signed_in or list_takers(ctx, model)),
     )
 
 
 @router.get("/{exemplar_id}/papers/{sha256}")
-def download_method_file(exemplar_id: str, sha256: str, desk: AnyDesk) -> Response:
+def download_method_file(exemplar_id: str, sha256: str, ctx: AnyContext) -> Response:
     """Download an image or document attached to an exemplar."""
-    desk.parts.public_limits.tiles.take(desk.actor.account_id or address_of(desk.request))
-    return send_method_file(desk.parts, find_exemplar(desk.parts, exemplar_id, desk.sight), sha256)
+    ctx.container.public_limits.tiles.take(ctx.actor.account_id or address_of(ctx.request))
+    return send_method_file(
+        ctx.container, find_exemplar(ctx.container, exemplar_id, ctx.visibility), sha256
+    )

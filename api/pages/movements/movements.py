@@ -18,7 +18,7 @@ from api.pages.base.act_forms import (
     read_act,
     takes_papers_of,
 )
-from api.pages.base.context import AnyDay, Desk, SignedIn
+from api.pages.base.context import AnyDay, PageContext, SignedIn
 from api.pages.base.form_handling import answers_form, store_files
 from api.pages.base.forms import AnyReceipt, Form
 from api.pages.base.nomination_filter import cell_of
@@ -46,78 +46,78 @@ router = page_router("/movements")
 
 
 @router.get("")
-def list_movements(desk: AnyDay) -> Response:
+def list_movements(ctx: AnyDay) -> Response:
     """List movements, latest end first, or only those counted in a cell of a yearly table."""
-    launches = desk.acting_person.scopes(Role.STANDING_OFFICER, desk.now)
+    launches = ctx.acting_person.scopes(Role.STANDING_OFFICER, ctx.now)
     plan = Offer(papers=[FileField("year_plan")])
-    cell = cell_of(desk.asked.get("counted", ""), of_movements=True)
-    return desk.page(
+    cell = cell_of(ctx.asked.get("counted", ""), of_movements=True)
+    return ctx.page(
         "movement/list.html",
-        figure=figure_of(desk, cell),
-        movements=[one for one in launched_in(desk, cell.year) if cell.counts(sort_of(one))]
+        figure=figure_of(ctx, cell),
+        movements=[one for one in launched_in(ctx, cell.year) if cell.counts(sort_of(one))]
         if cell
-        else desk.parts.database.movements.every(desk.on),
-        forms=[build_form(desk, LaunchMovement, plan)] if launches else [],
+        else ctx.container.database.movements.every(ctx.on),
+        forms=[build_form(ctx, LaunchMovement, plan)] if launches else [],
     )
 
 
 @router.post("/acts/launch_movement")
 @takes_files
 @answers_form(list_movements)
-async def launch_movement(desk: SignedIn, form: Form) -> AnyReceipt:
+async def launch_movement(ctx: SignedIn, form: Form) -> AnyReceipt:
     """Record a movement that the Chairman launches."""
-    request = read_act(form, LaunchMovement, desk.actor, await store_files(desk, form))
-    return await desk.parts.acts.launch_movement(desk.actor, form.key, request)
+    request = read_act(form, LaunchMovement, ctx.actor, await store_files(ctx, form))
+    return await ctx.container.acts.launch_movement(ctx.actor, form.key, request)
 
 
 @router.get("/{movement_id}")
-def show_movement(movement_id: str, desk: AnyDay) -> Response:
+def show_movement(movement_id: str, ctx: AnyDay) -> Response:
     """Show a movement's plan and each unit's registration and nominations."""
-    movement = desk.parts.database.movements.movement(movement_id, desk.on)
+    movement = ctx.container.database.movements.movement(movement_id, ctx.on)
     filters = NominationFilter(
         kind=CommendationKind.MOVEMENT,
         achievement_id=movement.id,
-        visible_to=desk.sight,
-        on=desk.on,
+        visible_to=ctx.visibility,
+        on=ctx.on,
     )
-    cases = read_all(partial(desk.parts.records.lines, filters))
-    awards = given_in(desk.rules.for_case(CommendationKind.MOVEMENT, desk.year, desk.today))
-    return desk.page(
+    cases = read_all(partial(ctx.container.records.lines, filters))
+    awards = given_in(ctx.rules.for_case(CommendationKind.MOVEMENT, ctx.year, ctx.today))
+    return ctx.page(
         "movement/page.html",
         movement=movement,
         aims=aims_of(movement.registrations, cases),
-        forms=_forms(desk, movement, awards),
+        forms=_forms(ctx, movement, awards),
         awards=awards,
-        may_review=desk.acting_person.holds(
-            Role.STANDING_OFFICER, movement.standing_body_id, desk.now
+        may_review=ctx.acting_person.holds(
+            Role.STANDING_OFFICER, movement.standing_body_id, ctx.now
         ),
     )
 
 
-def _forms(desk: Desk, movement: Movement, awards: Iterable[str]) -> list[ActForm]:
+def _forms(ctx: PageContext, movement: Movement, awards: Iterable[str]) -> list[ActForm]:
     """Build the forms for units; the review has its own table on the page."""
-    units = [*filter(desk.names.is_active, desk.acting_person.scopes(Role.UNIT_OFFICER, desk.now))]
+    units = [*filter(ctx.names.is_active, ctx.acting_person.scopes(Role.UNIT_OFFICER, ctx.now))]
     where = {Role.UNIT_OFFICER: units[0]} if units else {}
-    acts = PROCEDURE.open_acts(movement.stage, desk.acting_person, where, desk.now)
-    joined = desk.names.to_choose(one for one in units if one in movement.registrations)
+    acts = PROCEDURE.open_acts(movement.stage, ctx.acting_person, where, ctx.now)
+    joined = ctx.names.to_choose(one for one in units if one in movement.registrations)
     offers: Offers = {
-        JoinMovement: registering(desk, units, awards, movement.registrations),
+        JoinMovement: registering(ctx, units, awards, movement.registrations),
         ReportMovement: in_the_name_of(joined, "unit_id"),
     }
-    return build_forms(desk, [one for one in REQUESTS if one.act in acts], offers)
+    return build_forms(ctx, [one for one in REQUESTS if one.act in acts], offers)
 
 
 @router.get("/{movement_id}/proposal")
-def redirect_to_movement_proposal(movement_id: str, desk: SignedIn, unit_id: str = "") -> Response:
+def redirect_to_movement_proposal(movement_id: str, ctx: SignedIn, unit_id: str = "") -> Response:
     """Redirect to the proposal form, prefilled with the movement and the unit's reviewed award."""
-    movement = desk.parts.database.movements.movement(movement_id)
+    movement = ctx.container.database.movements.movement(movement_id)
     params = {"unit_id": unit_id, "award_id": movement.award_for(unit_id), "kind": "movement"}
-    return desk.go_on(f"/proposals?{urlencode({**params, 'achievement': movement.name})}")
+    return ctx.go_on(f"/proposals?{urlencode({**params, 'achievement': movement.name})}")
 
 
 @router.post("/{movement_id}/acts/{name}")
 @takes_papers_of(REQUESTS)
-async def do_movement_act(movement_id: str, name: str, desk: SignedIn) -> Response:
+async def do_movement_act(movement_id: str, name: str, ctx: SignedIn) -> Response:
     """Submit an act on a movement."""
-    again = partial(show_movement, movement_id, desk)
-    return await do_act(desk, f"movement:{movement_id}", REQUESTS, name, again)
+    again = partial(show_movement, movement_id, ctx)
+    return await do_act(ctx, f"movement:{movement_id}", REQUESTS, name, again)

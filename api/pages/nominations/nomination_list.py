@@ -6,7 +6,7 @@ from dataclasses import replace
 from starlette.datastructures import QueryParams
 from starlette.responses import Response
 
-from api.pages.base.context import Desk, SignedIn
+from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.exports import FileKind, as_file, cut_short
 from api.pages.base.nomination_filter import STATIONS, SortOrder, TableFigure, cell_of, order_of
 from api.web.routing import page_router
@@ -30,24 +30,24 @@ router = page_router()
 
 
 @router.get("/nominations")
-def list_nominations(desk: SignedIn, cursor: str = "") -> Response:
+def list_nominations(ctx: SignedIn, cursor: str = "") -> Response:
     """List the nominations that the user may read, filtered by the query parameters."""
-    params, records = desk.asked, desk.parts.records
-    filters, order = desk.cases(params), order_of(params, CaseOrder.NEWEST)
-    desk.on = filters.on
+    params, records = ctx.asked, ctx.container.records
+    filters, order = ctx.cases(params), order_of(params, CaseOrder.NEWEST)
+    ctx.on = filters.on
     awards = records.facets(filters, Facet.AWARD)
-    return desk.page(
+    return ctx.page(
         "nomination/list.html",
-        may_propose=bool(desk.actor.scopes(Role.UNIT_OFFICER, desk.now)),
-        cases=_read_page(desk, filters, order, cursor, ROWS),
+        may_propose=bool(ctx.actor.scopes(Role.UNIT_OFFICER, ctx.now)),
+        cases=_read_page(ctx, filters, order, cursor, ROWS),
         total=awards.get(filters.award_id, 0) if filters.award_id else sum(awards.values()),
         awards=list(awards.items())[:AWARDS_SHOWN],
-        years=[(year, str(year)) for year in reversed(records.years(desk.sight))],
-        asked=list(_list_filters(desk, params)),
+        years=[(year, str(year)) for year in reversed(records.years(ctx.visibility))],
+        asked=list(_list_filters(ctx, params)),
         stages=[one for one in NominationStage if one is not NominationStage.NEW],
         order=order,
         ticked=params.getlist("nomination_id"),
-        acts=() if desk.on else acts_for(desk),
+        acts=() if ctx.on else acts_for(ctx),
     )
 
 
@@ -55,33 +55,33 @@ AWARDS_SHOWN = 5
 
 
 def _read_page(
-    desk: Desk, asked: NominationFilter, order: SortOrder, cursor: str, rows: int
+    ctx: PageContext, asked: NominationFilter, order: SortOrder, cursor: str, rows: int
 ) -> Page[CaseLine]:
     """Read one page; unless an order or kind is requested, open sudden cases come first."""
-    page = desk.parts.records.lines(asked, order.by, cursor, rows, turned=order.turned)
-    if desk.asked.get("order") or asked.kind:
+    page = ctx.container.records.lines(asked, order.by, cursor, rows, turned=order.turned)
+    if ctx.asked.get("order") or asked.kind:
         return page
     if not (cursor or page.next_cursor):
         return Page(tuple(urgent_first(page.items)), "")
     sudden = replace(asked, kind=CommendationKind.SUDDEN, is_open=True)
-    first = {one.id: one for one in desk.parts.records.lines(sudden, limit=ROWS).items}
+    first = {one.id: one for one in ctx.container.records.lines(sudden, limit=ROWS).items}
     others = (one for one in page.items if one.id not in first)
     return Page((*(() if cursor else first.values()), *others), page.next_cursor)
 
 
-def _list_filters(desk: Desk, params: QueryParams) -> Iterator[tuple[str, str, str]]:
+def _list_filters(ctx: PageContext, params: QueryParams) -> Iterator[tuple[str, str, str]]:
     """Yield (name, value, label) for each active filter."""
     formatters: Mapping[str, Callable[[str], str]] = {
         "text": "“{}”".format,
-        "bloc_id": desk.names.bloc,
-        "unit_id": desk.names.unit,
+        "bloc_id": ctx.names.bloc,
+        "unit_id": ctx.names.unit,
         "year": str,
-        "stage": lambda code: desk.term("stations" if code in STATIONS else "stage.office", code),
-        "kind": lambda code: desk.term("kind", code),
-        "subject_kind": lambda code: desk.term("subject_kind", code),
-        "occupation": lambda code: desk.term("occupation", code),
-        "counted": lambda code: figure_of(desk, cell_of(code)),
-        "due": lambda month: desk.say("page.list.due", month=month.removeprefix("-")),
+        "stage": lambda code: ctx.term("stations" if code in STATIONS else "stage.office", code),
+        "kind": lambda code: ctx.term("kind", code),
+        "subject_kind": lambda code: ctx.term("subject_kind", code),
+        "occupation": lambda code: ctx.term("occupation", code),
+        "counted": lambda code: figure_of(ctx, cell_of(code)),
+        "due": lambda month: ctx.say("page.list.due", month=month.removeprefix("-")),
     }
     yield from (
         (name, params[name], format_value(params[name]))
@@ -90,17 +90,17 @@ def _list_filters(desk: Desk, params: QueryParams) -> Iterator[tuple[str, str, s
     )
 
 
-def figure_of(desk: Desk, cell: TableFigure | None) -> str:
+def figure_of(ctx: PageContext, cell: TableFigure | None) -> str:
     """Return the label of the table cell whose cases are listed; empty for None."""
     if cell is None:
         return ""
-    row, column = desk.name_of(cell.row), desk.name_of(cell.column)
+    row, column = ctx.name_of(cell.row), ctx.name_of(cell.column)
     return f"{cell.table.code}, {cell.year}: {row}, {column}"
 
 
-def acts_for(desk: Desk) -> tuple[str, ...]:
+def acts_for(ctx: PageContext) -> tuple[str, ...]:
     """Return the bulk acts that the user may do."""
-    return MANY if desk.actor.scopes(Role.STANDING_OFFICER, desk.now) else ()
+    return MANY if ctx.actor.scopes(Role.STANDING_OFFICER, ctx.now) else ()
 
 
 MANY = ("pass_appraisal", "return_for_supplement", "consult", "convene", "draft")
@@ -110,26 +110,26 @@ MANY = ("pass_appraisal", "return_for_supplement", "consult", "convene", "draft"
 
 
 @router.get("/nominations.{kind}")
-def export_nominations(kind: FileKind, desk: SignedIn) -> Response:
+def export_nominations(kind: FileKind, ctx: SignedIn) -> Response:
     """Export the filtered nominations as a file."""
-    filters = desk.cases(desk.asked)
-    order = order_of(desk.asked, CaseOrder.NEWEST)
-    pages = read_pages(lambda cursor: _read_page(desk, filters, order, cursor, 1000))
-    rows = cut_short(desk, (_row(desk, one) for page in pages for one in page))
-    return as_file(desk, kind, f"de-nghi-{filters.on or desk.today:%Y-%m-%d}", COLUMNS, rows)
+    filters = ctx.cases(ctx.asked)
+    order = order_of(ctx.asked, CaseOrder.NEWEST)
+    pages = read_pages(lambda cursor: _read_page(ctx, filters, order, cursor, 1000))
+    rows = cut_short(ctx, (_row(ctx, one) for page in pages for one in page))
+    return as_file(ctx, kind, f"de-nghi-{filters.on or ctx.today:%Y-%m-%d}", COLUMNS, rows)
 
 
 COLUMNS = ("honoured", "unit", "award", "year", "stage", "since", "until", "number")
 
 
-def _row(desk: Desk, one: CaseLine) -> tuple[Value, ...]:
+def _row(ctx: PageContext, one: CaseLine) -> tuple[Value, ...]:
     return (
         one.honoured_name,
         one.unit_name,
-        desk.term("award", one.award_id),
+        ctx.term("award", one.award_id),
         one.year,
-        desk.term("stage.office", one.stage),
-        desk.day_of(one.stage_since),
-        desk.day_of(one.due_at) if one.due_at else None,
+        ctx.term("stage.office", one.stage),
+        ctx.day_of(one.stage_since),
+        ctx.day_of(one.due_at) if one.due_at else None,
         one.decision_number,
     )

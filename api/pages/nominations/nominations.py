@@ -22,7 +22,7 @@ from api.pages.base.act_forms import (
     takes_papers_of,
 )
 from api.pages.base.case_page import ProgressStep, StepStanding, Tab
-from api.pages.base.context import AnyDay, Desk, SignedIn
+from api.pages.base.context import AnyDay, PageContext, SignedIn
 from api.pages.rounds.scores import grid_of
 from api.services.papers import of_decisions, of_nominations, previews, sources
 from api.services.queries.explanations import (
@@ -35,7 +35,7 @@ from api.services.queries.explanations import (
 )
 from api.services.queries.finding_text import used_said
 from api.services.queries.retention import Archived, find_archived, lacks
-from api.services.visibility import check_sight, may_read, may_read_round, seen_nomination
+from api.services.visibility import check_visible, may_read, may_read_round, seen_nomination
 from api.web.routing import page_router
 from api.web.templating import Awaited, case_address, gather_tasks, paper_address
 from suyton.adapters.documents.uploads.previews import PICTURED
@@ -91,21 +91,21 @@ TOLD_BESIDE = frozenset(
 class NominationView:
     """A nomination as the user may read it; related data is loaded lazily."""
 
-    def __init__(self, desk: Desk, nomination_id: str) -> None:
+    def __init__(self, ctx: PageContext, nomination_id: str) -> None:
         """Load the nomination, or raise `Unknown` if the user may not read it."""
-        self._desk = desk
-        self._records = desk.parts.records
-        self.nomination = seen_nomination(self._records, desk.sight, nomination_id, desk.on)
+        self._ctx = ctx
+        self._records = ctx.container.records
+        self.nomination = seen_nomination(self._records, ctx.visibility, nomination_id, ctx.on)
         self.address = case_address(self.nomination.chain)
-        self.is_own = desk.actor.holds(Role.UNIT_OFFICER, self.nomination.unit_id, desk.now)
+        self.is_own = ctx.actor.holds(Role.UNIT_OFFICER, self.nomination.unit_id, ctx.now)
         # A record may hold a disciplinary measure, so the unit and central offices read it, not the
         # bloc.
-        self.reads_record = may_read(desk.sight, self.nomination.unit_id)
-        self.is_central = desk.sight.has_all_of(self.nomination.province_id)
+        self.reads_record = may_read(ctx.visibility, self.nomination.unit_id)
+        self.is_central = ctx.visibility.has_all_of(self.nomination.province_id)
 
     @cached_property
     def rulebook(self) -> Rulebook:
-        return self._desk.parts.rulebooks.of(self.nomination)
+        return self._ctx.container.rulebooks.of(self.nomination)
 
     @cached_property
     def rule(self) -> AwardRule:
@@ -115,12 +115,12 @@ class NominationView:
     @cached_property
     def entries(self) -> tuple[SealedEntry, ...]:
         """The case's audit entries."""
-        return self._records.chain(self.nomination.chain, self._desk.sight)
+        return self._records.chain(self.nomination.chain, self._ctx.visibility)
 
     @cached_property
     def tasks(self) -> tuple[Task, ...]:
         """The open tasks on the case and its current body; its own unit sees no other unit's."""
-        found = tasks_of(self._records, self.nomination, self._desk.sight)
+        found = tasks_of(self._records, self.nomination, self._ctx.visibility)
         if not self.is_own:
             return found
         return tuple(one for one in found if one.role != Role.UNIT_OFFICER or self._is_units(one))
@@ -134,7 +134,7 @@ class NominationView:
         """The user's own tasks; those of the round only if they fall to the case's unit."""
         return [
             task
-            for task in self._desk.tasks_near(*dict.fromkeys(one.subject for one in self.tasks))
+            for task in self._ctx.tasks_near(*dict.fromkeys(one.subject for one in self.tasks))
             if task in self.tasks
             and (not task.subject.startswith("round:") or (self.is_own and self._is_units(task)))
         ]
@@ -144,7 +144,7 @@ class NominationView:
         """The explanation of why the case is at its current stage."""
         entries = [sealed.entry for sealed in self.entries]
         left_at = last_at_station(entries)
-        return explain(self.nomination, self.rulebook, self.tasks, self._desk.moment, left_at)
+        return explain(self.nomination, self.rulebook, self.tasks, self._ctx.moment, left_at)
 
     @cached_property
     def round(self) -> BlocRound | None:
@@ -152,7 +152,7 @@ class NominationView:
         if not self.nomination.round_id:
             return None
         round_ = self._records.round(self.nomination.round_id)
-        return round_ if may_read_round(self._desk.sight, round_) else None
+        return round_ if may_read_round(self._ctx.visibility, round_) else None
 
     @cached_property
     def sitting(self) -> Sitting | None:
@@ -166,12 +166,12 @@ class NominationView:
         """Today's eligibility; None for a closed case, whose verdict is in the audit log."""
         if self.nomination.is_closed or not self.reads_record:
             return None
-        desk = self._desk
-        subject_records = desk.parts.database.subject_records
+        ctx = self._ctx
+        subject_records = ctx.container.database.subject_records
         judgement = judged_now(
-            subject_records, self.nomination, self.rulebook, desk.now, desk.sight
+            subject_records, self.nomination, self.rulebook, ctx.now, ctx.visibility
         )
-        return eligibility_shown(self.nomination, judgement, desk.parts.wording, desk.language)
+        return eligibility_shown(self.nomination, judgement, ctx.container.wording, ctx.language)
 
     @cached_property
     def conditions(self) -> Mapping[Answer, list[FindingShown]]:
@@ -185,19 +185,21 @@ class NominationView:
     def is_past_keeping(self) -> bool:
         """Whether the dossier's retention period has ended."""
         until = retention().keep_until(self.nomination, self.rule.decided_by)
-        return until is not None and until < self._desk.today
+        return until is not None and until < self._ctx.today
 
     @property
     def archived(self) -> Archived | None:
         """The dossier's status in the historical archive; only for the central offices."""
         if not self.is_central:
             return None
-        return find_archived(self._desk.parts.database, self._desk.parts.rulebooks, self.nomination)
+        return find_archived(
+            self._ctx.container.database, self._ctx.container.rulebooks, self.nomination
+        )
 
     @property
     def missing(self) -> list[str]:
         """The kinds of paper requested from the unit, or required by the rules and missing."""
-        lacking = lacks(self.nomination, self._desk.parts.rulebooks)
+        lacking = lacks(self.nomination, self._ctx.container.rulebooks)
         return list(dict.fromkeys((*self.nomination.to_bring, *lacking)))
 
     @property
@@ -210,7 +212,7 @@ class NominationView:
     def is_to_mend(self) -> bool:
         """Whether the user may resubmit the dossier."""
         return of_nomination.Resubmit in of_nomination.open_requests(
-            self.nomination, self._desk.actor, self._desk.now
+            self.nomination, self._ctx.actor, self._ctx.now
         )
 
     @property
@@ -221,8 +223,8 @@ class NominationView:
     @property
     def may_record(self) -> bool:
         """Whether the user may add facts to the nominee's record."""
-        body, now = self.nomination.standing_body_id, self._desk.now
-        return self.is_own or self._desk.actor.holds(Role.STANDING_OFFICER, body, now)
+        body, now = self.nomination.standing_body_id, self._ctx.now
+        return self.is_own or self._ctx.actor.holds(Role.STANDING_OFFICER, body, now)
 
     @cached_property
     def score(self) -> ScoreLine | None:
@@ -250,7 +252,7 @@ class NominationView:
         again, name = round_.second, self.nomination.id
         is_on_latest = again is None or name in {one.nomination_id for one in again.slate}
         is_open = round_.stage is RoundStage.BALLOTING and is_on_latest
-        minutes = minutes_of_round(round_, find_rulebook(self._desk.parts.rulebooks, round_))
+        minutes = minutes_of_round(round_, find_rulebook(self._ctx.container.rulebooks, round_))
         return BodyVote(
             body=round_.bloc_name,
             is_secret=self.rule.bloc_ballot.secret,
@@ -263,7 +265,7 @@ class NominationView:
     def _council_vote(self) -> "BodyVote":
         is_secret, sitting = self.rule.council_ballot.secret, self.sitting
         if sitting is None:
-            body = self._desk.term("station", self.nomination.review_body)
+            body = self._ctx.term("station", self.nomination.review_body)
             return BodyVote(body=body, is_secret=is_secret, is_hidden=not self.is_central)
         is_counted = sitting.stage in COUNTED
         return BodyVote(
@@ -287,7 +289,7 @@ class PastCase(NominationView):
     @cached_property
     def entries(self) -> tuple[SealedEntry, ...]:
         """The case's audit entries up to that day."""
-        return tuple(one for one in super().entries if one.entry.at <= self._desk.moment)
+        return tuple(one for one in super().entries if one.entry.at <= self._ctx.moment)
 
     @cached_property
     def tasks(self) -> tuple[Task, ...]:
@@ -324,7 +326,7 @@ class BodyVote:
 # --- progress -------------------------------------------------------------------------------------
 
 
-def steps(case: NominationView, desk: Desk) -> Iterator[ProgressStep]:
+def steps(case: NominationView, ctx: PageContext) -> Iterator[ProgressStep]:
     """Yield a case's progress steps, up to the step at which it ended, if it did.
 
     A finished step shows its date, the current one its deadline, and a future one the days allowed.
@@ -332,65 +334,65 @@ def steps(case: NominationView, desk: Desk) -> Iterator[ProgressStep]:
     nomination = case.nomination
     left = stations_left(nomination, (sealed.entry for sealed in case.entries))
     if nomination.proposed_at:
-        yield _make_done_step(desk, "proposed", nomination.proposed_at)
+        yield _make_done_step(ctx, "proposed", nomination.proposed_at)
     for stop in case.why.route:
         if stop.standing is Stand.DONE:
-            yield _make_done_step(desk, stop.station, left.get(stop.station))
+            yield _make_done_step(ctx, stop.station, left.get(stop.station))
         elif stop.standing is Stand.HERE:
-            yield _here(case, desk, stop.station)
+            yield _here(case, ctx, stop.station)
         elif stop.standing is Stand.ENDED_HERE:
-            ended = desk.due(nomination.stage_since).day
-            yield ProgressStep(desk.term("step", stop.station), StepStanding.ENDED, ended)
+            ended = ctx.due(nomination.stage_since).day
+            yield ProgressStep(ctx.term("step", stop.station), StepStanding.ENDED, ended)
         elif stop.standing is Stand.TO_COME:
-            given = _time_given(desk, stop)
-            yield ProgressStep(desk.term("step", stop.station), StepStanding.TO_COME, given)
+            given = _time_given(ctx, stop)
+            yield ProgressStep(ctx.term("step", stop.station), StepStanding.TO_COME, given)
     if nomination.stage is NominationStage.FORWARDED:
-        awaited = desk.say("page.nomination.decided_above")
-        yield ProgressStep(desk.term("step", "awarded"), StepStanding.NOW, awaited)
+        awaited = ctx.say("page.nomination.decided_above")
+        yield ProgressStep(ctx.term("step", "awarded"), StepStanding.NOW, awaited)
     elif nomination.stage in THROUGH:
         is_above = nomination.is_decided_above
         at = nomination.decided_at if is_above else left.get(nomination.route[-1])
-        yield _make_done_step(desk, "awarded", at)
+        yield _make_done_step(ctx, "awarded", at)
     elif not nomination.is_closed:
-        yield ProgressStep(desk.term("step", "awarded"), StepStanding.TO_COME)
+        yield ProgressStep(ctx.term("step", "awarded"), StepStanding.TO_COME)
 
 
-def _make_done_step(desk: Desk, name: str, at: datetime | None) -> ProgressStep:
-    return ProgressStep(desk.term("step", name), StepStanding.DONE, desk.due(at).day if at else "")
+def _make_done_step(ctx: PageContext, name: str, at: datetime | None) -> ProgressStep:
+    return ProgressStep(ctx.term("step", name), StepStanding.DONE, ctx.due(at).day if at else "")
 
 
-def _here(case: NominationView, desk: Desk, station: Station) -> ProgressStep:
-    name, agency_role = desk.term("step", station), Role.AGENCY_OFFICER
+def _here(case: NominationView, ctx: PageContext, station: Station) -> ProgressStep:
+    name, agency_role = ctx.term("step", station), Role.AGENCY_OFFICER
     limits = [one.until for one in case.tasks if one.until and one.role != agency_role]
     if case.nomination.is_held:
-        return ProgressStep(name, StepStanding.NOW, desk.say("page.nomination.held"))
+        return ProgressStep(name, StepStanding.NOW, ctx.say("page.nomination.held"))
     if case.sitting and case.sitting.stage is SittingStage.CONVENED:
-        meets = desk.due(case.sitting.meets_at).day
-        return ProgressStep(name, StepStanding.NOW, desk.say("page.nomination.meets", day=meets))
+        meets = ctx.due(case.sitting.meets_at).day
+        return ProgressStep(name, StepStanding.NOW, ctx.say("page.nomination.meets", day=meets))
     until = min(limits, default=None)
     if until is None:
         return ProgressStep(name, StepStanding.NOW)
-    return ProgressStep(name, StepStanding.NOW, desk.distance(until), desk.due(until).is_late)
+    return ProgressStep(name, StepStanding.NOW, ctx.distance(until), ctx.due(until).is_late)
 
 
-def _time_given(desk: Desk, stop: Stop) -> str:
+def _time_given(ctx: PageContext, stop: Stop) -> str:
     """Format the working days that the rules allow a station; empty if they set none."""
     given = (dict(one.facts).get("days") for one in stop.rules)
     days = next(filter(None, given), None)
-    return desk.say("page.nomination.within", days=days) if days else ""
+    return ctx.say("page.nomination.within", days=days) if days else ""
 
 
-def holder(case: NominationView, desk: Desk, awaited: list[Awaited]) -> str:
+def holder(case: NominationView, ctx: PageContext, awaited: list[Awaited]) -> str:
     """Describe who has the case and since when; empty once it is closed."""
     people = [who for one in awaited for who in one.people]
     if case.nomination.is_closed or not people:
         return ""
-    day = desk.since(min(one.since for one in awaited))
+    day = ctx.since(min(one.since for one in awaited))
     if case.own_tasks:
-        return desk.say("page.nomination.with_you", day=day)
+        return ctx.say("page.nomination.with_you", day=day)
     if len(people) > 1:
-        return desk.say("page.nomination.with_many", count=len(people), day=day)
-    return desk.say("page.held_by", who=people[0], day=day)
+        return ctx.say("page.nomination.with_many", count=len(people), day=day)
+    return ctx.say("page.held_by", who=people[0], day=day)
 
 
 # --- tabs -----------------------------------------------------------------------------------------
@@ -418,75 +420,75 @@ class CasePaper:
     """The URL of an editable Word draft."""
 
 
-def papers_of(case: NominationView, desk: Desk) -> Iterator[CasePaper]:
+def papers_of(case: NominationView, ctx: PageContext) -> Iterator[CasePaper]:
     """Yield the uploaded papers, the achievement report first, then the generated ones."""
     nomination, folder = case.nomination, f"{case.address}/papers"
     report = DocumentKind.ACHIEVEMENT_REPORT
     for paper in sorted(nomination.dossier, key=lambda one: one.kind != report):
-        name, look = _handed_in_by(case, desk, paper), partial(_handed_in, desk, paper)
+        name, look = _handed_in_by(case, ctx, paper), partial(_handed_in, ctx, paper)
         key, file = paper.sha256[:12], paper_address(paper)
         yield CasePaper(key, name, file, look, size=paper.size)
     kinds = {paper.kind for paper in nomination.dossier}
-    of_case = desk.parts.papers, nomination.id
-    reader = sources.Reader(desk.actor, desk.now, desk.sight)
-    for kind in reversed(of_nominations.nomination_papers(desk.sight, nomination)):
-        name, file = desk.term("paper", kind), f"{folder}/{kind}"
+    of_case = ctx.container.papers, nomination.id
+    reader = sources.Reader(ctx.actor, ctx.now, ctx.visibility)
+    for kind in reversed(of_nominations.nomination_papers(ctx.visibility, nomination)):
+        name, file = ctx.term("paper", kind), f"{folder}/{kind}"
         if kind in kinds:
-            name = desk.say("page.nomination.by_template", name=name)
+            name = ctx.say("page.nomination.by_template", name=name)
         word = f"{folder}/drafts/{kind}"
         render = partial(of_nominations.nomination_paper, *of_case, kind, reader)
-        yield CasePaper(kind, name, file, partial(_draw_preview, desk, render, file), word=word)
-    for notice in of_decisions.notices(desk.sight, nomination):
-        name, file = desk.term("drawn", notice), f"{folder}/notices/{notice}"
-        render = partial(of_decisions.notice_of, *of_case, notice, desk.sight)
-        yield CasePaper(notice, name, file, partial(_draw_preview, desk, render, file))
+        yield CasePaper(kind, name, file, partial(_draw_preview, ctx, render, file), word=word)
+    for notice in of_decisions.notices(ctx.visibility, nomination):
+        name, file = ctx.term("drawn", notice), f"{folder}/notices/{notice}"
+        render = partial(of_decisions.notice_of, *of_case, notice, ctx.visibility)
+        yield CasePaper(notice, name, file, partial(_draw_preview, ctx, render, file))
 
 
-def _handed_in_by(case: NominationView, desk: Desk, paper: DocumentReference) -> str:
+def _handed_in_by(case: NominationView, ctx: PageContext, paper: DocumentReference) -> str:
     """Return a paper's label, adding sender and date if the dossier has several of its kind."""
-    name = desk.term("paper", paper.kind)
+    name = ctx.term("paper", paper.kind)
     if sum(one.kind == paper.kind for one in case.nomination.dossier) == 1:
         return name
     sent = next(sealed.entry for sealed in case.entries if paper in sealed.entry.attachments)
     is_own = sent.role == Role.UNIT_OFFICER
     key = "page.nomination.by_unit" if is_own else "page.nomination.by_bloc"
-    return desk.say(key, name=name, day=desk.due(sent.at).day)
+    return ctx.say(key, name=name, day=ctx.due(sent.at).day)
 
 
-def _draw_preview(desk: Desk, render: Callable[[], Response], file: str) -> PaperPreview:
+def _draw_preview(ctx: PageContext, render: Callable[[], Response], file: str) -> PaperPreview:
     try:
         return PaperPreview(previews.show_paper(render(), file))
     except DomainError as refusal:  # such as a character in no font; still show the case
-        return PaperPreview(fault=desk.refused(refusal))
+        return PaperPreview(fault=ctx.refused(refusal))
 
 
 TEXT_AT_MOST = 100_000
 """How many bytes of a text file are previewed."""
 
 
-def _handed_in(desk: Desk, paper: DocumentReference) -> PaperPreview:
+def _handed_in(ctx: PageContext, paper: DocumentReference) -> PaperPreview:
     try:
         if paper.media_type in PICTURED:
-            address, words = f"/papers/{paper.sha256}", desk.parts.leafing.words(paper.sha256)
+            address, words = f"/papers/{paper.sha256}", ctx.container.previews.words(paper.sha256)
             return PaperPreview(previews.PaperShown(address, words, paper.sha256))
         if paper.media_type == MEDIA_TYPES["txt"]:
-            with desk.parts.store.open(paper.sha256) as content:
+            with ctx.container.store.open(paper.sha256) as content:
                 return PaperPreview(text=content.read(TEXT_AT_MOST).decode(errors="replace"))
     except DomainError:  # unreadable, or missing from the store
-        return PaperPreview(fault=desk.say("page.nomination.not_opened"))
-    return PaperPreview(fault=desk.say("page.nomination.not_shown"))
+        return PaperPreview(fault=ctx.say("page.nomination.not_opened"))
+    return PaperPreview(fault=ctx.say("page.nomination.not_shown"))
 
 
-def tabs(case: NominationView, desk: Desk) -> Iterator[Tab]:
+def tabs(case: NominationView, ctx: PageContext) -> Iterator[Tab]:
     """Yield the tabs that the user may see, each with a count or short summary."""
-    say, here = desk.say, case.address
-    papers = list(papers_of(case, desk))
+    say, here = ctx.say, case.address
+    papers = list(papers_of(case, ctx))
     address = here
     if case.is_to_mend:
         count = len(case.nomination.to_bring)
         yield Tab(here, say("page.to_bring.title"), str(count) if count else "")
         address = f"{here}?paper={papers[0].key}"
-    is_open = "paper" in desk.asked
+    is_open = "paper" in ctx.asked
     yield Tab(address, say("page.nomination.papers"), str(len(papers)), is_open)
     if case.reads_record:
         unclear = len(case.conditions[Answer.CANNOT_TELL])
@@ -494,7 +496,7 @@ def tabs(case: NominationView, desk: Desk) -> Iterator[Tab]:
         yield Tab(f"{here}/eligibility", say("page.nomination.eligibility"), summary)
     if case.score:
         score = case.score.final_score or case.score.latest
-        yield Tab(f"{here}/scores", say("page.nomination.scores"), desk.number(score))
+        yield Tab(f"{here}/scores", say("page.nomination.scores"), ctx.number(score))
     if case.votes:
         counted = [one.counted.line for one in case.votes if one.counted]
         summary = f"{counted[-1].yes}/{counted[-1].of}" if counted else ""
@@ -503,69 +505,69 @@ def tabs(case: NominationView, desk: Desk) -> Iterator[Tab]:
 
 
 @router.get("")
-def show_papers(nomination_id: str, desk: AnyDay, paper: str = "") -> Response:
+def show_papers(nomination_id: str, ctx: AnyDay, paper: str = "") -> Response:
     """Show a nomination with a preview of one paper, by default the first.
 
     A user who must complete the dossier sees what is missing instead. With `on`, the case is shown
     as it was at the end of that day.
     """
-    if desk.on:
-        return as_it_stood(desk, nomination_id)
-    case = NominationView(desk, nomination_id)
+    if ctx.on:
+        return as_it_stood(ctx, nomination_id)
+    case = NominationView(ctx, nomination_id)
     if case.is_to_mend and not paper:
-        return _part(desk, case, "to_bring", done_here="resubmit")
-    papers = list(papers_of(case, desk))
+        return _part(ctx, case, "to_bring", done_here="resubmit")
+    papers = list(papers_of(case, ctx))
     chosen = next((one for one in papers if one.key == paper), papers[0])
-    return _part(desk, case, "papers", papers=papers, chosen=chosen, look=chosen.look())
+    return _part(ctx, case, "papers", papers=papers, chosen=chosen, look=chosen.look())
 
 
-def as_it_stood(desk: Desk, nomination_id: str) -> Response:
+def as_it_stood(ctx: PageContext, nomination_id: str) -> Response:
     """Render a nomination's progress, papers and history as of a past day, without acts."""
-    case = PastCase(desk, nomination_id)
-    awaited = gather_tasks(case.tasks, desk.names, desk.dues)
-    return desk.page(
+    case = PastCase(ctx, nomination_id)
+    awaited = gather_tasks(case.tasks, ctx.names, ctx.dues)
+    return ctx.page(
         "nomination/then.html",
         case=case,
         nomination=case.nomination,
-        steps=list(steps(case, desk)),
+        steps=list(steps(case, ctx)),
         awaited=awaited,
-        holder=holder(case, desk, awaited),
+        holder=holder(case, ctx, awaited),
     )
 
 
 @router.get("/eligibility")
-def show_eligibility(nomination_id: str, desk: SignedIn) -> Response:
+def show_eligibility(nomination_id: str, ctx: SignedIn) -> Response:
     """Show which conditions are met or not met, and what would settle the unclear ones."""
-    case = NominationView(desk, nomination_id)
-    check_sight(case.reads_record, "nomination", nomination_id)
-    grounds = {ground.id: desk.name_of(ground) for ground in case.rule.grounds}
-    said = partial(used_said, desk.parts.wording, desk.language)
-    return _part(desk, case, "eligibility", grounds=grounds, used_said=said)
+    case = NominationView(ctx, nomination_id)
+    check_visible(case.reads_record, "nomination", nomination_id)
+    grounds = {ground.id: ctx.name_of(ground) for ground in case.rule.grounds}
+    said = partial(used_said, ctx.container.wording, ctx.language)
+    return _part(ctx, case, "eligibility", grounds=grounds, used_said=said)
 
 
 @router.get("/scores")
-def show_scores(nomination_id: str, desk: SignedIn) -> Response:
+def show_scores(nomination_id: str, ctx: SignedIn) -> Response:
     """Show the unit's score in the round, by criterion if the bloc has a score table."""
-    case = NominationView(desk, nomination_id)
+    case = NominationView(ctx, nomination_id)
     round_, line = case.round, case.score
     if round_ is None or line is None:
         raise Unknown(noun="nomination", id=nomination_id)
-    cells = grid_of(desk, round_).of_unit(line) if round_.table else ()
-    return _part(desk, case, "scores", criteria=cells)
+    cells = grid_of(ctx, round_).of_unit(line) if round_.table else ()
+    return _part(ctx, case, "scores", criteria=cells)
 
 
 @router.get("/votes")
-def show_votes(nomination_id: str, desk: SignedIn) -> Response:
+def show_votes(nomination_id: str, ctx: SignedIn) -> Response:
     """Show the bloc's and the council's votes on the nomination."""
-    case = NominationView(desk, nomination_id)
-    check_sight(bool(case.votes), "nomination", nomination_id)
-    return _part(desk, case, "votes")
+    case = NominationView(ctx, nomination_id)
+    check_visible(bool(case.votes), "nomination", nomination_id)
+    return _part(ctx, case, "votes")
 
 
 @router.get("/history")
-def show_nomination_history(nomination_id: str, desk: SignedIn) -> Response:
+def show_nomination_history(nomination_id: str, ctx: SignedIn) -> Response:
     """Show the nomination's audit log and the rules that determine its route."""
-    return _part(desk, NominationView(desk, nomination_id), "history")
+    return _part(ctx, NominationView(ctx, nomination_id), "history")
 
 
 @router.get("/explain")
@@ -574,72 +576,72 @@ def redirect_to_history(nomination_id: str) -> Response:
     return RedirectResponse(f"{case_address(f'nomination:{nomination_id}')}/history#why", 308)
 
 
-def _find_namesakes(desk: Desk, case: Nomination) -> tuple[Nomination, ...]:
+def _find_namesakes(ctx: PageContext, case: Nomination) -> tuple[Nomination, ...]:
     """Find nominations that may be for the same nominee, if the user is appraising this one."""
-    is_appraiser = case.stage is NominationStage.IN_APPRAISAL and desk.actor.holds(
-        Role.STANDING_OFFICER, case.standing_body_id, desk.now
+    is_appraiser = case.stage is NominationStage.IN_APPRAISAL and ctx.actor.holds(
+        Role.STANDING_OFFICER, case.standing_body_id, ctx.now
     )
-    return desk.parts.records.namesakes_of(case) if is_appraiser else ()
+    return ctx.container.records.namesakes_of(case) if is_appraiser else ()
 
 
 def _part(
-    desk: Desk, case: NominationView, part: str, *, done_here: str = "", **facts: Any
+    ctx: PageContext, case: NominationView, part: str, *, done_here: str = "", **facts: Any
 ) -> Response:
     """Render one tab with the case's header and acts.
 
     `done_here` names an act whose form is the tab itself.
     """
     nomination = case.nomination
-    offered = of_nomination.open_requests(nomination, desk.actor, desk.now)
+    offered = of_nomination.open_requests(nomination, ctx.actor, ctx.now)
     if of_nomination.DestroyDossier in offered and not case.is_past_keeping:
         offered = tuple(one for one in offered if one is not of_nomination.DestroyDossier)
     here = [one for one in offered if one is not of_nomination.Propose]
-    forms = build_forms(desk, here, _offers(desk, case, here))
+    forms = build_forms(ctx, here, _offers(ctx, case, here))
     awaited_acts = {task.act for task in case.own_tasks}
-    awaited = gather_tasks(case.tasks, desk.names, desk.dues)
-    return desk.page(
+    awaited = gather_tasks(case.tasks, ctx.names, ctx.dues)
+    return ctx.page(
         f"nomination/{part}.html",
         case=case,
         nomination=nomination,
-        steps=list(steps(case, desk)),
-        tabs=list(tabs(case, desk)),
+        steps=list(steps(case, ctx)),
+        tabs=list(tabs(case, ctx)),
         # The acts that the user has a task for come first.
         forms=sorted(forms, key=lambda form: form.name not in awaited_acts),
         may_propose=of_nomination.Propose in offered,
         done_here=done_here,
-        namesakes=_find_namesakes(desk, nomination),
+        namesakes=_find_namesakes(ctx, nomination),
         awaited=awaited,
-        holder=holder(case, desk, awaited),
+        holder=holder(case, ctx, awaited),
         **facts,
     )
 
 
-def _appraising(desk: Desk, case: NominationView, phrases: tuple[str, ...]) -> Offer:
+def _appraising(ctx: PageContext, case: NominationView, phrases: tuple[str, ...]) -> Offer:
     """Build the offer for passing appraisal, which needs a remark if conditions are unclear."""
     papers = [FileField("appraisal")]
     if case.eligibility is None or case.eligibility.answer is not Answer.CANNOT_TELL:
         return Offer(papers=papers, phrases={"remark": phrases})
     may_pass = case.rulebook.unproven is Unproven.NOTE
     unclear = len(case.conditions[Answer.CANNOT_TELL])
-    lead = [desk.say("page.eligibility.open", count=unclear)] if may_pass else []
+    lead = [ctx.say("page.eligibility.open", count=unclear)] if may_pass else []
     return Offer(
         papers=papers, lead=lead, required={"remark": may_pass}, phrases={"remark": phrases}
     )
 
 
 def _offers(
-    desk: Desk, case: NominationView, offered: Collection[type[Request[Nomination]]]
+    ctx: PageContext, case: NominationView, offered: Collection[type[Request[Nomination]]]
 ) -> Offers:
     """Build the case-specific options, defaults and file fields of each act's form."""
-    say, term, nomination = desk.say, desk.term, case.nomination
+    say, term, nomination = ctx.say, ctx.term, case.nomination
     have = {paper.kind: paper.name for paper in nomination.dossier}
     open_questions, body = nomination.open_consultations, nomination.standing_body_id
     consultations = [(one.id, f"{one.agency_name}: {one.question}") for one in open_questions]
     own = {
         one.id
         for one in open_questions
-        if desk.actor.holds(Role.AGENCY_OFFICER, one.agency_id, desk.now)
-        or (one.letter and desk.actor.holds(Role.STANDING_OFFICER, body, desk.now))
+        if ctx.actor.holds(Role.AGENCY_OFFICER, one.agency_id, ctx.now)
+        or (one.letter and ctx.actor.holds(Role.STANDING_OFFICER, body, ctx.now))
     }
     answers = ("yes", term("agency_answer", "positive")), ("no", term("agency_answer", "negative"))
     causes = [one for one in HoldCause if one not in {HoldCause.CONSULTATION, HoldCause.UNSAID}]
@@ -647,7 +649,7 @@ def _offers(
         (one.id, f"{term('hold_cause', one.cause)}: {one.note or one.reason}")
         for one in nomination.open_holds
     ]
-    agencies = list_agencies(desk, nomination.unit_id) if of_nomination.Consult in offered else ()
+    agencies = list_agencies(ctx, nomination.unit_id) if of_nomination.Consult in offered else ()
     due = nomination.recovery.money_left_vnd if nomination.recovery else None
     asked_for = nomination.to_bring
     needed = case.rule.papers(nomination.kind, nomination.ground_id)
@@ -659,11 +661,11 @@ def _offers(
     objections = [(one.id, one.text) for one in publication.open_objections] if publication else []
 
     def recent_reasons(kind: type[Request[Nomination]]) -> tuple[str, ...]:
-        return said_before(desk, kind) if kind in offered else ()
+        return said_before(ctx, kind) if kind in offered else ()
 
     return {
         of_nomination.PassAppraisal: _appraising(
-            desk, case, recent_reasons(of_nomination.PassAppraisal)
+            ctx, case, recent_reasons(of_nomination.PassAppraisal)
         ),
         of_nomination.Resubmit: Offer(
             defaults={
@@ -680,14 +682,14 @@ def _offers(
         ),
         of_nomination.RecordUnitDecision: Offer(papers=[FileField("award_decision")]),
         of_nomination.ReturnForSupplement: Offer(
-            {"to_bring": desk.worded("paper", dict.fromkeys((*needed, "confirmation")))},
+            {"to_bring": ctx.worded("paper", dict.fromkeys((*needed, "confirmation")))},
             required={"reason": False},
             phrases={"reason": recent_reasons(of_nomination.ReturnForSupplement)},
             takes_more=["to_bring"],
         ),
         of_nomination.Refuse: Offer(required={"ground": True}, is_grave=True),
         of_nomination.Withdraw: Offer(is_grave=True),
-        of_nomination.OpenHold: Offer({"cause": desk.worded("hold_cause", causes)}, is_grave=True),
+        of_nomination.OpenHold: Offer({"cause": ctx.worded("hold_cause", causes)}, is_grave=True),
         of_nomination.CloseHold: Offer({"hold_id": holds}),
         of_nomination.Consult: Offer({"agency_id": agencies}, takes_more=["agency_id"]),
         of_nomination.AnswerConsultation: Offer(
@@ -704,7 +706,7 @@ def _offers(
 
 @router.post("/acts/{name}")
 @takes_papers_of(of_nomination.REQUESTS)
-async def do_nomination_act(nomination_id: str, name: str, desk: SignedIn) -> Response:
+async def do_nomination_act(nomination_id: str, name: str, ctx: SignedIn) -> Response:
     """Submit an act on a nomination."""
 
     def with_papers_kept(request: Request[Nomination]) -> Request[Nomination]:
@@ -712,10 +714,10 @@ async def do_nomination_act(nomination_id: str, name: str, desk: SignedIn) -> Re
         if not isinstance(request, of_nomination.Resubmit):
             return request
         replaced = {paper.kind for paper in request.dossier}
-        before = desk.parts.records.nomination(nomination_id).dossier
+        before = ctx.container.records.nomination(nomination_id).dossier
         kept = (paper for paper in before if paper.kind not in replaced)
         return replace(request, dossier=(*kept, *request.dossier))
 
-    again = partial(show_papers, nomination_id, desk)
+    again = partial(show_papers, nomination_id, ctx)
     chain = f"nomination:{nomination_id}"
-    return await do_act(desk, chain, of_nomination.REQUESTS, name, again, with_papers_kept)
+    return await do_act(ctx, chain, of_nomination.REQUESTS, name, again, with_papers_kept)

@@ -16,7 +16,7 @@ from starlette.datastructures import FormData
 from starlette.responses import RedirectResponse, Response
 
 from api.pages.base.bulk_acts import many_id_of
-from api.pages.base.context import Desk, SignedIn
+from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import answer_form, store_files
 from api.pages.base.forms import ConfirmationNeeded, Form, FormFault, Refusal, sent_form
 from api.pages.base.grouping import group_by
@@ -91,17 +91,17 @@ class Offered:
         return next(one for one in self.openings if award_id in {rule.id for rule in one.awards})
 
 
-def list_offers(desk: Desk) -> tuple[Offered, ...]:
+def list_offers(ctx: PageContext) -> tuple[Offered, ...]:
     """List the bulk proposals that the user may submit today."""
-    found = group_by(proposals.openings(desk), lambda one: (one.unit_id, one.year, one.kind))
+    found = group_by(proposals.openings(ctx), lambda one: (one.unit_id, one.year, one.kind))
     return tuple(Offered(*key, every) for key, every in found.items())
 
 
-def _offer(desk: Desk, unit_id: str, year: str, kind: str) -> Offered | None:
+def _offer(ctx: PageContext, unit_id: str, year: str, kind: str) -> Offered | None:
     """Return the first offer that matches the arguments; an empty one matches any."""
     fit = (
         one
-        for one in list_offers(desk)
+        for one in list_offers(ctx)
         if unit_id in {"", one.unit_id} and kind in {"", one.kind} and year in {"", str(one.year)}
     )
     return next(fit, None)
@@ -137,13 +137,13 @@ POSTS = (
 """Alternative column headings that offices use in their own lists."""
 
 
-def _columns(desk: Desk, offer: Offered, *languages: Language) -> list[Column]:
+def _columns(ctx: PageContext, offer: Offered, *languages: Language) -> list[Column]:
     """List the columns, named like the form's fields, with choices in these languages."""
     rules = offer.awards.values()
 
     def choices(vocabulary: str, codes: Iterable[str]) -> dict[str, str]:
         every = list(dict.fromkeys(codes))
-        say = desk.parts.wording.term
+        say = ctx.container.wording.term
         return {say(language, vocabulary, one): one for language in languages for one in every}
 
     grounds = {
@@ -156,31 +156,31 @@ def _columns(desk: Desk, offer: Offered, *languages: Language) -> list[Column]:
     columns = [
         Column(
             "subject_name",
-            desk.say("list.subject_name"),
+            ctx.say("list.subject_name"),
             30,
             is_needed=True,
             also_headed=(*NAMES, *NAMES_OF_ALL),
         ),
         Column(
             "subject_kind",
-            desk.say("list.subject_kind"),
+            ctx.say("list.subject_kind"),
             choices=choices("subject_kind", (kind for rule in rules for kind in rule.subjects)),
         ),
         Column(
             "award_id",
-            desk.say("list.award_id"),
+            ctx.say("list.award_id"),
             44,
             choices("award", (rule.id for rule in rules)),
             is_needed=True,
             also_headed=AWARDS,
         ),
-        Column("summary", desk.say("list.summary"), 70, also_headed=DEEDS),
+        Column("summary", ctx.say("list.summary"), 70, also_headed=DEEDS),
     ]
     if any(SubjectKind.INDIVIDUAL in rule.subjects for rule in rules):
         occupations = choices("occupation", (one.value for one in Occupation))
         occupation = Column(
             "occupation",
-            desk.say("page.proposal.occupation"),
+            ctx.say("page.proposal.occupation"),
             30,
             occupations,
             also_headed=POSTS,
@@ -188,14 +188,14 @@ def _columns(desk: Desk, offer: Offered, *languages: Language) -> list[Column]:
         )
         columns.insert(2, occupation)
     if any(rule.asks_for_initiatives(offer.kind) for rule in rules):
-        columns.append(Column("initiatives", desk.say("list.initiatives"), 40))
+        columns.append(Column("initiatives", ctx.say("list.initiatives"), 40))
     if grounds:
-        columns.append(Column("ground_id", desk.say("list.ground_id"), 44, grounds))
-    return columns + _particulars(desk, rules, choices)
+        columns.append(Column("ground_id", ctx.say("list.ground_id"), 44, grounds))
+    return columns + _particulars(ctx, rules, choices)
 
 
 def _particulars(
-    desk: Desk,
+    ctx: PageContext,
     rules: Iterable[AwardRule],
     choices: Callable[[str, Iterable[str]], Mapping[str, str]],
 ) -> list[Column]:
@@ -213,7 +213,7 @@ def _particulars(
     return [
         Column(
             one.name,
-            desk.field(ACT, one.name),
+            ctx.field(ACT, one.name),
             24,
             offered.get(one.name, {}),
             also_headed=("Giới tính",) if one.name == "honorific" else (),
@@ -226,32 +226,32 @@ def _particulars(
 
 @router.get(".xlsx")
 def download_proposal_template(
-    desk: SignedIn, unit_id: str = "", year: str = "", kind: str = ""
+    ctx: SignedIn, unit_id: str = "", year: str = "", kind: str = ""
 ) -> Response:
     """Download the spreadsheet, prefilled with the unit's subjects that have a record."""
-    offer = _offer(desk, unit_id, year, kind)
+    offer = _offer(ctx, unit_id, year, kind)
     if offer is None:
         return RedirectResponse("/proposals", 303)
-    columns = _columns(desk, offer, desk.language)
-    people = desk.parts.database.subject_records.subjects_of(offer.unit_id)
-    titles = (desk.say("list.title"), desk.say("list.choices"))
+    columns = _columns(ctx, offer, ctx.language)
+    people = ctx.container.database.subject_records.subjects_of(offer.unit_id)
+    titles = (ctx.say("list.title"), ctx.say("list.choices"))
     written = choice_lists.write(
         titles,
-        desk.say("list.hint", unit=desk.names.unit(offer.unit_id)),
+        ctx.say("list.hint", unit=ctx.names.unit(offer.unit_id)),
         columns,
-        [_fill_known_row(desk, one) for one in people if one.id != offer.unit_id],
+        [_fill_known_row(ctx, one) for one in people if one.id != offer.unit_id],
     )
     return as_file(
         written, MEDIA_TYPE, f"danh-sach-de-nghi-{offer.year}-{offer.unit_id}-{offer.kind}.xlsx"
     )
 
 
-def _fill_known_row(desk: Desk, one: Subject) -> dict[str, str]:
+def _fill_known_row(ctx: PageContext, one: Subject) -> dict[str, str]:
     """Build a template row from a subject's record."""
-    initiatives = desk.parts.database.subject_records.record(one.id).initiatives
+    initiatives = ctx.container.database.subject_records.record(one.id).initiatives
     return {
         "subject_name": one.name,
-        "subject_kind": desk.term("subject_kind", one.kind),
+        "subject_kind": ctx.term("subject_kind", one.kind),
         "initiatives": "\n".join(each.name for each in initiatives if not each.used_for),
     }
 
@@ -303,7 +303,7 @@ class ReadList:
 
 
 def read_list(
-    desk: Desk, offer: Offered, form: Form, papers: tuple[DocumentReference, ...]
+    ctx: PageContext, offer: Offered, form: Form, papers: tuple[DocumentReference, ...]
 ) -> ReadList:
     """Parse and validate the spreadsheet among ``papers``, without submitting anything."""
     needed = [rule.papers(offer.kind) for rule in offer.awards.values()]
@@ -313,9 +313,9 @@ def read_list(
         return ReadList(of_all)
 
     try:
-        rows, blank, passed = _asking(desk, offer, form, sheet)
-    except FileUnusable as fault:
-        file_error = CellFault("", f"cell_fault.{fault.code}", fault.facts)
+        rows, blank, passed = _asking(ctx, offer, form, sheet)
+    except FileUnusable as error:
+        file_error = CellFault("", f"cell_fault.{error.code}", error.facts)
         return ReadList(of_all, faults=(file_error,))
     listed: dict[str, ListedProposal] = {}
     faults: list[CellFault] = []
@@ -324,12 +324,12 @@ def read_list(
             faults += row.faults
             continue
         try:
-            one = _read_row(desk, offer, form, row)
+            one = _read_row(ctx, offer, form, row)
             if one.wanted.nomination_id in listed:
                 raise FormFault("listed_twice", "subject_name")
             listed[one.wanted.nomination_id] = one
-        except (FormFault, DomainError) as fault:
-            faults += _faults(desk, row, fault)
+        except (FormFault, DomainError) as error:
+            faults += _faults(ctx, row, error)
     required = (
         offer.awards[one.wanted.award_id].papers(offer.kind, one.wanted.ground_id)
         for one in listed.values()
@@ -341,7 +341,7 @@ def read_list(
 
 
 def _asking(
-    desk: Desk, offer: Offered, form: Form, sheet: DocumentReference
+    ctx: PageContext, offer: Offered, form: Form, sheet: DocumentReference
 ) -> tuple[list[ListEntry], int, tuple[PassedRow, ...]]:
     """Return the rows that propose someone, the number that do not, and the skipped rows.
 
@@ -349,8 +349,8 @@ def _asking(
     """
     if offer.kind is CommendationKind.SUDDEN and not form.text("achievement"):
         raise FileUnusable("deed_missing")
-    with desk.parts.sight.opened(desk.actor, sheet.sha256, desk.now) as content:
-        filled = choice_lists.read_list(content, _columns(desk, offer, *LANGUAGES))
+    with ctx.container.file_access.opened(ctx.actor, sheet.sha256, ctx.now) as content:
+        filled = choice_lists.read_list(content, _columns(ctx, offer, *LANGUAGES))
     proposing = [
         row for row in filled.rows if row.faults or row.values["award_id"] or row.values["summary"]
     ]
@@ -361,7 +361,7 @@ def _asking(
     return proposing, len(filled.rows) - len(proposing), filled.passed
 
 
-def _read_row(desk: Desk, offer: Offered, form: Form, row: ListEntry) -> ListedProposal:
+def _read_row(ctx: PageContext, offer: Offered, form: Form, row: ListEntry) -> ListedProposal:
     """Parse a row as the form of one proposal. Raises FormFault or DomainError."""
     values = dict(row.values)
     for column, text in values.items():
@@ -376,7 +376,7 @@ def _read_row(desk: Desk, offer: Offered, form: Form, row: ListEntry) -> ListedP
     values["year"] = str(opening.year)
     filled = Form(FormData([*(one for one in form.typed if one[0] not in values), *values.items()]))
     summary = filled.needed("subject_name") and filled.needed("summary")
-    candidature = proposals.wanted_of(desk, filled, opening.round, offer.unit_id, rule.id)
+    candidature = proposals.wanted_of(ctx, filled, opening.round, offer.unit_id, rule.id)
     proposals.check_kept_name(candidature, filled)
     proposals.check_occupation(candidature)
     proposals.check_order(candidature, rule)
@@ -384,22 +384,22 @@ def _read_row(desk: Desk, offer: Offered, form: Form, row: ListEntry) -> ListedP
         candidature,
         achieved_from=filled.optional_day("achieved_from"),
         achieved_to=filled.optional_day("achieved_to"),
-        initiatives=_initiatives(desk, candidature, initiatives),
+        initiatives=_initiatives(ctx, candidature, initiatives),
     )
-    return _judge_row(desk, candidature, summary)
+    return _judge_row(ctx, candidature, summary)
 
 
-def _judge_row(desk: Desk, candidature: Candidature, summary: str) -> ListedProposal:
+def _judge_row(ctx: PageContext, candidature: Candidature, summary: str) -> ListedProposal:
     """Evaluate a row's eligibility. Raises the DomainError that proposing it would."""
     try:
-        case = desk.parts.acts.openings.drawn_up(Propose(desk.actor, summary), candidature)
+        case = ctx.container.acts.openings.drawn_up(Propose(ctx.actor, summary), candidature)
     except AlreadyProposed:
         return ListedProposal(candidature, summary)
-    records = desk.parts.database.subject_records
-    verdict = judged_now(records, case.nomination, case.rulebook, desk.now, desk.sight).verdict
+    records = ctx.container.database.subject_records
+    verdict = judged_now(records, case.nomination, case.rulebook, ctx.now, ctx.visibility).verdict
     why = () if verdict.answer is Answer.ELIGIBLE else decisive_findings(verdict, verdict.answer)
     findings = (
-        finding_said(desk.parts.wording, desk.language, one.code, dict(one.facts)) for one in why
+        finding_said(ctx.container.wording, ctx.language, one.code, dict(one.facts)) for one in why
     )
     return ListedProposal(candidature, summary, verdict.answer, tuple(findings))
 
@@ -432,11 +432,11 @@ def _ground(rule: AwardRule, subject: str, name: str) -> str:
     raise FormFault("ground_of_another", "ground_id", given=name)
 
 
-def _initiatives(desk: Desk, candidature: Candidature, text: str) -> tuple[str, ...]:
+def _initiatives(ctx: PageContext, candidature: Candidature, text: str) -> tuple[str, ...]:
     """Resolve initiative names, one per line, to the ids in the subject's record."""
     if not text:
         return ()
-    records = desk.parts.database.subject_records
+    records = ctx.container.database.subject_records
     honoured = candidature.subject_id or candidature.unit_id
     known = honoured in {one.id for one in records.subjects_of(candidature.unit_id)}
     on_record = records.record(honoured).initiatives if known else ()
@@ -447,7 +447,9 @@ def _initiatives(desk: Desk, candidature: Candidature, text: str) -> tuple[str, 
     return tuple(by_name[spell_alike(one)] for one in text.splitlines())
 
 
-def _faults(desk: Desk, row: ListEntry, error: FormFault | DomainError) -> Iterator[CellFault]:
+def _faults(
+    ctx: PageContext, row: ListEntry, error: FormFault | DomainError
+) -> Iterator[CellFault]:
     """Convert an error into cell errors, placed at the name if it concerns no single cell."""
     if isinstance(error, FormFault):
         for one in error.faults:
@@ -455,7 +457,7 @@ def _faults(desk: Desk, row: ListEntry, error: FormFault | DomainError) -> Itera
             yield row.fault(at, f"fault.{one.code}", **one.facts)
         return
     at = next((one for one in error.concerns if one in row.places), "subject_name")
-    facts = word_facts(desk.parts.wording, desk.language, error.facts)
+    facts = word_facts(ctx.container.wording, ctx.language, error.facts)
     yield row.fault(at, f"error.{error.code}", **facts)
 
 
@@ -464,82 +466,86 @@ def _faults(desk: Desk, row: ListEntry, error: FormFault | DomainError) -> Itera
 
 @router.get("")
 def show_proposal_upload(
-    desk: SignedIn, unit_id: str = "", year: str = "", kind: str = "", again: str = ""
+    ctx: SignedIn, unit_id: str = "", year: str = "", kind: str = "", again: str = ""
 ) -> Response:
     """Show the upload page; ``again`` reuses the files of an earlier bulk proposal."""
-    offer = _offer(desk, unit_id, year, kind)
+    offer = _offer(ctx, unit_id, year, kind)
     if offer is None:
         return RedirectResponse("/proposals", 303)
-    desk.place = offer.address
-    desk.refusal = desk.begun()
+    ctx.place = offer.address
+    ctx.refusal = ctx.begun()
     if again:
-        papers = desk.parts.database.personal.find_many_acts(desk.actor.account_id, again).papers
-        desk.refusal = Refusal("", Form(FormData({"act": ACT})), 200, papers=papers)
-    return _page(desk, offer)
+        papers = ctx.container.database.personal.find_many_acts(ctx.actor.account_id, again).papers
+        ctx.refusal = Refusal("", Form(FormData({"act": ACT})), 200, papers=papers)
+    return _page(ctx, offer)
 
 
-def _page(desk: Desk, offer: Offered, read: ReadList | None = None) -> Response:
+def _page(ctx: PageContext, offer: Offered, read: ReadList | None = None) -> Response:
     if read is None:
-        read = read_list(desk, offer, desk.sent, desk.refusal.papers if desk.refusal else ())
-    return desk.page(
+        read = read_list(ctx, offer, ctx.sent, ctx.refusal.papers if ctx.refusal else ())
+    return ctx.page(
         "nomination/proposal_list.html",
         offer=offer,
-        others=[one for one in list_offers(desk) if one.unit_id == offer.unit_id],
+        others=[one for one in list_offers(ctx) if one.unit_id == offer.unit_id],
         read=read,
-        faults=group_faults(desk, read.faults),
-        passed=[*tell_passed(desk, read.passed)],
+        faults=group_faults(ctx, read.faults),
+        passed=[*tell_passed(ctx, read.passed)],
     )
 
 
 @router.post("")
 @takes_files
-async def send_proposal_list(desk: SignedIn) -> Response:
+async def send_proposal_list(ctx: SignedIn) -> Response:
     """Preview the uploaded list, and on confirmation submit all its proposals."""
-    typed = await sent_form(desk.request)
+    typed = await sent_form(ctx.request)
     params = (typed.text(one) for one in ("unit_id", "year", "kind"))
-    offer = await run_in_threadpool(_offer, desk, *params)
+    offer = await run_in_threadpool(_offer, ctx, *params)
     if offer is None:
         return RedirectResponse("/proposals", 303)
-    desk.place = offer.address
-    desk.about = desk.say("page.proposal_list.title")
-    personal = desk.parts.database.personal
+    ctx.place = offer.address
+    ctx.about = ctx.say("page.proposal_list.title")
+    personal = ctx.container.database.personal
     read: ReadList | None = None
 
     async def doing(form: Form) -> ManyActs:
         nonlocal read
-        papers = await store_files(desk, form)
-        many_id = many_id_of(desk, form.key)
+        papers = await store_files(ctx, form)
+        many_id = many_id_of(ctx, form.key)
         with suppress(Unknown):  # on a resubmission the proposals already exist
-            many = await run_in_threadpool(personal.find_many_acts, desk.actor.account_id, many_id)
+            many = await run_in_threadpool(personal.find_many_acts, ctx.actor.account_id, many_id)
             if many.papers == papers:
                 return many
-        read = await run_in_threadpool(read_list, desk, offer, form, papers)
+        read = await run_in_threadpool(read_list, ctx, offer, form, papers)
         if form.asks_for_review or read.faults or read.lacking or not read.new:
             raise ConfirmationNeeded
         if not form.confirms(one.content_hash for one in read.new):
             raise FormFault("plan_changed")
-        return await _begin_many(desk, offer, many_id, read, papers)
+        return await _begin_many(ctx, offer, many_id, read, papers)
 
     return await answer_form(
-        desk, doing, then=lambda many: f"/many/{many.id}", again=lambda: _page(desk, offer, read)
+        ctx, doing, then=lambda many: f"/many/{many.id}", again=lambda: _page(ctx, offer, read)
     )
 
 
 async def _begin_many(
-    desk: Desk, offer: Offered, many_id: str, read: ReadList, papers: tuple[DocumentReference, ...]
+    ctx: PageContext,
+    offer: Offered,
+    many_id: str,
+    read: ReadList,
+    papers: tuple[DocumentReference, ...],
 ) -> ManyActs:
     """Start the bulk act that submits each new proposal with the shared papers."""
     new = {one.wanted.nomination_id: one for one in read.new}
     dossier = tuple(one for one in papers if one.kind != LIST)
     many = ManyActs(
         id=many_id,
-        account_id=desk.actor.account_id,
+        account_id=ctx.actor.account_id,
         act=ACT,
         case_ids=tuple(new),
         back=offer.address,
         beat_at=datetime.now(UTC),
         names={
-            id_: one.wanted.subject_name or desk.names.unit(offer.unit_id)
+            id_: one.wanted.subject_name or ctx.names.unit(offer.unit_id)
             for id_, one in new.items()
         },
         papers=papers,
@@ -547,8 +553,8 @@ async def _begin_many(
 
     async def propose(case_id: str, key: str) -> Receipt:
         one = new[case_id]
-        openings = desk.parts.acts.openings
-        return await openings.propose(desk.actor, key, one.wanted, one.summary, dossier)
+        openings = ctx.container.acts.openings
+        return await openings.propose(ctx.actor, key, one.wanted, one.summary, dossier)
 
-    await desk.parts.many_acts.begin(many, propose)
+    await ctx.container.many_acts.begin(many, propose)
     return many

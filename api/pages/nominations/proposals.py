@@ -11,7 +11,7 @@ from starlette.concurrency import run_in_threadpool
 from starlette.datastructures import FormData
 from starlette.responses import RedirectResponse, Response
 
-from api.pages.base.context import Desk, SignedIn
+from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import answer_form, keep_draft, store_files
 from api.pages.base.forms import (
     PAPER_FIELD,
@@ -31,12 +31,12 @@ from api.pages.base.forms import (
 from api.pages.base.reviews import check_reviewed
 from api.pages.rounds.rounds import may_propose
 from api.services.acts.openings import draft_nomination, judging
-from api.services.acts.printable_text import check_signs
+from api.services.acts.printable_text import check_printable
 from api.services.acts.proposal_defaults import whom
 from api.services.papers.of_nominations import NominationPaper, paper_before_sending
 from api.services.papers.sources import Ending, Reader
 from api.services.queries.explanations import EligibilityShown, eligibility_shown, judged_now
-from api.services.visibility import check_sight, may_read
+from api.services.visibility import check_visible, may_read
 from api.web.middleware.body_limit import takes_files
 from api.web.routing import page_router
 from api.web.templating import case_address
@@ -108,36 +108,36 @@ def form_address(round_: BlocRound | None, wanted: Candidature) -> str:
     return f"/proposals?{urlencode({'year': wanted.year, **params, 'kind': wanted.kind.value})}"
 
 
-def openings(desk: Desk) -> list[OpenAwards]:
+def openings(ctx: PageContext) -> list[OpenAwards]:
     """List the awards that the user's units may propose today, bloc rounds first."""
-    held = desk.actor.scopes(Role.UNIT_OFFICER, desk.now)
-    units = sorted(filter(desk.names.is_active, held))
-    rounds = desk.parts.records.rounds_under_way(desk.sight.round_ids)
+    held = ctx.actor.scopes(Role.UNIT_OFFICER, ctx.now)
+    units = sorted(filter(ctx.names.is_active, held))
+    rounds = ctx.container.records.rounds_under_way(ctx.visibility.round_ids)
     return [
-        *(opening for unit in units for one in rounds for opening in _in_round(desk, one, unit)),
-        *(opening for unit in units for opening in _all_year(desk, unit)),
+        *(opening for unit in units for one in rounds for opening in _in_round(ctx, one, unit)),
+        *(opening for unit in units for opening in _all_year(ctx, unit)),
     ]
 
 
-def _in_round(desk: Desk, round_: BlocRound, unit: str) -> Iterator[OpenAwards]:
+def _in_round(ctx: PageContext, round_: BlocRound, unit: str) -> Iterator[OpenAwards]:
     if may_propose(round_, unit):
-        rulebook = desk.parts.rulebooks.of(round_)
-        awards = _awards(desk, unit, rulebook, CommendationKind.MERIT, True)
+        rulebook = ctx.container.rulebooks.of(round_)
+        awards = _awards(ctx, unit, rulebook, CommendationKind.MERIT, True)
         yield OpenAwards(unit, round_.year, CommendationKind.MERIT, awards, round_)
 
 
-def _all_year(desk: Desk, unit: str) -> Iterator[OpenAwards]:
-    rules = desk.parts.rulebooks.in_force(desk.parts.records.province_of(unit).id)
-    for year, kind in product(rules.years_worked_on(desk.today), CommendationKind):
-        if awards := _awards(desk, unit, rules.for_case(kind, year, desk.today), kind, False):
+def _all_year(ctx: PageContext, unit: str) -> Iterator[OpenAwards]:
+    rules = ctx.container.rulebooks.in_force(ctx.container.records.province_of(unit).id)
+    for year, kind in product(rules.years_worked_on(ctx.today), CommendationKind):
+        if awards := _awards(ctx, unit, rules.for_case(kind, year, ctx.today), kind, False):
             yield OpenAwards(unit, year, kind, awards)
 
 
 def _awards(
-    desk: Desk, unit_id: str, rulebook: Rulebook, kind: CommendationKind, in_bloc: bool
+    ctx: PageContext, unit_id: str, rulebook: Rulebook, kind: CommendationKind, in_bloc: bool
 ) -> tuple[AwardRule, ...]:
     """List the unit's awards of this kind whose route starts in a bloc, or outside one."""
-    unit_kind = desk.names.histories.of(unit_id).kind
+    unit_kind = ctx.names.histories.of(unit_id).kind
     return tuple(
         rule
         for rule in rulebook.awards
@@ -174,10 +174,10 @@ class AwardRequirements:
 
 
 def _gather_requirements(
-    desk: Desk, round_: BlocRound | None, wanted: Candidature
+    ctx: PageContext, round_: BlocRound | None, wanted: Candidature
 ) -> AwardRequirements:
     """Collect the data for the proposal form. Raises AwardUnknown or RouteUnknown."""
-    where, rulebook = _judged_by(desk, round_, wanted)
+    where, rulebook = _judged_by(ctx, round_, wanted)
     rule = rulebook.award(wanted.award_id)
     subjects = rule.subjects_for(wanted.kind)
     if round_ is not None:  # a bloc ranks its units, and nobody within them
@@ -191,11 +191,11 @@ def _gather_requirements(
     )
     if wanted.ground_id not in {one.id for one in fitting}:
         wanted = replace(wanted, ground_id=fitting[0].id if fitting else "")
-    records = desk.parts.database.subject_records
+    records = ctx.container.database.subject_records
     people = records.subjects_of(wanted.unit_id)
     known = next((one for one in people if one.id == (wanted.subject_id or wanted.unit_id)), None)
-    case = draft_nomination(wanted, where, rulebook, desk.now)
-    judgement = judged_now(records, case, rulebook, desk.now, desk.sight)
+    case = draft_nomination(wanted, where, rulebook, ctx.now)
+    judgement = judged_now(records, case, rulebook, ctx.now, ctx.visibility)
     return AwardRequirements(
         wanted,
         rule,
@@ -209,9 +209,9 @@ def _gather_requirements(
         records.record(known.id).initiatives if known else (),
         ()
         if wanted.kind is CommendationKind.MERIT
-        else desk.parts.records.achievements_of(wanted.unit_id),
-        eligibility_shown(case, judgement, desk.parts.wording, desk.language),
-        _prize(desk, rule, rulebook, wanted),
+        else ctx.container.records.achievements_of(wanted.unit_id),
+        eligibility_shown(case, judgement, ctx.container.wording, ctx.language),
+        _prize(ctx, rule, rulebook, wanted),
     )
 
 
@@ -220,11 +220,11 @@ def _are_namesakes(one: str, other: str) -> bool:
 
 
 def _judged_by(
-    desk: Desk, round_: BlocRound | None, wanted: Candidature
+    ctx: PageContext, round_: BlocRound | None, wanted: Candidature
 ) -> tuple[BlocRound | Province, Rulebook]:
     """Return the round or province in which the case would open, and its rulebook."""
-    where = round_ or desk.parts.records.province_of(wanted.unit_id)
-    return where, judging(desk.parts.rulebooks, wanted, where, desk.today)
+    where = round_ or ctx.container.records.province_of(wanted.unit_id)
+    return where, judging(ctx.container.rulebooks, wanted, where, ctx.today)
 
 
 def _is_named(rule: AwardRule, wanted: Candidature) -> bool:
@@ -236,91 +236,91 @@ def _is_named(rule: AwardRule, wanted: Candidature) -> bool:
     return wanted.subject_kind in NEVER_THE_UNIT or (in_bloc and not wanted.round_id)
 
 
-def _prize(desk: Desk, rule: AwardRule, rulebook: Rulebook, wanted: Candidature) -> int:
+def _prize(ctx: PageContext, rule: AwardRule, rulebook: Rulebook, wanted: Candidature) -> int:
     """Return the prize in whole VND at today's base wage, or 0 if it is uncertain."""
     try:
         order = wanted.particulars.state_order
-        return prize_of(rule, wanted.subject_kind, rulebook, desk.today, order)
+        return prize_of(rule, wanted.subject_kind, rulebook, ctx.today, order)
     except PrizeUncertain:
         return 0
 
 
 @router.get("/proposals")
 def list_open_awards(
-    desk: SignedIn, year: int = 0, unit_id: str = "", award_id: str = "", kind: str = ""
+    ctx: SignedIn, year: int = 0, unit_id: str = "", award_id: str = "", kind: str = ""
 ) -> Response:
     """List the open awards, or with unit and award show the form for a proposal outside a bloc.
 
     Query parameters prefill the form.
     """
-    if not award_id or not _speaks_for(desk, unit_id):
-        return desk.page("nomination/openings.html", openings=openings(desk))
-    typed = FormData({**desk.asked, "year": str(year or desk.year), "kind": kind})
-    return _open_form(desk, None, Form(typed), unit_id, award_id)
+    if not award_id or not _speaks_for(ctx, unit_id):
+        return ctx.page("nomination/openings.html", openings=openings(ctx))
+    typed = FormData({**ctx.asked, "year": str(year or ctx.year), "kind": kind})
+    return _open_form(ctx, None, Form(typed), unit_id, award_id)
 
 
 @router.get("/rounds/{round_id}/proposal")
 def show_bloc_proposal(
-    round_id: str, desk: SignedIn, unit_id: str = "", award_id: str = ""
+    round_id: str, ctx: SignedIn, unit_id: str = "", award_id: str = ""
 ) -> Response:
     """List the awards open in a round, or with unit and award show the proposal form."""
-    round_ = desk.find_round(round_id)
-    if not award_id or not _speaks_for(desk, unit_id) or not may_propose(round_, unit_id):
-        here = [one for one in openings(desk) if one.round and one.round.id == round_id]
+    round_ = ctx.find_round(round_id)
+    if not award_id or not _speaks_for(ctx, unit_id) or not may_propose(round_, unit_id):
+        here = [one for one in openings(ctx) if one.round and one.round.id == round_id]
         if len(here) == 1 and not award_id:
-            return RedirectResponse(here[0].address(_first_left(desk, here[0])), 303)
-        return desk.page("nomination/openings.html", openings=here)
-    return _open_form(desk, round_, Form(FormData()), unit_id, award_id)
+            return RedirectResponse(here[0].address(_first_left(ctx, here[0])), 303)
+        return ctx.page("nomination/openings.html", openings=here)
+    return _open_form(ctx, round_, Form(FormData()), unit_id, award_id)
 
 
-def _first_left(desk: Desk, opening: OpenAwards) -> str:
+def _first_left(ctx: PageContext, opening: OpenAwards) -> str:
     """Return the first award for which the unit itself is not yet proposed, else the first."""
     unit, round_id = opening.unit_id, opening.round.id if opening.round else ""
     ids = {nomination_id(round_id, unit, rule.id): rule.id for rule in opening.awards}
-    there = desk.parts.records.nominations_by_id(ids)
+    there = ctx.container.records.nominations_by_id(ids)
     left = (award for case, award in ids.items() if case not in there)
     return next(left, opening.awards[0].id)
 
 
 def _open_form(
-    desk: Desk, round_: BlocRound | None, typed: Form, unit_id: str, award_id: str
+    ctx: PageContext, round_: BlocRound | None, typed: Form, unit_id: str, award_id: str
 ) -> Response:
     """Render the proposal form, restoring a saved draft if there is one."""
-    wanted = wanted_of(desk, typed, round_, unit_id, award_id)
-    _place_form(desk, round_, wanted)
-    desk.refusal = desk.begun()
-    if desk.refusal:
-        wanted = wanted_of(desk, desk.sent, round_, unit_id, award_id)
-    return _form(desk, round_, wanted)
+    wanted = wanted_of(ctx, typed, round_, unit_id, award_id)
+    _place_form(ctx, round_, wanted)
+    ctx.refusal = ctx.begun()
+    if ctx.refusal:
+        wanted = wanted_of(ctx, ctx.sent, round_, unit_id, award_id)
+    return _form(ctx, round_, wanted)
 
 
-def _speaks_for(desk: Desk, unit_id: str) -> bool:
-    return desk.actor.holds(Role.UNIT_OFFICER, unit_id, desk.now) and desk.names.is_active(unit_id)
+def _speaks_for(ctx: PageContext, unit_id: str) -> bool:
+    return ctx.actor.holds(Role.UNIT_OFFICER, unit_id, ctx.now) and ctx.names.is_active(unit_id)
 
 
-def _form(desk: Desk, round_: BlocRound | None, wanted: Candidature) -> Response:
-    requirements = _gather_requirements(desk, round_, wanted)
+def _form(ctx: PageContext, round_: BlocRound | None, wanted: Candidature) -> Response:
+    requirements = _gather_requirements(ctx, round_, wanted)
     cut_off = requirements.rule.cut_off_for(wanted.kind)
-    return desk.page(
+    return ctx.page(
         "nomination/proposal.html",
         round=round_,
         asked=requirements,
         drafts=papers_to_sign(round_, requirements.wanted),
         wanted=requirements.wanted,
-        goes_to=goes_to(desk, round_, requirements),
+        goes_to=goes_to(ctx, round_, requirements),
         here=form_address(round_, wanted).partition("?")[0],
         occupations=tuple(Occupation),
         honorifics=tuple(Honorific),
         asks_for_order=asks_for_order(requirements.rule),
         state_orders=[(one, one) for one in requirements.rule.orders],
-        printed=_name_on_paper(desk, wanted),
+        printed=_name_on_paper(ctx, wanted),
         last_day=cut_off.day_of(wanted.year) if cut_off else None,
         within=_within(requirements.rule, wanted) if round_ else "",
         others=OpenAwards(
             wanted.unit_id,
             wanted.year,
             wanted.kind,
-            _awards(desk, wanted.unit_id, requirements.rulebook, wanted.kind, round_ is not None),
+            _awards(ctx, wanted.unit_id, requirements.rulebook, wanted.kind, round_ is not None),
             round_,
         ),
     )
@@ -340,7 +340,7 @@ def _within(rule: AwardRule, wanted: Candidature) -> str:
 def download_paper_to_sign(
     paper: NominationPaper,
     ending: Ending,
-    desk: SignedIn,
+    ctx: SignedIn,
     unit_id: str,
     award_id: str,
     year: int = 0,
@@ -348,22 +348,22 @@ def download_paper_to_sign(
     round_id: str = "",
 ) -> Response:
     """Generate the submission letter or report from the form's draft, to sign and upload."""
-    check_sight(_speaks_for(desk, unit_id), "unit", unit_id)
-    round_ = desk.find_round(round_id) if round_id else None
-    typed = Form(FormData({"year": str(year or desk.year), "kind": kind}))
-    _place_form(desk, round_, wanted_of(desk, typed, round_, unit_id, award_id))
-    if begun := desk.begun():
+    check_visible(_speaks_for(ctx, unit_id), "unit", unit_id)
+    round_ = ctx.find_round(round_id) if round_id else None
+    typed = Form(FormData({"year": str(year or ctx.year), "kind": kind}))
+    _place_form(ctx, round_, wanted_of(ctx, typed, round_, unit_id, award_id))
+    if begun := ctx.begun():
         typed = begun.form
-    wanted = wanted_of(desk, typed, round_, unit_id, award_id)
-    before_sending = desk.parts.acts.openings.before_sending
+    wanted = wanted_of(ctx, typed, round_, unit_id, award_id)
+    before_sending = ctx.container.acts.openings.before_sending
     try:
-        case = before_sending(desk.actor, wanted, typed.text("summary"))
+        case = before_sending(ctx.actor, wanted, typed.text("summary"))
     except DomainError as lacking:
         papers = begun.papers if begun else ()
-        desk.refusal = Refusal(desk.refused(lacking), typed, 422, papers=papers)
-        return _form(desk, round_, wanted)
-    reader = Reader(desk.actor, desk.now, desk.sight)
-    return paper_before_sending(desk.parts.papers, case, paper, ending, reader)
+        ctx.refusal = Refusal(ctx.refused(lacking), typed, 422, papers=papers)
+        return _form(ctx, round_, wanted)
+    reader = Reader(ctx.actor, ctx.now, ctx.visibility)
+    return paper_before_sending(ctx.container.papers, case, paper, ending, reader)
 
 
 def papers_to_sign(round_: BlocRound | None, wanted: Candidature) -> Mapping[str, Drafts]:
@@ -387,77 +387,81 @@ def papers_to_sign(round_: BlocRound | None, wanted: Candidature) -> Mapping[str
 
 @router.post("/proposals")
 @takes_files
-async def propose_outside(desk: SignedIn) -> Response:
+async def propose_outside(ctx: SignedIn) -> Response:
     """Submit a proposal whose route does not start in a bloc."""
-    return await _send_proposal(desk, None)
+    return await _send_proposal(ctx, None)
 
 
 @router.post("/rounds/{round_id}/proposal")
 @takes_files
-async def propose_in_bloc(round_id: str, desk: SignedIn) -> Response:
+async def propose_in_bloc(round_id: str, ctx: SignedIn) -> Response:
     """Submit a proposal to the bloc."""
-    return await _send_proposal(desk, await run_in_threadpool(desk.find_round, round_id))
+    return await _send_proposal(ctx, await run_in_threadpool(ctx.find_round, round_id))
 
 
-async def _send_proposal(desk: Desk, round_: BlocRound | None) -> Response:
-    typed = await sent_form(desk.request)
+async def _send_proposal(ctx: PageContext, round_: BlocRound | None) -> Response:
+    typed = await sent_form(ctx.request)
     candidature = await run_in_threadpool(
-        wanted_of, desk, typed, round_, typed.text("unit_id"), typed.text("award_id")
+        wanted_of, ctx, typed, round_, typed.text("unit_id"), typed.text("award_id")
     )
 
-    _place_form(desk, round_, candidature)
+    _place_form(ctx, round_, candidature)
 
     async def doing(form: Form) -> AnyReceipt:
-        papers = await store_files(desk, form)
+        papers = await store_files(ctx, form)
         if form.text("review") == "look":
-            await run_in_threadpool(keep_draft, desk, form)
+            await run_in_threadpool(keep_draft, ctx, form)
             raise ConfirmationNeeded
         is_sudden = candidature.kind is CommendationKind.SUDDEN
         readers: dict[str, Callable[[], Any]] = {
-            "subject_name": lambda: _check_named(desk, round_, candidature, form),
+            "subject_name": lambda: _check_named(ctx, round_, candidature, form),
             "achievement": lambda: is_sudden and form.needed("achievement"),
             "occupation": lambda: check_occupation(candidature),
-            "state_order": lambda: check_order(candidature, _rule(desk, round_, candidature)),
+            "state_order": lambda: check_order(candidature, _rule(ctx, round_, candidature)),
             "achieved_from": lambda: form.optional_day("achieved_from"),
             "achieved_to": lambda: form.optional_day("achieved_to"),
             "summary": lambda: form.needed("summary"),
         }
         if form.asks_for_review:
-            readers["papers"] = lambda: _check_papers(desk, round_, papers, candidature)
+            readers["papers"] = lambda: _check_papers(ctx, round_, papers, candidature)
         read = await run_in_threadpool(read_all, readers)
         dated = replace(
             candidature, achieved_from=read["achieved_from"], achieved_to=read["achieved_to"]
         )
-        await check_reviewed(desk, form, partial(_review, desk, round_, dated, read["summary"]))
-        return await desk.parts.acts.openings.propose(
-            desk.actor, form.key, dated, read["summary"], papers
+        await check_reviewed(ctx, form, partial(_review, ctx, round_, dated, read["summary"]))
+        return await ctx.container.acts.openings.propose(
+            ctx.actor, form.key, dated, read["summary"], papers
         )
 
     return await answer_form(
-        desk,
+        ctx,
         doing,
         then=case_address(f"nomination:{candidature.nomination_id}"),
-        again=partial(_form, desk, round_, candidature),
+        again=partial(_form, ctx, round_, candidature),
     )
 
 
-def _review(desk: Desk, round_: BlocRound | None, wanted: Candidature, summary: str) -> Review:
+def _review(
+    ctx: PageContext, round_: BlocRound | None, wanted: Candidature, summary: str
+) -> Review:
     """Describe the proposal; raise the DomainError that sending it would meet."""
-    check_signs(desk.parts.papers.renderer.check_signs, Propose(desk.actor, summary), wanted)
-    requirements = _gather_requirements(desk, round_, wanted)
-    check_dated(wanted, desk.today)
+    check_printable(
+        ctx.container.papers.renderer.check_printable, Propose(ctx.actor, summary), wanted
+    )
+    requirements = _gather_requirements(ctx, round_, wanted)
+    check_dated(wanted, ctx.today)
     route_of(wanted, requirements.rule)
-    return Review(tuple(_sum_up(desk, round_, wanted, requirements, summary)))
+    return Review(tuple(_sum_up(ctx, round_, wanted, requirements, summary)))
 
 
 def _check_papers(
-    desk: Desk,
+    ctx: PageContext,
     round_: BlocRound | None,
     papers: tuple[DocumentReference, ...],
     wanted: Candidature,
 ) -> None:
     """Raise FormFaults with one error for each missing paper."""
-    rule = _rule(desk, round_, wanted)
+    rule = _rule(ctx, round_, wanted)
     try:
         check_dossier(rule, papers, wanted.kind, wanted.ground_id)
     except DossierIncomplete as lacking:
@@ -471,15 +475,15 @@ def check_order(wanted: Candidature, rule: AwardRule) -> None:
         raise FormFault("missing", "state_order")
 
 
-def _place_form(desk: Desk, round_: BlocRound | None, wanted: Candidature) -> None:
+def _place_form(ctx: PageContext, round_: BlocRound | None, wanted: Candidature) -> None:
     """Set the URL and the title under which the form's draft is saved."""
-    whom = wanted.subject_name or desk.names.unit(wanted.unit_id)
-    desk.place = form_address(round_, wanted)
-    desk.about = f"{desk.term('award_short', wanted.award_id)}, {whom}"
+    whom = wanted.subject_name or ctx.names.unit(wanted.unit_id)
+    ctx.place = form_address(round_, wanted)
+    ctx.about = f"{ctx.term('award_short', wanted.award_id)}, {whom}"
 
 
 def _sum_up(
-    desk: Desk,
+    ctx: PageContext,
     round_: BlocRound | None,
     wanted: Candidature,
     asked: AwardRequirements,
@@ -487,58 +491,60 @@ def _sum_up(
 ) -> Iterator[tuple[str, str]]:
     """Yield the label and value of each row of the review."""
     ground = next((one for one in asked.grounds if one.id == wanted.ground_id), None)
-    yield desk.say("page.proposal.whom"), _name_on_paper(desk, wanted)
-    award = wanted.particulars.state_order or desk.term("award", wanted.award_id)
-    yield desk.say("page.award"), award
-    yield desk.say("page.year"), str(wanted.year)
+    yield ctx.say("page.proposal.whom"), _name_on_paper(ctx, wanted)
+    award = wanted.particulars.state_order or ctx.term("award", wanted.award_id)
+    yield ctx.say("page.award"), award
+    yield ctx.say("page.year"), str(wanted.year)
     if ground:
-        yield desk.say("page.proposal.ground"), desk.name_of(ground)
-    yield from _list_typed(desk, wanted, asked)
-    yield desk.say("page.nomination.summary"), summary
-    yield desk.say("page.proposal.verdict"), desk.term("answer", asked.eligibility.answer)
+        yield ctx.say("page.proposal.ground"), ctx.name_of(ground)
+    yield from _list_typed(ctx, wanted, asked)
+    yield ctx.say("page.nomination.summary"), summary
+    yield ctx.say("page.proposal.verdict"), ctx.term("answer", asked.eligibility.answer)
     if asked.prize_vnd:
-        yield desk.say("page.proposal.prize"), desk.say("page.proposal.vnd", vnd=asked.prize_vnd)
-    yield desk.say("page.proposal.goes_to"), goes_to(desk, round_, asked)
+        yield ctx.say("page.proposal.prize"), ctx.say("page.proposal.vnd", vnd=asked.prize_vnd)
+    yield ctx.say("page.proposal.goes_to"), goes_to(ctx, round_, asked)
 
 
 def _list_typed(
-    desk: Desk, wanted: Candidature, asked: AwardRequirements
+    ctx: PageContext, wanted: Candidature, asked: AwardRequirements
 ) -> Iterator[tuple[str, str]]:
     """Yield the review rows of the optional fields that are filled in."""
     if wanted.occupation:
-        yield desk.say("page.proposal.occupation"), desk.term("occupation", wanted.occupation)
+        yield ctx.say("page.proposal.occupation"), ctx.term("occupation", wanted.occupation)
     if wanted.achievement_name:
-        yield desk.say("page.proposal.achievement"), wanted.achievement_name
+        yield ctx.say("page.proposal.achievement"), wanted.achievement_name
     if wanted.achieved_from:
         days = dict.fromkeys(filter(None, wanted.period))
-        yield desk.say("page.proposal.period"), " – ".join(map(desk.day, days))
+        yield ctx.say("page.proposal.period"), " – ".join(map(ctx.day, days))
     if used := [one.name for one in asked.initiatives if one.id in wanted.initiatives]:
-        yield desk.say("page.proposal.initiatives"), "; ".join(used)
+        yield ctx.say("page.proposal.initiatives"), "; ".join(used)
 
 
-def _name_on_paper(desk: Desk, wanted: Candidature) -> str:
+def _name_on_paper(ctx: PageContext, wanted: Candidature) -> str:
     """Return the nominee's name as papers will print it."""
-    unit = desk.names.unit(wanted.unit_id)
+    unit = ctx.names.unit(wanted.unit_id)
     return wanted.particulars.line(wanted.subject_name, unit)
 
 
-def goes_to(desk: Desk, round_: BlocRound | None, asked: AwardRequirements) -> str:
+def goes_to(ctx: PageContext, round_: BlocRound | None, asked: AwardRequirements) -> str:
     """Return the name of the body that reviews the proposal first."""
     if round_ is not None:
-        return desk.names.bloc(round_.bloc_id)
+        return ctx.names.bloc(round_.bloc_id)
     first = asked.rule.route(asked.wanted.kind, within=asked.is_named)[0]
     if first is Station.APPRAISAL:
-        return desk.parts.records.province_of(asked.wanted.unit_id).standing_body_name
-    return desk.term("station", first)
+        return ctx.container.records.province_of(asked.wanted.unit_id).standing_body_name
+    return ctx.term("station", first)
 
 
-def _rule(desk: Desk, round_: BlocRound | None, wanted: Candidature) -> AwardRule:
-    return _judged_by(desk, round_, wanted)[1].award(wanted.award_id)
+def _rule(ctx: PageContext, round_: BlocRound | None, wanted: Candidature) -> AwardRule:
+    return _judged_by(ctx, round_, wanted)[1].award(wanted.award_id)
 
 
-def _check_named(desk: Desk, round_: BlocRound | None, wanted: Candidature, form: Form) -> None:
+def _check_named(
+    ctx: PageContext, round_: BlocRound | None, wanted: Candidature, form: Form
+) -> None:
     check_kept_name(wanted, form)
-    if not wanted.subject_name and _is_named(_rule(desk, round_, wanted), wanted):
+    if not wanted.subject_name and _is_named(_rule(ctx, round_, wanted), wanted):
         raise FormFault("missing", "subject_name")
 
 
@@ -557,7 +563,7 @@ def check_occupation(wanted: Candidature) -> None:
 
 
 def wanted_of(
-    desk: Desk, typed: Form, round_: BlocRound | None, unit_id: str, award_id: str
+    ctx: PageContext, typed: Form, round_: BlocRound | None, unit_id: str, award_id: str
 ) -> Candidature:
     """Build a candidature from a form that may be incomplete.
 
@@ -566,13 +572,13 @@ def wanted_of(
     Raises:
         Unknown: the user may not read the unit's record, which the form would reveal.
     """
-    check_sight(may_read(desk.sight, unit_id), "unit", unit_id)
+    check_visible(may_read(ctx.visibility, unit_id), "unit", unit_id)
     kind = find_choice(CommendationKind, typed.text("kind")) or CommendationKind.MERIT
     subject_kind = find_choice(SubjectKind, typed.text("subject_kind")) or SubjectKind.COLLECTIVE
     name = typed.text("subject_name")
     if name and (mark := typed.text("namesake")):
         name = f"{name} ({mark})"
-    subject_id, subject_name = whom(desk.parts.database, unit_id, desk.names.unit(unit_id), name)
+    subject_id, subject_name = whom(ctx.container.database, unit_id, ctx.names.unit(unit_id), name)
     candidature = Candidature(
         unit_id=unit_id,
         award_id=award_id,
@@ -590,7 +596,7 @@ def wanted_of(
     )
     is_deed = bool(candidature.achievement_name)
     return with_achievement(
-        candidature, desk.parts.records.achievements_of(unit_id) if is_deed else ()
+        candidature, ctx.container.records.achievements_of(unit_id) if is_deed else ()
     )
 
 

@@ -6,7 +6,7 @@ from urllib.parse import urlencode
 
 from starlette.responses import Response
 
-from api.pages.base.context import Desk, SignedIn
+from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.formatting import in_alphabet
 from api.pages.nominations.proposals import OpenAwards, openings
 from api.services.queries.finding_text import change_said, used_said
@@ -36,39 +36,37 @@ class DueAward:
 
 
 @router.get("/prospects")
-def list_prospects(
-    desk: SignedIn, year: int = 0, unit_id: str = "", award_id: str = ""
-) -> Response:
+def list_prospects(ctx: SignedIn, year: int = 0, unit_id: str = "", award_id: str = "") -> Response:
     """List the prospects of the user's units, or of ``unit_id``, and of their people.
 
     Otherwise list those of every unit that the user may read.
     """
-    year = year or desk.year
+    year = year or ctx.year
     units, with_people = looked_through(
-        desk.sight, desk.actor, desk.names.histories, unit_id, desk.now
+        ctx.visibility, ctx.actor, ctx.names.histories, unit_id, ctx.now
     )
     records = find_prospect_records(
-        desk.parts.database, desk.names.histories, units, desk.today, with_people=with_people
+        ctx.container.database, ctx.names.histories, units, ctx.today, with_people=with_people
     )
-    found = [*_due(desk, year, records)]
-    return desk.page(
+    found = [*_due(ctx, year, records)]
+    return ctx.page(
         "record/prospects.html",
         due=[one for one in found if award_id in {"", one.award_id}],
         awards=dict.fromkeys(one.award_id for one in found),
-        years=(*desk.years, desk.years[-1] + 1),
+        years=(*ctx.years, ctx.years[-1] + 1),
         year=year,
         unit_id=unit_id,
         units=()
         if with_people
-        else in_alphabet(desk.names.to_choose(filter(desk.names.is_active, units))),
+        else in_alphabet(ctx.names.to_choose(filter(ctx.names.is_active, units))),
     )
 
 
-def _due(desk: Desk, year: int, records: tuple[SubjectRecord, ...]) -> Iterator[DueAward]:
-    rulebook, open_now = desk.rules.for_year(year), openings(desk)
-    wording, language = desk.parts.wording, desk.language
+def _due(ctx: PageContext, year: int, records: tuple[SubjectRecord, ...]) -> Iterator[DueAward]:
+    rulebook, open_now = ctx.rules.for_year(year), openings(ctx)
+    wording, language = ctx.container.wording, ctx.language
     for record in records:
-        for one in prospects(record, year, rulebook, desk.today):
+        for one in prospects(record, year, rulebook, ctx.today):
             yield DueAward(
                 record,
                 one.award_id,

@@ -11,7 +11,7 @@ from starlette.datastructures import FormData
 from starlette.responses import Response
 
 from api.errors import status_of
-from api.pages.base.context import Desk, SignedIn
+from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import answers_form, store_files
 from api.pages.base.forms import AnyReceipt, Form, FormFault, Refusal, find_choice, year_of
 from api.schemas.subject_records import fact_of
@@ -138,12 +138,12 @@ def content_typed(kind: FactKind, typed: Mapping[str, str], unit_id: str) -> dic
     return content
 
 
-def fact_words(desk: Desk, kind: FactKind, content: Fact) -> str:
+def fact_words(ctx: PageContext, kind: FactKind, content: Fact) -> str:
     """Format a fact as text, without its year."""
-    return "; ".join(_say_fact(desk, kind, content))
+    return "; ".join(_say_fact(ctx, kind, content))
 
 
-def _say_fact(desk: Desk, kind: FactKind, content: Fact) -> Iterator[str]:
+def _say_fact(ctx: PageContext, kind: FactKind, content: Fact) -> Iterator[str]:
     form_fields = {field.name: field for field in FIELDS[kind]}
     for field in fields(content):
         value = getattr(content, field.name)
@@ -154,18 +154,18 @@ def _say_fact(desk: Desk, kind: FactKind, content: Fact) -> Iterator[str]:
         )
         if is_empty or field.name in {"id", "achievement_id", "year", "evidence", "nomination_id"}:
             continue
-        words = _value(desk, form_field.vocabulary if form_field else "", value)
-        yield f"{desk.term('fact_field', field.name)}: {words}"
+        words = _value(ctx, form_field.vocabulary if form_field else "", value)
+        yield f"{ctx.term('fact_field', field.name)}: {words}"
 
 
-def _value(desk: Desk, vocabulary: str, value: object) -> str:
+def _value(ctx: PageContext, vocabulary: str, value: object) -> str:
     if isinstance(value, bool):
-        return desk.say("page.yes" if value else "page.no")
+        return ctx.say("page.yes" if value else "page.no")
     if isinstance(value, date):
-        return desk.day(value)
+        return ctx.day(value)
     if isinstance(value, tuple):
         return ", ".join(str(one) for one in value)
-    return desk.term(vocabulary, value) if vocabulary else str(value)
+    return ctx.term(vocabulary, value) if vocabulary else str(value)
 
 
 YES, NO = "yes", "no"
@@ -269,42 +269,44 @@ class WhatIfTrial:
 
 
 @what_if_router.get("")
-def show_what_if(desk: SignedIn) -> Response:
+def show_what_if(ctx: SignedIn) -> Response:
     """Show the what-if check: choose award and subject, enter the facts, get the verdict."""
-    given = {name: value.strip() for name, value in desk.asked.items()}
+    given = {name: value.strip() for name, value in ctx.asked.items()}
     tried = WhatIfTrial()
     try:
-        tried = _try_claim(desk, given)
-    except FormFault as fault:
-        sentence = desk.say(f"fault.{fault.code}", **_name_field(desk, fault))
-        desk.refusal = _refuse_trial(desk, sentence, 422)
-        tried = _try_claim(desk, given, without_facts=True)
+        tried = _try_claim(ctx, given)
+    except FormFault as exc:
+        sentence = ctx.say(f"fault.{exc.code}", **_name_field(ctx, exc))
+        ctx.refusal = _refuse_trial(ctx, sentence, 422)
+        tried = _try_claim(ctx, given, without_facts=True)
     except DomainError as error:
-        desk.refusal = _refuse_trial(desk, desk.refused(error), status_of(error))
-    return desk.page(
+        ctx.refusal = _refuse_trial(ctx, ctx.refused(error), status_of(error))
+    return ctx.page(
         "record/what_if.html",
         given=given,
         tried=tried,
         kinds=list(CommendationKind),
         subjects=list(SubjectKind),
         levels=list(RatingLevel),
-        records=_subjects(desk, given.get("subject_id", "")),
+        records=_subjects(ctx, given.get("subject_id", "")),
         change=change_named,
-        used_said=partial(used_said, desk.parts.wording, desk.language),
-        year=given.get("year") or str(desk.year),
+        used_said=partial(used_said, ctx.container.wording, ctx.language),
+        year=given.get("year") or str(ctx.year),
     )
 
 
-def _try_claim(desk: Desk, given: dict[str, str], *, without_facts: bool = False) -> WhatIfTrial:
+def _try_claim(
+    ctx: PageContext, given: dict[str, str], *, without_facts: bool = False
+) -> WhatIfTrial:
     if not given.get("award_id"):
         return WhatIfTrial()
     kind = find_choice(CommendationKind, given.get("kind")) or CommendationKind.MERIT
-    records, subject_id = desk.parts.database.subject_records, given.get("subject_id", "")
-    stored = stored_record(records, subject_id, desk.sight) if subject_id else None
+    records, subject_id = ctx.container.database.subject_records, given.get("subject_id", "")
+    stored = stored_record(records, subject_id, ctx.visibility) if subject_id else None
     chosen = find_choice(SubjectKind, given.get("subject_kind")) or SubjectKind.COLLECTIVE
     subject = stored.kind if stored else chosen
-    year = _year(desk, given, without_facts)
-    rulebook = desk.rules.for_case(kind, year, desk.today)
+    year = _year(ctx, given, without_facts)
+    rulebook = ctx.rules.for_case(kind, year, ctx.today)
     rule = rulebook.award(given["award_id"])
     claim = Claim(
         award_id=rule.id,
@@ -320,94 +322,94 @@ def _try_claim(desk: Desk, given: dict[str, str], *, without_facts: bool = False
     record, whole = read_facts(facts, subject, claim)
     if stored:
         read = read_record_to_judge(
-            desk.parts.database, subject_id, desk.sight, desk.actor, desk.now
+            ctx.container.database, subject_id, ctx.visibility, ctx.actor, ctx.now
         )
         record = supposed_on(read, record)
-    return WhatIfTrial(rule, claim, asked, foresee(record, whole, rulebook, desk.now))
+    return WhatIfTrial(rule, claim, asked, foresee(record, whole, rulebook, ctx.now))
 
 
-def _subjects(desk: Desk, chosen: str) -> list[tuple[str, str]]:
+def _subjects(ctx: PageContext, chosen: str) -> list[tuple[str, str]]:
     """List the subjects whose record the user may start from: their units', and ``chosen``."""
-    records = desk.parts.database.subject_records
-    units = sorted(desk.actor.scopes(Role.UNIT_OFFICER, desk.now))
+    records = ctx.container.database.subject_records
+    units = sorted(ctx.actor.scopes(Role.UNIT_OFFICER, ctx.now))
     found = {one.id: one.name for unit in units for one in records.subjects_of(unit)}
     if chosen and chosen not in found:
-        found[chosen] = stored_record(records, chosen, desk.sight).name
+        found[chosen] = stored_record(records, chosen, ctx.visibility).name
     return list(found.items())
 
 
-def _year(desk: Desk, given: dict[str, str], without_facts: bool) -> int:
+def _year(ctx: PageContext, given: dict[str, str], without_facts: bool) -> int:
     """Parse the year. If it is invalid raise FormFault, or with ``without_facts`` use the default."""
     text = given.get("year", "")
     if year_of(text) in CALENDAR_YEARS:
         return year_of(text)
     if without_facts:
-        return desk.year
+        return ctx.year
     raise FormFault("year_unreadable", given=text)
 
 
-def _name_field(desk: Desk, fault: FormFault) -> dict[str, str]:
+def _name_field(ctx: PageContext, fault: FormFault) -> dict[str, str]:
     """Return the error's facts, with the field's name replaced by its label."""
     if "name" not in fault.facts:
         return fault.facts
     head, parts = change_named(fault.facts["name"])
-    named = desk.say("page.what_if.hold") if head == "hold" else desk.say(f"change.{head}", **parts)
+    named = ctx.say("page.what_if.hold") if head == "hold" else ctx.say(f"change.{head}", **parts)
     return {**fault.facts, "name": named}
 
 
-def _refuse_trial(desk: Desk, sentence: str, status: int) -> Refusal:
-    return Refusal(sentence, Form(FormData(dict(desk.asked))), status)
+def _refuse_trial(ctx: PageContext, sentence: str, status: int) -> Refusal:
+    return Refusal(sentence, Form(FormData(dict(ctx.asked))), status)
 
 
 router = page_router("/subjects")
 
 
 @router.get("/{subject_id}")
-def show_subject(subject_id: str, desk: SignedIn) -> Response:
+def show_subject(subject_id: str, ctx: SignedIn) -> Response:
     """Show a subject's record, latest year first."""
-    records = desk.parts.database.subject_records
-    file = stored_file(records, subject_id, desk.sight)
+    records = ctx.container.database.subject_records
+    file = stored_file(records, subject_id, ctx.visibility)
     subject = file.subject
-    note_reader(desk.parts.database, file, desk.actor, desk.now)
+    note_reader(ctx.container.database, file, ctx.actor, ctx.now)
     waiting = [one for one in file.facts if one.standing is FactStanding.DECLARED]
-    return desk.page(
+    return ctx.page(
         "record/page.html",
         subject=subject,
         facts=[one for one in file.facts if one.standing is not FactStanding.DECLARED],
         waiting=waiting,
         closed=[one.year for one in file.closed_years],
         others=[one for one in records.subjects_of(subject.unit_id) if one.id != subject.id],
-        may=partial(_may, desk, subject),
-        may_close=_may_close(desk, subject),
-        may_carry=_may_carry(desk, subject),
+        may=partial(_may, ctx, subject),
+        may_close=_may_close(ctx, subject),
+        may_carry=_may_carry(ctx, subject),
         units=[
             one
-            for one in desk.unit_choices
-            if one[0] != subject.unit_id and desk.names.is_active(one[0])
+            for one in ctx.unit_choices
+            if one[0] != subject.unit_id and ctx.names.is_active(one[0])
         ],
         earlier=records.subject(subject.earlier_id) if subject.earlier_id else None,
         fields=FIELDS,
-        words=partial(fact_words, desk),
-        entries=desk.parts.records.chain(subject.chain),
-        readers=desk.parts.database.personal.list_record_readers(subject_id),
+        words=partial(fact_words, ctx),
+        entries=ctx.container.records.chain(subject.chain),
+        readers=ctx.container.database.personal.list_record_readers(subject_id),
     )
 
 
-def _may(desk: Desk, subject: Subject, act: str, standing: FactStanding) -> bool:
+def _may(ctx: PageContext, subject: Subject, act: str, standing: FactStanding) -> bool:
     """Return whether the user may perform this act on a fact of this standing."""
-    open_acts = PROCEDURE.open_acts(standing, desk.actor, scopes(subject), desk.now)
+    open_acts = PROCEDURE.open_acts(standing, ctx.actor, scopes(subject), ctx.now)
     return FactAct(act) in open_acts
 
 
-def _may_close(desk: Desk, subject: Subject) -> bool:
-    open_acts = YEARS.open_acts(YearStanding.OPEN, desk.actor, scopes(subject), desk.now)
+def _may_close(ctx: PageContext, subject: Subject) -> bool:
+    open_acts = YEARS.open_acts(YearStanding.OPEN, ctx.actor, scopes(subject), ctx.now)
     return YearAct.CLOSE in open_acts
 
 
-def _may_carry(desk: Desk, subject: Subject) -> bool:
+def _may_carry(ctx: PageContext, subject: Subject) -> bool:
     """Return whether the user may move the record to another unit. A unit's own cannot move."""
     open_acts = carrying.PROCEDURE.open_acts(
-        RecordStanding.ALONE, desk.actor, scopes(subject), desk.now
+        RecordStanding.ALONE, ctx.actor, scopes(subject), ctx.now
     )
     return subject.id != subject.unit_id and RecordAct.CARRY in open_acts
 
@@ -415,63 +417,63 @@ def _may_carry(desk: Desk, subject: Subject) -> bool:
 @router.post("/{subject_id}/facts")
 @takes_files
 @answers_form(show_subject, "/subjects/{subject_id}")
-async def declare_fact(subject_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+async def declare_fact(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Declare a fact with its evidence, as the unit or the standing body."""
     kind = form.one_of("fact_kind", FactKind)
-    of_unit = await run_in_threadpool(desk.parts.database.subject_records.subject, subject_id)
+    of_unit = await run_in_threadpool(ctx.container.database.subject_records.subject, subject_id)
     typed = content_typed(kind, form.starting("fact:"), of_unit.unit_id)
     content = fact_of(kind, typed)
-    papers = await store_files(desk, form)
-    await run_in_threadpool(desk.parts.sight.check_named, desk.actor, papers)
-    actor, done_as, at = _done_by(desk, form)
+    papers = await store_files(ctx, form)
+    await run_in_threadpool(ctx.container.file_access.check_named, ctx.actor, papers)
+    actor, done_as, at = _done_by(ctx, form)
     fact = named_by(done_as, "f"), content, next(iter(papers), None)
-    declare = desk.parts.database.subject_records.declare
+    declare = ctx.container.database.subject_records.declare
     return await run_in_threadpool(declare, subject_id, *fact, actor, done_as, at)
 
 
 @router.post("/{subject_id}/facts/{fact_id}/confirm")
 @answers_form(show_subject, "/subjects/{subject_id}")
-def confirm_fact(subject_id: str, fact_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+def confirm_fact(subject_id: str, fact_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Confirm a fact, as the standing body."""
-    return desk.parts.database.subject_records.confirm(subject_id, fact_id, *_done_by(desk, form))
+    return ctx.container.database.subject_records.confirm(subject_id, fact_id, *_done_by(ctx, form))
 
 
 @router.post("/{subject_id}/facts/{fact_id}/strike")
 @answers_form(show_subject, "/subjects/{subject_id}")
-def strike_fact(subject_id: str, fact_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+def strike_fact(subject_id: str, fact_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Strike a fact, as the standing body."""
-    return desk.parts.database.subject_records.strike(
-        subject_id, fact_id, form.text("reason"), *_done_by(desk, form)
+    return ctx.container.database.subject_records.strike(
+        subject_id, fact_id, form.text("reason"), *_done_by(ctx, form)
     )
 
 
 @router.post("/{subject_id}/closed-years")
 @answers_form(show_subject, "/subjects/{subject_id}")
-def close_year(subject_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+def close_year(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Close a year of the record, as the standing body."""
-    return desk.parts.database.subject_records.close_year(
-        subject_id, form.whole("year"), *_done_by(desk, form)
+    return ctx.container.database.subject_records.close_year(
+        subject_id, form.whole("year"), *_done_by(ctx, form)
     )
 
 
 @router.post("/{subject_id}/unit")
 @answers_form(show_subject)
-def carry_record(subject_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+def carry_record(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Carry the record over to the person's new unit, as the standing body."""
-    return desk.parts.database.subject_records.carry(
-        subject_id, form.needed("unit_id"), *_done_by(desk, form)
+    return ctx.container.database.subject_records.carry(
+        subject_id, form.needed("unit_id"), *_done_by(ctx, form)
     )
 
 
 @router.post("/{subject_id}/parting")
 @answers_form(show_subject, "/subjects/{subject_id}")
-def part_records(subject_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+def part_records(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Separate the records of two different people, as the standing body."""
-    return desk.parts.database.subject_records.part(
-        subject_id, form.text("reason"), *_done_by(desk, form)
+    return ctx.container.database.subject_records.part(
+        subject_id, form.text("reason"), *_done_by(ctx, form)
     )
 
 
-def _done_by(desk: Desk, form: Form) -> tuple[Actor, str, datetime]:
+def _done_by(ctx: PageContext, form: Form) -> tuple[Actor, str, datetime]:
     """Return the actor, the idempotency key and the time of the act."""
-    return desk.actor, update_id(desk.actor.account_id, form.key), desk.now
+    return ctx.actor, update_id(ctx.actor.account_id, form.key), ctx.now

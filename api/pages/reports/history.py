@@ -14,7 +14,7 @@ from starlette.datastructures import QueryParams
 from starlette.responses import RedirectResponse, Response
 
 from api.pages.base.case_titles import CaseTitles
-from api.pages.base.context import Desk, SignedIn
+from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.exports import FileKind, as_file, cut_short
 from api.pages.base.forms import year_of
 from api.schemas.fields import SEARCH_LETTERS
@@ -98,33 +98,33 @@ NOUNS = (
 
 
 @router.get("/history")
-def show_history(desk: SignedIn, q: str = "", cursor: str = "") -> Response:
+def show_history(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
     """Show the filtered audit log, newest first; a question `q` redirects to its filters."""
     if question := " ".join(q.split())[:SEARCH_LETTERS]:
-        return RedirectResponse(answered_at(question, asked_by(desk, question)), 303)
-    params = desk.asked
+        return RedirectResponse(answered_at(question, asked_by(ctx, question)), 303)
+    params = ctx.asked
     question = params.get("question", "")[:SEARCH_LETTERS]
-    filters = _read_filter(desk)
+    filters = _read_filter(ctx)
     oldest_first = params.get("order") == "oldest"
-    found = desk.parts.records.history(filters, cursor, oldest_first=oldest_first)
-    answer = _answer(desk, params)
+    found = ctx.container.records.history(filters, cursor, oldest_first=oldest_first)
+    answer = _answer(ctx, params)
     entries = (*found.items, *(answer.entries if answer else ()))
-    return desk.page(
+    return ctx.page(
         "history.html",
         history=found,
         answer=answer,
         asked=params,
-        unknown=_parse_question(desk, question).unknown if question else (),
-        chips=tuple(_chips(desk, params)),
-        offered=_offer_filters(desk, params),
-        turned=desk.address_with(order="" if oldest_first else "oldest"),
-        further=desk.address_with(cursor=found.next_cursor) if found.next_cursor else "",
-        called=CaseTitles(desk, desk.sight, {one.entry.chain for one in entries}),
+        unknown=_parse_question(ctx, question).unknown if question else (),
+        chips=tuple(_chips(ctx, params)),
+        offered=_offer_filters(ctx, params),
+        turned=ctx.address_with(order="" if oldest_first else "oldest"),
+        further=ctx.address_with(cursor=found.next_cursor) if found.next_cursor else "",
+        called=CaseTitles(ctx, ctx.visibility, {one.entry.chain for one in entries}),
         broken={one.hash for one in found.items if not fits_its_seal(one)},
         nouns=NOUNS,
         deeds=tuple(DEEDS),
-        tags=desk.vocabulary("tag"),
-        stages=desk.vocabulary("stage.office"),
+        tags=ctx.vocabulary("tag"),
+        stages=ctx.vocabulary("stage.office"),
     )
 
 
@@ -132,31 +132,31 @@ COLUMNS = ("at", "who", "what", "about", "behalf", "reason", "in_book")
 
 
 @router.get("/history.{kind}")
-def export_history(kind: FileKind, desk: SignedIn) -> Response:
+def export_history(kind: FileKind, ctx: SignedIn) -> Response:
     """Export the filtered audit log as a file."""
-    title = f"lich-su-{desk.today:%Y-%m-%d}"
-    return as_file(desk, kind, title, COLUMNS, cut_short(desk, _rows(desk, kind)), "history_column")
+    title = f"lich-su-{ctx.today:%Y-%m-%d}"
+    return as_file(ctx, kind, title, COLUMNS, cut_short(ctx, _rows(ctx, kind)), "history_column")
 
 
-def _rows(desk: Desk, kind: FileKind) -> Iterator[tuple[Value, ...]]:
+def _rows(ctx: PageContext, kind: FileKind) -> Iterator[tuple[Value, ...]]:
     """Yield the export rows; a workbook gets real datetimes, so that they sort and filter."""
-    filters, oldest_first = _read_filter(desk), desk.asked.get("order") == "oldest"
+    filters, oldest_first = _read_filter(ctx), ctx.asked.get("order") == "oldest"
     read = partial(
-        desk.parts.records.history, filters, limit=ROWS_AT_ONCE, oldest_first=oldest_first
+        ctx.container.records.history, filters, limit=ROWS_AT_ONCE, oldest_first=oldest_first
     )
     for page in read_pages(read):
-        titles = CaseTitles(desk, desk.sight, {one.entry.chain for one in page})
+        titles = CaseTitles(ctx, ctx.visibility, {one.entry.chain for one in page})
         for one in page:
             entry = one.entry
             yield (
                 entry.at.astimezone(HANOI).replace(tzinfo=None, microsecond=0)
                 if kind == "xlsx"
-                else desk.time(entry.at),
-                desk.who(one),
-                desk.term("tag", entry.tag),
+                else ctx.time(entry.at),
+                ctx.who(one),
+                ctx.term("tag", entry.tag),
                 titles.name(entry.chain),
-                desk.behalf(one),
-                desk.retold(entry.reason),
+                ctx.behalf(one),
+                ctx.retold(entry.reason),
                 one.sequence,
             )
 
@@ -167,28 +167,28 @@ ROWS_AT_ONCE = 1000
 # --- from words to filters -----------------------------------------------------------------------
 
 
-def asked_by(desk: Desk, question: str) -> dict[str, str]:
+def asked_by(ctx: PageContext, question: str) -> dict[str, str]:
     """Translate a question in plain language into query parameters."""
-    return {name: value for name, value in _fields(_parse_question(desk, question)) if value}
+    return {name: value for name, value in _fields(_parse_question(ctx, question)) if value}
 
 
-def _parse_question(desk: Desk, question: str) -> ParsedQuestion:
+def _parse_question(ctx: PageContext, question: str) -> ParsedQuestion:
     """Parse a question; a number that matches no single decision counts as an unknown word."""
-    stop_words = desk.say("page.history.passed_over").split(", ")
+    stop_words = ctx.say("page.history.passed_over").split(", ")
     read = partial(
-        understood, question, shortened=("unit_id",), passed_over=stop_words, today=desk.today
+        understood, question, shortened=("unit_id",), passed_over=stop_words, today=ctx.today
     )
-    known = dict(_list_names(desk))
+    known = dict(_list_names(ctx))
     found = read(known)
     if found.unknown and found.meant.get("act") in SIGNING:
-        known["account_id"] = _prefer_signers(desk)
+        known["account_id"] = _prefer_signers(ctx)
         found = read(known)
-    if honoured := _list_honoured(desk, found):
+    if honoured := _list_honoured(ctx, found):
         found = read({**known, "honoured": honoured})
     if not found.number:
         return found
     year = found.since.year if found.since else found.year
-    numbered = desk.parts.records.numbered(found.number, desk.sight, year)
+    numbered = ctx.container.records.numbered(found.number, ctx.visibility, year)
     if len(numbered) != 1:
         return replace(found, number="", unknown=(found.number, *found.unknown))
     # A date next to a decision's number is the decision's date, not a filter.
@@ -196,9 +196,9 @@ def _parse_question(desk: Desk, question: str) -> ParsedQuestion:
     return replace(found, meant=about, year=0, since=None, until=None)
 
 
-def _prefer_signers(desk: Desk) -> Names:
+def _prefer_signers(ctx: PageContext) -> Names:
     """List the accounts without the namesakes of signers, who could not have signed."""
-    signers, people = desk.parts.database.accounts.signer_ids(), desk.names.people
+    signers, people = ctx.container.database.accounts.signer_ids(), ctx.names.people
     taken = {people[one] for one in signers}
     return [(one, name) for one, name in people.items() if one in signers or name not in taken]
 
@@ -206,15 +206,15 @@ def _prefer_signers(desk: Desk) -> Names:
 MAX_PHRASES = 4
 
 
-def _list_honoured(desk: Desk, found: ParsedQuestion) -> list[tuple[str, str]]:
+def _list_honoured(ctx: PageContext, found: ParsedQuestion) -> list[tuple[str, str]]:
     """List the honoured people whom a question may name; there are too many to list them all.
 
     The name of somebody with an account means the honoured person only after “for”.
     """
-    official = desk.names.people.get(found.meant.get("account_id", ""), "")
+    official = ctx.names.people.get(found.meant.get("account_id", ""), "")
     phrases = sorted(found.unknown, key=len, reverse=True)[:MAX_PHRASES]
-    names = desk.parts.records.honoured_names(filter(None, (official, *phrases)), desk.sight)
-    before = desk.say("page.history.before_honoured").split(", ")
+    names = ctx.container.records.honoured_names(filter(None, (official, *phrases)), ctx.visibility)
+    before = ctx.say("page.history.before_honoured").split(", ")
     return [
         *((name, f"{word} {name}") for name in names for word in before),
         *((name, name) for name in names if name != official),
@@ -237,12 +237,12 @@ def _fields(found: ParsedQuestion) -> Iterator[tuple[str, str]]:
     yield "about" if about.keys() & {"unit_id", "honoured"} else "act", deed
 
 
-def _list_names(desk: Desk) -> Mapping[str, Names]:
+def _list_names(ctx: PageContext) -> Mapping[str, Names]:
     """List everything that a question can refer to, under current and former names."""
     return {
         "unit_id": [
             (unit.unit_id, name)
-            for unit in desk.names.histories.by_id.values()
+            for unit in ctx.names.histories.by_id.values()
             for name in (
                 unit.founding_name,
                 unit.founding_short_name,
@@ -253,24 +253,24 @@ def _list_names(desk: Desk) -> Mapping[str, Names]:
         ],
         "bloc_id": [
             (bloc.id, name)
-            for bloc in desk.names.blocs.values()
+            for bloc in ctx.names.blocs.values()
             for name in (bloc.name, bloc.name.replace(" thi đua", ""))
         ],
-        "account_id": list(desk.names.people.items()),
+        "account_id": list(ctx.names.people.items()),
         "award_id": [
             (award_id, name)
-            for award_id, full in desk.award_choices
-            for name in (full, desk.term("award_short", award_id), *ALSO_CALLED.get(award_id, ()))
+            for award_id, full in ctx.award_choices
+            for name in (full, ctx.term("award_short", award_id), *ALSO_CALLED.get(award_id, ()))
         ],
         "act": [
-            (deed, word) for deed in DEEDS for word in desk.term("deed_asked", deed).split(", ")
+            (deed, word) for deed in DEEDS for word in ctx.term("deed_asked", deed).split(", ")
         ],
     }
 
 
-def _read_filter(desk: Desk, deed: str = "") -> HistoryFilter:
+def _read_filter(ctx: PageContext, deed: str = "") -> HistoryFilter:
     """Parse the query parameters into a filter, ignoring invalid values; `deed` overrides `act`."""
-    params = desk.asked
+    params = ctx.asked
     deed, unit_id = deed or params.get("act", ""), params.get("unit_id", "")
     by_unit = params.get("act") in BY_UNITS
     person, honoured = params.get("account_id", ""), params.get("honoured", "")
@@ -300,7 +300,7 @@ def _read_filter(desk: Desk, deed: str = "") -> HistoryFilter:
         to_bring=params.get("to_bring", ""),
         since=since,
         before=before,
-        visible_to=desk.sight,
+        visible_to=ctx.visibility,
     )
 
 
@@ -325,56 +325,56 @@ class Chip:
     count: int | None = None
 
 
-def _chips(desk: Desk, params: QueryParams) -> Iterator[Chip]:
+def _chips(ctx: PageContext, params: QueryParams) -> Iterator[Chip]:
     """Yield a chip for each active filter."""
-    names, year_of_case = desk.names, bool(params.get("unit_id") or params.get("honoured"))
+    names, year_of_case = ctx.names, bool(params.get("unit_id") or params.get("honoured"))
     formatters: dict[str, Callable[[str], str]] = {
-        "chain": lambda chain: CaseTitles(desk, desk.sight, {chain}).name(chain),
+        "chain": lambda chain: CaseTitles(ctx, ctx.visibility, {chain}).name(chain),
         "unit_id": names.unit,
         "honoured": str,
         "bloc_id": names.bloc,
-        "award_id": lambda award_id: desk.term("award", award_id),
+        "award_id": lambda award_id: ctx.term("award", award_id),
         "account_id": lambda account_id: names.people.get(account_id, account_id),
-        "noun": lambda noun: desk.term("noun", noun),
-        "tag": lambda tag: desk.term("tag", tag),
-        "stage": lambda stage: desk.term("stage.office", stage),
-        "act": lambda deed: desk.term("deed", deed),
-        "to_bring": lambda paper: desk.term("paper", paper),
+        "noun": lambda noun: ctx.term("noun", noun),
+        "tag": lambda tag: ctx.term("tag", tag),
+        "stage": lambda stage: ctx.term("stage.office", stage),
+        "act": lambda deed: ctx.term("deed", deed),
+        "to_bring": lambda paper: ctx.term("paper", paper),
         "year": str,
-        **{name: lambda text: _said_moment(desk, text) for name in DAYS},
+        **{name: lambda text: _said_moment(ctx, text) for name in DAYS},
     }
     for name, say in formatters.items():
         if value := params.get(name):
             label = "year_of_case" if name == "year" and year_of_case else name
-            words = f"{desk.term('history_field', label)}: {say(value)}"
-            yield Chip(words, desk.address_with(**{name: "", "question": ""}))
+            words = f"{ctx.term('history_field', label)}: {say(value)}"
+            yield Chip(words, ctx.address_with(**{name: "", "question": ""}))
 
 
-def _said_moment(desk: Desk, text: str) -> str:
+def _said_moment(ctx: PageContext, text: str) -> str:
     moment = _moment(text)
     if moment is None:
         return text
-    return desk.time(moment) if "T" in text else desk.day(moment.date())
+    return ctx.time(moment) if "T" in text else ctx.day(moment.date())
 
 
-def _offer_filters(desk: Desk, given: QueryParams) -> tuple[Chip, ...]:
+def _offer_filters(ctx: PageContext, given: QueryParams) -> tuple[Chip, ...]:
     """Suggest further filters, with counts where the query is cheap."""
     if given.get("act") == "returned" and not given.get("to_bring"):
-        papers = desk.parts.records.papers_to_bring(_read_filter(desk)).most_common()
+        papers = ctx.container.records.papers_to_bring(_read_filter(ctx)).most_common()
         return tuple(
-            Chip(desk.term("paper", one), desk.address_with(to_bring=one), count)
+            Chip(ctx.term("paper", one), ctx.address_with(to_bring=one), count)
             for one, count in papers
         )
     if given.get("act") or given.get("tag"):
         return ()
     is_narrow = any(given.get(name) for name in NARROW)
-    count = desk.parts.records.tags
-    tags = count(_read_filter(desk)) if is_narrow else None
-    signed = count(_read_filter(desk, "signed")) if is_narrow else None
+    count = ctx.container.records.tags
+    tags = count(_read_filter(ctx)) if is_narrow else None
+    signed = count(_read_filter(ctx, "signed")) if is_narrow else None
     return tuple(
         Chip(
-            desk.term("deed", deed),
-            desk.address_with(act=deed, about=""),
+            ctx.term("deed", deed),
+            ctx.address_with(act=deed, about=""),
             _times(deed, signed if deed in SIGNING else tags),
         )
         for deed in OFFERED
@@ -423,33 +423,33 @@ class HistorySummary:
         return tuple(one for done in self.by.values() for one in done)
 
 
-def _answer(desk: Desk, given: QueryParams) -> HistorySummary | None:
+def _answer(ctx: PageContext, given: QueryParams) -> HistorySummary | None:
     """Summarise who did the requested action; None without another filter or with many entries."""
     deed = given.get("about") or given.get("act", "")
     if deed not in DEEDS or not any(given.get(name) for name in (*FIELDS, *DAYS)):
         return None
-    found = desk.parts.records.history(_read_filter(desk, deed), limit=MOST_ANSWERS)
+    found = ctx.container.records.history(_read_filter(ctx, deed), limit=MOST_ANSWERS)
     if found.next_cursor:
         return None
     by: dict[Doer, list[SealedEntry]] = {}
     for one in found.items:
         if not (one.signature and one.signature.status is SignatureStatus.ANNULLED):
-            by.setdefault(_doer(desk, deed, one), []).append(one)
+            by.setdefault(_doer(ctx, deed, one), []).append(one)
     return HistorySummary(deed, by)
 
 
-def _doer(desk: Desk, deed: str, one: SealedEntry) -> Doer:
+def _doer(ctx: PageContext, deed: str, one: SealedEntry) -> Doer:
     """Return who did the action: the signer for a signature, but the clerk for issuing."""
     entry, cause, signature = one.entry, one.caused_by, one.signature
     if signature and deed == "issued":
         return Doer(
-            entry.account_id, entry.account_name, desk.names.scope(entry.role, entry.scope_id)
+            entry.account_id, entry.account_name, ctx.names.scope(entry.role, entry.scope_id)
         )
     if signature:
-        chairman = desk.names.people.get(signature.on_behalf_of, "")
+        chairman = ctx.names.people.get(signature.on_behalf_of, "")
         return Doer(signature.account_id, signature.name, chairman)
-    name = cause.name if cause and cause.name else desk.who(one)
-    return Doer((cause or entry).account_id, name, desk.behalf(one))
+    name = cause.name if cause and cause.name else ctx.who(one)
+    return Doer((cause or entry).account_id, name, ctx.behalf(one))
 
 
 def fits_its_seal(one: SealedEntry) -> bool:

@@ -32,15 +32,15 @@ class Deed:
 
 
 @router.get("/recent")
-def show_recent(desk: SignedIn) -> Response:
+def show_recent(ctx: SignedIn) -> Response:
     """List the user's recent acts by day."""
-    found = tuple(find_recent_acts(desk.parts.database, desk.actor.account_id, desk.now))
+    found = tuple(find_recent_acts(ctx.container.database, ctx.actor.account_id, ctx.now))
     deeds = [
         Deed(tuple(same)) for _, same in groupby(found, lambda one: one.done_with or one.line.hash)
     ]
     chains = {one.line.entry.chain for one in found}
-    return desk.page(
+    return ctx.page(
         "recent.html",
         days=[(day, tuple(same)) for day, same in groupby(deeds, lambda one: one.day)],
-        called=CaseTitles(desk, desk.sight, chains),
+        called=CaseTitles(ctx, ctx.visibility, chains),
     )

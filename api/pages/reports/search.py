@@ -16,20 +16,20 @@ MOST = 60
 
 
 @router.get("/search")
-def show_search_results(desk: SignedIn, q: str = "") -> Response:
+def show_search_results(ctx: SignedIn, q: str = "") -> Response:
     """Show the search results in groups, best first.
 
     An exact decision number redirects to the decision, and a question to the audit log entries that
     answer it.
     """
     text = " ".join(q.split())[:SEARCH_LETTERS]
-    records = desk.parts.records
+    records = ctx.container.records
     number, rest = cut_number(text)
-    exact = records.numbered(number, desk.sight, year_in(rest)) if number else ()
+    exact = records.numbered(number, ctx.visibility, year_in(rest)) if number else ()
     if len(exact) == 1:
         return RedirectResponse(case_address(exact[0].subject), 303)
-    found = records.find(text, desk.sight, MOST) if text else ()
-    if text and not found and (question := asked_by(desk, text)):
+    found = records.find(text, ctx.visibility, MOST) if text else ()
+    if text and not found and (question := asked_by(ctx, text)):
         return RedirectResponse(answered_at(text, question), 303)
     groups = group_by(found, lambda one: one.noun)
-    return desk.page("search.html", q=text, groups=groups, most=MOST, found=found)
+    return ctx.page("search.html", q=text, groups=groups, most=MOST, found=found)

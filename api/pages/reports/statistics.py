@@ -12,7 +12,7 @@ from functools import partial
 
 from starlette.responses import Response
 
-from api.pages.base.context import Desk, SignedIn
+from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.exports import FileKind, as_file
 from api.pages.base.forms import year_of
 from api.pages.base.nomination_filter import STATIONS_HERE
@@ -51,41 +51,43 @@ class Bar:
 
 
 @router.get("/statistics")
-def show_statistics(desk: SignedIn) -> Response:
+def show_statistics(ctx: SignedIn) -> Response:
     """Show the statistics that the user may read, filtered by the query parameters."""
-    filters, figures = _figures(desk)
+    filters, figures = _figures(ctx)
     shades = _shades(figures.honoured)
-    return desk.page(
+    return ctx.page(
         "statistics.html",
         year=filters.year,
         figures=figures,
         total=sum(one.cases for one in figures.honoured),
         shades=shades,
         by="unit" if filters.bloc_id or filters.unit_id else "bloc",
-        honoured=_draw_honoured(desk, filters, figures.honoured, shades),
-        waiting=_waiting(desk, figures.open),
-        pace=_pace(desk, figures.pace),
+        honoured=_draw_honoured(ctx, filters, figures.honoured, shades),
+        waiting=_waiting(ctx, figures.open),
+        pace=_pace(ctx, figures.pace),
         sorts=_sorts(figures.honoured),
         models=count_exemplars(
-            desk.parts, desk.province_id, year_of(desk.asked.get("year", "")) or desk.year, desk.on
+            ctx.container, ctx.province_id, year_of(ctx.asked.get("year", "")) or ctx.year, ctx.on
         ),
-        reports=province_of(desk) is not None,
-        behind=partial(_list, desk, stage="honoured", year=filters.year),
+        reports=province_of(ctx) is not None,
+        behind=partial(_list, ctx, stage="honoured", year=filters.year),
     )
 
 
 @router.get("/statistics/timeliness")
-def show_timeliness(desk: SignedIn, year: str = "") -> Response:
+def show_timeliness(ctx: SignedIn, year: str = "") -> Response:
     """Show the time from achievement to award against the limits, and the longest waits."""
-    timed = desk.records.timeliness(year_of(year) or desk.year, desk.sight, desk.parts.rulebooks.of)
-    return desk.page("timeliness.html", timed=timed, years=desk.records.years(desk.sight))
+    timed = ctx.records.timeliness(
+        year_of(year) or ctx.year, ctx.visibility, ctx.container.rulebooks.of
+    )
+    return ctx.page("timeliness.html", timed=timed, years=ctx.records.years(ctx.visibility))
 
 
-def _figures(desk: Desk) -> tuple[NominationFilter, Figures]:
+def _figures(ctx: PageContext) -> tuple[NominationFilter, Figures]:
     """Return the filter, with its year resolved, and the statistics that match it."""
-    filters = desk.cases(desk.asked)
-    desk.on = filters.on
-    figures = desk.parts.records.figures(filters, desk.moment, desk.years)
+    filters = ctx.cases(ctx.asked)
+    ctx.on = filters.on
+    figures = ctx.container.records.figures(filters, ctx.moment, ctx.years)
     return replace(filters, year=figures.year), figures
 
 
@@ -102,7 +104,7 @@ def _shades(honoured: Iterable[Honoured]) -> Mapping[str, tuple[str, int]]:
 
 
 def _draw_honoured(
-    desk: Desk,
+    ctx: PageContext,
     filters: NominationFilter,
     honoured: Iterable[Honoured],
     shades: Mapping[str, tuple[str, int]],
@@ -114,16 +116,16 @@ def _draw_honoured(
         row = rows.setdefault(one.unit_id if by_unit else one.bloc_id, Counter())
         row[one.award_id if one.award_id in shades else ""] += one.cases
     longest = max((row.total() for row in rows.values()), default=1)
-    field, name = ("unit_id", desk.names.unit) if by_unit else ("bloc_id", desk.names.bloc)
+    field, name = ("unit_id", ctx.names.unit) if by_unit else ("bloc_id", ctx.names.bloc)
 
     def pieces(row: Counter[str]) -> Iterator[tuple[str, int, str]]:
         for award, (shade, _) in shades.items():
-            yield shade, row[award], _say_count(desk, award, row[award])
+            yield shade, row[award], _say_count(ctx, award, row[award])
 
     return [
         Bar(
-            name(key) if key else desk.say("page.statistics.outside"),
-            _list(desk, stage="honoured", year=filters.year, **{field: key}) if key else "",
+            name(key) if key else ctx.say("page.statistics.outside"),
+            _list(ctx, stage="honoured", year=filters.year, **{field: key}) if key else "",
             row.total(),
             tuple(_parts(pieces(row), longest)),
         )
@@ -131,11 +133,11 @@ def _draw_honoured(
     ]
 
 
-def _say_count(desk: Desk, award_id: str, count: int) -> str:
-    number = desk.number(Decimal(count))
+def _say_count(ctx: PageContext, award_id: str, count: int) -> str:
+    number = ctx.number(Decimal(count))
     if not award_id:
-        return f"{number} {desk.say('page.statistics.others')}"
-    return desk.say("page.award_count", count=number, award=award_id)
+        return f"{number} {ctx.say('page.statistics.others')}"
+    return ctx.say("page.award_count", count=number, award=award_id)
 
 
 def _parts(
@@ -150,13 +152,13 @@ def _parts(
             start += length
 
 
-def _list(desk: Desk, **changes: object) -> str:
+def _list(ctx: PageContext, **changes: object) -> str:
     """Return the URL of the list of nominations behind a figure."""
-    credited = "yes" if desk.names.histories.successions else ""
-    return desk.address_with("/nominations", credited=credited, **changes)
+    credited = "yes" if ctx.names.histories.successions else ""
+    return ctx.address_with("/nominations", credited=credited, **changes)
 
 
-def _waiting(desk: Desk, found: Iterable[OpenCases]) -> list[Bar]:
+def _waiting(ctx: PageContext, found: Iterable[OpenCases]) -> list[Bar]:
     """Build a bar of open cases for each station, split by how long they have waited."""
     by_stage = {one.stage: one for one in found}
     rows = {
@@ -171,10 +173,10 @@ def _waiting(desk: Desk, found: Iterable[OpenCases]) -> list[Bar]:
             ("quarter", "solid", sum(one.under_three for one in row)),
             ("longer", "aim", sum(one.longer for one in row)),
         )
-        pieces = [(shade, n, desk.say(f"waited.{age}", count=n)) for age, shade, n in ages]
-        address = _list(desk, stage=name, only="open", order="waiting", year="")
+        pieces = [(shade, n, ctx.say(f"waited.{age}", count=n)) for age, shade, n in ages]
+        address = _list(ctx, stage=name, only="open", order="waiting", year="")
         total, parts = sum(n for _, _, n in ages), tuple(_parts(pieces, longest))
-        bars.append(Bar(desk.term("stations", name), address, total, parts))
+        bars.append(Bar(ctx.term("stations", name), address, total, parts))
     return bars
 
 
@@ -193,7 +195,7 @@ def _days(span: float) -> Decimal:
     return Decimal(str(round(span, 1))) if span < 10 else Decimal(round(span))
 
 
-def _pace(desk: Desk, pace: Pace) -> PaceChart | None:
+def _pace(ctx: PageContext, pace: Pace) -> PaceChart | None:
     """Build the chart of processing times, or return None if no case has finished."""
     days = {
         name: sum(pace.days.get(stage, 0) for stage in stages)
@@ -205,10 +207,10 @@ def _pace(desk: Desk, pace: Pace) -> PaceChart | None:
     bars, start = [], 0.0
     for name, took in days.items():
         part = _parts([("", took, "")], whole, start)
-        bars.append(Bar(desk.term("stations", name), "", _days(took), tuple(part)))
+        bars.append(Bar(ctx.term("stations", name), "", _days(took), tuple(part)))
         start += took
     longest = max(days, key=lambda name: days[name])
-    return PaceChart(_days(whole), desk.term("stations", longest), pace.cases, tuple(bars))
+    return PaceChart(_days(whole), ctx.term("stations", longest), pace.cases, tuple(bars))
 
 
 Sorts = Mapping[tuple[str, str], Counter[str]]
@@ -229,22 +231,22 @@ COLUMNS = ("year", "bloc", "unit", "award", "subject_kind", "kind", "cases")
 
 
 @router.get("/statistics.{kind}")
-def export_statistics(kind: FileKind, desk: SignedIn) -> Response:
+def export_statistics(kind: FileKind, ctx: SignedIn) -> Response:
     """Export the counts of honours behind the charts."""
-    filters, figures = _figures(desk)
-    rows = (_row(desk, filters.year, one) for one in figures.honoured)
+    filters, figures = _figures(ctx)
+    rows = (_row(ctx, filters.year, one) for one in figures.honoured)
     return as_file(
-        desk, kind, f"thong-ke-{filters.year}{(desk.on and f'-{desk.on}') or ''}", COLUMNS, rows
+        ctx, kind, f"thong-ke-{filters.year}{(ctx.on and f'-{ctx.on}') or ''}", COLUMNS, rows
     )
 
 
-def _row(desk: Desk, year: int, one: Honoured) -> tuple[Value, ...]:
+def _row(ctx: PageContext, year: int, one: Honoured) -> tuple[Value, ...]:
     return (
         year,
-        desk.names.bloc(one.bloc_id),
-        desk.names.unit(one.unit_id),
-        desk.term("award", one.award_id),
-        desk.term("subject_kind", one.subject_kind),
-        desk.term("kind", one.kind),
+        ctx.names.bloc(one.bloc_id),
+        ctx.names.unit(one.unit_id),
+        ctx.term("award", one.award_id),
+        ctx.term("subject_kind", one.subject_kind),
+        ctx.term("kind", one.kind),
         one.cases,
     )

@@ -6,7 +6,7 @@ from datetime import datetime, time
 
 from starlette.responses import Response
 
-from api.pages.base.context import Desk, SignedIn
+from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.forms import year_of
 from api.pages.base.nomination_filter import TableFigure
 from api.services.papers.sources import as_file
@@ -33,9 +33,9 @@ YEARS = 5
 """The number of years offered for selection."""
 
 
-def province_of(desk: Desk) -> Province | None:
+def province_of(ctx: PageContext) -> Province | None:
     """Return the province whose cases the user may all read, if there is exactly one."""
-    own = [one for one in desk.names.provinces.values() if desk.sight.has_all_of(one.id)]
+    own = [one for one in ctx.names.provinces.values() if ctx.visibility.has_all_of(one.id)]
     return own[0] if len(own) == 1 else None
 
 
@@ -62,40 +62,40 @@ class FilledTable:
         return f"/{listed}?counted={cell.code}"
 
 
-def launched_in(desk: Desk, year: int) -> list[Movement | BlocRound]:
+def launched_in(ctx: PageContext, year: int) -> list[Movement | BlocRound]:
     """List the thematic movements begun, and the bloc years launched, in a reporting year."""
-    (first, last), sight, records = period_of(year), desk.sight, desk.parts.records
-    blocs = (one.id for one in records.blocs() if sight.has_all_of(one.province_id))
+    (first, last), visibility, records = period_of(year), ctx.visibility, ctx.container.records
+    blocs = (one.id for one in records.blocs() if visibility.has_all_of(one.province_id))
     rounds = records.rounds_by_id(round_id(one, year) for one in blocs).values()
     return [
         *(
             one
-            for one in desk.parts.database.movements.every()
-            if sight.has_all_of(one.province_id) and first <= one.begins_on <= last
+            for one in ctx.container.database.movements.every()
+            if visibility.has_all_of(one.province_id) and first <= one.begins_on <= last
         ),
         *(one for one in rounds if one.plan),
     ]
 
 
-def _fill_table(desk: Desk, code: str) -> FilledTable:
+def _fill_table(ctx: PageContext, code: str) -> FilledTable:
     """Compute a table. Raises Unknown if it does not exist or the user may not see it."""
-    table, province = yearly_tables().get(code), province_of(desk)
+    table, province = yearly_tables().get(code), province_of(ctx)
     if table is None or province is None:
         raise Unknown(noun="yearly_table", id=code)
-    year = year_of(desk.asked.get("year", "")) or desk.year
+    year = year_of(ctx.asked.get("year", "")) or ctx.year
     if table.is_of_movements:
-        return FilledTable(province, table, year, Counter(map(sort_of, launched_in(desk, year))))
-    counted = NominationFilter(stages=HONOURED, decided=period_of(year), visible_to=desk.sight)
-    return FilledTable(province, table, year, desk.parts.records.sorts(counted))
+        return FilledTable(province, table, year, Counter(map(sort_of, launched_in(ctx, year))))
+    counted = NominationFilter(stages=HONOURED, decided=period_of(year), visible_to=ctx.visibility)
+    return FilledTable(province, table, year, ctx.container.records.sorts(counted))
 
 
 @router.get("/{code}.xlsx")
-def download_table_workbook(code: str, desk: SignedIn) -> Response:
+def download_table_workbook(code: str, ctx: SignedIn) -> Response:
     """Download the table as a spreadsheet."""
-    filled = _fill_table(desk, code)
-    headings = ["", desk.say("page.yearly.number"), *map(desk.name_of, filled.table.columns)]
+    filled = _fill_table(ctx, code)
+    headings = ["", ctx.say("page.yearly.number"), *map(ctx.name_of, filled.table.columns)]
     rows = (
-        (desk.name_of(row), row.number, *(one or None for one in filled.figures(row)))
+        (ctx.name_of(row), row.number, *(one or None for one in filled.figures(row)))
         for row in filled.table.rows
     )
     written = workbook(filled.table.code, headings, rows)
@@ -103,22 +103,22 @@ def download_table_workbook(code: str, desk: SignedIn) -> Response:
 
 
 @router.get("/{code}.pdf")
-def download_table_paper(code: str, desk: SignedIn) -> Response:
+def download_table_paper(code: str, ctx: SignedIn) -> Response:
     """Download the table as of today, as a PDF ready for signing."""
-    filled, sources = _fill_table(desk, code), desk.parts.papers
+    filled, sources = _fill_table(ctx, code), ctx.container.papers
     office = sources.office_of(filled.province.id)
-    content = yearly_table_of(filled.table, filled.there, filled.year, office, desk.today)
-    counted_at = datetime.combine(desk.today, time(), HANOI)
+    content = yearly_table_of(filled.table, filled.there, filled.year, office, ctx.today)
+    counted_at = datetime.combine(ctx.today, time(), HANOI)
     return sources.drawn(DocumentKind.YEARLY_TABLE, content, counted_at, filled.file_name)
 
 
 @router.get("/{code}")
-def show_yearly_table(code: str, desk: SignedIn) -> Response:
+def show_yearly_table(code: str, ctx: SignedIn) -> Response:
     """Show the table for the requested year, by default the current working year."""
-    last = desk.years[-1] + (desk.today.month == DECEMBER)
-    return desk.page(
+    last = ctx.years[-1] + (ctx.today.month == DECEMBER)
+    return ctx.page(
         "yearly_table.html",
-        filled=_fill_table(desk, code),
+        filled=_fill_table(ctx, code),
         tables=yearly_tables().values(),
         years=range(last, last - YEARS, -1),
         period=period_of,

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from api.pages.base.act_forms import Offer, in_the_name_of
-from api.pages.base.context import Desk
+from api.pages.base.context import PageContext
 from suyton.adapters.persistence.nomination_queries import CaseLine
 from suyton.domain.round.plan import Registration
 
@@ -47,14 +47,14 @@ def _aims(unit: str, registration: Registration | None, cases: Sequence[CaseLine
 
 
 def registering(
-    desk: Desk,
+    ctx: PageContext,
     units: Sequence[str],
     awards: Iterable[str],
     made: Mapping[str, Registration | None],
 ) -> Offer:
     """Build the registration offer; for a single unit, prefill its earlier registration."""
-    options = desk.worded("award_short", awards)
-    offer = in_the_name_of(desk.names.to_choose(units), "unit_id", award_ids=options)
+    options = ctx.worded("award_short", awards)
+    offer = in_the_name_of(ctx.names.to_choose(units), "unit_id", award_ids=options)
     previous = made.get(units[0]) if len(units) == 1 else None
     so_far = {"award_ids": previous.award_ids, "targets": previous.targets} if previous else {}
     return replace(offer, defaults={**offer.defaults, **so_far})

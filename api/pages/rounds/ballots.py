@@ -10,11 +10,11 @@ from starlette.responses import Response
 
 from api.pages.base.act_forms import Offer, choices_of
 from api.pages.base.candidates import find_profiles, outcomes
-from api.pages.base.context import Desk, SignedIn
+from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import answers_form
 from api.pages.base.formatting import Options
 from api.pages.base.forms import CHOICE_FIELD, AnyReceipt, Form, FormFault, FormFaults
-from api.services.visibility import find_ballot_in_sight, receipts_for
+from api.services.visibility import find_visible_ballot, receipts_for
 from api.web.routing import page_router
 from suyton.adapters.ballot_encryption import count_file
 from suyton.adapters.persistence.register_queries import BallotView, RegisterQueries
@@ -50,7 +50,7 @@ from suyton.wording.counts import arithmetic_said, finding_said
 
 
 def before_the_vote(
-    desk: Desk,
+    ctx: PageContext,
     nominations: Iterable[Nomination],
     papers: int,
     body: Callable[[AwardRule], BallotRule],
@@ -60,7 +60,7 @@ def before_the_vote(
     `body` selects the voting body's ballot rule from each award.
     """
     one_of_each = {one.award_id: one for one in nominations}
-    rulebooks = desk.parts.rulebooks
+    rulebooks = ctx.container.rulebooks
     rules = [body(rulebooks.of(one).award(award)) for award, one in one_of_each.items()]
     return revealing(papers, rules)
 
@@ -76,66 +76,65 @@ def may_choose(tally: Tally | None, records: RegisterQueries) -> bool:
     return any(records.nomination(line.nomination_id).is_closed for line in ties.open_ties(tally))
 
 
-def to_choose(desk: Desk, items: Iterable[Candidate | TallyLine]) -> Options:
+def to_choose(ctx: PageContext, items: Iterable[Candidate | TallyLine]) -> Options:
     """List candidates as form options, labelled by unit and award."""
     return [
-        (one.nomination_id, f"{one.unit_name} – {desk.term('award', one.award_id)}")
-        for one in items
+        (one.nomination_id, f"{one.unit_name} – {ctx.term('award', one.award_id)}") for one in items
     ]
 
 
-def tie_offer(desk: Desk, tied: Iterable[TallyLine]) -> Offer:
+def tie_offer(ctx: PageContext, tied: Iterable[TallyLine]) -> Offer:
     """Offer the tied candidates, so that the chair can tick who is selected."""
-    options = to_choose(desk, tied)
-    return Offer({"nomination_ids": options}, lead=[desk.say("page.ballot.tie_lead")])
+    options = to_choose(ctx, tied)
+    return Offer({"nomination_ids": options}, lead=[ctx.say("page.ballot.tie_lead")])
 
 
-def again_offer(desk: Desk, tied: Iterable[TallyLine], second: SecondBallot | None) -> Offer:
+def again_offer(ctx: PageContext, tied: Iterable[TallyLine], second: SecondBallot | None) -> Offer:
     """Build the offer for a second ballot: its candidates, and why the last one was void."""
-    again = to_choose(desk, (one for one in tied if one.result is LineResult.TIE_AGAIN))
+    again = to_choose(ctx, (one for one in tied if one.result is LineResult.TIE_AGAIN))
     names = "; ".join(name for _, name in again)
-    why = [desk.retold(second.void)] if second and second.void else []
-    return Offer(lead=[*why, desk.say("page.ballot.again_lead"), names], reveals=True)
+    why = [ctx.retold(second.void)] if second and second.void else []
+    return Offer(lead=[*why, ctx.say("page.ballot.again_lead"), names], reveals=True)
 
 
 router = page_router("/ballots")
 
 
 @router.get("/{ballot_id}")
-def show_ballot(ballot_id: str, desk: SignedIn) -> Response:
+def show_ballot(ballot_id: str, ctx: SignedIn) -> Response:
     """Show the voting paper if the user has yet to vote, otherwise the turnout or the count."""
-    view = _view(desk, ballot_id)
-    ballot, voter = view.ballot, _find_own_name(desk, view)
+    view = _view(ctx, ballot_id)
+    ballot, voter = view.ballot, _find_own_name(ctx, view)
     facts: dict[str, Any] = {
         "view": view,
         "ballot": ballot,
         "secrecy": revealing(len(ballot.roll), [line.rule for line in ballot.rules]),
         "parts": parts(ballot.slate, ballot.rules),
-        "known": find_profiles(desk.parts.records, ballot.slate),
-        "gone": _find_gone(desk.parts.records, ballot.owner),
+        "known": find_profiles(ctx.container.records, ballot.slate),
+        "gone": _find_gone(ctx.container.records, ballot.owner),
     }
     if voter is not None:
-        return desk.page(
+        return ctx.page(
             "ballot/paper.html",
             **facts,
             voter=voter,
             own=own_lines(ballot.slate, ballot.rules, voter),
             choices=list(Choice),
-            numbers=_number(desk.parts.records, ballot),
+            numbers=_number(ctx.container.records, ballot),
         )
-    entries = desk.parts.records.chain(f"ballot:{ballot_id}")
-    return desk.page(
+    entries = ctx.container.records.chain(f"ballot:{ballot_id}")
+    return ctx.page(
         "ballot/page.html",
         **facts,
         came=outcomes(view.tally),
         arithmetic=arithmetic(ballot, view.tally) if view.tally else None,
         entries=entries,
-        receipts=own_receipts(entries, desk.actor, desk.now),
+        receipts=own_receipts(entries, ctx.actor, ctx.now),
     )
 
 
-def _view(desk: Desk, ballot_id: str) -> BallotView:
-    return find_ballot_in_sight(desk.parts.records, desk.sight, ballot_id)
+def _view(ctx: PageContext, ballot_id: str) -> BallotView:
+    return find_visible_ballot(ctx.container.records, ctx.visibility, ballot_id)
 
 
 def _number(records: RegisterQueries, ballot: Ballot) -> Mapping[str, int]:
@@ -164,13 +163,13 @@ def _find_gone(records: RegisterQueries, owner: str) -> dict[str, Left]:
     return {one.item.nomination_id: Left(one.way, one.at) for one in set_aside}
 
 
-def _find_own_name(desk: Desk, view: BallotView) -> Voter | None:
+def _find_own_name(ctx: PageContext, view: BallotView) -> Voter | None:
     """Return the roll entry for which the user has yet to vote, if any."""
     if view.stage is not BallotStage.OPEN:
         return None
     try:
         still = replace(view.ballot, roll=view.turnout.awaited)
-        return voter_of(still, desk.actor, desk.now)
+        return voter_of(still, ctx.actor, ctx.now)
     except NotOnRoll:
         return None
 
@@ -194,7 +193,7 @@ def name_blanks(form: Form, asked: Iterable[PaperPart]) -> FormFaults:
 
 @router.post("/{ballot_id}/papers")
 @answers_form(show_ballot, "/ballots/{ballot_id}")
-async def cast_paper(ballot_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+async def cast_paper(ballot_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Cast a vote; the choices are stored only in the ballot box.
 
     The confirmation step runs in the browser, so the choices are sent only once.
@@ -202,11 +201,11 @@ async def cast_paper(ballot_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
     if form.text("unread"):
         raise FormFault("paper_unread")
     try:
-        return await desk.parts.acts.cast(
-            desk.actor, form.key, ballot_id, choices_of(form), rest_of(form)
+        return await ctx.container.acts.cast(
+            ctx.actor, form.key, ballot_id, choices_of(form), rest_of(form)
         )
     except PaperIncomplete:
-        ballot = (await run_in_threadpool(_view, desk, ballot_id)).ballot
+        ballot = (await run_in_threadpool(_view, ctx, ballot_id)).ballot
         raise name_blanks(form, parts(ballot.slate, ballot.rules)) from None
 
 
@@ -216,10 +215,10 @@ REFRESH_SECONDS = 15
 
 
 @router.get("/{ballot_id}/turnout")
-def show_turnout(ballot_id: str, desk: SignedIn) -> Response:
+def show_turnout(ballot_id: str, ctx: SignedIn) -> Response:
     """Show who has yet to vote; the page reloads itself while the ballot is open."""
-    view = _view(desk, ballot_id)
-    return desk.page(
+    view = _view(ctx, ballot_id)
+    return ctx.page(
         "ballot/turnout.html",
         view=view,
         ballot=view.ballot,
@@ -235,26 +234,26 @@ MOST = 200
 
 
 @router.get("/{ballot_id}/count")
-def show_count(ballot_id: str, desk: SignedIn, paper: str = "") -> Response:
+def show_count(ballot_id: str, ctx: SignedIn, paper: str = "") -> Response:
     """Recount and show the published result; `paper` is a receipt's hash to look up."""
-    view = _view(desk, ballot_id)
+    view = _view(ctx, ballot_id)
     try:
-        published = desk.parts.database.box.published(ballot_id)
+        published = ctx.container.database.box.published(ballot_id)
     except Unknown:  # counted before papers were encrypted: only totals were stored
-        return desk.page("ballot/count.html", ballot=view.ballot, published=None)
-    ballot, wording, paper = published.ballot, desk.parts.wording, paper.strip()
+        return ctx.page("ballot/count.html", ballot=view.ballot, published=None)
+    ballot, wording, paper = published.ballot, ctx.container.wording, paper.strip()
     found = examine(published)
-    return desk.page(
+    return ctx.page(
         "ballot/count.html",
         ballot=ballot,
         published=published,
         parts=parts(ballot.slate, ballot.rules),
         came=outcomes(published.tally),
         sum=count_file.sum_of(count_file.to_text(published)),
-        findings=[(one.holds, finding_said(wording, desk.language, one)) for one in found.findings],
+        findings=[(one.holds, finding_said(wording, ctx.language, one)) for one in found.findings],
         wrong=found.wrong,
         arithmetic={
-            line.nomination_id: arithmetic_said(wording, desk.language, ballot, line)
+            line.nomination_id: arithmetic_said(wording, ctx.language, ballot, line)
             for line in published.tally.lines
         },
         quotas=[line for line in ballot.rules if line.rule.quota is not None],
@@ -270,10 +269,10 @@ RECEIPTS_SHOWN = 100
 
 
 @receipts_router.get("/receipts")
-def list_receipts(desk: SignedIn) -> Response:
+def list_receipts(ctx: SignedIn) -> Response:
     """List the user's own voting receipts, newest first."""
-    records = desk.parts.records
-    found = receipts_for(records, desk.actor, desk.now)
+    records = ctx.container.records
+    found = receipts_for(records, ctx.actor, ctx.now)
     newest, older = found[:RECEIPTS_SHOWN], found[RECEIPTS_SHOWN:]
     ballots = {one.ballot_id: records.ballot(one.ballot_id) for one in newest}
-    return desk.page("ballot/receipts.html", receipts=newest, ballots=ballots, older=older)
+    return ctx.page("ballot/receipts.html", receipts=newest, ballots=ballots, older=older)

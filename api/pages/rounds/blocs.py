@@ -5,7 +5,7 @@ from functools import partial
 from starlette.responses import Response
 
 from api.pages.base.act_forms import read_opening
-from api.pages.base.context import AnyDay, Desk, SignedIn
+from api.pages.base.context import AnyDay, PageContext, SignedIn
 from api.pages.base.form_handling import answers_form, store_files
 from api.pages.base.forms import AnyReceipt, Form, year_of
 from api.services.visibility import may_read, may_read_round
@@ -23,44 +23,44 @@ router = page_router("/blocs")
 
 
 @router.get("")
-def list_blocs(desk: AnyDay) -> Response:
+def list_blocs(ctx: AnyDay) -> Response:
     """List the province's blocs, each with its latest round if the user may read it."""
-    records = desk.records
-    latest = records.latest_rounds(desk.sight)
+    records = ctx.records
+    latest = records.latest_rounds(ctx.visibility)
     founds = ROTATION.open_acts(
-        BlocYearStage.NEW, desk.acting_person, own_scopes(desk.acting_person, desk.now), desk.now
+        BlocYearStage.NEW, ctx.acting_person, own_scopes(ctx.acting_person, ctx.now), ctx.now
     )
-    return desk.page(
+    return ctx.page(
         "bloc/list.html",
         # For a past day, a bloc is known only through its rounds.
-        blocs=[one for one in records.blocs() if not desk.on or one.id in latest],
+        blocs=[one for one in records.blocs() if not ctx.on or one.id in latest],
         latest=latest,
         founds=founds,
-        untold=records.untold("round", desk.sight),
+        untold=records.untold("round", ctx.visibility),
     )
 
 
 @router.post("")
 @answers_form(list_blocs)
-async def found_new_bloc(desk: SignedIn, form: Form) -> AnyReceipt:
+async def found_new_bloc(ctx: SignedIn, form: Form) -> AnyReceipt:
     """Create a bloc."""
-    return await desk.parts.acts.found_bloc(desk.actor, form.key, form.name("name"))
+    return await ctx.container.acts.found_bloc(ctx.actor, form.key, form.name("name"))
 
 
 @router.get("/{bloc_id}")
-def show_bloc(bloc_id: str, desk: SignedIn) -> Response:
+def show_bloc(bloc_id: str, ctx: SignedIn) -> Response:
     """Show a bloc's leaders by year, its members and its rounds."""
-    records = desk.parts.records
+    records = ctx.container.records
     bloc = records.bloc(bloc_id)
     rounds = {one.year: one for one in records.rounds(bloc_id=bloc_id).items}
     years = records.bloc_years(bloc_id)
-    to_name = _years_to_name(desk, bloc, years, set(rounds))
-    requested_year = year_of(desk.given("year"))
+    to_name = _years_to_name(ctx, bloc, years, set(rounds))
+    requested_year = year_of(ctx.given("year"))
     year = requested_year if requested_year in to_name else next(iter(to_name), 0)
-    plan = plan_bloc_year(bloc.id, year, years, desk.names.histories, desk.today) if year else None
+    plan = plan_bloc_year(bloc.id, year, years, ctx.names.histories, ctx.today) if year else None
     members = rotation_order(plan) if plan else ()
-    free = _free(desk, plan) if plan else ()
-    return desk.page(
+    free = _free(ctx, plan) if plan else ()
+    return ctx.page(
         "bloc/page.html",
         bloc=bloc,
         plan=plan,
@@ -68,90 +68,91 @@ def show_bloc(bloc_id: str, desk: SignedIn) -> Response:
         leaders=(*members, *free),
         deputies=(*members[1:], *members[:1], *free),
         years=sorted(years, key=lambda one: -one.year),
-        rounds={year: one for year, one in rounds.items() if may_read_round(desk.sight, one)},
+        rounds={year: one for year, one in rounds.items() if may_read_round(ctx.visibility, one)},
         openable=[
             (year, year)
             for year in sorted(
                 {one.year for one in years} - {*rounds},
-                key=lambda one: (one not in desk.years, one),
+                key=lambda one: (one not in ctx.years, one),
             )
-            if _may_open(desk, bloc_id, year)
+            if _may_open(ctx, bloc_id, year)
         ],
-        reads_record=partial(may_read, desk.sight),
+        reads_record=partial(may_read, ctx.visibility),
     )
 
 
-def year_to_plan(desk: Desk) -> int:
+def year_to_plan(ctx: PageContext) -> int:
     """Return the first working year in which no bloc has a round, or else the last one."""
-    ids = (round_id(bloc, year) for bloc in desk.names.blocs for year in desk.years)
-    begun = {one.year for one in desk.parts.records.rounds_by_id(ids).values()}
-    return next((one for one in desk.years if one not in begun), desk.years[-1])
+    ids = (round_id(bloc, year) for bloc in ctx.names.blocs for year in ctx.years)
+    begun = {one.year for one in ctx.container.records.rounds_by_id(ids).values()}
+    return next((one for one in ctx.years if one not in begun), ctx.years[-1])
 
 
 def _years_to_name(
-    desk: Desk, bloc: Bloc, years: tuple[BlocYear, ...], begun: set[int]
+    ctx: PageContext, bloc: Bloc, years: tuple[BlocYear, ...], begun: set[int]
 ) -> list[int]:
     """List the years for which the user may appoint the bloc's leaders.
 
     First comes the latest planned year, or the next if that has a round; then the other working
     years without a round.
     """
-    if not _may_rotate(desk, bloc):
+    if not _may_rotate(ctx, bloc):
         return []
-    latest = max((one.year for one in years), default=year_to_plan(desk))
+    latest = max((one.year for one in years), default=year_to_plan(ctx))
     first = latest + 1 if latest in begun else latest
-    return list(dict.fromkeys(one for one in (first, *desk.years) if one not in begun))
+    return list(dict.fromkeys(one for one in (first, *ctx.years) if one not in begun))
 
 
-def _free(desk: Desk, plan: BlocYear) -> tuple[str, ...]:
+def _free(ctx: PageContext, plan: BlocYear) -> tuple[str, ...]:
     """List the active units that belong to no bloc in that bloc's latest year."""
     latest = {
-        one.bloc_id: one.member_unit_ids for one in reversed(desk.parts.database.units.bloc_years())
+        one.bloc_id: one.member_unit_ids
+        for one in reversed(ctx.container.database.units.bloc_years())
     }
     taken = {unit_id for members in latest.values() for unit_id in members}
-    units = (unit_id for unit_id, _ in desk.unit_choices)
+    units = (unit_id for unit_id, _ in ctx.unit_choices)
     return tuple(
         one
         for one in units
-        if one not in {*taken, *plan.member_unit_ids} and desk.names.is_active(one)
+        if one not in {*taken, *plan.member_unit_ids} and ctx.names.is_active(one)
     )
 
 
-def _may_rotate(desk: Desk, bloc: Bloc) -> bool:
-    province = desk.parts.records.province(bloc.province_id)
+def _may_rotate(ctx: PageContext, bloc: Bloc) -> bool:
+    province = ctx.container.records.province(bloc.province_id)
     where = scopes(province.standing_body_id, province.id)
-    return bool(ROTATION.open_acts(BlocYearStage.PLANNED, desk.actor, where, desk.now))
+    return bool(ROTATION.open_acts(BlocYearStage.PLANNED, ctx.actor, where, ctx.now))
 
 
-def _may_open(desk: Desk, bloc_id: str, year: int) -> bool:
+def _may_open(ctx: PageContext, bloc_id: str, year: int) -> bool:
     where = bloc_year_scope(bloc_id, year)
     leads = {Role.BLOC_LEADER: where, Role.BLOC_DEPUTY: where}
-    return RoundAct.OPEN in PROCEDURE.open_acts(RoundStage.NEW, desk.actor, leads, desk.now)
+    return RoundAct.OPEN in PROCEDURE.open_acts(RoundStage.NEW, ctx.actor, leads, ctx.now)
 
 
 @router.post("/{bloc_id}/rounds")
 @answers_form(show_bloc)
-async def open_round(bloc_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+async def open_round(bloc_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Open a bloc's round with a deadline for scores."""
     opening = read_opening(form, YearWithScores, bloc_id=bloc_id)
-    return await desk.parts.acts.openings.open(desk.actor, form.key, opening)
+    return await ctx.container.acts.openings.open(ctx.actor, form.key, opening)
 
 
 @router.post("/{bloc_id}/launches")
 @takes_files
 @answers_form(show_bloc)
-async def launch_year(bloc_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+async def launch_year(bloc_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Open a bloc's round with a plan under which its units register."""
-    opening = read_opening(form, YearWithPlan, await store_files(desk, form), bloc_id=bloc_id)
-    return await desk.parts.acts.openings.open(desk.actor, form.key, opening)
+    opening = read_opening(form, YearWithPlan, await store_files(ctx, form), bloc_id=bloc_id)
+    return await ctx.container.acts.openings.open(ctx.actor, form.key, opening)
 
 
 @router.post("/{bloc_id}/leaders")
 @answers_form(show_bloc)
-async def rotate_bloc_leaders(bloc_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+async def rotate_bloc_leaders(bloc_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Appoint a bloc's leader and deputy, and set its members, for a year."""
-    return await desk.parts.acts.rotate_bloc(
-        desk.actor,
+    return await ctx.container.acts.rotate_bloc(
+        ctx.actor,
         form.key,
         bloc_id,
         form.whole("year"),

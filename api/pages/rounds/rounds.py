@@ -21,7 +21,7 @@ from api.pages.base.act_forms import (
     takes_papers_of,
 )
 from api.pages.base.case_page import ProgressStep, Tab, mark_steps
-from api.pages.base.context import AnyDay, Desk, SignedIn
+from api.pages.base.context import AnyDay, PageContext, SignedIn
 from api.pages.base.formatting import Options
 from api.pages.base.grouping import group_by
 from api.pages.rounds.aims import aims_of, registering
@@ -74,9 +74,9 @@ OFFERED = tuple(
 """The acts whose forms are on the round's page; the others have pages of their own."""
 
 
-def own_units(desk: Desk, round_: BlocRound) -> tuple[str, ...]:
+def own_units(ctx: PageContext, round_: BlocRound) -> tuple[str, ...]:
     """List the member units of which the user is an officer."""
-    held = desk.acting_person.scopes(Role.UNIT_OFFICER, desk.now)
+    held = ctx.acting_person.scopes(Role.UNIT_OFFICER, ctx.now)
     return tuple(line.unit_id for line in round_.scores if line.unit_id in held)
 
 
@@ -89,108 +89,110 @@ def may_propose(round_: BlocRound, unit_id: str) -> bool:
     return True
 
 
-def open_acts(desk: Desk, round_: BlocRound, unit_id: str = "") -> tuple[RoundAct, ...]:
+def open_acts(ctx: PageContext, round_: BlocRound, unit_id: str = "") -> tuple[RoundAct, ...]:
     """List the acts that the user may perform on the round now, on behalf of ``unit_id``."""
-    return PROCEDURE.open_acts(round_.stage, desk.acting_person, scopes(round_, unit_id), desk.now)
+    return PROCEDURE.open_acts(round_.stage, ctx.acting_person, scopes(round_, unit_id), ctx.now)
 
 
-def rulebook_of(desk: Desk, case: BlocRound | Nomination) -> Rulebook | None:
+def rulebook_of(ctx: PageContext, case: BlocRound | Nomination) -> Rulebook | None:
     """Return the case's rulebook, or None if its rule pack is no longer available."""
-    return find_rulebook(desk.parts.rulebooks, case)
+    return find_rulebook(ctx.container.rulebooks, case)
 
 
 # --- tabs ---
 
 
 @router.get("/{round_id}")
-def show_round(round_id: str, desk: AnyDay) -> Response:
+def show_round(round_id: str, ctx: AnyDay) -> Response:
     """Show a round: its plan while the year is only launched, afterwards its slate."""
-    round_ = desk.find_round(round_id)
+    round_ = ctx.find_round(round_id)
     if round_.stage is RoundStage.LAUNCHED:
-        return _plan(desk, round_)
-    return render_part(desk, round_, "round/slate.html")
+        return _plan(ctx, round_)
+    return render_part(ctx, round_, "round/slate.html")
 
 
 @router.get("/{round_id}/plan")
-def show_plan(round_id: str, desk: AnyDay) -> Response:
+def show_plan(round_id: str, ctx: AnyDay) -> Response:
     """Show the bloc's plan, and each unit's registered aims and results."""
-    round_ = desk.find_round(round_id)
+    round_ = ctx.find_round(round_id)
     if round_.plan is None:
-        return desk.go_on(f"/rounds/{round_id}{desk.past_day_query}")
-    return _plan(desk, round_)
+        return ctx.go_on(f"/rounds/{round_id}{ctx.past_day_query}")
+    return _plan(ctx, round_)
 
 
-def _plan(desk: Desk, round_: BlocRound) -> Response:
+def _plan(ctx: PageContext, round_: BlocRound) -> Response:
     units = tuple(line.unit_id for line in round_.scores)
-    filters = NominationFilter(year=round_.year, unit_ids=units, visible_to=desk.sight, on=desk.on)
-    cases = read_all(partial(desk.records.lines, filters))
+    filters = NominationFilter(
+        year=round_.year, unit_ids=units, visible_to=ctx.visibility, on=ctx.on
+    )
+    cases = read_all(partial(ctx.records.lines, filters))
     own = (one for one in cases if one.honoured_name == one.unit_name)
     made = {line.unit_id: line.registration for line in round_.scores}
-    return render_part(desk, round_, "round/plan.html", aims=aims_of(made, own))
+    return render_part(ctx, round_, "round/plan.html", aims=aims_of(made, own))
 
 
 @router.get("/{round_id}/ballots")
-def list_round_ballots(round_id: str, desk: AnyDay) -> Response:
+def list_round_ballots(round_id: str, ctx: AnyDay) -> Response:
     """List the round's ballots, with the result of the latest."""
-    round_ = desk.find_round(round_id)
-    minutes = minutes_of_round(round_, rulebook_of(desk, round_))
-    return render_part(desk, round_, "round/ballots.html", minutes=minutes)
+    round_ = ctx.find_round(round_id)
+    minutes = minutes_of_round(round_, rulebook_of(ctx, round_))
+    return render_part(ctx, round_, "round/ballots.html", minutes=minutes)
 
 
 @router.get("/{round_id}/papers")
-def list_round_papers(round_id: str, desk: AnyDay) -> Response:
+def list_round_papers(round_id: str, ctx: AnyDay) -> Response:
     """List the round's uploaded minutes and the papers that can be rendered."""
-    round_ = desk.find_round(round_id)
+    round_ = ctx.find_round(round_id)
     # Papers are rendered from the current state, so none is offered for a past day.
-    kinds = () if desk.on else round_papers(round_)
-    return render_part(desk, round_, "round/papers.html", drawn_kinds=kinds)
+    kinds = () if ctx.on else round_papers(round_)
+    return render_part(ctx, round_, "round/papers.html", drawn_kinds=kinds)
 
 
 @router.get("/{round_id}/history")
-def show_round_history(round_id: str, desk: AnyDay) -> Response:
+def show_round_history(round_id: str, ctx: AnyDay) -> Response:
     """Show the round's audit log."""
-    return render_part(desk, desk.find_round(round_id), "round/history.html")
+    return render_part(ctx, ctx.find_round(round_id), "round/history.html")
 
 
-def head_of(desk: Desk, round_: BlocRound) -> dict[str, Any]:
+def head_of(ctx: PageContext, round_: BlocRound) -> dict[str, Any]:
     """Return the template variables that all pages of the round share."""
-    records = desk.records
+    records = ctx.records
     entries, held = records.chain(round_.chain), records.ballots(round_.chain)
     return {
         "round": round_,
         "entries": entries,
         "ballots": held,
-        "steps": progress_steps(desk, round_, entries),
-        "tabs": tabs(desk, round_, len(held), len(entries)),
-        "acts": open_acts(desk, round_),
+        "steps": progress_steps(ctx, round_, entries),
+        "tabs": tabs(ctx, round_, len(held), len(entries)),
+        "acts": open_acts(ctx, round_),
     }
 
 
-def render_part(desk: Desk, round_: BlocRound, template: str, **facts: Any) -> Response:
+def render_part(ctx: PageContext, round_: BlocRound, template: str, **facts: Any) -> Response:
     """Render one tab of the round's page, with the forms of its open acts."""
-    records, head, units = desk.records, head_of(desk, round_), own_units(desk, round_)
-    filters = NominationFilter(round_id=round_.id, on=desk.on)
+    records, head, units = ctx.records, head_of(ctx, round_), own_units(ctx, round_)
+    filters = NominationFilter(round_id=round_.id, on=ctx.on)
     nominations = tuple(read_all(partial(records.nominations, filters)))
     afresh = [one for one in nominations if one.stage is NominationStage.AWAITING_FRESH_BALLOT]
     acts = tuple(one for one in head["acts"] if _makes_sense(one, round_, afresh))
-    forms = _forms(desk, round_, acts, units, afresh)
+    forms = _forms(ctx, round_, acts, units, afresh)
     cases = [round_.chain, *([f"ballot:{round_.ballot_id}"] if round_.ballot_id else [])]
     cases += [one.chain for one in afresh]
-    near = () if desk.on else desk.tasks_near(*cases)
+    near = () if ctx.on else ctx.tasks_near(*cases)
     mine = {task.act for task in near if task.subject == round_.chain}
     if RoundAct.OPEN_BALLOT in acts and any(one.act == FRESH for one in near):
         mine = {RoundAct.OPEN_BALLOT}  # the report comes after it
     first = next((one for one in forms if one.name in mine), None)
-    return desk.page(
+    return ctx.page(
         template,
         **head,
         **facts,
-        slate=slate_parts(desk, round_, nominations),
+        slate=slate_parts(ctx, round_, nominations),
         first=first,
         forms=[one for one in forms if one is not first],
-        ways_on=list(_ways_on(desk, round_, acts, units)),
-        review=_review(desk, round_, acts, nominations),
-        secrecy=_secrecy(desk, round_, acts, nominations),
+        ways_on=list(_ways_on(ctx, round_, acts, units)),
+        review=_review(ctx, round_, acts, nominations),
+        secrecy=_secrecy(ctx, round_, acts, nominations),
         awaited=[one for case in cases for one in records.awaited(case) if one not in near],
     )
 
@@ -207,18 +209,18 @@ def _makes_sense(act: RoundAct, round_: BlocRound, afresh: Collection[Nomination
     return True
 
 
-def tabs(desk: Desk, round_: BlocRound, ballots_held: int, acts_done: int) -> list[Tab]:
+def tabs(ctx: PageContext, round_: BlocRound, ballots_held: int, acts_done: int) -> list[Tab]:
     here = f"/rounds/{round_.id}"
     scored = sum(line.self_score is not None for line in round_.scores)
-    history = Tab(f"{here}/history", desk.say("page.history.title"), str(acts_done))
+    history = Tab(f"{here}/history", ctx.say("page.history.title"), str(acts_done))
     if round_.stage is RoundStage.LAUNCHED:
-        return [Tab(here, desk.say("page.plan.title")), history]
+        return [Tab(here, ctx.say("page.plan.title")), history]
     return [
-        Tab(here, desk.say("page.round.tab.slate")),
-        *([Tab(f"{here}/plan", desk.say("page.plan.title"))] if round_.plan else []),
-        Tab(f"{here}/scores", desk.say("page.round.scores"), f"{scored}/{len(round_.scores)}"),
-        Tab(f"{here}/ballots", desk.say("page.round.tab.ballots"), str(ballots_held or "")),
-        Tab(f"{here}/papers", desk.say("page.round.tab.papers"), str(len(round_.minutes) or "")),
+        Tab(here, ctx.say("page.round.tab.slate")),
+        *([Tab(f"{here}/plan", ctx.say("page.plan.title"))] if round_.plan else []),
+        Tab(f"{here}/scores", ctx.say("page.round.scores"), f"{scored}/{len(round_.scores)}"),
+        Tab(f"{here}/ballots", ctx.say("page.round.tab.ballots"), str(ballots_held or "")),
+        Tab(f"{here}/papers", ctx.say("page.round.tab.papers"), str(len(round_.minutes) or "")),
         history,
     ]
 
@@ -237,32 +239,32 @@ _NOW = {
 
 
 def progress_steps(
-    desk: Desk, round_: BlocRound, entries: Iterable[SealedEntry]
+    ctx: PageContext, round_: BlocRound, entries: Iterable[SealedEntry]
 ) -> list[ProgressStep]:
     """Build the six steps: covenant, self-scores, cross-checks, conference, ballot, report."""
-    last = {sealed.entry.tag: desk.due(sealed.entry.at).day for sealed in entries}
+    last = {sealed.entry.tag: ctx.due(sealed.entry.at).day for sealed in entries}
     lines, every = round_.scores, len(round_.scores)
     own = sum(line.self_score is not None for line in lines)
     checked = sum(line.cross_score is not None for line in lines)
     registered = sum(line.registration is not None for line in lines)
-    until = desk.distance(round_.scores_due_at)
+    until = ctx.distance(round_.scores_due_at)
     now = _NOW.get(round_.stage, _scoring_step(own, checked, every))
-    is_late = round_.stage is RoundStage.SCORING and round_.scores_due_at < desk.moment
+    is_late = round_.stage is RoundStage.SCORING and round_.scores_due_at < ctx.moment
     texts = (
         (
             "table",
             last.get("bloc:year:launched")
             or last.get("bloc:score_table:adopted")
-            or desk.say("page.round.way.one_total"),
-            desk.say("page.round.way.registered", count=registered, of=every),
+            or ctx.say("page.round.way.one_total"),
+            ctx.say("page.round.way.registered", count=registered, of=every),
         ),
         ("own", f"{own}/{every}", f"{own}/{every}, {until}"),
         ("cross", f"{checked}/{every}", f"{checked}/{every}, {until}"),
-        ("conference", last.get("bloc:score:adopted", ""), desk.say("page.round.way.to_adopt")),
-        ("ballot", last.get("bloc:ballot:counted", ""), _of_ballot(desk, round_)),
-        ("report", last.get("bloc:round:reported", ""), desk.say("page.round.way.to_report")),
+        ("conference", last.get("bloc:score:adopted", ""), ctx.say("page.round.way.to_adopt")),
+        ("ballot", last.get("bloc:ballot:counted", ""), _of_ballot(ctx, round_)),
+        ("report", last.get("bloc:round:reported", ""), ctx.say("page.round.way.to_report")),
     )
-    steps = ((desk.term("round_step", name), done, awaited) for name, done, awaited in texts)
+    steps = ((ctx.term("round_step", name), done, awaited) for name, done, awaited in texts)
     return list(mark_steps(steps, now, is_late=is_late))
 
 
@@ -272,11 +274,11 @@ def _scoring_step(own: int, checked: int, every: int) -> int:
     return 2 if checked < every else 3
 
 
-def _of_ballot(desk: Desk, round_: BlocRound) -> str:
+def _of_ballot(ctx: PageContext, round_: BlocRound) -> str:
     if round_.stage is RoundStage.BALLOTING and round_.ballot_closes_at is not None:
-        return desk.say("page.round.way.open_until", until=round_.ballot_closes_at)
+        return ctx.say("page.round.way.open_until", until=round_.ballot_closes_at)
     is_tied = round_.stage is RoundStage.TIED
-    return desk.say("page.round.way.tied" if is_tied else "page.round.way.to_open")
+    return ctx.say("page.round.way.tied" if is_tied else "page.round.way.to_open")
 
 
 # --- the slate ---
@@ -307,13 +309,13 @@ class SlatePart:
 
 
 def slate_parts(
-    desk: Desk, round_: BlocRound, nominations: Sequence[Nomination]
+    ctx: PageContext, round_: BlocRound, nominations: Sequence[Nomination]
 ) -> list[SlatePart]:
     """Group the candidates by award, followed by everyone else.
 
     Before the ballot, return the slate as it would be if the ballot opened now.
     """
-    rulebook, places = rulebook_of(desk, round_), score_table.ranks(round_.scores)
+    rulebook, places = rulebook_of(ctx, round_), score_table.ranks(round_.scores)
 
     def line(unit_id: str, one: Nomination | None = None) -> SlateLine:
         stopped = hindrance(round_, one, rulebook) if one and rulebook else None
@@ -371,15 +373,18 @@ class BallotPreview:
 
 
 def _review(
-    desk: Desk, round_: BlocRound, acts: tuple[RoundAct, ...], nominations: Sequence[Nomination]
+    ctx: PageContext,
+    round_: BlocRound,
+    acts: tuple[RoundAct, ...],
+    nominations: Sequence[Nomination],
 ) -> BallotPreview | None:
     """Build the ballot preview, or return None if the user may not open a ballot."""
-    rulebook = rulebook_of(desk, round_)
+    rulebook = rulebook_of(ctx, round_)
     if RoundAct.OPEN_BALLOT not in acts or rulebook is None:
         return None
-    ballot, needed = foreseen(round_, nominations, rulebook, desk.now)
-    served = desk.parts.database.accounts.staffed_scopes(
-        Role.UNIT_OFFICER, [one.id for one in ballot.roll], desk.now
+    ballot, needed = foreseen(round_, nominations, rulebook, ctx.now)
+    served = ctx.container.database.accounts.staffed_scopes(
+        Role.UNIT_OFFICER, [one.id for one in ballot.roll], ctx.now
     )
     silent = tuple(one.name for one in ballot.roll if one.id not in served)
     return BallotPreview(ballot, needed, silent, tuple(_on_ties(ballot, rulebook)))
@@ -402,77 +407,80 @@ class RoundLink:
 
 
 def _ways_on(
-    desk: Desk, round_: BlocRound, acts: tuple[RoundAct, ...], units: tuple[str, ...]
+    ctx: PageContext, round_: BlocRound, acts: tuple[RoundAct, ...], units: tuple[str, ...]
 ) -> Iterator[RoundLink]:
     """Yield links to the pages where the user can act next, in the order of the year."""
-    here, act = f"/rounds/{round_.id}", partial(desk.term, "act")
-    if round_.stage is RoundStage.BALLOTING and not desk.on:
-        yield RoundLink(f"/ballots/{round_.ballot_id}", desk.say("page.round.to_ballot"), True)
+    here, act = f"/rounds/{round_.id}", partial(ctx.term, "act")
+    if round_.stage is RoundStage.BALLOTING and not ctx.on:
+        yield RoundLink(f"/ballots/{round_.ballot_id}", ctx.say("page.round.to_ballot"), True)
     if round_.stage is RoundStage.SCORING and round_.table is not None:
         for line in round_.scores:
             sheet = f"{here}/sheets/{line.unit_id}"
             if line.unit_id in units:
                 yield RoundLink(sheet, act("submit_self_sheet"), line.self_score is None)
             if line.checker in units and line.is_to_check:
-                yield RoundLink(sheet, desk.say("page.round.check", unit=line.unit_name), True)
+                yield RoundLink(sheet, ctx.say("page.round.check", unit=line.unit_name), True)
     if RoundAct.ADOPT_SCORES in acts:
         is_ready = all(line.latest is not None for line in round_.scores)
         yield RoundLink(f"{here}/scores#decide", act("adopt_scores"), is_ready)
     if RoundAct.ADOPT_SCORE_TABLE in acts:
         edits = round_.table is not None
-        table = desk.say("page.round.edit_table") if edits else act("adopt_score_table")
+        table = ctx.say("page.round.edit_table") if edits else act("adopt_score_table")
         yield RoundLink(f"{here}/score-table", table)
     if RoundAct.ASSIGN_CHECKS in acts:
         yield RoundLink(f"{here}/checks", act("assign_checks"))
-    if any(may_propose(round_, unit) and desk.names.is_active(unit) for unit in units):
+    if any(may_propose(round_, unit) and ctx.names.is_active(unit) for unit in units):
         yield RoundLink(f"{here}/proposal", act("propose"))
 
 
 def _secrecy(
-    desk: Desk, round_: BlocRound, acts: tuple[RoundAct, ...], nominations: Iterable[Nomination]
+    ctx: PageContext,
+    round_: BlocRound,
+    acts: tuple[RoundAct, ...],
+    nominations: Iterable[Nomination],
 ) -> Revealing | None:
     """Build the secrecy warning shown before a ballot; None if the user may not open one."""
     if not {RoundAct.OPEN_BALLOT, RoundAct.HOLD_SECOND_BALLOT} & {*acts}:
         return None
     open_cases = [one for one in nominations if not one.is_closed]
-    return before_the_vote(desk, open_cases, len(round_.scores), lambda award: award.bloc_ballot)
+    return before_the_vote(ctx, open_cases, len(round_.scores), lambda award: award.bloc_ballot)
 
 
-def checkers(desk: Desk, round_: BlocRound, units: tuple[str, ...]) -> list[str]:
+def checkers(ctx: PageContext, round_: BlocRound, units: tuple[str, ...]) -> list[str]:
     """List the units for which the user may cross-check; a leader acts for their own unit."""
     leading = {
         Role.BLOC_LEADER: round_.leader_unit_id,
         Role.BLOC_DEPUTY: round_.deputy_unit_id,
     }
     where = bloc_year_scope(round_.bloc_id, round_.year)
-    led = (unit for role, unit in leading.items() if desk.actor.holds(role, where, desk.now))
+    led = (unit for role, unit in leading.items() if ctx.actor.holds(role, where, ctx.now))
     speaking = dict.fromkeys((*units, *led))
-    return [u for u in speaking if RoundAct.CROSS_CHECK_SCORE in open_acts(desk, round_, u)]
+    return [u for u in speaking if RoundAct.CROSS_CHECK_SCORE in open_acts(ctx, round_, u)]
 
 
-def _why_again(desk: Desk, round_: BlocRound, afresh: Iterable[Nomination]) -> Iterator[str]:
+def _why_again(ctx: PageContext, round_: BlocRound, afresh: Iterable[Nomination]) -> Iterator[str]:
     """Yield the reasons why the bloc has to hold another ballot."""
     if round_.second is not None and round_.second.void:
-        yield desk.retold(round_.second.void)
+        yield ctx.retold(round_.second.void)
     elif round_.stage is RoundStage.ADOPTED and round_.ballots_held:
         missed = round_.tally and incidents.quorum_missed(round_.tally)
-        yield desk.retold(missed or incidents.UNCOUNTED)
+        yield ctx.retold(missed or incidents.UNCOUNTED)
     if names := "; ".join(one.title for one in afresh):
-        yield desk.say("page.round.afresh", names=names)
+        yield ctx.say("page.round.afresh", names=names)
 
 
 def _forms(
-    desk: Desk,
+    ctx: PageContext,
     round_: BlocRound,
     acts: tuple[RoundAct, ...],
     own: tuple[str, ...],
     afresh: Sequence[Nomination],
 ) -> list[ActForm]:
     """Build the user's forms. Scoring by table and adopting scores have their own pages."""
-    say = desk.say
-    registering = [u for u in own if RoundAct.REGISTER in open_acts(desk, round_, u)]
-    scoring = [u for u in own if RoundAct.SUBMIT_SELF_SCORE in open_acts(desk, round_, u)]
-    checking = checkers(desk, round_, own)
+    say = ctx.say
+    registering = [u for u in own if RoundAct.REGISTER in open_acts(ctx, round_, u)]
+    scoring = [u for u in own if RoundAct.SUBMIT_SELF_SCORE in open_acts(ctx, round_, u)]
+    checking = checkers(ctx, round_, own)
     tied = ties.open_ties(round_.tally)
     met = round_.meeting or Meeting()
     unsettled = {
@@ -481,15 +489,15 @@ def _forms(
     }.get(round_.stage)
     written = {one: f"/rounds/{round_.id}/papers/{one}" for one in round_papers(round_)}
     offers: Offers = {
-        of_round.Register: _to_register(desk, round_, registering),
+        of_round.Register: _to_register(ctx, round_, registering),
         of_round.ReviewYear: Offer(papers=[FileField("minutes")]),
-        of_round.SubmitSelfScore: in_the_name_of(desk.names.to_choose(scoring), "unit_id"),
-        of_round.CrossCheckScore: _checks(desk, round_, checking),
-        of_round.DisputeCheck: _to_dispute(desk, round_, scoring),
+        of_round.SubmitSelfScore: in_the_name_of(ctx.names.to_choose(scoring), "unit_id"),
+        of_round.CrossCheckScore: _checks(ctx, round_, checking),
+        of_round.DisputeCheck: _to_dispute(ctx, round_, scoring),
         of_round.ExtendScoring: Offer(defaults={"until": round_.scores_due_at}),
         of_round.OpenBallot: Offer(
             defaults={"place": met.place, "tellers": "\n".join(met.tellers)},
-            lead=[*_why_again(desk, round_, afresh)],
+            lead=[*_why_again(ctx, round_, afresh)],
             reveals=True,
         ),
         of_round.ExtendBallot: Offer(defaults={"until": round_.ballot_closes_at}),
@@ -505,55 +513,55 @@ def _forms(
             ],
             lead=[say(unsettled)] if unsettled else [],
         ),
-        of_round.BreakTie: tie_offer(desk, tied),
-        of_round.HoldSecondBallot: again_offer(desk, tied, round_.second),
+        of_round.BreakTie: tie_offer(ctx, tied),
+        of_round.HoldSecondBallot: again_offer(ctx, tied, round_.second),
     }
     without: set[type[of_round.OnRound]] = set()
-    if not may_take_back(round_, desk.acting_person, desk.now):
+    if not may_take_back(round_, ctx.acting_person, ctx.now):
         without.add(of_round.TakeBackRoundAct)
     if round_.table is not None:
         without |= {of_round.SubmitSelfScore, of_round.CrossCheckScore}
-    if not may_choose(round_.tally, desk.records):
+    if not may_choose(round_.tally, ctx.records):
         without.add(of_round.BreakTie)
     if not is_due(round_.tally):
         without.add(of_round.HoldSecondBallot)
     by_units = {RoundAct.REGISTER, RoundAct.SUBMIT_SELF_SCORE, RoundAct.CROSS_CHECK_SCORE}
     open_now = {*by_units, RoundAct.DISPUTE_CHECK, *acts}
     offered = [one for one in OFFERED if one.act in open_now and one not in without]
-    return build_forms(desk, offered, offers)
+    return build_forms(ctx, offered, offers)
 
 
-def _checks(desk: Desk, round_: BlocRound, checking: Sequence[str]) -> Offer:
+def _checks(ctx: PageContext, round_: BlocRound, checking: Sequence[str]) -> Offer:
     """Describe the cross-check form, preselecting the unit if there is only one."""
-    units = _to_check(desk, round_, checking)
-    offer = in_the_name_of(desk.names.to_choose(checking), "by_unit_id", unit_id=units)
+    units = _to_check(ctx, round_, checking)
+    offer = in_the_name_of(ctx.names.to_choose(checking), "by_unit_id", unit_id=units)
     settled = {"unit_id": units[0][0]} if len(units) == 1 else {}
     return replace(offer, defaults={**offer.defaults, **settled})
 
 
-def _to_dispute(desk: Desk, round_: BlocRound, units: Sequence[str]) -> Offer:
+def _to_dispute(ctx: PageContext, round_: BlocRound, units: Sequence[str]) -> Offer:
     """Describe the dispute form, for units whose cross-check differs from their self-score."""
     lines = [line for line in map(round_.line, units) if line.is_checked_otherwise]
     changed = (one for line in lines for one in score_table.changed_criteria(round_.table, line))
     criteria = [(one.code, f"{one.code}. {one.name}") for one in dict.fromkeys(changed)]
-    whose = desk.names.to_choose([line.unit_id for line in lines])
+    whose = ctx.names.to_choose([line.unit_id for line in lines])
     offer = in_the_name_of(whose, "unit_id", criterion=criteria)
     return offer if criteria else replace(offer, hidden=[*offer.hidden, "criterion"])
 
 
-def _to_register(desk: Desk, round_: BlocRound, units: Sequence[str]) -> Offer:
+def _to_register(ctx: PageContext, round_: BlocRound, units: Sequence[str]) -> Offer:
     """Describe the form that registers aims; a reason is required after the deadline."""
-    rulebook = rulebook_of(desk, round_)
+    rulebook = rulebook_of(ctx, round_)
     made = {line.unit_id: line.registration for line in round_.scores}
-    kinds = [desk.names.histories.of(unit_id).kind for unit_id in units]
+    kinds = [ctx.names.histories.of(unit_id).kind for unit_id in units]
     awards = map(rulebook.award, to_aim_at(rulebook)) if rulebook else ()
     fitting = (one.id for one in awards if any(is_for(one, kind) for kind in kinds))
-    offer = registering(desk, units, fitting, made)
+    offer = registering(ctx, units, fitting, made)
     until = round_.registrations_due_at
-    return replace(offer, required={"reason": until is not None and until < desk.now})
+    return replace(offer, required={"reason": until is not None and until < ctx.now})
 
 
-def _to_check(desk: Desk, round_: BlocRound, checking: Collection[str]) -> Options:
+def _to_check(ctx: PageContext, round_: BlocRound, checking: Collection[str]) -> Options:
     """List the units that ``checking`` may cross-check, with self-scores, awaited ones first."""
     lines = [
         line
@@ -561,16 +569,16 @@ def _to_check(desk: Desk, round_: BlocRound, checking: Collection[str]) -> Optio
         if line.self_score is not None and any(may_check(line, unit) for unit in checking)
     ]
     lines.sort(key=lambda line: (not line.is_to_check, line.checker not in checking))
-    scored = partial(desk.say, "page.round.scored")
+    scored = partial(ctx.say, "page.round.scored")
     return [
-        (line.unit_id, scored(unit=desk.names.unit(line.unit_id), score=line.self_score))
+        (line.unit_id, scored(unit=ctx.names.unit(line.unit_id), score=line.self_score))
         for line in lines
     ]
 
 
 @router.post("/{round_id}/acts/{name}")
 @takes_papers_of(OFFERED)
-async def do_round_act(round_id: str, name: str, desk: SignedIn) -> Response:
+async def do_round_act(round_id: str, name: str, ctx: SignedIn) -> Response:
     """Handle a form submitted from the round's page."""
-    again = partial(show_round, round_id, desk)
-    return await do_act(desk, f"round:{round_id}", OFFERED, name, again)
+    again = partial(show_round, round_id, ctx)
+    return await do_act(ctx, f"round:{round_id}", OFFERED, name, again)

@@ -10,7 +10,7 @@ from starlette.concurrency import run_in_threadpool
 from starlette.datastructures import FormData
 from starlette.responses import JSONResponse, Response
 
-from api.pages.base.context import Desk, SignedIn
+from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import answers_form
 from api.pages.base.forms import (
     PASTED,
@@ -80,7 +80,7 @@ def typed_rows(form: Form) -> list[TypedCriterion]:
     return [row for row in rows if not row.is_blank]
 
 
-def read_rows(desk: Desk, form: Form) -> CriteriaList:
+def read_rows(ctx: PageContext, form: Form) -> CriteriaList:
     """Read the uploaded file if there is one, else the editor's rows and then pasted rows.
 
     Raises FormFault.
@@ -89,8 +89,8 @@ def read_rows(desk: Desk, form: Form) -> CriteriaList:
         for _, upload in form.uploads:
             return read_criteria(upload.file)
         pasted = read_pasted("".join(form.many(PASTED)))
-    except FileUnusable as fault:
-        cause = desk.say(f"cell_fault.{fault.code}", **fault.facts)
+    except FileUnusable as error:
+        cause = ctx.say(f"cell_fault.{error.code}", **error.facts)
         raise FormFault("table_unreadable", cause=cause) from None
     return replace(pasted, rows=(*typed_rows(form), *pasted.rows))
 
@@ -128,40 +128,43 @@ router = page_router("/rounds/{round_id}/score-table")
 
 
 @router.get("")
-def show_score_table(round_id: str, desk: SignedIn) -> Response:
+def show_score_table(round_id: str, ctx: SignedIn) -> Response:
     """Show the current score table, editable for users who may adopt another."""
-    return render_table(desk, round_id)
+    return render_table(ctx, round_id)
 
 
 def render_table(
-    desk: Desk, round_id: str, rows: Sequence[TypedCriterion] = (), passed: Sequence[PassedRow] = ()
+    ctx: PageContext,
+    round_id: str,
+    rows: Sequence[TypedCriterion] = (),
+    passed: Sequence[PassedRow] = (),
 ) -> Response:
     """Render the editor with ``rows``, else with this year's table or an earlier one."""
-    round_ = desk.find_round(round_id)
-    head = rounds.head_of(desk, round_)
-    earlier = _of_an_earlier_year(desk, round_)
+    round_ = ctx.find_round(round_id)
+    head = rounds.head_of(ctx, round_)
+    earlier = _of_an_earlier_year(ctx, round_)
     begun = rows_of(round_.table or (earlier.table if earlier else None))
-    if desk.refusal and not rows:
-        begun = typed_rows(desk.sent)
-    return desk.page(
+    if ctx.refusal and not rows:
+        begun = typed_rows(ctx.sent)
+    return ctx.page(
         "round/score_table.html",
         **head,
         table=round_.table,
         rows=[*(rows or begun), TypedCriterion()],
-        total=_total(desk, rows or begun),
-        most=rulebook.score_maximum.value if (rulebook := rounds.rulebook_of(desk, round_)) else "",
+        total=_total(ctx, rows or begun),
+        most=rulebook.score_maximum.value if (rulebook := rounds.rulebook_of(ctx, round_)) else "",
         earlier=earlier,
-        may_review=earlier and may_read_round(desk.sight, earlier),
-        passed=[*tell_passed(desk, passed)],
-        kinds=desk.worded("criterion_kind", CriterionKind),
+        may_review=earlier and may_read_round(ctx.visibility, earlier),
+        passed=[*tell_passed(ctx, passed)],
+        kinds=ctx.worded("criterion_kind", CriterionKind),
         adopting=RoundAct.ADOPT_SCORE_TABLE in head["acts"],
         voided=any(line.self_score is not None for line in round_.scores),
     )
 
 
-def _total(desk: Desk, rows: Iterable[TypedCriterion]) -> Decimal:
+def _total(ctx: PageContext, rows: Iterable[TypedCriterion]) -> Decimal:
     """Add up the maxima of the valid rows, excluding bonuses."""
-    criteria, kinds = [], _kinds(desk)
+    criteria, kinds = [], _kinds(ctx)
     for row in rows:
         with suppress(FormFault):
             criteria.append(read_criterion(row, kinds))
@@ -169,68 +172,68 @@ def _total(desk: Desk, rows: Iterable[TypedCriterion]) -> Decimal:
 
 
 @router.post("/sum")
-async def sum_score_table(round_id: str, desk: SignedIn) -> Response:
+async def sum_score_table(round_id: str, ctx: SignedIn) -> Response:
     """Return the total of the typed maxima as JSON, without saving anything."""
-    async with desk.request.form(max_fields=MOST_FIELDS) as fields:
-        total = await run_in_threadpool(lambda: _total(desk, typed_rows(Form(fields))))
-        return JSONResponse({"total": desk.number(total), "faults": {}})
+    async with ctx.request.form(max_fields=MOST_FIELDS) as fields:
+        total = await run_in_threadpool(lambda: _total(ctx, typed_rows(Form(fields))))
+        return JSONResponse({"total": ctx.number(total), "faults": {}})
 
 
-def _of_an_earlier_year(desk: Desk, round_: BlocRound) -> BlocRound | None:
+def _of_an_earlier_year(ctx: PageContext, round_: BlocRound) -> BlocRound | None:
     """Return the bloc's latest earlier round that has a score table."""
-    every = desk.parts.records.rounds(bloc_id=round_.bloc_id).items
+    every = ctx.container.records.rounds(bloc_id=round_.bloc_id).items
     before = [one for one in every if one.year < round_.year and one.table is not None]
     return max(before, key=lambda one: one.year, default=None)
 
 
 @router.get("/rows")
-def redirect_to_score_table(round_id: str, desk: SignedIn) -> Response:
+def redirect_to_score_table(round_id: str, ctx: SignedIn) -> Response:
     """Redirect a GET of the editor's form URL to the score table."""
-    return desk.go_on(f"/rounds/{round_id}/score-table")
+    return ctx.go_on(f"/rounds/{round_id}/score-table")
 
 
 @router.post("/rows")
 @takes_files
-async def change_rows(round_id: str, desk: SignedIn) -> Response:
+async def change_rows(round_id: str, ctx: SignedIn) -> Response:
     """Add, remove or move a row, or load rows from a file, without saving anything."""
-    async with desk.request.form() as fields:
-        return await run_in_threadpool(_change_rows, desk, round_id, Form(fields))
+    async with ctx.request.form() as fields:
+        return await run_in_threadpool(_change_rows, ctx, round_id, Form(fields))
 
 
-def _change_rows(desk: Desk, round_id: str, form: Form) -> Response:
+def _change_rows(ctx: PageContext, round_id: str, form: Form) -> Response:
     how, _, index = form.text("row").partition(":")
     place = count_of(index)
     try:
-        read = read_rows(desk, form)
-    except FormFault as fault:
-        desk.refusal = Refusal(desk.say_fault(fault), form, 422)
-        return render_table(desk, round_id)
+        read = read_rows(ctx, form)
+    except FormFault as error:
+        ctx.refusal = Refusal(ctx.say_fault(error), form, 422)
+        return render_table(ctx, round_id)
     rows = move_row(read.rows, how, -1 if place is None else place)
     # The pasted text has become rows, and must not be added again.
     others = [(name, value) for name, value in form.fields.multi_items() if name != PASTED]
-    desk.refusal = Refusal("", Form(FormData(others)), 200)
-    return render_table(desk, round_id, rows, read.passed)
+    ctx.refusal = Refusal("", Form(FormData(others)), 200)
+    return render_table(ctx, round_id, rows, read.passed)
 
 
 @router.post("")
 @answers_form(render_table, "/rounds/{round_id}/score-table")
-async def adopt_typed_table(round_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+async def adopt_typed_table(round_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Adopt the typed score table, or a new version of it."""
     if form.text("paper:criteria_list"):  # this button submits only the file's name
         raise FormFault("table_unread")
-    kinds = _kinds(desk)
-    criteria = tuple(read_criterion(row, kinds) for row in read_rows(desk, form).rows)
+    kinds = _kinds(ctx)
+    criteria = tuple(read_criterion(row, kinds) for row in read_rows(ctx, form).rows)
     check_codes(criteria)
     bonus = score_of(form.text("bonus_maximum") or "0")
     request = AdoptScoreTable(
-        desk.actor, criteria, form.whole("decimals"), bonus, form.text("reason")
+        ctx.actor, criteria, form.whole("decimals"), bonus, form.text("reason")
     )
-    return await desk.parts.acts.do(round_id, form.key, request)
+    return await ctx.container.acts.do(round_id, form.key, request)
 
 
-def _kinds(desk: Desk) -> Kinds:
+def _kinds(ctx: PageContext) -> Kinds:
     """Index the kinds of criterion by their labels in every language, for pasted tables."""
-    say = desk.parts.wording.term
+    say = ctx.container.wording.term
     return kinds_by_name(
         (kind.value, say(language, "criterion_kind", kind.value))
         for kind in CriterionKind

@@ -12,7 +12,7 @@ from itertools import groupby
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.pages.base.context import AnyDay, Desk, SignedIn
+from api.pages.base.context import AnyDay, PageContext, SignedIn
 from api.pages.base.form_handling import answers_form
 from api.pages.base.forms import AnyReceipt, Form, Refusal, points_of
 from api.pages.rounds import rounds
@@ -110,10 +110,10 @@ Sheets = Mapping[tuple[str, SheetKind], Mapping[str, SheetLine]]
 """The lines of a round's score sheets, by unit and sheet kind, then by criterion."""
 
 
-def grid_of(desk: Desk, round_: BlocRound) -> Grid:
+def grid_of(ctx: PageContext, round_: BlocRound) -> Grid:
     """Build a round's grid, whether it scores by a table or by one total."""
-    criteria = round_.table.criteria if round_.table else (_total(desk, round_),)
-    sheets, places = _sheets(desk, round_), ranks(round_.scores)
+    criteria = round_.table.criteria if round_.table else (_total(ctx, round_),)
+    sheets, places = _sheets(ctx, round_), ranks(round_.scores)
     units = sorted(round_.scores, key=lambda line: places.get(line.unit_id, len(round_.scores)))
 
     def cell(line: ScoreLine, criterion: Criterion) -> ScoreCell:
@@ -124,13 +124,13 @@ def grid_of(desk: Desk, round_: BlocRound) -> Grid:
     return Grid(tuple(units), places, tuple(rows))
 
 
-def _total(desk: Desk, round_: BlocRound) -> Criterion:
-    rulebook = rounds.rulebook_of(desk, round_)
+def _total(ctx: PageContext, round_: BlocRound) -> Criterion:
+    rulebook = rounds.rulebook_of(ctx, round_)
     most = Decimal(rulebook.score_maximum.value) if rulebook else Decimal(0)
-    return Criterion(TOTAL, desk.say("page.scores.one_total"), maximum=most)
+    return Criterion(TOTAL, ctx.say("page.scores.one_total"), maximum=most)
 
 
-def _sheets(desk: Desk, round_: BlocRound) -> Sheets:
+def _sheets(ctx: PageContext, round_: BlocRound) -> Sheets:
     if round_.table is None:
         return {
             (line.unit_id, kind): {TOTAL: SheetLine(TOTAL, score, reason)}
@@ -142,35 +142,35 @@ def _sheets(desk: Desk, round_: BlocRound) -> Sheets:
             )
             if score is not None
         }
-    every = desk.records.score_sheets(round_).values()
+    every = ctx.records.score_sheets(round_).values()
     return {(one.unit_id, one.kind): {line.code: line for line in one.lines} for one in every}
 
 
 @router.get("/scores")
-def show_score_grid(round_id: str, desk: AnyDay, wall: str = "") -> Response:
+def show_score_grid(round_id: str, ctx: AnyDay, wall: str = "") -> Response:
     """Show the score grid; ``wall`` selects the auto-refreshing projector view."""
     if not wall:
-        return _scores(desk, round_id)
-    round_ = desk.find_round(round_id)
-    return desk.page(
-        "round/wall.html", round=round_, grid=grid_of(desk, round_), refresh=WALL_SECONDS
+        return _scores(ctx, round_id)
+    round_ = ctx.find_round(round_id)
+    return ctx.page(
+        "round/wall.html", round=round_, grid=grid_of(ctx, round_), refresh=WALL_SECONDS
     )
 
 
 WALL_SECONDS = 15
 
 
-def _scores(desk: Desk, round_id: str) -> Response:
-    round_ = desk.find_round(round_id)
-    grid, head = grid_of(desk, round_), rounds.head_of(desk, round_)
+def _scores(ctx: PageContext, round_id: str) -> Response:
+    round_ = ctx.find_round(round_id)
+    grid, head = grid_of(ctx, round_), rounds.head_of(ctx, round_)
     may_adopt = RoundAct.ADOPT_SCORES in head["acts"]
-    return desk.page(
+    return ctx.page(
         "round/scores.html",
         **head,
         grid=grid,
-        rulebook=rounds.rulebook_of(desk, round_),
+        rulebook=rounds.rulebook_of(ctx, round_),
         may_adopt=may_adopt,
-        places=_places(grid, desk.sent) if may_adopt else grid.changed,
+        places=_places(grid, ctx.sent) if may_adopt else grid.changed,
     )
 
 
@@ -187,34 +187,34 @@ def _places(grid: Grid, form: Form) -> list[ScoreCell]:
 @router.get("/adoption")
 @router.get("/sheet-adoption")
 @router.get("/places")
-def redirect_to_scores(round_id: str, desk: SignedIn) -> Response:
+def redirect_to_scores(round_id: str, ctx: SignedIn) -> Response:
     """Redirect former URLs to the adoption form."""
-    return desk.go_on(f"/rounds/{round_id}/scores#decide")
+    return ctx.go_on(f"/rounds/{round_id}/scores#decide")
 
 
 @router.post("/places")
-async def settle_another_place(round_id: str, desk: SignedIn) -> Response:
+async def settle_another_place(round_id: str, ctx: SignedIn) -> Response:
     """Add a cell to the adoption form, keeping what was typed."""
-    async with desk.request.form(max_fields=MOST_FIELDS) as fields:
-        desk.refusal = Refusal("", Form(fields), 200)
-        return await run_in_threadpool(_scores, desk, round_id)
+    async with ctx.request.form(max_fields=MOST_FIELDS) as fields:
+        ctx.refusal = Refusal("", Form(fields), 200)
+        return await run_in_threadpool(_scores, ctx, round_id)
 
 
 @router.post("/adoption")
 @answers_form(_scores, "/rounds/{round_id}")
-async def adopt_scores(round_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+async def adopt_scores(round_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Adopt the scores, with the conference's changes."""
-    round_ = await run_in_threadpool(desk.find_round, round_id)
-    grid = await run_in_threadpool(grid_of, desk, round_)
+    round_ = await run_in_threadpool(ctx.find_round, round_id)
+    grid = await run_in_threadpool(grid_of, ctx, round_)
     changes, remark = list(_changes(form, grid)), form.text("remark")
     request = (
         AdoptSheets(
-            desk.actor, form.whole("table_version"), _sheets_adopted(round_, changes), remark
+            ctx.actor, form.whole("table_version"), _sheets_adopted(round_, changes), remark
         )
         if round_.table
-        else AdoptScores(desk.actor, _totals_adopted(round_, changes), remark)
+        else AdoptScores(ctx.actor, _totals_adopted(round_, changes), remark)
     )
-    return await desk.parts.acts.do(round_id, form.key, request)
+    return await ctx.container.acts.do(round_id, form.key, request)
 
 
 def _changes(form: Form, grid: Grid) -> Iterator[tuple[str, SheetLine]]:
@@ -258,11 +258,11 @@ def _totals_adopted(round_: BlocRound, changes: Changes) -> tuple[FinalScore, ..
 
 
 @router.get("/checks")
-def show_checks(round_id: str, desk: SignedIn) -> Response:
+def show_checks(round_id: str, ctx: SignedIn) -> Response:
     """Show which unit cross-checks which, with a suggested assignment for the leader."""
-    round_ = desk.find_round(round_id)
-    head = rounds.head_of(desk, round_)
-    return desk.page(
+    round_ = ctx.find_round(round_id)
+    head = rounds.head_of(ctx, round_)
+    return ctx.page(
         "round/checks.html",
         **head,
         checks=proposed_checks(round_),
@@ -272,8 +272,8 @@ def show_checks(round_id: str, desk: SignedIn) -> Response:
 
 @router.post("/checks")
 @answers_form(show_checks, "/rounds/{round_id}/checks")
-async def assign_checks(round_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+async def assign_checks(round_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Assign the cross-checks. A unit with no checker chosen may be checked by any other."""
     chosen = form.starting("checker:")
     given = tuple(Check(unit_id, by) for unit_id, by in chosen.items() if by)
-    return await desk.parts.acts.do(round_id, form.key, AssignChecks(desk.actor, given))
+    return await ctx.container.acts.do(round_id, form.key, AssignChecks(ctx.actor, given))

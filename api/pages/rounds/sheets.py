@@ -7,7 +7,7 @@ from decimal import Decimal
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import JSONResponse, Response
 
-from api.pages.base.context import Desk, SignedIn
+from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import answers_form, store_files
 from api.pages.base.forms import AnyReceipt, Form, FormFault, FormFaults, Refusal, points_of
 from api.pages.base.grouping import group_by
@@ -31,36 +31,36 @@ files_router = page_router("/rounds/{round_id}/sheets/{unit_id}")
 
 
 @files_router.get("/file")
-def download_sheet(round_id: str, unit_id: str, desk: SignedIn) -> Response:
+def download_sheet(round_id: str, unit_id: str, ctx: SignedIn) -> Response:
     """Download the unit's sheet as a spreadsheet, with its current points."""
-    round_ = desk.find_round(round_id)
-    sheet = web_files.sheet_to_fill(desk.parts.records, round_, unit_id)
-    return web_files.download(sheet, desk.parts.wording, desk.language)
+    round_ = ctx.find_round(round_id)
+    sheet = web_files.sheet_to_fill(ctx.container.records, round_, unit_id)
+    return web_files.download(sheet, ctx.container.wording, ctx.language)
 
 
 @files_router.post("/reading")
 @takes_files
-async def read_sheet_file(round_id: str, unit_id: str, desk: SignedIn) -> Response:
+async def read_sheet_file(round_id: str, unit_id: str, ctx: SignedIn) -> Response:
     """Prefill the form from an uploaded sheet. If the file has errors, only list them."""
-    async with desk.request.form() as fields:
-        return await run_in_threadpool(_show_file, desk, round_id, unit_id, Form(fields))
+    async with ctx.request.form() as fields:
+        return await run_in_threadpool(_show_file, ctx, round_id, unit_id, Form(fields))
 
 
-def _show_file(desk: Desk, round_id: str, unit_id: str, form: Form) -> Response:
+def _show_file(ctx: PageContext, round_id: str, unit_id: str, form: Form) -> Response:
     found = NOTHING_READ
     try:
-        form.check(desk.csrf)
+        form.check(ctx.csrf)
         upload = form.needed_file("file")
-        sheet = web_files.sheet_to_fill(desk.parts.records, desk.find_round(round_id), unit_id)
+        sheet = web_files.sheet_to_fill(ctx.container.records, ctx.find_round(round_id), unit_id)
         found = ReadFile(sheet_reading.read_sheet(upload.file, sheet))
-    except FormFault as fault:
-        desk.refusal = Refusal(desk.say_fault(fault), form, 422)
+    except FormFault as error:
+        ctx.refusal = Refusal(ctx.say_fault(error), form, 422)
     except errors.SheetFileFaulty as faulty:
-        messages = cells_said(desk.parts.wording, desk.language, faulty.facts["cells"])
+        messages = cells_said(ctx.container.wording, ctx.language, faulty.facts["cells"])
         found = ReadFile(faults=tuple(messages))
-        sentence = desk.say("page.sheet.file_refused", count=faulty.facts["count"])
-        desk.refusal = Refusal(sentence, form, 422)
-    return sheet_page(desk, round_id, unit_id, found)
+        sentence = ctx.say("page.sheet.file_refused", count=faulty.facts["count"])
+        ctx.refusal = Refusal(sentence, form, 422)
+    return sheet_page(ctx, round_id, unit_id, found)
 
 
 router = page_router("/rounds/{round_id}")
@@ -80,20 +80,22 @@ NOTHING_READ = ReadFile()
 
 
 @router.get("/sheets/{unit_id}")
-def show_sheet(round_id: str, unit_id: str, desk: SignedIn) -> Response:
+def show_sheet(round_id: str, unit_id: str, ctx: SignedIn) -> Response:
     """Show a unit's sheet, editable for users who may fill it in or check it."""
-    return sheet_page(desk, round_id, unit_id)
+    return sheet_page(ctx, round_id, unit_id)
 
 
-def sheet_page(desk: Desk, round_id: str, unit_id: str, read: ReadFile = NOTHING_READ) -> Response:
+def sheet_page(
+    ctx: PageContext, round_id: str, unit_id: str, read: ReadFile = NOTHING_READ
+) -> Response:
     """Render a unit's sheet; ``read`` prefills the form from a file."""
-    round_, refusal = desk.find_round(round_id), desk.refusal
+    round_, refusal = ctx.find_round(round_id), ctx.refusal
     line, table = round_.line(unit_id), table_of(round_)
-    own = rounds.own_units(desk, round_)
-    cells = grid_of(desk, round_).of_unit(line)
-    unsent = typed_sheet(desk, refusal.form, round_, unit_id).lines if refusal else read.lines
+    own = rounds.own_units(ctx, round_)
+    cells = grid_of(ctx, round_).of_unit(line)
+    unsent = typed_sheet(ctx, refusal.form, round_, unit_id).lines if refusal else read.lines
     following = next((one for one in _list_to_check(round_, own) if one != unit_id), "")
-    return desk.page(
+    return ctx.page(
         "round/sheet.html",
         round=round_,
         table=table,
@@ -102,28 +104,28 @@ def sheet_page(desk: Desk, round_id: str, unit_id: str, read: ReadFile = NOTHING
         start=_start(cells, read.lines),
         kept=_list_kept_evidence(cells, read.lines, refusal),
         read=read,
-        earned=_offer_earned(desk, round_, unit_id) if unit_id in own else (),
+        earned=_offer_earned(ctx, round_, unit_id) if unit_id in own else (),
         unsent_total=_add_up(table, unsent) if unsent else None,
         onward=f"/rounds/{round_.id}/sheets/{following}" if following else "",
         filling=unit_id in own
-        and RoundAct.SUBMIT_SELF_SCORE in rounds.open_acts(desk, round_, unit_id),
+        and RoundAct.SUBMIT_SELF_SCORE in rounds.open_acts(ctx, round_, unit_id),
         checking=[
             unit
-            for unit in rounds.checkers(desk, round_, own)
+            for unit in rounds.checkers(ctx, round_, own)
             if may_check(line, unit) and line.self_sheet is not None
         ],
     )
 
 
 def _offer_earned(
-    desk: Desk, round_: BlocRound, unit_id: str
+    ctx: PageContext, round_: BlocRound, unit_id: str
 ) -> list[tuple[str, DocumentReference]]:
     """List the unit's results with exemplary models, as evidence for criteria that reward them."""
     return [
         (title, replace(proof, kind=EVIDENCE + criterion.code))
         for criterion in table_of(round_).criteria
         if criterion.rewards_uptakes
-        for title, proof in list_earned_proofs(desk.parts, unit_id, round_.chain)
+        for title, proof in list_earned_proofs(ctx.container, unit_id, round_.chain)
     ]
 
 
@@ -166,7 +168,7 @@ class TypedSheet:
 
 
 def typed_sheet(
-    desk: Desk,
+    ctx: PageContext,
     form: Form,
     round_: BlocRound,
     unit_id: str,
@@ -182,10 +184,10 @@ def typed_sheet(
         try:
             points = points_of(typed, code, POINTS + code)
             lines.append(SheetLine(code, points, reasons.get(code, ""), evidence.get(code, ())))
-        except FormFault as fault:
-            faults.append(fault)
+        except FormFault as exc:
+            faults.append(exc)
     unread = {one.field for one in faults}
-    found = (_beside(desk, error) for error in _against(table, lines, form, round_.line(unit_id)))
+    found = (_beside(ctx, error) for error in _against(table, lines, form, round_.line(unit_id)))
     faults += [one for one in found if one.field not in unread]
     places = {one.code: place for place, one in enumerate(table.criteria)}
     faults.sort(key=lambda one: places.get(one.facts["criterion"], -1))
@@ -209,7 +211,7 @@ def _against(
         )
 
 
-def _beside(desk: Desk, error: errors.DomainError) -> FormFault:
+def _beside(ctx: PageContext, error: errors.DomainError) -> FormFault:
     """Convert a refusal into a field error at its criterion."""
     where: dict[type[errors.DomainError], str] = {
         errors.EvidenceMissing: f"paper:{EVIDENCE}",
@@ -217,14 +219,14 @@ def _beside(desk: Desk, error: errors.DomainError) -> FormFault:
     }
     criterion = error.facts["criterion"]
     field = where.get(type(error), POINTS) + criterion
-    return FormFault("of_criterion", field, criterion=criterion, said=desk.refused(error))
+    return FormFault("of_criterion", field, criterion=criterion, said=ctx.refused(error))
 
 
 @router.post("/sheets/{unit_id}/sum")
-async def sum_typed_sheet(round_id: str, unit_id: str, desk: SignedIn) -> Response:
+async def sum_typed_sheet(round_id: str, unit_id: str, ctx: SignedIn) -> Response:
     """Return the typed sheet's total and errors as JSON, without submitting it."""
-    async with desk.request.form(max_fields=MOST_FIELDS) as fields:
-        return await run_in_threadpool(_reckon_total, desk, round_id, unit_id, Form(fields))
+    async with ctx.request.form(max_fields=MOST_FIELDS) as fields:
+        return await run_in_threadpool(_reckon_total, ctx, round_id, unit_id, Form(fields))
 
 
 def _add_up(table: ScoreTable, lines: Iterable[SheetLine]) -> Decimal:
@@ -232,49 +234,49 @@ def _add_up(table: ScoreTable, lines: Iterable[SheetLine]) -> Decimal:
     return score_table.total(table, [points.get(one.code, ZERO) for one in table.criteria])
 
 
-def _reckon_total(desk: Desk, round_id: str, unit_id: str, form: Form) -> Response:
-    round_ = desk.find_round(round_id)
-    table, typed = table_of(round_), typed_sheet(desk, form, round_, unit_id)
+def _reckon_total(ctx: PageContext, round_id: str, unit_id: str, form: Form) -> Response:
+    round_ = ctx.find_round(round_id)
+    table, typed = table_of(round_), typed_sheet(ctx, form, round_, unit_id)
     faults = {
-        one.field: desk.say_fault(one)
+        one.field: ctx.say_fault(one)
         for one in typed.faults
         if form.text(
             one.field.replace(REASON, POINTS, 1)
         )  # a field that is still blank is not an error yet
     }
-    return JSONResponse({"total": desk.number(_add_up(table, typed.lines)), "faults": faults})
+    return JSONResponse({"total": ctx.number(_add_up(table, typed.lines)), "faults": faults})
 
 
 @router.post("/sheets/{unit_id}/self")
 @takes_files
 @answers_form(sheet_page, "/rounds/{round_id}/sheets/{unit_id}")
-async def submit_self_sheet(round_id: str, unit_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+async def submit_self_sheet(round_id: str, unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Submit a unit's self-score sheet."""
-    papers = await store_files(desk, form)
-    round_ = await run_in_threadpool(desk.find_round, round_id)
-    typed = await run_in_threadpool(typed_sheet, desk, form, round_, unit_id, papers)
+    papers = await store_files(ctx, form)
+    round_ = await run_in_threadpool(ctx.find_round, round_id)
+    typed = await run_in_threadpool(typed_sheet, ctx, form, round_, unit_id, papers)
     version, lines = form.whole("table_version"), typed.whole()
-    request = SubmitSelfSheet(desk.actor, unit_id, version, lines, form.text("remark"))
-    return await desk.parts.acts.do(round_id, form.key, request)
+    request = SubmitSelfSheet(ctx.actor, unit_id, version, lines, form.text("remark"))
+    return await ctx.container.acts.do(round_id, form.key, request)
 
 
 @router.post("/sheets/{unit_id}/check")
 @answers_form(sheet_page, "/rounds/{round_id}/sheets/{unit_id}")
-async def cross_check_sheet(round_id: str, unit_id: str, desk: SignedIn, form: Form) -> AnyReceipt:
+async def cross_check_sheet(round_id: str, unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Submit the cross-check of another unit's sheet."""
-    round_ = await run_in_threadpool(desk.find_round, round_id)
-    typed = await run_in_threadpool(typed_sheet, desk, form, round_, unit_id)
+    round_ = await run_in_threadpool(ctx.find_round, round_id)
+    typed = await run_in_threadpool(typed_sheet, ctx, form, round_, unit_id)
     version, lines = form.whole("table_version"), typed.whole()
     by_unit_id, remark = form.text("by_unit_id"), form.text("remark")
-    request = CrossCheckSheet(desk.actor, unit_id, by_unit_id, version, lines, remark)
-    return await desk.parts.acts.do(round_id, form.key, request)
+    request = CrossCheckSheet(ctx.actor, unit_id, by_unit_id, version, lines, remark)
+    return await ctx.container.acts.do(round_id, form.key, request)
 
 
 @router.get("/mine/{act}")
-def redirect_to_own_sheet(round_id: str, act: RoundAct, desk: SignedIn) -> Response:
+def redirect_to_own_sheet(round_id: str, act: RoundAct, ctx: SignedIn) -> Response:
     """Redirect to the sheet that the user has to fill in or check, else to the round's form."""
-    round_ = desk.find_round(round_id)
-    own = rounds.own_units(desk, round_)
+    round_ = ctx.find_round(round_id)
+    own = rounds.own_units(ctx, round_)
     awaited = {
         RoundAct.SUBMIT_SELF_SCORE: [
             line.unit_id
@@ -284,5 +286,5 @@ def redirect_to_own_sheet(round_id: str, act: RoundAct, desk: SignedIn) -> Respo
         RoundAct.CROSS_CHECK_SCORE: _list_to_check(round_, own),
     }.get(act, [])
     if round_.table is None or not awaited:
-        return desk.go_on(f"/rounds/{round_id}#{act}")
-    return desk.go_on(f"/rounds/{round_id}/sheets/{awaited[0]}")
+        return ctx.go_on(f"/rounds/{round_id}#{act}")
+    return ctx.go_on(f"/rounds/{round_id}/sheets/{awaited[0]}")

@@ -15,9 +15,9 @@ from temporalio.client import Client
 
 from api.services.acts.openings import CaseOpener, named_by
 from api.services.acts.paper_entries import attach_scan, try_entry
-from api.services.acts.printable_text import check_names, check_signs
+from api.services.acts.printable_text import check_names, check_printable
 from api.services.acts.signing import SigningActs
-from api.services.files import FileSight
+from api.services.files import FileAccess
 from api.services.papers.samples import samples, try_template
 from api.services.papers.sources import PaperSources
 from api.services.queries.retention import awaiting, keep_until
@@ -26,12 +26,12 @@ from api.services.temporal.sender import ActSender, SentAct
 from api.services.temporal.starts import start_from
 from api.services.visibility import (
     check_keeps,
-    check_sight,
+    check_visible,
     colleague,
     may_read,
     own_subscription,
     seen_nomination,
-    sight_of,
+    visibility_of,
 )
 from suyton.adapters.documents.signing.appearance import Appearances
 from suyton.adapters.documents.signing.binding import CertificateBinder
@@ -125,7 +125,7 @@ class Acts:
         database: Database,
         paperwork: Paperwork,
         rulebooks: Rulebooks,
-        sight: FileSight,
+        file_access: FileAccess,
         repairs: Repairs,
         papers: PaperSources,
         nudge: Callable[[], None],
@@ -143,7 +143,7 @@ class Acts:
         self._records = database.records
         self._units = database.units
         self._rulebooks = rulebooks
-        self._sight = sight
+        self._file_access = file_access
         self._closing = closing
         self._binder = binder
         self._nudge_revocations = nudge_revocations
@@ -152,7 +152,12 @@ class Acts:
         self._papers = papers
         self._engine = ActSender(client, database.records, repairs)
         self.openings = CaseOpener(
-            self._engine, database, rulebooks, sight, papers.office_of, papers.renderer.check_signs
+            self._engine,
+            database,
+            rulebooks,
+            file_access,
+            papers.office_of,
+            papers.renderer.check_printable,
         )
         self.signing = SigningActs(
             self._engine,
@@ -170,7 +175,7 @@ class Acts:
         request = await self._completed(sending)
         if request.procedure.noun in WORKFLOW_NOUNS:
             return await self._send_to_workflow(replace(sending, request=request))
-        await run_in_threadpool(self._sight.check_named, request.actor, request.attached)
+        await run_in_threadpool(self._file_access.check_named, request.actor, request.attached)
         if isinstance(request, OnMovement):
             case = await run_in_threadpool(self._database.movements.movement, case_id)
             return await self._moved(case, key, request)
@@ -220,10 +225,10 @@ class Acts:
         Raises DocumentMissing, Unknown, and for a new act SignUnprintable.
         """
         request = sending.request
-        self._sight.check_named(request.actor, request.attached)
+        self._file_access.check_named(request.actor, request.attached)
         is_new = self._records.receipt(sending.chain, sending.id) is None
         if is_new:
-            check_signs(self._papers.renderer.check_signs, request)
+            check_printable(self._papers.renderer.check_printable, request)
         wakes = request.procedure.noun in {"nomination", "round"} or isinstance(request, ON_ISSUED)
         return (self._engine.case(sending) if wakes else None), is_new
 
@@ -370,7 +375,7 @@ class Acts:
         wages = self._wages_of(decision)
         request = replace(request, signer=signer, assignment=assignment, base_wages=wages)
         prints = self._database.paper_entries.list_prints(decision.id)
-        return attach_scan(self._sight, decision, prints, request)
+        return attach_scan(self._file_access, decision, prints, request)
 
     # --- acts without a workflow ---
 
@@ -393,7 +398,7 @@ class Acts:
     async def launch_movement(self, actor: Actor, key: str, wanted: LaunchMovement) -> Receipt:
         """Launch a movement in the actor's province."""
         now = datetime.now(UTC)
-        await run_in_threadpool(self._sight.check_named, actor, wanted.attached)
+        await run_in_threadpool(self._file_access.check_named, actor, wanted.attached)
         where = self._served(actor, now)
         return await self._moved(wanted.movement(*where, now), key, wanted)
 
@@ -428,13 +433,15 @@ class Acts:
 
     def _do_on_exemplar(self, id_: str, key: str, request: OnExemplar) -> Receipt:
         done_as, now = update_id(request.actor.account_id, key), datetime.now(UTC)
-        sight = sight_of(self._records, request.actor, now)
+        visibility = visibility_of(self._records, request.actor, now)
         if isinstance(request, OpenExemplar):
-            province_id = seen_nomination(self._records, sight, request.nomination_id).province_id
+            province_id = seen_nomination(
+                self._records, visibility, request.nomination_id
+            ).province_id
         else:
             model = self._records.exemplar(id_)
-            is_known = may_read(sight, model.unit_id) or model.published_on is not None
-            check_sight(is_known, "exemplar", id_)
+            is_known = may_read(visibility, model.unit_id) or model.published_on is not None
+            check_visible(is_known, "exemplar", id_)
             province_id = model.province_id
         if isinstance(request, TakeUpExemplar) and request.unit_id not in self._records.units_of(
             [province_id]
@@ -464,7 +471,7 @@ class Acts:
         if any(actor.scopes(role, now) for role in offices):
             colleague(self._database, actor, signer_id, now)
             if paper and (pages := [one for one in (paper.scan, *photos) if one]):
-                paper = replace(paper, scan=self._sight.read_scan(actor, pages).document)
+                paper = replace(paper, scan=self._file_access.read_scan(actor, pages).document)
         id_ = named_by(done_as, "a")
         start = period[0] or (midnight(paper.decided_on) if paper else None)
         if start is None:
@@ -538,7 +545,7 @@ class Acts:
 
     async def found_province(self, actor: Actor, key: str, wanted: FoundProvince) -> Receipt:
         """Create a province in a new database, for the holder of the first invitation link."""
-        await run_in_threadpool(check_signs, self._papers.renderer.check_name, wanted)
+        await run_in_threadpool(check_printable, self._papers.renderer.check_name, wanted)
         return await self._kept(wanted.centre(datetime.now(UTC)), key, wanted)
 
     async def _ruled(self, sending: SentAct, case: Centre, request: OnOwnRules) -> Receipt:
@@ -640,7 +647,7 @@ class Acts:
         self, actor: Actor, key: str, units: Sequence[Unit], decision_number: str
     ) -> Receipt:
         """Create units with given ids, all or none, and return the last one's receipt."""
-        await run_in_threadpool(check_signs, self._papers.renderer.check_name, units)
+        await run_in_threadpool(check_printable, self._papers.renderer.check_name, units)
         await self._check_names(decision_number=decision_number)
         done_by = _done_by(actor, key)
         return await run_in_threadpool(self._units.found, units, decision_number, *done_by)
@@ -662,7 +669,7 @@ class Acts:
 
     async def rename_unit(self, actor: Actor, key: str, unit_id: str, name: UnitName) -> Receipt:
         """Record a unit's new name."""
-        await run_in_threadpool(check_signs, self._papers.renderer.check_name, name)
+        await run_in_threadpool(check_printable, self._papers.renderer.check_name, name)
         return await run_in_threadpool(self._units.rename, unit_id, name, *_done_by(actor, key))
 
     async def respell_unit(

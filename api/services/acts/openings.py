@@ -13,9 +13,9 @@ from uuid import NAMESPACE_URL, uuid5
 
 from starlette.concurrency import run_in_threadpool
 
-from api.services.acts.printable_text import check_signs
+from api.services.acts.printable_text import check_printable
 from api.services.acts.proposal_defaults import as_meant
-from api.services.files import FileSight
+from api.services.files import FileAccess
 from api.services.temporal.sender import ActSender, SentAct
 from api.services.temporal.starts import WorkflowStart
 from api.services.visibility import colleague
@@ -133,7 +133,7 @@ class CaseOpener:
         engine: ActSender,
         database: Database,
         rulebooks: Rulebooks,
-        sight: FileSight,
+        file_access: FileAccess,
         office_of: Callable[[str], IssuingOffice],
         check_sign: Callable[[str], None],
     ) -> None:
@@ -142,9 +142,9 @@ class CaseOpener:
         self._database = database
         self._records = database.records
         self._rulebooks = rulebooks
-        self._sight = sight
+        self._file_access = file_access
         self._office_of = office_of
-        self._check_signs = partial(check_signs, check_sign)
+        self._check_printable = partial(check_printable, check_sign)
 
     # --- a nomination --------------------------------------------------------------------------
 
@@ -187,7 +187,7 @@ class CaseOpener:
         Raises AchievementUnknown, NoAchievementYet, and as :func:`as_meant` does.
         """
         if unsaid:
-            with self._database.one_moment():
+            with self._database.read_snapshot():
                 candidature = as_meant(self._database, self._rulebooks, actor, candidature, unsaid)
         if not candidature.achievement_id and not candidature.achievement_name:
             return candidature
@@ -197,7 +197,7 @@ class CaseOpener:
         case = self.drawn_up(request, candidature)
         rule = case.rulebook.award(candidature.award_id)
         check_dossier(rule, request.dossier, candidature.kind, candidature.ground_id)
-        self._sight.check_named(request.actor, request.dossier)
+        self._file_access.check_named(request.actor, request.dossier)
         return case
 
     def before_sending(
@@ -210,7 +210,7 @@ class CaseOpener:
 
     def drawn_up(self, request: Propose, wanted: Candidature) -> NominationCase:
         """Build and validate a new case, except for its dossier; raise as :meth:`propose` does."""
-        self._check_signs(request, wanted)
+        self._check_printable(request, wanted)
         now = datetime.now(UTC)
         round_ = self._records.round(wanted.round_id) if wanted.round_id else None
         if round_ is not None:
@@ -261,7 +261,7 @@ class CaseOpener:
         return await self._start(sending, workflow, partial(self._draw_up, sending, wanted))
 
     def _draw_up(self, sending: SentAct, opening: Opening) -> AnyCase:
-        self._check_signs(opening)
+        self._check_printable(opening)
         match opening:
             case YearWithScores() | YearWithPlan():
                 return self._round(sending, opening)
@@ -302,7 +302,7 @@ class CaseOpener:
             pack_reason=rulebook.chosen_because,
         )
         _check(sending, state, rulebook, now)
-        self._sight.check_named(sending.request.actor, sending.request.attached)
+        self._file_access.check_named(sending.request.actor, sending.request.attached)
         if self._records.rounds_by_id([state.id]):
             raise RoundExists(year=year, round=state.id)
         return RoundCase(state, rules_of_year(rulebook))
@@ -414,7 +414,7 @@ class CaseOpener:
         if done := self._engine.find_receipt(sending):
             return done
         try:
-            with self._database.one_moment():
+            with self._database.read_snapshot():
                 return draw_up()
         except DomainError as refusal:
             # A concurrent retry of this act may have caused the refusal.

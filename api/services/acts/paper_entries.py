@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
 
-from api.services.files import FileSight
+from api.services.files import FileAccess
 from api.services.papers.of_decisions import as_laid, rules_of
 from api.services.papers.sources import PaperSources
 from suyton.domain.calendar import end_of
@@ -15,7 +15,7 @@ from suyton.domain.procedure import Step
 
 
 def attach_scan(
-    files: FileSight,
+    files: FileAccess,
     decision: Decision,
     prints: Sequence[Print],
     request: IssueOnPaper | CorrectEntry,
@@ -23,7 +23,7 @@ def attach_scan(
     """Return the request with its scan as one PDF, and with the print version that the scan shows.
 
     Raises:
-        ScanIsDraft, ScanOfOtherDecision, ScanOfOtherPrint, and as :meth:`FileSight.read_scan`.
+        ScanIsDraft, ScanOfOtherDecision, ScanOfOtherPrint, and as :meth:`FileAccess.read_scan`.
     """
     if not request.attached:
         return request

@@ -14,7 +14,7 @@ FORM_FIELD = {"achievement_name": "achievement"}
 """Form field names that differ from the request's."""
 
 
-def check_signs(check: Callable[[str], None], *given: object) -> None:
+def check_printable(check: Callable[[str], None], *given: object) -> None:
     """Check every string in the given objects; raise SignUnprintable naming the field."""
     for one in given:
         for name, text in _typed_in(one):

@@ -90,8 +90,8 @@ class ChangeWatcher:
             await self._wanted.wait()
             try:
                 await self._look()
-            except Exception as fault:
-                log.warning("live.waiting %s", type(fault).__name__)
+            except Exception as error:
+                log.warning("live.waiting %s", type(error).__name__)
             await asyncio.sleep(PAUSE_SECONDS)
 
     async def heard(self, actor: Actor, lengths: Mapping[str, int]) -> AsyncIterator[LiveUpdate]:
@@ -130,7 +130,7 @@ class ChangeWatcher:
             listener.tell(lengths, fresh)
 
 
-class BookWatcher:
+class AuditLogWatcher:
     """Background task that polls the audit log's last position and wakes long polls."""
 
     def __init__(self, order: BookOrder) -> None:
@@ -147,8 +147,8 @@ class BookWatcher:
             await self._wanted.wait()
             try:
                 self._tell(await run_in_threadpool(self._order.last_told))
-            except Exception as fault:
-                log.warning("live.waiting %s", type(fault).__name__)
+            except Exception as error:
+                log.warning("live.waiting %s", type(error).__name__)
             await asyncio.sleep(PAUSE_SECONDS)
 
     async def past(self, place: int, until: float, account_id: str) -> bool:

@@ -16,7 +16,7 @@ from starlette.datastructures import UploadFile
 
 from api.services.acts.dispatcher import Acts
 from api.services.files import take_in
-from api.services.periodic_task import Chore
+from api.services.periodic_task import PeriodicTask
 from api.services.queries.case_names import name_cases
 from api.services.queries.finding_text import word_facts
 from suyton.adapters.documents.uploads.intake import Uploads
@@ -43,7 +43,7 @@ THIS_YEAR = 0
 NAME = "Cổng Dịch vụ công quốc gia"
 
 
-class PortalIntake(Chore):
+class PortalIntake(PeriodicTask):
     """Proposes the dossiers waiting at the portal, once per dossier number."""
 
     name = "portal"
@@ -80,11 +80,11 @@ class PortalIntake(Chore):
                     for number, given in listed.items():
                         try:
                             await self._receive(portal, Filed.model_validate(given), award_id)
-                        except Exception as fault:  # one failure must not block the other dossiers
-                            is_expected = isinstance(fault, PortalAway | DomainError)
-                            waiting[number] = str(fault) if is_expected else type(fault).__name__
-            except PortalAway as fault:
-                waiting[procedure] = str(fault)
+                        except Exception as error:  # one failure must not block the other dossiers
+                            is_expected = isinstance(error, PortalAway | DomainError)
+                            waiting[number] = str(error) if is_expected else type(error).__name__
+            except PortalAway as error:
+                waiting[procedure] = str(error)
         self.waiting = waiting
 
     async def _receive(self, portal: PortalLine, filed: Filed, award_id: str) -> None:

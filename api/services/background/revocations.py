@@ -4,13 +4,13 @@ from datetime import UTC, datetime
 
 from starlette.concurrency import run_in_threadpool
 
-from api.services.periodic_task import Chore
+from api.services.periodic_task import PeriodicTask
 from suyton.adapters.documents.signing.fetching import RevocationFetcher
 from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.adapters.persistence.database import Database
 
 
-class RevocationRefresher(Chore):
+class RevocationRefresher(PeriodicTask):
     """Fetches from the sources that are due, or from all of them after a nudge."""
 
     name = "revocations"

@@ -144,8 +144,8 @@ class ServiceHealth:
         now = datetime.now(UTC)
         try:
             trusted = self._trust.now()
-        except (ValueError, OSError) as fault:
-            yield Trouble("trust_unreadable", named=(str(fault),))
+        except (ValueError, OSError) as error:
+            yield Trouble("trust_unreadable", named=(str(error),))
             return
         certificates = {
             f"{bound.holder}: {bound.certificate.subject}": bound.certificate

@@ -20,7 +20,7 @@ from temporalio.client import (
 from temporalio.common import WorkflowIDConflictPolicy
 
 from api.services.acts.signing import SigningActs
-from api.services.periodic_task import Chore, WorkInHand
+from api.services.periodic_task import PeriodicTask, WorkInHand
 from api.services.temporal.errors import send_signal
 from api.services.temporal.repairs import BringBack
 from api.services.visibility import refusal_as_told
@@ -43,7 +43,7 @@ from workflows.messages import VotersLeft, VotesCast
 BATCH = 200
 
 
-class TurnoutRelay(Chore):
+class TurnoutRelay(PeriodicTask):
     """Signals each ballot's turnout to its workflow. Nudged whenever a vote is cast."""
 
     name = "turnout"
@@ -82,7 +82,7 @@ def latest(words: Iterable[TurnoutWord]) -> tuple[TurnoutWord, ...]:
     return tuple({update.turnout.ballot_id: update for update in words}.values())
 
 
-class DepartureWatch(Chore):
+class DepartureWatch(PeriodicTask):
     """Signals to a sitting's workflow which members have left and can no longer vote."""
 
     name = "departures"
@@ -107,7 +107,7 @@ class DepartureWatch(Chore):
                 self._told[sitting] = left
 
 
-class SubscriptionStarter(Chore):
+class SubscriptionStarter(PeriodicTask):
     """Starts missing subscription workflows, also after a Temporal outage or restore."""
 
     name = "subscriptions"
@@ -205,9 +205,9 @@ class BatchSigner:
                 if decision_id is None:
                     break
                 batch = await self._one(batch, decision_id, secret)
-        except Exception as fault:
+        except Exception as error:
             # Log only the type: the message could contain a secret passed to a library.
-            batches_log.error("batch.ended %s %s", batch.id, type(fault).__name__)
+            batches_log.error("batch.ended %s %s", batch.id, type(error).__name__)
         finally:
             beating.cancel()
             await run_in_threadpool(self._batches.end, batch.id, datetime.now(UTC))
@@ -244,7 +244,7 @@ class BatchSigner:
                 await run_in_threadpool(self._batches.beat, batch_id, datetime.now(UTC))
 
 
-class DraftReturner(Chore):
+class DraftReturner(PeriodicTask):
     """Updates the tasks of drafts after their signer's office, assignment or certificate changed."""
 
     name = "laid_drafts"

@@ -19,7 +19,7 @@ from api.services.papers.sources import (
 from api.services.queries.explanations import find_rulebook
 from api.services.visibility import find_decision, may_read, seen_nomination
 from suyton.adapters.documents.rendering import Content
-from suyton.adapters.persistence.nomination_queries import Sight
+from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.changes import apply_changes
@@ -49,9 +49,9 @@ from suyton.papers.money_table import money_table_of
 from suyton.papers.notices import notice_of_award, notice_of_non_award
 
 
-def decision_draft(sources: PaperSources, decision_id: str, sight: Sight) -> Response:
+def decision_draft(sources: PaperSources, decision_id: str, visibility: Visibility) -> Response:
     """Render a decision that grants an award as a Word draft."""
-    decision = find_decision(sources.records, sight, decision_id)
+    decision = find_decision(sources.records, visibility, decision_id)
     check_paper_exists(DraftPaper.DECISION, decision_drafts(decision))
     content = _decision_of(sources, decision)
     return sources.drafted(DocumentKind.DECISION, content, decision.province_id, decision_id)
@@ -161,9 +161,9 @@ def _ways_of(sources: PaperSources, draft: Decision) -> SigningWays:
     return sources.office_of.own(draft.province_id).signing.ways_for(draft.stage_since)
 
 
-def notices(sight: Sight, nomination: Nomination) -> tuple[NoticePaper, ...]:
+def notices(visibility: Visibility, nomination: Nomination) -> tuple[NoticePaper, ...]:
     """List the notice of a finished nomination, for its unit and the province's centre."""
-    if not may_read(sight, nomination.unit_id):
+    if not may_read(visibility, nomination.unit_id):
         return ()
     if nomination.stage is NominationStage.AWARDED and nomination.decision_id:
         return (NoticePaper.NOTICE_OF_AWARD,)
@@ -182,7 +182,7 @@ def decision_paper(
 
     Raises NotAuthorised for a certificate if the user may not print it.
     """
-    decision = find_decision(sources.records, reader.sight, decision_id)
+    decision = find_decision(sources.records, reader.visibility, decision_id)
     check_paper_exists(paper, decision_papers(sources, decision))
     if paper is DecisionPaper.PRINTED_DRAFT:
         _ways_of(sources, decision).check_on_paper()
@@ -247,11 +247,11 @@ def with_current_grant(records: RegisterQueries, decision: Decision) -> Decision
 
 
 def notice_of(
-    sources: PaperSources, nomination_id: str, paper: NoticePaper, sight: Sight
+    sources: PaperSources, nomination_id: str, paper: NoticePaper, visibility: Visibility
 ) -> Response:
     """Render the notice that informs a unit of its nomination's result."""
-    nomination = seen_nomination(sources.records, sight, nomination_id)
-    check_paper_exists(paper, notices(sight, nomination))
+    nomination = seen_nomination(sources.records, visibility, nomination_id)
+    check_paper_exists(paper, notices(visibility, nomination))
     if paper is NoticePaper.NOTICE_OF_AWARD:
         content = _award_told(sources, nomination)
     else:

@@ -8,7 +8,7 @@ from starlette.responses import Response
 from api.services.papers.sources import PaperSources, check_paper_exists
 from api.services.queries.explanations import find_rulebook
 from api.services.visibility import find_round, find_sitting
-from suyton.adapters.persistence.nomination_queries import Sight
+from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import BallotStage, LineResult
 from suyton.domain.documents import DocumentKind
@@ -58,9 +58,11 @@ def sitting_papers(sitting: Sitting) -> tuple[SittingPaper, ...]:
     return tuple(papers)
 
 
-def round_paper(sources: PaperSources, round_id: str, paper: RoundPaper, sight: Sight) -> Response:
+def round_paper(
+    sources: PaperSources, round_id: str, paper: RoundPaper, visibility: Visibility
+) -> Response:
     """Render a paper of a round as a PDF."""
-    round_ = find_round(sources.records, sight, round_id)
+    round_ = find_round(sources.records, visibility, round_id)
     check_paper_exists(paper, round_papers(round_))
     cases = sources.records.nominations_by_id(one.nomination_id for one in round_.slate)
     office, awards = sources.office(round_), sources.awards(cases.values())
@@ -74,10 +76,10 @@ def round_paper(sources: PaperSources, round_id: str, paper: RoundPaper, sight: 
 
 
 def sitting_paper(
-    sources: PaperSources, sitting_id: str, paper: SittingPaper, sight: Sight
+    sources: PaperSources, sitting_id: str, paper: SittingPaper, visibility: Visibility
 ) -> Response:
     """Render a paper of a sitting as a PDF."""
-    sitting = find_sitting(sources.records, sight, sitting_id)
+    sitting = find_sitting(sources.records, visibility, sitting_id)
     check_paper_exists(paper, sitting_papers(sitting))
     items = [*sitting.agenda, *(one.item for one in sitting.set_aside)]
     cases = sources.records.nominations_by_id(one.nomination_id for one in items)

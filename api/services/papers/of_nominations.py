@@ -12,7 +12,7 @@ from api.services.visibility import (
     seen_nomination,
 )
 from suyton.adapters.documents.rendering import Content
-from suyton.adapters.persistence.nomination_queries import Sight
+from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.domain.documents import DocumentKind
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
@@ -28,12 +28,14 @@ class NominationPaper(StrEnum):
     ACHIEVEMENT_REPORT = DocumentKind.ACHIEVEMENT_REPORT.value
 
 
-def nomination_papers(sight: Sight, nomination: Nomination) -> tuple[NominationPaper, ...]:
+def nomination_papers(
+    visibility: Visibility, nomination: Nomination
+) -> tuple[NominationPaper, ...]:
     """List the nomination's papers that the user may read.
 
     The report contains the nominee's record, which the bloc may not read.
     """
-    if may_read(sight, nomination.unit_id):
+    if may_read(visibility, nomination.unit_id):
         return tuple(NominationPaper)
     return (NominationPaper.SUBMISSION_LETTER,)
 
@@ -42,8 +44,8 @@ def nomination_paper(
     sources: PaperSources, nomination_id: str, paper: NominationPaper, reader: Reader
 ) -> Response:
     """Render a nomination's paper as a PDF, dated when it was proposed."""
-    nomination = seen_nomination(sources.records, reader.sight, nomination_id)
-    check_paper_exists(paper, nomination_papers(reader.sight, nomination))
+    nomination = seen_nomination(sources.records, reader.visibility, nomination_id)
+    check_paper_exists(paper, nomination_papers(reader.visibility, nomination))
     content, at = _say_for_unit(sources, nomination, paper, reader), proposed_at(nomination)
     return sources.drawn(DocumentKind(paper.value), content, at, nomination_id)
 
@@ -80,7 +82,7 @@ def _report_of(sources: PaperSources, nomination: Nomination, reader: Reader) ->
     at = proposed_at(nomination)
     # A unit revising a returned report needs the facts recorded since it proposed.
     until = None if nomination.stage is NominationStage.RETURNED else at
-    record = read_nominee_record(sources.subject_records, nomination, reader.sight, until)
+    record = read_nominee_record(sources.subject_records, nomination, reader.visibility, until)
     if record.disciplines and sources.readers:
         note_discipline_read(
             sources.readers, record.subject_id, record.unit_id, reader.actor, reader.at
@@ -122,8 +124,8 @@ def nomination_draft(
     paper: NominationPaper = NominationPaper.SUBMISSION_LETTER,
 ) -> Response:
     """Render a nomination's submission letter or achievement report as a Word draft."""
-    nomination = seen_nomination(sources.records, reader.sight, nomination_id)
-    check_paper_exists(paper, nomination_papers(reader.sight, nomination))
+    nomination = seen_nomination(sources.records, reader.visibility, nomination_id)
+    check_paper_exists(paper, nomination_papers(reader.visibility, nomination))
     content = _say_for_unit(sources, nomination, paper, reader)
     province_id = sources.office(nomination, proposed_at(nomination)).province_id
     return sources.drafted(DocumentKind(paper.value), content, province_id, nomination_id)

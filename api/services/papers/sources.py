@@ -12,7 +12,7 @@ from suyton.adapters.documents.drafts.docx_drafts import DocxDrafts
 from suyton.adapters.documents.offices import IssuingOffices
 from suyton.adapters.documents.rendering import Content, TypstRenderer
 from suyton.adapters.persistence.accounts import Accounts
-from suyton.adapters.persistence.nomination_queries import Sight
+from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.paper_entries import PaperEntries
 from suyton.adapters.persistence.personal import Personal
 from suyton.adapters.persistence.register_queries import RegisterQueries
@@ -69,7 +69,7 @@ class Reader:
 
     actor: Actor
     at: datetime
-    sight: Sight
+    visibility: Visibility
 
 
 @dataclass(frozen=True)

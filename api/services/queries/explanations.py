@@ -6,7 +6,7 @@ from datetime import datetime
 
 from api.services.queries.finding_text import change_said, finding_said
 from api.services.visibility import record_as_told
-from suyton.adapters.persistence.nomination_queries import Sight
+from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.errors import RulesMissing
 from suyton.domain.nomination.appraisal import Judgement, judge_nomination, question_of
@@ -30,7 +30,7 @@ def explain_nomination(
     records: RegisterQueries,
     rulebooks: Rulebooks,
     nomination: Nomination,
-    sight: Sight,
+    visibility: Visibility,
     now: datetime,
 ) -> Explanation:
     """Explain why a nomination is at its stage, as far as the reader may know.
@@ -41,19 +41,21 @@ def explain_nomination(
     return explain(
         nomination,
         rulebooks.of(nomination),
-        tasks_of(records, nomination, sight),
+        tasks_of(records, nomination, visibility),
         now,
         last_at_station(entries),
     )
 
 
-def tasks_of(records: RegisterQueries, nomination: Nomination, sight: Sight) -> tuple[Task, ...]:
+def tasks_of(
+    records: RegisterQueries, nomination: Nomination, visibility: Visibility
+) -> tuple[Task, ...]:
     """List the visible tasks of a nomination and of its round, sitting or decision."""
     found = records.awaited(nomination.chain)
     if nomination.stage in IN_ROUND:
         return (*found, *_with_voters(records, records.round(nomination.round_id)))
     # Only the province's centre may see which council votes or signatures are pending.
-    is_central = sight.has_all_of(nomination.province_id)
+    is_central = visibility.has_all_of(nomination.province_id)
     if is_central and nomination.stage is NominationStage.IN_COUNCIL:
         return (*found, *_with_voters(records, records.sitting(nomination.sitting_id)))
     if is_central and nomination.stage is NominationStage.IN_SIGNING:
@@ -148,11 +150,15 @@ class EligibilityShown:
 
 
 def judged_now(
-    records: SubjectRecords, nomination: Nomination, rulebook: Rulebook, at: datetime, sight: Sight
+    records: SubjectRecords,
+    nomination: Nomination,
+    rulebook: Rulebook,
+    at: datetime,
+    visibility: Visibility,
 ) -> Judgement:
     """Judge a nomination by its own rulebook at `at`, on the record as the reader sees it."""
     evidence = records.evidence(question_of(nomination))
-    visible = replace(evidence, record=record_as_told(evidence.record, sight))
+    visible = replace(evidence, record=record_as_told(evidence.record, visibility))
     return judge_nomination(nomination, visible, rulebook, at)
 
 

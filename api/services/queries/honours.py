@@ -5,7 +5,7 @@ from datetime import date, datetime
 
 from api.services.visibility import looked_through
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.nomination_queries import Sight
+from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.domain.alphabet import place_in_alphabet
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
@@ -16,7 +16,12 @@ from suyton.domain.units.organisation import UnitHistories
 
 
 def find_honoured(
-    database: Database, sight: Sight, actor: Actor, award_id: str, unit_id: str, at: datetime
+    database: Database,
+    visibility: Visibility,
+    actor: Actor,
+    award_id: str,
+    unit_id: str,
+    at: datetime,
 ) -> list[YearsHonoured]:
     """List subjects with their awards, longest without this award (or any) first.
 
@@ -24,7 +29,7 @@ def find_honoured(
     even one without a record.
     """
     units, today = database.records.unit_histories(), at.astimezone(HANOI).date()
-    unit_ids, with_people = looked_through(sight, actor, units, unit_id, at)
+    unit_ids, with_people = looked_through(visibility, actor, units, unit_id, at)
     names = {one: units.of(one).name_on(today) for one in unit_ids}
     records = _read_records(database, unit_ids, with_people=with_people)
     known = {one.subject_id for one in records}

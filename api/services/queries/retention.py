@@ -25,10 +25,10 @@ def list_ended(
 ) -> list[Dossier]:
     """List the permanently retained dossiers that ended in a year, decisions first."""
     records = database.records
-    sight = records.sight_of_centre(province_id)
-    issued = DecisionFilter(stage=DecisionStage.ISSUED, dated_in=year, visible_to=sight)
+    visibility = records.visibility_of_centre(province_id)
+    issued = DecisionFilter(stage=DecisionStage.ISSUED, dated_in=year, visible_to=visibility)
     granted = NominationFilter(
-        stages=GRANTED, decided=(date(year, 1, 1), date(year, 12, 31)), visible_to=sight
+        stages=GRANTED, decided=(date(year, 1, 1), date(year, 12, 31)), visible_to=visibility
     )
     decisions = read_all(partial(records.decisions, wanted=issued))
     nominations = read_all(partial(records.nominations, granted))

@@ -37,17 +37,17 @@ def absences() -> Iterator[None]:
     try:
         with missing_workflow(), cancellable():
             yield
-    except WorkflowUpdateRPCTimeoutOrCancelledError as fault:
-        raise EngineAway() from fault
-    except RPCError as fault:
-        if fault.status in ASKED_WRONGLY:
+    except WorkflowUpdateRPCTimeoutOrCancelledError as error:
+        raise EngineAway() from error
+    except RPCError as error:
+        if error.status in ASKED_WRONGLY:
             raise
-        raise EngineAway() from fault
-    except RuntimeError as fault:
+        raise EngineAway() from error
+    except RuntimeError as error:
         # A lazy client reports a failed connection only by this message.
-        if "client connect" not in str(fault):
+        if "client connect" not in str(error):
             raise
-        raise EngineAway() from fault
+        raise EngineAway() from error
 
 
 @contextmanager
@@ -55,9 +55,9 @@ def missing_workflow() -> Iterator[None]:
     """Raise NotRunning if Temporal does not find the workflow or update."""
     try:
         yield
-    except RPCError as fault:
-        if fault.status is RPCStatusCode.NOT_FOUND:
-            raise NotRunning from fault
+    except RPCError as error:
+        if error.status is RPCStatusCode.NOT_FOUND:
+            raise NotRunning from error
         raise
 
 
@@ -69,9 +69,9 @@ def cancellable() -> Iterator[None]:
     """
     try:
         yield
-    except WorkflowUpdateRPCTimeoutOrCancelledError as fault:
+    except WorkflowUpdateRPCTimeoutOrCancelledError as error:
         if (task := asyncio.current_task()) and task.cancelling():
-            raise asyncio.CancelledError from fault
+            raise asyncio.CancelledError from error
         raise
 
 

@@ -12,7 +12,7 @@ from temporalio.client import (
     WorkflowUpdateRPCTimeoutOrCancelledError,
 )
 
-from api.services.periodic_task import Chore
+from api.services.periodic_task import PeriodicTask
 from api.services.temporal.errors import NotRunning, cancellable, missing_workflow, send_signal
 from api.services.temporal.repairs import BringBack
 from suyton.adapters.persistence.register_queries import HistoryFilter, RegisterQueries
@@ -31,7 +31,7 @@ LOOKS_BACK = timedelta(days=1)
 log = logging.getLogger("suyton.forgotten")
 
 
-class ForgottenActs(Chore):
+class ForgottenActs(PeriodicTask):
     """Signals workflows about acts that are in the audit log but unknown to Temporal."""
 
     name = "forgotten"

@@ -317,8 +317,8 @@ async def _ask_progress(handle: WorkflowHandle[object, object]) -> WorkerProgres
         )
     except WorkflowQueryFailedError:
         return None
-    except RPCError as fault:
-        if fault.status in {RPCStatusCode.NOT_FOUND, RPCStatusCode.UNAVAILABLE}:
+    except RPCError as error:
+        if error.status in {RPCStatusCode.NOT_FOUND, RPCStatusCode.UNAVAILABLE}:
             raise
         return None
     return known

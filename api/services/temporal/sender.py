@@ -131,16 +131,16 @@ class ActSender:
         try:
             answer = handle.execute_update(sending.update, sending.request, **_options(sending))
             return await self._answered(sending, answer)
-        except (NotRunning, DomainError) as fault:
+        except (NotRunning, DomainError) as error:
             # Acts on nominations are many, so only a refused one looks for a list to wait for.
             may_wait = may_repeat and sending.request.procedure.noun == "nomination"
             if may_wait and await self.wait_for_placing(sending):
                 return await self._update(sending.anew(), may_repeat=False)
-            obstacle = await self._repairs.look_into(sending.chain, fault)
+            obstacle = await self._repairs.look_into(sending.chain, error)
             if obstacle is Obstacle.GONE and may_repeat:
                 return await self._update(sending.anew(), may_repeat=False)
-            if isinstance(fault, DomainError):
-                _refuse(fault, obstacle)
+            if isinstance(error, DomainError):
+                _refuse(error, obstacle)
         # No workflow is running: the case is closed, perhaps by this act, or the domain refuses it.
         if done := await self.receipt(sending):
             return done
@@ -169,11 +169,11 @@ class ActSender:
 
         try:
             return await self._answered(sending, send())
-        except (NotRunning, EngineAway) as fault:
+        except (NotRunning, EngineAway) as error:
             # A workflow that has just started checks the database before it gives up.
             if done := await self.receipt(sending):
                 return done
-            raise EngineAway() from fault
+            raise EngineAway() from error
 
     @asynccontextmanager
     async def settled(self, sending: SentAct) -> AsyncIterator[None]:

@@ -124,16 +124,16 @@ class Starts:
             for key in SEARCH_ATTRIBUTES:
                 if key.name not in self._known and await self._is_known(key.name):
                     self._known.add(key.name)
-        except RPCError as fault:
-            log.warning("search_attributes.unchecked", extra={"why": fault.status.name})
+        except RPCError as error:
+            log.warning("search_attributes.unchecked", extra={"why": error.status.name})
         else:
             self._recheck_at = monotonic() + RECHECK_SECONDS
 
     async def _is_known(self, name: str) -> bool:
         try:
             await self._client.count_workflows(f"{name} IS NULL", rpc_timeout=RPC_LIMIT)
-        except RPCError as fault:
-            if fault.status in UNKNOWN:
+        except RPCError as error:
+            if error.status in UNKNOWN:
                 return False
             raise
         return True

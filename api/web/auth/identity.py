@@ -13,13 +13,13 @@ from fastapi.security import APIKeyCookie, HTTPAuthorizationCredentials, HTTPBea
 from starlette.concurrency import run_in_threadpool
 
 from api.errors import ApiFault, SignInRefused
-from api.services.visibility import sight_of
+from api.services.visibility import visibility_of
 from api.web.auth.passkeys import needs_proof
-from api.web.container import READING, Parts, parts_of
+from api.web.container import READING, Container, container_of
 from api.web.openapi import KEY, KEY_LENGTH
 from suyton.adapters.persistence.accounts import NOTED_EVERY, Account, SignInSession
 from suyton.adapters.persistence.callers import Identity
-from suyton.adapters.persistence.nomination_queries import Sight
+from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
 from suyton.settings import Settings
@@ -38,7 +38,7 @@ log = logging.getLogger("suyton.sign_in")
 
 def _kept_by(request: Request, cookie: str) -> str:
     """Return the value of one of our cookies, or ""."""
-    return request.cookies.get(cookie_name(cookie, parts_of(request).settings), "")
+    return request.cookies.get(cookie_name(cookie, container_of(request).settings), "")
 
 
 def own_secret(request: Request) -> str:
@@ -69,7 +69,7 @@ class Caller:
     """Source and id of the external event that an API client passes on; else empty."""
     reads_only: bool = False
     """Whether the request uses a read-only token."""
-    sight: Sight | None = None
+    visibility: Visibility | None = None
     """What the caller may read. Preloaded for GET and HEAD requests only."""
 
     @property
@@ -89,17 +89,21 @@ def signed_in(
         ApiFault: not_signed_in, token_reads_only, token_narrow, or csrf_missing for a write by
             session without the CSRF token.
     """
-    parts, now = parts_of(request), datetime.now(UTC)
-    with parts.database.outside_moment():
+    container, now = container_of(request), datetime.now(UTC)
+    with container.database.outside_moment():
         found = _of_token(request, bearer.credentials, now) if bearer else _of_browser(request, now)
         if found is None:
             raise ApiFault("not_signed_in")
         actor = replace(found.actor, is_unproved=needs_proof(found, now))
         # Nearly every read needs it, and here it costs no second trip to the thread pool.
         is_read = request.method in READING
-        sight = sight_of(parts.records, actor, now, found.provinces.values) if is_read else None
+        visibility = (
+            visibility_of(container.records, actor, now, found.provinces.values)
+            if is_read
+            else None
+        )
     reads_only = found.token is not None and found.token.reads_only
-    caller = Caller(found.account, actor, now, reads_only=reads_only, sight=sight)
+    caller = Caller(found.account, actor, now, reads_only=reads_only, visibility=visibility)
     request.state.actor = caller.actor  # the error handler redacts refusals for this user
     return caller
 
@@ -136,16 +140,16 @@ def begun_session(request: Request, now: datetime) -> SignInSession | None:
 
 
 def _of_cookie(request: Request, now: datetime) -> Identity | None:
-    secret, parts = own_secret(request), parts_of(request)
+    secret, container = own_secret(request), container_of(request)
     if not secret:
         return None
-    idle = timedelta(minutes=parts.settings.session_idle_minutes)
-    found = parts.database.callers.by_session(secret, now, idle)
+    idle = timedelta(minutes=container.settings.session_idle_minutes)
+    found = container.database.callers.by_session(secret, now, idle)
     # Background reads by JavaScript do not extend the session.
     by_hand = request.headers.get("sec-fetch-dest", "document") == "document"
     is_use = by_hand or request.method not in READING
     if found and found.session and is_use and _is_stale(found.session.used_at, now):
-        parts.database.accounts.note_use(secret, now)
+        container.database.accounts.note_use(secret, now)
     return found
 
 
@@ -157,7 +161,7 @@ def _of_token(
     request: Request, secret: str, now: datetime, *, asks: bool = False
 ) -> Identity | None:
     """Look up a token and check its restrictions. ``asks`` marks a POST that only reads."""
-    database = parts_of(request).database
+    database = container_of(request).database
     found = database.callers.by_token(secret, now)
     if found is None or (token := found.token) is None:
         return None
@@ -187,8 +191,8 @@ async def admit_person(request: Request, login: str, password: str, at: datetime
         SignInRefused: the login or the password is wrong.
         ApiFault: too_many_attempts.
     """
-    parts, address = parts_of(request), address_of(request)
-    accounts, limits = parts.database.accounts, parts.sign_in_limits
+    container, address = container_of(request), address_of(request)
+    accounts, limits = container.database.accounts, container.sign_in_limits
     device_cookie = _kept_by(request, DEVICE_COOKIE)
     device = await run_in_threadpool(accounts.device_known, login, device_cookie)
     async with limits.guess(login.strip().lower(), address, device):
@@ -216,15 +220,15 @@ async def change_password(
     current_secret = request.headers.get("authorization", "").partition(" ")[2] or own_secret(
         request
     )
-    change = parts_of(request).database.accounts.change_password
+    change = container_of(request).database.accounts.change_password
     await run_in_threadpool(change, account, new_password, current_secret)
 
 
 def start_session(
-    parts: Parts, response: Response, account: Account, at: datetime
+    container: Container, response: Response, account: Account, at: datetime
 ) -> tuple[str, SignInSession]:
     """Open a session, set the session and device cookies, and return secret and session."""
-    settings, accounts = parts.settings, parts.database.accounts
+    settings, accounts = container.settings, container.database.accounts
     expires_at = at + timedelta(hours=settings.session_hours)
     secret, session = accounts.open_session(account.id, at, expires_at)
     device = accounts.new_device(account.id)
@@ -246,10 +250,10 @@ def start_session(
 
 def finish_session(request: Request, response: Response) -> None:
     """End the session in the database and delete its cookie."""
-    parts = parts_of(request)
-    parts.database.accounts.end_session(own_secret(request))
+    container = container_of(request)
+    container.database.accounts.end_session(own_secret(request))
     response.delete_cookie(
-        cookie_name(SESSION_COOKIE, parts.settings), secure=parts.settings.cookie_secure
+        cookie_name(SESSION_COOKIE, container.settings), secure=container.settings.cookie_secure
     )
     # Keep the Back button from showing cached pages after sign-out.
     response.headers["Clear-Site-Data"] = '"cache"'

@@ -44,8 +44,8 @@ def begin(provider: Provider, back: str, next_path: str, *, ties: bool) -> tuple
             nonce=attempt.nonce,
             code_verifier=attempt.verifier,
         )
-    except (requests.RequestException, KeyError, ValueError) as fault:
-        raise ProviderRefused(provider.id, fault) from fault
+    except (requests.RequestException, KeyError, ValueError) as error:
+        raise ProviderRefused(provider.id, error) from error
     return url, replace(attempt, state=state)
 
 
@@ -83,8 +83,8 @@ def claims_of(
         more: Mapping[str, Any] | None = {}
         if provider.lacking(claims) and "userinfo_endpoint" in endpoints:
             more = _of_person(provider, endpoints["userinfo_endpoint"], token, claims)
-    except (requests.RequestException, AuthlibBaseError, JoseError, KeyError, ValueError) as fault:
-        raise ProviderRefused(provider.id, fault) from fault
+    except (requests.RequestException, AuthlibBaseError, JoseError, KeyError, ValueError) as error:
+        raise ProviderRefused(provider.id, error) from error
     claims = {**(more or {}), **claims}
     if lacking := provider.lacking(claims):
         log.warning(
@@ -107,9 +107,9 @@ def _of_person(
     """
     try:
         userinfo = _ask_address(url, {"Authorization": f"Bearer {token['access_token']}"})
-    except (requests.RequestException, KeyError) as fault:
+    except (requests.RequestException, KeyError) as error:
         log.warning(
-            "sign_in.userinfo", extra={"provider": provider.id, "fault": type(fault).__name__}
+            "sign_in.userinfo", extra={"provider": provider.id, "fault": type(error).__name__}
         )
         return None
     if userinfo.get("sub") != claims["sub"]:

@@ -9,7 +9,7 @@ from datetime import datetime, timedelta
 from urllib.parse import urlsplit
 
 from api.errors import ApiFault
-from api.web.container import Parts
+from api.web.container import Container
 from suyton.adapters.persistence.accounts import Account, sha256
 from suyton.adapters.persistence.callers import Identity
 from suyton.adapters.persistence.passkeys import Passkey
@@ -33,81 +33,87 @@ def needs_proof(caller: Identity, now: datetime) -> bool:
     return proved_at is None or now >= proved_at + PROOF_LASTS
 
 
-def lacks_key(parts: Parts, actor: Actor, now: datetime) -> bool:
+def lacks_key(container: Container, actor: Actor, now: datetime) -> bool:
     """Return whether one of the user's roles requires a passkey and they have none."""
-    asks = is_keyed(actor, parts.records.provinces(), now)
-    return asks and not parts.database.passkeys.has(actor.account_id)
+    asks = is_keyed(actor, container.records.provinces(), now)
+    return asks and not container.database.passkeys.has(actor.account_id)
 
 
-def _ours(parts: Parts) -> tuple[str, str]:
+def _ours(container: Container) -> tuple[str, str]:
     """Return the WebAuthn relying party id and origin.
 
     Browsers reject IP addresses, so a loopback address becomes ``localhost``.
     """
-    url = urlsplit(parts.settings.public_url)
+    url = urlsplit(container.settings.public_url)
     host = "localhost" if url.hostname in LOOPBACK else url.hostname or ""
     return host, f"{url.scheme}://{host}" + (f":{url.port}" if url.port else "")
 
 
-def address(parts: Parts) -> str:
+def address(container: Container) -> str:
     """Return the origin at which passkeys work, or "" if the host is an IP address."""
-    host, origin = _ours(parts)
+    host, origin = _ours(container)
     return "" if host.replace(".", "").isdigit() or ":" in host else origin
 
 
-def registration_options(parts: Parts, secret: str, account: Account) -> str:
+def registration_options(container: Container, secret: str, account: Account) -> str:
     """Return the JSON options with which the browser creates a passkey."""
     import webauthn
     from webauthn.helpers import structs
 
-    known = [structs.PublicKeyCredentialDescriptor(id=_id(one)) for one in _keys(parts, account)]
+    known = [
+        structs.PublicKeyCredentialDescriptor(id=_id(one)) for one in _keys(container, account)
+    ]
     options = webauthn.generate_registration_options(
-        rp_id=_ours(parts)[0],
+        rp_id=_ours(container)[0],
         rp_name="Suy Tôn",
         user_name=account.login,
         user_display_name=account.name,
         exclude_credentials=known,
     )
-    return _write_options(parts, secret, options)
+    return _write_options(container, secret, options)
 
 
-def authentication_options(parts: Parts, secret: str, account: Account) -> str:
+def authentication_options(container: Container, secret: str, account: Account) -> str:
     """Return the JSON options with which the browser authenticates by passkey."""
     import webauthn
     from webauthn.helpers import structs
 
-    known = [structs.PublicKeyCredentialDescriptor(id=_id(one)) for one in _keys(parts, account)]
+    known = [
+        structs.PublicKeyCredentialDescriptor(id=_id(one)) for one in _keys(container, account)
+    ]
     options = webauthn.generate_authentication_options(
-        rp_id=_ours(parts)[0], allow_credentials=known
+        rp_id=_ours(container)[0], allow_credentials=known
     )
-    return _write_options(parts, secret, options)
+    return _write_options(container, secret, options)
 
 
 def add(
-    parts: Parts, secret: str, account: Account, name: str, credential: str, now: datetime
+    container: Container, secret: str, account: Account, name: str, credential: str, now: datetime
 ) -> None:
     """Verify and store a new passkey; raise ApiFault key_refused if it is invalid."""
     import webauthn
     from webauthn.helpers import bytes_to_base64url
     from webauthn.helpers.exceptions import WebAuthnException
 
-    host, origin = _ours(parts)
+    host, origin = _ours(container)
     try:
         made = webauthn.verify_registration_response(
             credential=credential,
-            expected_challenge=_challenge(parts, secret),
+            expected_challenge=_challenge(container, secret),
             expected_rp_id=host,
             expected_origin=origin,
         )
-    except (WebAuthnException, ValueError) as fault:
-        raise _refuse_key(account, fault) from fault
+    except (WebAuthnException, ValueError) as error:
+        raise _refuse_key(account, error) from error
     id_ = bytes_to_base64url(made.credential_id)
     key = Passkey(id_, account.id, name, made.credential_public_key, made.sign_count, now)
-    parts.database.passkeys.add(key, sha256(secret))
-    parts.database.passkeys.prove(sha256(secret), key, made.sign_count, now)
+    container.database.passkeys.add(key, sha256(secret))
+    container.database.passkeys.prove(sha256(secret), key, made.sign_count, now)
 
 
-def prove(parts: Parts, secret: str, account: Account, credential: str, now: datetime) -> None:
+def prove(
+    container: Container, secret: str, account: Account, credential: str, now: datetime
+) -> None:
     """Verify a passkey assertion and mark the session as confirmed.
 
     Raises ApiFault key_refused, also for a cloned key if the device has a signature counter.
@@ -116,25 +122,25 @@ def prove(parts: Parts, secret: str, account: Account, credential: str, now: dat
     import webauthn
     from webauthn.helpers.exceptions import WebAuthnException
 
-    host, origin = _ours(parts)
+    host, origin = _ours(container)
     try:
         credential_id = json.loads(credential)["id"]
-        key = next(one for one in _keys(parts, account) if one.id == credential_id)
+        key = next(one for one in _keys(container, account) if one.id == credential_id)
         found = webauthn.verify_authentication_response(
             credential=credential,
-            expected_challenge=_challenge(parts, secret),
+            expected_challenge=_challenge(container, secret),
             expected_rp_id=host,
             expected_origin=origin,
             credential_public_key=key.public_key,
             credential_current_sign_count=key.sign_count,
         )
-    except (WebAuthnException, ValueError, KeyError, TypeError, StopIteration) as fault:
-        raise _refuse_key(account, fault) from fault
-    parts.database.passkeys.prove(sha256(secret), key, found.new_sign_count, now)
+    except (WebAuthnException, ValueError, KeyError, TypeError, StopIteration) as error:
+        raise _refuse_key(account, error) from error
+    container.database.passkeys.prove(sha256(secret), key, found.new_sign_count, now)
 
 
-def _keys(parts: Parts, account: Account) -> tuple[Passkey, ...]:
-    return parts.database.passkeys.of(account.id)
+def _keys(container: Container, account: Account) -> tuple[Passkey, ...]:
+    return container.database.passkeys.of(account.id)
 
 
 def _id(key: Passkey) -> bytes:
@@ -143,19 +149,19 @@ def _id(key: Passkey) -> bytes:
     return base64url_to_bytes(key.id)
 
 
-def _write_options(parts: Parts, secret: str, options: "object") -> str:
+def _write_options(container: Container, secret: str, options: "object") -> str:
     """Serialise the options to JSON, and store their single-use challenge."""
     from webauthn import options_to_json
 
     text = options_to_json(options)  # type: ignore[arg-type]
-    parts.database.passkeys.ask(sha256(secret), json.loads(text)["challenge"])
+    container.database.passkeys.ask(sha256(secret), json.loads(text)["challenge"])
     return text
 
 
-def _challenge(parts: Parts, secret: str) -> bytes:
+def _challenge(container: Container, secret: str) -> bytes:
     from webauthn import base64url_to_bytes
 
-    challenge = parts.database.passkeys.asked(sha256(secret))
+    challenge = container.database.passkeys.asked(sha256(secret))
     if not challenge:
         raise ValueError("nothing was asked")
     return base64url_to_bytes(challenge)

@@ -32,9 +32,9 @@ def ballot_keys_of(settings: Settings) -> FolderKeys:
             link.unlink()
         finally:
             probe.unlink()
-    except OSError as fault:
+    except OSError as error:
         raise BallotKeysFault(
-            f"SUYTON_BALLOT_KEYS_DIR: keys cannot be kept in {folder} ({fault.strerror}). Make it "
+            f"SUYTON_BALLOT_KEYS_DIR: keys cannot be kept in {folder} ({error.strerror}). Make it "
             "writable for the worker, on a file system with hard links."
-        ) from fault
+        ) from error
     return FolderKeys(folder)

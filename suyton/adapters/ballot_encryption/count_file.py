@@ -45,8 +45,8 @@ def from_bytes(content: bytes) -> PublishedCount:
     """Parse a count from a UTF-8 file. Raises CountFileFault."""
     try:
         return from_text(content.decode("utf-8-sig"))
-    except UnicodeDecodeError as fault:
-        raise CountFileFault("(file)", f"is not UTF-8: {fault}") from None
+    except UnicodeDecodeError as error:
+        raise CountFileFault("(file)", f"is not UTF-8: {error}") from None
 
 
 def from_text(text: str) -> PublishedCount:
@@ -57,8 +57,8 @@ def from_text(text: str) -> PublishedCount:
     document = _document(text)
     try:
         published = _COUNT.validate_python(document)
-    except ValidationError as fault:
-        first = fault.errors()[0]
+    except ValidationError as error:
+        first = error.errors()[0]
         raise CountFileFault(_place(first["loc"]), str(first["msg"])) from None
     except RecursionError:
         raise CountFileFault("(file)", "is nested too deep") from None
@@ -74,8 +74,8 @@ def _document(text: str) -> dict[str, Any]:
         json.dumps(document, ensure_ascii=False).encode()  # rejects lone surrogates such as \ud800
     except CountFileFault:
         raise
-    except ValueError as fault:
-        raise CountFileFault("(file)", f"is not JSON: {fault}") from None
+    except ValueError as error:
+        raise CountFileFault("(file)", f"is not JSON: {error}") from None
     except RecursionError:
         raise CountFileFault("(file)", "is nested too deep") from None
     if not isinstance(document, dict):

@@ -58,8 +58,8 @@ class FolderKeys:
     def _key(self, ballot_id: str) -> KeyPair:
         try:
             return key_of(bytes.fromhex(self.file_of(ballot_id).read_text(encoding="ascii")))
-        except (OSError, ValueError) as fault:
-            raise BallotKeyMissing(ballot=ballot_id, folder=str(self._folder)) from fault
+        except (OSError, ValueError) as error:
+            raise BallotKeyMissing(ballot=ballot_id, folder=str(self._folder)) from error
 
     def _keep(self, file: Path, key: KeyPair) -> None:
         """Write the key atomically and durably, unless another worker was first.

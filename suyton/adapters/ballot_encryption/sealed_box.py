@@ -27,8 +27,8 @@ def key_of(secret: bytes) -> KeyPair:
     """Derive the key pair from a stored secret. Raises ValueError unless it has 32 bytes."""
     try:
         return _pair(PrivateKey(secret))
-    except CryptoError as fault:
-        raise ValueError(str(fault)) from fault
+    except CryptoError as error:
+        raise ValueError(str(error)) from error
 
 
 def seal(public_key: bytes, content: bytes) -> bytes:
@@ -40,8 +40,8 @@ def unseal(key: KeyPair, sealed: bytes) -> bytes:
     """Decrypt a ciphertext. Raises ValueError if that fails with this key."""
     try:
         return SealedBox(PrivateKey(key.secret)).decrypt(sealed)
-    except CryptoError as fault:
-        raise ValueError("a sealed paper does not open with this key") from fault
+    except CryptoError as error:
+        raise ValueError("a sealed paper does not open with this key") from error
 
 
 def sum_of(sealed: bytes) -> str:

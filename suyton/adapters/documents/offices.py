@@ -66,9 +66,9 @@ class IssuingOffices:
             if province is None or self.has_file(province_id):
                 return self._read(province_id, self._templates_dir)
             return named_after(province, self._read(MODEL, self._templates_dir))
-        except DataFileFault as fault:
-            problem = f"{fault.key}: {fault.problem}"
-            raise TemplateFailed(template=fault.file, line=0, problem=problem) from fault
+        except DataFileFault as error:
+            problem = f"{error.key}: {error.problem}"
+            raise TemplateFailed(template=error.file, line=0, problem=problem) from error
 
     def own(self, province_id: str) -> OwnPapers:
         """Return the province's own settings for its papers."""

@@ -93,8 +93,8 @@ def _open_pdf(pdf: bytes) -> Iterator[Any]:
     with _ONE_AT_A_TIME:
         try:
             document = pypdfium2.PdfDocument(pdf)
-        except pypdfium2.PdfiumError as fault:
-            raise DocumentDamaged(sha256=sha256(pdf).hexdigest()) from fault
+        except pypdfium2.PdfiumError as error:
+            raise DocumentDamaged(sha256=sha256(pdf).hexdigest()) from error
         try:
             document.init_forms()
             yield document

@@ -103,7 +103,7 @@ class TypstRenderer:
         """
         return self._drawn(kind, _json_of(content), at)
 
-    def check_signs(self, text: str) -> None:
+    def check_printable(self, text: str) -> None:
         """Raise SignUnprintable if no available font has one of the text's characters."""
         if _EVERY_FACE_HAS.fullmatch(text):
             return
@@ -120,7 +120,7 @@ class TypstRenderer:
         """Check that a name prints on one line. Raises NameHasLineBreak, SignUnprintable."""
         if "".join(name.splitlines()) != name:
             raise NameHasLineBreak()
-        self.check_signs(name)
+        self.check_printable(name)
 
     def _draw(self, kind: DocumentKind, content_json: str, at: datetime) -> Rendered:
         with self._one_at_a_time:

@@ -68,8 +68,8 @@ class S3Store:
                     self._key(sha256),
                     ExtraArgs={"ContentType": media_type},
                 )
-            except (*AWAY, ClientError) as fault:
-                raise StoreAway() from fault
+            except (*AWAY, ClientError) as error:
+                raise StoreAway() from error
         return DocumentReference(sha256, size, media_type, clean_name(name), kind)
 
     def open(self, sha256: str) -> BinaryIO:
@@ -102,8 +102,8 @@ class S3Store:
         """Delete a document if it exists. Raises StoreAway."""
         try:
             self._client.delete_object(Bucket=self._bucket, Key=self._key(sha256))
-        except (ClientError, *AWAY) as fault:
-            raise StoreAway() from fault
+        except (ClientError, *AWAY) as error:
+            raise StoreAway() from error
 
     def _key(self, sha256: str) -> str:
         own = f"{sha256[:2]}/{sha256}"
@@ -117,9 +117,9 @@ def _asking_for(sha256: str) -> Iterator[None]:
         raise DocumentMissing(sha256=sha256)
     try:
         yield
-    except ClientError as fault:
-        if fault.response.get("Error", {}).get("Code") in MISSING:
+    except ClientError as error:
+        if error.response.get("Error", {}).get("Code") in MISSING:
             raise DocumentMissing(sha256=sha256) from None
-        raise StoreAway() from fault
-    except AWAY as fault:
-        raise StoreAway() from fault
+        raise StoreAway() from error
+    except AWAY as error:
+        raise StoreAway() from error

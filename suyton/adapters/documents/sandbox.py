@@ -58,8 +58,8 @@ class ConfinedProcess:
                 cwd=Path(__file__).parents[3],
                 env={"PATH": os.environ.get("PATH", "")},
             ).stdout
-        except subprocess.SubprocessError as fault:
-            raise FileTooHard() from fault
+        except subprocess.SubprocessError as error:
+            raise FileTooHard() from error
         finally:
             self._places.release()
 

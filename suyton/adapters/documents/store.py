@@ -44,10 +44,10 @@ class FolderStore:
                 file.flush()
                 os.fsync(file.fileno())
             self._settle(Path(temporary), sha256)
-        except BaseException as fault:
+        except BaseException as error:
             Path(temporary).unlink(missing_ok=True)
-            if isinstance(fault, OSError) and fault.errno in NO_ROOM:
-                raise StoreFull() from fault
+            if isinstance(error, OSError) and error.errno in NO_ROOM:
+                raise StoreFull() from error
             raise
         return DocumentReference(sha256, size, media_type, clean_name(name), kind)
 
@@ -66,10 +66,10 @@ class FolderStore:
             if sum_of(file) != sha256:
                 raise DocumentDamaged(sha256=sha256)
             file.seek(0)
-        except OSError as fault:
+        except OSError as error:
             # A sector that cannot be read any more is damage too.
             file.close()
-            raise DocumentDamaged(sha256=sha256) from fault
+            raise DocumentDamaged(sha256=sha256) from error
         except BaseException:
             file.close()
             raise

@@ -84,8 +84,8 @@ def examine(file: IO[bytes], keys: Collection[Verifier] = ()) -> Examined:
             faults: list[Fault] = []
             proofs = dict(_find_proved(archive, top, trusted, faults))
             hashes = {name: _sum(archive, name) for name in _below(archive, top + FILES)}
-    except (BadZipFile, KeyError, OSError, ValueError, RuntimeError, ProofFault) as fault:
-        raise NoCaseFile(str(fault)) from fault
+    except (BadZipFile, KeyError, OSError, ValueError, RuntimeError, ProofFault) as error:
+        raise NoCaseFile(str(error)) from error
     entries = {position: proof.entry for position, proof in sorted(proofs.items())}
     faults += [*_gaps(proofs), *_strangers(entries.values(), hashes)]
     return Examined(key, tuple(entries.items()), len(hashes), tuple(faults))
@@ -123,8 +123,8 @@ def _find_proved(
         try:
             proof = Proof.read(_text(archive, name))
             yield proof.check(keys).place, proof
-        except ProofFault as fault:
-            faults.append(Fault("unproved", {"line": name, "why": fault}))
+        except ProofFault as error:
+            faults.append(Fault("unproved", {"line": name, "why": error}))
 
 
 def _gaps(proofs: Mapping[int, Proof]) -> Iterator[Fault]:

@@ -26,12 +26,12 @@ class Cipher:
         self.current = keys.current[0]
         self._ciphers = {key_id: AESGCM(key) for key_id, key in keys.keys.items()}
 
-    def close(self, text: bytes) -> bytes:
+    def encrypt(self, text: bytes) -> bytes:
         """Encrypt with AES-GCM under the current key, whose id is the associated data."""
         nonce = os.urandom(NONCE_BYTES)
         return nonce + self._ciphers[self.current].encrypt(nonce, text, self.current.encode())
 
-    def open(self, key_id: str, closed: bytes) -> bytes:
+    def decrypt(self, key_id: str, closed: bytes) -> bytes:
         """Decrypt with the given key; raise PayloadUnreadable if it is missing or the data altered."""
         cipher = self._ciphers.get(key_id)
         if cipher is None:
@@ -42,8 +42,8 @@ class Cipher:
         nonce, ciphertext = closed[:NONCE_BYTES], closed[NONCE_BYTES:]
         try:
             return cipher.decrypt(nonce, ciphertext, key_id.encode())
-        except InvalidTag as fault:
-            raise PayloadUnreadable("Something was changed after it was closed.") from fault
+        except InvalidTag as error:
+            raise PayloadUnreadable("Something was changed after it was closed.") from error
 
 
 class Secrets:
@@ -55,21 +55,21 @@ class Secrets:
     def __init__(self, keys: PayloadKeys | None = None) -> None:
         self._cipher = Cipher(keys) if keys else None
 
-    def close(self, secret: str) -> str:
+    def encrypt(self, secret: str) -> str:
         if self._cipher is None:
             return secret
-        encrypted = base64.b64encode(self._cipher.close(secret.encode())).decode()
+        encrypted = base64.b64encode(self._cipher.encrypt(secret.encode())).decode()
         return f"{self._cipher.current} {encrypted}"
 
-    def open(self, kept: str) -> str:
+    def decrypt(self, kept: str) -> str:
         """Decrypt a stored secret, or return a plain one as it is; raises PayloadUnreadable."""
         key_id, _, encrypted = kept.partition(" ")
         if not encrypted:
             return kept
         if self._cipher is None:
             raise PayloadUnreadable("SUYTON_PAYLOAD_KEYS_FILE is not set; a secret needs its key.")
-        return self._cipher.open(key_id, base64.b64decode(encrypted)).decode()
+        return self._cipher.decrypt(key_id, base64.b64decode(encrypted)).decode()
 
-    def is_closed(self, kept: str) -> bool:
+    def uses_current_key(self, kept: str) -> bool:
         """Return False if the secret must be re-encrypted with the current key, for key rotation."""
         return self._cipher is None or kept.startswith(f"{self._cipher.current} ")

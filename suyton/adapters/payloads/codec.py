@@ -42,14 +42,14 @@ class AesGcmCodec(PayloadCodec):
 
     def _close(self, payload: Payload) -> Payload:
         name = self._cipher.current.encode("ascii")
-        encrypted = self._cipher.close(payload.SerializeToString())
+        encrypted = self._cipher.encrypt(payload.SerializeToString())
         return Payload(metadata={"encoding": ENCODING, KEY_ID: name}, data=encrypted)
 
     def _open(self, payload: Payload) -> Payload:
         if payload.metadata.get("encoding") != ENCODING:
             return payload
         name = payload.metadata[KEY_ID].decode("ascii", "replace")
-        return Payload.FromString(self._cipher.open(name, payload.data))
+        return Payload.FromString(self._cipher.decrypt(name, payload.data))
 
 
 def encrypting(converter: DataConverter, keys: PayloadKeys) -> DataConverter:

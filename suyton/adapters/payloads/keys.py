@@ -46,9 +46,9 @@ class PayloadKeys:
         """
         try:
             lines = file.read_text(encoding="ascii", errors="replace").splitlines()
-        except OSError as fault:
-            message = f"The key file {file} cannot be read ({fault.strerror})."
-            raise KeysFault(f"{message} Make one with: suyton payload-keys new {file}") from fault
+        except OSError as error:
+            message = f"The key file {file} cannot be read ({error.strerror})."
+            raise KeysFault(f"{message} Make one with: suyton payload-keys new {file}") from error
         keys: dict[str, bytes] = {}
         for number, line in enumerate(lines, start=1):
             if line.strip() and not line.startswith("#"):
@@ -78,10 +78,10 @@ def new_file(file: Path) -> str:
     key_id, line = _new_key()
     try:
         secret_file.begin(file, REMARK + line)
-    except FileExistsError as fault:
-        raise KeysFault(f"{file} is there already; nothing was changed.") from fault
-    except OSError as fault:
-        raise KeysFault(f"{file} cannot be written ({fault.strerror}).") from fault
+    except FileExistsError as error:
+        raise KeysFault(f"{file} is there already; nothing was changed.") from error
+    except OSError as error:
+        raise KeysFault(f"{file} cannot be written ({error.strerror}).") from error
     return key_id
 
 

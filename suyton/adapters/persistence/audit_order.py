@@ -17,7 +17,7 @@ from sqlalchemy import bindparam, func, select, update
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from suyton.adapters.persistence.audit_log import sealed_from
-from suyton.adapters.persistence.nomination_queries import Sight
+from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import (
     HistoryFilter,
     entries_wanted,
@@ -206,14 +206,14 @@ class BookOrder(Queries):
             return OrderedLines(lines, lines[-1].place)
         return OrderedLines(lines, places.told(min(place + AT_ONCE, last)))
 
-    def entry(self, place: int, sight: Sight) -> SealedEntry:
+    def entry(self, place: int, visibility: Visibility) -> SealedEntry:
         """Return the entry at a public position, redacted for this reader. Raises Unknown."""
         with self._transactions.read() as session:
             own = ToldPlaces.read(session).own(place)
             query = (
                 select(EntryRow)
                 .join(PlaceRow, EntryRow.id == PlaceRow.entry_id)
-                .where(PlaceRow.place == own, *entries_wanted(HistoryFilter(visible_to=sight)))
+                .where(PlaceRow.place == own, *entries_wanted(HistoryFilter(visible_to=visibility)))
             )
             row = require_found(session.scalar(query), "event", str(place))
-            return lines_for(session, sight, [row])[0]
+            return lines_for(session, visibility, [row])[0]

@@ -407,8 +407,8 @@ def _against_published(
         return _at(counted, "the published count was changed")
     try:
         published = count_file.from_text(count_row.published)
-    except CountFileFault as fault:
-        return _at(counted, str(fault))
+    except CountFileFault as error:
+        return _at(counted, str(error))
     return _against_sums(entries, published.sealed, "in the published list") or _against_recount(
         row, published, counted
     )

@@ -152,8 +152,8 @@ def _copy_sqlite(source: Path, target: Path) -> None:
 def _check_sqlite(copied: sqlite3.Connection, file: Path) -> None:
     try:
         [(result,)] = copied.execute("PRAGMA quick_check(1)")
-    except sqlite3.DatabaseError as fault:
-        result = str(fault)
+    except sqlite3.DatabaseError as error:
+        result = str(error)
     if result != "ok":
         raise CannotStart(f"{file} is damaged: {result}. Take another backup.")
 
@@ -209,5 +209,5 @@ def _run(url: URL | None, program: str, *arguments: str) -> None:
             capture_output=True,
             text=True,
         )
-    except subprocess.CalledProcessError as fault:
-        raise CannotStart(f"{program} could not do it: {fault.stderr.strip()}") from fault
+    except subprocess.CalledProcessError as error:
+        raise CannotStart(f"{program} could not do it: {error.stderr.strip()}") from error

@@ -303,8 +303,8 @@ def _check_closed(row: BallotRow) -> None:
 def _published_paper(ballot_id: str, content: bytes) -> PublishedPaper:
     try:
         return paper.read_paper(content)
-    except ValueError as fault:
-        raise PaperUnreadable(ballot=ballot_id, papers=1) from fault
+    except ValueError as error:
+        raise PaperUnreadable(ballot=ballot_id, papers=1) from error
 
 
 def _lock_ballot(session: Session, ballot_id: str) -> BallotRow:

@@ -73,7 +73,7 @@ class Database:
         transactions = self._transactions = Transactions(engine)
         self.engine = engine
         self.connections = connections
-        self.one_moment = transactions.one_moment
+        self.read_snapshot = transactions.read_snapshot
         self.outside_moment = transactions.outside_moment
         self.ballot_keys: BallotKeys = ballot_keys or NoKeys()
         self.register: CaseRegister = SqlRegister(transactions)

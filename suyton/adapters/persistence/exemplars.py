@@ -20,7 +20,7 @@ from suyton.adapters.persistence.audit_log import (
 )
 from suyton.adapters.persistence.erasure import forget_chain
 from suyton.adapters.persistence.movements import find_movement
-from suyton.adapters.persistence.nomination_queries import Sight, visible_rows
+from suyton.adapters.persistence.nomination_queries import Visibility, visible_rows
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.bodies import ExemplarRow
 from suyton.adapters.persistence.tables.cases import (
@@ -74,19 +74,19 @@ class Exemplars(Queries):
         query = select(ExemplarRow.state).where(*([ExemplarRow.stage == stage] if stage else []))
         return self._list(query.order_by(ExemplarRow.id))
 
-    def suggestions(self, year: int, sight: Sight) -> list[ExemplarSuggestion]:
+    def suggestions(self, year: int, visibility: Visibility) -> list[ExemplarSuggestion]:
         """Suggest the year's outstanding awards that have no model yet, most reasons first.
 
         Only provincial staff get suggestions, since these reveal how councils voted and agencies
         answered.
         """
-        if not sight.is_central:
+        if not visibility.is_central:
             return []
         row = NominationRow
         honoured = (
             select(row.state)
             .where(row.year == year, row.stage == NominationStage.AWARDED, row.decision_id != "")
-            .where(*visible_rows(sight))
+            .where(*visible_rows(visibility))
             .order_by(row.round_id == "", row.decided_at.desc())
             .limit(LOOKED_THROUGH)
         )

@@ -58,11 +58,11 @@ def migrate(engine: Engine, revision: str = "head") -> None:
         config.attributes["connection"] = connection
         try:
             command.upgrade(config, revision)
-        except CommandError as fault:
+        except CommandError as error:
             raise CannotStart(
-                f"The database was made by another version of Suy Tôn ({fault}). "
+                f"The database was made by another version of Suy Tôn ({error}). "
                 "Use that version or a newer one, or begin with an empty database."
-            ) from fault
+            ) from error
 
 
 _GRANTS = """

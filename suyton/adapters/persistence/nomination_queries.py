@@ -46,7 +46,7 @@ from suyton.domain.yearly_table import TableLine
 
 
 @dataclass(frozen=True)
-class Sight:
+class Visibility:
     """What an actor may read: everything, or what belongs to these units, rounds and provinces."""
 
     everything: bool
@@ -71,7 +71,7 @@ class Sight:
         return self.everything or province_id in self.province_ids
 
 
-EVERYTHING = Sight(everything=True)
+EVERYTHING = Visibility(everything=True)
 
 
 @dataclass(frozen=True)
@@ -85,7 +85,7 @@ class NominationFilter:
     year: int = 0
     stages: tuple[NominationStage, ...] = ()
     text: str = ""
-    visible_to: Sight | None = None
+    visible_to: Visibility | None = None
     unit_ids: tuple[str, ...] = ()
     kind: CommendationKind | None = None
     subject_kind: SubjectKind | None = None
@@ -247,9 +247,9 @@ class CaseLists(Queries):
         with self._transactions.read() as session:
             return fetch_page(session, statement, by, cursor, limit).of(line_of)
 
-    def lines_by_id(self, ids: Iterable[str], sight: Sight) -> dict[str, CaseLine]:
+    def lines_by_id(self, ids: Iterable[str], visibility: Visibility) -> dict[str, CaseLine]:
         """Find these nominations by id. Unknown and invisible ones are left out."""
-        statement = select(LINE).where(NominationRow.id.in_(tuple(ids)), *visible_rows(sight))
+        statement = select(LINE).where(NominationRow.id.in_(tuple(ids)), *visible_rows(visibility))
         return {row.id: line_of(row) for row in self._list(statement)}
 
     def nominations(
@@ -298,7 +298,7 @@ class CaseLists(Queries):
                 for stage, cases, late, oldest in session.execute(awaited)
             }
             if not wanted.is_open:
-                for part in parts_of(wanted):
+                for part in container_of(wanted):
                     for stage, cases in session.execute(_count_by_facet(part, Facet.STAGE)):
                         found.setdefault(stage, StageCount(cases, 0, None))
             return found
@@ -308,15 +308,15 @@ class CaseLists(Queries):
         others = replace(filters, **{facet.value: getattr(_UNFILTERED, facet.value)})
         found: Counter[Any] = Counter()
         with self._transactions.read() as session:
-            for part in parts_of(others):
+            for part in container_of(others):
                 found.update(dict(session.execute(_count_by_facet(part, facet)).all()))
         return dict(found.most_common())
 
-    def years(self, sight: Sight) -> range:
+    def years(self, visibility: Visibility) -> range:
         """Return the range of years from the first visible case to the last."""
         year = NominationCountRow.year
         ends = select(func.min(year), func.max(year)).where(
-            *visible_rows(sight, NominationCountRow)
+            *visible_rows(visibility, NominationCountRow)
         )
         with self._transactions.read() as session:
             first, last = session.execute(ends).one()
@@ -360,7 +360,7 @@ def counting(
     return row, func.count(), nomination_conditions(filters, row)
 
 
-def parts_of(filters: NominationFilter) -> tuple[NominationFilter, ...]:
+def container_of(filters: NominationFilter) -> tuple[NominationFilter, ...]:
     """Split a filter on a past day into closed and open cases, since each has its own index."""
     if filters.on is None or filters.is_open or filters.stages:
         return (filters,)
@@ -411,39 +411,41 @@ def sort_conditions(
 
 
 def visible_rows(
-    sight: Sight, row: type[CaseRow] | type[NominationCountRow] = NominationRow
+    visibility: Visibility, row: type[CaseRow] | type[NominationCountRow] = NominationRow
 ) -> list[ColumnElement[bool]]:
     """Build the conditions for the visible cases of one kind: ``api/services/visibility.py`` in SQL."""
-    if sight.everything:
+    if visibility.everything:
         return []
     if row is RoundRow:
-        return [or_(RoundRow.id.in_(sight.round_ids), RoundRow.bloc_id.in_(blocs_of(sight)))]
+        return [
+            or_(RoundRow.id.in_(visibility.round_ids), RoundRow.bloc_id.in_(blocs_of(visibility)))
+        ]
     if row is SittingRow:
-        return [SittingRow.province_id.in_(sight.province_ids)]
+        return [SittingRow.province_id.in_(visibility.province_ids)]
     if row is DecisionRow:
-        is_central = DecisionRow.province_id.in_(sight.province_ids)
+        is_central = DecisionRow.province_id.in_(visibility.province_ids)
         is_issued = DecisionRow.stage == DecisionStage.ISSUED
         return [or_(is_issued, is_central)]
     if row is NominationCountRow:
         of_round = tuple_(NominationCountRow.year, NominationCountRow.bloc_id).in_(
-            [year_and_bloc(round_id) for round_id in sight.round_ids]
+            [year_and_bloc(round_id) for round_id in visibility.round_ids]
         )
-        return [or_(NominationCountRow.unit_id.in_(sight.unit_ids), of_round)]
+        return [or_(NominationCountRow.unit_id.in_(visibility.unit_ids), of_round)]
     cases = cast(type[NominationRow], row)
-    of_unit = cases.unit_id.in_(sight.unit_ids)
-    return [or_(of_unit, cases.round_id.in_(sight.round_ids))]
+    of_unit = cases.unit_id.in_(visibility.unit_ids)
+    return [or_(of_unit, cases.round_id.in_(visibility.round_ids))]
 
 
-def blocs_of(sight: Sight) -> Select[str]:
+def blocs_of(visibility: Visibility) -> Select[str]:
     """Select the blocs of the provinces in which the reader is provincial staff."""
-    return select(BlocRow.id).where(BlocRow.province_id.in_(sight.province_ids))
+    return select(BlocRow.id).where(BlocRow.province_id.in_(visibility.province_ids))
 
 
-def accounts_of(sight: Sight) -> Select[str]:
+def accounts_of(visibility: Visibility) -> Select[str]:
     """Select the accounts with a past, present or future office in the reader's provinces."""
-    here = ProvinceRow.id.in_(sight.province_ids)
+    here = ProvinceRow.id.in_(visibility.province_ids)
     bodies = (ProvinceRow.id, ProvinceRow.standing_body_id, ProvinceRow.council_id)
-    units = select(UnitRow.id).where(UnitRow.province_id.in_(sight.province_ids))
+    units = select(UnitRow.id).where(UnitRow.province_id.in_(visibility.province_ids))
     scopes = union(units, *(select(body).where(here) for body in bodies))
     return select(AppointmentRow.account_id).where(AppointmentRow.scope_id.in_(scopes)).distinct()
 

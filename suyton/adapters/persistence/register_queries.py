@@ -42,7 +42,7 @@ from suyton.adapters.persistence.mapping import (
 from suyton.adapters.persistence.nomination_queries import (
     EVERYTHING,
     CaseLists,
-    Sight,
+    Visibility,
     accounts_of,
     blocs_of,
     visible_rows,
@@ -133,7 +133,7 @@ class DecisionFilter:
     award_id: str = ""
     stage: DecisionStage | None = None
     year: int = 0
-    visible_to: Sight | None = None
+    visible_to: Visibility | None = None
     dated_in: int = 0
     """The year of the decision's own date."""
 
@@ -170,7 +170,7 @@ class HistoryFilter:
     tag: str = ""
     since: datetime | None = None
     before: datetime | None = None
-    visible_to: Sight | None = None
+    visible_to: Visibility | None = None
     tags: tuple[str, ...] = ()
     """Any of these acts."""
     role: str = ""
@@ -312,8 +312,8 @@ def _view_then(row: BallotRow, entries: Sequence[Entry]) -> BallotView:
 COUNTED_AT_MOST = 2000
 
 
-def _show_decision(sight: Sight, decision: Decision) -> Decision:
-    return decision if sight.has_all_of(decision.province_id) else outline_decision(decision)
+def _show_decision(visibility: Visibility, decision: Decision) -> Decision:
+    return decision if visibility.has_all_of(decision.province_id) else outline_decision(decision)
 
 
 def _decisions_wanted(wanted: DecisionFilter, day: date | None) -> list[ColumnElement[bool]]:
@@ -365,7 +365,7 @@ class RegisterQueries(CaseLists, Tasks, Todos, Search, Statistics):
         then.day = day
         return then
 
-    def untold(self, noun: str, sight: Sight) -> int:
+    def untold(self, noun: str, visibility: Visibility) -> int:
         """Count the rounds, sittings or decisions that existed on ``day`` but have no snapshot.
 
         They changed after that day, and before daily snapshots were introduced.
@@ -378,7 +378,7 @@ class RegisterQueries(CaseLists, Tasks, Todos, Search, Statistics):
             EntryRow.sequence == 1,
             EntryRow.at <= end_of(self.day),
         )
-        lacking = state_on(row, self.day).is_(None), begun.exists(), *visible_rows(sight, row)
+        lacking = state_on(row, self.day).is_(None), begun.exists(), *visible_rows(visibility, row)
         return self._find(select(func.count()).select_from(row).where(*lacking)) or 0
 
     def first_known_day(self, chain: str) -> date | None:
@@ -478,18 +478,18 @@ class RegisterQueries(CaseLists, Tasks, Todos, Search, Statistics):
         with self._transactions.read() as session:
             return units_under(session, read_provinces(session), province_id, BlocRow)
 
-    def is_of_centre(self, sight: Sight, chain: str) -> bool:
+    def is_of_centre(self, visibility: Visibility, chain: str) -> bool:
         """Return whether the reader may see a chain that belongs to no unit or bloc."""
-        if sight.everything or not sight.province_ids:
-            return sight.everything
-        return bool(self._find(select(literal(chain).in_(_of_centre(sight)))))
+        if visibility.everything or not visibility.province_ids:
+            return visibility.everything
+        return bool(self._find(select(literal(chain).in_(_of_centre(visibility)))))
 
-    def sight_of_centre(self, province_id: str) -> Sight:
+    def visibility_of_centre(self, province_id: str) -> Visibility:
         """Return the visibility of this province's provincial staff."""
         if len(self.provinces()) == 1:
             return EVERYTHING
         units = tuple(sorted(self.units_of([province_id])))
-        return Sight(everything=False, unit_ids=units, province_ids=(province_id,))
+        return Visibility(everything=False, unit_ids=units, province_ids=(province_id,))
 
     def council(self, council_id: str) -> Council:
         with self._transactions.read() as session:
@@ -618,7 +618,7 @@ class RegisterQueries(CaseLists, Tasks, Todos, Search, Statistics):
         year: int = 0,
         cursor: str = "",
         limit: int = 50,
-        visible_to: Sight = EVERYTHING,
+        visible_to: Visibility = EVERYTHING,
     ) -> Page[BlocRound]:
         """Return a page of rounds, latest year first, then by id."""
         statement = past_state_query(RoundRow, self.day).where(*visible_rows(visible_to, RoundRow))
@@ -629,7 +629,7 @@ class RegisterQueries(CaseLists, Tasks, Todos, Search, Statistics):
         with self._transactions.read() as session:
             return fetch_page(session, statement, _ROUNDS, cursor, limit)
 
-    def latest_rounds(self, visible_to: Sight) -> dict[str, BlocRound]:
+    def latest_rounds(self, visible_to: Visibility) -> dict[str, BlocRound]:
         """Find the latest round of each bloc that may be read, by the bloc's id."""
         seen = past_state_query(RoundRow, self.day).where(*visible_rows(visible_to, RoundRow))
         years = seen.with_only_columns(RoundRow.bloc_id, func.max(RoundRow.year))
@@ -681,20 +681,20 @@ class RegisterQueries(CaseLists, Tasks, Todos, Search, Statistics):
         return require_found(found, "sitting", sitting_id)
 
     def sittings(
-        self, cursor: str = "", limit: int = 50, visible_to: Sight = EVERYTHING
+        self, cursor: str = "", limit: int = 50, visible_to: Visibility = EVERYTHING
     ) -> Page[Sitting]:
         """Return a page of sittings, most recently convened first."""
         listed = past_state_query(SittingRow, self.day).where(*visible_rows(visible_to, SittingRow))
         with self._transactions.read() as session:
             return fetch_page(session, listed, _SITTINGS, cursor, limit)
 
-    def sittings_under_way(self, visible_to: Sight) -> tuple[Sitting, ...]:
+    def sittings_under_way(self, visible_to: Visibility) -> tuple[Sitting, ...]:
         """List the open sittings, earliest meeting first."""
         under_way = (~SittingRow.is_closed, *visible_rows(visible_to, SittingRow))
         query = select(SittingRow.state).where(*under_way)
         return self._list(query.order_by(SittingRow.meets_at, SittingRow.id))
 
-    def decision(self, decision_id: str, visible_to: Sight = EVERYTHING) -> Decision:
+    def decision(self, decision_id: str, visible_to: Visibility = EVERYTHING) -> Decision:
         """Return a decision, redacted for this reader. Raises Unknown."""
         found: Decision | None
         if readable := _decisions_wanted(DecisionFilter(visible_to=visible_to), self.day):
@@ -719,7 +719,9 @@ class RegisterQueries(CaseLists, Tasks, Todos, Search, Statistics):
         query = past_state_query(DecisionRow, self.day).where(DecisionRow.id.in_(tuple(ids)))
         return {one.id: one for one in self._list(query)}
 
-    def changes_of(self, decision_id: str, visible_to: Sight = EVERYTHING) -> tuple[Decision, ...]:
+    def changes_of(
+        self, decision_id: str, visible_to: Visibility = EVERYTHING
+    ) -> tuple[Decision, ...]:
         """List the decisions and drafts that refer to this one, in the order of drafting."""
         changes = (
             past_state_query(DecisionRow, self.day)
@@ -737,8 +739,8 @@ class RegisterQueries(CaseLists, Tasks, Todos, Search, Statistics):
         listed = past_state_query(DecisionRow, self.day).where(*wheres)
         with self._transactions.read() as session:
             page: Page[Decision] = fetch_page(session, listed, _DECISIONS, cursor, limit)
-        sight = (wanted and wanted.visible_to) or EVERYTHING
-        return page.of(lambda one: _show_decision(sight, one))
+        visibility = (wanted and wanted.visible_to) or EVERYTHING
+        return page.of(lambda one: _show_decision(visibility, one))
 
     def paid_by_other_titles(
         self, decisions: Collection[Decision], at: datetime
@@ -758,10 +760,10 @@ class RegisterQueries(CaseLists, Tasks, Todos, Search, Statistics):
             page = fetch_page(session, listed, _DECISIONS, cursor, 50)
             return page.of(lambda row: from_row(row, DecisionLine))
 
-    def awards_decided(self, sight: Sight) -> tuple[str, ...]:
+    def awards_decided(self, visibility: Visibility) -> tuple[str, ...]:
         """List the ids of the awards that have a visible decision or draft."""
         awards = select(DecisionRow.award_id).where(
-            *_decisions_wanted(DecisionFilter(visible_to=sight), self.day)
+            *_decisions_wanted(DecisionFilter(visible_to=visibility), self.day)
         )
         return self._list(awards.distinct().order_by(DecisionRow.award_id))
 
@@ -818,8 +820,8 @@ class RegisterQueries(CaseLists, Tasks, Todos, Search, Statistics):
             page = fetch_page(
                 session, statement, _IN_ORDER if wanted.chain else order, cursor, limit
             )
-            sight = wanted.visible_to or EVERYTHING
-            return Page(lines_for(session, sight, page.items), page.next_cursor)
+            visibility = wanted.visible_to or EVERYTHING
+            return Page(lines_for(session, visibility, page.items), page.next_cursor)
 
     def tags(self, wanted: HistoryFilter) -> Mapping[tuple[str, bool], int] | None:
         """Count the matching audit entries by tag and by whether they were on another's behalf.
@@ -842,7 +844,7 @@ class RegisterQueries(CaseLists, Tasks, Todos, Search, Statistics):
         query = select(_TO_BRING).where(*entries_wanted(wanted), own, _TO_BRING.is_not(None))
         return Counter(paper for one in self._list(query) for paper in one.split(", "))
 
-    def chain(self, chain: str, visible_to: Sight = EVERYTHING) -> tuple[SealedEntry, ...]:
+    def chain(self, chain: str, visible_to: Visibility = EVERYTHING) -> tuple[SealedEntry, ...]:
         lines = select(EntryRow).where(EntryRow.chain == chain).order_by(EntryRow.sequence)
         if self.day is not None:
             lines = lines.where(EntryRow.at <= end_of(self.day))
@@ -902,13 +904,15 @@ class RegisterQueries(CaseLists, Tasks, Todos, Search, Statistics):
             return False
 
 
-def lines_for(session: Session, sight: Sight, rows: Iterable[EntryRow]) -> tuple[SealedEntry, ...]:
+def lines_for(
+    session: Session, visibility: Visibility, rows: Iterable[EntryRow]
+) -> tuple[SealedEntry, ...]:
     """Convert rows to audit entries, redacted for this reader, with causes and signers.
 
     Entries by the process on a nomination get the person behind them, and signatures their signer.
     That takes one more query, however many entries there are.
     """
-    entries = _show_entries(session, sight, tuple(rows))
+    entries = _show_entries(session, visibility, tuple(rows))
     bodies = {body for one in entries if (body := body_of(one.entry))}
     bodies |= {one.entry.chain for one in entries if one.entry.tag in SIGNATURE_TAGS}
     if not bodies:
@@ -918,7 +922,7 @@ def lines_for(session: Session, sight: Sight, rows: Iterable[EntryRow]) -> tuple
         select(EntryRow, SittingRow.state, SIGNER_ID)
         .outerjoin(SittingRow, and_(EntryRow.tag.in_(COUNTED), of_sitting))
         .where(EntryRow.chain.in_(bodies), EntryRow.tag.in_(READ))
-        .where(*([] if sight.everything else [_within(sight, issued=True)]))
+        .where(*([] if visibility.everything else [_within(visibility, issued=True)]))
         .order_by(EntryRow.chain, EntryRow.sequence)
     )
     logs: defaultdict[str, list[Entry]] = defaultdict(list)
@@ -947,32 +951,34 @@ def lines_for(session: Session, sight: Sight, rows: Iterable[EntryRow]) -> tuple
 
 
 def _show_entries(
-    session: Session, sight: Sight, rows: Sequence[EntryRow]
+    session: Session, visibility: Visibility, rows: Sequence[EntryRow]
 ) -> tuple[SealedEntry, ...]:
     """Return the entries with what this reader may not know redacted."""
-    foreign = _find_foreign_decisions(session, sight, rows)
+    foreign = _find_foreign_decisions(session, visibility, rows)
 
     def show(row: EntryRow) -> SealedEntry:
         sealed = sealed_from(row)
         if row.chain in foreign:
             return outline_decision_entry(sealed)
-        if row.noun != "nomination" or sight.everything:
+        if row.noun != "nomination" or visibility.everything:
             return sealed
-        if row.unit_id not in sight.unit_ids:
+        if row.unit_id not in visibility.unit_ids:
             return outline_of_line(sealed)
-        return sealed if sight.is_central else line_as_told(sealed)
+        return sealed if visibility.is_central else line_as_told(sealed)
 
     return tuple(map(show, rows))
 
 
-def _find_foreign_decisions(session: Session, sight: Sight, rows: Iterable[EntryRow]) -> set[str]:
+def _find_foreign_decisions(
+    session: Session, visibility: Visibility, rows: Iterable[EntryRow]
+) -> set[str]:
     """Find the decision chains among these entries that are not of the reader's provinces."""
-    chains = {row.chain for row in rows if row.noun == "decision" and not sight.everything}
-    if not (chains and sight.province_ids):
+    chains = {row.chain for row in rows if row.noun == "decision" and not visibility.everything}
+    if not (chains and visibility.province_ids):
         return chains
     own = select(DecisionRow.id).where(
         DecisionRow.id.in_([chain.removeprefix("decision:") for chain in chains]),
-        DecisionRow.province_id.in_(sight.province_ids),
+        DecisionRow.province_id.in_(visibility.province_ids),
     )
     return chains - {f"decision:{one}" for one in session.scalars(own)}
 
@@ -1012,9 +1018,9 @@ def entries_wanted(wanted: HistoryFilter) -> list[ColumnElement[bool]]:
     else:
         wheres.extend([EntryRow.at >= wanted.since] if wanted.since else [])
         wheres.extend([EntryRow.at < wanted.before] if wanted.before else [])
-    sight = wanted.visible_to
-    if sight is not None and not sight.everything:
-        wheres.append(_within(sight, issued=is_about_cases))
+    visibility = wanted.visible_to
+    if visibility is not None and not visibility.everything:
+        wheres.append(_within(visibility, issued=is_about_cases))
     return wheres
 
 
@@ -1026,12 +1032,12 @@ def _signatures_wanted(wanted: HistoryFilter) -> list[ColumnElement[bool]]:
     return wheres
 
 
-def _told_whole(sight: Sight) -> ColumnElement[bool]:
+def _told_whole(visibility: Visibility) -> ColumnElement[bool]:
     """Build the condition for entries of which the reader sees more than the outline."""
-    return true() if sight.everything else EntryRow.unit_id.in_(sight.unit_ids)
+    return true() if visibility.everything else EntryRow.unit_id.in_(visibility.unit_ids)
 
 
-def _within(sight: Sight, *, issued: bool) -> ColumnElement[bool]:
+def _within(visibility: Visibility, *, issued: bool) -> ColumnElement[bool]:
     """Build the condition for the audit entries that a reader may see.
 
     With ``issued``, those of issued decisions count too: every account may see them.
@@ -1040,9 +1046,9 @@ def _within(sight: Sight, *, issued: bool) -> ColumnElement[bool]:
         DecisionRow.stage == DecisionStage.ISSUED
     )
     return or_(
-        EntryRow.unit_id.in_(sight.unit_ids),
-        *([_in_rounds(sight.round_ids)] if sight.round_ids else []),
-        *([_at_centre(sight)] if sight.province_ids else []),
+        EntryRow.unit_id.in_(visibility.unit_ids),
+        *([_in_rounds(visibility.round_ids)] if visibility.round_ids else []),
+        *([_at_centre(visibility)] if visibility.province_ids else []),
         *([EntryRow.chain.in_(decisions)] if issued else []),
     )
 
@@ -1061,12 +1067,14 @@ def _in_rounds(round_ids: Collection[str]) -> ColumnElement[bool]:
     )
 
 
-def _at_centre(sight: Sight) -> ColumnElement[bool]:
+def _at_centre(visibility: Visibility) -> ColumnElement[bool]:
     """Build the condition for the provincial-level and bloc entries of the reader's provinces."""
-    return or_(EntryRow.bloc_id.in_(blocs_of(sight)), EntryRow.chain.in_(_of_centre(sight)))
+    return or_(
+        EntryRow.bloc_id.in_(blocs_of(visibility)), EntryRow.chain.in_(_of_centre(visibility))
+    )
 
 
-def _of_centre(sight: Sight) -> CompoundSelect[tuple[str]]:
+def _of_centre(visibility: Visibility) -> CompoundSelect[tuple[str]]:
     """Select the chains of the reader's provinces that belong to no unit or bloc."""
     owned: Mapping[str, Any] = {
         "sitting": SittingRow,
@@ -1077,9 +1085,11 @@ def _of_centre(sight: Sight) -> CompoundSelect[tuple[str]]:
         "subscription": SubscriptionRow,
     }
     line = aliased(EntryRow)
-    entered = line.noun == "account", line.scope_id.in_(sight.province_ids)
+    entered = line.noun == "account", line.scope_id.in_(visibility.province_ids)
     chains = [
-        select(literal(f"{noun}:").concat(row.id)).where(row.province_id.in_(sight.province_ids))
+        select(literal(f"{noun}:").concat(row.id)).where(
+            row.province_id.in_(visibility.province_ids)
+        )
         for noun, row in owned.items()
     ]
     bound = select(literal("certificate:").concat(CertificateRow.fingerprint))
@@ -1088,12 +1098,12 @@ def _of_centre(sight: Sight) -> CompoundSelect[tuple[str]]:
     )
     return union(
         *chains,
-        bound.where(CertificateRow.province_id.in_(sight.province_ids)),
-        council.where(SittingRow.province_id.in_(sight.province_ids)),
+        bound.where(CertificateRow.province_id.in_(visibility.province_ids)),
+        council.where(SittingRow.province_id.in_(visibility.province_ids)),
         select(literal("province:").concat(ProvinceRow.id)).where(
-            ProvinceRow.id.in_(sight.province_ids)
+            ProvinceRow.id.in_(visibility.province_ids)
         ),
-        select(literal("account:").concat(accounts_of(sight).subquery().c.account_id)),
+        select(literal("account:").concat(accounts_of(visibility).subquery().c.account_id)),
         select(line.chain).where(*entered),
     )
 

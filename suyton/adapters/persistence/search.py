@@ -9,7 +9,7 @@ from sqlalchemy import JSON, ColumnElement, func, or_, select, type_coerce
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from suyton.adapters.persistence.nomination_queries import (
-    Sight,
+    Visibility,
     accounts_of,
     contains_words,
     nomination_contains_words,
@@ -50,7 +50,7 @@ class Found:
 
 
 class Search(Queries):
-    def find(self, text: str, sight: Sight, limit: int = 20) -> tuple[Found, ...]:
+    def find(self, text: str, visibility: Visibility, limit: int = 20) -> tuple[Found, ...]:
         """Search for all words of ``text``, ignoring diacritics and case.
 
         Exact names rank before partial matches, and then newer cases before older ones.
@@ -63,15 +63,15 @@ class Search(Queries):
             found = [
                 *_units(units, words),
                 *_find_named(session, "bloc", BlocRow, words),
-                *(_people(session, words, sight) if sight.is_central else ()),
-                *_find_cases(session, words, units, sight, limit),
+                *(_people(session, words, visibility) if visibility.is_central else ()),
+                *_find_cases(session, words, units, visibility, limit),
             ]
             if _NUMBER.fullmatch(words):
-                earlier = map(_decision, _once_numbered(session, words, sight))
+                earlier = map(_decision, _once_numbered(session, words, visibility))
                 found += [one for one in earlier if one not in found]
         return tuple(sorted(found, key=lambda one: _distance(one, words))[:limit])
 
-    def numbered(self, number: str, sight: Sight, year: int = 0) -> tuple[Found, ...]:
+    def numbered(self, number: str, visibility: Visibility, year: int = 0) -> tuple[Found, ...]:
         """Find the decisions with this number, however it is typed.
 
         ``3/qd-ubnd`` matches ``03/QĐ-UBND``, and ``3`` matches that number with any symbol.
@@ -79,17 +79,18 @@ class Search(Queries):
         unless another now has it.
         """
         named = select(DecisionRow).where(
-            _begins_with(DecisionRow.number.expression, number), *visible_rows(sight, DecisionRow)
+            _begins_with(DecisionRow.number.expression, number),
+            *visible_rows(visibility, DecisionRow),
         )
         with self._transactions.read() as session:
             rows = [row for row in session.scalars(named) if _has_symbol(row.number, number)]
             found = _of_year(rows, year) if year else rows
             if not found:
-                earlier = _once_numbered(session, number, sight)
+                earlier = _once_numbered(session, number, visibility)
                 found = _of_year(earlier, year) or rows or earlier
             return tuple(map(_decision, found))
 
-    def honoured_names(self, phrases: Iterable[str], sight: Sight) -> tuple[str, ...]:
+    def honoured_names(self, phrases: Iterable[str], visibility: Visibility) -> tuple[str, ...]:
         """Find names of honoured people and households whose cases contain one of these phrases."""
         matches = [
             NominationRow.search_text.contains(f" {fold_for_search(one)}", autoescape=True)
@@ -100,11 +101,11 @@ class Search(Queries):
         names = select(NominationRow.honoured_name).where(
             or_(*matches),
             NominationRow.honoured_name != NominationRow.unit_name,
-            *visible_rows(sight),
+            *visible_rows(visibility),
         )
         return self._list(names.distinct().limit(MAX_NAMES))
 
-    def called(self, subjects: Iterable[str], sight: Sight) -> Mapping[str, Found]:
+    def called(self, subjects: Iterable[str], visibility: Visibility) -> Mapping[str, Found]:
         """Look up nominations, sittings and decisions (``noun:id``) as search results.
 
         Lists use this to label their rows, with one query for each kind. Unknown and invisible
@@ -115,7 +116,7 @@ class Search(Queries):
         with self._transactions.read() as session:
             for noun, (row, to_result) in _SHOWN.items():
                 if noun in ids:
-                    named = select(row).where(row.id.in_(ids[noun]), *visible_rows(sight, row))
+                    named = select(row).where(row.id.in_(ids[noun]), *visible_rows(visibility, row))
                     found += map(to_result, session.scalars(named))
         return {one.subject: one for one in found}
 
@@ -138,14 +139,14 @@ def _of_year(rows: Iterable[DecisionRow], year: int) -> list[DecisionRow]:
     return [row for row in rows if (row.dated_on or row.drafted_at.astimezone(HANOI)).year == year]
 
 
-def _once_numbered(session: Session, number: str, sight: Sight) -> list[DecisionRow]:
+def _once_numbered(session: Session, number: str, visibility: Visibility) -> list[DecisionRow]:
     """Find the decisions whose audit entries gave them this number or took it away."""
     facts = type_coerce(EntryRow.facts, JSON)
     numbers = [facts[name].as_string() for name in ("number", "number_before")]
     found = (
         select(DecisionRow, *numbers)
         .join(EntryRow, DecisionRow.id == func.substr(EntryRow.chain, len("decision:") + 1))
-        .where(EntryRow.tag.in_((*ON_PAPER, RENUMBERED)), *visible_rows(sight, DecisionRow))
+        .where(EntryRow.tag.in_((*ON_PAPER, RENUMBERED)), *visible_rows(visibility, DecisionRow))
         .where(or_(*(_begins_with(one, number) for one in numbers)))
         .order_by(DecisionRow.id)
     )
@@ -183,9 +184,9 @@ def _units(units: UnitHistories, words: str) -> Iterator[Found]:
             yield Found("unit", unit.unit_id, latest, facts)
 
 
-def _people(session: Session, words: str, sight: Sight) -> Iterator[Found]:
+def _people(session: Session, words: str, visibility: Visibility) -> Iterator[Found]:
     """Find accounts in the provinces in which the reader is provincial staff."""
-    ours = () if sight.everything else [AccountRow.id.in_(accounts_of(sight))]
+    ours = () if visibility.everything else [AccountRow.id.in_(accounts_of(visibility))]
     return _find_named(session, "account", AccountRow, words, *ours)
 
 
@@ -203,7 +204,7 @@ def _find_named(
 
 
 def _find_cases(
-    session: Session, words: str, units: UnitHistories, sight: Sight, limit: int
+    session: Session, words: str, units: UnitHistories, visibility: Visibility, limit: int
 ) -> Iterator[Found]:
     """Find the newest cases of each kind that contain the words."""
 
@@ -212,7 +213,7 @@ def _find_cases(
             matches = nomination_contains_words(words, units)
         else:
             matches = contains_words(row.search_text, words)
-        found = select(row).where(*matches, *visible_rows(sight, row))
+        found = select(row).where(*matches, *visible_rows(visibility, row))
         return session.scalars(found.order_by(by.desc(), row.id).limit(limit))
 
     yield from map(_round, newest(RoundRow, RoundRow.year))

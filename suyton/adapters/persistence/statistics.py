@@ -12,7 +12,7 @@ from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from suyton.adapters.persistence.nomination_queries import (
     NominationFilter,
-    Sight,
+    Visibility,
     counting,
     credited_unit,
     nomination_conditions,
@@ -178,11 +178,11 @@ class Statistics(Queries):
         }
 
     def timeliness(
-        self, year: int, sight: Sight, rules_of: Callable[[Nomination], Rulebook]
+        self, year: int, visibility: Visibility, rules_of: Callable[[Nomination], Rulebook]
     ) -> Timeliness:
         """Time the year's latest awards of each kind, and list the open cases waiting longest."""
-        honoured = NominationFilter(year=year, stages=HONOURED, visible_to=sight)
-        under_way = nomination_conditions(NominationFilter(is_open=True, visible_to=sight))
+        honoured = NominationFilter(year=year, stages=HONOURED, visible_to=visibility)
+        under_way = nomination_conditions(NominationFilter(is_open=True, visible_to=visibility))
         row = NominationRow
         named = select(row.id, row.title, row.award_id, row.kind, row.stage, row.stage_since)
         # Materialised first: in ``stage_since`` order, years of closed cases precede them.

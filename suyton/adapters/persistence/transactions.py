@@ -131,10 +131,10 @@ def _refusing_the_unrecordable() -> Iterator[None]:
     """
     try:
         yield
-    except (StatementError, OverflowError, UnicodeError) as fault:
-        if isinstance(fault, StatementError) and not _is_for_good(fault):
+    except (StatementError, OverflowError, UnicodeError) as error:
+        if isinstance(error, StatementError) and not _is_for_good(error):
             raise
-        raise Unrecordable() from fault
+        raise Unrecordable() from error
 
 
 def _is_for_good(fault: StatementError) -> bool:
@@ -160,7 +160,7 @@ class Transactions:
 
     def __init__(self, engine: Engine) -> None:
         self.engine = engine
-        self._moment: ContextVar[_Moment | None] = ContextVar("moment", default=None)
+        self._moment: ContextVar[_ReadSnapshot | None] = ContextVar("moment", default=None)
         self._writer = engine.execution_options(suyton_writes=True)
         if engine.dialect.name == "sqlite":
             self._reader = engine.execution_options(suyton_writes=False)
@@ -215,7 +215,7 @@ class Transactions:
         with _refusing_the_unrecordable(), self._autocommit.connect() as connection:
             return connection.execute(statement, values).all()
 
-    def _current_moment(self) -> "_Moment | None":
+    def _current_moment(self) -> "_ReadSnapshot | None":
         moment = self._moment.get()
         return None if moment is None or moment.is_over else moment
 
@@ -223,7 +223,7 @@ class Transactions:
         return Session(self._reader, expire_on_commit=False, autoflush=False)
 
     @contextmanager
-    def one_moment(self) -> Iterator[Callable[[], None]]:
+    def read_snapshot(self) -> Iterator[Callable[[], None]]:
         """Share one read snapshot among all queries in the block.
 
         This saves a transaction per query, which costs as much as a short query. A write in the
@@ -235,7 +235,7 @@ class Transactions:
         if self._current_moment():
             yield lambda: None
             return
-        snapshot = _Moment(self._reading())
+        snapshot = _ReadSnapshot(self._reading())
         before = self._moment.set(snapshot)
         try:
             yield snapshot.end
@@ -271,7 +271,7 @@ class Transactions:
 
 
 @dataclass
-class _Moment:
+class _ReadSnapshot:
     """A read transaction shared by several queries. Tasks may outlive it: check ``is_over``."""
 
     session: Session
@@ -404,8 +404,8 @@ def _read_cursor(cursor: str, order: Sequence[SortColumn]) -> tuple[Value, ...]:
     try:
         found: Any = json.loads(base64.urlsafe_b64decode(cursor.encode()))
         return tuple(_value(part, by) for part, by in zip(found, order, strict=True))
-    except (ValueError, TypeError, RecursionError) as fault:
-        raise Unknown(noun="cursor", id=cursor) from fault
+    except (ValueError, TypeError, RecursionError) as error:
+        raise Unknown(noun="cursor", id=cursor) from error
 
 
 def _value(part: object, by: SortColumn) -> Value:

@@ -139,8 +139,8 @@ class TransparencyLog(Queries):
             if last is not None and (last.size > size or self.tree(last.size).root() != last.root):
                 raise ProofFault(f"it is no more what it was at {last.size} entries")
             made = Checkpoint.signed(own, tree, now)
-        except ProofFault as fault:
-            log.error("log.rewritten", extra={"entries": size, "fault": str(fault)})
+        except ProofFault as error:
+            log.error("log.rewritten", extra={"entries": size, "fault": str(error)})
             return last
         made = ask_witnesses(made, tree, self._keys.witnesses, last)
         signed = {"origin": own.name, "size": size, "at": now, "key": str(own.verifier)}
@@ -170,8 +170,8 @@ class TransparencyLog(Queries):
                 try:
                     proof = Proof.of(one, self.tree(over.size), over)
                     self.standing(proof)
-                except ProofFault as fault:
-                    log.error("log.rewritten", extra={"entry": one.place, "fault": str(fault)})
+                except ProofFault as error:
+                    log.error("log.rewritten", extra={"entry": one.place, "fault": str(error)})
                     return None
                 return proof
         return None

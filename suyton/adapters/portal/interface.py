@@ -226,8 +226,8 @@ class PortalLine:
             try:
                 given = self._ask(FETCH_PAPER, DuongDan=one.path)["result"]
                 content = b64decode(given, validate=True)
-            except (KeyError, TypeError, ValueError) as fault:
-                raise PortalAway(f"{FETCH_PAPER}: {one.name}: {type(fault).__name__}") from fault
+            except (KeyError, TypeError, ValueError) as error:
+                raise PortalAway(f"{FETCH_PAPER}: {one.name}: {type(error).__name__}") from error
             yield one.name, self.access.papers.get(one.part, one.part or "other"), content
 
     def _tell(
@@ -253,10 +253,10 @@ class PortalLine:
         try:
             answer: Json = self._http.post(path, json=body).raise_for_status().json()
             error_code = int(answer.get("error_code") or 0)
-        except httpx.HTTPStatusError as fault:
-            raise PortalAway(f"{service}: HTTP {fault.response.status_code}") from fault
-        except (httpx.HTTPError, ValueError, TypeError, AttributeError) as fault:
-            raise PortalAway(f"{service}: {type(fault).__name__}") from fault
+        except httpx.HTTPStatusError as error:
+            raise PortalAway(f"{service}: HTTP {error.response.status_code}") from error
+        except (httpx.HTTPError, ValueError, TypeError, AttributeError) as error:
+            raise PortalAway(f"{service}: {type(error).__name__}") from error
         if error_code:
             raise PortalAway(f"{service}: error_code {error_code}")
         return answer

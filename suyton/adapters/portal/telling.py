@@ -71,10 +71,10 @@ class PublicServicePortal:
         for placed in filter(_moves, entered):
             try:
                 self._report(line, placed.sealed)
-            except PortalAway as fault:
+            except PortalAway as error:
                 chain, again = placed.sealed.entry.chain, datetime.now(UTC) + AGAIN_AFTER
-                log.warning("portal.refuses", extra={"chain": chain, "reason": str(fault)})
-                self._untold.keep(PortalBacklogItem(chain, position, str(fault), again))
+                log.warning("portal.refuses", extra={"chain": chain, "reason": str(error)})
+                self._untold.keep(PortalBacklogItem(chain, position, str(error), again))
                 return False
             position = placed.place
         return True

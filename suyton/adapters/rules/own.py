@@ -379,8 +379,8 @@ def as_far_as_they_hold(
         try:
             lay_over(pack, [*accepted, one], state)
             accepted.append(one)
-        except DataFileFault as fault:
-            rejected[one] = _refusal_of(fault)
+        except DataFileFault as error:
+            rejected[one] = _refusal_of(error)
         except DomainError as refusal:
             rejected[one] = refusal
     return lay_over(pack, accepted, state), rejected

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from suyton.adapters.documents import sandbox
-from suyton.adapters.documents.signing.sandboxed_checker import ConfinedExaminer
+from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
 from suyton.domain.errors import CheckerBusy, FileTooHard
 
 
@@ -17,16 +17,16 @@ def file(tmp_path: Path) -> Path:
 
 
 def test_what_is_no_pdf_is_a_finding(file):
-    assert not ConfinedExaminer(None).examine(file).readable
+    assert not SandboxedExaminer(None).examine(file).readable
 
 
 def test_a_file_that_takes_too_long_is_given_up_and_the_next_is_heard(file):
     # No process of Python is ready this soon: it is ended while it reads.
-    hurried = ConfinedExaminer(None, seconds=0)
+    hurried = SandboxedExaminer(None, seconds=0)
     for _ in range(sandbox.AT_ONCE + 1):
         with pytest.raises(FileTooHard):
             hurried.examine(file)
-    assert not ConfinedExaminer(None).examine(file).readable
+    assert not SandboxedExaminer(None).examine(file).readable
 
 
 def test_a_file_that_needs_too_much_memory_is_given_up(file, monkeypatch):
@@ -34,11 +34,11 @@ def test_a_file_that_needs_too_much_memory_is_given_up(file, monkeypatch):
     with file.open("r+b") as opened:
         opened.truncate(100_000_000)
     with pytest.raises(FileTooHard):
-        ConfinedExaminer(None).examine(file)
+        SandboxedExaminer(None).examine(file)
 
 
 def test_whoever_comes_while_all_places_are_taken_is_told_so(file, monkeypatch):
-    busy = ConfinedExaminer(None, seconds=1)
+    busy = SandboxedExaminer(None, seconds=1)
     for _ in range(sandbox.AT_ONCE):
         busy._confined._places.acquire()
     with pytest.raises(CheckerBusy):
@@ -53,4 +53,4 @@ def test_a_file_of_endlessly_nested_lists_is_survived(tmp_path):
         + b"[" * 200_000
         + b"\nendobj\ntrailer\n<</Root 1 0 R>>\nstartxref\n9\n%%EOF\n"
     )
-    assert not ConfinedExaminer(None).examine(deep).readable
+    assert not SandboxedExaminer(None).examine(deep).readable

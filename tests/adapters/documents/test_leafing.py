@@ -10,7 +10,7 @@ from PIL import Image
 
 from suyton.adapters.documents.sandbox import AT_ONCE, MOST_WAITING, ConfinedProcess
 from suyton.adapters.documents.store import FolderStore
-from suyton.adapters.documents.uploads.previews import Leafing
+from suyton.adapters.documents.uploads.previews import PagePreviews
 from suyton.domain.errors import CheckerBusy, FileTooHard
 
 SHEET = (620, 877)
@@ -36,18 +36,18 @@ def kept(store: FolderStore, content: bytes) -> str:
 
 @pytest.mark.parametrize(("form", "pages"), [("PDF", 2), ("PNG", 1), ("JPEG", 1)])
 def test_a_scan_is_seen_page_by_page(store, form, pages):
-    leafing, sha256 = Leafing(store), kept(store, scanned(form, pages))
-    assert len(leafing.words(sha256)) == pages
+    previews, sha256 = PagePreviews(store), kept(store, scanned(form, pages))
+    assert len(previews.words(sha256)) == pages
     for page in range(1, pages + 1):
-        seen = Image.open(io.BytesIO(leafing.picture(sha256, page)))
+        seen = Image.open(io.BytesIO(previews.picture(sha256, page)))
         assert seen.format == "PNG"
         assert abs(seen.height / seen.width - SHEET[1] / SHEET[0]) < 0.01
-    assert leafing.picture(sha256, pages + 1) == b""
+    assert previews.picture(sha256, pages + 1) == b""
 
 
 def test_what_is_no_page_at_all_is_given_up(store):
     with pytest.raises(FileTooHard):
-        Leafing(store).words(kept(store, b"%PDF-1.7\nnothing"))
+        PagePreviews(store).words(kept(store, b"%PDF-1.7\nnothing"))
 
 
 def test_a_file_that_takes_all_its_time_is_not_tried_again_for_each_page(store, monkeypatch):
@@ -58,12 +58,12 @@ def test_a_file_that_takes_all_its_time_is_not_tried_again_for_each_page(store, 
         raise FileTooHard()
 
     monkeypatch.setattr(ConfinedProcess, "run", hard)
-    leafing, sha256 = Leafing(store), kept(store, scanned("PDF"))
+    previews, sha256 = PagePreviews(store), kept(store, scanned("PDF"))
     for page in range(1, 5):
         with pytest.raises(FileTooHard):
-            leafing.picture(sha256, page)
+            previews.picture(sha256, page)
     assert tried == ["1"]
-    assert leafing.picture(sha256, 10**9) == b""
+    assert previews.picture(sha256, 10**9) == b""
 
 
 def test_few_wait_for_a_hard_file_and_the_rest_of_the_service_goes_on(monkeypatch):

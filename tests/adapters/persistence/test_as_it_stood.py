@@ -9,7 +9,12 @@ from random import Random
 import pytest
 
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.nomination_queries import CaseOrder, Facet, NominationFilter, Sight
+from suyton.adapters.persistence.nomination_queries import (
+    CaseOrder,
+    Facet,
+    NominationFilter,
+    Visibility,
+)
 from suyton.adapters.persistence.register_queries import DecisionFilter, RegisterQueries
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.calendar import HANOI
@@ -49,7 +54,7 @@ ASKED = (
     NominationFilter(is_open=True),
     NominationFilter(stages=(Stage.RETURNED,)),
     NominationFilter(text="đơn vị u1"),
-    NominationFilter(visible_to=Sight(False, unit_ids=("u1", "u2"))),
+    NominationFilter(visible_to=Visibility(False, unit_ids=("u1", "u2"))),
 )
 
 
@@ -117,7 +122,7 @@ def test_a_list_as_of_a_day_says_what_it_said_on_that_day(database, seed):
 def _whole(records: RegisterQueries) -> list[object]:
     """All that is said of a round, its ballot, a sitting and a decision, now or as of a day."""
     chains = ROUND.chain, f"ballot:{BALLOT.id}", "sitting:s-1", "decision:d-1"
-    elsewhere = Sight(False, province_ids=("x",))
+    elsewhere = Visibility(False, province_ids=("x",))
     return [
         records.rounds(),
         records.ballots(ROUND.chain),

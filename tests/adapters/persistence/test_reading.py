@@ -5,7 +5,7 @@ from functools import partial
 import pytest
 
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.nomination_queries import NominationFilter, Sight
+from suyton.adapters.persistence.nomination_queries import NominationFilter, Visibility
 from suyton.adapters.persistence.register_queries import DecisionFilter, DecisionLine, HistoryFilter
 from suyton.adapters.persistence.transactions import Page, read_pages
 from suyton.domain.decision.decision import Decision, DecisionStage
@@ -65,11 +65,11 @@ def test_signs_that_mean_something_to_sql_mean_themselves(filled, typed):
 
 
 def test_sight_limits_what_is_read(filled):
-    assert _units(filled, visible_to=Sight(everything=False)) == []
-    assert _units(filled, visible_to=Sight(False, unit_ids=("u1",))) == ["u1"]
-    sight = Sight(False, unit_ids=("u8",), round_ids=("2023.vhxh",))
-    assert _units(filled, visible_to=sight) == ["u8", *(f"u{number}" for number in range(7))]
-    assert len(_units(filled, visible_to=Sight(everything=True))) == 10
+    assert _units(filled, visible_to=Visibility(everything=False)) == []
+    assert _units(filled, visible_to=Visibility(False, unit_ids=("u1",))) == ["u1"]
+    visibility = Visibility(False, unit_ids=("u8",), round_ids=("2023.vhxh",))
+    assert _units(filled, visible_to=visibility) == ["u8", *(f"u{number}" for number in range(7))]
+    assert len(_units(filled, visible_to=Visibility(everything=True))) == 10
 
 
 @pytest.mark.parametrize("limit", [1, 3, 10, 11])
@@ -136,10 +136,10 @@ def test_the_history_tells_who_acted_for_whom_on_a_units_cases(database):
 
 
 def test_sight_limits_the_history_too(filled):
-    assert _keys(filled, visible_to=Sight(everything=False)) == []
-    assert len(_keys(filled, visible_to=Sight(False, unit_ids=("u3",)))) == 2
-    assert len(_keys(filled, visible_to=Sight(False, round_ids=("2023.vhxh",)))) == 4
-    assert len(_keys(filled, visible_to=Sight(False, round_ids=("2024.vhxh",)))) == 1
+    assert _keys(filled, visible_to=Visibility(everything=False)) == []
+    assert len(_keys(filled, visible_to=Visibility(False, unit_ids=("u3",)))) == 2
+    assert len(_keys(filled, visible_to=Visibility(False, round_ids=("2023.vhxh",)))) == 4
+    assert len(_keys(filled, visible_to=Visibility(False, round_ids=("2024.vhxh",)))) == 1
 
 
 @pytest.mark.parametrize("chain", ["", samples.new_nomination("u3").chain])
@@ -200,7 +200,7 @@ def test_sittings_and_decisions_are_paged_from_the_latest(database):
         (DecisionFilter(award_id="another_award"), 0),
         (DecisionFilter(stage=DecisionStage.ISSUED), 0),
         (DecisionFilter(year=samples.NOW.year - 1), 0),
-        (DecisionFilter(visible_to=Sight(everything=False)), 0),
+        (DecisionFilter(visible_to=Visibility(everything=False)), 0),
     ):
         assert len(database.records.decisions(wanted=wanted).items) == there, wanted
 

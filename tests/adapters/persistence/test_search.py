@@ -8,7 +8,7 @@ import pytest
 from suyton.adapters.persistence.accounts import Account
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.mapping import to_row
-from suyton.adapters.persistence.nomination_queries import EVERYTHING, Sight
+from suyton.adapters.persistence.nomination_queries import EVERYTHING, Visibility
 from suyton.adapters.persistence.tables.bodies import UnitNameRow
 from suyton.adapters.persistence.transactions import Transactions
 from suyton.domain.nomination.procedure import NominationStage
@@ -35,8 +35,8 @@ def filled(database: Database) -> Database:
     return database
 
 
-def found(database: Database, text: str, sight: Sight = EVERYTHING) -> list[str]:
-    return [one.subject for one in database.records.find(text, sight)]
+def found(database: Database, text: str, visibility: Visibility = EVERYTHING) -> list[str]:
+    return [one.subject for one in database.records.find(text, visibility)]
 
 
 @pytest.mark.parametrize(
@@ -82,12 +82,13 @@ def test_a_merged_units_cases_are_found_by_who_carries_it_on(filled):
 
 
 def test_nobody_finds_what_they_may_not_read(filled):
-    of_health = Sight(False, unit_ids=("so-y-te",))
+    of_health = Visibility(False, unit_ids=("so-y-te",))
     assert found(filled, "hanh", of_health) == []
     assert found(filled, "02/qd", of_health) == []
     assert found(filled, "hội đồng", of_health) == []
     assert found(filled, "2023.vhxh", of_health) == [samples.new_nomination("so-y-te").chain]
     assert (
-        found(filled, "2023.vhxh", Sight(False, round_ids=("2023.vhxh",)))[0] == "round:2023.vhxh"
+        found(filled, "2023.vhxh", Visibility(False, round_ids=("2023.vhxh",)))[0]
+        == "round:2023.vhxh"
     )
     assert found(filled, "ban dân tộc", of_health) == ["unit:ban-dan-toc"]

@@ -5,7 +5,7 @@ from datetime import datetime, timedelta
 import pytest
 
 from suyton.adapters.persistence.audit_log import NOBODY, append_entry, lock_chain
-from suyton.adapters.persistence.nomination_queries import EVERYTHING, Sight
+from suyton.adapters.persistence.nomination_queries import EVERYTHING, Visibility
 from suyton.adapters.persistence.register_queries import HistoryFilter
 from suyton.adapters.persistence.transactions import Transactions
 from suyton.domain.audit import Entry
@@ -86,4 +86,4 @@ def test_an_earlier_number_finds_its_decision_for_those_who_may_read_it(database
     for typed in ("7/qd-ubnd", "07/QĐ-UBND", "7"):
         assert [one.id for one in numbered(typed, EVERYTHING)] == ["d-1"]
     assert numbered("7/TTr-UBND", EVERYTHING) == numbered("70", EVERYTHING) == ()
-    assert numbered("7", Sight(everything=False)) == ()
+    assert numbered("7", Visibility(everything=False)) == ()

@@ -2,7 +2,7 @@
 
 from datetime import UTC, date, datetime, timedelta
 
-from suyton.adapters.persistence.nomination_queries import NominationFilter, Sight
+from suyton.adapters.persistence.nomination_queries import NominationFilter, Visibility
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from tests.adapters.persistence import samples
@@ -21,7 +21,7 @@ def test_honours_are_counted_by_sort_and_year(database):
         ("u2", "vhxh", 1),
     ]
     assert figures.years == {2023: 2, 2022: 1}
-    of_u2 = NominationFilter(visible_to=Sight(False, unit_ids=("u2",)))
+    of_u2 = NominationFilter(visible_to=Visibility(False, unit_ids=("u2",)))
     assert database.records.figures(of_u2, NOW).years == {2023: 1}
 
 

@@ -54,7 +54,7 @@ def add_unit(database: Database, unit_id: str) -> None:
 
 
 def test_all_questions_within_one_moment_see_the_same(database):
-    with database.one_moment():
+    with database.read_snapshot():
         before = named(database)
         add_unit(database, "of-somebody-else")
         assert named(database) == before
@@ -62,7 +62,7 @@ def test_all_questions_within_one_moment_see_the_same(database):
 
 
 def test_what_is_written_within_a_moment_is_seen_at_once(database):
-    with database.one_moment():
+    with database.read_snapshot():
         before = database.accounts.accounts()
         new = Account("moi", "moi", "Người mới")
         database.accounts.save_account(new, None)
@@ -70,14 +70,14 @@ def test_what_is_written_within_a_moment_is_seen_at_once(database):
 
 
 def test_a_question_that_fails_leaves_the_moment_to_the_next_one(database):
-    with database.one_moment():
+    with database.read_snapshot():
         with pytest.raises(Unrecordable):
             database.accounts.account("\ud800")
         assert named(database) == set()
 
 
 def test_who_outlives_a_moment_asks_anew(database):
-    with database.one_moment() as end:
+    with database.read_snapshot() as end:
         before = named(database)
         end()
         add_unit(database, "later")
@@ -85,16 +85,16 @@ def test_who_outlives_a_moment_asks_anew(database):
 
 
 def test_a_moment_within_another_sees_the_same_and_does_not_end_it(database):
-    with database.one_moment():
+    with database.read_snapshot():
         before = named(database)
         add_unit(database, "later")
-        with database.one_moment():
+        with database.read_snapshot():
             assert named(database) == before
         assert (named(database), database.connections_in_use) == (before, 1)
 
 
 def test_a_query_outside_the_moment_leaves_no_connection_taken(database):
-    with database.one_moment():
+    with database.read_snapshot():
         with database.outside_moment():
             database.records.provinces()
         assert database.connections_in_use == 0

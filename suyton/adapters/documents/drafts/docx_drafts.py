@@ -33,9 +33,9 @@ class DocxDrafts:
         file = own if own is not None and own.is_file() else BUILT_IN / name
         try:
             return file.read_bytes()
-        except OSError as fault:
-            given = fault.strerror or ""
-            raise WordTemplateUnfit(template=name, cause="other", problem=given) from fault
+        except OSError as error:
+            given = error.strerror or ""
+            raise WordTemplateUnfit(template=name, cause="other", problem=given) from error
 
     def write(self, kind: DocumentKind, content: Content, template: bytes = b"") -> bytes:
         """Render a .docx file from ``template``, or else from the default template.

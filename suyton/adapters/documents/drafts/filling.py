@@ -60,9 +60,9 @@ def _fill_template(template: bytes, content: Any) -> bytes:
         _check_stands_alone(draft)
         written = io.BytesIO()
         draft.save(written)
-    except Exception as fault:
+    except Exception as error:
         # Report every error to the office, which has to fix its own template.
-        return json.dumps(_failure(draft, fault)).encode()
+        return json.dumps(_failure(draft, error)).encode()
     return written.getvalue()
 
 

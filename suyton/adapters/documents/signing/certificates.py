@@ -37,8 +37,8 @@ def read_certificate(file: Path) -> Certificate:
     """Read the first certificate in a file. Raises CertificateUnreadable."""
     try:
         return certificate_in(file.read_bytes(), str(file))
-    except OSError as fault:
-        raise CertificateUnreadable(file=str(file)) from fault
+    except OSError as error:
+        raise CertificateUnreadable(file=str(file)) from error
 
 
 def certificate_in(content: bytes, file: str) -> Certificate:
@@ -52,8 +52,8 @@ def certificate_in(content: bytes, file: str) -> Certificate:
             if kind != "CERTIFICATE":
                 raise CertificateUnreadable(file=file)
         return describe_certificate(x509.Certificate.load(content, strict=True))
-    except (ValueError, TypeError) as fault:
-        raise CertificateUnreadable(file=file) from fault
+    except (ValueError, TypeError) as error:
+        raise CertificateUnreadable(file=file) from error
 
 
 def describe_certificate(certificate: x509.Certificate) -> Certificate:

@@ -53,8 +53,8 @@ def signing_of(
     trust = TrustFolder(settings.trust_dir, laid, fetched)
     try:
         TrustFolder(settings.trust_dir).now()  # The database may still be unavailable.
-    except (ValueError, OSError) as fault:
-        raise SettingsFault(f"SUYTON_TRUST_DIR cannot be read: {fault}.") from fault
+    except (ValueError, OSError) as error:
+        raise SettingsFault(f"SUYTON_TRUST_DIR cannot be read: {error}.") from error
     keys, appearances = KeyRing(settings.signing_keys_dir, laid), Appearances()
     return SigningAdapters(
         number_fields=NumberFields(appearances),

@@ -26,7 +26,7 @@ class _DerPickler(pickle.Pickler):
         return (type(obj).load, (obj.dump(),)) if isinstance(obj, Asn1Value) else NotImplemented
 
 
-class ConfinedExaminer:
+class SandboxedExaminer:
     def __init__(
         self,
         trust: Path | None,
@@ -49,8 +49,8 @@ class ConfinedExaminer:
         found = self._confined.run(module, str(file), given=self._pickle_trust())
         try:
             return EXAMINATION.validate_json(found)
-        except ValueError as fault:
-            raise FileTooHard() from fault
+        except ValueError as error:
+            raise FileTooHard() from error
 
     def _pickle_trust(self) -> bytes:
         """Serialize the parsed lists, so that the process need not parse them again."""

@@ -277,8 +277,8 @@ def describe_authority(content: bytes, file: str) -> AuthorityFile:
             name, since, until = listed.issuer, listed.this_update, listed.next_update
             issuer_hash = sha256(name.dump()).hexdigest()[:16]
             path = f"{CRLS}/{issuer_hash}.{since:%Y%m%d%H%M%S}.crl"
-    except (ValueError, TypeError, IndexError) as fault:
-        raise AuthorityUnreadable(file=file) from fault
+    except (ValueError, TypeError, IndexError) as error:
+        raise AuthorityUnreadable(file=file) from error
     return AuthorityFile(path, name_of(name), until)
 
 

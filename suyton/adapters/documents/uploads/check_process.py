@@ -13,8 +13,8 @@ def main() -> None:
     try:
         with pypdfium2.PdfDocument(sys.stdin.buffer.read()) as document:
             kind = "pdf" if len(document) else "damaged"
-    except pypdfium2.PdfiumError as fault:
-        locked = fault.err_code in {FPDF_ERR_PASSWORD, FPDF_ERR_SECURITY}
+    except pypdfium2.PdfiumError as error:
+        locked = error.err_code in {FPDF_ERR_PASSWORD, FPDF_ERR_SECURITY}
         kind = "encrypted" if locked else "damaged"
     sys.stdout.write(kind)
 

@@ -23,7 +23,7 @@ REST_SECONDS = 600
 """Cooldown after a file hits the limits, so that it cannot block the sandbox page by page."""
 
 
-class Leafing:
+class PagePreviews:
     """Renders and caches page previews of stored files."""
 
     def __init__(self, store: DocumentStore) -> None:

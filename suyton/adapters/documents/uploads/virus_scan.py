@@ -50,9 +50,9 @@ class ClamdScanner:
         try:
             with self._line() as connection:
                 answer = _ask_scanner(connection, content)
-        except OSError as fault:
-            log.warning("scanner.away %s", type(fault).__name__)
-            raise ScannerAway() from fault
+        except OSError as error:
+            log.warning("scanner.away %s", type(error).__name__)
+            raise ScannerAway() from error
         status = answer.rpartition(" ")[2]
         if status == _FOUND and not answer.startswith(_NOT_SEEN):
             found = answer.removeprefix("stream: ").removesuffix(f" {_FOUND}")

@@ -17,9 +17,9 @@ def read_xls(data: bytes) -> Iterator[FoundSheet]:
     """Yield each worksheet. Raises FileUnusable if the file is encrypted or invalid."""
     try:
         book = xlrd.open_workbook(file_contents=data, formatting_info=True, logfile=_Silent())
-    except XLRDError as fault:
-        is_encrypted = "encrypted" in str(fault) or "EncryptedPackage".encode("utf-16-le") in data
-        raise FileUnusable("encrypted" if is_encrypted else "no_workbook") from fault
+    except XLRDError as error:
+        is_encrypted = "encrypted" in str(error) or "EncryptedPackage".encode("utf-16-le") in data
+        raise FileUnusable("encrypted" if is_encrypted else "no_workbook") from error
     for sheet in book.sheets():
         merged = ((top + 1, left + 1, low, right) for top, low, left, right in sheet.merged_cells)
         cells = (

@@ -13,7 +13,7 @@ from suyton.adapters.documents.signing import fetching
 from suyton.adapters.documents.signing.certificates import require_good
 from suyton.adapters.documents.signing.checker import PadesChecker
 from suyton.adapters.documents.signing.fetching import RevocationFetcher
-from suyton.adapters.documents.signing.sandboxed_checker import ConfinedExaminer
+from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
 from suyton.adapters.documents.signing.signer import Level
 from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.domain.errors import DomainError
@@ -231,7 +231,7 @@ def test_a_paper_is_signed_and_checked_by_stored_answers_alone(own_desk, sqlite_
         checker.check_added(own_desk.paper, signed, SIGNATURE, (issued.fingerprint,))
         (tmp_path / "signed.pdf").write_bytes(signed)
         for store, fault in ((service.store, ""), (None, "certificate_untrusted")):
-            examiner = ConfinedExaminer(service.folder, fetched=store)
+            examiner = SandboxedExaminer(service.folder, fetched=store)
             (facts,) = examiner.examine(tmp_path / "signed.pdf").signatures
             assert (facts.fault, facts.time_attested) == (fault, not fault)
         assert online.asked == []

@@ -6,7 +6,7 @@ import pytest
 from pyhanko_certvalidator.revinfo import validate_crl
 
 from suyton.adapters.documents.signing import revocation_lists
-from suyton.adapters.documents.signing.sandboxed_checker import ConfinedExaminer
+from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
 from suyton.adapters.documents.signing.trust import TrustFolder
 from tests.support.pki import VALID_FROM
 
@@ -53,7 +53,7 @@ def test_checks_neither_parse_nor_walk_a_list_again(own_desk, signed, parsed, mo
 def test_the_confined_process_is_given_the_parsed_list(own_desk, signed, parsed, tmp_path):
     file, folder = tmp_path / "signed.pdf", own_desk.folder / "trust"
     file.write_bytes(signed)
-    examiner = ConfinedExaminer(folder)
+    examiner = SandboxedExaminer(folder)
     assert examiner.examine(file).signatures[0].fault == "certificate_revoked"
 
     # The same size and time hide this from the parent. A child that read it would fail.

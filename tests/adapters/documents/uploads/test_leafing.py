@@ -5,7 +5,7 @@ from io import BytesIO
 from PIL import Image
 
 from suyton.adapters.documents.store import FolderStore
-from suyton.adapters.documents.uploads.previews import Leafing
+from suyton.adapters.documents.uploads.previews import PagePreviews
 
 
 def test_a_photo_of_200_megapixels_is_shown_smaller(tmp_path):
@@ -13,6 +13,6 @@ def test_a_photo_of_200_megapixels_is_shown_smaller(tmp_path):
     Image.new("L", (16_320, 12_240), 100).save(photo, "JPEG")
     photo.seek(0)
     kept = store.put(photo, "image/jpeg", "anh.jpg", "evidence")
-    with Image.open(BytesIO(Leafing(store).picture(kept.sha256, 1))) as shown:
+    with Image.open(BytesIO(PagePreviews(store).picture(kept.sha256, 1))) as shown:
         assert shown.width < 2400
         assert shown.convert("L").getpixel((50, 50)) == 100
